@@ -13,7 +13,7 @@ const serve = process.env.FAULTLINE_XTASK ?? 'cargo xtask';
 function browser(): string | undefined {
   const named = process.env.FAULTLINE_CHROME;
   if (named) return named;
-  const names = ['chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
+  const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
   const folders = (process.env.PATH ?? '').split(delimiter);
   return names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
 }

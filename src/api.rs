@@ -25,7 +25,7 @@ use crate::widgets::{Themes, use_themes};
 type Answer = Result<JsValue, String>;
 
 /// Every call by its name. Those that end in a promise say so.
-const CALLS: [(&str, Kind); 21] = [
+const CALLS: [(&str, Kind); 22] = [
     ("load", Kind::Later),
     ("view", Kind::Now),
     ("detail", Kind::Now),
@@ -43,6 +43,7 @@ const CALLS: [(&str, Kind); 21] = [
     ("search", Kind::Later),
     ("export", Kind::Later),
     ("measure", Kind::Later),
+    ("selfTest", Kind::Later),
     ("events", Kind::Now),
     ("protocols", Kind::Later),
     ("run", Kind::Now),

@@ -1,6 +1,6 @@
 // The same seed gives the same trace here and natively.
 import { execFile } from 'node:child_process';
-import { existsSync, readdirSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, test } from '../pages/journey';
@@ -64,3 +64,13 @@ for (const [name, args, scenario, events] of scenarios) {
     expect(await player.digest()).toBe(start);
   });
 }
+
+test('every protocol has the digest that is pinned natively: 200 seeds, with faults of every kind', async ({ player }) => {
+  const scripts = join(root, 'crates', 'protocols', 'scripts');
+  const slugs = readdirSync(join(root, 'dist', 'sandbox')).filter((name) => !name.includes('.'));
+  expect(slugs).toContain('raft');
+  await player.openSandbox('raft');
+  for (const slug of slugs) {
+    expect.soft(await player.call('selfTest', slug), slug).toBe(readFileSync(join(scripts, slug, 'DIGEST'), 'utf8').trim());
+  }
+});

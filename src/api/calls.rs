@@ -69,6 +69,7 @@ pub async fn later(session: Session, name: &str, argument: JsValue) -> Answer {
         "act" => untrack(|| act::act(session, &argument)),
         "export" => export::export(session, &argument).await,
         "measure" => measure::measure(&argument).await,
+        "selfTest" => measure::self_test(&argument).await,
         "protocols" => protocols().await,
         "search" => search::search(session, &argument).await,
         _ => Err(format!("there is no call `{name}`")),

@@ -1,4 +1,4 @@
-//! `measure`: how fast the engine is on this machine, without drawing.
+//! `measure`: how fast the engine is on this machine, without drawing; `selfTest`: whether it runs as elsewhere.
 
 use faultline_catalogue as catalogue;
 use faultline_model::SortedMap;
@@ -83,6 +83,13 @@ pub async fn measure(argument: &JsValue) -> Answer {
         (delivered, world.events())
     };
     json(&Measurement { milliseconds: clock.now() - start, deliveries, events })
+}
+
+/// The digest of a protocol, by its slug, as it is pinned beside the protocol's scripts.
+pub async fn self_test(argument: &JsValue) -> Answer {
+    let slug = argument.as_string().ok_or("selfTest takes the slug of a protocol")?;
+    catalogue::fetch(&slug).await.map_err(|error| error.to_string())?;
+    json(&catalogue::digest::of_all_seeds(&slug).map_err(|error| error.to_string())?)
 }
 
 /// Steps until that many messages have been delivered. A system that rests is asked for something.

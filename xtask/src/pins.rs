@@ -32,7 +32,6 @@ mod tests {
         says("Trunk.toml", &format!("trunk-version = \"={TRUNK}\""));
         says("tools/Cargo.toml", &format!("version = \"{WASM_BINDGEN}\""));
         says("tools/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
-        says("tools/test-runner/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
         says("Cargo.toml", &format!("wasm-bindgen = \"={WASM_BINDGEN}\""));
         says("e2e/package.json", &format!("\"binaryen\": \"{}\"", BINARYEN.0));
     }

@@ -8,7 +8,7 @@ use std::sync::OnceLock;
 
 use anyhow::{Context, Result, bail};
 
-/// What every native build takes, whichever program is wanted. Features are those that the chosen
+/// What lints and tests are built with. Features are those that the chosen
 /// packages ask for together: with the same choice everywhere, each crate is compiled once.
 pub const EVERYTHING: [&str; 2] = ["--workspace", "--all-features"];
 
@@ -80,9 +80,9 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Builds that program of the workspace, and says where it is.
-pub fn build(name: &str) -> Result<PathBuf> {
-    run(cargo().arg("build").args(EVERYTHING).args(["--bin", name]))?;
+/// Builds that program of the workspace with those flags, and says where it is.
+pub fn build(name: &str, flags: &[&str]) -> Result<PathBuf> {
+    run(cargo().arg("build").args(flags).args(["--bin", name]))?;
     Ok(target_dir().join("debug").join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
 }
 

@@ -2,27 +2,21 @@
 //! mistakes are cheapest to find. It stops at the first step that fails.
 
 use std::fs::{self, File};
-use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 
 use crate::setup::{self, Need};
-use crate::shell::{EVERYTHING, begin, build, cargo, find, program, root, run as start, target_dir};
+use crate::shell::{EVERYTHING, begin, cargo, find, program, root, run as start, target_dir};
 use crate::{tidy, web};
 
 /// What `cargo xtask test` takes.
 #[derive(clap::Args)]
 pub struct Args {
-    /// Leave out what needs a browser: the WebAssembly tests, the release build, the journeys
+    /// Leave out what needs a browser: the release build and the journeys
     #[arg(long)]
     quick: bool,
 }
-
-const WASM: &str = "wasm32-unknown-unknown";
-
-/// Package and test that run in the browser too, where they must come out as they do natively.
-const WASM_TESTS: &[(&str, &str)] = &[("faultline-protocols", "digests")];
 
 /// The site's address in the browser tests: not at a host's top, so that an address which would
 /// only work there fails.
@@ -37,7 +31,6 @@ const TESTS: Step = ("Native tests, examples in documentation", native_tests);
 
 const SLOW: &[Step] = &[
     ("Native tests, examples in documentation, and the page as visitors get it", tests_beside_page),
-    ("Tests in WebAssembly", wasm_tests),
     ("Journeys in the browser", journeys),
 ];
 
@@ -109,7 +102,7 @@ fn tests_beside_page() -> Result<()> {
     println!("  the page is built meanwhile, with its words in {}", log.display());
     let mut page = program(std::env::current_exe()?);
     page.args(["build", "--release", "--site", SITE]).stdout(output.try_clone()?).stderr(output);
-    let mut page = begin(&mut page)?;
+    let mut page = begin(page.env(web::BESIDE_TESTS, "1"))?;
     let tests = native_tests();
     println!("  waiting for the page");
     let built = page.wait()?.success();
@@ -119,32 +112,6 @@ fn tests_beside_page() -> Result<()> {
     // What only the page compiles has no lints but the compiler's own.
     ensure!(!said.contains("\nwarning: `faultline"), "the page was built with warnings:\n{said}");
     Ok(())
-}
-
-fn wasm_tests() -> Result<()> {
-    let runner = build("wasm-bindgen-test-runner")?;
-    for (package, test) in WASM_TESTS {
-        let mut command = cargo();
-        command.args(["test", "--locked", "--target", WASM, "--package", package, "--test", test]);
-        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUNNER", &runner);
-        // Seconds. The runner's own 20 are too few for a busy machine.
-        command.env("WASM_BINDGEN_TEST_TIMEOUT", "600");
-        start(with_browser(&mut command)?)?;
-    }
-    Ok(())
-}
-
-/// Our webdriver.json with the browser that this machine has.
-fn with_browser(command: &mut Command) -> Result<&mut Command> {
-    let mut settings: serde_json::Value =
-        serde_json::from_str(&fs::read_to_string(root().join("webdriver.json"))?)?;
-    let chrome = setup::chrome().context("no browser: run `cargo xtask setup`")?;
-    settings["goog:chromeOptions"]["binary"] = chrome.to_string_lossy().into();
-    let path = target_dir().join("webdriver.json");
-    fs::write(&path, settings.to_string())?;
-    let driver = setup::chromedriver()
-        .context("no chromedriver: install the one of your browser's version and put it on PATH")?;
-    Ok(command.env("WASM_BINDGEN_TEST_WEBDRIVER_JSON", path).env("CHROMEDRIVER", driver))
 }
 
 fn journeys() -> Result<()> {

@@ -9,7 +9,7 @@ use anyhow::{Context, Result, bail};
 use xtask::SITE_VARIABLE;
 
 use crate::setup;
-use crate::shell::{self, cargo, find, in_ci, program, root};
+use crate::shell::{self, EVERYTHING, cargo, find, in_ci, program, root};
 
 /// What `cargo xtask build` takes.
 #[derive(clap::Args)]
@@ -33,8 +33,21 @@ pub fn run(args: &Args) -> Result<()> {
 
 /// Starts the program that knows the lessons, see `site.rs`.
 pub fn site(verb: &str) -> Result<()> {
-    let built = shell::build("site")?;
-    shell::run(program(built).arg(verb))
+    shell::run(program(build_site()?).arg(verb))
+}
+
+/// Set while the page is built beside the tests.
+pub const BESIDE_TESTS: &str = "FAULTLINE_BESIDE_TESTS";
+
+/// Beside the tests it is made of the crates that they have compiled. Else it needs no engine that runs.
+fn build_site() -> Result<PathBuf> {
+    if std::env::var_os(BESIDE_TESTS).is_some() {
+        return shell::build("site", &[&EVERYTHING[..], &["--tests"]].concat());
+    }
+    let idle = ["catalogue", "check", "experiments", "model", "protocols", "sim"];
+    let idle = idle.map(|name| format!("--config=profile.dev.package.faultline-{name}.opt-level=0"));
+    let flags = ["--package=xtask", "--features=site"].into_iter().chain(idle.iter().map(String::as_str));
+    shell::build("site", &flags.collect::<Vec<_>>())
 }
 
 /// Makes sure that everything is there that the build takes.
@@ -50,7 +63,7 @@ pub fn compile(release: bool) -> Result<()> {
     let mut command = cargo();
     command.args(["build", "--target", "wasm32-unknown-unknown", "--bin", "faultline-app"]);
     shell::run(for_visitors(&mut command, release))?;
-    shell::build("site").map(drop)
+    if release { Ok(()) } else { build_site().map(drop) }
 }
 
 /// What the page is compiled with if visitors are to get it.

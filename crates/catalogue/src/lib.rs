@@ -8,6 +8,8 @@
 // Names and types explain themselves mostly; a comment stands only where it adds something.
 #![allow(missing_docs)]
 
+#[cfg(feature = "worlds")]
+pub mod digest;
 mod info;
 
 use std::sync::OnceLock;

@@ -36,12 +36,19 @@ pub fn join_styles(folder: &Path, dist: &Path) -> Result<String> {
             "{}: every file in style/ is in the page already, without @import",
             path.display()
         );
-        all.push_str(&css);
+        all.push_str(&without_comments(&css));
         all.push('\n');
     }
     let name = hashed("style", "css", &all);
     fs::write(dist.join(&name), all)?;
     Ok(name)
+}
+
+/// The first paint waits for the styles.
+fn without_comments(css: &str) -> String {
+    let mut parts = css.split("/*");
+    let first = parts.next().into_iter();
+    first.chain(parts.map(|part| part.split_once("*/").map_or("", |(_, rest)| rest))).collect()
 }
 
 /// The folder's files of that kind, by name.
@@ -77,6 +84,11 @@ pub fn hash(content: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn comments_go_and_rules_stay() {
+        assert_eq!(without_comments("/* style/*.css */a{}/* b */c{}"), "a{}c{}");
+    }
 
     #[test]
     fn the_inline_script_becomes_a_file() {

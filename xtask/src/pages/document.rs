@@ -25,6 +25,12 @@ pub fn fill(
              type=\"application/wasm\">\n"
         ));
     }
+    if page.path.starts_with("lesson/") {
+        let path = &page.path;
+        head.push_str(&format!(
+            "<link rel=\"preload\" href=\"{path}lesson.json\" crossorigin=\"anonymous\" as=\"fetch\">\n"
+        ));
+    }
     let template = if page.is_text() { without_program(template) } else { template.to_owned() };
     let html = between(&template, "<!--page-->", "<!--/page-->", &head)?;
     let prose = format!("<main id=\"prose\">\n{}\n</main>\n", page.body_html.trim());

@@ -10,8 +10,11 @@ use crate::shell::{ask, find, program, root, run};
 /// Names the browser to use, before any that is found.
 const VARIABLE: &str = "FAULTLINE_CHROME";
 
+/// Chromium without its windows, in which journeys take half the time.
+const HEADLESS: &str = "chromium-headless-shell";
+
 const NAMES: &[&str] =
-    &["chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "msedge"];
+    &[HEADLESS, "chromium", "chromium-browser", "google-chrome", "google-chrome-stable", "chrome", "msedge"];
 
 const MAC: &str = "/Applications/Google Chrome.app/Contents/MacOS/Google Chrome";
 
@@ -23,11 +26,6 @@ pub fn chrome() -> Option<PathBuf> {
     candidates.filter(|path| path.is_file()).or_else(playwrights_own)
 }
 
-/// The driver through which Rust's WebAssembly tests reach the browser.
-pub fn chromedriver() -> Option<PathBuf> {
-    std::env::var_os("CHROMEDRIVER").map(PathBuf::from).or_else(|| find("chromedriver"))
-}
-
 /// The one that an earlier `playwright install` put into the user's cache.
 fn playwrights_own() -> Option<PathBuf> {
     const SCRIPT: &str =
@@ -36,21 +34,18 @@ fn playwrights_own() -> Option<PathBuf> {
     Some(PathBuf::from(path)).filter(|path| path.is_file())
 }
 
-/// Makes sure that there is a browser, and its driver where it can be had.
+/// Makes sure that there is a browser.
 pub fn ensure() -> Result<()> {
     if let Some(path) = std::env::var_os(VARIABLE).map(PathBuf::from)
         && !path.is_file()
     {
         bail!("{VARIABLE} names {}, which is no file", path.display());
     }
-    match (chrome(), chromedriver()) {
-        (Some(_), Some(_)) => {
-            there("Chromium and its driver");
-            return Ok(());
-        }
-        (None, _) => missing("Chromium", "in which the page is tested"),
-        (Some(_), None) => missing("chromedriver", "which runs the WebAssembly tests"),
+    if chrome().is_some() {
+        there("Chromium");
+        return Ok(());
     }
+    missing("Chromium", "in which the page is tested");
     if let Err(error) = from_debian() {
         println!("  not from Debian's packages: {error:#}");
     }
@@ -61,9 +56,6 @@ pub fn ensure() -> Result<()> {
                     "no browser could be installed: install Chrome or Chromium, or set {VARIABLE} to its path"
                 )
             })?;
-    }
-    if chromedriver().is_none() {
-        println!("  no chromedriver: the WebAssembly tests need one of the browser's own version on PATH");
     }
     Ok(())
 }
@@ -84,5 +76,6 @@ fn from_debian() -> Result<()> {
         run(command.env("DEBIAN_FRONTEND", "noninteractive").args(words))
     };
     apt(&["update", "-qq"])?;
-    apt(&["install", "-y", "-qq", "--no-install-recommends", "chromium", "chromium-driver"])
+    let install = |package| apt(&["install", "-y", "-qq", "--no-install-recommends", package]);
+    install(HEADLESS).or_else(|_| install("chromium"))
 }

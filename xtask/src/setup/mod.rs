@@ -9,10 +9,12 @@ use std::process::Child;
 
 use anyhow::{Context, Result, bail, ensure};
 
-pub use browser::{chrome, chromedriver};
+pub use browser::chrome;
 
 use crate::pins;
-use crate::shell::{ask, begin, binaryen_dir, build, cargo, find, program, root, run, target_dir, tools_dir};
+use crate::shell::{
+    EVERYTHING, ask, begin, binaryen_dir, build, cargo, find, program, root, run, target_dir, tools_dir,
+};
 
 /// Something that a command may need.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -160,7 +162,7 @@ fn wasm_bindgen() -> Result<()> {
         return Ok(());
     }
     missing(&what, "which joins WebAssembly to JavaScript (about a minute, once)");
-    put_in_tools(&build("wasm-bindgen")?)
+    put_in_tools(&build("wasm-bindgen", &EVERYTHING)?)
 }
 
 /// `npm ci` unless the lock file is the one that was installed last.

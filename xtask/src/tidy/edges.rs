@@ -34,7 +34,6 @@ const MAY_KNOW: &[(&str, &[&str])] = &[
     ("faultline-cli", ANY),
     ("xtask", ANY),
     ("tools", &[]),
-    ("test-runner", &[]),
 ];
 
 const ANY: &[&str] = &[

@@ -48,3 +48,6 @@ mod two_sites;
 mod vector_clocks;
 mod weaker;
 mod within;
+
+// The engine is compiled there for each protocol already.
+use faultline_catalogue as _;

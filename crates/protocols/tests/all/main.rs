@@ -5,6 +5,7 @@ mod agreement_details;
 mod agreement_scripts;
 mod alive_scripts;
 mod clock_synchronisation;
+mod digests;
 mod golden;
 mod gossip;
 mod heartbeat_monitor;

@@ -1,21 +1,17 @@
-//! The same seed gives the same trace digest natively and in WebAssembly.
-//!
-//! The same test runs in both: 200 seeds of every protocol, each with faults of every kind, against the
-//! digest that is pinned beside its scripts. A change of a digest breaks shared links: it belongs in the
-//! change log.
+//! One number for how a protocol behaves under faults of every kind. Wherever it comes out the same, natively or in a
+//! browser, a seed gives the same run. It fails where [`build`] would.
 
 use faultline_model::{Draw, NodeId, OpForm, Purpose, Span, StableHasher};
 use faultline_sim::{Action, AnyWorld, Disk, Scenario};
 
-#[cfg(target_arch = "wasm32")]
-wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_browser);
+use crate::{ScenarioError, build};
 
 const CHAOS: Purpose = Purpose::new("chaos of the digest test");
-const SEEDS: u64 = 200;
+pub const SEEDS: u64 = 200;
 const EVENTS: u32 = 1_500;
 
 /// Every kind of fault, chosen by keyed draws, on a network that uses every distribution in turn.
-fn digest(protocol: &str, seed: u64) -> u64 {
+pub fn of_seed(protocol: &str, seed: u64) -> Result<u64, ScenarioError> {
     let latencies =
         ["constant 10ms", "uniform 3ms 30ms", "normal 10ms 4ms", "exponential 10ms", "pareto 4ms 1.8"];
     let set = [
@@ -27,7 +23,7 @@ fn digest(protocol: &str, seed: u64) -> u64 {
     ];
     let set = set.map(|(knob, value)| (knob.to_owned(), value.to_owned())).to_vec();
     let scenario = Scenario { protocol: protocol.to_owned(), seed, set, ..Scenario::default() };
-    let mut world = faultline_catalogue::build(&scenario).expect("a protocol with its usual knobs");
+    let mut world = build(&scenario)?;
     let mut ordinal = 0;
     while world.events() < EVENTS {
         ordinal += 1;
@@ -42,7 +38,7 @@ fn digest(protocol: &str, seed: u64) -> u64 {
             break;
         }
     }
-    world.digest()
+    Ok(world.digest())
 }
 
 fn fault(world: &dyn AnyWorld, draw: &mut Draw) -> Action {
@@ -77,34 +73,11 @@ fn fault(world: &dyn AnyWorld, draw: &mut Draw) -> Action {
     }
 }
 
-/// One digest of all digests.
-fn digest_of_all(protocol: &str) -> String {
+/// One digest of the digests of all [`SEEDS`], as 16 hexadecimal digits.
+pub fn of_all_seeds(protocol: &str) -> Result<String, ScenarioError> {
     let mut all = StableHasher::new();
     for seed in 0..SEEDS {
-        all.word(digest(protocol, seed));
+        all.word(of_seed(protocol, seed)?);
     }
-    format!("{:016x}", all.state())
-}
-
-macro_rules! pinned {
-    ($($module:ident $protocol:ident $slug:literal;)+) => {$(
-        #[cfg_attr(not(target_arch = "wasm32"), test)]
-        #[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
-        fn $module() {
-            let file = concat!("scripts/", $slug, "/DIGEST");
-            let pinned = include_str!(concat!("../scripts/", $slug, "/DIGEST")).trim();
-            let digest = digest_of_all($slug);
-            assert_eq!(digest, pinned, "if runs were meant to change, write {digest} into {file}");
-        }
-    )+};
-}
-
-faultline_protocols::every_protocol!(pinned);
-
-#[cfg_attr(not(target_arch = "wasm32"), test)]
-#[cfg_attr(target_arch = "wasm32", wasm_bindgen_test::wasm_bindgen_test)]
-fn different_seeds_give_different_traces() {
-    let digests: std::collections::BTreeSet<u64> =
-        (0..SEEDS).map(|seed| digest("unreliable-link", seed)).collect();
-    assert_eq!(digests.len() as u64, SEEDS);
+    Ok(format!("{:016x}", all.state()))
 }
