@@ -64,6 +64,7 @@ pub fn run() {
             resume();
         } else {
             pause();
+            session.catch_up();
         }
     });
 }

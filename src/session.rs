@@ -63,11 +63,18 @@ struct Engine {
     story: Story,
 }
 
+/// More messages in flight than this are a crowd: while time runs, nobody follows a single one.
+pub const CROWD: usize = 300;
+
 /// A handle on the run that the page shows.
 #[derive(Clone, Copy)]
 pub struct Session {
     engine: StoredValue<Engine, LocalStorage>,
     moment: RwSignal<Moment>,
+    /// The same, but only now and then while a crowd rushes by.
+    calm_moment: RwSignal<Moment>,
+    /// Which of the two this handle subscribes to.
+    followed: RwSignal<Moment>,
     /// True time as drawn, microseconds: glides between events while playing.
     pub display_time: RwSignal<f64>,
     /// Whether time runs.
@@ -131,6 +138,7 @@ pub fn use_session() -> Session {
 impl Session {
     /// A session without a run, put into the context.
     pub fn provide() -> Session {
+        let moment = RwSignal::new(Moment::empty());
         let session = Session {
             engine: StoredValue::new_local(Engine {
                 timeline: None,
@@ -143,7 +151,9 @@ impl Session {
                 opening: Opening::default(),
                 story: Story::default(),
             }),
-            moment: RwSignal::new(Moment::empty()),
+            moment,
+            calm_moment: RwSignal::new(Moment::empty()),
+            followed: moment,
             display_time: RwSignal::new(0.0),
             playing: RwSignal::new(false),
             speed: RwSignal::new(Speed::default()),
@@ -181,43 +191,43 @@ impl Session {
 
     /// Everything that changes with the cursor, in one value.
     pub fn moment(self) -> Signal<Moment> {
-        self.moment.into()
+        self.followed.into()
     }
 
     /// The world at the cursor.
     pub fn view(self) -> Arc<WorldView> {
-        self.moment.with(|moment| moment.view.clone())
+        self.followed.with(|moment| moment.view.clone())
     }
 
     /// Counts changes of any kind: of the cursor, of the branch, of the run.
     pub fn revision(self) -> u64 {
-        self.moment.with(|moment| moment.revision)
+        self.followed.with(|moment| moment.revision)
     }
 
     /// Changes only when the events themselves may have changed: another run, another branch, a
     /// longer one. Moving the cursor leaves it alone.
     pub fn story(self) -> u64 {
-        self.moment.with(|moment| moment.story)
+        self.followed.with(|moment| moment.story)
     }
 
     /// How many events lie before the cursor.
     pub fn cursor(self) -> u32 {
-        self.moment.with(|moment| moment.cursor)
+        self.followed.with(|moment| moment.cursor)
     }
 
     /// How many events this branch has.
     pub fn len(self) -> u32 {
-        self.moment.with(|moment| moment.len)
+        self.followed.with(|moment| moment.len)
     }
 
     /// Whether a run is loaded.
     pub fn loaded(self) -> bool {
-        self.moment.with(|moment| moment.loaded)
+        self.followed.with(|moment| moment.loaded)
     }
 
     /// One node at the cursor.
     pub fn node(self, node: NodeId) -> Option<NodeView> {
-        self.moment.with(|moment| moment.view.nodes.get(node.index()).cloned())
+        self.followed.with(|moment| moment.view.nodes.get(node.index()).cloned())
     }
 
     /// The branches of this run, in the order in which they were started.
@@ -268,7 +278,7 @@ impl Session {
 
     /// The state of a node as lines, what the last event changed lit.
     pub fn rows(self, node: NodeId) -> Vec<Row> {
-        self.moment.track();
+        self.followed.track();
         self.engine.with_value(|engine| {
             let Some(timeline) = &engine.timeline else {
                 return vec![];
@@ -300,7 +310,7 @@ impl Session {
 
     /// Reads the timeline, and subscribes.
     pub fn look<T>(self, read: impl FnOnce(&Timeline) -> T) -> Option<T> {
-        self.moment.track();
+        self.followed.track();
         self.engine.with_value(|engine| engine.timeline.as_ref().map(read))
     }
 

@@ -10,6 +10,7 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use gloo_timers::future::TimeoutFuture;
+use leptos::context::Provider;
 use leptos::ev::KeyboardEvent;
 use leptos::prelude::*;
 
@@ -75,9 +76,9 @@ pub async fn fetch_workbench() {
 chunk! {
     panes: fn show_workbench() -> LazyPane {
         Rc::new(|| view! {
-            <div class="pane pane-inspector"><Inspector/></div>
+            <div class="pane pane-inspector"><Provider value=use_session().calm()><Inspector/></Provider></div>
             <div class="pane pane-transport"><Transport/></div>
-            <div class="pane pane-diagram"><History/></div>
+            <div class="pane pane-diagram"><Provider value=use_session().calm()><History/></Provider></div>
         }.into_any())
     }
 }

@@ -6,12 +6,13 @@ use faultline_model::Time;
 use faultline_sim::Timeline;
 use leptos::prelude::*;
 
-use super::{Engine, Flow, Session};
+use super::{CROWD, Engine, Flow, Moment, Session};
 
 /// One animation frame works through at most this many events, so that the page stays alive.
 const MAX_EVENTS_A_FRAME: u32 = 400;
-/// With more messages than this in flight, the world is not copied for every event of a frame.
-const MAX_COPIED: usize = 300;
+/// After how many events for each message of a crowd the stage shows a new moment, and the panes that one reads.
+const STAGE_AFTER: f64 = 0.1;
+const PANES_AFTER: f64 = 2.0;
 
 impl Session {
     /// One event forward; false when nothing is due.
@@ -124,10 +125,31 @@ impl Session {
     pub fn pause(self) {
         if self.playing.get_untracked() {
             self.playing.set(false);
-            if self.drive(Engine::look_back) {
-                self.publish();
-            }
+            self.catch_up();
             self.say_what_happened();
+        }
+    }
+
+    /// Shows what was left out while time ran.
+    pub fn catch_up(self) {
+        let shown = self.calm_moment.with_untracked(|moment| moment.cursor);
+        if self.drive(Engine::look_back) || shown != self.cursor_now() {
+            self.publish();
+        }
+    }
+
+    /// The same session for panes that one reads: while a crowd rushes by, they change only now and then.
+    pub fn calm(self) -> Session {
+        Session { followed: self.calm_moment, ..self }
+    }
+
+    /// True time as such a pane draws it, microseconds; subscribes.
+    pub fn calm_time(self) -> f64 {
+        let view = self.view();
+        if self.playing.get() && view.flights.len() > CROWD {
+            view.time.0 as f64
+        } else {
+            self.display_time.get()
         }
     }
 
@@ -144,7 +166,7 @@ impl Session {
     pub fn advance(self, time: f64) {
         let until = Time(time.max(0.0) as u64);
         let (mut happened, mut stopped_at) = (false, None);
-        let light = self.moment.with_untracked(|moment| moment.view.flights.len()) <= MAX_COPIED;
+        let light = self.moment.with_untracked(|moment| moment.view.flights.len()) <= CROWD;
         for count in 0.. {
             if !self.drive(|engine| engine.is_due(until)) {
                 break;
@@ -161,11 +183,12 @@ impl Session {
                 break;
             }
         }
-        if happened {
-            if !self.playing.get_untracked() {
-                self.drive(Engine::look_back);
-            }
-            self.publish();
+        let cursor = self.cursor_now();
+        let will_do = |shown: RwSignal<Moment>, each| shown.with_untracked(|it| it.will_do_at(cursor, each));
+        if happened && !self.playing.get_untracked() {
+            self.catch_up();
+        } else if happened && !will_do(self.moment, STAGE_AFTER) {
+            if will_do(self.calm_moment, PANES_AFTER) { self.write_moment() } else { self.publish() }
         }
         self.display_time.set(stopped_at.map_or(time, |at| at.0 as f64));
     }
@@ -193,7 +216,7 @@ impl Session {
     }
 
     fn cursor_now(self) -> u32 {
-        self.moment.with_untracked(|moment| moment.cursor)
+        self.engine.with_value(|engine| engine.timeline.as_ref().map_or(0, Timeline::cursor))
     }
 
     /// Changes the engine without telling anybody yet.
@@ -208,8 +231,13 @@ impl Session {
         self.display_time.set(time.0 as f64);
     }
 
-    /// Writes the moment: the only place that does.
+    /// Shows the moment in every pane.
     pub(super) fn publish(self) {
+        self.write_moment();
+        self.calm_moment.set(self.moment.get_untracked());
+    }
+
+    fn write_moment(self) {
         let (old, plain) = (self.moment.get_untracked(), !self.details.get_untracked());
         let new = self.engine.try_update_value(|engine| {
             let mut timeline = engine.timeline.take()?;
@@ -273,9 +301,7 @@ impl Engine {
         let before = copied.then(|| timeline.world().fork());
         let done = timeline.step().is_some();
         if done {
-            if let Some(before) = before {
-                self.before = Some(before);
-            }
+            self.before = before.or(self.before.take());
             self.record_loss();
         }
         done

@@ -235,7 +235,7 @@ impl Board {
 /// Where the present stands: on the axis of real time it glides, on another it is at the cursor's event.
 fn present(session: Session, story: Memo<Story>) -> f64 {
     story.with(|story| match story.axis() {
-        Axis::Time => session.display_time.get(),
+        Axis::Time => session.calm_time(),
         _ => story.trace.dot(session.cursor()).map_or(0.0, |dot| dot.at.0 as f64),
     })
 }

@@ -9,6 +9,7 @@ mod inks;
 mod label;
 mod paint;
 
+use faultline_model::sort_by_key;
 use leptos::html::{Canvas, Div};
 use leptos::prelude::*;
 use wasm_bindgen::JsCast;
@@ -16,7 +17,7 @@ use web_sys::CanvasRenderingContext2d;
 
 use super::StageContext;
 use super::geometry::Point;
-use crate::session::Target;
+use crate::session::{CROWD, Target};
 use course::{Course, courses, nearest};
 use inks::{Inks, Probes};
 use paint::{Look, looks};
@@ -80,9 +81,10 @@ impl Courses {
     fn refresh(self, stage: StageContext, anew: bool) {
         let revision = stage.session.moment().with_untracked(|moment| moment.revision);
         if anew || self.known.with_value(|(known, _)| *known != revision) {
-            let all = stage.session.moment().with_untracked(|moment| {
+            let mut all = stage.session.moment().with_untracked(|moment| {
                 stage.geometry.with_untracked(|geometry| courses(&moment.view.flights, geometry))
             });
+            sort_by_key(&mut all, |course| course.hue as u8);
             self.known.set_value((revision, all));
         }
     }
@@ -164,6 +166,7 @@ fn paint_what_moves(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<Ink
         let (trails, streams) = (session.still.get(), untrack(|| stage.streams()));
         inks.with(|inks| {
             courses.known.with_value(|(_, all)| match streams {
+                _ if all.len() > CROWD => paint::specks(&ctx, all, time, inks),
                 true => paint::drops(&ctx, all, time, inks, window),
                 false => paint::messages(&ctx, all, time, inks, window, trails),
             });

@@ -253,6 +253,19 @@ pub fn ties(ctx: &Context, all: &[Tie], geometry: &Geometry, inks: &Inks) {
     ctx.set_global_alpha(1.0);
 }
 
+/// So many messages that each is a speck. Without a graphics card a path through them all would take most of a frame.
+pub fn specks(ctx: &Context, all: &[Course], time: f64, inks: &Inks) {
+    for alike in all.chunk_by(|one, other| one.hue == other.hue) {
+        ctx.set_fill_style_str(inks.hue(alike[0].hue));
+        for course in alike {
+            // Beside each other, or they would be one line.
+            let (at, aside) = (course.at(time), f64::from(course.msg.0 % 7) - 3.0);
+            let (x, y) = (at.x - course.ahead.y * aside, at.y + course.ahead.x * aside);
+            ctx.fill_rect(x.round() - 1.0, y.round() - 1.0, 3.0, 3.0);
+        }
+    }
+}
+
 /// All messages in a stream of them: a dot each, hollow for an answer.
 pub fn drops(ctx: &Context, all: &[Course], time: f64, inks: &Inks, window: Window) {
     let mut kinds: SortedMap<(usize, bool), (Hue, Vec<Point>)> = SortedMap::new();
