@@ -18,7 +18,7 @@ test('two phones each add an egg in a tunnel, and the list says one', async ({ p
 });
 
 test('a history is put into an order by dragging', async ({ page, player }) => {
-  await player.openLesson('linearizability');
+  await player.openLesson('linearizability', '?step=2');
   const board = page.getByRole('region', { name: 'Line of time' });
   await expect(board).toContainText('Bo read 0:0, but Ana saved 1:0 before that.');
   const point = (await board.getByRole('slider', { name: 'Bo read 0:0' }).boundingBox())!;
@@ -31,7 +31,7 @@ test('a history is put into an order by dragging', async ({ page, player }) => {
 });
 
 test('where no order explains the answers, keys find none, and the page says why', async ({ page, player }) => {
-  await player.openLesson('linearizability', '?step=2');
+  await player.openLesson('linearizability', '?step=3');
   const board = page.getByRole('region', { name: 'Line of time' });
   const later = board.getByRole('slider', { name: 'Cleo read 0:0' });
   await later.press('ArrowLeft');
@@ -76,10 +76,10 @@ test('two dials are turned, each by itself, until the old answer is gone', async
 });
 
 test('a second run keeps its name to its end, and no longer', async ({ player }) => {
-  await player.openLesson('crdts', '?step=4');
-  await player.option('six apples').click();
+  await player.openLesson('load-balancing', '?step=3');
+  await player.option('About one second').click();
   await player.see();
-  await expect(player.stage).toContainText('Better phones send all their words');
+  await expect(player.stage).toContainText('Now the door looks at two');
   await player.go.click();
-  await expect(player.stage).not.toContainText('Better phones');
+  await expect(player.stage).not.toContainText('Now the door');
 });

@@ -35,13 +35,12 @@ test('a wiped board, a database that is woken up, three spares: one tap each, an
   await player.openLesson('nines-and-traces');
   for (const machine of ['Web', 'Prices', 'Cards']) await player.node(machine).click();
   await told();
-  await expect(player.stage.getByRole('figure')).toContainText(/On average \d\d hours/);
+  await expect(player.stage).toContainText(/closed [12]\d h/);
 });
 
-test('two runs that follow each other stay beside each other in the chart', async ({ page, player }) => {
-  await player.openLesson('load-balancing');
-  await page.keyboard.press('Shift+ArrowRight');
-  await player.option('It falls to a third').click();
+test('two runs that follow each other stay beside each other in the chart', async ({ player }) => {
+  await player.openLesson('load-balancing', '?step=3');
+  await player.option('About three seconds').click();
   await player.see();
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText(/Any till \d+(\.\d+)? s/);

@@ -229,7 +229,7 @@ impl Board {
                 <p class="order-key" aria-hidden="true"><span>"asks"</span><i></i><span>"gets the answer"</span><b>"time →"</b></p>
                 <div class="order-rows">
                     {rows}
-                    {one_key.then(|| view! { <b>"One copy shows"</b><div class="order-track order-one">{move || self.values()}</div> })}
+                    {one_key.then(|| view! { <b>"What is stored"</b><div class="order-track order-one">{move || self.values()}</div> })}
                 </div>
                 <p class="order-told" class:right=right>{move || self.told()}</p>
                 <button type="button" class="answer" class:right=settled disabled=right on:click=move |_| self.give_up()>

@@ -96,7 +96,8 @@ fn arrange(session: Session) {
             let pairs = servers.iter().flat_map(|one| servers.iter().map(move |other| (one, other)));
             let (equals, others): (Vec<_>, Vec<_>) =
                 pairs.filter(|(one, other)| one != other).partition(|(one, other)| role(one) == role(other));
-            !others.is_empty() && !equals.iter().any(|(one, other)| world.linked(**one, **other))
+            (!others.is_empty() || world.cast().len() > servers.len())
+                && !equals.iter().any(|(one, other)| world.linked(**one, **other))
         });
         (servers.len(), tiers.unwrap_or_default())
     });

@@ -14,7 +14,7 @@ use super::handle::Handle;
 use super::movement::draw;
 use super::node_label::{Block, Mark};
 use super::queue::{Wear, dots, is_low, shown};
-use super::shapes::outline;
+use super::shapes::{outline, workers};
 use super::words;
 use crate::checks::use_evidence;
 use crate::session::Target;
@@ -116,7 +116,7 @@ fn Body(view: Memo<Option<NodeView>>, radius: Memo<f64>) -> impl IntoView {
     }
 }
 
-/// What stands within: the id and the role.
+/// What stands within: the id, and the role or the workers.
 #[component]
 fn Inside(view: Memo<Option<NodeView>>, radius: Memo<f64>) -> impl IntoView {
     view! {
@@ -125,9 +125,11 @@ fn Inside(view: Memo<Option<NodeView>>, radius: Memo<f64>) -> impl IntoView {
             let r = radius.get();
             (r >= WORDS_FROM).then(|| {
                 let drop = if view.shape == Shape::Cylinder { 5 } else { 0 };
-                let role = words::role_within(&view).filter(|_| r >= ROLE_FROM);
+                let role = words::role_within(&view).filter(|role| r >= ROLE_FROM && !role.is_empty());
+                let workers = (view.workers > 1 && role.is_none()).then(|| workers(view.workers, r));
                 let size = format!("{:.1}px", words::name_size(&view.id, r));
                 view! {
+                    {workers.map(|(dots, width)| view! { <path class="workers" d=dots stroke-width=width/> })}
                     <text class="nm" y=drop + if role.is_some() { -2 } else { 5 } style:font-size=size>{view.id.clone()}</text>
                     {role.map(|role| view! { <text class="rl" y=drop + 14>{role}</text> })}
                 }
@@ -245,7 +247,7 @@ fn drawn(Block { at, mark }: Block) -> AnyView {
             view! {
                 <g class="queue">
                     {Wear::ALL.map(group).into_iter().collect_view()}
-                    {(more > 0).then(|| view! { <text class="note" x=middle.x y=at.bottom + 10.0>{format!("and {more} more")}</text> })}
+                    {(more > 0).then(|| view! { <text class="note" x=middle.x y=at.bottom + 12.0>{format!("and {more} more")}</text> })}
                 </g>
             }
             .into_any()

@@ -48,3 +48,33 @@ pub fn outline(shape: Shape, r: f64) -> String {
         }
     }
 }
+
+/// A dot for each of several workers within a node of that radius, above and below its name, and how thick they are.
+pub fn workers(count: u16, r: f64) -> (String, f64) {
+    let rows = (f64::from(count) / 7.0).sqrt().ceil();
+    let across = (f64::from(count) / rows / 2.0).ceil().max(2.0) as u16;
+    let step = (1.2 * r / f64::from(across)).min(0.4 * r / rows).min(0.3 * r);
+    let dot = |number: u16| {
+        let (row, column) = (number / across, number % across);
+        let in_row = (count - row * across).min(across);
+        let x = (f64::from(column) - f64::from(in_row - 1) / 2.0) * step;
+        let y = 0.3 * r + (f64::from(row / 2) + 0.5) * step;
+        format!("M{x:.1} {:.1}h0", if row % 2 == 0 { y } else { -y })
+    };
+    ((0..count).map(dot).collect(), 0.75 * step)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_worker_has_a_dot_within_the_node() {
+        for count in [2, 3, 8, 32, 128, 1_000] {
+            let (path, _) = workers(count, 50.0);
+            let dots: Vec<_> = path.split(['M', 'h']).filter_map(|dot| dot.split_once(' ')).collect();
+            assert_eq!(dots.len(), usize::from(count));
+            assert!(dots.iter().all(|(x, y)| f64::hypot(x.parse().unwrap(), y.parse().unwrap()) < 47.0));
+        }
+    }
+}

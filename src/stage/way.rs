@@ -26,7 +26,7 @@ impl Leg {
     /// from its sender, once it has left.
     fn next(last: Option<Leg>, flight: &FlightView, now: f64) -> Leg {
         let is_late =
-            |last: &Leg| last.sent_at == flight.sent_at && last.due < flight.due && last.from.0 <= now;
+            |last: &Leg| last.sent_at == flight.sent_at && last.due <= flight.due && last.from.0 <= now;
         let left = flight.queued_until.unwrap_or(flight.sent_at).0 as f64;
         let from = last.filter(is_late).map_or((left, 0.0), |last| (now, last.share(now)));
         Leg { sent_at: flight.sent_at, due: flight.due, from }
@@ -70,5 +70,15 @@ mod tests {
         let sent = Leg { sent_at: Time(0), due: Time(100), from: (0.0, 0.0) };
         let leg = Leg { due: Time(250), from: (50.0, sent.share(50.0)), ..sent };
         assert_eq!([50.0, 150.0, 250.0].map(|time| leg.share(time)), [0.5, 0.75, 1.0]);
+    }
+
+    #[test]
+    fn a_late_message_that_is_drawn_anew_stays_where_it_is() {
+        let scenario = faultline_sim::Scenario { protocol: "raft".into(), ..Default::default() };
+        let mut world = faultline_catalogue::build(&scenario).unwrap();
+        world.step();
+        let flight = FlightView { sent_at: Time(0), due: Time(250), ..world.view().flights.remove(0) };
+        let late = Leg { sent_at: Time(0), due: Time(250), from: (50.0, 0.5) };
+        assert_eq!(Leg::next(Some(late), &flight, 150.0).share(150.0), 0.75);
     }
 }

@@ -58,7 +58,7 @@ const FULLEST: Basis = Basis {
     mark: Mark::C,
     place: "simulated",
 };
-const TAKES: Basis = Basis { oracle: "Q7", tolerance: Tolerance::Within(0.6), ..FULLEST };
+const TAKES: Basis = Basis { oracle: "Q7", tolerance: Tolerance::Within(0.3), ..FULLEST };
 
 fn trial(trial: &Trial<'_>) -> Vec<f64> {
     let (choice, servers) = ARMS[trial.arm];
@@ -71,17 +71,19 @@ fn trial(trial: &Trial<'_>) -> Vec<f64> {
         let asked = (1..=servers).map(|server| count(world.as_ref(), "C1", &format!("behind.{server}.open")));
         return vec![asked.fold(0.0, f64::max)];
     }
-    // Nine requests a millisecond, for 100 servers of 10 ms each; measured for three seconds after two.
+    // Nine requests a millisecond, for 100 servers of 10 ms each. Queues that nobody looks at swing slowly:
+    // they take longer to settle, and to be measured.
+    let (from, until) = if choice == "random" { (6, 18) } else { (1, 4) };
     let knobs = [
         ("choice", choice),
         ("every", "exponential 111us"),
-        ("work", "exponential 10ms"),
+        ("work", "exponential 9990us"),
         ("latency", "constant 0ms"),
     ];
     let mut world = trial.world("service", servers, &knobs);
-    run_to(world.as_mut(), Time::ZERO + Span::secs(2));
+    run_to(world.as_mut(), Time::ZERO + Span::secs(from));
     let (took, answered) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
-    run_to(world.as_mut(), Time::ZERO + Span::secs(5));
+    run_to(world.as_mut(), Time::ZERO + Span::secs(until));
     let (all, in_all) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
-    vec![(all - took) / (in_all - answered) / 10.0]
+    vec![(all - took) / (in_all - answered) / 9.99]
 }

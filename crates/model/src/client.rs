@@ -57,6 +57,11 @@ impl<Op: Display> Calls<Op> {
 }
 
 impl<Op> Calls<Op> {
+    /// Whether that operation has neither been answered nor given up.
+    pub fn awaits(&self, id: OpId) -> bool {
+        self.0.iter().any(|call| call.id == id)
+    }
+
     /// The client is given an operation and asks the system to do it: `send` chooses the receiver and the
     /// message.
     pub fn ask<P: Protocol<Op = Op>>(

@@ -172,6 +172,12 @@ impl<P: Protocol> Property<P> {
         Property::new(Scope::Always, id, sentence, source, check)
     }
 
+    /// That reads and writes look as if there were one copy; `check` is mostly [`nothing_older`].
+    pub fn linearizable(source: &'static str, check: fn(&GlobalState<'_, P>) -> Verdict) -> Property<P> {
+        let sentence = "A read returns nothing older than what somebody had before it began";
+        Property::always("linearizable", sentence, source, check).is("K1")
+    }
+
     /// What must come true in every run that is fair and long enough.
     pub fn eventually(
         id: &'static str,

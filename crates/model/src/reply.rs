@@ -6,7 +6,7 @@ use std::str::FromStr;
 
 use serde::Serialize;
 
-use crate::{Data, OpForm, Operation, Renamed, Renaming, StableHasher, Word};
+use crate::{Data, Hue, MessageLabel, OpForm, Operation, Renamed, Renaming, StableHasher, Word};
 
 /// The answer to a client's operation.
 pub trait Reply: Data + Display {
@@ -74,6 +74,21 @@ impl Version {
     /// Says that a version has been written.
     pub fn written(number: u64) -> Version {
         Version::new(number, "ok".into())
+    }
+
+    fn is_written(&self) -> bool {
+        &*self.value == "ok"
+    }
+
+    /// What its client hears: the value that was read, or "saved".
+    pub fn told(&self) -> Word {
+        if self.is_written() { "saved".into() } else { self.value.clone() }
+    }
+
+    /// What stands on the message that brings it to a client.
+    pub fn label(&self) -> MessageLabel {
+        let (verb, text) = if self.is_written() { ("saved", "") } else { ("answer", &*self.value) };
+        MessageLabel::new(verb, text, Hue::Green).reply()
     }
 }
 

@@ -4,6 +4,10 @@
 //! closed follows from how seldom machines fail, how soon they are repaired, and how many there are (Gray and Siewiorek,
 //! *High-Availability Computer Systems*, IEEE Computer 24(9), 1991). Spares help as far as machines fail by themselves:
 //! what takes all of a service's machines at once, such as the power of their room, they do not help against.
+//!
+//! A service that had no machine left does again what it has done since its last checkpoint. The least time is lost with
+//! one every √(2 × its cost × time to failure) (Young, *A First Order Approximation to the Optimum Checkpoint Interval*,
+//! CACM 17(9), 1974).
 
 use faultline_model::{Chance, Purpose, prelude::*};
 
@@ -19,6 +23,9 @@ rules! {
     COUNT = "count", "counts how long it has been closed", "Gray and Siewiorek 1991";
     COUNT_ANEW = "count-anew", "gives away a spare machine, and counts from the beginning", "by hand";
     STAY = "stay", "hears of a service, and stays as it is", "Gray and Siewiorek 1991";
+    CHECKPOINT = "checkpoint", "stands still to write a checkpoint", "Young 1974";
+    SAVED = "saved", "has written its checkpoint, and goes on", "Young 1974";
+    UNPLUG = "unplug", "loses the machines on plug A", "by hand";
 }
 
 params! {
@@ -33,6 +40,12 @@ params! {
         "time-to-repair" time_to_repair: Latency = Latency::Constant(Span::millis(605_405)), KnobKind::Latency;
         /// How many of all failures take all machines of a service.
         "together" together: Chance = Chance(0), KnobKind::Chance;
+        /// Which service has all its machines on plug A, where the others have every second one on plug B; 0 is none.
+        "one-plug" one_plug: u64 = 0, KnobKind::count(0, 1_000);
+        /// How long a service works between two checkpoints; 0 is a service with nothing to lose.
+        "checkpoint-every" checkpoint_every: Span = Span::ZERO, KnobKind::span(Span::ZERO, YEAR);
+        /// How long it stands still for each.
+        "checkpoint-takes" checkpoint_takes: Span = Span::secs(300), KnobKind::span(Span::secs(1), WEEK);
     }
 }
 
@@ -47,6 +60,7 @@ const TOGETHER: Purpose = Purpose::new("failure of all machines");
 operations! {
     pub enum Op for "service" {
         Add = "add", "add", "Add a spare machine";
+        Unplug = "unplug", "unplug", "Pull plug A";
     }
 }
 
@@ -66,9 +80,11 @@ pub enum Timer {
     Fail(u64),
     Repair(u64),
     Week,
+    Checkpoint,
+    Saved,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Service {
     /// Of each machine whether it works.
@@ -78,6 +94,13 @@ pub struct Service {
     /// Since when none works, and how long that was the case before.
     pub since: Option<Time>,
     pub down: Span,
+    /// When it got its last machine, and how long it has been down in a year since, on average.
+    pub counts_from: Time,
+    pub in_a_year: Option<Span>,
+    pub one_plug: bool,
+    /// Whether it is writing a checkpoint, and when it finished the last one.
+    pub saving: bool,
+    pub saved_at: Time,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
@@ -105,11 +128,16 @@ type Ctx<'a> = Cx<'a, Availability>;
 
 impl Service {
     fn works(&self) -> bool {
-        self.machines.contains(&true)
+        self.machines.contains(&true) && !self.saving
+    }
+
+    fn is_on_plug_a(&self, machine: u64) -> bool {
+        self.one_plug || machine.is_multiple_of(2)
     }
 
     fn add(&mut self, cx: &mut Ctx<'_>) {
         self.machines.push(true);
+        (self.counts_from, self.down, self.in_a_year) = (cx.now(), Span::ZERO, None);
         self.will_fail(self.machines.len() as u64 - 1, cx);
     }
 
@@ -123,15 +151,36 @@ impl Service {
     fn fail(&mut self, machine: u64, cx: &mut Ctx<'_>) {
         let all = cx.params().together > Chance(0)
             && cx.pick(TOGETHER, 1, 1_000_000) <= u64::from(cx.params().together.0);
-        for number in 0..self.machines.len() as u64 {
-            if (all || number == machine) && std::mem::take(&mut self.machines[number as usize]) {
-                let ordinal = !(number << 32 | self.failures);
-                let after = cx.params().time_to_repair.draw(&mut cx.draw(FAILURE, ordinal));
-                cx.disarm(Timer::Fail(number));
-                cx.arm(Timer::Repair(number), after);
-            }
-        }
+        self.stop(|_, number| all || number == machine, cx);
         cx.because(if all { ALL_FAIL } else { FAIL });
+    }
+
+    /// The machines that are hit stop until they are repaired; the last ones, until they have also redone what is lost.
+    fn stop(&mut self, is_hit: impl Fn(&Service, u64) -> bool, cx: &mut Ctx<'_>) {
+        let running = (0..self.machines.len() as u64).filter(|&number| self.machines[number as usize]);
+        let (hit, left): (Vec<u64>, Vec<u64>) = running.partition(|&number| is_hit(self, number));
+        let mut redo = Span::ZERO;
+        if left.is_empty() {
+            redo = cx.now().since(self.saved_at).min(cx.params().checkpoint_every);
+            self.saving = false;
+            cx.disarm(Timer::Checkpoint);
+            cx.disarm(Timer::Saved);
+        }
+        for number in hit {
+            self.machines[number as usize] = false;
+            let ordinal = !(number << 32 | self.failures);
+            let repair = cx.params().time_to_repair.draw(&mut cx.draw(FAILURE, ordinal));
+            cx.disarm(Timer::Fail(number));
+            cx.arm(Timer::Repair(number), repair + redo);
+        }
+    }
+
+    /// What it does from now on is lost with its last machine, until the next checkpoint.
+    fn go_on(&mut self, cx: &mut Ctx<'_>) {
+        self.saved_at = cx.now();
+        if cx.params().checkpoint_every > Span::ZERO {
+            cx.arm(Timer::Checkpoint, cx.params().checkpoint_every);
+        }
     }
 
     /// Tells the site when it has begun or ceased to work.
@@ -141,7 +190,8 @@ impl Service {
             return;
         }
         if let Some(since) = self.since.take() {
-            self.down = self.down + cx.now().since(since);
+            self.down = self.down + cx.now().since(since.max(self.counts_from));
+            self.go_on(cx);
         }
         self.since = (!works).then(|| cx.now());
         let site = cx.cast().the("site");
@@ -175,8 +225,7 @@ impl Site {
         cx.because(COUNT);
         self.weeks += 1;
         let now = self.since.map_or(Span::ZERO, |since| cx.now().since(since));
-        let closed = u128::from((self.closed + now).0) * u128::from(YEAR.0);
-        self.in_a_year = Span((closed / u128::from(WEEK.times(self.weeks).0)) as u64);
+        self.in_a_year = yearly(self.closed + now, WEEK.times(self.weeks));
         cx.measure("closed in a year, µs", self.in_a_year.0 as i64);
         cx.arm(Timer::Week, WEEK);
     }
@@ -191,6 +240,11 @@ impl Site {
         (self.closed, self.weeks) = (Span::ZERO, 0);
         cx.arm(Timer::Week, WEEK);
     }
+}
+
+/// How much of a year that part of so long a time is.
+fn yearly(part: Span, of: Span) -> Span {
+    Span((u128::from(part.0) * u128::from(YEAR.0) / u128::from(of.0)) as u64)
 }
 
 /// A length of time as people say it, where it may be hours or minutes.
@@ -235,7 +289,10 @@ impl Protocol for Availability {
             let spares = cx.params().spares;
             return Availability::Site(Site { spares, ..Site::default() });
         }
-        let mut service = Service { machines: vec![], failures: 0, since: None, down: Span::ZERO };
+        let one_plug =
+            (1..).zip(cx.cast().of_role("service")).any(|it| it == (cx.params().one_plug, cx.me()));
+        let mut service = Service { one_plug, ..Service::default() };
+        service.go_on(cx);
         (0..cx.params().machines).for_each(|_| service.add(cx));
         Availability::Service(service)
     }
@@ -265,19 +322,37 @@ impl Protocol for Availability {
                         service.machines[machine as usize] = true;
                         service.will_fail(machine, cx);
                     }
+                    Timer::Checkpoint => {
+                        cx.because(CHECKPOINT);
+                        service.saving = true;
+                        cx.arm(Timer::Saved, cx.params().checkpoint_takes);
+                    }
+                    Timer::Saved => {
+                        cx.because(SAVED);
+                        service.saving = false;
+                    }
                     Timer::Week => {}
                 }
                 service.tell(worked, cx);
+                let counted = cx.now().since(service.counts_from);
+                service.in_a_year = (counted >= WEEK).then(|| yearly(service.down, counted));
             }
         }
     }
 
-    fn on_request(&mut self, id: OpId, _: Op, cx: &mut Ctx<'_>) {
+    fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
+        if let (Availability::Service(service), Op::Unplug) = (self, op) {
+            let worked = service.works();
+            cx.because(UNPLUG);
+            service.stop(Service::is_on_plug_a, cx);
+            service.tell(worked, cx);
+            return cx.reply(id, Answer::Done("pulled".into()));
+        }
         cx.send_by(ASK, cx.cast().the("site"), Msg::Ask);
         cx.reply(id, Answer::Done("asked".into()));
     }
 
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
         match self {
             Availability::Site(site) => {
                 let (role, hue) =
@@ -287,17 +362,21 @@ impl Protocol for Availability {
                     .cell_if(site.weeks > 0, "closed in a year", length(site.in_a_year))
             }
             Availability::Service(service) => {
-                let (role, hue) = if service.works() { ("works", Hue::Sky) } else { ("failed", Hue::Red) };
-                let machine = |works: &bool| {
-                    if *works {
-                        Card::new("runs").hue(Hue::Green).firm(true)
-                    } else {
-                        Card::new("off").hue(Hue::Red)
-                    }
+                let (role, hue) = match service.works() {
+                    true => ("works", Hue::Sky),
+                    false if service.saving => ("saves", Hue::Amber),
+                    false => ("failed", Hue::Red),
+                };
+                let machine = |(number, &runs): (u64, &bool)| {
+                    let plug = if service.is_on_plug_a(number) { "A" } else { "B" };
+                    let (state, hue) = if runs { ("on", Hue::Green) } else { ("off", Hue::Red) };
+                    let card =
+                        if knobs.one_plug > 0 { Card::new(plug).struck(!runs) } else { Card::new(state) };
+                    card.hue(hue).firm(runs)
                 };
                 NodeSummary::new(role, Shape::Circle, hue)
-                    .cells([Cell::row("machines", service.machines.iter().map(machine))])
-                    .cell("down", length(service.down))
+                    .cells([Cell::row("machines", (0..).zip(&service.machines).map(machine))])
+                    .cells(service.in_a_year.map(|down| Cell::new("down in a year", length(down))))
             }
         }
     }

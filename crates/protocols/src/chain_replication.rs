@@ -9,6 +9,8 @@
 
 use faultline_model::prelude::*;
 
+use crate::register::heard;
+
 rules! {
     clients "Chain Replication §2";
     PASS_ON = "pass-on", "notes the update in its order and passes it on", "Chain Replication §3.1";
@@ -100,15 +102,7 @@ pub struct Server {
 pub enum Node {
     Master { chain: Vec<NodeId> },
     Server(Server),
-    Client(Client),
-}
-
-#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Client {
-    pub calls: Calls<Op>,
-    pub chain: Vec<NodeId>,
-    /// What it was told last.
-    pub got: Option<Word>,
+    Client { calls: Calls<Op>, chain: Vec<NodeId>, told: Option<Word> },
 }
 
 type Ctx<'a> = Cx<'a, Node>;
@@ -146,19 +140,15 @@ impl Server {
     }
 
     fn on_update(&mut self, number: u64, update: Update, cx: &mut Ctx<'_>) {
-        let next = self.last() + 1;
-        if number > next {
+        let rule = if number > self.last() { PASS_ON } else { KNOWN };
+        if number > self.last() + 1 {
             return cx.because(LATE);
         }
-        if number == next {
+        if number > self.last() {
             self.history.push(update);
         }
         self.pass_on(number, cx);
-        cx.because(match self.successor {
-            None => COMMIT,
-            Some(_) if number == next => PASS_ON,
-            Some(_) => KNOWN,
-        });
+        cx.because(if self.successor.is_none() { COMMIT } else { rule });
     }
 
     /// Sends an update to the successor; the tail answers it instead.
@@ -203,6 +193,25 @@ impl Server {
             cx.because(RESEND);
         }
     }
+
+    fn summary(&self) -> NodeSummary {
+        let role = match self {
+            Server { tail: None, .. } => "removed",
+            Server { successor: None, .. } => "tail",
+            Server { predecessor: None, .. } => "head",
+            _ => "middle",
+        };
+        // A clean version replaces those before it, so that no read can return them any more.
+        let counts = |&(number, update): &(u64, &Update)| {
+            number > self.clean || self.version(&update.key, self.clean).number == number
+        };
+        let cards = (1..).zip(&self.history).filter(counts).map(|(number, update)| {
+            let key = if self.history.iter().all(|it| it.key == update.key) { "" } else { &*update.key };
+            Card::value(&update.value).tag(key).firm(number <= self.clean)
+        });
+        let summary = NodeSummary::new(role, Shape::Cylinder, Hue::Teal).tie("next", self.successor);
+        summary.cells([Cell::row("has", cards)])
+    }
 }
 
 impl Protocol for Node {
@@ -227,11 +236,8 @@ impl Protocol for Node {
     const SEARCH: SearchHints<Node> = SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        let cast = if knobs.silence == Span::ZERO {
-            Cast::default()
-        } else {
-            Cast::default().one("Master", "master")
-        };
+        let cast = Cast::default();
+        let cast = if knobs.silence == Span::ZERO { cast } else { cast.one("Master", "master") };
         cast.many("S", servers, "server").clients("C", knobs.clients as usize)
     }
 
@@ -246,7 +252,7 @@ impl Protocol for Node {
     fn boot(new: Option<bool>, cx: &mut Ctx<'_>) -> Node {
         let chain: Vec<NodeId> = cx.cast().of_role("server").collect();
         match cx.role() {
-            "client" => Node::Client(Client { chain, ..Client::default() }),
+            "client" => Node::Client { calls: Calls::default(), chain, told: None },
             "master" => {
                 chain.iter().for_each(|&node| cx.arm(Timer::Silent(node), cx.params().silence));
                 cx.arm(Timer::Ping, Span(cx.params().silence.0 / 3));
@@ -267,16 +273,15 @@ impl Protocol for Node {
                 cx.because(ALIVE);
                 cx.arm(Timer::Silent(from), cx.params().silence);
             }
-            (Node::Client(client), Msg::Answer(op, found)) => {
-                if client.calls.0.iter().any(|call| call.id == op) {
-                    let saved = found == Version::written(found.number);
-                    client.got = Some(if saved { "saved".into() } else { found.value.clone() });
+            (Node::Client { calls, told, .. }, Msg::Answer(op, found)) => {
+                if calls.awaits(op) {
+                    *told = Some(found.told());
                 }
-                client.calls.answered(op, found, &ASKING, cx);
+                calls.answered(op, found, &ASKING, cx);
             }
-            (Node::Client(client), Msg::Chain(now)) => {
+            (Node::Client { chain, .. }, Msg::Chain(now)) => {
                 cx.because(LEARN);
-                client.chain = now;
+                *chain = now;
             }
             (Node::Server(server), msg) if server.tail.is_some() => match msg {
                 Msg::Write(update) if server.predecessor.is_none() => server.on_write(update, cx),
@@ -310,7 +315,7 @@ impl Protocol for Node {
                 chain.retain(|&node| node != gone);
                 cx.tell_everybody(&Msg::Chain(chain.clone()));
             }
-            (Node::Client(Client { calls, chain, .. }), Timer::Patience(op)) => {
+            (Node::Client { calls, chain, .. }, Timer::Patience(op)) => {
                 calls.impatient(op, &ASKING, cx, |call, cx| ask(chain, call, cx));
             }
             _ => cx.because(LATE),
@@ -318,42 +323,19 @@ impl Protocol for Node {
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        if let Node::Client(Client { calls, chain, got }) = self {
-            *got = None;
-            calls.ask((id, op), &ASKING, cx, |call, cx| ask(chain, call, cx));
-        }
+        let Node::Client { calls, chain, told } = self else { return };
+        *told = None;
+        calls.ask((id, op), &ASKING, cx, |call, cx| ask(chain, call, cx));
     }
 
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
-        let server = match self {
+        match self {
             Node::Master { chain } => {
-                let master = NodeSummary::new("master", Shape::Ringed, Hue::Amber);
-                return master.cell("chain", cast.names(chain));
+                NodeSummary::new("master", Shape::Ringed, Hue::Amber).cell("chain", cast.names(chain))
             }
-            Node::Client(Client { calls, got, .. }) => {
-                return calls
-                    .summary()
-                    .arc("patience")
-                    .cells(got.iter().map(|it| Cell::row("got", [Card::value(it)])));
-            }
-            Node::Server(server) => server,
-        };
-        let role = match server {
-            Server { tail: None, .. } => "removed",
-            Server { successor: None, .. } => "tail",
-            Server { predecessor: None, .. } => "head",
-            _ => "middle",
-        };
-        // A clean version replaces those before it, so that no read can return them any more.
-        let counts = |&(number, update): &(u64, &Update)| {
-            number > server.clean || server.version(&update.key, server.clean).number == number
-        };
-        let cards = (1..).zip(&server.history).filter(counts).map(|(number, update)| {
-            let key = if server.history.iter().all(|it| it.key == update.key) { "" } else { &*update.key };
-            Card::value(&update.value).tag(key).firm(number <= server.clean)
-        });
-        let summary = NodeSummary::new(role, Shape::Cylinder, Hue::Teal).tie("next", server.successor);
-        summary.cells([Cell::row("has", cards)])
+            Node::Client { calls, told, .. } => calls.summary().arc("patience").cells(heard(told.as_ref())),
+            Node::Server(server) => server.summary(),
+        }
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
@@ -365,10 +347,7 @@ impl Protocol for Node {
             Msg::Ack(number) => MessageLabel::new("the tail has", number, Hue::Green).reply(),
             Msg::WhichVersion(_, _, key) => MessageLabel::new("which version?", key, Hue::Violet),
             Msg::ThisVersion(.., number) => MessageLabel::new("up to", number, Hue::Violet).reply(),
-            Msg::Answer(_, found) if *found == Version::written(found.number) => {
-                MessageLabel::new("saved", "", Hue::Green).reply()
-            }
-            Msg::Answer(_, found) => MessageLabel::new("answer", found, Hue::Green).reply(),
+            Msg::Answer(_, found) => found.label(),
             Msg::Ping => MessageLabel::new("ping", "", Hue::Grey),
             Msg::Pong => MessageLabel::new("pong", "", Hue::Grey).reply(),
             Msg::Chain(chain) => MessageLabel::new("chain", cast.names(chain), Hue::Amber),
@@ -376,34 +355,24 @@ impl Protocol for Node {
     }
 
     fn properties() -> Vec<Property<Node>> {
+        let sentence = "A server has no update that its predecessor lacks";
+        let source = "Chain Replication §3.1, Update Propagation Invariant";
         vec![
-            Property::always(
-                "linearizable",
-                "A read returns nothing older than what somebody had before it began",
-                "Chain Replication §2; CRAQ §2.3",
-                |global| nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone()),
-            )
-            .is("K1"),
-            Property::always(
-                "update-propagation",
-                "A server has no update that its predecessor lacks",
-                "Chain Replication §3.1, Update Propagation Invariant",
-                propagation,
-            )
-            .is("K9"),
+            Property::linearizable("Chain Replication §2; CRAQ §2.3", |global| {
+                nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
+            }),
+            Property::always("update-propagation", sentence, source, propagation).is("K9"),
         ]
     }
 }
 
 fn propagation(global: &GlobalState<'_, Node>) -> Verdict {
-    let up = global.up();
-    let all = up.filter_map(|(id, node)| if let Node::Server(it) = node { Some((id, it)) } else { None });
-    let servers: Vec<(NodeId, &Server)> = all.collect();
-    for (id, server) in &servers {
-        let next = servers.iter().find(|(next, _)| server.successor == Some(*next));
-        if let Some((next, _)) = next.filter(|(_, next)| !server.history.starts_with(&next.history)) {
-            let (ahead, behind) = (global.name(*next), global.name(*id));
-            return broken(format!("{ahead} has an update that {behind} lacks"), &[*next, *id]);
+    for (id, node) in global.up() {
+        let Node::Server(Server { successor: Some(next), history, .. }) = node else { continue };
+        let (Node::Server(successor), true) = (global.node)(*next) else { continue };
+        if !history.starts_with(&successor.history) {
+            let (ahead, behind) = (global.name(*next), global.name(id));
+            return broken(format!("{ahead} has an update that {behind} lacks"), &[*next, id]);
         }
     }
     Ok(())

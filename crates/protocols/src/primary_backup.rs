@@ -301,9 +301,8 @@ impl Client {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Answer(id, found) => {
-                if self.calls.0.iter().any(|call| call.id == id) {
-                    let saved = found == Version::written(found.number);
-                    self.told = Some(if saved { "saved".into() } else { found.value.clone() });
+                if self.calls.awaits(id) {
+                    self.told = Some(found.told());
                 }
                 self.calls.answered(id, found, &ASKING, cx);
             }
@@ -437,10 +436,7 @@ impl Protocol for PrimaryBackup {
         };
         match msg {
             Msg::Request(_, op) => entry("write", op),
-            Msg::Answer(_, found) if *found == Version::written(found.number) => {
-                MessageLabel::new("saved", "", Hue::Green).reply()
-            }
-            Msg::Answer(_, found) => MessageLabel::new("answer", found, Hue::Green).reply(),
+            Msg::Answer(_, found) => found.label(),
             Msg::Log(_, logged) => entry("log write", &logged.op),
             Msg::Ack(number) => MessageLabel::new("has", number, Hue::Green).reply(),
             Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Grey),
@@ -473,13 +469,9 @@ impl Protocol for PrimaryBackup {
                 },
             )
             .is("K6"),
-            Property::always(
-                "linearizable",
-                "A read returns nothing older than what somebody had before it began",
-                "Herlihy & Wing 1990 §2",
-                |global| nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone()),
-            )
-            .is("K1"),
+            Property::linearizable("Herlihy & Wing 1990 §2", |global| {
+                nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
+            }),
         ]
     }
 }

@@ -413,10 +413,7 @@ impl Protocol for ReplicaLag {
         match msg {
             Msg::Write(write) => MessageLabel::new("write", set(write), Hue::Amber),
             Msg::Read(_, _, key, _) => MessageLabel::new("read", key, Hue::Sky),
-            Msg::Answer(_, found) if *found == Version::written(found.number) => {
-                MessageLabel::new("saved", "", Hue::Green).reply()
-            }
-            Msg::Answer(_, found) => MessageLabel::new("answer", found, Hue::Green).reply(),
+            Msg::Answer(_, found) => found.label(),
             Msg::Copy(_, write) => MessageLabel::new("copy", set(write), Hue::Teal),
             Msg::Has(number) => MessageLabel::new("has", number, Hue::Green).reply(),
             Msg::Promote(_) => MessageLabel::new("be the primary", "", Hue::Rose),

@@ -12,6 +12,8 @@
 
 use faultline_model::{Chance, Inbox, Purpose, QueueOrder, prelude::*};
 
+use crate::shown::Shown;
+
 rules! {
     ARRIVE = "arrive", "has a request, and asks", "Kleinrock 1975, ch. 1";
     SERVE = "serve", "works on the request, and answers", "Kleinrock 1975, ch. 1";
@@ -39,6 +41,8 @@ rules! {
     FORGET = "forget", "throws all copies away", "by hand";
     BREAKER_OPEN = "breaker-open", "has failed so often in a row that it refuses without asking", "Nygard 2007, §5.2";
     NO_SESSION = "no-session", "does not know this user, who has to begin anew", "Tanenbaum and van Steen, §3.4";
+    CALL_OFF = "call-off", "hears that one has begun, so that no other needs to", "Tail at Scale, tied requests";
+    CALLED_OFF = "called-off", "will not work on what another has begun", "Tail at Scale, tied requests";
 }
 
 choice! {
@@ -153,6 +157,8 @@ params! {
         "jitter" jitter: Jitter = Jitter::None, KnobKind::Choice { options: Jitter::WORDS };
         /// After what time another server is asked, too; 0 is never.
         "hedge-after" hedge_after: Span = Span::ZERO, OR_NONE;
+        /// Whether a request that waits at two servers is called off at one as soon as the other begins it.
+        "tied" tied: bool = false, KnobKind::Flag;
         ["Failures"]
         /// How long a server or a database works before it fails by itself, on average; 0 is for ever.
         "time-to-failure" time_to_failure: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(100_000_000));
@@ -211,12 +217,16 @@ pub struct Request {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Request(Request),
-    /// To the request of that number: whether it has been done, or refused.
-    Answer(u64, bool),
+    /// To the request of that number: whether it has been done, or refused; and whether its time is over.
+    Answer(u64, bool, Shown<bool>),
     /// To the request of that number: the version of the row that it wants to change.
     Version(u64, u64),
     /// What comes next shall go to the sender.
     Next,
+    /// Work on the request of that number begins.
+    Begun(u64),
+    /// The request of that number is not needed any more.
+    Cancel(u64),
 }
 
 /// Timers of requests bear their numbers.
@@ -237,8 +247,8 @@ pub enum Asker {
     Client,
     /// Whoever asked by hand, if it was he.
     Hand(OpId),
-    /// A node of the tier in front, and its number there.
-    Node(NodeId, u64),
+    /// A node of the tier in front, its number there, and when it gives up.
+    Node(NodeId, u64, Shown<Option<Time>>),
 }
 
 /// A request that has been taken and needs answers from the next tier.
@@ -307,6 +317,10 @@ pub struct Service {
     pub waiting: u64,
     /// The place in the next tier of whoever had the last request, or took the word.
     pub turn: u64,
+    /// The place of the other one of the last two that were compared.
+    pub passed_over: Option<u64>,
+    /// The waiting requests that were called off: by whom, and their numbers there.
+    pub cancelled: SortedSet<(NodeId, u64)>,
     /// What may still be spent on retries, in millionths of one.
     pub budget: u64,
     pub failing: bool,
@@ -418,7 +432,9 @@ impl Service {
             Choice::Two => {
                 let one = cx.pick(CHOICE, 0, last);
                 let other = (one + cx.pick(CHOICE, 1, last)) % (last + 1);
-                if open(other) < open(one) { other } else { one }
+                let (better, worse) = if open(other) < open(one) { (other, one) } else { (one, other) };
+                self.passed_over = Some(worse);
+                better
             }
             Choice::Fewest => (0..=last).min_by_key(|&of| open(of)).unwrap_or_default(),
             Choice::Hand => self.turn,
@@ -526,6 +542,18 @@ impl Service {
         }
     }
 
+    /// Of two that both begin, the one that is heard first goes on: so they are never both called off.
+    fn on_begun(&mut self, number: u64, cx: &mut Ctx<'_>) {
+        let Some(call) = self.calls.get(&number) else { return cx.because(LATE) };
+        cx.because(CALL_OFF);
+        cx.disarm(Timer::Hedge(number));
+        if let Some(twin) = call.twin
+            && let Some(other) = self.close(twin, cx)
+        {
+            cx.send(self.behind[other.of as usize].node, Msg::Cancel(twin));
+        }
+    }
+
     /// A part of a job is done or given up. With the last one everybody who waits for it is answered.
     fn finish(&mut self, number: u64, done: bool, cx: &mut Ctx<'_>) {
         cx.because(PART);
@@ -554,8 +582,9 @@ impl Service {
         } else {
             self.failed += 1;
         }
-        if let Asker::Node(node, number) = asker {
-            return cx.send(node, Msg::Answer(number, done));
+        if let Asker::Node(node, number, Shown(until)) = asker {
+            let late = until.is_some_and(|until| until < cx.now());
+            return cx.send(node, Msg::Answer(number, done, Shown(late)));
         }
         self.in_time += u64::from(done && took <= cx.params().promise);
         self.in_time_per_mille = 1_000 * self.in_time / (self.answered + self.failed);
@@ -571,7 +600,10 @@ impl Service {
 
     /// A server, a cache or a database takes a request.
     fn take(&mut self, from: NodeId, request: Request, cx: &mut Ctx<'_>) {
-        let asker = Asker::Node(from, request.number);
+        if self.cancelled.remove(&(from, request.number)) {
+            return cx.because(CALLED_OFF);
+        }
+        let asker = Asker::Node(from, request.number, Shown(request.until));
         let changes = cx.params().one_row && cx.role() == "database" && !self.failing;
         if changes && request.seen.is_none() {
             return cx.send_by(READ, from, Msg::Version(request.number, self.version));
@@ -589,7 +621,7 @@ impl Service {
         if self.failing {
             self.failed += 1;
             let why = if full { OVERWHELMED } else { REFUSE };
-            return cx.send_by(why, from, Msg::Answer(request.number, false));
+            return cx.send_by(why, from, Msg::Answer(request.number, false, Shown(false)));
         }
         if cx.params().drop_late && request.until.is_some_and(|until| until < cx.now()) {
             self.failed += 1;
@@ -597,7 +629,7 @@ impl Service {
         }
         if changes && request.seen != Some(self.version) {
             self.failed += 1;
-            return cx.send_by(OUTDATED, from, Msg::Answer(request.number, false));
+            return cx.send_by(OUTDATED, from, Msg::Answer(request.number, false, Shown(false)));
         }
         self.version += u64::from(changes);
         if cx.role() == "cache" && self.is_kept(asker, request.key, cx) {
@@ -606,7 +638,12 @@ impl Service {
         match cx.role() {
             "balancer" | "cache" => {}
             "database" => cx.work(request.work),
-            _ => self.work(request.work, cx),
+            _ => {
+                if cx.params().tied {
+                    cx.send(from, Msg::Begun(request.number));
+                }
+                self.work(request.work, cx);
+            }
         }
         cx.because(if self.behind.is_empty() { SERVE } else { PASS_ON });
         if cx.params().sessions && cx.role() == "server" && self.sessions.insert(request.key) {
@@ -776,7 +813,7 @@ impl Protocol for Service {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Request(request) => self.take(from, request, cx),
-            Msg::Answer(number, done) => self.on_answer(number, done, cx),
+            Msg::Answer(number, done, _) => self.on_answer(number, done, cx),
             Msg::Version(number, version) => match self.calls.get(&number) {
                 Some(call) => {
                     cx.because(CHANGE);
@@ -784,6 +821,16 @@ impl Protocol for Service {
                 }
                 None => cx.because(LATE),
             },
+            Msg::Begun(number) => self.on_begun(number, cx),
+            // Whatever has been called off so far is over.
+            Msg::Cancel(_) if cx.waiting() == 0 => {
+                cx.because(LATE);
+                self.cancelled = SortedSet::default();
+            }
+            Msg::Cancel(number) => {
+                cx.because(CALLED_OFF);
+                self.cancelled.insert((from, number));
+            }
             Msg::Next => {
                 cx.because(CHOSEN);
                 let place = self.behind.iter().position(|next| next.node == from);
@@ -870,10 +917,13 @@ impl Protocol for Service {
             "cache" => summary.cells([waiting]).cell("copies", self.copies.len()),
             _ => summary.cells([Cell::queue("queue")]),
         };
-        let next = self
-            .behind
-            .get(self.turn as usize)
-            .filter(|_| knobs.choice == Choice::Hand && self.behind.len() > 1);
+        let node = |place: u64| self.behind.get(place as usize).map(|next| next.node);
+        let summary = match (self.passed_over, self.behind.len()) {
+            (_, 2..) if knobs.choice == Choice::Hand => summary.tie("next", node(self.turn)),
+            // Among more, arrows would only flicker.
+            (Some(other), ..=4) => summary.tie("this one", node(self.turn)).tie("not this", node(other)),
+            _ => summary,
+        };
         summary
             .cell(if self.role == "clients" { "requests" } else { "asked" }, self.asked)
             .cell_if(self.role == "clients", "answered", self.answered)
@@ -881,16 +931,18 @@ impl Protocol for Service {
             .cell_if(self.failed > 0, "in vain", self.failed)
             .cell_if(knobs.sessions && self.role == "server", "sessions", self.sessions.len())
             .cell_if(self.strangers > 0, "strangers", self.strangers)
-            .tie("next", next.map(|next| next.node))
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Request(request) if request.again => MessageLabel::new("ask again", "", Hue::Amber),
             Msg::Request(_) => MessageLabel::new("ask", "", Hue::Sky),
-            Msg::Answer(_, true) => MessageLabel::new("answer", "", Hue::Green).reply(),
-            Msg::Answer(_, false) => MessageLabel::new("refuse", "", Hue::Red).reply(),
+            Msg::Answer(_, true, Shown(true)) => MessageLabel::new("late answer", "", Hue::Grey).reply(),
+            Msg::Answer(_, true, _) => MessageLabel::new("answer", "", Hue::Green).reply(),
+            Msg::Answer(_, false, _) => MessageLabel::new("refuse", "", Hue::Red).reply(),
             Msg::Version(_, version) => MessageLabel::new("the row is at", version, Hue::Violet).reply(),
+            Msg::Begun(_) => MessageLabel::new("begun", "", Hue::Violet).reply(),
+            Msg::Cancel(_) => MessageLabel::new("call off", "", Hue::Violet),
             Msg::Next => MessageLabel::new("next to me", "", Hue::Grey),
         }
     }

@@ -268,9 +268,8 @@ impl Protocol for TwoSites {
                 site.on_message(from, msg, cx);
             }
             (TwoSites::Client(client), Msg::Answer(id, found)) => {
-                if client.calls.0.iter().any(|call| call.id == id) {
-                    client.told =
-                        Some(if &*found.value == "ok" { "saved".into() } else { found.value.clone() });
+                if client.calls.awaits(id) {
+                    client.told = Some(found.told());
                 }
                 client.calls.answered(id, found, &ASKING, cx);
             }
@@ -319,10 +318,7 @@ impl Protocol for TwoSites {
         match msg {
             Msg::Request(_, Op::Write(value)) => MessageLabel::new("write", value, Hue::Amber),
             Msg::Request(_, Op::Read) => MessageLabel::new("read", "", Hue::Sky),
-            Msg::Answer(_, found) if &*found.value == "ok" => {
-                MessageLabel::new("saved", "", Hue::Green).reply()
-            }
-            Msg::Answer(_, found) => MessageLabel::new("answer", found, Hue::Green).reply(),
+            Msg::Answer(_, found) => found.label(),
             Msg::Update(_, held) => MessageLabel::new("update", &held.value, Hue::Teal),
             Msg::Query(_) => MessageLabel::new("query", "", Hue::Sky),
             Msg::Holds(_, held) => MessageLabel::new("holds", &held.value, Hue::Green).reply(),
@@ -331,13 +327,9 @@ impl Protocol for TwoSites {
 
     fn properties() -> Vec<Property<TwoSites>> {
         vec![
-            Property::always(
-                "linearizable",
-                "A read returns nothing older than what somebody had before it began",
-                "Gilbert & Lynch 2002 §2.1, atomic consistency",
-                |global| nothing_older(global, |_| ()),
-            )
-            .is("K1"),
+            Property::linearizable("Gilbert & Lynch 2002 §2.1, atomic consistency", |global| {
+                nothing_older(global, |_| ())
+            }),
             Property::eventually(
                 "answered",
                 "Every request is answered in the end",

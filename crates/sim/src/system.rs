@@ -359,7 +359,7 @@ impl<P: Protocol> System<P> {
     pub fn enabled(&self) -> Vec<(Time, u64, Action)> {
         let mut all: Vec<(Time, u64, Action)> = self
             .flights
-            .iter()
+            .unordered()
             .filter(|(flight, _)| !self.stands_still(flight))
             .map(|(flight, _)| {
                 let tie = crate::queue::tie_of_link(flight.from, flight.to, flight.ordinal);

@@ -94,6 +94,9 @@ pub struct NodeView {
     pub drift: i32,
     /// How many inputs wait in its inbox.
     pub inbox: usize,
+    /// How many inputs it can work on at the same time.
+    #[serde(skip)]
+    pub workers: u16,
     /// How many writes are not yet on disk.
     pub writing: usize,
     /// Its speed: per cent of the usual time that work takes.

@@ -1,7 +1,7 @@
 //! Rectangles to fill with nodes: how much room a node needs, and who stands in rows and columns.
 
 use super::beneath::depth;
-use super::{AROUND, LABELS_FROM, Point, ROLE_FROM, WORDS_FROM};
+use super::{AROUND, LABELS_FROM, NARROW, Point, RADIUS, ROLE_FROM, WORDS_FROM};
 
 /// An upright rectangle of the stage.
 #[derive(Clone, Copy, Debug, Default, PartialEq)]
@@ -158,8 +158,11 @@ const FARTHEST: f64 = 330.0;
 /// their names.
 fn in_a_row(area: Area, count: usize) -> Placement {
     let cells = Cells { area, columns: count, rows: 1 };
-    let radius = cells.radius();
-    let gap = (area.width / count as f64).min(FARTHEST);
+    // Two on a phone leave more room for the way between them than they take themselves.
+    let (radius, gap) = match count {
+        2 if area.width < NARROW => (cells.radius().min(area.width / 9.0), area.width * 0.6),
+        _ => (cells.radius(), (area.width / count as f64).min(FARTHEST)),
+    };
     let place = |node: usize| {
         let off = node as f64 - (count as f64 - 1.0) / 2.0;
         Point { x: area.middle().x + gap * off, ..cells.place(node, 0, radius) }
@@ -172,10 +175,14 @@ pub fn tiers(area: Area, counts: &[usize]) -> Placement {
     if counts.len() > 1 && counts.iter().all(|&count| count == 1) {
         return in_a_row(area, counts.len());
     }
-    let mut radius = area.largest;
+    // Little is written in a story: there a few equals stay side by side on a phone, too.
+    let widest = counts.iter().copied().max().unwrap_or(1);
+    let close = area.largest > RADIUS && area.width < NARROW && (4..=5).contains(&widest);
+    let mut radius =
+        if close { area.largest.min((area.width / widest as f64 - AROUND) / 2.0) } else { area.largest };
     let lines = |radius: f64| -> (usize, f64) {
         let (across, above, below) = need(radius, area.rows);
-        let together = ((area.width / across) as usize).max(1);
+        let together = if close { widest } else { ((area.width / across) as usize).max(1) };
         let lines = counts.iter().map(|count| count.div_ceil(together)).sum::<usize>().max(1);
         (together, area.height / lines as f64 - above - below)
     };

@@ -153,6 +153,7 @@ impl<P: Protocol> World<P> {
             offset: slot.clock.offset(global.now),
             drift: slot.clock.drift(),
             inbox: slot.inbox.len(),
+            workers: slot.rules.workers,
             writing: slot.writing.len(),
             slow: slot.slow,
             synced: slot.synced.map(|synced| SyncView {
