@@ -221,7 +221,7 @@ fn Foot(study: Study) -> impl IntoView {
     let end = Memo::new(move |_| study.with(Runner::screen) == Screen::End);
     let way = Memo::new(move |_| study.way());
     let last = Memo::new(move |_| study.with(|runner| runner.step() + 1 >= runner.lesson().story().len()));
-    let stuck = Memo::new(move |_| study.said.with(Option::is_some));
+    let stuck = Memo::new(move |_| study.said.with(Option::is_some) && !study.goes_on_by_taps());
     let word = move || match way.get() {
         Way::Answer | Way::Skip => "",
         Way::Watch => "Watch",
@@ -247,7 +247,7 @@ fn Foot(study: Study) -> impl IntoView {
             {move || if end.get() { on() } else {
                 view! {
                     <button
-                        type="button" id="go" class="go" class:soft=move || matches!(way.get(), Way::Watching | Way::Again) || way.get() == Way::Start && !study.acted()
+                        type="button" id="go" class="go" class:soft=move || matches!(way.get(), Way::Watching | Way::Again) || way.get() == Way::Start && (!study.acted() || study.goes_on_by_taps())
                         class:stuck=stuck hidden=move || matches!(way.get(), Way::Answer | Way::Skip)
                         on:click=move |_| study.go()
                     >

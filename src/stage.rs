@@ -135,6 +135,8 @@ fn Field(stage: StageContext, field: NodeRef<Div>) -> impl IntoView {
 fn EventSentence() -> impl IntoView {
     let session = use_session();
     let sentence = Memo::new(move |_| session.view().because.clone());
+    // Where a run has come to what the picture says of it, its last event is beside the point.
+    let over = move || session.plain() && !session.playing.get() && !session.notes.with(Vec::is_empty);
     view! {
         <p class="caption">
             {move || match sentence.get() {
@@ -144,7 +146,7 @@ fn EventSentence() -> impl IntoView {
                 }
                 Some(Sentence { text, source, .. }) => {
                     view! {
-                        <span>{text}</span>
+                        <span class:over=over>{text}</span>
                         " "
                         <cite>{source}</cite>
                     }

@@ -52,15 +52,13 @@ test('at the end the learner’s own runs are points on a map', async ({ page, p
   await make('Leave it');
   await make('Cut it');
   await player.go.click();
-  await make('Both answer');
+  await player.act({ script: 'partition Oslo Ana | Rome Bo\nrun 2s' });
   await player.toTheEnd();
   const map = player.lesson.getByRole('table', { name: 'Your runs' });
-  const at = (row: number, column: number) => map.locator('tbody tr').nth(row).getByRole('cell').nth(column);
-  await expect(at(0, 0)).toHaveText('Both wait');
   // Two ways to Oslo, two to Rome, and back: 10 milliseconds each.
-  await expect(at(0, 2)).toHaveText('Cable whole 40 ms');
-  await expect(at(1, 2)).toContainText('Both answer');
-  await expect(map.getByRole('listitem')).toHaveCount(3);
+  await expect(map.getByRole('row')).toHaveText([
+    'Nobody missed what was saved', /Cable whole\s*40 ms/, /Both wait\s*for ever/, 'Somebody heard old news', /Both answer\s*\d+ ms/,
+  ]);
   await expectClean(page, 'the map');
 });
 

@@ -226,7 +226,7 @@ impl Board {
         let settled = move || self.standing.get() == Standing::Impossible;
         view! {
             <section class="order" aria-label="Line of time" class:settled=settled class:moved=self.moved>
-                <p class="order-key" aria-hidden="true"><span>"asks"</span><i></i><span>"gets the answer"</span><b>"time →"</b></p>
+                <p class="order-key" aria-hidden="true"><i></i><span>"waits for the answer"</span><b>"time →"</b></p>
                 <div class="order-rows">
                     {rows}
                     {one_key.then(|| view! { <b>"What is stored"</b><div class="order-track order-one">{move || self.values()}</div> })}

@@ -209,7 +209,8 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
         });
         lines
     });
-    figure::figure(chart, lines, labels, phase)
+    let large = count > 0 && untrack(|| session.view()).nodes.len() <= 2;
+    figure::figure(chart, lines, labels, phase, large)
 }
 
 #[cfg(test)]

@@ -1,5 +1,5 @@
-//! The map at a lesson's end: each run that the learner has made is a point. Where it lies says who was answered and
-//! whether anybody heard something old, and its size how long an answer took. All of it is measured in the run itself.
+//! The map at a lesson's end: each run that the learner has made is a point. It lies below if anybody heard something
+//! old, and the farther right the longer people waited. All of it is measured in the run itself.
 
 use std::rc::Rc;
 
@@ -11,11 +11,9 @@ use super::study::{Made, Study};
 use crate::widgets::words::length;
 use crate::widgets::{LazyPane, lazy};
 
-/// How large a point is, and how much larger that of the slowest run, pixels.
-const POINT: (f64, f64) = (8.0, 12.0);
-/// The columns and the rows.
-const ANSWERED: [&str; 3] = ["Nobody is answered", "Some are", "All are"];
-const RIGHT: [&str; 2] = ["Up to date", "Out of date"];
+/// How far right the slowest run lies, and one in which somebody got no answer, per cent of the width.
+const SLOWEST: f64 = 30.0;
+const NEVER: f64 = 48.0;
 
 chunk! {
     rooms: fn show_map(study: Study) -> LazyPane { Rc::new(move || map(&points(study.made()))) }
@@ -37,23 +35,10 @@ struct Point {
 }
 
 impl Point {
-    fn column(&self) -> usize {
-        match self.served {
-            Served { answered: 0, .. } => 0,
-            Served { asked, answered, .. } => 1 + usize::from(answered == asked),
-        }
-    }
-
-    fn row(&self) -> usize {
-        usize::from(self.served.old > 0)
-    }
-
-    /// What is said of it below its name; a line breaks between figures only.
-    fn figures(&self) -> String {
+    /// How long an answer took, microseconds, if everybody got one.
+    fn wait(&self) -> Option<u64> {
         let Served { asked, answered, took, .. } = self.served;
-        let some = (self.column() == 1).then(|| format!("{answered} of {asked}"));
-        let figures = some.into_iter().chain(took.map(|took| length(took.0)));
-        figures.map(|figure| figure.replace(' ', "\u{a0}")).collect::<Vec<_>>().join(", ")
+        took.filter(|_| answered == asked).map(|took| took.0)
     }
 }
 
@@ -65,34 +50,24 @@ fn points(made: Vec<Made>) -> Vec<Point> {
 }
 
 fn map(points: &[Point]) -> AnyView {
-    let took = |point: &Point| point.served.took.map(|took| took.0 as f64);
-    let slowest = points.iter().filter_map(took).fold(1.0, f64::max);
-    let drawn = |point: &Point| {
-        // Whoever waits for ever waits longest.
-        let size = POINT.0 + POINT.1 * (took(point).unwrap_or(slowest) / slowest).sqrt();
-        let figures = Some(point.figures()).filter(|figures| !figures.is_empty());
+    let slowest = points.iter().filter_map(Point::wait).fold(1, u64::max) as f64;
+    let row = |point: &Point| {
+        let far = point.wait().map_or(NEVER, |wait| SLOWEST * (wait as f64 / slowest).sqrt());
         view! {
-            <li>
-                <i style:width=format!("{size:.0}px")></i>
-                <span>{point.name.clone()}{figures.map(|figures| view! { " "<b>{figures}</b> })}</span>
-            </li>
+            <tr>
+                <th scope="row">{point.name.clone()}</th>
+                <td><i style:width=format!("{far:.0}%")></i>{point.wait().map_or("for ever".to_owned(), length)}</td>
+            </tr>
         }
     };
-    let cell = |row: usize, column: usize| {
-        let here = points.iter().filter(|point| (point.row(), point.column()) == (row, column));
-        let here: Vec<_> = here.map(drawn).collect();
-        view! { <td>{(!here.is_empty()).then(|| view! { <ul role="list">{here}</ul> })}</td> }
+    let group = |(old, name): (bool, &'static str)| {
+        let rows: Vec<_> = points.iter().filter(|point| (point.served.old > 0) == old).map(row).collect();
+        (!rows.is_empty()).then(|| view! { <tbody class:old=old><tr><th scope="rowgroup" colspan="2">{name}</th></tr>{rows}</tbody> })
     };
-    let row = |(row, name): (usize, &'static str)| {
-        let cells = (0..ANSWERED.len()).map(|column| cell(row, column)).collect_view();
-        view! { <tr><th scope="row"><span>{name}</span></th>{cells}</tr> }
-    };
-    let heads = ANSWERED.map(|name| view! { <th scope="col">{name}</th> });
     view! {
         <table class="runs-map">
-            <caption>"Your runs"<small>"Who got an answer, how soon, and did it miss anything that was saved?"</small></caption>
-            <thead><tr><td></td>{heads.collect_view()}</tr></thead>
-            <tbody>{RIGHT.into_iter().enumerate().map(row).collect_view()}</tbody>
+            <caption>"Your runs, and how long somebody waited"</caption>
+            {[(false, "Nobody missed what was saved"), (true, "Somebody heard old news")].map(group).collect_view()}
         </table>
     }
     .into_any()
@@ -105,14 +80,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_run_lies_where_what_came_of_it_puts_it() {
-        let point = |asked, answered, old, took: Option<u64>| {
-            let served = Served { asked, answered, old, took: took.map(Span::millis) };
-            let point = Point { name: String::new(), served };
-            (point.column(), point.row(), point.figures())
+    fn a_quick_answer_does_not_make_up_for_a_missing_one() {
+        let wait = |answered| {
+            let served = Served { asked: 2, answered, old: 0, took: Some(Span(20)) };
+            Point { name: String::new(), served }.wait()
         };
-        assert_eq!(point(2, 0, 0, None), (0, 0, String::new()));
-        assert_eq!(point(2, 1, 0, Some(20)), (1, 0, "1\u{a0}of\u{a0}2, 20\u{a0}ms".to_owned()));
-        assert_eq!(point(2, 2, 1, Some(320)), (2, 1, "320\u{a0}ms".to_owned()));
+        assert_eq!((wait(1), wait(2)), (None, Some(20)));
     }
 }

@@ -47,13 +47,14 @@ impl Staging {
         self.touch.is_some() && self.offers(Verb::Cut)
     }
 
-    /// What a tap on a node does at once, if anything: "resume" has one that stands still go on, everything else is
+    /// What a tap on a node does at once, if anything: "pause" freezes a server, "resume" wakes it, everything else is
     /// asked of those that take it.
     pub fn at_once(&self, view: &NodeView) -> Option<Action> {
         let word = |text: &str| text.split(' ').next().unwrap_or_default().to_owned();
         let (stands, takes) = (view.status == Status::Paused, |it: &String| word(it) == word(&self.tap));
         match self.tap.as_str() {
             "" => None,
+            "pause" => (!stands && !view.client).then_some(Action::Pause(view.node)),
             "resume" => stands.then_some(Action::Resume(view.node)),
             asked => view.operations.iter().any(takes).then(|| Action::Invoke(view.node, asked.to_owned())),
         }

@@ -37,6 +37,7 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
     // What a broken property gives as evidence stays marked as long as it is broken.
     let evidence = use_evidence();
     let guilty = Memo::new(move |_| !stage.plain.get() && evidence.has_node(node));
+    let takes = Memo::new(move |_| view.with(|view| view.as_ref().is_some_and(|view| stage.takes(view))));
     let name = move || {
         let name = view.get().map(|view| words::name_of(&view)).unwrap_or_default();
         if guilty.get() { format!("{name}, in a violation") } else { name }
@@ -50,7 +51,7 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
             class:busy=move || status.get() == Status::Busy
             class:lit=move || lit.get()
             class:guilty=move || guilty.get()
-            class:takes=move || view.with(|view| view.as_ref().is_some_and(|view| stage.takes(view)))
+            class:takes=takes
             class:drowning=move || view.with(|view| view.as_ref().is_some_and(|view| queued(view) >= DROWNING))
             transform=move || place.with(|at| format!("translate({:.1} {:.1})", at.x, at.y))
             on:keydown=move |event| nudge(stage, node, &event)
@@ -61,6 +62,8 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
                 name=Signal::derive(name)
                 place=move || (place.get(), radius.get() + 12.0)
             >
+                // What stands beneath a node that waits for a tap is part of it.
+                {move || takes.get().then(|| radius.get()).map(|r| view! { <rect class="below" x=-r width=2.0 * r height=r + 50.0/> })}
                 <circle class="halo" class:chosen=move || chosen.get() r=move || radius.get() + HALO/>
                 <TimerArc stage view radius/>
                 <Body view radius/>

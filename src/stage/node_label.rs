@@ -134,7 +134,8 @@ fn label(node: &NodeView, geometry: &Geometry, reach: f64) -> Vec<Block> {
 /// Beneath a small node stands its name. A lesson that shows one value of it has that there, too, or its queue.
 fn beneath_small(node: &NodeView, geometry: &Geometry) -> Vec<Block> {
     let name = line(geometry, node, node.id.clone(), 0, None);
-    let (index, cell) = (node.node.index(), node.cells.first().filter(|_| geometry.roomy));
+    let (index, cell) =
+        (node.node.index(), node.cells.first().filter(|_| geometry.roomy || node.role.is_empty()));
     let Some(cell) = cell else { return vec![name] };
     if let Some(waiting) = queue_at(node, geometry, name.at.bottom + 2.0, queue::HEIGHT) {
         let mut waiting = [waiting];

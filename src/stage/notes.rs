@@ -34,7 +34,7 @@ pub struct PlacedNote {
 }
 
 /// How bad it is to stand beside somebody else, in square pixels that are covered.
-const STRAYS: f64 = 600.0;
+const STRAYS: f64 = 1_800.0;
 /// How bad it is when the line to whoever speaks passes somebody else, who then seems to speak.
 const PASSES: f64 = 2_000.0;
 /// How much worse it is to cover a node or a message than the way that a message has still to go,
@@ -191,7 +191,13 @@ pub fn placed(stage: StageContext) -> Memo<Vec<PlacedNote>> {
         session.notes.with(|notes| match notes.is_empty() {
             true => vec![],
             false => geometry.with(|geometry| {
-                let ways = ways(&untrack(|| session.view()), geometry);
+                let mut ways = ways(&untrack(|| session.view()), geometry);
+                for tie in stage.ties.get_untracked() {
+                    let line = geometry.line(tie.from, tie.to);
+                    ways.extend(
+                        (1..20).map(|part| Box2::around(line.at(f64::from(part) / 20.0), 24.0, 24.0)),
+                    );
+                }
                 let mut taken = taken.get();
                 taken.extend(session.staging.with(|staging| staging.words.elapsed).then_some(ELAPSED));
                 place(notes, geometry, &taken, &ways)

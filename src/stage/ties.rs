@@ -123,7 +123,9 @@ fn path(curve: &Curve) -> String {
 
 /// The words that are always there: few enough that each can be read.
 pub fn standing_words(geometry: &Geometry, taken: &[Box2], ties: &[Tie]) -> Vec<TieWord> {
-    if ties.len() > MAX_NAMED { vec![] } else { tie_words(geometry, taken, ties) }
+    // In a story the same word on many lines is only in the way.
+    let repeats = geometry.roomy && ties.len() > 1 && ties.iter().all(|tie| tie.label == ties[0].label);
+    if ties.len() > MAX_NAMED || repeats { vec![] } else { tie_words(geometry, taken, ties) }
 }
 
 #[cfg(test)]

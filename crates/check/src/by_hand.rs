@@ -128,7 +128,7 @@ impl Unexplained {
         let guilty = who_did(&all[self.operation]);
         match (self.changed, history.initial()) {
             (Some(changed), _) => format!("{guilty}, but {} before that.", who_did(&all[changed])),
-            (None, Some(initial)) => format!("{guilty}, but then it was still {initial}."),
+            (None, Some(initial)) => format!("{guilty}, but at that moment it was still {initial}."),
             (None, None) => format!("{guilty}, but nothing had been saved yet."),
         }
     }
@@ -184,7 +184,7 @@ mod tests {
         };
         assert_eq!(judged(&[1, 0, 2]), None);
         assert_eq!(judged(&[0, 1, 2]).unwrap(), "Bo read 0, but Ana saved 1 before that.");
-        assert_eq!(judged(&[1, 2, 0]).unwrap(), "Cleo read 1, but then it was still 0.");
+        assert_eq!(judged(&[1, 2, 0]).unwrap(), "Cleo read 1, but at that moment it was still 0.");
         assert_eq!(all_unexplained(&history, Model::Register, &[2, 0, 1]).len(), 2);
         assert_eq!(contradiction(&history, Model::Register), None);
     }

@@ -178,7 +178,7 @@ pub struct Step {
     /// happens is shown for as long as it takes to follow it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_second: Option<Span>,
-    /// What a tap on a node asks it for, at once and without a menu: "ask 1"; "resume" has one that stands still go on.
+    /// What a tap on a node asks it for, at once and without a menu: "ask 1"; "pause" and "resume" do that to it.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub tap: String,
     /// What stands below its own run, where another one follows.

@@ -331,7 +331,7 @@ impl Protocol for Node {
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
             Node::Master { chain } => {
-                NodeSummary::new("master", Shape::Ringed, Hue::Amber).cell("chain", cast.names(chain))
+                NodeSummary::new("master", Shape::Hexagon, Hue::Grey).cell("chain", cast.names(chain))
             }
             Node::Client { calls, told, .. } => calls.summary().arc("patience").cells(heard(told.as_ref())),
             Node::Server(server) => server.summary(),

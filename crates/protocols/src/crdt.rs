@@ -231,7 +231,7 @@ impl Data {
     fn shares(&self) -> Vec<String> {
         let only_more = self.counters.values().filter(|counter| counter.less.is_empty());
         let numbers = only_more.flat_map(|counter| counter.more.iter()).filter(|(by, _)| &***by != ALL);
-        numbers.map(|(by, number)| format!("{number} for {by}")).collect()
+        numbers.map(|(by, number)| format!("{by}: {number}")).collect()
     }
 }
 
@@ -376,7 +376,7 @@ impl Protocol for Crdt {
                 texts.extend(
                     data.entries()
                         .into_iter()
-                        .map(|(text, gone)| if gone { format!("not {text}") } else { text }),
+                        .map(|(text, gone)| if gone { format!("✕ {text}") } else { text }),
                 );
                 MessageLabel::new("state", texts.join(", "), Hue::Teal)
             }

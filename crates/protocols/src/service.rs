@@ -317,7 +317,7 @@ pub struct Service {
     pub waiting: u64,
     /// The place in the next tier of whoever had the last request, or took the word.
     pub turn: u64,
-    /// The place of the other one of the last two that were compared.
+    /// The place of the other one of the last two that were compared, until their counts have changed.
     pub passed_over: Option<u64>,
     /// The waiting requests that were called off: by whom, and their numbers there.
     pub cancelled: SortedSet<(NodeId, u64)>,
@@ -479,6 +479,7 @@ impl Service {
     fn close(&mut self, number: u64, cx: &mut Ctx<'_>) -> Option<Call> {
         let call = self.calls.remove(&number)?;
         self.behind[call.of as usize].open -= 1;
+        self.passed_over = None;
         if cx.params().timeout > Span::ZERO {
             cx.disarm(Timer::Patience(number));
         }

@@ -10,12 +10,13 @@ use super::{Line, PARTS, said};
 const SIZE: (f64, f64) = (360.0, 96.0);
 const FOOT: f64 = 18.0;
 
-/// `labels` are the values of the dial that it goes across, if it does.
+/// `labels` are the values of the dial that it goes across, if it does. A `large` one has the whole width of a phone.
 pub(super) fn figure(
     chart: Chart,
     lines: Memo<Vec<Line>>,
     labels: Vec<String>,
     phase: Memo<Phase>,
+    large: bool,
 ) -> impl IntoView {
     let highest = StoredValue::new(0.0);
     // Runs are compared by one number each: a bar says that best.
@@ -36,7 +37,7 @@ pub(super) fn figure(
         lines.iter().enumerate().map(word).collect_view()
     };
     view! {
-        <figure class="live-chart">
+        <figure class="live-chart" class:large=large>
             <figcaption>{title}</figcaption>
             <ul class:bars=bars>
                 {words}

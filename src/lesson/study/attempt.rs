@@ -71,6 +71,11 @@ impl Study {
         }
     }
 
+    /// Whether the next tap takes up an attempt that has failed, so that nobody needs to start again.
+    pub fn goes_on_by_taps(self) -> bool {
+        self.taps() && self.session.staging.with_untracked(|staging| staging.words.per_second.is_some())
+    }
+
     /// Whether a tap on a node asks it for something.
     fn taps(self) -> bool {
         self.session.staging.with_untracked(|staging| !staging.tap.is_empty())

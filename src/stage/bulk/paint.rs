@@ -6,7 +6,7 @@ use faultline_model::{Hue, NodeId, Shape, SortedMap};
 use faultline_sim::{LinkView, NodeView, Status};
 use web_sys::CanvasRenderingContext2d as Context;
 
-use super::super::geometry::{Curve, Geometry, Point, ROLE_FROM, WORDS_FROM};
+use super::super::geometry::{Curve, Geometry, LABELS_FROM, Point, ROLE_FROM, WORDS_FROM};
 use super::super::links::Links;
 use super::super::message::DOT;
 use super::super::node_label::Block;
@@ -84,10 +84,8 @@ pub fn nodes(
         dash(ctx, if *down { (r * 0.4).max(1.5) } else { 0.0 });
         ctx.fill();
         if *busy {
-            ctx.set_global_alpha(0.6);
-            ctx.set_fill_style_str(inks.hue(hue));
+            ctx.set_fill_style_str(inks.hue(Hue::Amber));
             ctx.fill();
-            ctx.set_global_alpha(1.0);
         }
         ctx.stroke();
     }
@@ -95,6 +93,15 @@ pub fn nodes(
     signs(ctx, all, geometry, inks, window);
     if r >= WORDS_FROM {
         names(ctx, all, geometry, inks, window);
+    } else if let [first, second, ..] = all
+        && r < LABELS_FROM
+        && first.shape != second.shape
+    {
+        // The one who stands before a crowd of others keeps a name.
+        ctx.set_text_align("right");
+        ctx.set_fill_style_str(inks.plain("ink"));
+        ctx.set_font("700 15px system-ui, sans-serif");
+        let _ = ctx.fill_text(&first.name, geometry.place(0).x - r - 6.0, geometry.place(0).y + 5.0);
     }
     let shown = labels.iter().enumerate().filter(|(node, _)| seen(geometry.place(*node), r * 3.0, window));
     shown.flat_map(|(_, blocks)| blocks).for_each(|block| label::block(ctx, inks, block));
