@@ -9,6 +9,7 @@ mod paxos;
 #[path = "../../crates/check/tests/all/tla/mod.rs"]
 mod tla;
 mod two_phase;
+mod two_phase_nodes;
 
 use std::process::Command;
 
@@ -21,10 +22,12 @@ use stateright::{Checker, Model};
 /// How many resource managers: 4⁷ + 6⁷ + 2⁷ states.
 const MANAGERS: u64 = 7;
 
-const MEASURED: [(&str, fn() -> u64); 6] = [
+const MEASURED: [(&str, fn() -> u64); 8] = [
     ("two-phase commit   faultline", || {
         ours(&tla::world(MANAGERS, tla::Managers::ByNumber), "consistent", two_phase_bounds())
     }),
+    ("two-phase commit   as nodes", || ours(&as_nodes(), "consistent", two_phase_bounds())),
+    ("two-phase commit   as nodes, sleep sets", || asleep(&as_nodes(), "consistent", two_phase_bounds())),
     ("two-phase commit   stateright", || theirs(two_phase::TwoPhase { managers: MANAGERS as usize })),
     ("paxos              faultline", || ours(&our_paxos(), "agreement", paxos_bounds())),
     ("paxos              faultline, sleep sets", || asleep(&our_paxos(), "agreement", paxos_bounds())),
@@ -100,6 +103,10 @@ where
 
 fn two_phase_bounds() -> Bounds {
     Bounds { timeouts: u8::MAX, depth: 3 * MANAGERS as u32 + 2, ..Bounds::default() }
+}
+
+fn as_nodes() -> World<two_phase_nodes::Manager> {
+    World::with(MANAGERS as usize, 1, &[])
 }
 
 fn our_paxos() -> World<Paxos> {

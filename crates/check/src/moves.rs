@@ -10,7 +10,7 @@ use crate::bounded::Limits;
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub struct Bounds {
-    /// Timers that may fire, in any order: an asynchronous system has no clock to rely on.
+    /// Timers that may fire, in any order: an asynchronous system has no clock to rely on. [`u8::MAX`] is any number.
     pub timeouts: u8,
     /// Messages that may be dropped. Loss is free without it (a message that is never delivered), so
     /// this matters only to properties that judge a system at rest.
@@ -86,6 +86,9 @@ pub struct Used {
 impl Used {
     /// Whether what two steps use of the budget, each by itself after this, can be used by both.
     pub(crate) fn allows_both(self, one: Used, other: Used, bounds: &Bounds) -> bool {
+        if one == self || other == self {
+            return true;
+        }
         type Count = fn(Used) -> u8;
         let sum = |of: Count| u32::from(of(one)) + u32::from(of(other)) - u32::from(of(self));
         let budgets: [(Count, u8); 6] = [
@@ -232,6 +235,8 @@ fn list(enabled: &mut Vec<Action>, used: Used, bounds: &Bounds, nodes: &[NodeId]
                 }
                 add(action, used);
             }
+            // What has no limit is not counted, and so tells no states apart.
+            Action::Fire(..) if bounds.timeouts == u8::MAX => add(action, used),
             Action::Fire(..) if used.timeouts < bounds.timeouts => {
                 add(action, Used { timeouts: used.timeouts + 1, ..used });
             }
