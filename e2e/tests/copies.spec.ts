@@ -52,12 +52,12 @@ test('at the end the learner’s own runs are points on a map', async ({ page, p
   await make('Leave it');
   await make('Cut it');
   await player.go.click();
-  await player.act({ script: 'partition Oslo Ana | Rome Bo\nrun 2s' });
+  await player.act({ script: 'cut Oslo<->Rome\nrun 2s' });
   await player.toTheEnd();
   const map = player.lesson.getByRole('table', { name: 'Your runs' });
   // Two ways to Oslo, two to Rome, and back: 10 milliseconds each.
   await expect(map.getByRole('row')).toHaveText([
-    'Nobody missed what was saved', /Cable whole\s*40 ms/, /Both wait\s*for ever/, 'Somebody heard old news', /Both answer\s*\d+ ms/,
+    'Nobody missed what was saved', /Fast cable\s*40 ms/, /Both wait\s*for ever/, 'Somebody heard old news', /Both answer\s*\d+ ms/,
   ]);
   await expectClean(page, 'the map');
 });
@@ -80,4 +80,11 @@ test('a second run keeps its name to its end, and no longer', async ({ player })
   await expect(player.stage).toContainText('Now the door looks at two');
   await player.go.click();
   await expect(player.stage).not.toContainText('Now the door');
+});
+
+test('a note that is over leaves its place', async ({ page, player }) => {
+  await player.openLesson('primary-backup', '?step=2');
+  await player.option('When South has answered').click();
+  await expect(page.getByRole('note', { name: 'There it is.' })).toBeVisible();
+  await expect(page.getByRole('note', { name: 'I had to send it twice.' })).toHaveCount(0);
 });

@@ -69,3 +69,22 @@ test('in free play a service is put together of tiers, measured and broken', asy
   await player.choose(player.node('D'), 'Crash');
   expect((await player.view()).nodes.find((node) => node.id === 'D')!.status).toBe('down');
 });
+
+test('a tap freezes a server at once', async ({ player }) => {
+  await player.openLesson('tail-at-scale', '?step=4');
+  for (const server of ['Oslo', 'Rome']) await player.node(server).click();
+  await expect(player.lesson).toContainText('when the second server is stuck, too');
+});
+
+test('panes that fell behind a crowd of messages catch up with a pause', async ({ page, player }) => {
+  await player.openSandbox('service');
+  await player.call('load', { protocol: 'service', nodes: 12, params: { every: 'constant 1ms', latency: 'constant 1s' } });
+  await player.act({ script: 'run 1s' });
+  const before = await player.view();
+  await player.call('play');
+  await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before.event);
+  await page.getByRole('button', { name: 'Pause', exact: true }).click();
+  const { flights } = await player.view();
+  expect(flights.length).toBeGreaterThan(before.flights.length);
+  await expect(player.inspector.getByRole('tab', { name: 'Messages' })).toContainText(String(flights.length));
+});

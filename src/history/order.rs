@@ -306,7 +306,7 @@ impl Board {
                 on:pointerdown=press on:pointermove=track on:pointerup=move |_| self.settle()
                 on:pointercancel=move |_| self.held.set(None)
             >
-                <span class="order-word">{word}</span>
+                <span class="order-word" style=("--at", move || format!("{}%", at()))>{word}</span>
                 <button
                     type="button" role="slider" class="order-point" aria-label=name aria-valuemin="1" aria-valuemax=count
                     aria-valuenow=rank aria-valuetext=move || format!("number {} of {count}", rank())

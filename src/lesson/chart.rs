@@ -203,7 +203,9 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
         others.update_value(|others| {
             others.follow(study, &spec, Time(now as u64));
             let other = |(name, run): &(String, Timeline)| {
-                over_time(&spec, name, &measured(&spec.of, run), from, until)
+                // Halfway through an attempt, whoever has served the fewest would look best.
+                let values = if phase.get() == Phase::Do { vec![] } else { measured(&spec.of, run) };
+                over_time(&spec, name, &values, from, until)
             };
             lines.extend(others.runs.iter().map(other));
         });

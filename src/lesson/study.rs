@@ -306,6 +306,7 @@ impl Study {
         match screen {
             Screen::Step(_) => self.enter(),
             Screen::End => {
+                self.session.about.set(String::new());
                 self.session.notes.set(vec![]);
                 self.publish();
             }

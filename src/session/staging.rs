@@ -77,6 +77,7 @@ pub enum Touch {
     /// A message on its way.
     Message,
     Node,
+    Link,
     /// A node that takes what a tap asks for, see [`Staging::tap`].
     Asked,
     /// The network, by a line that is drawn through it.
@@ -86,12 +87,15 @@ pub enum Touch {
 impl Touch {
     /// What is to be touched where these faults are on offer: what the first of them is done to.
     pub fn of(palette: &[Verb]) -> Option<Touch> {
-        palette.iter().find_map(|verb| match verb {
-            Verb::Drop | Verb::Delay | Verb::Duplicate => Some(Touch::Message),
-            Verb::Partition => Some(Touch::Network),
-            Verb::Crash | Verb::Restart | Verb::Pause | Verb::Skew => Some(Touch::Node),
-            _ => None,
-        })
+        palette
+            .iter()
+            .find_map(|verb| match verb {
+                Verb::Drop | Verb::Delay | Verb::Duplicate => Some(Touch::Message),
+                Verb::Partition => Some(Touch::Network),
+                Verb::Crash | Verb::Restart | Verb::Pause | Verb::Skew => Some(Touch::Node),
+                _ => None,
+            })
+            .or(palette.contains(&Verb::Cut).then_some(Touch::Link))
     }
 
     /// The word by which the style sheet knows it.
@@ -99,6 +103,7 @@ impl Touch {
         match self {
             Touch::Message => "message",
             Touch::Node => "node",
+            Touch::Link => "link",
             Touch::Asked => "asked",
             Touch::Network => "network",
         }

@@ -95,7 +95,7 @@ impl Session {
         let Some(at) = at else { return };
         self.notes.update(|notes| {
             notes.retain(|note| (note.at, note.to) != (at, to));
-            notes.push(ShownNote { at, to, text: text.to_owned() });
+            notes.extend((!text.is_empty()).then(|| ShownNote { at, to, text: text.to_owned() }));
         });
         // Who reads one note has half an eye on the next.
         let takes = reading_ms(text);

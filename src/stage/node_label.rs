@@ -120,7 +120,7 @@ fn label(node: &NodeView, geometry: &Geometry, reach: f64) -> Vec<Block> {
     let tries = (1..=rows).rev().flat_map(|rows| [(rows, 2), (rows, 1), (rows, 0)]);
     let mut stacks = tries.filter_map(|(rows, lines)| stack(node, geometry, reach, rows, lines));
     // A story’s queue stays dots, if only one row of them.
-    let only_queue = geometry.roomy && node.role.is_empty() && node.says.is_none() && node.cells.len() == 1;
+    let only_queue = node.role.is_empty() && node.says.is_none() && node.cells.len() == 1;
     let stacked = stacks.next().or_else(|| {
         let top = line(geometry, node, String::new(), 0, None).at.top;
         Some(vec![queue_at(node, geometry, top, queue::LOW).filter(|_| only_queue)?])

@@ -199,6 +199,7 @@ pub fn placed(stage: StageContext) -> Memo<Vec<PlacedNote>> {
                     );
                 }
                 let mut taken = taken.get();
+                taken.extend(stage.tie_words.get().iter().map(|word| word.at));
                 taken.extend(session.staging.with(|staging| staging.words.elapsed).then_some(ELAPSED));
                 place(notes, geometry, &taken, &ways)
             }),

@@ -123,9 +123,10 @@ fn path(curve: &Curve) -> String {
 
 /// The words that are always there: few enough that each can be read.
 pub fn standing_words(geometry: &Geometry, taken: &[Box2], ties: &[Tie]) -> Vec<TieWord> {
-    // In a story the same word on many lines is only in the way.
-    let repeats = geometry.roomy && ties.len() > 1 && ties.iter().all(|tie| tie.label == ties[0].label);
-    if ties.len() > MAX_NAMED || repeats { vec![] } else { tie_words(geometry, taken, ties) }
+    let mut named = if ties.len() > MAX_NAMED { vec![] } else { ties.to_vec() };
+    // In a story a node says the same word only once.
+    named.dedup_by(|tie, last| geometry.roomy && (tie.from, tie.label) == (last.from, last.label));
+    tie_words(geometry, taken, &named)
 }
 
 #[cfg(test)]

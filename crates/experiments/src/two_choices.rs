@@ -14,7 +14,7 @@ pub static EXPERIMENT: Experiment = Experiment {
     protocol: "service",
     title: "One look or two",
     about: "First 1000 requests go to 1000 servers at once, as balls into boxes: how many has the fullest? Then requests \
-            keep 100 servers 90 % busy, each with 10 ms of work at random: how long do they take?",
+            keep 100 servers 90 % busy, each with a second of work at random: how long do they take?",
     source: "Azar, Broder, Karlin, Upfal: Balanced Allocations. 1999; Mitzenmacher: The Power of Two Choices. 2001",
     arms: &[
         Arm::new("balls, one look"),
@@ -71,13 +71,13 @@ fn trial(trial: &Trial<'_>) -> Vec<f64> {
         let asked = (1..=servers).map(|server| count(world.as_ref(), "C1", &format!("behind.{server}.open")));
         return vec![asked.fold(0.0, f64::max)];
     }
-    // Nine requests a millisecond, for 100 servers of 10 ms each. Queues that nobody looks at swing slowly:
+    // Ninety requests a second, for 100 servers of a second each. Queues that nobody looks at swing slowly:
     // they take longer to settle, and to be measured.
-    let (from, until) = if choice == "random" { (6, 18) } else { (1, 4) };
+    let (from, until) = if choice == "random" { (600, 1_800) } else { (100, 400) };
     let knobs = [
         ("choice", choice),
-        ("every", "exponential 111us"),
-        ("work", "exponential 9990us"),
+        ("every", "exponential 11111us"),
+        ("work", "exponential 1s"),
         ("latency", "constant 0ms"),
     ];
     let mut world = trial.world("service", servers, &knobs);
@@ -85,5 +85,5 @@ fn trial(trial: &Trial<'_>) -> Vec<f64> {
     let (took, answered) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
     run_to(world.as_mut(), Time::ZERO + Span::secs(until));
     let (all, in_all) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
-    vec![(all - took) / (in_all - answered) / 9.99]
+    vec![(all - took) / (in_all - answered) / 1_000.0]
 }

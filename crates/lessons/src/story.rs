@@ -212,7 +212,7 @@ pub fn in_words(gap: Span) -> String {
 
 /// How long a note has to stand to be read, milliseconds.
 pub fn reading_ms(text: &str) -> f64 {
-    400.0 + 230.0 * text.split_whitespace().count() as f64
+    if text.is_empty() { 0.0 } else { 400.0 + 230.0 * text.split_whitespace().count() as f64 }
 }
 
 #[cfg(test)]

@@ -136,6 +136,9 @@ impl Words {
             (What::Lost(Loss::Cut), Some(carried), _) => format!("{carried} does not get through."),
             (What::Lost(Loss::Down), Some(carried), _) => format!("Nobody is there to hear {carried}."),
             (What::Lost(_), Some(carried), _) => format!("{carried} is lost."),
+            (What::Delivered, Some(carried), Some(sent)) if carried == sent => {
+                format!("{node} passes on {sent}.")
+            }
             (What::Delivered, Some(carried), Some(sent)) => {
                 format!("{node} hears {carried} and says {sent}.")
             }

@@ -358,7 +358,7 @@ impl Protocol for Availability {
                 let (role, hue) =
                     if site.missing.is_empty() { ("open", Hue::Green) } else { ("closed", Hue::Red) };
                 NodeSummary::new(role, Shape::Hexagon, hue)
-                    .cell_if(site.spares > 0, "spares", site.spares)
+                    .cell_if(knobs.spares > 0, "spares", site.spares)
                     .cell_if(site.weeks > 0, "closed in a year", length(site.in_a_year))
             }
             Availability::Service(service) => {

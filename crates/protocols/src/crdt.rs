@@ -376,7 +376,7 @@ impl Protocol for Crdt {
                 texts.extend(
                     data.entries()
                         .into_iter()
-                        .map(|(text, gone)| if gone { format!("✕ {text}") } else { text }),
+                        .map(|(text, gone)| if gone { format!("{text} gone") } else { text }),
                 );
                 MessageLabel::new("state", texts.join(", "), Hue::Teal)
             }

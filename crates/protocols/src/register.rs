@@ -347,7 +347,7 @@ impl Client {
     pub(crate) fn summary(&self) -> NodeSummary {
         let (role, hue) = if self.writes { ("writer", Hue::Amber) } else { ("reader", Hue::Grey) };
         let client = NodeSummary::new(role, Shape::Square, hue).arc("retry");
-        let client = self.quorum.0.iter().fold(client, |client, &node| client.tie("heard", node));
+        let client = self.quorum.0.iter().fold(client, |client, &node| client.tie("listened to", node));
         let client = match (self.calls.front(), &self.last) {
             (Some(call), _) => client.cell("asks", &call.op),
             (None, Some(done)) => {

@@ -65,7 +65,7 @@ fn drawn(
     highest: StoredValue<f64>,
 ) -> AnyView {
     let (width, height) = SIZE;
-    let most = lines.iter().flat_map(|line| &line.points).map(|(_, y)| y).chain(formula);
+    let most = lines.iter().flat_map(|line| &line.points).map(|(_, y)| y).chain(&chart.formula);
     let most = most.copied().fold(0.0, f64::max);
     let most = match chart.shows {
         Shows::Share => 1.0,

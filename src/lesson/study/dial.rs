@@ -33,7 +33,7 @@ impl Study {
         self.turned_out();
         if let Some(value) = (0..count).rfind(|value| !missed.contains(value)) {
             self.turn_to(value);
-            let about = self.dial(|dial| format!("One more try: “{}”.", dial.values[value].knob));
+            let about = self.dial(|dial| format!("Watch what comes of “{}”.", dial.values[value].knob));
             self.session.about.set(about.unwrap_or_default());
         }
     }

@@ -119,7 +119,7 @@ impl Within<'_> {
         let note = |form: NoteForm| {
             let says = form.says.0.value.trim().to_owned();
             let count = says.split_whitespace().count();
-            if !(1..=Note::MAX_WORDS).contains(&count) {
+            if count > Note::MAX_WORDS {
                 let why = format!("{count} words: a note has at most {}", Note::MAX_WORDS);
                 return Wrong::at(self.place(&form.says), why);
             }

@@ -15,7 +15,7 @@ pub struct Note {
     pub at: NotePlace,
     /// It appears at the first event after which this is so.
     pub when: Predicate,
-    /// At most [`Note::MAX_WORDS`] words.
+    /// At most [`Note::MAX_WORDS`] words. Without any it takes away the note that stands there.
     pub says: String,
 }
 

@@ -38,7 +38,9 @@ impl Reader<'_> {
                 self.shown(&after, &mut shown, ms);
             }
             let noticed = watch.observe(&timeline);
-            for note in noticed.notes.iter().filter_map(|&note| notes.get(note)) {
+            for note in
+                noticed.notes.iter().filter_map(|&note| notes.get(note)).filter(|note| !note.says.is_empty())
+            {
                 let (step, kind, text) = (self.step + 1, LineKind::Note, note.says.clone());
                 self.lines.push(Line { step, kind, at: Some(ms), place: note.at.to_string(), text });
                 // The picture waits until it has been read.

@@ -294,9 +294,9 @@ fn runs_on_the_map_are_judged_and_each_has_its_name() {
         let on_map = findings.into_iter().filter(|finding| finding.what.ends_with("on the map"));
         on_map.map(|finding| (finding.passed, finding.why)).collect()
     };
-    let points = "Both answer: 2 of 2 answered, 1 old; Only Oslo: 1 of 2 answered, 0 old; \
-                  Only Rome, nothing saved: 1 of 2 answered, 0 old";
-    assert_eq!(found(&lesson)[1], (true, points.to_owned()));
-    lesson.steps[1].map.pop();
-    assert_eq!(found(&lesson)[1], (false, "2 names for 3 runs".to_owned()));
+    let points = "Only Oslo answers: 1 of 2 answered, 0 old; \
+                  Only Rome answers: 1 of 2 answered, 0 old";
+    assert_eq!(found(&lesson)[2], (true, points.to_owned()));
+    lesson.steps[2].map.pop();
+    assert_eq!(found(&lesson)[2], (false, "1 names for 2 runs".to_owned()));
 }
