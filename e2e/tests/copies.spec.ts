@@ -52,7 +52,9 @@ test('at the end the learner’s own runs are points on a map', async ({ page, p
   await make('Leave it');
   await make('Cut it');
   await player.go.click();
-  await player.act({ script: 'cut Oslo<->Rome\nrun 2s' });
+  await player.stage.getByRole('button', { name: 'link Oslo to Rome' }).press('Enter');
+  await player.menuItem('Cut the line').click();
+  await expect(player.lesson).toContainText('One of them was wrong.');
   await player.toTheEnd();
   const map = player.lesson.getByRole('table', { name: 'Your runs' });
   // Two ways to Oslo, two to Rome, and back: 10 milliseconds each.

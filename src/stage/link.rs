@@ -222,7 +222,7 @@ fn Way(stage: StageContext, from: NodeId, to: NodeId, link: Signal<Option<LinkVi
         }
     };
     view! {
-        <g class="way">
+        <g class="way" class:chosen=move || stage.session.selected.get() == Some(Target::Link(from, to))>
             <Handle
                 stage
                 target=Target::Link(from, to)

@@ -308,7 +308,9 @@ impl Protocol for TwoSites {
                     (false, true) => ("alone", Hue::Amber),
                     _ => ("site", Hue::Sky),
                 };
-                let card = Some(held).filter(|held| held.number > 0).map(|it| Card::value(&it.value));
+                let unsaved = open.iter().any(|open| !open.answered && open.writes.as_ref() == Some(held));
+                let card =
+                    Some(held).filter(|held| held.number > 0).map(|it| Card::value(&it.value).firm(!unsaved));
                 NodeSummary::new(role, Shape::Circle, hue).cells([Cell::row("has", card)])
             }
         }
