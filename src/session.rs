@@ -56,6 +56,8 @@ struct Engine {
     lost_messages: Vec<LostMessage>,
     taps: Vec<(u32, Tap)>,
     next_tap: u32,
+    /// Counts the frames in which time runs, round and round.
+    frame: u32,
     turn: Option<Box<dyn Fn(Turn)>>,
     /// What the address says, until the first run begins.
     opening: Opening,
@@ -147,6 +149,7 @@ impl Session {
                 lost_messages: vec![],
                 taps: vec![],
                 next_tap: 0,
+                frame: 0,
                 turn: None,
                 opening: Opening::default(),
                 story: Story::default(),

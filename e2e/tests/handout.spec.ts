@@ -44,6 +44,8 @@ test('a lesson is one file that opens from a disk and asks nobody for anything',
   const path = info.outputPath(saved.name);
   await writeFile(path, saved.content);
 
+  // The site's own page may still be fetching what it needs later.
+  await page.goto('about:blank');
   const asked: string[] = [];
   await context.route(/^https?:/, (route) => {
     asked.push(route.request().url());

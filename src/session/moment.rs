@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultline_model::{MsgId, NodeId, Time};
 use faultline_sim::WorldView;
 
-use super::{CROWD, LostMessage};
+use super::LostMessage;
 
 /// Everything that changes with the cursor.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,13 +29,6 @@ pub struct Moment {
 }
 
 impl Moment {
-    /// Whether this may still be shown at that cursor while time runs: a crowd still looks the
-    /// same before there have been `each` events for each of its messages.
-    pub fn will_do_at(&self, cursor: u32, each: f64) -> bool {
-        let crowd = self.view.flights.len();
-        crowd > CROWD && cursor > self.cursor && f64::from(cursor - self.cursor) < each * crowd as f64
-    }
-
     /// Before any run.
     pub fn empty() -> Moment {
         Moment {

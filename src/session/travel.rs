@@ -10,9 +10,9 @@ use super::{CROWD, Engine, Flow, Moment, Session};
 
 /// One animation frame works through at most this many events, so that the page stays alive.
 const MAX_EVENTS_A_FRAME: u32 = 400;
-/// After how many events for each message of a crowd the stage shows a new moment, and the panes that one reads.
-const STAGE_AFTER: f64 = 0.1;
-const PANES_AFTER: f64 = 2.0;
+/// In every how many frames the stage gets a new moment while a crowd rushes by, and the panes that one reads.
+const STAGE_EVERY: u32 = 3;
+const PANES_EVERY: u32 = 60;
 
 impl Session {
     /// One event forward; false when nothing is due.
@@ -132,8 +132,7 @@ impl Session {
 
     /// Shows what was left out while time ran.
     pub fn catch_up(self) {
-        let shown = self.calm_moment.with_untracked(|moment| moment.cursor);
-        if self.drive(Engine::look_back) || shown != self.cursor_now() {
+        if self.drive(Engine::look_back) || self.is_behind(self.calm_moment) {
             self.publish();
         }
     }
@@ -183,12 +182,16 @@ impl Session {
                 break;
             }
         }
-        let cursor = self.cursor_now();
-        let will_do = |shown: RwSignal<Moment>, each| shown.with_untracked(|it| it.will_do_at(cursor, each));
-        if happened && !self.playing.get_untracked() {
+        let frame = self.drive(|engine| {
+            engine.frame = (engine.frame + 1) % PANES_EVERY;
+            engine.frame
+        });
+        if !self.playing.get_untracked() {
             self.catch_up();
-        } else if happened && !will_do(self.moment, STAGE_AFTER) {
-            if will_do(self.calm_moment, PANES_AFTER) { self.write_moment() } else { self.publish() }
+        } else if (light || frame == 0) && self.is_behind(self.calm_moment) {
+            self.publish();
+        } else if frame.is_multiple_of(STAGE_EVERY) && self.is_behind(self.moment) {
+            self.write_moment();
         }
         self.display_time.set(stopped_at.map_or(time, |at| at.0 as f64));
     }
@@ -213,6 +216,10 @@ impl Session {
             engine.taps = taps;
         });
         flow
+    }
+
+    fn is_behind(self, shown: RwSignal<Moment>) -> bool {
+        shown.with_untracked(|moment| moment.cursor) != self.cursor_now()
     }
 
     fn cursor_now(self) -> u32 {
