@@ -60,6 +60,18 @@ test('a lesson is written, played beside its text to its end, checked, and outli
   await expect(beside(page).locator('#go')).toHaveText(/Next lesson|All lessons/);
 });
 
+test('a lesson that is replaced at once leaves nothing behind, and only the new one is printed', async ({ page }) => {
+  await page.goto('author/');
+  await expect(question(beside(page)).first()).toBeVisible();
+  await page.getByRole('button', { name: 'New', exact: true }).click();
+  await expect(beside(page).getByRole('heading', { level: 1 })).toHaveText('What happens');
+  const printed = () => {
+    dispatchEvent(new Event('beforeprint'));
+    return [...document.querySelectorAll('.paper')].map((paper) => paper.textContent);
+  };
+  await expect.poll(() => beside(page).locator('body').evaluate(printed)).toEqual([expect.stringContaining('What happens')]);
+});
+
 test('an empty page becomes a lesson, and what was there can be had back', async ({ page }) => {
   await page.goto('author/');
   await expect(verdict(page)).toContainText('It can be played');

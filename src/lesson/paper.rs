@@ -35,19 +35,20 @@ chunk! { rooms: fn printer() -> fn(Study, Option<&LazyPane>) -> Paper { lay_out 
 /// Has the page print its lesson as a handout, however printing is asked for.
 pub fn listen(study: Study) {
     let owner = Owner::current().unwrap_or_default();
+    let orders = study.lesson().story().iter().any(|step| step.order.is_some());
     leptos::task::spawn_local(async move {
         TimeoutFuture::new(LATER).await;
         // Without a network the page prints as it stands.
         let Ok(lay_out) = printer().await else { return };
-        let history = if study.lesson().story().iter().any(|step| step.order.is_some()) {
-            show_order().await.ok()
-        } else {
-            None
-        };
+        let history = if orders { show_order().await.ok() } else { None };
         let history = StoredValue::new_local(history);
         let paper = owner.with(|| StoredValue::new_local(Paper::new()));
         // They listen as long as the page lives.
         window_event_listener(Custom::<web_sys::Event>::new("beforeprint"), move |_| {
+            // An author may have put another lesson in its place.
+            if study.value.is_disposed() {
+                return;
+            }
             paper.set_value(vec![]);
             paper.set_value(
                 owner.with(|| untrack(|| history.with_value(|pane| lay_out(study, pane.as_ref())))),
