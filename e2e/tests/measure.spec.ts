@@ -23,7 +23,9 @@ for (const history of [false, true]) {
 test('what a lesson’s page costs to load', async ({ page, player }) => {
   const bodies: Promise<[string, number, number]>[] = [];
   page.on('response', (response) => {
-    bodies.push(response.body().then((body) => [new URL(response.url()).pathname.split('/').at(-1) || 'index.html', body.length, gzipSync(body, { level: 9 }).length]));
+    // What is fetched for later may still be on its way when the page closes.
+    const whole = response.body().catch(() => Buffer.alloc(0));
+    bodies.push(whole.then((body) => [new URL(response.url()).pathname.split('/').at(-1) || 'index.html', body.length, gzipSync(body, { level: 9 }).length]));
   });
   await page.addInitScript(() => {
     const look = () => {
