@@ -308,7 +308,9 @@ impl Engine {
         let before = copied.then(|| timeline.world().fork());
         let done = timeline.step().is_some();
         if done {
-            self.before = before.or(self.before.take());
+            if let Some(before) = before {
+                self.before = Some(before);
+            }
             self.record_loss();
         }
         done
