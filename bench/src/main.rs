@@ -22,15 +22,20 @@ use stateright::{Checker, Model};
 /// How many resource managers: 4⁷ + 6⁷ + 2⁷ states.
 const MANAGERS: u64 = 7;
 
+/// Of so many runs the median is printed.
+const ROUNDS: usize = 5;
+
 const MEASURED: [(&str, fn() -> u64); 8] = [
-    ("two-phase commit   faultline", || {
+    ("two-phase commit   faultline, in one node", || {
         ours(&tla::world(MANAGERS, tla::Managers::ByNumber), "consistent", two_phase_bounds())
     }),
-    ("two-phase commit   as nodes", || ours(&as_nodes(), "consistent", two_phase_bounds())),
-    ("two-phase commit   as nodes, sleep sets", || asleep(&as_nodes(), "consistent", two_phase_bounds())),
+    ("two-phase commit   faultline", || ours(&as_nodes(), "consistent", two_phase_bounds())),
+    ("two-phase commit   faultline, every step", || {
+        every_step(&as_nodes(), "consistent", two_phase_bounds())
+    }),
     ("two-phase commit   stateright", || theirs(two_phase::TwoPhase { managers: MANAGERS as usize })),
     ("paxos              faultline", || ours(&our_paxos(), "agreement", paxos_bounds())),
-    ("paxos              faultline, sleep sets", || asleep(&our_paxos(), "agreement", paxos_bounds())),
+    ("paxos              faultline, every step", || every_step(&our_paxos(), "agreement", paxos_bounds())),
     ("paxos              stateright", || theirs(paxos::model())),
     ("paxos              faultline, symmetry", || {
         ours(&our_paxos(), "agreement", Bounds { symmetry: true, ..paxos_bounds() })
@@ -43,9 +48,17 @@ fn main() {
         return measure(place);
     }
     let this = std::env::current_exe().expect("this program");
-    for place in 0..MEASURED.len() {
-        let done = Command::new(&this).arg(place.to_string()).status().expect("it runs");
-        assert!(done.success());
+    // In rounds, so that a machine's slow spells fall on all alike.
+    let mut runs = MEASURED.map(|_| vec![]);
+    for place in (0..ROUNDS).flat_map(|_| 0..MEASURED.len()) {
+        let done = Command::new(&this).arg(place.to_string()).output().expect("it runs");
+        assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
+        runs[place].push(String::from_utf8_lossy(&done.stdout).into_owned());
+    }
+    for mut lines in runs {
+        // They first differ in their seconds, which are aligned.
+        lines.sort();
+        print!("{}", lines[ROUNDS / 2]);
     }
 }
 
@@ -86,8 +99,8 @@ fn ours(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
     finish(Search::new(world, Some(property), bounds).expect("it can be searched"))
 }
 
-fn asleep(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
-    finish(Search::new(world, Some(property), bounds).expect("it can be searched").sleeping())
+fn every_step(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
+    finish(Search::new(world, Some(property), bounds).expect("it can be searched").with_every_step())
 }
 
 fn theirs<M>(model: M) -> u64

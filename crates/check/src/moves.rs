@@ -1,6 +1,6 @@
 //! What a search may do in a state: everything natural, and faults within a budget.
 
-use faultline_model::{NodeId, Span};
+use faultline_model::{MsgId, NodeId, Span};
 use faultline_sim::{Action, Alarm, AnyWorld, Disk, Status};
 use serde::{Deserialize, Serialize};
 
@@ -84,33 +84,21 @@ pub struct Used {
 }
 
 impl Used {
-    /// Whether what two steps use of the budget, each by itself after this, can be used by both.
-    pub(crate) fn allows_both(self, one: Used, other: Used, bounds: &Bounds) -> bool {
-        if one == self || other == self {
-            return true;
-        }
-        type Count = fn(Used) -> u8;
-        let sum = |of: Count| u32::from(of(one)) + u32::from(of(other)) - u32::from(of(self));
-        let budgets: [(Count, u8); 6] = [
-            (|used| used.timeouts, bounds.timeouts),
-            (|used| used.drops, bounds.drops),
-            (|used| used.duplicates, bounds.duplicates),
-            (|used| used.restarts, bounds.restarts),
-            (|used| used.crashes, bounds.crashes),
-            (Used::faults, bounds.faults),
-        ];
-        budgets.into_iter().all(|(of, most)| sum(of) <= u32::from(most))
-    }
-
     fn faults(self) -> u8 {
         [self.duplicates, self.restarts, self.crashes].into_iter().fold(self.drops, u8::saturating_add)
     }
 }
 
-/// What is done in one step of a search.
-#[derive(Clone, Debug, PartialEq)]
+/// What is done in one step of a search. Most are an [`Action`], which is many times as large.
+#[derive(Clone, Copy, Debug, PartialEq)]
 pub(crate) enum Step {
-    Act(Action),
+    Deliver(MsgId),
+    Drop(MsgId),
+    Duplicate(MsgId),
+    Fire(NodeId, u32),
+    Sync(NodeId),
+    Take(NodeId),
+    Crash(NodeId),
     /// The request at that place is invoked.
     Invoke(u8),
     /// A node crashes and restarts with its disk.
@@ -149,23 +137,28 @@ impl Moves {
 
     /// Takes a step; false if it cannot be taken. Then the world is of no more use.
     pub fn take(&self, world: &mut dyn AnyWorld, step: &Step) -> bool {
+        match *step {
+            Step::Fire(node, arming) if self.bounds.clocks => wait_for(world, node, arming),
+            Step::Invoke(_) if self.bounds.pace > Span::ZERO && !self.bounds.clocks => {
+                world.wait(world.now() + self.bounds.pace);
+            }
+            _ => {}
+        }
+        self.all_actions(*step, |action| world.apply(action).is_ok())
+    }
+
+    /// Whether `done` is true of each action that a step consists of.
+    fn all_actions(&self, step: Step, mut done: impl FnMut(&Action) -> bool) -> bool {
         match step {
-            Step::Act(action) => {
-                if self.bounds.clocks {
-                    wait_for(world, action);
-                }
-                world.apply(action).is_ok()
-            }
-            Step::Invoke(place) => {
-                if self.bounds.pace > Span::ZERO && !self.bounds.clocks {
-                    world.wait(world.now() + self.bounds.pace);
-                }
-                world.apply(&self.invocations[usize::from(*place)]).is_ok()
-            }
-            Step::Restart(node) => {
-                world.apply(&Action::Crash(*node)).is_ok()
-                    && world.apply(&Action::Restart(*node, Disk::Kept)).is_ok()
-            }
+            Step::Deliver(msg) => done(&Action::Deliver(msg)),
+            Step::Drop(msg) => done(&Action::Drop(msg)),
+            Step::Duplicate(msg) => done(&Action::Duplicate(msg)),
+            Step::Fire(node, arming) => done(&Action::Fire(node, arming)),
+            Step::Sync(node) => done(&Action::Sync(node)),
+            Step::Take(node) => done(&Action::Take(node)),
+            Step::Crash(node) => done(&Action::Crash(node)),
+            Step::Invoke(place) => done(&self.invocations[usize::from(place)]),
+            Step::Restart(node) => done(&Action::Crash(node)) && done(&Action::Restart(node, Disk::Kept)),
         }
     }
 
@@ -181,11 +174,12 @@ impl Moves {
 
     /// The actions that a step consists of.
     pub fn actions(&self, step: &Step) -> Vec<Action> {
-        match step {
-            Step::Act(action) => vec![action.clone()],
-            Step::Invoke(place) => vec![self.invocations[usize::from(*place)].clone()],
-            Step::Restart(node) => vec![Action::Crash(*node), Action::Restart(*node, Disk::Kept)],
-        }
+        let mut all = vec![];
+        self.all_actions(*step, |action| {
+            all.push(action.clone());
+            true
+        });
+        all
     }
 
     /// Everything that may be done in a state, in a fixed order, in place of what `all` held.
@@ -205,43 +199,43 @@ impl Moves {
                 _ => true,
             });
         }
-        list(&mut self.enabled, used, &self.bounds, &self.nodes, all);
+        list(&self.enabled, used, &self.bounds, &self.nodes, all);
     }
 }
 
 /// Lets time pass until a timer fires by its node's clock.
-fn wait_for(world: &mut dyn AnyWorld, action: &Action) {
-    if let Action::Fire(node, arming) = action {
-        let mut alarms = vec![];
-        world.add_alarms(&mut alarms);
-        let own = alarms.iter().find(|alarm| (alarm.node, alarm.arming) == (*node, *arming));
-        if let Some(alarm) = own.filter(|alarm| alarm.due > world.now()) {
-            world.wait(alarm.due);
-        }
+fn wait_for(world: &mut dyn AnyWorld, node: NodeId, arming: u32) {
+    let mut alarms = vec![];
+    world.add_alarms(&mut alarms);
+    let own = alarms.iter().find(|alarm| (alarm.node, alarm.arming) == (node, arming));
+    if let Some(alarm) = own.filter(|alarm| alarm.due > world.now()) {
+        world.wait(alarm.due);
     }
 }
 
-fn list(enabled: &mut Vec<Action>, used: Used, bounds: &Bounds, nodes: &[NodeId], all: &mut Vec<Move>) {
-    let mut add = |action: Action, used: Used| all.push(Move { step: Step::Act(action), used });
+fn list(enabled: &[Action], used: Used, bounds: &Bounds, nodes: &[NodeId], all: &mut Vec<Move>) {
+    let mut add = |step: Step, used: Used| all.push(Move { step, used });
     let may_fail = used.faults() < bounds.faults;
-    for action in enabled.drain(..) {
-        match action {
+    for action in enabled {
+        match *action {
             Action::Deliver(msg) => {
                 if may_fail && used.drops < bounds.drops {
-                    add(Action::Drop(msg), Used { drops: used.drops + 1, ..used });
+                    add(Step::Drop(msg), Used { drops: used.drops + 1, ..used });
                 }
                 if may_fail && used.duplicates < bounds.duplicates {
-                    add(Action::Duplicate(msg), Used { duplicates: used.duplicates + 1, ..used });
+                    add(Step::Duplicate(msg), Used { duplicates: used.duplicates + 1, ..used });
                 }
-                add(action, used);
+                add(Step::Deliver(msg), used);
             }
             // What has no limit is not counted, and so tells no states apart.
-            Action::Fire(..) if bounds.timeouts == u8::MAX => add(action, used),
-            Action::Fire(..) if used.timeouts < bounds.timeouts => {
-                add(action, Used { timeouts: used.timeouts + 1, ..used });
+            Action::Fire(node, arming) if bounds.timeouts == u8::MAX => add(Step::Fire(node, arming), used),
+            Action::Fire(node, arming) if used.timeouts < bounds.timeouts => {
+                add(Step::Fire(node, arming), Used { timeouts: used.timeouts + 1, ..used });
             }
             Action::Fire(..) => {}
-            _ => add(action, used),
+            Action::Sync(node) => add(Step::Sync(node), used),
+            Action::Take(node) => add(Step::Take(node), used),
+            _ => unreachable!("nothing else happens by itself in a world that is moved by hand"),
         }
     }
     for place in 0..bounds.requests.len().min(64) {
@@ -253,7 +247,7 @@ fn list(enabled: &mut Vec<Action>, used: Used, bounds: &Bounds, nodes: &[NodeId]
     }
     if may_fail && used.crashes < bounds.crashes {
         let used = Used { crashes: used.crashes + 1, ..used };
-        all.extend(nodes.iter().map(|&node| Move { step: Step::Act(Action::Crash(node)), used }));
+        all.extend(nodes.iter().map(|&node| Move { step: Step::Crash(node), used }));
     }
     if may_fail && used.restarts < bounds.restarts {
         let used = Used { restarts: used.restarts + 1, ..used };

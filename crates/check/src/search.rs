@@ -12,9 +12,9 @@ use crate::bounded::Limits;
 use crate::bounds::classes;
 use crate::deepening::{Deepening, DeepeningOutcome};
 use crate::forecast::Forecast;
-use crate::moves::{Bounds, Moves, Used, servers};
+use crate::moves::{Bounds, Move, Moves, Used, servers};
 use crate::seen::FingerprintSet;
-use crate::sleep::{Asleep, Sleepers};
+use crate::sleep::{Places, Settled};
 use crate::trail::{Reached, Trail};
 
 /// A search that goes on as long as its owner lets it.
@@ -31,8 +31,10 @@ pub struct Search {
     newest_first: bool,
     /// Depth first, a step deeper each round.
     deepening: Option<Box<Deepening>>,
-    /// Breadth first, without steps that were taken in another order.
-    pub(crate) sleepers: Option<Box<Sleepers>>,
+    /// Whether steps are left out that were taken in another order, see `sleep.rs`.
+    sleeps: bool,
+    settled: Settled,
+    steps_taken: u64,
     pub(crate) seen: FingerprintSet,
     /// How many states were first reached after each number of steps.
     levels: Vec<u32>,
@@ -49,8 +51,8 @@ pub struct Search {
 pub(crate) struct Open {
     pub number: u32,
     pub depth: u32,
-    /// What need not be done in it.
-    pub asleep: Asleep,
+    /// What need not be done in it, among the moves of its parent.
+    pub asleep: Places,
 }
 
 /// The parent's number, and which of its moves led here.
@@ -75,7 +77,7 @@ impl Search {
         start.set_symmetry(classes);
         let mut seen = FingerprintSet::new();
         seen.insert(fingerprint(start.as_ref(), Used::default(), bounds.clocks));
-        let open = Open { number: 0, depth: 0, asleep: vec![] };
+        let open = Open { number: 0, depth: 0, asleep: Places::default() };
         let mut moves = Moves::new(bounds, failing);
         let verdict = moves.broken(world, property).map(|broken| {
             let (property, limits) = (broken.to_owned(), moves.bounds().limits);
@@ -85,12 +87,15 @@ impl Search {
             property: property.map(str::to_owned),
             trail: Trail::from(start.fork(), &mut moves),
             start,
+            // Where time passes it does so at every node.
+            sleeps: !moves.bounds().clocks,
             moves,
             spare: vec![],
             frontier: VecDeque::from([open]),
             newest_first: false,
             deepening: None,
-            sleepers: None,
+            settled: Settled::default(),
+            steps_taken: 0,
             seen,
             levels: vec![1],
             origins: vec![Origin { parent: 0, place: 0 }],
@@ -106,18 +111,13 @@ impl Search {
     #[must_use]
     pub fn depth_first(mut self) -> Search {
         self.newest_first = true;
-        self.sleepers = None;
-        self
+        self.with_every_step()
     }
 
-    /// The same search without steps that it has taken in another order, see `sleep.rs`: it finds the same
-    /// states in as many steps, by fewer ways. Only breadth first; a search that takes interchangeable nodes
-    /// for the same or heeds clocks goes on as it is.
+    /// The same search, which also takes the steps that it has taken in another order. It finds the same, more slowly.
     #[must_use]
-    pub fn sleeping(mut self) -> Search {
-        let bounds = self.moves.bounds();
-        let can = !bounds.symmetry && !bounds.clocks && !self.newest_first && self.deepening.is_none();
-        self.sleepers = can.then(Box::default);
+    pub fn with_every_step(mut self) -> Search {
+        self.sleeps = false;
         self
     }
 
@@ -126,10 +126,9 @@ impl Search {
         &self.levels
     }
 
-    /// How many steps were taken to find the states, and how many were not because they slept; for a search
-    /// that lets steps sleep.
-    pub fn steps_taken(&self) -> Option<(u64, u64)> {
-        self.sleepers.as_ref().map(|sleepers| sleepers.counts())
+    /// How many steps were tried to find the states.
+    pub fn steps_taken(&self) -> u64 {
+        self.steps_taken
     }
 
     /// The same search depth first with iterative deepening: what it finds is one of the shortest, as
@@ -138,7 +137,6 @@ impl Search {
     #[must_use]
     pub fn deepening(mut self) -> Search {
         self.deepening = Some(Box::new(Deepening::new()));
-        self.sleepers = None;
         self.frontier.clear();
         self
     }
@@ -226,42 +224,39 @@ impl Search {
             return None;
         }
         let mut trail = std::mem::take(&mut self.trail);
-        let state = trail.go_to(open.number, open.depth, &self.origins, &mut self.moves);
+        trail.go_to(open.number, open.depth, &self.origins, &mut self.moves);
+        let (parent, state) = (trail.after(open.depth.saturating_sub(1)), trail.after(open.depth));
+        let asleep = open.asleep.carried(&parent.moves, &state.moves);
         let mut next = self.spare.pop().unwrap_or_else(|| self.start.fork());
-        let found = if self.sleepers.is_some() {
-            self.expand_awake(&open, state, next.as_mut())
-        } else {
-            (0..state.moves.len() as u16).find_map(|place| {
-                let fingerprint = self.take(state, place, next.as_mut())?;
-                self.keep(next.as_ref(), fingerprint, &open, place, vec![])
-            })
-        };
+        let mut awake = (0..state.moves.len()).filter(|place| !asleep.has(*place)).peekable();
+        if awake.peek().is_some() {
+            self.settled.begin(state.world.as_ref(), &state.moves, asleep);
+        }
+        let found = awake.find_map(|place| self.take(&open, state, place, next.as_mut()));
         self.spare.push(next);
         self.trail = trail;
         found
     }
 
-    /// Makes `next` what follows a state's move at that place, and gives its fingerprint; `None` if the move cannot
-    /// be made.
-    pub(crate) fn take(&self, state: &Reached, place: u16, next: &mut dyn AnyWorld) -> Option<u64> {
-        let step = &state.moves[usize::from(place)];
-        let taken = next.become_copy(state.world.as_ref()) && self.moves.take(next, &step.step);
-        taken.then(|| fingerprint(next, step.used, self.bounds().clocks))
-    }
-
-    /// Keeps the state behind the move of `parent` at that place, if it is new.
-    pub(crate) fn keep(
+    /// Makes `world` what follows a state's move at that place, and keeps it if it is new.
+    fn take(
         &mut self,
-        world: &dyn AnyWorld,
-        fingerprint: u64,
         parent: &Open,
-        place: u16,
-        asleep: Asleep,
+        state: &Reached,
+        place: usize,
+        world: &mut dyn AnyWorld,
     ) -> Option<SearchOutcome> {
-        if !self.seen.insert(fingerprint) {
+        let (before, Move { step, used }) = (state.world.as_ref(), &state.moves[place]);
+        self.steps_taken += 1;
+        if !(world.become_copy(before) && self.moves.take(world, step)) {
             return None;
         }
-        let (origin, depth) = (Origin { parent: parent.number, place }, parent.depth);
+        let asleep =
+            if self.sleeps { self.settled.add(place, step, before, world) } else { Places::default() };
+        if !self.seen.insert(fingerprint(world, *used, self.bounds().clocks)) {
+            return None;
+        }
+        let (origin, depth) = (Origin { parent: parent.number, place: place as u16 }, parent.depth);
         let number = self.origins.len() as u32;
         self.origins.push(origin);
         match self.levels.get_mut(depth as usize + 1) {

@@ -23,12 +23,6 @@ impl Table {
         self.table.len() * size_of::<(u64, u32)>()
     }
 
-    /// The number of a fingerprint.
-    pub fn get(&self, fingerprint: u64) -> Option<u32> {
-        let (known, number) = self.table[self.place(fingerprint.max(1))];
-        (known != 0).then_some(number)
-    }
-
     pub fn clear(&mut self) {
         self.table.fill((0, 0));
         self.len = 0;

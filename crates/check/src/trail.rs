@@ -32,6 +32,11 @@ impl Trail {
         Trail { states: vec![start], missing: vec![] }
     }
 
+    /// The state that is so many steps along the way last gone.
+    pub fn after(&self, steps: u32) -> &Reached {
+        &self.states[steps as usize]
+    }
+
     /// The state of that number, which is `depth` steps from the start.
     pub fn go_to(&mut self, mut number: u32, depth: u32, origins: &[Origin], moves: &mut Moves) -> &Reached {
         let mut at = depth as usize;

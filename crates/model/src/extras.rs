@@ -4,6 +4,9 @@ use std::fmt;
 
 use crate::{Cast, Cx, Member, NodeId, Piece, Protocol, Renaming, StableHasher};
 
+/// Some of a cast, by the knobs.
+type Chosen<Params> = fn(&Cast, &Params) -> Vec<NodeId>;
+
 /// Hints that let a search look at fewer states. All of them are optional: without them the answer is the
 /// same, but takes longer.
 pub struct SearchHints<P: Protocol> {
@@ -11,7 +14,7 @@ pub struct SearchHints<P: Protocol> {
     /// swapped places in everything (their states and disks, messages to, from and about them, what has been
     /// noted of them), and every property judges both cases alike. No node may prefer one of them by its name
     /// or its place in the cast. A search treats states that differ in nothing else as the same.
-    pub interchangeable: fn(&Cast, &P::Params) -> Vec<NodeId>,
+    pub interchangeable: Option<Chosen<P::Params>>,
     /// Hashes a value as if the nodes named in it had other names; needed where nodes are interchangeable.
     /// It is [`Piece::renamed`] where all of the protocol's types say with [`crate::renamed!`] where they name
     /// nodes.
@@ -35,7 +38,7 @@ type Obsolete<P> = for<'a> fn(&<P as Protocol>::Msg, NodeId, NodeId, &dyn Fn(Nod
 impl<P: Protocol> SearchHints<P> {
     /// No hints: a search looks at every state.
     pub const NONE: SearchHints<P> = SearchHints {
-        interchangeable: |_, _| vec![],
+        interchangeable: None,
         hash_renamed: |piece, _, state| piece.plain(state),
         is_obsolete: |_, _, _, _| false,
         witness_commutes: false,

@@ -88,7 +88,7 @@ impl Draw {
 }
 
 /// The finalizer of MurmurHash3: every input bit reaches every output bit.
-#[inline]
+#[inline(always)]
 fn mix(mut x: u64) -> u64 {
     x = (x ^ (x >> 33)).wrapping_mul(0xff51_afd7_ed55_8ccd);
     x = (x ^ (x >> 33)).wrapping_mul(0xc4ce_b9fe_1a85_ec53);

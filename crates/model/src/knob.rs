@@ -181,7 +181,7 @@ pub struct Chance(pub u32);
 impl ParamField for Chance {
     fn read(text: &str, _: &KnobKind) -> Result<Chance, String> {
         let wrong = || "write per cent from 0% to 100%, such as 2.5%".to_owned();
-        let number: f64 = text.trim().trim_end_matches('%').trim_end().parse().map_err(|_| wrong())?;
+        let number = crate::decimal(text.trim().trim_end_matches('%').trim_end()).ok_or_else(wrong)?;
         if !(0.0..=100.0).contains(&number) {
             return Err(wrong());
         }

@@ -159,7 +159,7 @@ fn plain(words: &[&str]) -> Option<Result<Latency, String>> {
         ["normal", mean, deviation] => two(mean, deviation).map(|(mean, sd)| Latency::Normal(mean, sd)),
         ["exponential", mean] => span(mean).map(Latency::Exponential),
         ["pareto", scale, shape] => span(scale).and_then(|scale| {
-            let shape: f64 = shape.parse().map_err(|_| "the exponent is a number, such as 2.5".to_owned())?;
+            let shape = crate::decimal(shape).ok_or("the exponent is a number, such as 2.5")?;
             if !(0.1..=100.0).contains(&shape) {
                 return Err("the exponent lies between 0.1 and 100".to_owned());
             }

@@ -152,7 +152,7 @@ impl Protocol for AbdRegister {
     };
 
     const SEARCH: SearchHints<AbdRegister> = SearchHints {
-        interchangeable: |cast, _| cast.of_role("replica").collect(),
+        interchangeable: Some(|cast, _| cast.of_role("replica").collect()),
         hash_renamed: |piece, names, state| piece.renamed(names, state),
         is_obsolete,
         ..SearchHints::NONE

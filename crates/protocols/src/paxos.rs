@@ -502,7 +502,7 @@ impl Protocol for Paxos {
     /// Acceptors are interchangeable; proposers differ in their ballots. What is witnessed are sets, or belongs to one
     /// node or to one ballot, which is one proposer's.
     const SEARCH: SearchHints<Self> = SearchHints {
-        interchangeable: |cast, _| cast.of_role("acceptor").collect(),
+        interchangeable: Some(|cast, _| cast.of_role("acceptor").collect()),
         hash_renamed: |piece, names, state| piece.renamed(names, state),
         witness_commutes: true,
         ..SearchHints::NONE

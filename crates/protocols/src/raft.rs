@@ -638,10 +638,10 @@ impl Protocol for Raft {
 
     const SEARCH: SearchHints<Raft> = SearchHints {
         // Clients ask the servers in the order of their names, so there must be none.
-        interchangeable: |cast, knobs| match cast.of_role("client").next() {
+        interchangeable: Some(|cast, knobs| match cast.of_role("client").next() {
             None if knobs.members == 0 => cast.of_role("server").collect(),
             _ => vec![],
-        },
+        }),
         hash_renamed: |piece, names, state| piece.renamed(names, state),
         // Where reads do not go through the log, they may be stale.
         needs_real_time_order: |knobs| knobs.reads != Reads::Log,

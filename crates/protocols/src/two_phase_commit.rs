@@ -1112,7 +1112,7 @@ impl Protocol for TwoPhaseCommit {
 
     /// Participants are interchangeable, as far as transfers treat them alike.
     const SEARCH: SearchHints<Self> = SearchHints {
-        interchangeable: |cast, _| cast.of_role("participant").collect(),
+        interchangeable: Some(|cast, _| cast.of_role("participant").collect()),
         hash_renamed: |piece, names, state| piece.renamed(names, state),
         ..SearchHints::NONE
     };

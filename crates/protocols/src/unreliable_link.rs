@@ -617,7 +617,7 @@ impl Protocol for UnreliableLink {
             (UnreliableLink::General(general), Msg::Ack { depth, .. }) => {
                 general.on_level(depth, cx);
             }
-            (node, msg) => unreachable!("{node:?} gets {msg:?}"),
+            _ => unreachable!("a message for the other end"),
         }
     }
 
@@ -630,7 +630,7 @@ impl Protocol for UnreliableLink {
             }
             (UnreliableLink::General(general), Timer::Retry(_)) => general.on_retry(cx),
             (UnreliableLink::General(general), Timer::Deadline) => general.on_deadline(cx),
-            (node, timer) => unreachable!("{timer:?} fires at {node:?}"),
+            _ => unreachable!("a timer of the other end"),
         }
     }
 

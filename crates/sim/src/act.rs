@@ -9,7 +9,10 @@ use crate::{Action, Event, Refused, System};
 impl<P: Protocol> System<P> {
     /// Does one thing, or says why it cannot be done; then nothing has changed.
     pub fn apply(&mut self, action: &Action) -> Result<Event, Refused> {
-        check_nodes(&self.setup.cast, action)?;
+        // Most of what a search does, and it names no node.
+        if !matches!(action, Action::Deliver(_)) {
+            check_nodes(&self.setup.cast, action)?;
+        }
         let done = self.apply_checked(action);
         if self.by_hand {
             self.clear_moot();

@@ -77,10 +77,14 @@ impl<P: Protocol> Clone for System<P> {
         self.slots.clone_from(slots);
         self.flights.clone_from(flights);
         self.links.clone_from(links);
-        self.queue.clone_from(queue);
+        // In a search these are empty.
+        if !(self.by_hand && *by_hand) {
+            self.queue.clone_from(queue);
+            self.demand.clone_from(demand);
+            self.annotations.clone_from(annotations);
+        }
         self.by_hand = *by_hand;
         self.alike.clone_from(alike);
-        self.demand.clone_from(demand);
         self.history.clone_from(history);
         self.witness.clone_from(witness);
         self.now = *now;
@@ -90,8 +94,9 @@ impl<P: Protocol> Clone for System<P> {
         self.trace = *trace;
         self.last = *last;
         self.moved_clock = *moved_clock;
-        self.measures.clone_from(measures);
-        self.annotations.clone_from(annotations);
+        if !(self.measures.is_empty() && measures.is_empty()) {
+            self.measures.clone_from(measures);
+        }
     }
 }
 
@@ -106,8 +111,9 @@ impl<P: Protocol> System<P> {
         let mut copy = self.clone();
         copy.by_hand = true;
         copy.alike = Rc::default();
-        copy.queue = Queue::new();
+        copy.queue = Queue::default();
         copy.demand = Default::default();
+        copy.annotations.clear();
         copy.clear_moot();
         copy
     }
@@ -146,12 +152,19 @@ impl<P: Protocol> System<P> {
 
     /// Adds what can be done without anybody's intervention, in a fixed but arbitrary order.
     pub fn add_enabled(&self, all: &mut Vec<Action>) {
-        let moving = self.flights.unordered().filter(|(flight, _)| !self.stands_still(flight));
-        all.extend(moving.map(|(flight, _)| Action::Deliver(flight.msg)));
-        for ((node, _), slot) in self.setup.cast.iter().zip(&self.slots) {
-            all.extend(slot.sync_due().map(|_| Action::Sync(node)));
-            all.extend(slot.take_due.map(|_| Action::Take(node)));
-            all.extend(slot.timers.iter().map(|timer| Action::Fire(node, timer.arming)));
+        for (flight, _) in self.flights.unordered().filter(|(flight, _)| !self.stands_still(flight)) {
+            all.push(Action::Deliver(flight.msg));
+        }
+        for (node, slot) in (0..).map(NodeId).zip(&self.slots) {
+            if slot.sync_due().is_some() {
+                all.push(Action::Sync(node));
+            }
+            if slot.take_due.is_some() {
+                all.push(Action::Take(node));
+            }
+            for timer in &slot.timers {
+                all.push(Action::Fire(node, timer.arming));
+            }
         }
     }
 
@@ -167,36 +180,6 @@ impl<P: Protocol> System<P> {
         }
     }
 
-    /// See [`crate::AnyWorld::action_key`].
-    pub(crate) fn action_key(&self, action: &Action) -> (u64, Option<NodeId>) {
-        let mut hasher = StableHasher::new();
-        match action {
-            Action::Deliver(msg) | Action::Drop(msg) | Action::Duplicate(msg) => {
-                let slot = self.flights.find(*msg);
-                let Some((flight, payload)) =
-                    slot.and_then(|slot| self.flights.occupied(slot).zip(self.flights.payload(slot)))
-                else {
-                    return (0, None);
-                };
-                (flight.from, flight.to, payload).hash(&mut hasher);
-                (hasher.finish(), matches!(action, Action::Deliver(_)).then_some(flight.to))
-            }
-            Action::Fire(node, arming) => {
-                let timer = self.slots[node.index()].timers.iter().find(|timer| timer.arming == *arming);
-                (1, node, timer.map(|armed| &armed.timer)).hash(&mut hasher);
-                (hasher.finish(), Some(*node))
-            }
-            Action::Sync(node) | Action::Take(node) | Action::Crash(node) => {
-                (variant_name(action), node).hash(&mut hasher);
-                (hasher.finish(), Some(*node))
-            }
-            other => {
-                other.hash(&mut hasher);
-                (hasher.finish(), None)
-            }
-        }
-    }
-
     /// See [`crate::AnyWorld::same_observations`].
     pub(crate) fn same_observations(&self, other: &System<P>) -> bool {
         let noted = |global: &System<P>| {
@@ -205,13 +188,15 @@ impl<P: Protocol> System<P> {
             hasher.finish()
         };
         let same = || Rc::ptr_eq(&self.witness, &other.witness) || noted(self) == noted(other);
-        self.history.is_same(&other.history) && (P::SEARCH.witness_commutes || same())
+        let drawn = self.slots.iter().zip(&other.slots).any(|(own, other)| own.picks != other.picks);
+        !drawn && self.history.is_same(&other.history) && (P::SEARCH.witness_commutes || same())
     }
 
     /// A hash of everything that can make a difference later, without ids and times: a search takes two
     /// moments with the same fingerprint for the same state.
     pub fn fingerprint(&self) -> u64 {
-        if !self.alike.is_empty() {
+        // Most protocols have no symmetry, and so need no code for it.
+        if const { P::SEARCH.interchangeable.is_some() } && !self.alike.is_empty() {
             return self.fingerprint_of_alike();
         }
         let mut hasher = StableHasher::new();

@@ -103,7 +103,7 @@ impl<P: Protocol> System<P> {
         waited: Span,
         handler: impl FnOnce(&mut P, &mut Cx<'_, P>),
     ) -> Option<faultline_model::RuleId> {
-        let mut outbox = std::mem::take(&mut self.outbox);
+        let mut outbox = self.outbox.take().unwrap_or_default();
         let slot = self.slots[node.index()].change();
         let around = Surroundings {
             me: node,
@@ -117,7 +117,7 @@ impl<P: Protocol> System<P> {
         handler(&mut slot.state, &mut Cx::new(around, &self.setup.params, &mut outbox));
         let rule = outbox.rule.take();
         self.emit(node, &mut outbox);
-        self.outbox = outbox;
+        self.outbox = Some(outbox);
         rule
     }
 
@@ -130,7 +130,7 @@ impl<P: Protocol> System<P> {
 
     /// Carries out what a handler said and leaves the outbox empty.
     pub(crate) fn emit(&mut self, node: NodeId, out: &mut Outbox<P>) {
-        for change in out.timers.drain(..) {
+        for change in emptying(&mut out.timers) {
             match change {
                 TimerChange::Arm(timer, after) => self.arm(node, timer, after),
                 TimerChange::Disarm(timer) => {
@@ -140,7 +140,7 @@ impl<P: Protocol> System<P> {
                 }
             }
         }
-        for (series, value) in out.measures.drain(..) {
+        for (series, value) in emptying(&mut out.measures) {
             if self.measures.first().is_some_and(|measure| measure.event != self.current) {
                 self.measures.clear();
             }
@@ -150,12 +150,13 @@ impl<P: Protocol> System<P> {
         if let Some((by, how)) = out.correction.take() {
             self.change_clock(node, &mut |clock, now| clock.correct(now, by, how));
         }
-        self.carry_out(node, out.effects.drain(..));
+        self.carry_out(node, &mut out.effects);
     }
 
     /// Lets effects leave in their order. Behind a write or a flush that has to wait, everything waits for the last
     /// write; behind work, until that is done.
-    pub(crate) fn carry_out(&mut self, node: NodeId, mut effects: impl Iterator<Item = Effect<P>>) {
+    pub(crate) fn carry_out(&mut self, node: NodeId, effects: &mut Vec<Effect<P>>) {
+        let mut effects = emptying(effects);
         let mut held = false;
         while let Some(effect) = effects.next() {
             match effect {
@@ -185,9 +186,9 @@ impl<P: Protocol> System<P> {
     }
 
     /// The work that ends first is done, and what was to follow leaves.
-    pub(crate) fn finish(&mut self, node: NodeId, job: Job<P>) -> Event {
+    pub(crate) fn finish(&mut self, node: NodeId, mut job: Job<P>) -> Event {
         self.measures.clear();
-        self.carry_out(node, job.then.into_iter());
+        self.carry_out(node, &mut job.then);
         self.note(node);
         self.record(Event { cause: job.cause, ..self.blank(What::Worked, node) })
     }
@@ -201,7 +202,9 @@ impl<P: Protocol> System<P> {
         if self.annotations.first().is_some_and(|known| known.event != event) {
             self.annotations.clear();
         }
-        self.annotations.extend(facts.drain(..).map(|fact| AnnotationRecord { event, node, at, fact }));
+        for fact in emptying(facts) {
+            self.annotations.push(AnnotationRecord { event, node, at, fact });
+        }
     }
 
     /// Starts a write; true when it is not on disk at once.
@@ -239,12 +242,12 @@ impl<P: Protocol> System<P> {
         self.measures.clear();
         let cause = done.first().map_or(0, |write| write.cause);
         let mut event = Event { cause, ..self.blank(What::Synced, node) };
-        for write in done {
+        for mut write in done {
             self.trace(&write.durable);
             let durable = Rc::new(write.durable);
             self.slots[node.index()].change().disk = Some(Rc::clone(&durable));
             event.rule = self.saved(node, &durable).or(event.rule);
-            self.carry_out(node, write.then.into_iter());
+            self.carry_out(node, &mut write.then);
         }
         self.plan_sync(node);
         self.note(node);
@@ -376,4 +379,13 @@ impl<P: Protocol> System<P> {
         let tie = tie_of_node(node, Class::Take, 0);
         self.plan(Due { at, tie, pending: Pending::Take { node } });
     }
+}
+
+/// `drain(..)` for a list that is empty or has one item, mostly. In the page draining takes five calls even then.
+#[inline(always)]
+fn emptying<T>(list: &mut Vec<T>) -> impl Iterator<Item = T> {
+    if list.len() > 1 {
+        list.reverse();
+    }
+    std::iter::from_fn(|| list.pop())
 }

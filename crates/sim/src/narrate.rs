@@ -49,7 +49,7 @@ fn what_happened(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&A
     };
     let kind = event.kind;
     let lie = if event.lie { ", a lie" } else { "" };
-    let timer = kind.to_lowercase();
+    let timer = kind.to_ascii_lowercase();
     match event.what {
         What::Delivered => format!("{node} gets {kind} from {peer}{epoch}{lie}"),
         What::Queued => format!("{kind} from {peer}{epoch} waits in {node}’s inbox"),
@@ -62,7 +62,7 @@ fn what_happened(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&A
         What::Worked => format!("{node} has done its work"),
         What::Invoked => match action {
             Some(Action::Invoke(_, text)) => format!("{node} is asked to {text}"),
-            _ if !kind.is_empty() => format!("{node} is asked to {} (workload)", kind.to_lowercase()),
+            _ if !kind.is_empty() => format!("{node} is asked to {} (workload)", kind.to_ascii_lowercase()),
             _ => format!("{node} takes a client’s operation"),
         },
         What::InvokeQueued => format!("an operation waits in {node}’s inbox"),
@@ -82,7 +82,7 @@ fn what_happened(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&A
         What::SpeedSet => format!("{node}’s speed changes{}", amount(action)),
         What::WorkloadBegun => format!("clients begin to ask by themselves{}", workload(cast, action)),
         What::WorkloadEnded => "clients no longer ask by themselves".to_owned(),
-        What::Missed => format!("an operation ({}) finds {node} down", kind.to_lowercase()),
+        What::Missed => format!("an operation ({}) finds {node} down", kind.to_ascii_lowercase()),
         What::Joined => format!("{node} joins"),
         What::Left => format!("{node} leaves for good"),
         What::Lies => format!("{node} begins to lie{}", which_lie(action)),

@@ -1,8 +1,5 @@
 //! The schedule: what is due, soonest first, ties by a stable order.
 
-use std::cmp::Ordering;
-use std::collections::BinaryHeap;
-
 use faultline_model::{NodeId, Time};
 
 /// Something that happens by itself at a known time, unless somebody intervenes.
@@ -59,19 +56,64 @@ impl Due {
             _ => 0,
         }
     }
-}
 
-impl Ord for Due {
-    /// Reversed, so that the standard library's max-heap hands out the soonest first.
-    fn cmp(&self, other: &Due) -> Ordering {
-        (other.at, other.tie).cmp(&(self.at, self.tie)).then_with(|| other.copy().cmp(&self.copy()))
-    }
-}
-impl PartialOrd for Due {
-    fn partial_cmp(&self, other: &Due) -> Option<Ordering> {
-        Some(self.cmp(other))
+    #[inline(always)]
+    fn is_before(&self, other: &Due) -> bool {
+        if self.at.0 != other.at.0 {
+            return self.at.0 < other.at.0;
+        }
+        if self.tie == other.tie { self.copy() < other.copy() } else { self.tie < other.tie }
     }
 }
 
-/// The queue of everything that is due.
-pub(crate) type Queue = BinaryHeap<Due>;
+/// Everything that is due, as a binary heap. The standard library's calls a function for each comparison where it is
+/// optimised for size, which was a tenth of a run's time in the page.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Queue(Vec<Due>);
+
+impl Queue {
+    pub fn peek(&self) -> Option<&Due> {
+        self.0.first()
+    }
+
+    pub fn push(&mut self, due: Due) {
+        let mut hole = self.0.len();
+        self.0.push(due);
+        let heap = self.0.as_mut_slice();
+        while hole > 0 && due.is_before(&heap[(hole - 1) / 2]) {
+            heap[hole] = heap[(hole - 1) / 2];
+            hole = (hole - 1) / 2;
+        }
+        heap[hole] = due;
+    }
+
+    pub fn pop(&mut self) -> Option<Due> {
+        let last = self.0.pop()?;
+        let heap = self.0.as_mut_slice();
+        let Some(&first) = heap.first() else { return Some(last) };
+        let (mut hole, mut child) = (0, 1);
+        while child < heap.len() {
+            child += usize::from(child + 1 < heap.len() && heap[child + 1].is_before(&heap[child]));
+            if !heap[child].is_before(&last) {
+                break;
+            }
+            heap[hole] = heap[child];
+            (hole, child) = (child, 2 * child + 1);
+        }
+        heap[hole] = last;
+        Some(first)
+    }
+}
+
+#[cfg(test)]
+proptest::proptest! {
+    #[test]
+    fn the_soonest_comes_first(mut all in proptest::collection::vec((0..5u64, 0..3u64, 0..3u32), 0..40)) {
+        let mut queue = Queue::default();
+        for &(at, tie, msg) in &all {
+            queue.push(Due { at: Time(at), tie, pending: Pending::Arrival { slot: 0, msg } });
+        }
+        all.sort_unstable();
+        assert!(std::iter::from_fn(|| queue.pop()).map(|due| (due.at.0, due.tie, due.copy())).eq(all));
+    }
+}

@@ -102,7 +102,7 @@ pub struct System<P: Protocol> {
     pub(crate) measures: Vec<Measure>,
     pub(crate) annotations: Vec<AnnotationRecord>,
     /// Reused between events so that a handler's effects cost no allocation.
-    pub(crate) outbox: Outbox<P>,
+    pub(crate) outbox: Option<Box<Outbox<P>>>,
 }
 
 impl<P: Protocol> System<P> {
@@ -113,7 +113,7 @@ impl<P: Protocol> System<P> {
             slots: Vec::with_capacity(setup.cast.len()),
             flights: Flights::default(),
             links: Links::default(),
-            queue: Queue::new(),
+            queue: Queue::default(),
             by_hand: false,
             alike: Rc::default(),
             demand: Demand::default(),
@@ -128,7 +128,7 @@ impl<P: Protocol> System<P> {
             moved_clock: false,
             measures: vec![],
             annotations: vec![],
-            outbox: Outbox::default(),
+            outbox: None,
             setup: Rc::clone(&setup),
         };
         let mut outboxes = vec![];
@@ -382,7 +382,7 @@ impl<P: Protocol> System<P> {
         }
         // Copies of a message may share both.
         let copy = |action: &Action| if let Action::Deliver(msg) = action { msg.0 } else { 0 };
-        all.sort_unstable_by_key(|(at, tie, action)| (*at, *tie, copy(action)));
+        faultline_model::sort_by_key(&mut all, |(at, tie, action)| (*at, *tie, copy(action)));
         all
     }
 

@@ -325,9 +325,12 @@ impl Timeline {
     /// Records an event that has just happened at the end of the log.
     fn keep(&mut self, event: Event) {
         self.log.push(event);
-        let branch = &mut self.branches[self.current];
-        branch.measured.extend_from_slice(self.world.measures());
-        branch.annotations.extend_from_slice(self.world.annotations());
+        let (measures, annotations) = (self.world.measures(), self.world.annotations());
+        if !measures.is_empty() || !annotations.is_empty() {
+            let branch = &mut self.branches[self.current];
+            branch.measured.extend_from_slice(measures);
+            branch.annotations.extend_from_slice(annotations);
+        }
         let count = self.len();
         if count.is_multiple_of(DENSE) {
             let branch = &mut self.branches[self.current];

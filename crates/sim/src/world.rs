@@ -84,11 +84,10 @@ pub trait AnyWorld: Any {
     /// From now on states that differ only in which node of a class is which have one fingerprint; the
     /// classes consist of nodes that are interchangeable.
     fn set_symmetry(&mut self, classes: Vec<Vec<NodeId>>);
-    /// What an action is, without the numbers of messages and timers, and the node at which it happens, if
-    /// it happens at one: the same in every world in which the same can be done.
-    fn action_key(&self, action: &Action) -> (u64, Option<NodeId>);
+    /// Whom a message in flight is for.
+    fn receiver(&self, msg: MsgId) -> Option<NodeId>;
     /// Whether what is noted of the whole run is the same as in `other`, a world of the same protocol: the
-    /// clients' history and what was witnessed, if the order makes a difference there.
+    /// clients' history, how many random numbers were drawn, and what was witnessed, if the order makes a difference there.
     fn same_observations(&self, other: &dyn AnyWorld) -> bool;
     /// Becomes a copy of `other`, a world of the same protocol, in the memory that it has; false, and
     /// unchanged, if it is of another protocol.
@@ -305,7 +304,7 @@ impl<P: Protocol> AnyWorld for World<P> {
         Box::new(World(self.0.by_hand(), None, LinkViewCache::default()))
     }
     fn interchangeable(&self) -> Vec<NodeId> {
-        (P::SEARCH.interchangeable)(self.cast(), &self.0.setup.params)
+        P::SEARCH.interchangeable.map_or_else(Vec::new, |among| among(self.cast(), &self.0.setup.params))
     }
     fn is_same_for(&self, operation: &str, one: NodeId, other: NodeId) -> bool {
         operation.parse().is_ok_and(|op| self.0.is_same_for(&op, one, other))
@@ -313,8 +312,8 @@ impl<P: Protocol> AnyWorld for World<P> {
     fn set_symmetry(&mut self, classes: Vec<Vec<NodeId>>) {
         self.0.set_symmetry(classes);
     }
-    fn action_key(&self, action: &Action) -> (u64, Option<NodeId>) {
-        self.0.action_key(action)
+    fn receiver(&self, msg: MsgId) -> Option<NodeId> {
+        Some(self.0.flights.occupied(self.0.flights.find(msg)?)?.to)
     }
     fn same_observations(&self, other: &dyn AnyWorld) -> bool {
         let other: &dyn Any = other;

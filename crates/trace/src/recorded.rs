@@ -183,8 +183,8 @@ impl AnyWorld for Recorded {
         false
     }
     fn set_symmetry(&mut self, _: Vec<Vec<NodeId>>) {}
-    fn action_key(&self, _: &Action) -> (u64, Option<NodeId>) {
-        (0, None)
+    fn receiver(&self, _: MsgId) -> Option<NodeId> {
+        None
     }
     fn same_observations(&self, _: &dyn AnyWorld) -> bool {
         true

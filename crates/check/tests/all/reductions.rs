@@ -11,7 +11,7 @@ use faultline_protocols::quorum_register::QuorumRegister;
 use faultline_protocols::raft::Raft;
 use faultline_protocols::two_phase_commit::TwoPhaseCommit;
 use faultline_protocols::unreliable_link::UnreliableLink;
-use faultline_sim::{AnyWorld, World};
+use faultline_sim::{AnyWorld, Scenario, World};
 use proptest::prelude::*;
 
 use crate::toy;
@@ -41,11 +41,11 @@ fn answer(mut search: Search) -> Answer {
 /// The same with all steps and without those that sleep; how many steps were taken of every hundred.
 fn sleeping(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> u64 {
     let new = || Search::new(world, property, bounds.clone()).expect("a property");
-    let mut pruned = new().sleeping();
-    pruned.finish();
-    let (taken, slept) = pruned.steps_taken().expect("it lets steps sleep");
-    assert_eq!(answer(pruned), answer(new()), "{} {property:?} {bounds:?}", world.about().slug);
-    taken * 100 / (taken + slept)
+    let (mut pruned, mut full) = (new(), new().with_every_step());
+    let what = format!("{} {property:?} {bounds:?}", world.about().slug);
+    assert_eq!(pruned.finish(), full.finish(), "{what}");
+    assert_eq!(pruned.levels(), full.levels(), "{what}");
+    pruned.steps_taken() * 100 / full.steps_taken().max(1)
 }
 
 /// Every property by itself, so that the one found first does not hide the others.
@@ -93,6 +93,18 @@ fn steps_that_sleep_are_not_missed_by_any_protocol() {
     every_property(&link, &asked(&link));
 }
 
+/// SWIM and gossip draw whom they ask.
+#[test]
+fn they_are_not_missed_anywhere_in_the_catalogue() {
+    for entry in faultline_catalogue::protocols() {
+        let scenario = Scenario { protocol: entry.slug.to_owned(), ..Scenario::default() };
+        let world = faultline_catalogue::build(&scenario).expect("a protocol");
+        let requests = offered_requests(&*world, 2);
+        let bounds = Bounds { requests, timeouts: 4, restarts: 1, states: 5_000, ..Bounds::default() };
+        println!("{}: {} steps of every hundred were taken", entry.slug, sleeping(&*world, None, &bounds));
+    }
+}
+
 #[test]
 fn they_are_not_missed_in_deep_runs() {
     let paxos: World<Paxos> = world(3, &[("learners", "0"), ("reject", "off"), ("adopt-highest", "off")]);
@@ -127,7 +139,7 @@ proptest! {
         for property in [None, Some("no-two-angry"), Some("not-all-content"), Some("trust")] {
             let new = |symmetry| Search::new(&toy, property, Bounds { symmetry, ..bounds.clone() }).expect("a property");
             let full = answer(new(false));
-            prop_assert_eq!(&full, &answer(new(false).sleeping()));
+            prop_assert_eq!(&full, &answer(new(false).with_every_step()));
             let kinds = answer(new(true));
             prop_assert_eq!(full.steps, kinds.steps);
             prop_assert_eq!(full.levels.len(), kinds.levels.len());

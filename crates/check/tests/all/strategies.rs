@@ -163,7 +163,7 @@ fn the_step_in_which_a_search_will_be_full_is_foretold_well() {
     for symmetry in [false, true] {
         let bounds = Bounds { timeouts: 4, restarts: 2, states: 60_000, symmetry, ..Bounds::default() };
         let new = || Search::new(&raft, Some("election-safety"), bounds.clone()).expect("a property");
-        for mut search in [new(), new().sleeping()] {
+        for mut search in [new(), new().with_every_step()] {
             let foretold = loop {
                 assert_eq!(search.run_for(64), None);
                 if let Some(forecast) = search.forecast() {

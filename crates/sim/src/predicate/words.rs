@@ -11,7 +11,9 @@ impl Predicate {
         let clause = self.clause(cast);
         let mut letters = clause.chars();
         match letters.next() {
-            Some(first) if !self.starts_with_a_name() => first.to_uppercase().chain(letters).collect(),
+            Some(first) if !self.starts_with_a_name() => {
+                format!("{}{}", first.to_ascii_uppercase(), letters.as_str())
+            }
             _ => clause,
         }
     }

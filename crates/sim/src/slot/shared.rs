@@ -12,13 +12,13 @@ use super::Slot;
 pub(crate) struct SharedSlot<P: Protocol>(Rc<Hashed<P>>);
 
 /// Whichever fork has computed a hash, all that share the node have it.
-#[derive(Clone, Debug)]
+#[derive(Debug)]
 struct Hashed<P: Protocol> {
     slot: Slot<P>,
     hashes: Hashes,
 }
 
-#[derive(Clone, Debug, Default)]
+#[derive(Debug, Default)]
 struct Hashes {
     plain: Cell<Option<u64>>,
     /// Under which other names it was last hashed, and the hash; the names are 0 as long as it was not.
@@ -40,9 +40,18 @@ impl<P: Protocol> SharedSlot<P> {
     /// The node, to be changed: copied first if a fork shares it.
     #[inline]
     pub fn change(&mut self) -> &mut Slot<P> {
-        let own = Rc::make_mut(&mut self.0);
+        // `Rc::make_mut` makes room for a copy on the stack at every call.
+        if Rc::strong_count(&self.0) > 1 {
+            self.copy();
+        }
+        let own = Rc::get_mut(&mut self.0).expect("nobody else has it");
         own.hashes = Hashes::default();
         &mut own.slot
+    }
+
+    #[inline(never)]
+    fn copy(&mut self) {
+        *self = SharedSlot::new(self.0.slot.clone());
     }
 
     /// The hash of everything here that can make a difference later, computed once until it changes.

@@ -122,7 +122,7 @@ impl<P: Protocol> World<P> {
             .timers
             .iter()
             .map(|timer| TimerView {
-                kind: variant_name(&timer.timer).to_lowercase(),
+                kind: variant_name(&timer.timer).to_ascii_lowercase(),
                 armed_at: timer.armed_at,
                 due: timer.due,
                 arming: timer.arming,
@@ -247,7 +247,7 @@ impl<P: Protocol> World<P> {
                 Action::Fire(node, arming) => {
                     let timers = &global.slots[node.index()].timers;
                     let timer = timers.iter().find(|timer| timer.arming == *arming)?;
-                    let kind = variant_name(&timer.timer).to_lowercase();
+                    let kind = variant_name(&timer.timer).to_ascii_lowercase();
                     (*node, format!("{}’s {kind} timer fires", global.name(*node)), None)
                 }
                 Action::Sync(node) => {

@@ -201,7 +201,7 @@ impl Protocol for TwoPhase {
 
     /// All but the first node, which holds the one state.
     const SEARCH: SearchHints<TwoPhase> = SearchHints {
-        interchangeable: |cast, _| cast.of_role("resource manager").collect(),
+        interchangeable: Some(|cast, _| cast.of_role("resource manager").collect()),
         hash_renamed,
         ..SearchHints::NONE
     };

@@ -136,7 +136,7 @@ impl Protocol for Toy {
         }
     }
     const SEARCH: SearchHints<Toy> = SearchHints {
-        interchangeable: |cast, _| cast.of_kind(Kind::Server).collect(),
+        interchangeable: Some(|cast, _| cast.of_kind(Kind::Server).collect()),
         hash_renamed: |piece, names, state| piece.renamed(names, state),
         ..SearchHints::NONE
     };

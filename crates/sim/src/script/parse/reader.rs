@@ -271,7 +271,7 @@ fn escape(tail: &str) -> Option<(char, usize)> {
 
 /// The candidate that was probably meant.
 pub(super) fn nearest<'c>(word: &str, candidates: &[&'c str]) -> Option<&'c str> {
-    let lower = word.to_lowercase();
+    let lower = word.to_ascii_lowercase();
     let (distance, best) =
         candidates.iter().map(|&candidate| (edits(&lower, candidate), candidate)).min_by_key(|&(d, _)| d)?;
     (distance <= 2 && distance < best.len()).then_some(best)
