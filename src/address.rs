@@ -6,10 +6,10 @@ use faultline_chunk::chunk;
 use faultline_lessons::Layout;
 use faultline_model::Time;
 use faultline_sim::{Run, link};
-use leptos::prelude::*;
 
 use crate::language;
 use crate::session::{Limits, Opening, Part, RunPosition, Session, Speed, Tone};
+use crate::ui::*;
 
 /// Which page this is, from the document's `data-page`.
 #[derive(Clone, Debug, PartialEq, Eq)]

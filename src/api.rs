@@ -13,12 +13,12 @@ mod subscribe;
 
 use faultline_chunk::chunk;
 use js_sys::{Function, Object, Promise, Reflect};
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::{Themes, use_themes};
 
 /// What a call gives back: a value, or the reason why not.
@@ -82,6 +82,9 @@ pub fn install_embed(session: Session, height: Signal<f64>) {
 fn fetch_and_install(page: Page) {
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
+        crate::first::begun().await;
+        // A script finds the page whole.
+        crate::first::fetch_extras().await;
         match installer().await {
             Ok(install) => owner.with(|| install(page)),
             Err(unfetched) => leptos::logging::error!("window.faultline is missing: {unfetched}"),

@@ -17,11 +17,10 @@ use faultline_model::Time;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::use_element_size;
 
 use crate::session::{Session, use_session};
 use crate::spacetime::Story;
+use crate::ui::*;
 use crate::widgets::words;
 use crate::widgets::{LazyPane, hue_word};
 use build::Run;
@@ -43,7 +42,7 @@ struct Panel {
     width: Signal<f64>,
 }
 
-chunk! { rooms: pub fn show_charts() -> LazyPane { Rc::new(|| view! { <Charts/> }.into_any()) } }
+chunk! { rooms: pub fn show_charts() -> LazyPane { Rc::new(|| view! { <Charts/> }) } }
 
 /// The panel.
 #[component]
@@ -77,11 +76,11 @@ fn Charts() -> impl IntoView {
 /// Keeps the charts up to date; the signal says how far it is while it is behind.
 fn gather(panel: Panel, story: Memo<Story>) -> Signal<Option<(u32, u32)>> {
     let session = panel.session;
-    let record = StoredValue::new_local(Record::default());
+    let record = StoredValue::new(Record::default());
     let behind = RwSignal::new(None::<(u32, u32)>);
     let waiting = StoredValue::new(false);
     let changed = Memo::new(move |_| session.story());
-    Effect::new(move |before: Option<()>| {
+    effect(move |before: Option<()>| {
         changed.get();
         if waiting.get_value() {
             return;
@@ -99,7 +98,7 @@ fn gather(panel: Panel, story: Memo<Story>) -> Signal<Option<(u32, u32)>> {
 fn go_on(
     panel: Panel,
     story: Memo<Story>,
-    record: StoredValue<Record, LocalStorage>,
+    record: StoredValue<Record>,
     behind: RwSignal<Option<(u32, u32)>>,
     waiting: StoredValue<bool>,
 ) {

@@ -15,12 +15,13 @@ mod outcomes;
 mod probe;
 mod rules;
 mod search_panel;
+mod since;
 
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use leptos::prelude::*;
 
+use crate::ui::*;
 use crate::widgets::LazyPane;
 
 pub use budget::{BUDGETS, Budgets, MEMORY};
@@ -29,12 +30,12 @@ pub use evidence::{Evidence, Highlights, use_evidence};
 pub use find::{grouped, told};
 pub use search_panel::provide;
 
-chunk! { rooms: pub fn show_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }.into_any()) } }
+chunk! { rooms: pub fn show_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }
 
 chunk! {
     /// Says how far a violation of that property is, and the next step of a shortest way to one.
     rooms: pub fn show_distance(property: Option<String>) -> LazyPane {
-        Rc::new(move || view! { <hint::Distance property=property.clone()/> }.into_any())
+        Rc::new(move || view! { <hint::Distance property=property.clone()/> })
     }
 }
 

@@ -24,10 +24,10 @@ mod visit;
 use std::rc::Rc;
 
 use faultline_sim::Timeline;
-use leptos::prelude::*;
 
 use crate::address::PageKind;
 use crate::session::Session;
+use crate::ui::*;
 
 pub use csv::line as csv_line;
 pub use handout::HandOut;
@@ -94,8 +94,8 @@ pub struct Exchange {
     /// Counts what takes a while; one that finds another number has been cancelled.
     job: StoredValue<u32>,
     /// The run that was on stage before.
-    previous: StoredValue<Option<Timeline>, LocalStorage>,
-    adopt: StoredValue<Option<Adopt>, LocalStorage>,
+    previous: StoredValue<Option<Timeline>>,
+    adopt: StoredValue<Option<Adopt>>,
     /// The run that was left behind on another page, as JSON.
     far: StoredValue<Option<String>>,
     /// Counts the runs that were put on stage.
@@ -118,8 +118,8 @@ impl Exchange {
             dragged: RwSignal::new(false),
             request: StoredValue::new(RecordingRequest::Go),
             job: StoredValue::new(0),
-            previous: StoredValue::new_local(None),
-            adopt: StoredValue::new_local(None),
+            previous: StoredValue::new(None),
+            adopt: StoredValue::new(None),
             far: StoredValue::new(None),
             adopted: RwSignal::new(0),
         };

@@ -11,18 +11,18 @@ use std::rc::Rc;
 
 use faultline_check::history::History as Operations;
 use faultline_chunk::chunk;
-use leptos::prelude::*;
 
 use crate::session::{Lower, Session, use_session};
 use crate::spacetime::show_diagram;
 use crate::stage::Stage;
+use crate::ui::*;
 use crate::widgets::{LazyPane, Tabs, lazy};
 
-chunk! { rooms: fn show_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }.into_any()) } }
-chunk! { rooms: fn show_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }.into_any()) } }
-chunk! { rooms: fn show_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }.into_any()) } }
+chunk! { rooms: fn show_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }) } }
+chunk! { rooms: fn show_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }) } }
+chunk! { rooms: fn show_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
 
-chunk! { order: pub fn show_order() -> LazyPane { Rc::new(|| view! { <order::RunInOrder/> }.into_any()) } }
+chunk! { order: pub fn show_order() -> LazyPane { Rc::new(|| view! { <order::RunInOrder/> }) } }
 chunk! {
     order: fn show_given(session: Session, history: Operations) -> LazyPane {
         Rc::new(move || order::given(session, history.clone()))
@@ -30,7 +30,7 @@ chunk! {
 }
 
 /// The operations of a history that somebody brought, to be put into an order by hand.
-pub fn in_order(session: Session, history: Operations) -> AnyView {
+pub fn in_order(session: Session, history: Operations) -> View {
     lazy("The history", move || show_given(session, history.clone()))
 }
 
@@ -45,7 +45,7 @@ pub fn StageOrHistory(
     let ordered = Memo::new(move |_| !session.details.get() && session.staging.with(|staging| staging.order));
     move || match ordered.get() {
         true => lazy("The history", show_order),
-        false => view! { <Stage bar/> }.into_any(),
+        false => view! { <Stage bar/> },
     }
 }
 
@@ -62,7 +62,7 @@ pub fn History() -> impl IntoView {
         names: Lower::ALL.map(Lower::name).to_vec(),
         chosen: Signal::derive(place),
         choose: Callback::new(move |index: usize| session.lower.set(Lower::ALL[index])),
-        badge: Callback::new(|_| ().into_any()),
+        badge: Callback::new(|_| ().into_view()),
     };
     view! {
         <div class="lower">

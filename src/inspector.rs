@@ -15,19 +15,19 @@ mod why;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use leptos::prelude::*;
 
 use crate::checks;
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::{LazyPane, Tabs, lazy, tab_id};
 
 pub use scroll::visible;
 
-chunk! { panes: fn show_state() -> LazyPane { Rc::new(|| view! { <state::State/> }.into_any()) } }
-chunk! { rooms: fn show_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }.into_any()) } }
-chunk! { rooms: fn show_next() -> LazyPane { Rc::new(|| view! { <next::Next/> }.into_any()) } }
-chunk! { rooms: fn show_events() -> LazyPane { Rc::new(|| view! { <event_list::EventList/> }.into_any()) } }
-chunk! { rooms: fn show_why() -> LazyPane { Rc::new(|| view! { <why::Why/> }.into_any()) } }
+chunk! { panes: fn show_state() -> LazyPane { Rc::new(|| view! { <state::State/> }) } }
+chunk! { rooms: fn show_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }) } }
+chunk! { rooms: fn show_next() -> LazyPane { Rc::new(|| view! { <next::Next/> }) } }
+chunk! { rooms: fn show_events() -> LazyPane { Rc::new(|| view! { <event_list::EventList/> }) } }
+chunk! { rooms: fn show_why() -> LazyPane { Rc::new(|| view! { <why::Why/> }) } }
 
 /// The panels.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -130,19 +130,19 @@ pub fn Inspector() -> impl IntoView {
 }
 
 /// What a tab says beside its name: how many messages fly, that a check has failed.
-fn badge(session: Session, tab: Tab) -> AnyView {
+fn badge(session: Session, tab: Tab) -> View {
     match tab {
         Tab::Messages => {
             let count = session.view().flights.len();
             (count > 0)
                 .then(|| view! { <span class="tab-badge" aria-hidden="true">{count}</span> })
-                .into_any()
+                .into_view()
         }
         Tab::Checks => {
             let broken = session.view().verdicts.iter().any(faultline_sim::VerdictView::broken);
-            broken.then(|| view! { <span class="tab-badge bad" aria-hidden="true">"✕"</span> }).into_any()
+            broken.then(|| view! { <span class="tab-badge bad" aria-hidden="true">"✕"</span> }).into_view()
         }
-        _ => ().into_any(),
+        _ => ().into_view(),
     }
 }
 

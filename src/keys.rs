@@ -2,11 +2,11 @@
 //! and menus the keys that are theirs.
 
 use leptos::ev::{KeyboardEvent, keydown};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::faults::{drop_or_crash, stay_on_stage, target_of};
 use crate::session::{Part, Session, Target, Turn, use_session};
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// What a key does, for the list of keys.
@@ -31,7 +31,7 @@ pub const KEYS: [(&[&str], &str); 15] = [
 /// Listens for as long as the page lives; `help` shows the list of keys.
 pub fn listen(help: impl Fn() + 'static) {
     let session = use_session();
-    let listener = window_event_listener(keydown, move |event: KeyboardEvent| {
+    on_window(keydown, move |event: KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
@@ -40,7 +40,6 @@ pub fn listen(help: impl Fn() + 'static) {
             event.prevent_default();
         }
     });
-    on_cleanup(move || listener.remove());
 }
 
 /// What has the focus, as far as keys are concerned.

@@ -1,6 +1,6 @@
 //! In which language the page speaks: English, or another one whose words are in `assets/language/`.
 
-use leptos::prelude::*;
+use crate::ui::*;
 
 /// The languages that there are beside English, as addresses and files name them.
 const OTHERS: [&str; 1] = ["es"];

@@ -29,7 +29,6 @@ mod study;
 use faultline_catalogue as catalogue;
 use faultline_lessons::runner::{Phase, Runner, Screen};
 use faultline_lessons::{Lesson, planned};
-use leptos::prelude::*;
 use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -38,6 +37,7 @@ use crate::first;
 use crate::language;
 use crate::progress::Shelf;
 use crate::session::{Part, Tone, Trouble, use_session};
+use crate::ui::*;
 use crate::widgets::lazy_from;
 pub use given::{Given, GivenPane};
 pub use incidents::IncidentsPane;
@@ -55,15 +55,15 @@ pub fn LessonPane(
 ) -> impl IntoView {
     let title = planned(&slug).map_or(slug.clone(), |(_, lesson)| lesson.title.to_owned());
     let TakenUp { study, tries } = taken_up(slug, step);
-    Effect::new(move |_| {
+    effect(move |_| {
         if study.with(Option::is_some) {
             first::give_way();
         }
     });
     move || match study.get() {
-        None => waiting(&title).into_any(),
-        Some(Err(why)) => missing(&why, tries).into_any(),
-        Some(Ok(study)) => view! { <Pane study/> }.into_any(),
+        None => waiting(&title).into_view(),
+        Some(Err(why)) => missing(&why, tries).into_view(),
+        Some(Ok(study)) => view! { <Pane study/> },
     }
 }
 
@@ -71,7 +71,7 @@ pub fn LessonPane(
 #[component]
 pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<u32>) -> impl IntoView {
     let study = taken_up(slug, step).study;
-    Effect::new(move |_| match study.get() {
+    effect(move |_| match study.get() {
         Some(Err(why)) => {
             use_session().notify(Tone::Warning, format!("The lesson could not be loaded: {why}."));
         }
@@ -82,7 +82,7 @@ pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<u32>) -
 
 /// A lesson that is being fetched, and then at work.
 struct TakenUp {
-    study: RwSignal<Option<Result<Study, String>>, LocalStorage>,
+    study: RwSignal<Option<Result<Study, String>>>,
     /// Counts how often it has been tried; one more has it fetched again.
     tries: RwSignal<u32>,
 }
@@ -94,8 +94,8 @@ fn taken_up(slug: String, step: Option<u32>) -> TakenUp {
     legend::provide_legend(session);
     let tries = RwSignal::new(0u32);
     let owner = Owner::current().unwrap_or_default();
-    let study = RwSignal::new_local(None::<Result<Study, String>>);
-    Effect::new(move |_| {
+    let study = RwSignal::new(None::<Result<Study, String>>);
+    effect(move |_| {
         tries.track();
         let (name, owner) = (slug.clone(), owner.clone());
         study.set(None);
@@ -118,6 +118,11 @@ fn taken_up(slug: String, step: Option<u32>) -> TakenUp {
 pub async fn fetch(slug: &str) -> Result<Lesson, String> {
     let lesson = read(slug).await?;
     fetch_protocols(lesson.protocols_of_steps()).await?;
+    if lesson.begins_with_figures() {
+        // If it cannot be had, that is said where it would stand.
+        let _ = step::show_chart::fetch().await;
+        first::fetch_the_rest();
+    }
     Ok(lesson)
 }
 
@@ -165,10 +170,10 @@ async fn ask(address: &str) -> Result<web_sys::Response, String> {
 async fn typed<T: DeserializeOwned>(response: web_sys::Response) -> Result<T, String> {
     let damaged = |_: JsValue| "the file is damaged".to_owned();
     let json = JsFuture::from(response.json().map_err(damaged)?).await.map_err(damaged)?;
-    serde_wasm_bindgen::from_value(json).map_err(|error| format!("the file is damaged ({error})"))
+    crate::json::read(&json).ok_or_else(|| damaged(json))
 }
 
-fn waiting(title: &str) -> impl IntoView + use<> {
+fn waiting(title: &str) -> View {
     view! {
         <section class="lesson" aria-label="Lesson" aria-busy="true">
             <div class="lesson-page">
@@ -179,7 +184,7 @@ fn waiting(title: &str) -> impl IntoView + use<> {
     }
 }
 
-fn missing(why: &str, tries: RwSignal<u32>) -> impl IntoView + use<> {
+fn missing(why: &str, tries: RwSignal<u32>) -> View {
     view! {
         <section class="lesson" aria-label="Lesson">
             <div class="lesson-page">
@@ -203,7 +208,7 @@ fn Pane(study: Study) -> impl IntoView {
         <section class="lesson" aria-label="Lesson" data-phase=phase>
             <div class="lesson-page">
                 {move || match screen.get() {
-                    Screen::Step(step) => view! { <step::StepScreen study step/> }.into_any(),
+                    Screen::Step(step) => view! { <step::StepScreen study step/> },
                     Screen::End => lazy_from("The end", move || end::fetch(study)),
                 }}
                 {experiment::place(study)}
@@ -236,11 +241,11 @@ fn Foot(study: Study) -> impl IntoView {
     let next = end::next_lesson(&study.lesson().slug);
     let stays = study.session().limits.with_value(|limits| limits.close(Part::Share));
     let on = move || match next {
-        _ if stays => ().into_any(),
+        _ if stays => ().into_view(),
         Some((slug, _)) => {
-            view! { <a id="go" class="go" href=format!("lesson/{slug}/")>"Next lesson"</a> }.into_any()
+            view! { <a id="go" class="go" href=format!("lesson/{slug}/")>"Next lesson"</a> }
         }
-        None => view! { <a id="go" class="go" href="./">"All lessons"</a> }.into_any(),
+        None => view! { <a id="go" class="go" href="./">"All lessons"</a> },
     };
     view! {
         <div class="lesson-foot">
@@ -254,7 +259,6 @@ fn Foot(study: Study) -> impl IntoView {
                         {word}
                     </button>
                 }
-                .into_any()
             }}
             {move || study.said_to_dial().map(|says| view! { <p class="foot-said">{says}</p> })}
             <Show when=skips>

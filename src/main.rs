@@ -12,6 +12,7 @@ mod faults;
 mod first;
 mod history;
 mod inspector;
+mod json;
 mod keys;
 mod language;
 mod lesson;
@@ -24,22 +25,29 @@ mod shell;
 mod spacetime;
 mod stage;
 mod transport;
+mod ui;
 mod widgets;
 mod worker;
 
-use leptos::prelude::*;
-
 use crate::address::{Address, PageKind};
+use crate::ui::*;
+
+/// Smaller and quicker than the standard library's.
+#[cfg(target_family = "wasm")]
+#[global_allocator]
+static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
 
 fn main() {
     console_error_panic_hook::set_once();
     if worker::is_worker() {
         return worker::serve();
     }
+    first::arrive();
     wasm_bindgen_futures::spawn_local(show_page());
 }
 
 async fn show_page() {
+    any_spawner::Executor::init_wasm_bindgen().expect("nothing has been spawned yet");
     let address = Address::of_this_page().await;
     if matches!(address.page, PageKind::Sandbox(_)) || shell::details_were_open() {
         shell::fetch_workbench().await;
@@ -53,5 +61,8 @@ async fn show_page() {
     if let Some(prose) = document().get_element_by_id("prose") {
         prose.remove();
     }
-    mount_to_body(move || view! { <pages::Page address/> });
+    if let Some(body) = document().body() {
+        // It stays as long as the page does.
+        std::mem::forget(mount_to(&body, || view! { <pages::Page address/> }));
+    }
 }

@@ -12,9 +12,9 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_sim::{Plan, PlanError, PlanView, Replaced, Timeline};
-use leptos::prelude::*;
 
 use crate::session::{Session, Tone, Trouble, use_session};
+use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, focus_on, lazy};
 
 use axis::Axis;
@@ -88,7 +88,7 @@ impl Planning {
     }
 
     /// The button that opens the editor. A lesson that narrows the faults has none, unless it plans some.
-    pub fn button(self) -> AnyView {
+    pub fn button(self) -> View {
         let offered = Memo::new(move |_| {
             self.session.staging.with(|staging| staging.palette.is_none())
                 || self.entries.with(|entries| !entries.is_empty())
@@ -106,26 +106,24 @@ impl Planning {
                     <span class="word">"Plan"</span>
                 </button>
             }
-            .into_any()
         };
-        (move || offered.get().then(button)).into_any()
+        (move || offered.get().then(button)).into_view()
     }
 
     /// The lane and, while it is open, the editor.
-    pub fn view(self) -> AnyView {
+    pub fn view(self) -> View {
         let shown = Memo::new(move |_| self.open.get() || self.entries.with(|entries| !entries.is_empty()));
         let content = move || lazy("The plan", move || show_plan(self));
-        (move || shown.get().then(content)).into_any()
+        (move || shown.get().then(content)).into_view()
     }
 
-    fn opened(self) -> AnyView {
+    fn opened(self) -> View {
         view! {
             <section class="plan" aria-label="Plan">
                 {lane::view(self)}
                 {move || self.open.get().then(|| editor::view(self))}
             </section>
         }
-        .into_any()
     }
 
     fn entry(self, id: u32) -> Option<PlanView> {

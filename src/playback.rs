@@ -1,13 +1,13 @@
 //! The clock behind Play: once a frame it moves the drawn time on, and the session lets happen what
 //! is due until then.
 
+use std::cell::Cell;
+
 use faultline_lessons::story::{Beat, in_words};
 use faultline_model::{MsgId, Span};
-use leptos::prelude::*;
-use leptos_use_media_query::use_media_query;
-use leptos_use_raf_fn::{UseRafFnCallbackArgs, use_raf_fn};
 
 use crate::session::{Session, Speed, use_session};
+use crate::ui::*;
 
 /// The longest step of one frame, milliseconds: a tab that slept does not jump.
 const MAX_FRAME: f64 = 100.0;
@@ -47,23 +47,18 @@ struct Clock {
 pub fn run() {
     let session = use_session();
     let still = use_media_query("(prefers-reduced-motion: reduce)");
-    Effect::new(move |_| session.still.set(still.get()));
+    effect(move |_| session.still.set(still.get()));
 
-    let clock = StoredValue::new(Clock::default());
-    let frames = use_raf_fn(move |UseRafFnCallbackArgs { delta, .. }| {
-        if session.playing.get_untracked() {
-            let next = tick(session, delta.clamp(0.0, MAX_FRAME), clock.get_value());
-            clock.set_value(next);
-        }
-    });
-    let (pause, resume) = (frames.pause.clone(), frames.resume.clone());
-    Effect::new(move |_| {
+    effect(move |_| {
         if session.playing.get() {
             let time = session.display_time.get_untracked();
-            clock.set_value(Clock { time, ..Clock::default() });
-            resume();
+            let clock = Cell::new(Clock { time, ..Clock::default() });
+            every_frame(move |delta| {
+                if session.playing.get_untracked() {
+                    clock.set(tick(session, delta.clamp(0.0, MAX_FRAME), clock.get()));
+                }
+            });
         } else {
-            pause();
             session.catch_up();
         }
     });

@@ -4,9 +4,10 @@
 //! the page, and the learner is told so.
 
 use faultline_lessons::{LessonProgress, PROGRESS_VERSION, Progress, Review};
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
+
+use crate::ui::*;
 
 /// Under which name the course's is kept.
 const KEY: &str = "faultline.progress";
@@ -189,7 +190,7 @@ pub fn of_text(text: &str) -> Result<Progress, ProgressError> {
     if version_of(&value).is_some_and(|version| version > f64::from(PROGRESS_VERSION)) {
         return Err(ProgressError::Newer);
     }
-    serde_wasm_bindgen::from_value(value).map_err(|_| ProgressError::Other)
+    crate::json::read(&value).ok_or(ProgressError::Other)
 }
 
 /// The text that [`of_text`] reads; nothing when there is no memory for it.

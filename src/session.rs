@@ -23,7 +23,8 @@ use faultline_sim::{
     Action, AnyWorld, BranchView, Event, NodeView, Operation, Row, Run, Scenario, Sentence, Timeline, Tree,
     WorldView, rows,
 };
-use leptos::prelude::*;
+
+use crate::ui::*;
 
 pub use change::Trouble;
 pub use limits::{Limits, Part};
@@ -68,10 +69,13 @@ struct Engine {
 /// More messages in flight than this are a crowd: while time runs, nobody follows a single one.
 pub const CROWD: usize = 300;
 
-/// A handle on the run that the page shows.
-#[derive(Clone, Copy)]
-pub struct Session {
-    engine: StoredValue<Engine, LocalStorage>,
+handle! {
+    /// A handle on the run that the page shows.
+    Session of SessionSignals
+}
+
+pub struct SessionSignals {
+    engine: StoredValue<Engine>,
     moment: RwSignal<Moment>,
     /// The same, but only now and then while a crowd rushes by.
     calm_moment: RwSignal<Moment>,
@@ -141,8 +145,8 @@ impl Session {
     /// A session without a run, put into the context.
     pub fn provide() -> Session {
         let moment = RwSignal::new(Moment::empty());
-        let session = Session {
-            engine: StoredValue::new_local(Engine {
+        let session = Session::of(SessionSignals {
+            engine: StoredValue::new(Engine {
                 timeline: None,
                 before: None,
                 story_changed: false,
@@ -184,7 +188,7 @@ impl Session {
             layout: RwSignal::new(None),
             lesson: RwSignal::new(None),
             limits: StoredValue::new(Limits::default()),
-        };
+        });
         provide_context(session);
         session
     }

@@ -10,9 +10,7 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use gloo_timers::future::TimeoutFuture;
-use leptos::context::Provider;
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 
 use crate::address::Address;
 use crate::checks;
@@ -28,7 +26,8 @@ use crate::shell::sheets::{Sheet, show_sheet};
 pub use crate::shell::transport::StoryTransport;
 use crate::spacetime::show_diagram;
 use crate::transport::Transport;
-use crate::widgets::{Icon, LazyPane, LiveRegion, focus_on, lazy, use_themes};
+use crate::ui::*;
+use crate::widgets::{Icon, LazyPane, LiveRegion, focus_on, lazy, soon, use_themes};
 
 /// What a player is called and where its header leads.
 #[derive(Clone, Debug, PartialEq)]
@@ -61,6 +60,7 @@ pub fn begin(address: &Address) -> Session {
 /// next, so that nothing is waited for then.
 fn fetch_ahead() {
     leptos::task::spawn_local(async {
+        crate::first::begun().await;
         TimeoutFuture::new(1_500).await;
         // What could not be had is asked for again when it is opened.
         let _ = show_sheet::fetch().await;
@@ -70,6 +70,7 @@ fn fetch_ahead() {
 
 /// Has the workbench ready, so that it is drawn in one go. If it cannot be had, that is said where it would stand.
 pub async fn fetch_workbench() {
+    crate::first::fetch_extras().await;
     let _ = show_workbench::fetch().await;
 }
 
@@ -79,21 +80,34 @@ chunk! {
             <div class="pane pane-inspector"><Provider value=use_session().calm()><Inspector/></Provider></div>
             <div class="pane pane-transport"><Transport/></div>
             <div class="pane pane-diagram"><Provider value=use_session().calm()><History/></Provider></div>
-        }.into_any())
+        })
     }
 }
 chunk! {
     panes: fn show_header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> LazyPane {
-        Rc::new(move || view! { <Header heading sheet/> }.into_any())
+        Rc::new(move || view! { <Header heading sheet/> })
     }
 }
+chunk! {
+    extras: fn show_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
+        Rc::new(move || {
+            keys::listen(move || {
+                sheet.update(|sheet| {
+                    *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
+                });
+            });
+            view! { <ExportStatus/> }
+        })
+    }
+}
+chunk! { extras: fn show_tabs(heading: Signal<Heading>) -> LazyPane { Rc::new(move || view! { <PaneTabs heading/> }) } }
 
 /// A whole player; `left` is what stands in the left pane. A lesson's is quiet until its details are opened.
 #[component]
 pub fn Player(
     #[prop(into)] heading: Signal<Heading>,
     first: Pane,
-    left: ViewFn,
+    left: LazyPane,
     #[prop(optional)] lesson: bool,
 ) -> impl IntoView {
     let session = use_session();
@@ -101,26 +115,21 @@ pub fn Player(
     let details = session.details;
     let diagram = move || session.staging.with(|staging| staging.diagram);
     let sheet = RwSignal::new(None::<Sheet>);
-    keys::listen(move || {
-        sheet.update(|sheet| {
-            *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
-        });
-    });
     view! {
         <div class="app" class:plain=move || !details.get()>
-            {if lesson { view! { <LessonHeader heading sheet/> }.into_any() } else { lazy("The header", move || show_header(heading, sheet)) }}
+            {if lesson { view! { <LessonHeader heading sheet/> } } else { lazy("The header", move || show_header(heading, sheet)) }}
             {move || sheet.get().map(|shown| {
                 let close = Callback::new(move |()| sheet.set(None));
                 lazy("The sheet", move || show_sheet(shown, heading, close))
             })}
-            <ExportStatus/>
+            {soon(move || show_status(sheet))}
             <main class="player" data-pane=move || session.pane.get().word() class:drawn=diagram>
                 <Show when=move || details.get()>
-                    <PaneTabs heading/>
+                    {soon(move || show_tabs(heading))}
                     // The page's own heading stands in the left pane, which a small screen may hide.
                     <h1 class="sr pane-heading">{move || heading.with(|heading| heading.title.clone())}</h1>
                 </Show>
-                <div class="pane pane-lesson">{left.run()}</div>
+                <div class="pane pane-lesson">{left()}</div>
                 <div class="pane pane-stage">
                     <StageOrHistory/>
                     <Show when=move || !details.get()><StoryTransport/></Show>
@@ -201,7 +210,7 @@ fn Header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl Into
 fn PaneTabs(heading: Signal<Heading>) -> impl IntoView {
     let pane = use_session().pane;
     // What had the focus may be hidden by the next frame.
-    Effect::new(move |before: Option<Pane>| {
+    effect(move |before: Option<Pane>| {
         let now = pane.get();
         if before.is_some_and(|before| before != now) {
             request_animation_frame(move || {

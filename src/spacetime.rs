@@ -38,8 +38,8 @@ pub use story::Story;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use leptos::prelude::*;
 
+use crate::ui::*;
 use crate::widgets::LazyPane;
 
-chunk! { panes: pub fn show_diagram() -> LazyPane { Rc::new(|| view! { <Diagram/> }.into_any()) } }
+chunk! { panes: pub fn show_diagram() -> LazyPane { Rc::new(|| view! { <Diagram/> }) } }

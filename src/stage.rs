@@ -41,30 +41,37 @@ use std::rc::Rc;
 use faultline_chunk::chunk;
 use faultline_sim::Sentence;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::use_element_size;
 
 use crate::faults::{Menu, StageBar, Tool, tool_row};
 use crate::session::{Touch, use_session};
-use crate::stage::bulk::Painting;
-use crate::stage::context::{StageContext, use_stage};
+use crate::stage::bulk::show_painting;
+use crate::stage::context::{StageContext, StageSignals, use_stage};
 use crate::stage::gesture::Gestures;
 use crate::stage::options::ViewTool;
 use crate::stage::partition::PartitionTool;
 use crate::stage::picture::Picture;
 use crate::stage::roving::follow_focus;
-use crate::widgets::{LazyPane, Notices, lazy};
+use crate::ui::*;
+use crate::widgets::{LazyPane, Notices, lazy, soon};
 
-chunk! { panes: fn show_bar() -> LazyPane { Rc::new(|| view! { <StageBar show=show_tool/> }.into_any()) } }
+chunk! { panes: fn show_bar() -> LazyPane { Rc::new(|| view! { <StageBar show=show_tool/> }) } }
 chunk! {
     rooms: fn show_tool(tool: Tool, close: Callback<()>) -> LazyPane {
         Rc::new(move || {
             let own = match tool {
-                Tool::Partition => Some(view! { <PartitionTool/> }.into_any()),
-                Tool::View => Some(view! { <ViewTool/> }.into_any()),
+                Tool::Partition => Some(view! { <PartitionTool/> }),
+                Tool::View => Some(view! { <ViewTool/> }),
                 _ => None,
             };
             tool_row(tool, own, close)
+        })
+    }
+}
+chunk! {
+    extras: fn show_touch(stage: StageContext, field: NodeRef<Div>) -> LazyPane {
+        Rc::new(move || {
+            Gestures::follow(stage, field);
+            view! { <Menu open=stage.menu/> }
         })
     }
 }
@@ -102,7 +109,6 @@ pub fn StillStage(size: (f64, f64)) -> impl IntoView {
 /// What the pointer acts on: the painting, the picture, the menu.
 #[component]
 fn Field(stage: StageContext, field: NodeRef<Div>) -> impl IntoView {
-    let gestures = Gestures::on(stage, field);
     view! {
         <div
             class="stage-field"
@@ -111,21 +117,14 @@ fn Field(stage: StageContext, field: NodeRef<Div>) -> impl IntoView {
             class:near=move || stage.viewport.near()
             data-touch=move || stage.beckons().map(Touch::word)
             node_ref=field
-            on:pointerdown=move |event| gestures.press(&event)
-            on:pointermove=move |event| gestures.track(&event)
-            on:pointerup=move |event| gestures.release(&event, true)
-            on:pointercancel=move |event| gestures.release(&event, false)
-            on:click=move |event| gestures.click(&event)
-            on:wheel=move |event| gestures.wheel(&event)
-            on:keydown=move |event| gestures.key(&event)
             on:focusin=move |event| follow_focus(stage, &event, true)
             on:focusout=move |event| follow_focus(stage, &event, false)
         >
             <Show when=move || stage.bulk.get().any()>
-                <Painting stage/>
+                {soon(move || show_painting(stage))}
             </Show>
             <Picture stage/>
-            <Menu open=stage.menu/>
+            {soon(move || show_touch(stage, field))}
         </div>
     }
 }
@@ -142,7 +141,7 @@ fn EventSentence() -> impl IntoView {
             {move || match sentence.get() {
                 // One of several runs keeps its name: whoever looks up late must know which one this is.
                 _ if session.plain() && !session.about.with(String::is_empty) => {
-                    view! { <span class="about">{session.about.get()}</span> }.into_any()
+                    view! { <span class="about">{session.about.get()}</span> }
                 }
                 Some(Sentence { text, source, .. }) => {
                     view! {
@@ -150,14 +149,12 @@ fn EventSentence() -> impl IntoView {
                         " "
                         <cite>{source}</cite>
                     }
-                    .into_any()
                 }
-                None if !session.loaded() => view! { <span>"Loading…"</span> }.into_any(),
-                None if session.plain() => ().into_any(),
+                None if !session.loaded() => view! { <span>"Loading…"</span> },
+                None if session.plain() => ().into_view(),
                 None => view! {
                     <span>"Nothing has happened yet: press Play, or take one event forward."</span>
-                }
-                .into_any(),
+                },
             }}
             {move || session.later.get().map(|text| view! { <span class="later">{text}</span> })}
         </p>

@@ -3,13 +3,13 @@
 mod tree;
 
 use faultline_model::SortedSet;
-use leptos::prelude::*;
 
 use self::tree::BranchTree;
 pub use self::tree::left;
 use crate::address::Controls;
 use crate::plan::Planning;
 use crate::session::{Session, Speed, use_session};
+use crate::ui::*;
 use crate::widgets::Icon;
 
 /// The whole transport, or the part of it that an embed asks for.

@@ -23,6 +23,8 @@ async function first() {
   await page.setViewportSize({ width: 1440, height: 900 });
   await page.waitForSelector('.home svg.picture, .app .lesson-step-title');
   await page.waitForSelector('svg.picture, .order');
+  // A lesson is whole once scripts can talk to it.
+  await page.waitForFunction(() => globalThis.faultline ?? document.querySelector('.home'));
   const drawn = () => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
   await drawn();
   await page.evaluate(() => (globalThis.first = document.querySelector('.app, .home').cloneNode(true)));
@@ -35,6 +37,8 @@ async function first() {
     wide?.classList.add('for-wide');
     narrow?.classList.add('for-narrow');
     wide?.after(narrow);
+    // A diagram comes later, and so do its styles.
+    first.querySelector('.pane-diagram')?.replaceChildren();
     // Nothing in the picture can be reached before the program is there.
     first.querySelector('.order')?.setAttribute('inert', '');
     for (const mark of first.querySelectorAll('svg.picture [tabindex]')) mark.removeAttribute('tabindex');

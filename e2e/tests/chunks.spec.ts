@@ -61,3 +61,13 @@ test('a protocol that cannot be fetched says so in the lesson, which can be trie
   await player.ready();
   await expect(player.node('S1')).toBeVisible();
 });
+
+test('what comes unasked is asked for until it has come', async ({ page, player, trouble }) => {
+  trouble.allow(/extras-|Failed to fetch|ERR_FAILED/);
+  await page.route(/\/extras-[0-9a-f]+\.wasm$/, (route) => route.abort());
+  await player.openLesson('lost-message');
+  await page.getByRole('button', { name: 'More', exact: true }).click();
+  await expect(page.getByRole('menu')).toHaveCount(0);
+  await page.unroute(/\/extras-[0-9a-f]+\.wasm$/);
+  await expect(page.getByRole('menuitem', { name: 'Share' })).toBeVisible();
+});

@@ -1,46 +1,77 @@
 // What a lesson weighs until it plays. Bytes do not depend on the machine; lower the limits as pages shrink.
 import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { brotliDecompressSync, gzipSync } from 'node:zlib';
-import { expect, test } from '../pages/journey';
+import { brotliCompressSync } from 'node:zlib';
+import { type Page } from '@playwright/test';
+import { drawn, expect, test } from '../pages/journey';
 
 const site = join(import.meta.dirname, '..', '..', 'dist');
 const read = (name: string) => readFileSync(join(site, name));
 
 /** Kilobytes, from a host that serves Brotli. */
-const USUAL = 705;
-/** Those with a large protocol, or with several. */
+const USUAL = 400;
+/** Those with a large protocol or several, and those that begin with figures. */
 const HEAVIER: Record<string, number> = {
-  'raft-elections': 728, 'raft-logs': 728, 'raft-commit': 728,
-  caches: 734, 'nines-and-traces': 738, 'total-order': 721, 'vector-clocks': 775,
+  'retries-and-backoff': 407, quorums: 409, paxos: 411, 'two-phase-commit': 418, 'total-order': 430, 'raft-elections': 433,
+  caches: 439, 'one-server': 440, overload: 440, 'tail-at-scale': 440, 'load-balancing': 441, gossip: 442,
+  'nines-and-traces': 442, linearizability: 448, 'raft-logs': 467, 'raft-commit': 467, 'vector-clocks': 481,
+  'last-writer-wins': 402,
 };
 
-/** A lesson's document, its text, what the document names of the program, and the protocols of its steps. */
+const lessons = readdirSync(join(site, 'lesson'));
+
+/** A lesson's document and what that names, except the styles of all pages, which follow when it plays. */
 function files(slug: string): string[] {
   const document = `lesson/${slug}/index.html`;
-  const named = read(document).toString().matchAll(/(?:href|src)="(?:\.\/)?([^"]+\.(?:wasm|js|css))"/g);
-  const text = `lesson/${slug}/lesson.json`;
-  const steps = JSON.stringify(JSON.parse(read(text).toString()).steps);
-  const protocols = readdirSync(site).filter((name) => steps.includes(`"protocol":"${name.replace(/-[0-9a-f]+\.wasm$/, '')}"`));
-  return [...new Set([document, text, ...[...named].map(([, name]) => name), ...protocols])];
+  const named = read(document).toString().matchAll(/(?:href|src)="(?:\.\/)?(?!style-)([^":]+\.(?:wasm|js|css|json))"/g);
+  return [...new Set([document, ...[...named].map(([, name]) => name)])];
 }
 
 test('each lesson stays within its bytes', () => {
-  const packed = (name: string) => (existsSync(join(site, `${name}.br`)) ? read(`${name}.br`) : gzipSync(read(name)));
-  for (const slug of readdirSync(join(site, 'lesson'))) {
+  const packed = (name: string) => (existsSync(join(site, `${name}.br`)) ? read(`${name}.br`) : brotliCompressSync(read(name)));
+  for (const slug of lessons) {
     const kilobytes = files(slug).reduce((sum, name) => sum + packed(name).length, 0) / 1000;
     expect.soft(kilobytes, slug).toBeLessThanOrEqual(HEAVIER[slug] ?? USUAL);
   }
 });
 
-test('what is weighed is all that the first run needs', async ({ page, player }) => {
-  const weighed = files('lost-message');
-  await page.route(/\.wasm$/, async (route) => {
-    const name = weighed.find((name) => route.request().url().endsWith(name));
-    // Everything else never comes.
-    if (name) await route.fulfill({ body: brotliDecompressSync(read(`${name}.br`)), contentType: 'application/wasm' });
+/** Holds back whatever is not weighed, until the returned function is called. */
+async function onlyWeighed(page: Page, slug: string) {
+  const weighed = files(slug);
+  let release = () => {};
+  const released = new Promise<void>((done) => (release = done));
+  await page.route(/\.(wasm|css|js)$/, async (route) => {
+    if (!weighed.some((name) => route.request().url().endsWith(name))) await released;
+    await route.continue();
   });
-  await page.goto('lesson/lost-message/');
+  await page.goto(`lesson/${slug}/`, { waitUntil: 'domcontentloaded' });
+  return release;
+}
+
+test('what is weighed is all that the first run needs', async ({ page, player }) => {
+  await onlyWeighed(page, 'lost-message');
   await player.option('Nothing').first().click();
   await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
+});
+
+test('no lesson begins with anything that comes later, but for a diagram', async ({ page, player }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const seen = async () => {
+    await drawn(page);
+    return page.locator('.app :not(.pane-diagram *)').evaluateAll((all) => all.flatMap((element) => {
+      const { x, y, width, height } = element.getBoundingClientRect();
+      const { color, fill, stroke } = getComputedStyle(element);
+      const ink = element instanceof SVGElement ? [fill, stroke] : color;
+      return width + height > 0 ? `${element.localName}.${element.classList} ${[x, y, width, height].map(Math.round)} ${ink}` : [];
+    }));
+  };
+  for (const slug of lessons) {
+    const release = await onlyWeighed(page, slug);
+    await expect(page.locator('#first, .pane-stage .lazy')).toHaveCount(0);
+    const before = await seen();
+    release();
+    await player.ready();
+    await page.waitForFunction(() => document.styleSheets.length === 2 && !document.querySelector('.lazy'));
+    expect.soft(before, slug).toEqual(await seen());
+  }
 });

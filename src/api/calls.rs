@@ -3,7 +3,6 @@
 use faultline_catalogue as catalogue;
 use faultline_model::{SortedMap, Time};
 use faultline_sim::{Run, Scenario, TreeJson};
-use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
@@ -11,6 +10,7 @@ use super::{Answer, Page, act, export, get, json, measure, number, search};
 use crate::address::Theme;
 use crate::lesson;
 use crate::session::{Session, Trouble};
+use crate::ui::*;
 
 /// A script that steps through more than this at once would stop the page.
 const MAX_STEPS: u32 = 1_000_000;

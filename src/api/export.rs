@@ -1,11 +1,11 @@
 //! `export`: the picture or the run, as text.
 
-use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 
 use super::{Answer, json};
 use crate::exchange::{Kind, text_of};
 use crate::session::Session;
+use crate::ui::*;
 
 /// `"json"` is the run as an object; all else is text, see [`Kind`]. A PNG is a `data:` address.
 pub async fn export(session: Session, argument: &JsValue) -> Answer {

@@ -3,11 +3,11 @@
 use faultline_catalogue as catalogue;
 use faultline_model::SortedMap;
 use faultline_sim::{Action, AnyWorld, Scenario, Timeline, What};
-use leptos::prelude::*;
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
 use super::{Answer, json};
+use crate::ui::*;
 
 /// `{protocol, deliveries, history}`, and `nodes`, `params` and `seed` as for `load`.
 #[derive(Deserialize)]

@@ -8,10 +8,10 @@
 use std::cell::Cell;
 
 use leptos::ev::message;
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 
 use super::{CALLS, Kind, Page, calls, get, object};
+use crate::ui::*;
 
 thread_local! {
     /// Whether the page around us has H5P's resizer: it has greeted us. Both sides greet, and we answer once only,
@@ -21,7 +21,7 @@ thread_local! {
 
 /// Answers what other windows ask. They can do to this run what its reader can, and no more.
 pub fn listen(page: Page) {
-    let listener = window_event_listener(message, move |event: web_sys::MessageEvent| {
+    on_window(message, move |event: web_sys::MessageEvent| {
         let data = event.data();
         let text = |name| get(&data, name).and_then(|value| value.as_string());
         if text("context").as_deref() == Some("h5p") {
@@ -46,7 +46,6 @@ pub fn listen(page: Page) {
             send(&event, &object(&[("faultline", "answer".into()), ("id", id), (key, value)]));
         });
     });
-    on_cleanup(move || listener.remove());
     if page.height.is_some() {
         tell_parent(&h5p("hello", &[]));
     }

@@ -5,7 +5,6 @@
 //! the learner's way: what cannot be sent is said in the console.
 
 use js_sys::{Array, JSON, Reflect};
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -13,6 +12,7 @@ use wasm_bindgen_futures::JsFuture;
 use super::{get, json, object, put};
 use crate::address::parameter;
 use crate::session::{AnswerStatus, LessonStatus};
+use crate::ui::*;
 
 /// Where statements go, and what is the same in each of them.
 pub struct Records {

@@ -4,7 +4,6 @@ use std::cell::RefCell;
 use std::rc::Rc;
 
 use js_sys::{Function, Promise, Reflect};
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
@@ -12,6 +11,7 @@ use wasm_bindgen_futures::JsFuture;
 use super::{Answer, call, error, get, json, number};
 use crate::checks::{BUDGETS, Budgets};
 use crate::session::Session;
+use crate::ui::*;
 use crate::worker::{self, SearchEnd, SearchProgress};
 
 /// What a search came to.

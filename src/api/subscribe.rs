@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use faultline_model::SortedSet;
 use js_sys::{Function, Object};
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
@@ -13,6 +12,7 @@ use wasm_bindgen::closure::Closure;
 use super::records::Records;
 use super::{Page, call, error, function, get, json, post, put};
 use crate::session::{AnswerStatus, Session};
+use crate::ui::*;
 
 const NAMES: [&str; 6] = ["ready", "event", "answer", "goal", "complete", "resize"];
 
@@ -53,7 +53,7 @@ pub fn install(page: Page, api: &Object) {
     };
     watch(page.session, tell.clone());
     let Some(height) = page.height else { return resize(tell) };
-    Effect::new(move |_| {
+    effect(move |_| {
         let height = height.get();
         if height > 0.0 {
             tell("resize", &height.into());
@@ -100,7 +100,7 @@ struct Achieved {
 /// Tells of the session's changes.
 fn watch(session: Session, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
     let say = tell.clone();
-    Effect::new(move |was: Option<(bool, u64)>| {
+    effect(move |was: Option<(bool, u64)>| {
         let (loaded, revision) = session.moment().with(|moment| (moment.loaded, moment.revision));
         let (was_loaded, was_revision) = was.unwrap_or_default();
         if loaded && !was_loaded {
@@ -120,7 +120,7 @@ fn watch(session: Session, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
         (loaded, revision)
     });
     let records = Records::of_this_page();
-    Effect::new(move |was: Option<Option<Achieved>>| {
+    effect(move |was: Option<Option<Achieved>>| {
         let status = session.lesson.get()?;
         let met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();
         let now = Achieved { answers: status.answers.clone(), met, completed: status.completed };

@@ -4,13 +4,13 @@
 use std::sync::Arc;
 
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 
 use super::Panel;
 use super::chart::{Axis, Chart, Mark, Table};
 use super::draw::Frame;
 use crate::exchange::{csv_line, download, file_name, picture, text_blob};
 use crate::session::Session;
+use crate::ui::*;
 
 /// A table on the page has at most this many rows; its file has all.
 const MAX_ROWS: usize = 200;
@@ -27,7 +27,7 @@ struct Plot {
 }
 
 /// The chart with that id.
-pub fn figure(panel: Panel, id: String) -> AnyView {
+pub fn figure(panel: Panel, id: String) -> View {
     let name = id.clone();
     let chart =
         Memo::new(move |_| panel.charts.with(|charts| charts.iter().find(|chart| chart.id == name).cloned()));
@@ -55,7 +55,6 @@ pub fn figure(panel: Panel, id: String) -> AnyView {
             {move || plot.table.get().then(|| plot.rows())}
         </figure>
     }
-    .into_any()
 }
 
 impl Plot {
@@ -73,7 +72,7 @@ impl Plot {
         self.aim.get().or_else(|| over_time.then(|| self.session.view().time.0))
     }
 
-    fn area(self) -> AnyView {
+    fn area(self) -> View {
         let value = Signal::derive(move || self.place().unwrap_or(0).to_string());
         let end = Signal::derive(move || self.read(|chart| chart.axis.end()).unwrap_or(0).to_string());
         let text = Signal::derive(move || {
@@ -104,16 +103,14 @@ impl Plot {
                 {move || self.drawing()}
             </div>
         }
-        .into_any()
     }
 
     /// Everything that changes only with the chart; the lines and values in it follow the pointer.
-    fn drawing(self) -> Option<AnyView> {
+    fn drawing(self) -> Option<View> {
         let (frame, chart) = (self.frame.get()?, self.chart.get()?);
         let (left, right) = frame.ends();
         let foot = frame.foot(chart.lanes.len().saturating_sub(1));
-        let lanes: Vec<AnyView> =
-            (0..chart.lanes.len()).map(|place| self.lane(&frame, &chart, place)).collect();
+        let lanes: Vec<View> = (0..chart.lanes.len()).map(|place| self.lane(&frame, &chart, place)).collect();
         let rules = frame.rules(&chart).into_iter().map(|(name, x, label)| {
             let y = frame.name(0) + 16;
             let label = label.map(|at| view! { <text class="chart-rule-name" x=at y=y>{name}</text> });
@@ -132,23 +129,20 @@ impl Plot {
             (chart.axis.text(0), scale, chart.axis.text(chart.axis.end()))
         })?;
         let axis = frame.axis();
-        Some(
-            view! {
-                <svg viewBox=format!("0 0 {} {}", frame.width, frame.height()) width=frame.width height=frame.height() aria-hidden="true">
-                    {lanes}
-                    {rules.collect_view()}
-                    <path class="chart-now" d=now/>
-                    <path class="chart-aim" d=aim/>
-                    <text x=left y=axis>{ends.0}</text>
-                    <text class="middle" x=frame.width / 2 y=axis>{ends.1}</text>
-                    <text class="end" x=right y=axis>{ends.2}</text>
-                </svg>
-            }
-            .into_any(),
-        )
+        Some(view! {
+            <svg viewBox=format!("0 0 {} {}", frame.width, frame.height()) width=frame.width height=frame.height() aria-hidden="true">
+                {lanes}
+                {rules.collect_view()}
+                <path class="chart-now" d=now/>
+                <path class="chart-aim" d=aim/>
+                <text x=left y=axis>{ends.0}</text>
+                <text class="middle" x=frame.width / 2 y=axis>{ends.1}</text>
+                <text class="end" x=right y=axis>{ends.2}</text>
+            </svg>
+        })
     }
 
-    fn lane(self, frame: &Frame, chart: &Chart, place: usize) -> AnyView {
+    fn lane(self, frame: &Frame, chart: &Chart, place: usize) -> View {
         let lane = &chart.lanes[place];
         let class = if chart.mark == Mark::Steps { "chart-line" } else { "chart-mark" };
         let value = Signal::derive(move || {
@@ -167,7 +161,6 @@ impl Plot {
             <text class="chart-name" x=frame.ends().0 + 14 y=y>{lane.name.clone()}</text>
             <text class="end chart-value" x=frame.ends().1 y=y>{value}</text>
         }
-        .into_any()
     }
 
     /// A vertical line through all lanes.
@@ -225,13 +218,12 @@ impl Plot {
     }
 
     /// The buttons under the drawing.
-    fn tools(self, id: &str) -> AnyView {
+    fn tools(self, id: &str) -> View {
         let named = move |word: &'static str| {
             Signal::derive(move || self.read(|chart| format!("{word}: {}", chart.title)).unwrap_or_default())
         };
         let button = move |word: &'static str, act: Box<dyn Fn()>| {
             view! { <button type="button" class="chip" aria-label=named(word) on:click=move |_| act()>{word}</button> }
-                .into_any()
         };
         let (svg, csv) = (id.to_owned(), id.to_owned());
         view! {
@@ -249,7 +241,6 @@ impl Plot {
                 {button("CSV", Box::new(move || self.save(self.csv(), &csv, "csv", "text/csv")))}
             </div>
         }
-        .into_any()
     }
 
     fn svg(self, id: &str) -> Result<String, String> {
@@ -277,7 +268,7 @@ impl Plot {
         self.session.announce(said);
     }
 
-    fn rows(self) -> AnyView {
+    fn rows(self) -> View {
         let table = Memo::new(move |_| self.read(Chart::numbers).unwrap_or_default());
         let label = Signal::derive(move || self.read(|chart| format!("Numbers: {}", chart.title)));
         view! {
@@ -285,16 +276,15 @@ impl Plot {
                 {move || table.with(body)}
             </div>
         }
-        .into_any()
     }
 }
 
-fn body(table: &Table) -> AnyView {
-    let head = table.head.iter().map(|name| view! { <th scope="col">{name.clone()}</th> }.into_any());
+fn body(table: &Table) -> View {
+    let head = table.head.iter().map(|name| view! { <th scope="col">{name.clone()}</th> });
     let skipped = table.rows.len().saturating_sub(MAX_ROWS);
     let row = |row: &Vec<String>| {
-        let cells = row.iter().map(|cell| view! { <td>{cell.clone()}</td> }.into_any());
-        view! { <tr>{cells.collect_view()}</tr> }.into_any()
+        let cells = row.iter().map(|cell| view! { <td>{cell.clone()}</td> });
+        view! { <tr>{cells.collect_view()}</tr> }
     };
     view! {
         {(skipped > 0).then(|| format!("The last {MAX_ROWS} of {} rows; the file has all.", table.rows.len()))}
@@ -303,5 +293,4 @@ fn body(table: &Table) -> AnyView {
             <tbody>{table.rows[skipped..].iter().map(row).collect_view()}</tbody>
         </table>
     }
-    .into_any()
 }

@@ -2,10 +2,10 @@
 
 use faultline_model::NodeId;
 use faultline_sim::{Since, VerdictView};
-use leptos::prelude::*;
 
 use super::evidence::{Evidence, Violation, use_evidence};
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 
 /// How a verdict is shown.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -51,7 +51,7 @@ impl VerdictState {
     }
 }
 
-fn line(verdict: &VerdictView) -> impl IntoView + use<> {
+fn line(verdict: &VerdictView) -> View {
     let standing = VerdictState::of(verdict);
     view! {
         <span class="sign" aria-hidden="true">{standing.sign()}</span>
@@ -84,17 +84,16 @@ pub fn Cards() -> impl IntoView {
     move || {
         let verdicts = verdicts.get();
         if verdicts.is_empty() {
-            return view! { <p class="nothing">"This protocol promises nothing that could be checked."</p> }
-                .into_any();
+            return view! { <p class="nothing">"This protocol promises nothing that could be checked."</p> };
         }
         let cards = verdicts.into_iter().enumerate().map(|(place, verdict)| {
             card(session, evidence, verdict, Signal::derive(move || evidence.since(place)))
         });
-        view! { <ul class="checks cards">{cards.collect_view()}</ul> }.into_any()
+        view! { <ul class="checks cards">{cards.collect_view()}</ul> }
     }
 }
 
-fn card(session: Session, evidence: Evidence, verdict: VerdictView, since: Signal<Option<Since>>) -> AnyView {
+fn card(session: Session, evidence: Evidence, verdict: VerdictView, since: Signal<Option<Since>>) -> View {
     let standing = VerdictState::of(&verdict);
     let kind = match verdict.scope {
         "always" => "must always hold",
@@ -106,17 +105,14 @@ fn card(session: Session, evidence: Evidence, verdict: VerdictView, since: Signa
     let source = verdict.source.clone();
     let class = standing.class();
     let head = line(&verdict);
-    let when = move || {
-        match since.get() {
-        None | Some(Since::Earlier) => ().into_any(),
-        Some(Since::Start) => "so since the start · ".into_any(),
+    let when = move || match since.get() {
+        None | Some(Since::Earlier) => ().into_view(),
+        Some(Since::Start) => "so since the start · ".into_view(),
         Some(Since::Event(event)) => view! {
             "so since "
             <button type="button" class="link" on:click=move |_| session.seek(event)>{format!("event {event}")}</button>
             " · "
-        }
-        .into_any(),
-    }
+        },
     };
     // What shows it takes a look back: once time stands still.
     let pieces = move || {
@@ -136,11 +132,10 @@ fn card(session: Session, evidence: Evidence, verdict: VerdictView, since: Signa
             </div>
         </li>
     }
-    .into_any()
 }
 
 /// A node that the evidence speaks of: lights it, and shows it.
-fn chip(session: Session, name: String) -> AnyView {
+fn chip(session: Session, name: String) -> View {
     let find = {
         let name = name.clone();
         move || -> Option<NodeId> {
@@ -162,7 +157,6 @@ fn chip(session: Session, name: String) -> AnyView {
             {name}
         </button>
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -4,9 +4,9 @@ use faultline_check::history::History;
 use faultline_check::registry::Judgement;
 use faultline_model::sort;
 use faultline_sim::Operation;
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 
 /// The width of the picture, and the height of a process's line, in its own units.
 const WIDTH: f64 = 300.0;
@@ -33,7 +33,7 @@ fn words_of(operation: &Operation, guilty: bool) -> (&'static str, String) {
 /// A dashed line stands where the shortest prefix ends that cannot be ordered, and a closed one goes round a
 /// circle. A bar leads to its operation's end, or its beginning while it has none; the same is in the list for
 /// those who do not see it.
-pub fn picture(session: Session, operations: &[Operation], verdict: &Judgement) -> AnyView {
+pub fn picture(session: Session, operations: &[Operation], verdict: &Judgement) -> View {
     let mut processes: Vec<&str> = vec![];
     let mut ends: Vec<u32> = vec![];
     for operation in operations {
@@ -97,13 +97,12 @@ pub fn picture(session: Session, operations: &[Operation], verdict: &Judgement) 
             {cycle}
         </svg>
     }
-    .into_any()
 }
 
 /// The order found, in words.
-pub fn order(history: &History, verdict: &Judgement) -> AnyView {
+pub fn order(history: &History, verdict: &Judgement) -> View {
     if verdict.order.is_empty() {
-        return ().into_any();
+        return ().into_view();
     }
     let all = history.operations();
     let entry = |place: &usize| view! { <li>{all[*place].describe()}</li> };
@@ -117,5 +116,4 @@ pub fn order(history: &History, verdict: &Judgement) -> AnyView {
             <ol class="found-steps">{verdict.order.iter().map(entry).collect_view()}</ol>
         </details>
     }
-    .into_any()
 }

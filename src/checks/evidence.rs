@@ -2,14 +2,18 @@
 //! that must always hold is broken at the cursor; and what the learner has chosen, wherever the cursor goes
 //! then, so that a piece of evidence can be gone to and is still lit there.
 
-use faultline_check::registry::Judgement;
-use faultline_model::{Mark, MsgId, NodeId, sort_by_key};
-use faultline_sim::{Event, Operation, Since, Timeline, VerdictView, What, standing};
-use leptos::prelude::*;
+use std::rc::Rc;
 
+use faultline_check::registry::Judgement;
+use faultline_chunk::chunk;
+use faultline_model::{Mark, MsgId, NodeId, sort_by_key};
+use faultline_sim::{Event, Operation, Since, Timeline, VerdictView, What};
+
+use super::since::VerdictHistory;
 use crate::session::{Session, Target};
-use crate::widgets::focus_on;
+use crate::ui::*;
 use crate::widgets::steps::Step;
+use crate::widgets::{focus_on, when_fetched};
 
 /// What is lit.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -125,52 +129,22 @@ fn piece(timeline: &Timeline, mark: Mark) -> Option<Step> {
     Some(Step::of(timeline, said.event, format!("{name} {}{until}", mark.did)))
 }
 
-/// How many events are looked back at for the beginning of what holds now.
-const LOOK_BACK: u32 = 1_024;
-
-/// Where it was last found out since when everything stands as it does.
-#[derive(Clone, Debug, PartialEq)]
-struct VerdictHistory {
-    story: u64,
-    cursor: u32,
-    holds: Vec<bool>,
-    since: Vec<Since>,
-}
-
-impl VerdictHistory {
-    /// Since when everything stands as it does now, from what was known a moment ago if that helps.
-    fn now(
-        before: Option<&VerdictHistory>,
-        timeline: &Timeline,
-        story: u64,
-        holds: Vec<bool>,
-    ) -> VerdictHistory {
-        let cursor = timeline.cursor();
-        // A longer story begins as the shorter one did, unless somebody has gone to another branch.
-        let useful = before.filter(|found| found.holds == holds && found.story == story);
-        let since = match useful {
-            Some(found) if found.still_true(cursor) => found.since.clone(),
-            _ => standing(timeline, cursor, LOOK_BACK),
-        };
-        VerdictHistory { story, cursor, holds, since }
-    }
-
-    /// Whether what was found holds at another event, too: nothing has changed between the two.
-    fn still_true(&self, cursor: u32) -> bool {
-        let begun = |since: &Since| !matches!(since, Since::Event(event) if *event > cursor);
-        cursor <= self.cursor && self.since.iter().all(begun)
-    }
-}
-
 /// A handle on the evidence of this page's run.
 #[derive(Clone, Copy)]
 pub struct Evidence {
     session: Session,
-    found: Memo<Option<VerdictHistory>>,
-    /// What is lit.
-    pub highlights: Memo<Highlights>,
+    /// Nothing is lit until the part of the program has come that finds it.
+    findings: RwSignal<Option<Findings>>,
     chosen: RwSignal<Option<Violation>>,
 }
+
+#[derive(Clone, Copy)]
+struct Findings {
+    found: Memo<Option<VerdictHistory>>,
+    highlights: Memo<Highlights>,
+}
+
+chunk! { extras: fn finder() -> fn(Evidence) { Evidence::find } }
 
 /// The evidence of this page.
 pub fn use_evidence() -> Evidence {
@@ -180,6 +154,13 @@ pub fn use_evidence() -> Evidence {
 impl Evidence {
     /// The evidence of a session's run, put into the context.
     pub fn provide(session: Session) {
+        let evidence = Evidence { session, findings: RwSignal::new(None), chosen: RwSignal::new(None) };
+        provide_context(evidence);
+        when_fetched(finder, move |find| find(evidence));
+    }
+
+    fn find(self) {
+        let Evidence { session, chosen, findings } = self;
         // While time runs nobody could read it.
         let found = Memo::new(move |before: Option<&Option<VerdictHistory>>| {
             let before = before.and_then(Option::as_ref);
@@ -190,7 +171,6 @@ impl Evidence {
             let story = session.story();
             session.look(|timeline| VerdictHistory::now(before, timeline, story, holds))
         });
-        let chosen = RwSignal::new(None::<Violation>);
         let highlights = Memo::new(move |_| {
             let view = session.view();
             let mut highlights = Highlights::default();
@@ -205,27 +185,32 @@ impl Evidence {
             }
             highlights
         });
-        provide_context(Evidence { session, found, highlights, chosen });
+        findings.set(Some(Findings { found, highlights }));
+    }
+
+    /// What is lit.
+    pub fn highlights(self) -> Rc<Highlights> {
+        self.findings.get().map(|findings| findings.highlights.read()).unwrap_or_default()
     }
 
     /// Since when the property at that place of the verdicts stands as it does; `None` while time runs.
     pub fn since(self, place: usize) -> Option<Since> {
-        since(self.session, self.found, place)
+        since(self.session, self.findings.get()?.found, place)
     }
 
     /// Whether a node is lit.
     pub fn has_node(self, node: NodeId) -> bool {
-        self.highlights.with(|highlights| highlights.nodes.contains(&node))
+        self.highlights().nodes.contains(&node)
     }
 
     /// Whether a message is lit.
     pub fn has_message(self, msg: MsgId) -> bool {
-        self.highlights.with(|highlights| highlights.messages.contains(&msg))
+        self.highlights().messages.contains(&msg)
     }
 
     /// Whether an event is lit.
     pub fn has_event(self, event: u32) -> bool {
-        self.highlights.with(|highlights| highlights.events.contains(&event))
+        self.highlights().events.contains(&event)
     }
 
     /// What the learner has chosen.
@@ -251,7 +236,7 @@ impl Evidence {
     }
 
     /// The pieces as a list of buttons.
-    pub fn list(self, violation: Violation) -> AnyView {
+    pub fn list(self, violation: Violation) -> View {
         let name = format!("Evidence: {}", violation.name);
         let whole = StoredValue::new(violation.clone());
         let lit = self.session.lit;
@@ -279,11 +264,11 @@ impl Evidence {
             }
         };
         let items = violation.pieces.into_iter().map(item).collect_view();
-        view! { <ol class="steps evidence" aria-label=name>{items}</ol> }.into_any()
+        view! { <ol class="steps evidence" aria-label=name>{items}</ol> }
     }
 
     /// What the learner has gone away from to look at a piece of it: stays until it is put away.
-    pub fn shown(self) -> AnyView {
+    pub fn shown(self) -> View {
         let strip = move |violation: Violation| {
             let at = violation.at;
             let back = (self.session.cursor() != at).then(|| {
@@ -304,9 +289,8 @@ impl Evidence {
                     </div>
                 </section>
             }
-            .into_any()
         };
-        (move || self.chosen().map(strip)).into_any()
+        (move || self.chosen().map(strip)).into_view()
     }
 }
 
@@ -365,7 +349,7 @@ mod tests {
         let verdict = broken(&timeline);
         assert!(!verdict.holds, "{verdict:?}");
         let last = timeline.cursor();
-        let since = standing(&timeline, last, LOOK_BACK)[0];
+        let since = faultline_sim::standing(&timeline, last, last)[0];
         assert_eq!(since, Since::Event(last));
         let violation = Violation::of_property(&timeline, &verdict, Some(since));
         let leads: Vec<&str> = violation.pieces.iter().map(|piece| piece.lead.as_str()).collect();
@@ -380,17 +364,5 @@ mod tests {
         );
         timeline.seek(last - 1);
         assert!(broken(&timeline).holds && broken(&timeline).marks.is_empty());
-    }
-
-    #[test]
-    fn stepping_back_asks_again_only_past_the_event_that_changed_something() {
-        let found = VerdictHistory {
-            story: 1,
-            cursor: 40,
-            holds: vec![true, false],
-            since: vec![Since::Start, Since::Event(30)],
-        };
-        assert!(found.still_true(35) && found.still_true(30));
-        assert!(!found.still_true(29) && !found.still_true(41));
     }
 }

@@ -1,10 +1,9 @@
 //! "Search for a way to break it": the budgets, and how far the search has come.
 
-use leptos::prelude::*;
-
 use super::budget::{BUDGETS, Budget, MEMORY};
 use super::search_panel::{SearchPanel, SearchStatus};
 use crate::session::use_session;
+use crate::ui::*;
 use crate::worker::SearchStats;
 
 /// The form, and the progress of what it began.
@@ -73,12 +72,7 @@ pub fn Find() -> impl IntoView {
     }
 }
 
-fn field(
-    search_panel: SearchPanel,
-    place: usize,
-    budget: &'static Budget,
-    error: RwSignal<String>,
-) -> AnyView {
+fn field(search_panel: SearchPanel, place: usize, budget: &'static Budget, error: RwSignal<String>) -> View {
     let id = format!("find-{}", budget.name);
     let change = move |event| {
         let value = event_target_value(&event).trim().parse().ok();
@@ -94,15 +88,14 @@ fn field(
             prop:value=search_panel.budgets.get_untracked().values[place].to_string() on:change=change
         />
     }
-    .into_any()
 }
 
 /// States, depth, rate and memory; and a warning, if the search is not going to end.
-fn progress(now: SearchStatus) -> AnyView {
+fn progress(now: SearchStatus) -> View {
     match now {
-        SearchStatus::Idle => ().into_any(),
+        SearchStatus::Idle => ().into_view(),
         SearchStatus::Failed(why) => {
-            view! { <p class="error" role="alert">{why}". Nothing is lost: search again."</p> }.into_any()
+            view! { <p class="error" role="alert">{why}". Nothing is lost: search again."</p> }
         }
         SearchStatus::Searching(reached) => {
             let warning = reached.forecast.map(|forecast| {
@@ -121,7 +114,6 @@ fn progress(now: SearchStatus) -> AnyView {
                     {warning.map(|warning| view! { <p class="find-warning">{warning}</p> })}
                 </div>
             }
-            .into_any()
         }
     }
 }

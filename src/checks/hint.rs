@@ -1,9 +1,8 @@
 //! "You are 3 steps from a violation": searched for from where the learner stands.
 
-use leptos::prelude::*;
-
 use super::budget::Budgets;
 use crate::session::{Session, use_session};
+use crate::ui::*;
 use crate::worker::{self, Answer, Finding, SearchEnd, SearchProgress, WorkerTask};
 
 /// What is known of the way to a violation.
@@ -27,7 +26,7 @@ struct Hint {
     /// The revision of the session that it speaks of.
     asked_at: RwSignal<u64>,
     revealed: RwSignal<bool>,
-    task: StoredValue<Option<WorkerTask>, LocalStorage>,
+    task: StoredValue<Option<WorkerTask>>,
 }
 
 impl Hint {
@@ -85,11 +84,11 @@ pub fn Distance(
         way: RwSignal::new(HintState::Unasked),
         asked_at: RwSignal::new(0),
         revealed: RwSignal::new(false),
-        task: StoredValue::new_local(None),
+        task: StoredValue::new(None),
     };
     let Hint { session, way, revealed, .. } = hint;
     // What was found holds where it was asked, and nowhere else.
-    Effect::new(move |_| {
+    effect(move |_| {
         let revision = session.revision();
         if revision != hint.asked_at.get_untracked() && way.with_untracked(|way| *way != HintState::Unasked) {
             hint.task.set_value(None);
@@ -99,12 +98,11 @@ pub fn Distance(
     let more = move || {
         let step = way.with(next)?;
         Some(if revealed.get() {
-            view! { <p class="distance-said" role="status">"Next: "{step}</p> }.into_any()
+            view! { <p class="distance-said" role="status">"Next: "{step}</p> }
         } else {
             view! {
                 <button type="button" class="btn" on:click=move |_| revealed.set(true)>"Show the next step"</button>
             }
-            .into_any()
         })
     };
     view! {

@@ -5,12 +5,12 @@ use faultline_check::history::History;
 use faultline_check::registry::{Judgement, judge_clients};
 use faultline_check::run::Record;
 use faultline_sim::{AnnotationRecord, Operation, Timeline};
-use leptos::prelude::*;
 
 use super::clients::{order, picture};
 use super::evidence::{Evidence, Violation, use_evidence};
 use super::probe::probed;
 use crate::session::{Session, use_session};
+use crate::ui::*;
 
 /// Longer histories are judged on the command line.
 const MAX: usize = 120;
@@ -39,7 +39,7 @@ pub fn Judges() -> impl IntoView {
         let JudgedHistory { operations, history, mut verdicts } = seen.get();
         verdicts.extend(probe.get());
         if verdicts.is_empty() {
-            return ().into_any();
+            return ().into_view();
         }
         let first = verdicts.iter().position(|verdict| verdict.holds == Some(false)).unwrap_or(0);
         let named = |name| verdicts.iter().position(|verdict| verdict.name == name);
@@ -60,7 +60,6 @@ pub fn Judges() -> impl IntoView {
                 {pieces(session, evidence, shown, &operations)}
             </section>
         }
-        .into_any()
     }
 }
 
@@ -81,7 +80,7 @@ fn judge(timeline: &Timeline) -> JudgedHistory {
     JudgedHistory { operations, history, verdicts }
 }
 
-fn row(verdict: &Judgement, pressed: bool, chosen: RwSignal<Option<&'static str>>) -> AnyView {
+fn row(verdict: &Judgement, pressed: bool, chosen: RwSignal<Option<&'static str>>) -> View {
     let (class, sign, word) = match verdict.holds {
         Some(true) => ("verdict holds", "✓", "holds: "),
         Some(false) => ("verdict broken", "✕", "is violated: "),
@@ -97,19 +96,18 @@ fn row(verdict: &Judgement, pressed: bool, chosen: RwSignal<Option<&'static str>
             </button>
         </li>
     }
-    .into_any()
 }
 
 /// Its sentence; what stands between backticks is an operation or an answer.
-fn said(verdict: &Judgement) -> AnyView {
+fn said(verdict: &Judgement) -> View {
     let Judgement { name, why, .. } = verdict;
     let why = if why.is_empty() { "nothing contradicts it" } else { why };
     let text = format!("{name}: {why}.");
     let piece = |(place, piece): (usize, &str)| match place % 2 {
-        1 => view! { <code>{piece.to_owned()}</code> }.into_any(),
-        _ => piece.to_owned().into_any(),
+        1 => view! { <code>{piece.to_owned()}</code> },
+        _ => piece.to_owned().into_view(),
     };
-    text.split('`').enumerate().map(piece).collect_view().into_any()
+    text.split('`').enumerate().map(piece).collect_view()
 }
 
 /// The event with which it broke.
@@ -119,23 +117,22 @@ fn broke(verdict: &Judgement, operations: &[Operation]) -> Option<u32> {
 }
 
 /// Since when it stands as it does: what stays broken once it is has held since the start until then.
-fn since(session: Session, verdict: &Judgement, operations: &[Operation]) -> AnyView {
+fn since(session: Session, verdict: &Judgement, operations: &[Operation]) -> View {
     if let Some(event) = broke(verdict, operations) {
         let go = move |_| session.seek(event);
-        return view! { " So since " <button type="button" class="link" on:click=go>{format!("event {event}")}</button>"." }
-            .into_any();
+        return view! { " So since " <button type="button" class="link" on:click=go>{format!("event {event}")}</button>"." };
     }
     let from_the_start = verdict.holds == Some(true) && verdict.stays_broken();
-    from_the_start.then_some(" So since the start.").into_any()
+    from_the_start.then_some(" So since the start.").into_view()
 }
 
 /// What shows it, to go to.
-fn pieces(session: Session, evidence: Evidence, verdict: &Judgement, operations: &[Operation]) -> AnyView {
+fn pieces(session: Session, evidence: Evidence, verdict: &Judgement, operations: &[Operation]) -> View {
     let broken = verdict.holds == Some(false);
     let violation = |timeline: &Timeline| Violation::of_judgement(timeline, verdict, operations);
     let violation = broken.then(|| untrack(|| session.look(violation))).flatten();
     violation
         .filter(|violation| !violation.pieces.is_empty())
         .map(|violation| evidence.list(violation))
-        .into_any()
+        .into_view()
 }

@@ -1,9 +1,8 @@
 //! What searches found: runs to play, or bounds within which there is none.
 
-use leptos::prelude::*;
-
 use super::find::told;
 use super::search_panel::{Outcome, SearchPanel, summary};
+use crate::ui::*;
 use crate::worker::SearchEnd;
 
 /// The results, newest first.
@@ -25,7 +24,7 @@ pub fn Outcomes() -> impl IntoView {
     }
 }
 
-fn item(search_panel: SearchPanel, outcome: Outcome) -> AnyView {
+fn item(search_panel: SearchPanel, outcome: Outcome) -> View {
     let Outcome { number, asked, setting, answer } = outcome;
     let (class, sign) = match answer.ended {
         SearchEnd::Found => ("outcome bad", "✕"),
@@ -57,5 +56,4 @@ fn item(search_panel: SearchPanel, outcome: Outcome) -> AnyView {
             <p class="found-asked">{bounds}{told(&answer.reached)}"."</p>
         </li>
     }
-    .into_any()
 }

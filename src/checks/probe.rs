@@ -5,9 +5,9 @@ use faultline_check::registry::Judgement;
 use faultline_model::Span;
 use faultline_sim::Timeline;
 use gloo_timers::future::TimeoutFuture;
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 
 /// How long the copy may take to answer: longer than any timeout of the protocols, doubled a few times.
 const WITHIN: Span = Span::secs(10);
@@ -23,7 +23,7 @@ const REST: u32 = 300;
 pub fn probed(session: Session) -> Signal<Option<Judgement>> {
     let verdict = RwSignal::new(None::<Judgement>);
     let turn = StoredValue::new(0_u32);
-    Effect::new(move |_| {
+    effect(move |_| {
         let (moment, playing) = (session.revision(), session.playing.get());
         let mine = turn.try_update_value(|turn| {
             *turn += 1;

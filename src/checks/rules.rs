@@ -2,10 +2,10 @@
 
 use faultline_catalogue::{self as catalogue, KnobInfo, ProtocolInfo};
 use faultline_model::KnobKind;
-use leptos::prelude::*;
 
 use super::search_panel::rules_off;
 use crate::session::{Session, Tone, Trouble, use_session};
+use crate::ui::*;
 
 /// The switches. A lesson sets its rules itself.
 #[component]
@@ -21,10 +21,10 @@ pub fn Rules() -> impl IntoView {
         rules_off(session)
     });
     move || {
-        let Ok(info) = catalogue::describe(&slug.get()) else { return ().into_any() };
+        let Ok(info) = catalogue::describe(&slug.get()) else { return ().into_view() };
         let rules: Vec<(KnobInfo, String, String)> = rules(&info);
         if rules.is_empty() {
-            return ().into_any();
+            return ().into_view();
         }
         let body = if in_lesson.get() {
             let address = format!("sandbox/{}/", info.slug);
@@ -34,7 +34,6 @@ pub fn Rules() -> impl IntoView {
                     <a href=address>"Switch them off in free play"</a>"."
                 </p>
             }
-            .into_any()
         } else {
             let all = rules.into_iter().map(|(knob, source, sentence)| {
                 let name = knob.knob.name;
@@ -45,7 +44,6 @@ pub fn Rules() -> impl IntoView {
                 <p class="panel-lead">"Switching one starts the run again, with the same seed."</p>
                 {all.collect_view()}
             }
-            .into_any()
         };
         view! {
             <section class="check-part" aria-labelledby="rules-heading">
@@ -53,7 +51,6 @@ pub fn Rules() -> impl IntoView {
                 {body}
             </section>
         }
-        .into_any()
     }
 }
 
@@ -69,7 +66,7 @@ fn rules(info: &ProtocolInfo) -> Vec<(KnobInfo, String, String)> {
     info.knobs.iter().filter_map(switch).collect()
 }
 
-fn rule(session: Session, name: &'static str, source: String, sentence: String, on: Signal<bool>) -> AnyView {
+fn rule(session: Session, name: &'static str, source: String, sentence: String, on: Signal<bool>) -> View {
     let said = source.clone();
     let flip = move |event| {
         let on = event_target_checked(&event);
@@ -90,7 +87,6 @@ fn rule(session: Session, name: &'static str, source: String, sentence: String, 
             <small>{sentence}</small>
         </div>
     }
-    .into_any()
 }
 
 /// Runs the scenario from its start with the rule on or off.

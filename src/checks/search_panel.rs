@@ -3,10 +3,10 @@
 use faultline_catalogue as catalogue;
 use faultline_model::KnobKind;
 use faultline_sim::link;
-use leptos::prelude::*;
 
 use super::budget::Budgets;
 use crate::session::{Session, Tone, Trouble};
+use crate::ui::*;
 use crate::widgets::focus_on;
 use crate::worker::{self, Answer, SearchEnd, SearchProgress, SearchStats, WorkerTask};
 
@@ -51,7 +51,7 @@ pub struct SearchPanel {
     pub now: RwSignal<SearchStatus>,
     /// What searches found, newest first.
     pub outcomes: RwSignal<Vec<Outcome>>,
-    task: StoredValue<Option<WorkerTask>, LocalStorage>,
+    task: StoredValue<Option<WorkerTask>>,
 }
 
 /// Puts the search of this page into the context.
@@ -63,7 +63,7 @@ pub fn provide(session: Session) {
         from_here: RwSignal::new(false),
         now: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
-        task: StoredValue::new_local(None),
+        task: StoredValue::new(None),
     });
 }
 
@@ -114,7 +114,7 @@ impl SearchPanel {
     /// Not at once: what is dropped is what is being called.
     fn let_go(self) {
         leptos::task::spawn_local(async move {
-            self.task.try_set_value(None);
+            self.task.set_value(None);
         });
     }
 

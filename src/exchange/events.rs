@@ -2,11 +2,11 @@
 
 use faultline_model::NodeId;
 use faultline_sim::{Event, Timeline, What, variant_name};
-use leptos::prelude::*;
 
 use super::kinds::Report;
 use super::{breathe, csv};
 use crate::session::Session;
+use crate::ui::*;
 
 /// The columns.
 const HEAD: [&str; 10] =

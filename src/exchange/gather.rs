@@ -3,11 +3,11 @@
 use faultline_catalogue as catalogue;
 use faultline_sim::file::{Writing, behaviour};
 use faultline_sim::{RunFile, Scenario};
-use leptos::prelude::*;
 
 use super::kinds::Report;
 use super::{breathe, json};
 use crate::session::Session;
+use crate::ui::*;
 
 /// How many events are gone through before the page gets its turn.
 const PIECE: u32 = 2_000;

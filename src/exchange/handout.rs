@@ -4,11 +4,11 @@
 
 use faultline_lessons::{Chapter, planned};
 use js_sys::{Array, Function, Promise, Reflect};
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
 use super::{Exchange, State, download, use_exchange};
+use crate::ui::*;
 
 /// The forms, by the names that the script has for them, with what they are for.
 const FORMS: [(&str, &str, &str); 4] = [
@@ -24,7 +24,7 @@ const FORMS: [(&str, &str, &str); 4] = [
 pub fn HandOut(slug: String) -> impl IntoView {
     let exchange = use_exchange();
     let script = Reflect::get(&window(), &"handOut".into()).ok()?.dyn_into::<Function>().ok()?;
-    let script = StoredValue::new_local(script);
+    let script = StoredValue::new(script);
     let (chapter, lesson) = planned(&slug)?;
     let whole = RwSignal::new(false);
     let hand_out = move |form: &'static str| {

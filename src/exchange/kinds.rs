@@ -1,12 +1,11 @@
 //! What can be exported, and under which names.
 
-use leptos::prelude::*;
-
 use super::picture::{picture, place_of};
 use super::save::{byte_blob, download, file_name, text_blob};
 use super::{Exchange, State, embedded, events, gather};
 use crate::address::share_link;
 use crate::session::Session;
+use crate::ui::*;
 
 /// What the run or its picture is exported as.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

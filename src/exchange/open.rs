@@ -5,7 +5,6 @@ use faultline_chunk::chunk;
 use faultline_sim::file::{Comparing, Difference};
 use faultline_sim::{Run, RunFile, Scenario, Script, Timeline, link};
 use js_sys::Uint8Array;
-use leptos::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
@@ -13,6 +12,7 @@ use super::gather::{APP, protocol_version};
 use super::incoming::{Incoming, MAX_BYTES, recognise};
 use super::play::{Piece, Play, scenario_of};
 use super::{Exchange, State, breathe, json, visit};
+use crate::ui::*;
 
 /// How many events are played before the page gets its turn.
 const PIECE: u32 = 2_000;

@@ -1,6 +1,5 @@
 //! What is drawn on the page as a picture that stands by itself.
 
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{
@@ -8,6 +7,7 @@ use web_sys::{
 };
 
 use super::embedded::RUN_ID;
+use crate::ui::*;
 
 const SVG: &str = "http://www.w3.org/2000/svg";
 

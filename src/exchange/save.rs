@@ -2,11 +2,11 @@
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 
 use crate::session::Session;
+use crate::ui::*;
 
 /// A text as the content of a file.
 pub fn text_blob(text: &str, kind: &str) -> Result<Blob, String> {

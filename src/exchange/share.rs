@@ -1,9 +1,9 @@
 //! The sheet with everything that leads out of the page and into it.
 
 use leptos::html::Textarea;
-use leptos::prelude::*;
 
 use super::{Exchange, Kind, use_exchange, video};
+use crate::ui::*;
 use crate::widgets::{FileButton, focus_is_lost, focus_on};
 
 /// Save, record, open.
@@ -13,7 +13,7 @@ pub fn Share(
     close: Callback<()>,
 ) -> impl IntoView {
     let exchange = use_exchange();
-    Effect::new(move |before: Option<u32>| {
+    effect(move |before: Option<u32>| {
         let adopted = exchange.adopted.get();
         if before.is_some_and(|before| before != adopted) {
             close.run(());
@@ -48,13 +48,13 @@ pub fn Share(
     }
 }
 
-fn button(word: &'static str, about: &'static str, act: impl Fn() + 'static) -> AnyView {
-    view! { <button type="button" class="btn" title=about on:click=move |_| act()>{word}</button> }.into_any()
+fn button(word: &'static str, about: &'static str, act: impl Fn() + 'static) -> View {
+    view! { <button type="button" class="btn" title=about on:click=move |_| act()>{word}</button> }
 }
 
-fn record(exchange: Exchange, close: Callback<()>) -> AnyView {
+fn record(exchange: Exchange, close: Callback<()>) -> View {
     if !video::possible() {
-        return view! { <small>"This browser cannot record: it has no MediaRecorder."</small> }.into_any();
+        return view! { <small>"This browser cannot record: it has no MediaRecorder."</small> };
     }
     let start = move |place: &'static str| {
         close.run(());
@@ -65,10 +65,9 @@ fn record(exchange: Exchange, close: Callback<()>) -> AnyView {
         {button("Record the diagram", "A video of the space-time diagram, while time runs", move || start("diagram"))}
         <small>"As a video, for at most two minutes, until you stop it."</small>
     }
-    .into_any()
 }
 
-fn open(exchange: Exchange) -> AnyView {
+fn open(exchange: Exchange) -> View {
     let text = NodeRef::<Textarea>::new();
     let open_text = move || {
         if let Some(text) = text.get_untracked() {
@@ -93,5 +92,4 @@ fn open(exchange: Exchange) -> AnyView {
         {button("Open", "Opens the text as a run", open_text)}
         <small>"Or drop a file anywhere, or paste. The run on stage is kept."</small>
     }
-    .into_any()
 }

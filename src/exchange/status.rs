@@ -2,11 +2,11 @@
 //! what is dropped or pasted anywhere on the page.
 
 use leptos::ev;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::DataTransfer;
 
 use super::{Exchange, Recording, RecordingRequest, State, use_exchange};
+use crate::ui::*;
 use crate::widgets::Icon;
 
 /// The row, and the page's ears.
@@ -22,18 +22,18 @@ pub fn ExportStatus() -> impl IntoView {
         })}
         {move || exchange.recording.get().map(|recording| under_way(exchange, recording))}
         {move || match exchange.state.get() {
-            State::Idle => ().into_any(),
+            State::Idle => ().into_view(),
             State::Busy(what, done, of) => busy(exchange, what, done, of),
             State::Said { warning, text, back } => said(exchange, warning, text, back),
         }}
     }
 }
 
-fn button(word: &'static str, act: impl Fn() + 'static) -> AnyView {
-    view! { <button type="button" class="btn" on:click=move |_| act()>{word}</button> }.into_any()
+fn button(word: &'static str, act: impl Fn() + 'static) -> View {
+    view! { <button type="button" class="btn" on:click=move |_| act()>{word}</button> }
 }
 
-fn busy(exchange: Exchange, what: String, done: u32, of: u32) -> AnyView {
+fn busy(exchange: Exchange, what: String, done: u32, of: u32) -> View {
     let (label, name) = (what.clone(), what.clone());
     view! {
         <section class="export-status" aria-label=label>
@@ -42,10 +42,9 @@ fn busy(exchange: Exchange, what: String, done: u32, of: u32) -> AnyView {
             {button("Cancel", move || exchange.cancel())}
         </section>
     }
-    .into_any()
 }
 
-fn under_way(exchange: Exchange, recording: Recording) -> AnyView {
+fn under_way(exchange: Exchange, recording: Recording) -> View {
     let Recording { place, seconds, kilobytes } = recording;
     view! {
         <section class="export-status" aria-label="Recording">
@@ -55,10 +54,9 @@ fn under_way(exchange: Exchange, recording: Recording) -> AnyView {
             {button("Cancel recording", move || exchange.request.set_value(RecordingRequest::Cancel))}
         </section>
     }
-    .into_any()
 }
 
-fn said(exchange: Exchange, warning: bool, text: String, back: bool) -> AnyView {
+fn said(exchange: Exchange, warning: bool, text: String, back: bool) -> View {
     // With a session there is a live region already.
     let role = exchange.session.is_none().then_some("status");
     view! {
@@ -75,7 +73,6 @@ fn said(exchange: Exchange, warning: bool, text: String, back: bool) -> AnyView 
             </button>
         </section>
     }
-    .into_any()
 }
 
 /// Has `take` called with what is dropped or pasted anywhere on the page, and what to call it; `dragged` says
@@ -83,45 +80,42 @@ fn said(exchange: Exchange, warning: bool, text: String, back: bool) -> AnyView 
 pub fn listen(dragged: RwSignal<bool>, take: impl Fn(&DataTransfer, &str) + Copy + 'static) {
     // What is dragged within the page is not meant for opening.
     let own = StoredValue::new(false);
-    let handles = [
-        window_event_listener(ev::dragstart, move |_| own.set_value(true)),
-        window_event_listener(ev::dragend, move |_| own.set_value(false)),
-        window_event_listener(ev::dragover, move |event| {
-            let wanted = event.data_transfer().is_some_and(|data| holds_something(&data));
-            if wanted && !own.get_value() && !typing(event.target()) {
-                event.prevent_default();
-                if !dragged.get_untracked() {
-                    dragged.set(true);
-                }
+    on_window(ev::dragstart, move |_| own.set_value(true));
+    on_window(ev::dragend, move |_| own.set_value(false));
+    on_window(ev::dragover, move |event| {
+        let wanted = event.data_transfer().is_some_and(|data| holds_something(&data));
+        if wanted && !own.get_value() && !typing(event.target()) {
+            event.prevent_default();
+            if !dragged.get_untracked() {
+                dragged.set(true);
             }
-        }),
-        window_event_listener(ev::dragleave, move |event| {
-            if event.related_target().is_none() {
-                dragged.set(false);
-            }
-        }),
-        window_event_listener(ev::drop, move |event| {
+        }
+    });
+    on_window(ev::dragleave, move |event| {
+        if event.related_target().is_none() {
             dragged.set(false);
-            if own.get_value() || typing(event.target()) {
-                return;
-            }
-            if let Some(data) = event.data_transfer() {
-                event.prevent_default();
-                take(&data, "What was dropped");
-            }
-        }),
-        window_event_listener(ev::paste, move |event| {
-            if typing(event.target()) {
-                return;
-            }
-            let event: &web_sys::ClipboardEvent = event.unchecked_ref();
-            if let Some(data) = event.clipboard_data() {
-                event.prevent_default();
-                take(&data, "What was pasted");
-            }
-        }),
-    ];
-    on_cleanup(move || handles.into_iter().for_each(WindowListenerHandle::remove));
+        }
+    });
+    on_window(ev::drop, move |event| {
+        dragged.set(false);
+        if own.get_value() || typing(event.target()) {
+            return;
+        }
+        if let Some(data) = event.data_transfer() {
+            event.prevent_default();
+            take(&data, "What was dropped");
+        }
+    });
+    on_window(ev::paste, move |event| {
+        if typing(event.target()) {
+            return;
+        }
+        let event: &web_sys::ClipboardEvent = event.unchecked_ref();
+        if let Some(data) = event.clipboard_data() {
+            event.prevent_default();
+            take(&data, "What was pasted");
+        }
+    });
 }
 
 /// Whether it is files or text.

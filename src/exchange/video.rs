@@ -4,7 +4,6 @@
 
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Promise, Reflect};
-use leptos::prelude::*;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -13,6 +12,7 @@ use web_sys::{BlobEvent, HtmlCanvasElement, MediaRecorder, MediaRecorderOptions}
 use super::picture::{picture, place_of};
 use super::save::{download, file_name, of_parts};
 use super::{Exchange, Recording, RecordingRequest};
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// The time between two pictures, milliseconds.

@@ -2,12 +2,12 @@
 
 use faultline_lessons::planned;
 use faultline_sim::Scenario;
-use leptos::prelude::*;
 use web_sys::Storage;
 
 use super::incoming::Incoming;
 use super::{Exchange, json};
 use crate::address::PageKind;
+use crate::ui::*;
 
 /// Under these names the tab keeps what goes from page to page: what is to be opened, with its name in
 /// the first line; and the run that was left behind.

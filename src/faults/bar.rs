@@ -4,10 +4,10 @@ use faultline_chunk::Fetching;
 use faultline_lessons::Verb;
 use faultline_model::{Kind, SortedSet};
 use faultline_sim::Action;
-use leptos::prelude::*;
 
 use super::tools::Tool;
 use crate::session::{Session, use_session};
+use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 
 /// The chips, and under them the tool that is open.
@@ -49,7 +49,6 @@ pub fn StageBar(
                 {move || state.with(|state| state.label(tool))}
             </button>
         }
-        .into_any()
     };
     view! {
         <div class="bar">

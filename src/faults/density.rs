@@ -3,7 +3,8 @@
 use std::fmt::Write;
 
 use faultline_model::{Latency, ParamField, Span};
-use leptos::prelude::*;
+
+use crate::ui::*;
 
 /// How many points the curve is drawn through.
 const POINTS: usize = 61;
@@ -12,7 +13,7 @@ const WIDTH: f64 = 180.0;
 const HEIGHT: f64 = 40.0;
 
 /// How likely which latency is.
-pub fn view(latency: &Latency) -> AnyView {
+pub fn view(latency: &Latency) -> View {
     let density = latency.density(POINTS);
     let name = format!("Density of {}", latency.write());
     let (half, end) = (short(Span(density.end.0 / 2)), short(density.end));
@@ -28,7 +29,6 @@ pub fn view(latency: &Latency) -> AnyView {
             </div>
         </div>
     }
-    .into_any()
 }
 
 /// The curve as a path that begins and ends on the ground.

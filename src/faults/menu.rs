@@ -5,7 +5,6 @@ use std::rc::Rc;
 use faultline_chunk::chunk;
 use faultline_sim::{Action, Timeline};
 use leptos::ev::{KeyboardEvent, pointerdown};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::entries::{Entry, MenuAction, Scene, entries, in_plain_words};
@@ -13,6 +12,7 @@ use super::form::{Form, keep_in_step};
 use super::sheet::Sheet;
 use super::{MenuAnchor, target_id};
 use crate::session::{Session, Target, Tone, use_session};
+use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_is_lost, focus_on, lazy};
 
 /// The open menu, if there is one.
@@ -21,7 +21,7 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
     let session = use_session();
     // While a message is being chosen for, it must not arrive; and in a story nothing gets away meanwhile. That
     // goes on by itself afterwards.
-    Effect::new(move |played: Option<bool>| {
+    effect(move |played: Option<bool>| {
         let story = !session.details.get_untracked();
         let waits = open.with(|open| {
             open.as_ref().is_some_and(|anchor| story || matches!(anchor.target, Target::Msg(_)))
@@ -37,7 +37,7 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
         false
     });
     let target = Memo::new(move |_| open.with(|open| open.as_ref().map(|open| open.target.clone())));
-    let listener = window_event_listener(pointerdown, move |event| {
+    on_window(pointerdown, move |event| {
         let inside = event
             .target()
             .and_then(|target| target.dyn_into::<web_sys::Element>().ok())
@@ -46,7 +46,6 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
             open.set(None);
         }
     });
-    on_cleanup(move || listener.remove());
     move || target.get().map(|target| lazy("The menu", move || show_menu(open, target.clone())))
 }
 
@@ -177,13 +176,13 @@ chunk! {
     }
 }
 
-fn opened(open: RwSignal<Option<MenuAnchor>>, target: Target) -> AnyView {
+fn opened(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
     let session = use_session();
     let id = StoredValue::new(target_id(&target));
     let found = Memo::new(move |_| find(session, &target));
     let place = Place { session, open, id, found, inner: RwSignal::new(None), form: RwSignal::new(None) };
     let empty = Memo::new(move |_| place.items().is_empty());
-    Effect::new(move |_| {
+    effect(move |_| {
         if found.with(Option::is_none) {
             open.set(None);
         } else if empty.get() && place.form.with(Option::is_none) {
@@ -219,7 +218,6 @@ fn opened(open: RwSignal<Option<MenuAnchor>>, target: Target) -> AnyView {
             <div role="presentation" on:keydown=keys>{content}</div>
         </MenuBox>
     }
-    .into_any()
 }
 
 /// The right arrow opens the menu of the item that has the focus.
@@ -230,7 +228,7 @@ fn forward(event: &KeyboardEvent) -> bool {
 }
 
 /// The form that asks for more.
-pub fn asked(session: Session, form: Form, done: Callback<()>) -> AnyView {
+pub fn asked(session: Session, form: Form, done: Callback<()>) -> View {
     let view = untrack(|| session.view());
     let fields = form.fields(&view);
     let forms = match &form {
@@ -258,30 +256,27 @@ pub fn asked(session: Session, form: Form, done: Callback<()>) -> AnyView {
     .view()
 }
 
-fn list(place: Place) -> AnyView {
+fn list(place: Place) -> View {
     let items = place.items();
     if items.is_empty() {
-        return view! { <p class="menu-form">"Nothing can be done to it in this step."</p> }.into_any();
+        return view! { <p class="menu-form">"Nothing can be done to it in this step."</p> };
     }
-    let mut rows: Vec<AnyView> = vec![];
+    let mut rows: Vec<View> = vec![];
     if place.inner.with(Option::is_some) {
-        rows.push(
-            view! {
-                <button class="menu-item menu-up" role="menuitem" tabindex="-1" on:click=move |_| { place.up(); }>
-                    {Icon::Back.view()}
-                    <span>"Back"</span>
-                </button>
-            }
-            .into_any(),
-        );
+        rows.push(view! {
+            <button class="menu-item menu-up" role="menuitem" tabindex="-1" on:click=move |_| { place.up(); }>
+                {Icon::Back.view()}
+                <span>"Back"</span>
+            </button>
+        });
     }
     for entry in items {
         if entry.apart {
-            rows.push(view! { <div class="menu-rule" role="separator"></div> }.into_any());
+            rows.push(view! { <div class="menu-rule" role="separator"></div> });
         }
         rows.push(item(place, entry));
     }
-    rows.into_any()
+    rows.into_view()
 }
 
 /// Acts one after the other; the first refusal is shown and ends it.
@@ -295,12 +290,12 @@ fn carry_out(session: Session, actions: Vec<Action>) {
     session.go_on();
 }
 
-fn item(place: Place, entry: Entry) -> AnyView {
+fn item(place: Place, entry: Entry) -> View {
     let leads = matches!(entry.action, MenuAction::Open(_));
     let (label, name, icon, key) = (entry.label.clone(), entry.label.clone(), entry.icon, entry.key);
     let tail = match (leads, key) {
-        (true, _) => Some(view! { <i class="more" aria-hidden="true">"›"</i> }.into_any()),
-        (false, Some(key)) => Some(view! { <i class="key" data-key=key></i> }.into_any()),
+        (true, _) => Some(view! { <i class="more" aria-hidden="true">"›"</i> }),
+        (false, Some(key)) => Some(view! { <i class="key" data-key=key></i> }),
         _ => None,
     };
     view! {
@@ -318,5 +313,4 @@ fn item(place: Place, entry: Entry) -> AnyView {
             {tail}
         </button>
     }
-    .into_any()
 }

@@ -1,11 +1,11 @@
 //! How a form is drawn, whatever it asks for: its fields, what they come to, what is wrong, its button.
 
 use leptos::ev::SubmitEvent;
-use leptos::prelude::*;
 
 use super::density;
 use super::fields::{Field, Input, Preview, Values, Visibility, YES};
 use crate::session::use_session;
+use crate::ui::*;
 
 /// What a form consists of.
 pub struct Sheet {
@@ -24,7 +24,7 @@ pub struct Sheet {
 
 impl Sheet {
     /// The form.
-    pub fn view(self) -> AnyView {
+    pub fn view(self) -> View {
         let Sheet { fields, verb, adjust, preview, submit, done } = self;
         let session = use_session();
         let values = RwSignal::new(Values::of(&fields));
@@ -52,7 +52,7 @@ impl Sheet {
             }
         };
         let drawn = fields.into_iter().filter(|field| field.when != Visibility::Never);
-        let rows: Vec<AnyView> = drawn.map(|field| row(field, values, set, wrong)).collect();
+        let rows: Vec<View> = drawn.map(|field| row(field, values, set, wrong)).collect();
         let shown = Memo::new(move |_| preview.run(values.get()));
         view! {
             <form class="menu-form" novalidate on:submit=on_submit>
@@ -61,16 +61,14 @@ impl Sheet {
                 <button class="btn p" type="submit">{verb}</button>
             </form>
         }
-        .into_any()
     }
 }
 
 /// What the fields come to, and what is wrong.
-fn below(shown: Preview, error: String) -> AnyView {
-    let paragraph = |class: &'static str, text: String| {
-        (!text.is_empty()).then(|| view! { <p class=class>{text}</p> }.into_any())
-    };
-    let parts: Vec<AnyView> = [
+fn below(shown: Preview, error: String) -> View {
+    let paragraph =
+        |class: &'static str, text: String| (!text.is_empty()).then(|| view! { <p class=class>{text}</p> });
+    let parts: Vec<View> = [
         shown.latency.map(|latency| density::view(&latency)),
         paragraph("form-line", shown.line),
         paragraph("form-words", shown.words),
@@ -79,7 +77,7 @@ fn below(shown: Preview, error: String) -> AnyView {
     .into_iter()
     .flatten()
     .collect();
-    parts.into_any()
+    parts.into_view()
 }
 
 /// A field with its label.
@@ -88,7 +86,7 @@ fn row(
     values: RwSignal<Values>,
     set: Callback<(&'static str, String)>,
     wrong: Signal<bool>,
-) -> AnyView {
+) -> View {
     let Field { key, label, input, when, .. } = field;
     let text = Signal::derive(move || values.with(|values| values.raw(key).to_owned()));
     let hidden = Signal::derive(move || values.with(|values| !values.shows(when)));
@@ -98,7 +96,7 @@ fn row(
         Input::Choice(options) => choice(key, options, text, set),
         other => line(key, &other, text, set, wrong),
     };
-    let name = view! { <span>{label}</span> }.into_any();
+    let name = view! { <span>{label}</span> };
     let (first, second) = if check { (control, name) } else { (name, control) };
     view! {
         <label class=if check { "check" } else { "field" } class:wide=wide class:list=list hidden=hidden>
@@ -106,7 +104,6 @@ fn row(
             {second}
         </label>
     }
-    .into_any()
 }
 
 /// A line to type in, a slider or a box to tick.
@@ -116,7 +113,7 @@ fn line(
     text: Signal<String>,
     set: Callback<(&'static str, String)>,
     wrong: Signal<bool>,
-) -> AnyView {
+) -> View {
     let kind = match input {
         Input::Check => "checkbox",
         Input::Share => "range",
@@ -143,7 +140,6 @@ fn line(
             }
         />
     }
-    .into_any()
 }
 
 fn choice(
@@ -151,15 +147,13 @@ fn choice(
     options: Vec<(String, String)>,
     text: Signal<String>,
     set: Callback<(&'static str, String)>,
-) -> AnyView {
+) -> View {
     let option = |(value, word): (String, String)| {
         let mine = value.clone();
         view! { <option value=value selected=move || text.with(|text| *text == mine)>{word}</option> }
-            .into_any()
     };
-    let options: Vec<AnyView> = options.into_iter().map(option).collect();
+    let options: Vec<View> = options.into_iter().map(option).collect();
     view! {
         <select class="select" on:change=move |event| set.run((key, event_target_value(&event)))>{options}</select>
     }
-    .into_any()
 }

@@ -2,12 +2,12 @@
 
 use faultline_model::NodeId;
 use faultline_sim::{Action, Disk, NodeView, Status};
-use leptos::prelude::*;
 
 use super::form::Form;
 use super::menu::asked;
 use super::workload;
 use crate::session::{Session, use_session};
+use crate::ui::*;
 use crate::widgets::Icon;
 
 /// A tool of the bar.
@@ -63,10 +63,10 @@ impl Tool {
 }
 
 /// A tool, open under the bar. Those that belong to the picture bring their `own` content.
-pub fn tool_row(tool: Tool, own: Option<AnyView>, close: Callback<()>) -> AnyView {
+pub fn tool_row(tool: Tool, own: Option<View>, close: Callback<()>) -> View {
     let session = use_session();
     let content = match tool {
-        Tool::Crash => view! { <Crashes/> }.into_any(),
+        Tool::Crash => view! { <Crashes/> },
         Tool::Latency | Tool::Lose => link_tool(session, tool, close),
         Tool::Clock => node_tool(session, |_, node| Form::Clock(node.node), up, close),
         Tool::Request => {
@@ -77,7 +77,7 @@ pub fn tool_row(tool: Tool, own: Option<AnyView>, close: Callback<()>) -> AnyVie
             node_tool(session, make, |node| !node.operations.is_empty() && up(node), close)
         }
         Tool::Workload => workload::panel(session),
-        Tool::Partition | Tool::View | Tool::Add => own.into_any(),
+        Tool::Partition | Tool::View | Tool::Add => own.into_view(),
     };
     view! {
         <div class="tool" role="group" aria-label=tool.label()>
@@ -91,7 +91,6 @@ pub fn tool_row(tool: Tool, own: Option<AnyView>, close: Callback<()>) -> AnyVie
             </button>
         </div>
     }
-    .into_any()
 }
 
 fn up(node: &NodeView) -> bool {
@@ -108,7 +107,7 @@ fn Crashes() -> impl IntoView {
         nodes.map(|node| (node.node, node.id.clone(), node.status == Status::Down)).collect::<Vec<_>>()
     });
     view! {
-        <For each=move || nodes.get() key=|node| node.clone() let((node, id, down))>
+        <For each=move || nodes.get() key=Clone::clone let((node, id, down))>
             <button class="chip" class:on=down on:click=move |_| {
                 session.attempt(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
             }>
@@ -124,9 +123,9 @@ fn chooser(
     label: &'static str,
     nodes: Memo<Vec<(NodeId, String)>>,
     chosen: RwSignal<Option<NodeId>>,
-) -> AnyView {
+) -> View {
     let option = move |(node, id): (NodeId, String)| {
-        view! { <option value=node.0 selected=move || chosen.get() == Some(node)>{id}</option> }.into_any()
+        view! { <option value=node.0 selected=move || chosen.get() == Some(node)>{id}</option> }
     };
     view! {
         <label class="field">
@@ -138,7 +137,6 @@ fn chooser(
             </select>
         </label>
     }
-    .into_any()
 }
 
 /// The nodes that fit, by name.
@@ -155,7 +153,7 @@ fn node_tool(
     make: fn(Session, &NodeView) -> Form,
     able: fn(&NodeView) -> bool,
     close: Callback<()>,
-) -> AnyView {
+) -> View {
     let nodes = fitting(session, able);
     let chosen = RwSignal::new(untrack(|| nodes.with(|nodes| nodes.first().map(|(node, _)| *node))));
     let form = Memo::new(move |_| {
@@ -166,11 +164,10 @@ fn node_tool(
         {chooser("Node", nodes, chosen)}
         {move || form.get().map(|form| asked(session, form, close))}
     }
-    .into_any()
 }
 
 /// A form for a link that is chosen first.
-fn link_tool(session: Session, tool: Tool, close: Callback<()>) -> AnyView {
+fn link_tool(session: Session, tool: Tool, close: Callback<()>) -> View {
     let nodes = fitting(session, |node| node.status != Status::Left);
     let end =
         |index: usize| RwSignal::new(untrack(|| nodes.with(|nodes| nodes.get(index).map(|(node, _)| *node))));
@@ -185,5 +182,4 @@ fn link_tool(session: Session, tool: Tool, close: Callback<()>) -> AnyView {
         {chooser("To", nodes, to)}
         {form}
     }
-    .into_any()
 }

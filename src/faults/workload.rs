@@ -2,14 +2,14 @@
 
 use faultline_model::{Chance, OpForm, ParamField};
 use faultline_sim::{Action, Script, Timeline, Workload, WorldView, form_word};
-use leptos::prelude::*;
 
 use super::fields::{Field, Preview, Values, sentence};
 use super::sheet::Sheet;
 use crate::session::Session;
+use crate::ui::*;
 
 /// What is running, and what could run.
-pub fn panel(session: Session) -> AnyView {
+pub fn panel(session: Session) -> View {
     let told = Memo::new(move |_| told(&session.view()));
     let runs =
         Memo::new(move |_| session.view().workload.as_ref().is_some_and(|workload| !workload.finished));
@@ -41,7 +41,6 @@ pub fn panel(session: Session) -> AnyView {
             </Show>
         </div>
     }
-    .into_any()
 }
 
 /// How far the workload is.

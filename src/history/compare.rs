@@ -5,12 +5,12 @@ use std::sync::Arc;
 
 use faultline_model::sort_by_key;
 use faultline_sim::{BranchView, Comparison, NodeView, Timeline, VerdictView};
-use leptos::prelude::*;
 
 use super::plots::{Sides, plots};
 use crate::session::{Session, use_session};
 use crate::spacetime::Story;
 use crate::transport::left;
+use crate::ui::*;
 
 /// What is told of two branches.
 #[derive(Clone, Debug, PartialEq)]
@@ -49,14 +49,12 @@ pub fn Compare() -> impl IntoView {
         };
         untrack(|| session.look(of))
     };
-    move || {
-        match pair.get() {
+    move || match pair.get() {
         None => view! {
             <p class="nothing">
                 "There is one branch so far. Go back and do something else, or press F: another begins there, and the two can be compared."
             </p>
-        }
-        .into_any(),
+        },
         Some(_) => view! {
             <div class="compare">
                 <div class="history-bar">
@@ -69,9 +67,7 @@ pub fn Compare() -> impl IntoView {
                     {move || told.get().map(table)}
                 </div>
             </div>
-        }
-        .into_any(),
-    }
+        },
     }
 }
 
@@ -97,7 +93,7 @@ fn chooser(
     pair: Memo<Option<(usize, usize)>>,
     word: &'static str,
     side: usize,
-) -> AnyView {
+) -> View {
     let here = move || pair.get().map(|(a, b)| [a, b][side]);
     let option = move |branch: BranchView| {
         let index = branch.index;
@@ -121,7 +117,6 @@ fn chooser(
             </select>
         </label>
     }
-    .into_any()
 }
 
 fn tell(timeline: &Timeline, a: usize, b: usize) -> ComparisonTable {
@@ -177,7 +172,7 @@ fn glance(node: &NodeView) -> String {
 }
 
 /// Both ends side by side, what differs marked.
-fn table(told: ComparisonTable) -> AnyView {
+fn table(told: ComparisonTable) -> View {
     let row = |row: Row| {
         let differs = row.sides[0] != row.sides[1];
         let [a, b] = row.sides;
@@ -197,7 +192,6 @@ fn table(told: ComparisonTable) -> AnyView {
             <tbody>{told.rows.into_iter().map(row).collect_view()}</tbody>
         </table>
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -6,13 +6,11 @@ use std::ops::Range;
 use faultline_model::{NodeId, sort_by_key};
 use faultline_sim::{Journal, Line, Timeline};
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
-use leptos_use_media_query::use_media_query;
 
 use crate::checks::use_evidence;
 use crate::inspector::visible;
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::keep_focus_by;
 use crate::widgets::steps::select;
 use crate::widgets::words::moment;
@@ -120,7 +118,7 @@ fn summary(journal: &Journal) -> String {
 }
 
 /// By which order.
-fn order(truly: RwSignal<bool>) -> AnyView {
+fn order(truly: RwSignal<bool>) -> View {
     let choice = |word: &'static str, value: bool| {
         view! {
             <button
@@ -139,10 +137,9 @@ fn order(truly: RwSignal<bool>) -> AnyView {
             {choice("True order", true)}
         </div>
     }
-    .into_any()
 }
 
-fn nodes(session: Session, node: RwSignal<Option<NodeId>>) -> AnyView {
+fn nodes(session: Session, node: RwSignal<Option<NodeId>>) -> View {
     let names = Memo::new(move |_| {
         session.view().nodes.iter().map(|node| (node.node, node.id.clone())).collect::<Vec<_>>()
     });
@@ -159,13 +156,12 @@ fn nodes(session: Session, node: RwSignal<Option<NodeId>>) -> AnyView {
             {move || names.get().into_iter().map(option).collect_view()}
         </select>
     }
-    .into_any()
 }
 
 /// The visible lines.
-fn list(session: Session, lines: Memo<Vec<Line>>, truly: RwSignal<bool>) -> AnyView {
+fn list(session: Session, lines: Memo<Vec<Line>>, truly: RwSignal<bool>) -> View {
     let frame = NodeRef::<Div>::new();
-    let UseElementSizeReturn { height, .. } = use_element_size(frame);
+    let ElementSize { height, .. } = use_element_size(frame);
     let top = RwSignal::new(0.0);
     let touch = use_media_query("(pointer: coarse), (max-width: 699px)");
     let row_px = Signal::derive(move || if touch.get() { TOUCH_ROW_PX } else { ROW_PX });
@@ -173,7 +169,7 @@ fn list(session: Session, lines: Memo<Vec<Line>>, truly: RwSignal<bool>) -> AnyV
     let rows = Memo::new(move |_| visible(count.get(), row_px.get(), top.get(), height.get()));
     // Like a log that is followed: at its end, unless somebody scrolled away from there.
     let follows = RwSignal::new(true);
-    Effect::new(move |_| {
+    effect(move |_| {
         let end = count.get() as f64 * row_px.get() - height.get();
         if let Some(frame) = frame.get().filter(|_| follows.get_untracked()) {
             frame.set_scroll_top(end.max(0.0) as i32);
@@ -208,10 +204,9 @@ fn list(session: Session, lines: Memo<Vec<Line>>, truly: RwSignal<bool>) -> AnyV
             </ol>
         </div>
     }
-    .into_any()
 }
 
-fn item(session: Session, row: usize, line: Line, truly: bool) -> AnyView {
+fn item(session: Session, row: usize, line: Line, truly: bool) -> View {
     let Line { event, node, local, before_cause, .. } = line;
     let displaced = line.displaced && !truly;
     let cast = session.cast();
@@ -248,7 +243,6 @@ fn item(session: Session, row: usize, line: Line, truly: bool) -> AnyView {
             </button>
         </li>
     }
-    .into_any()
 }
 
 /// What a clock read, to the millisecond; before its zero with a minus.

@@ -10,10 +10,10 @@ use faultline_check::history::{History, Operation};
 use faultline_check::least::contradiction;
 use faultline_check::spec::Model;
 use leptos::ev::{KeyboardEvent, PointerEvent};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::session::{Session, use_session};
+use crate::ui::*;
 
 /// How near a point can come to the ends of its operation, in events.
 const EDGE: f64 = 0.06;
@@ -42,13 +42,13 @@ pub fn RunInOrder() -> impl IntoView {
     let done = Callback::new(move |()| session.ordered.update(|count| *count += 1));
     move || {
         history.get().map(|history| Board::new(session, history, done).view()).unwrap_or_else(|| {
-            view! { <p class="nothing">"Nobody has asked for anything yet."</p> }.into_any()
+            view! { <p class="nothing">"Nobody has asked for anything yet."</p> }
         })
     }
 }
 
 /// A history that somebody brought.
-pub fn given(session: Session, history: History) -> AnyView {
+pub fn given(session: Session, history: History) -> View {
     Board::new(session, history, Callback::new(|()| ())).view()
 }
 
@@ -199,7 +199,7 @@ impl Board {
         self.settle();
     }
 
-    fn view(self) -> AnyView {
+    fn view(self) -> View {
         let processes = self.all(|all| {
             let mut names: Vec<_> = vec![];
             all.iter().for_each(|it| {
@@ -237,11 +237,10 @@ impl Board {
                 </button>
             </section>
         }
-        .into_any()
     }
 
     /// What a single copy would hold, all along the line.
-    fn values(self) -> impl IntoView + use<> {
+    fn values(self) -> View {
         let order = self.order.get();
         let (first, length) = self.span();
         let initial = self.history.with_value(|history| history.initial().cloned());
@@ -262,7 +261,7 @@ impl Board {
     }
 
     /// An operation from its beginning to its end, with its point; `below` is how many lines the point's own goes down.
-    fn bar(self, place: usize, below: usize) -> AnyView {
+    fn bar(self, place: usize, below: usize) -> View {
         let (from, until) = self.ends(place);
         let (left, width) = (self.share(from), self.share(until) - self.share(from));
         let (word, name) = self.all(|all| (deed(&all[place]), who_did(&all[place])));
@@ -306,16 +305,15 @@ impl Board {
                 on:pointerdown=press on:pointermove=track on:pointerup=move |_| self.settle()
                 on:pointercancel=move |_| self.held.set(None)
             >
-                <span class="order-word" style=("--at", move || format!("{}%", at()))>{word}</span>
+                <span class="order-word" style:--at=move || format!("{}%", at())>{word}</span>
                 <button
                     type="button" role="slider" class="order-point" aria-label=name aria-valuemin="1" aria-valuemax=count
                     aria-valuenow=rank aria-valuetext=move || format!("number {} of {count}", rank())
-                    style:left=move || format!("{}%", at()) style=("--below", below.to_string()) on:keydown=key
+                    style:left=move || format!("{}%", at()) style:--below=below.to_string() on:keydown=key
                 >
                     {rank}
                 </button>
             </div>
         }
-        .into_any()
     }
 }

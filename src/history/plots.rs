@@ -7,11 +7,10 @@ use faultline_model::{NodeId, Time};
 use faultline_sim::{Comparison, Timeline};
 use leptos::ev;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
 
 use crate::session::Session;
 use crate::spacetime::{Frame, Picture, Story};
+use crate::ui::*;
 use crate::widgets::hue_word;
 use crate::widgets::words::moment;
 
@@ -99,9 +98,9 @@ fn moved((left, span): (f64, f64), how: &str, end: f64) -> Option<(f64, f64)> {
 }
 
 /// The two diagrams.
-pub fn plots(session: Session, sides: Arc<Sides>) -> AnyView {
+pub fn plots(session: Session, sides: Arc<Sides>) -> View {
     let frame = NodeRef::<Div>::new();
-    let UseElementSizeReturn { width, .. } = use_element_size(frame);
+    let ElementSize { width, .. } = use_element_size(frame);
     let window = RwSignal::new(sides.opening());
     let end = sides.end.0 as f64;
     let shift = move |how: &str| match moved(window.get_untracked(), how, end) {
@@ -162,11 +161,10 @@ pub fn plots(session: Session, sides: Arc<Sides>) -> AnyView {
             </div>
         </div>
     }
-    .into_any()
 }
 
 /// Everything that stands still while time runs.
-fn draw(sides: &Sides, frame: &Frame, wide: f64, high: f64) -> AnyView {
+fn draw(sides: &Sides, frame: &Frame, wide: f64, high: f64) -> View {
     let window = (frame.time(0.0), frame.time(wide));
     let apart = frame.x(sides.until).clamp(0.0, wide);
     let whole = sides.sides.iter().enumerate().map(|(index, side)| {
@@ -206,7 +204,6 @@ fn draw(sides: &Sides, frame: &Frame, wide: f64, high: f64) -> AnyView {
         {whole.collect_view()}
         {[0.06, 0.26, 0.46, 0.66].map(label).into_iter().collect_view()}
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -3,12 +3,11 @@
 
 use faultline_model::{Cast, Time};
 use faultline_sim::{Operation, Root, SpanOf, Timeline, TraceSpan, in_a_log, trace};
-use leptos::attr::custom::custom_attribute;
 use leptos::ev;
-use leptos::prelude::*;
 
 use crate::checks::use_evidence;
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::steps::select;
 use crate::widgets::words::length;
 use crate::widgets::{focus_on, hue_word};
@@ -70,7 +69,7 @@ pub fn Waterfall() -> impl IntoView {
             {move || match bars.get() {
                 None => view! {
                     <p class="nothing">"No client has asked for anything yet. A request becomes a trace."</p>
-                }.into_any(),
+                },
                 Some((bars, _)) => tree(session, bars),
             }}
         </div>
@@ -89,7 +88,7 @@ fn choices(history: &[Operation]) -> Vec<Choice> {
     history.iter().map(choice).collect()
 }
 
-fn chooser(choices: Memo<Vec<Choice>>, root: Memo<Option<Root>>, wanted: RwSignal<Option<u32>>) -> AnyView {
+fn chooser(choices: Memo<Vec<Choice>>, root: Memo<Option<Root>>, wanted: RwSignal<Option<u32>>) -> View {
     let option = move |choice: Choice| {
         let event = choice.root.event;
         let here = root.get_untracked().is_some_and(|root| root.event == event);
@@ -105,7 +104,6 @@ fn chooser(choices: Memo<Vec<Choice>>, root: Memo<Option<Root>>, wanted: RwSigna
             {move || choices.get().into_iter().map(option).collect_view()}
         </select>
     }
-    .into_any()
 }
 
 /// The bars of a request, as far as the cursor, and what the logs hide of it, in a sentence.
@@ -200,7 +198,7 @@ fn summary(spans: &[TraceSpan], hidden: usize, waited: usize) -> String {
 }
 
 /// The spans as a tree whose items arrow keys walk.
-fn tree(session: Session, bars: Vec<Bar>) -> AnyView {
+fn tree(session: Session, bars: Vec<Bar>) -> View {
     let last = bars.len();
     let items = bars.into_iter().enumerate().map(|(row, bar)| item(session, row, bar)).collect_view();
     let press = move |event: ev::KeyboardEvent| {
@@ -217,10 +215,9 @@ fn tree(session: Session, bars: Vec<Bar>) -> AnyView {
         focus_on(&format!("[data-span=\"{next}\"]"));
     };
     view! { <ul class="spans keeps-arrows" role="tree" aria-label="Trace of the request" on:keydown=press>{items}</ul> }
-        .into_any()
 }
 
-fn item(session: Session, row: usize, bar: Bar) -> AnyView {
+fn item(session: Session, row: usize, bar: Bar) -> View {
     let Bar { depth, title, end, took, place: (left, width, waited), lost, open, hue, event, target } = bar;
     let name = format!("{title}, {took}{}{end}", if end.is_empty() { "" } else { ", " });
     let part = |share: f64| format!("{:.3}%", share * 100.0);
@@ -239,7 +236,7 @@ fn item(session: Session, row: usize, bar: Bar) -> AnyView {
     view! {
         <li
             role="treeitem"
-            {..custom_attribute("aria-level", (depth + 1).to_string())}
+            aria-level=depth + 1
             class="span"
             class:lost=lost
             class:open=open
@@ -268,5 +265,4 @@ fn item(session: Session, row: usize, bar: Bar) -> AnyView {
             <span class="span-end" aria-hidden="true">{end}</span>
         </li>
     }
-    .into_any()
 }

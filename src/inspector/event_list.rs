@@ -5,11 +5,10 @@ use std::ops::Range;
 use faultline_sim::{Event, Sentence};
 use leptos::ev;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
 
 use super::scroll::{reveal, visible};
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::steps::select;
 use crate::widgets::words::moment;
 use crate::widgets::{focus_on, keep_focus_by};
@@ -22,12 +21,12 @@ const ROW_PX: f64 = 62.0;
 pub fn EventList() -> impl IntoView {
     let session = use_session();
     let frame = NodeRef::<Div>::new();
-    let UseElementSizeReturn { height, .. } = use_element_size(frame);
+    let ElementSize { height, .. } = use_element_size(frame);
     let top = RwSignal::new(0.0);
     let count = Memo::new(move |_| session.len() as usize);
     let rows = Memo::new(move |_| visible(count.get(), ROW_PX, top.get(), height.get()));
     // The list follows the cursor.
-    Effect::new(move |_| {
+    effect(move |_| {
         let (cursor, high) = (session.cursor() as usize, height.get());
         let Some(frame) = frame.get() else { return };
         let now = f64::from(frame.scroll_top());

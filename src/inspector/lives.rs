@@ -3,9 +3,9 @@
 
 use faultline_model::MsgId;
 use faultline_sim::{Fate, FlightView, Loss, Timeline, What, copied_from, effects, life};
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::steps::{self, Step};
 use crate::widgets::words::length;
 
@@ -87,7 +87,7 @@ fn fate_words(fate: Fate, took: String) -> String {
 }
 
 /// The life of a message as lists of links.
-pub fn show(session: Session, told: MessageLife) -> AnyView {
+pub fn show(session: Session, told: MessageLife) -> View {
     let MessageLife { name, fate, steps, effects } = told;
     let title = (!effects.is_empty()).then(|| view! { <h3>"What its handling caused"</h3> });
     let list = format!("The life of {name}");
@@ -100,7 +100,6 @@ pub fn show(session: Session, told: MessageLife) -> AnyView {
             {steps::list(session, "What its handling caused", "life-effects", effects, |_| ())}
         </div>
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -2,10 +2,10 @@
 
 use faultline_model::MsgId;
 use faultline_sim::{FlightView, Row, rows};
-use leptos::prelude::*;
 
 use super::lives::{self, MessageLife};
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::hue_word;
 use crate::widgets::words::from_now;
 

@@ -1,9 +1,9 @@
 //! What happens next, soonest first; each can be done at once, in any order.
 
 use faultline_sim::NextView;
-use leptos::prelude::*;
 
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::words::from_now;
 
 /// At most this many are listed.
@@ -17,7 +17,7 @@ pub fn Next() -> impl IntoView {
         let view = session.view();
         if view.next.is_empty() {
             let text = "Nothing is due: no message flies and no timer runs. Ask a client for something, or restart a node.";
-            return view! { <p class="nothing">{text}</p> }.into_any();
+            return view! { <p class="nothing">{text}</p> };
         }
         let more = view.next.len().saturating_sub(MAX);
         let items = view.next.iter().take(MAX).map(|next| item(session, next, from_now(next.due, view.time)));
@@ -26,11 +26,10 @@ pub fn Next() -> impl IntoView {
             <ol class="next">{items.collect_view()}</ol>
             {(more > 0).then(|| view! { <p class="nothing">{format!("and {more} more")}</p> })}
         }
-        .into_any()
     }
 }
 
-fn item(session: Session, next: &NextView, due: String) -> impl IntoView + use<> {
+fn item(session: Session, next: &NextView, due: String) -> View {
     let action = next.action.clone();
     let target = next.msg.map_or(Target::Node(next.node.node), Target::Msg);
     let name = format!("Do it now: {}", next.text);

@@ -3,13 +3,13 @@
 
 use faultline_model::NodeId;
 use faultline_sim::{Origin, Since, Timeline};
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::steps::{self, Step};
 
 /// A button, and what it opens.
-pub fn past(session: Session, node: NodeId) -> AnyView {
+pub fn past(session: Session, node: NodeId) -> View {
     let open = RwSignal::new(false);
     let name = untrack(|| session.node(node)).map(|view| view.id).unwrap_or_default();
     let list = format!("How {name} came to this");
@@ -23,8 +23,8 @@ pub fn past(session: Session, node: NodeId) -> AnyView {
     let shown = {
         let list = list.clone();
         move || match (open.get(), session.playing.get()) {
-            (false, _) => ().into_any(),
-            (true, true) => view! { <p class="panel-lead">"Pause to see it."</p> }.into_any(),
+            (false, _) => ().into_view(),
+            (true, true) => view! { <p class="panel-lead">"Pause to see it."</p> },
             (true, false) => steps::list(session, &list, "past", told.get(), |_| ()),
         }
     };
@@ -41,7 +41,6 @@ pub fn past(session: Session, node: NodeId) -> AnyView {
             {shown}
         </div>
     }
-    .into_any()
 }
 
 /// A link for each part: "term 3 (before: 2)" and the event behind it.

@@ -2,11 +2,11 @@
 
 use faultline_model::{NodeId, Time};
 use faultline_sim::{NodeView, Row, Status};
-use leptos::prelude::*;
 
 use super::past::past;
 use crate::checks::Summary;
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::words::{clock, from_now, split};
 
 /// At most this many nodes stand as buttons in a row; more become a list to choose from.
@@ -76,7 +76,7 @@ fn Chooser(session: Session, shown: Memo<Option<NodeId>>) -> impl IntoView {
                     <div class="chooser-buttons" role="group" aria-label="Node">
                         {names.get().into_iter().map(button).collect_view()}
                     </div>
-                }.into_any()
+                }
             } else {
                 view! {
                     <select
@@ -88,7 +88,7 @@ fn Chooser(session: Session, shown: Memo<Option<NodeId>>) -> impl IntoView {
                     >
                         {names.get().into_iter().map(option).collect_view()}
                     </select>
-                }.into_any()
+                }
             }}
         </div>
     }
@@ -149,8 +149,8 @@ fn Table(session: Session, node: NodeId) -> impl IntoView {
     };
     let row = |line: Line| {
         let piece = |(text, lit): (String, bool)| match lit {
-            true => view! { <mark>{text}</mark> }.into_any(),
-            false => text.into_any(),
+            true => view! { <mark>{text}</mark> },
+            false => text.into_view(),
         };
         view! {
             <tr class:changed=line.changed>

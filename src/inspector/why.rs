@@ -3,9 +3,9 @@
 
 use faultline_model::MsgId;
 use faultline_sim::{Cause, Event, Piece, Tie, Timeline, What, cause, chain, effects, rows};
-use leptos::prelude::*;
 
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::focus_on;
 use crate::widgets::steps::{self, Step};
 use crate::widgets::words::{moment, split};
@@ -52,7 +52,7 @@ pub fn Why() -> impl IntoView {
         untrack(|| session.look(|timeline| tell(timeline, event))).flatten()
     });
     move || match told.get() {
-        None => view! { <p class="nothing">"Nothing has happened yet."</p> }.into_any(),
+        None => view! { <p class="nothing">"Nothing has happened yet."</p> },
         Some(told) => show(session, told, chosen.get().is_some()),
     }
 }
@@ -129,7 +129,7 @@ fn changes(timeline: &Timeline, event: u32) -> Vec<Change> {
     changed.map(|row| Change { before: text(&row.label), label: row.label, now: row.pieces }).collect()
 }
 
-fn show(session: Session, told: EventDetails, chosen: bool) -> AnyView {
+fn show(session: Session, told: EventDetails, chosen: bool) -> View {
     let EventDetails { event, at, what, why, source, node, msg, causes, root, changes, effects } = told;
     let lead = match causes.is_empty() {
         true => format!("Nothing in the run caused it: it is {root}."),
@@ -158,7 +158,6 @@ fn show(session: Session, told: EventDetails, chosen: bool) -> AnyView {
         {effects_title}
         {steps::list(session, "What came of it", "why-effects", effects, follow)}
     }
-    .into_any()
 }
 
 /// After a link has been followed, the keyboard is at the next one.
@@ -171,9 +170,9 @@ fn follow(_: Session) {
 }
 
 /// What can be done with the event.
-fn bar(session: Session, event: u32, msg: Option<MsgId>, chosen: bool) -> AnyView {
+fn bar(session: Session, event: u32, msg: Option<MsgId>, chosen: bool) -> View {
     let chip = |word: String, act: Box<dyn Fn()>| {
-        view! { <button type="button" class="chip" on:click=move |_| act()>{word}</button> }.into_any()
+        view! { <button type="button" class="chip" on:click=move |_| act()>{word}</button> }
     };
     let mut chips = vec![];
     if chosen {
@@ -190,14 +189,14 @@ fn bar(session: Session, event: u32, msg: Option<MsgId>, chosen: bool) -> AnyVie
         let show = move || session.selected.set(Some(Target::Msg(msg)));
         chips.push(chip(format!("The life of m{}", msg.0), Box::new(show)));
     }
-    chips.into_any()
+    chips.into_view()
 }
 
-fn table(changes: Vec<Change>) -> AnyView {
+fn table(changes: Vec<Change>) -> View {
     let row = |change: Change| {
         let pieces = change.now.into_iter().map(|piece| match piece.lit {
-            true => view! { <mark>{piece.text}</mark> }.into_any(),
-            false => piece.text.into_any(),
+            true => view! { <mark>{piece.text}</mark> },
+            false => piece.text.into_view(),
         });
         view! {
             <tr>
@@ -207,8 +206,7 @@ fn table(changes: Vec<Change>) -> AnyView {
         }
     };
     if changes.is_empty() {
-        return ().into_any();
+        return ().into_view();
     }
     view! { <table class="state changes"><tbody>{changes.into_iter().map(row).collect_view()}</tbody></table> }
-        .into_any()
 }

@@ -1,12 +1,12 @@
 //! What comes back from another lesson: a question that was answered wrongly there, answered here or put off.
 
 use faultline_lessons::{AskedAgain, Inline, Review, planned};
-use leptos::prelude::*;
 
 use super::card::{Choices, Mark};
 use super::prose::line;
 use super::study::Study;
 use crate::progress::Shelf;
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// How far it has come.
@@ -27,7 +27,7 @@ pub fn Again(study: Study) -> impl IntoView {
     known.map(|known| card(study, shelf, known))
 }
 
-fn card(study: Study, shelf: Shelf, known: Review) -> AnyView {
+fn card(study: Study, shelf: Shelf, known: Review) -> View {
     let here = study.lesson().slug.clone();
     let title = planned(&known.lesson).map_or(known.lesson.clone(), |(_, lesson)| lesson.title.to_owned());
     let kept = StoredValue::new((known, here));
@@ -71,13 +71,11 @@ fn card(study: Study, shelf: Shelf, known: Review) -> AnyView {
         Stage::Missing(why) => view! {
             <p>{format!("The lesson could not be loaded: {why}.")}</p>
             {button("Try again")}
-        }
-        .into_any(),
+        },
         Stage::Offered => view! {
             <p>{format!("A question from “{title}”. What do you say now?")}</p>
             {button("Answer it")}
-        }
-        .into_any(),
+        },
     };
     let last = move || if checked.get().is_some() { "Close" } else { "Not now" };
     let shut = move || !open.get();
@@ -88,16 +86,15 @@ fn card(study: Study, shelf: Shelf, known: Review) -> AnyView {
             <button type="button" class="btn quiet" on:click=move |_| leave(())>{last}</button>
         </section>
     }
-    .into_any()
 }
 
 /// The question, and once it has been answered what is to be said of it.
 fn asked_again(
     asked: AskedAgain,
     checked: RwSignal<Option<usize>>,
-    check: impl Fn(usize, bool) + Copy + Send + Sync + 'static,
+    check: impl Fn(usize, bool) + Copy + 'static,
     link: String,
-) -> AnyView {
+) -> View {
     let options: Vec<Vec<Inline>> = asked.options.iter().map(|option| option.text.clone()).collect();
     let choices = StoredValue::new(asked.options);
     let is_right = move |index: usize| choices.with_value(|all| all.get(index).is_some_and(|one| one.right));
@@ -123,5 +120,4 @@ fn asked_again(
         <Choices question=asked.question options group="again-question".to_owned() choose mark/>
         {below}
     }
-    .into_any()
 }

@@ -3,10 +3,10 @@
 use faultline_lessons::runner::Trying;
 use faultline_lessons::{Choice, Inline, plain};
 use leptos::ev::MouseEvent;
-use leptos::prelude::*;
 
 use super::prose::line;
 use super::study::{StagedRun, Study};
+use crate::ui::*;
 use crate::widgets::hand_focus_on;
 
 /// How an answer stands.
@@ -34,7 +34,7 @@ pub fn Choices(
     group: String,
     choose: Callback<usize>,
     /// How each answer stands.
-    mark: impl Fn(usize) -> Mark + Copy + Send + Sync + 'static,
+    mark: impl Fn(usize) -> Mark + Copy + 'static,
 ) -> impl IntoView {
     let choice = move |(index, text): (usize, Vec<Inline>)| {
         let mark = Memo::new(move |_| mark(index));
@@ -120,7 +120,6 @@ pub fn TryOut(
             view! {
                 <button type="button" class="btn try" aria-label=name.clone() on:click=show>{label}</button>
             }
-            .into_any()
         }
         Some(failure) => {
             let (class, mark) = match (&failure, what) {
@@ -134,7 +133,6 @@ pub fn TryOut(
                     <button type="button" class="btn try" on:click=back>"Back to my run"</button>
                 </div>
             }
-            .into_any()
         }
     }
 }

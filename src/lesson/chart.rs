@@ -6,9 +6,9 @@ use faultline_lessons::runner::{self, Phase, Rehearsed};
 use faultline_lessons::{Across, Chart, Scene, Settings, Shows};
 use faultline_model::{Time, sort_by};
 use faultline_sim::Timeline;
-use leptos::prelude::*;
 
 use super::study::Study;
+use crate::ui::*;
 use crate::widgets::words::length;
 
 /// How often it is drawn anew while time runs, and how much time it shows at least, in seconds of the learner's.
@@ -151,7 +151,7 @@ fn begun(study: Study, settings: Settings) -> Option<Timeline> {
 #[component]
 pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
     let session = study.session();
-    let others = StoredValue::new_local(Others::default());
+    let others = StoredValue::new(Others::default());
     let tried = StoredValue::new(Vec::<(usize, f64)>::new());
     let (lesson, step) = study.place();
     let content = lesson.steps.get(step).cloned().unwrap_or_default();

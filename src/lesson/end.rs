@@ -5,17 +5,17 @@ use std::rc::Rc;
 use faultline_chunk::chunk;
 use faultline_lessons::runner::{Runner, Trying};
 use faultline_lessons::{Question, Source, Step, chapters};
-use leptos::prelude::*;
 
 use super::again::Again;
 use super::card::{Choices, Feedback, Mark, TryOut};
 use super::prose::line;
 use super::study::Study;
 use crate::session::Part;
+use crate::ui::*;
 use crate::widgets::words::counted;
 use crate::widgets::{LazyPane, PaneFuture};
 
-chunk! { panes: fn show_end(study: Study) -> LazyPane { Rc::new(move || view! { <EndScreen study/> }.into_any()) } }
+chunk! { panes: fn show_end(study: Study) -> LazyPane { Rc::new(move || view! { <EndScreen study/> }) } }
 
 /// The end, with the protocols that only its questions play.
 pub fn fetch(study: Study) -> PaneFuture {
@@ -79,7 +79,7 @@ fn EndScreen(study: Study) -> impl IntoView {
 }
 
 /// What can be taken up beyond the lesson, with its title and what is to be reached.
-fn challenge(study: Study, place: usize, step: &Step) -> impl IntoView + use<> {
+fn challenge(study: Study, place: usize, step: &Step) -> View {
     let goals: Vec<_> = step.goals.iter().map(|goal| goal.id.clone()).collect();
     let met = move || {
         let all =
@@ -125,7 +125,7 @@ fn Asked(study: Study, number: usize, question: Question) -> impl IntoView {
     }
 }
 
-fn source(source: &Source) -> impl IntoView + use<> {
+fn source(source: &Source) -> View {
     let number = source.number.as_ref().map(|number| {
         view! { <p class="lesson-quiet">{format!("Number: {}", number.value)}</p> }
     });

@@ -11,26 +11,26 @@ use std::sync::Arc;
 use faultline_chunk::chunk;
 use faultline_lessons::Offer;
 use faultline_lessons::runner::{Phase, Runner, Screen};
-use leptos::prelude::*;
 
 use self::figure::{Figure, Measurements};
 use super::study::Study;
 use crate::checks::grouped;
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 use crate::worker::{self, ExperimentProgress, Trials, WorkerTask};
 
 chunk! {
     rooms: fn show_experiments(study: Study, open: Memo<bool>) -> LazyPane {
-        Rc::new(move || view! { <Experiments study open/> }.into_any())
+        Rc::new(move || view! { <Experiments study open/> })
     }
 }
 
 /// What the lesson offers to measure: at its end, and where everything is shown as soon as the step has nothing left
 /// to guess. It is fetched when it is first shown, and stays.
-pub fn place(study: Study) -> AnyView {
+pub fn place(study: Study) -> View {
     if study.lesson().experiments.is_empty() {
-        return ().into_any();
+        return ().into_view();
     }
     let open = Memo::new(move |_| {
         study.with(|runner| match runner.screen() {
@@ -40,7 +40,7 @@ pub fn place(study: Study) -> AnyView {
     });
     let wanted = Memo::new(move |was| was == Some(&true) || open.get());
     let experiments = move || lazy("The experiments", move || show_experiments(study, open));
-    (move || wanted.get().then(experiments)).into_any()
+    (move || wanted.get().then(experiments)).into_view()
 }
 
 #[component]
@@ -61,7 +61,7 @@ fn Experiments(study: Study, open: Memo<bool>) -> impl IntoView {
 struct Bench {
     session: Session,
     offer: StoredValue<Offer>,
-    task: StoredValue<Option<WorkerTask>, LocalStorage>,
+    task: StoredValue<Option<WorkerTask>>,
     /// What is known, and how far that is; `None` before anything has run.
     measured: RwSignal<Option<Arc<ExperimentProgress>>>,
     running: RwSignal<bool>,
@@ -74,7 +74,7 @@ impl Bench {
         Bench {
             session: study.session(),
             offer: StoredValue::new(offer.clone()),
-            task: StoredValue::new_local(None),
+            task: StoredValue::new(None),
             measured: RwSignal::new(None),
             running: RwSignal::new(false),
             trouble: RwSignal::new(None),
@@ -101,20 +101,20 @@ impl Bench {
         match heard {
             Ok(measured) => {
                 if measured.done == measured.count {
-                    self.running.try_set(false);
+                    self.running.set(false);
                     self.session.announce(summary(&measured));
                 }
-                self.measured.try_set(Some(Arc::new(measured)));
+                self.measured.set(Some(Arc::new(measured)));
             }
             Err(why) => {
-                self.running.try_set(false);
+                self.running.set(false);
                 self.session.announce(format!("The experiment failed: {why}."));
-                self.trouble.try_set(Some(why));
+                self.trouble.set(Some(why));
             }
         }
     }
 
-    fn view(self) -> AnyView {
+    fn view(self) -> View {
         let Offer { slug, title, about, trials } = self.offer.get_value();
         let offered =
             if trials == 1 { "Run it".to_owned() } else { format!("Run {} trials a curve", grouped(trials)) };
@@ -156,7 +156,6 @@ impl Bench {
                 {move || found.get().map(|found| view! { <cite class="experiment-source">{found.report.source.clone()}</cite> })}
             </details>
         }
-        .into_any()
     }
 }
 

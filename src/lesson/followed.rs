@@ -3,9 +3,9 @@
 use faultline_lessons::Note;
 use faultline_lessons::runner::{Watch, WatchReport};
 use faultline_sim::Timeline;
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 
 pub struct Followed {
     pub watch: Watch,
@@ -30,7 +30,9 @@ pub fn hear(
     })??;
     for note in notes {
         session.note(timeline.world().cast(), &note.at, &note.says);
-        session.announce(note.says);
+        if !note.says.is_empty() {
+            session.announce(note.says);
+        }
     }
     Some((noticed, ended))
 }

@@ -3,27 +3,27 @@
 
 use faultline_lessons::runner::Screen;
 use faultline_lessons::{Lesson, LessonProgress};
-use leptos::prelude::*;
 
 use super::study::Study;
 use super::{Pane, fetch_protocols, legend, waiting};
 use crate::progress::Shelf;
 use crate::session::{Session, Tone, Trouble, use_session};
+use crate::ui::*;
 
 /// What is to be played, once it is there.
-pub type Given = RwSignal<Option<Lesson>, LocalStorage>;
+pub type Given = RwSignal<Option<Lesson>>;
 
-type Playing = RwSignal<Option<Study>, LocalStorage>;
+type Playing = RwSignal<Option<Study>>;
 
 #[component]
 pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<u32>) -> impl IntoView {
     let (shelf, session) = (Shelf::provide(), use_session());
     legend::provide_legend(session);
     let page = Owner::current().unwrap_or_default();
-    let playing = Playing::new_local(None);
+    let playing = Playing::new(None);
     // What belongs to the lesson that is on the page, and goes with it.
-    let own = StoredValue::new_local(None::<Owner>);
-    Effect::new(move |_| {
+    let own = StoredValue::new(None::<Owner>);
+    effect(move |_| {
         let Some(lesson) = given.get() else { return };
         let page = page.clone();
         leptos::task::spawn_local(async move {
@@ -40,8 +40,8 @@ pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<u32>) -> 
         });
     });
     move || match playing.get() {
-        None => waiting("A lesson").into_any(),
-        Some(study) => view! { <Pane study/> }.into_any(),
+        None => waiting("A lesson").into_view(),
+        Some(study) => view! { <Pane study/> },
     }
 }
 

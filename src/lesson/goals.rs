@@ -2,13 +2,13 @@
 
 use faultline_lessons::runner::{Phase, Runner};
 use faultline_lessons::{Goal, GoalCost, Par, plain};
-use leptos::prelude::*;
 
 use super::mended::show_mended;
 use super::prose::line;
 use super::study::Study;
 use crate::checks::show_distance;
 use crate::session::Part;
+use crate::ui::*;
 use crate::widgets::words::counted;
 use crate::widgets::{hand_focus_on, lazy};
 

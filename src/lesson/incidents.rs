@@ -8,7 +8,6 @@ use faultline_lessons::story::{Showing, Story};
 use faultline_lessons::{Dial, Lesson, Source, planned};
 use faultline_sim::Timeline;
 use leptos::ev;
-use leptos::prelude::*;
 
 use super::followed::{Followed, hear};
 use super::prose::blocks;
@@ -16,12 +15,13 @@ use super::{fetch_protocols, legend, read_json};
 use crate::exchange::use_exchange;
 use crate::first;
 use crate::session::{Flow, Session, Staging, Tone, Trouble, use_session};
+use crate::ui::*;
 
 /// The incidents at work.
 #[derive(Clone, Copy)]
 struct Incidents {
     session: Session,
-    all: StoredValue<Rc<Vec<Lesson>>, LocalStorage>,
+    all: StoredValue<Rc<Vec<Lesson>>>,
     /// Which one is open.
     open: RwSignal<usize>,
     /// Which value of its switch is played.
@@ -36,7 +36,7 @@ struct Incidents {
 pub fn IncidentsPane() -> impl IntoView {
     let session = use_session();
     legend::provide_legend(session);
-    let there = RwSignal::new_local(None::<Result<Incidents, String>>);
+    let there = RwSignal::new(None::<Result<Incidents, String>>);
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
         let fetched = fetch(session).await;
@@ -44,14 +44,13 @@ pub fn IncidentsPane() -> impl IntoView {
         first::give_way();
     });
     move || match there.get() {
-        None => super::waiting("Incidents, played").into_any(),
+        None => super::waiting("Incidents, played").into_view(),
         Some(Err(why)) => view! {
             <section class="lesson" aria-label="Incidents"><div class="lesson-page">
                 <h1>"Incidents, played"</h1>
                 <p role="alert">{format!("They could not be loaded: {why}. Load the page again.")}</p>
             </div></section>
-        }
-        .into_any(),
+        },
         Some(Ok(incidents)) => incidents.view(),
     }
 }
@@ -74,7 +73,7 @@ impl Incidents {
         let linked = session.begin(first.scenario(&first.settings_at(0)));
         let incidents = Incidents {
             session,
-            all: StoredValue::new_local(Rc::new(all)),
+            all: StoredValue::new(Rc::new(all)),
             open: RwSignal::new(named.unwrap_or(0)),
             value: RwSignal::new(0),
             seen: RwSignal::new(vec![]),
@@ -91,7 +90,7 @@ impl Incidents {
         if named.is_some() {
             bring_open_in_sight();
         }
-        let turned = window_event_listener(ev::hashchange, move |_| {
+        on_window(ev::hashchange, move |_| {
             let hash = window().location().hash().unwrap_or_default();
             // Back to where nothing was named yet is back to the first.
             let named =
@@ -100,7 +99,6 @@ impl Incidents {
                 incidents.open(index);
             }
         });
-        on_cleanup(move || turned.remove());
         Ok(incidents)
     }
 
@@ -166,7 +164,7 @@ impl Incidents {
         Flow::Pause
     }
 
-    fn view(self) -> AnyView {
+    fn view(self) -> View {
         let all = self.all.get_value();
         let items = all.iter().enumerate().map(|(index, incident)| self.item(index, incident)).collect_view();
         view! {
@@ -178,10 +176,9 @@ impl Incidents {
                 </div>
             </section>
         }
-        .into_any()
     }
 
-    fn item(self, index: usize, incident: &Lesson) -> AnyView {
+    fn item(self, index: usize, incident: &Lesson) -> View {
         let (title, topic) = (incident.title.clone(), incident.topic.clone());
         let here = Memo::new(move |_| self.open.get() == index);
         let slug = incident.slug.clone();
@@ -200,11 +197,10 @@ impl Incidents {
                 {move || here.get().then(|| incident.with_value(|incident| self.body(incident)))}
             </li>
         }
-        .into_any()
     }
 
-    fn body(self, incident: &Lesson) -> AnyView {
-        let Some(step) = incident.steps.first() else { return ().into_any() };
+    fn body(self, incident: &Lesson) -> View {
+        let Some(step) = incident.steps.first() else { return ().into_view() };
         let why = StoredValue::new(step.explanation.clone());
         let mended = move || (1..usize::MAX).contains(&self.value.get());
         let lesson = incident.prerequisites.first().and_then(|slug| planned(slug)).map(|(_, lesson)| {
@@ -216,11 +212,10 @@ impl Incidents {
             {move || mended().then(|| why.with_value(|why| view! { <div class="lesson-why lesson-prose">{blocks(why)}</div> }))}
             <ul class="incident-sources">{incident.sources.iter().map(source).collect_view()}{lesson}</ul>
         }
-        .into_any()
     }
 
     /// "What would have helped?" and the run as it was.
-    fn switch(self, dial: &Dial) -> AnyView {
+    fn switch(self, dial: &Dial) -> View {
         let value = |(index, name): (usize, String)| {
             let chosen = move || self.value.get() == index;
             view! {
@@ -250,7 +245,6 @@ impl Incidents {
                 {values.collect_view()}
             </div>
         }
-        .into_any()
     }
 }
 
@@ -269,13 +263,12 @@ fn place(all: &[Lesson], hash: &str) -> Option<usize> {
     all.iter().position(|incident| incident.slug == slug)
 }
 
-fn source(source: &Source) -> AnyView {
+fn source(source: &Source) -> View {
     let Source { citation, section, .. } = source;
     match section.starts_with("https://") {
         true => {
             view! { <li><a href=section.clone() target="_blank" rel="noopener">{citation.clone()}</a></li> }
-                .into_any()
         }
-        false => view! { <li>{format!("{citation}, {section}")}</li> }.into_any(),
+        false => view! { <li>{format!("{citation}, {section}")}</li> },
     }
 }

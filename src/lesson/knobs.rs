@@ -3,9 +3,9 @@
 use faultline_catalogue::{self as catalogue, KnobInfo};
 use faultline_lessons::runner::{Phase, Runner};
 use faultline_model::KnobKind;
-use leptos::prelude::*;
 
 use super::study::Study;
+use crate::ui::*;
 
 /// The lesson's knobs, closed until they are wanted.
 #[component]
@@ -18,7 +18,7 @@ pub fn Knobs(study: Study) -> impl IntoView {
     let open = Memo::new(move |_| study.with(Runner::phase) > Phase::Watch);
     move || {
         if !open.get() || knobs.with_value(Vec::is_empty) {
-            return ().into_any();
+            return ().into_view();
         }
         let fields = knobs.get_value().into_iter().map(|knob| view! { <Field study knob/> }).collect_view();
         view! {
@@ -31,7 +31,6 @@ pub fn Knobs(study: Study) -> impl IntoView {
                 })}
             </details>
         }
-        .into_any()
     }
 }
 
@@ -56,8 +55,7 @@ fn Field(study: Study, knob: KnobInfo) -> impl IntoView {
                 id=id.clone() type="checkbox" role="switch" prop:checked=move || now.with(|now| now == "on")
                 on:change=move |event| turn(if event_target_checked(&event) { "on" } else { "off" }.to_owned())
             />
-        }
-        .into_any(),
+        },
         KnobKind::Choice { options } => {
             let option = |option: &&'static str| {
                 let word = *option;
@@ -68,7 +66,6 @@ fn Field(study: Study, knob: KnobInfo) -> impl IntoView {
                     {options.iter().map(option).collect_view()}
                 </select>
             }
-            .into_any()
         }
         _ => view! {
             <input
@@ -76,8 +73,7 @@ fn Field(study: Study, knob: KnobInfo) -> impl IntoView {
                 aria-invalid=move || (!error.get().is_empty()).then_some("true") prop:value=now
                 on:change=move |event| turn(event_target_value(&event).trim().to_owned())
             />
-        }
-        .into_any(),
+        },
     };
     let wrong = move || {
         let why = error.get();

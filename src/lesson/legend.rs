@@ -2,9 +2,9 @@
 
 use faultline_model::{Hue, Shape, SortedMap};
 use faultline_sim::WorldView;
-use leptos::prelude::*;
 
 use crate::session::Session;
+use crate::ui::*;
 
 /// How something is drawn.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

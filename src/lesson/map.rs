@@ -5,9 +5,9 @@ use std::rc::Rc;
 
 use faultline_check::served::Served;
 use faultline_chunk::chunk;
-use leptos::prelude::*;
 
 use super::study::{Made, Study};
+use crate::ui::*;
 use crate::widgets::words::length;
 use crate::widgets::{LazyPane, lazy};
 
@@ -20,9 +20,9 @@ chunk! {
 }
 
 /// The map, if there is a run on it.
-pub fn place(study: Study) -> AnyView {
+pub fn place(study: Study) -> View {
     if study.made().is_empty() {
-        return ().into_any();
+        return ().into_view();
     }
     lazy("The map of your runs", move || show_map(study))
 }
@@ -49,7 +49,7 @@ fn points(made: Vec<Made>) -> Vec<Point> {
     made.into_iter().filter_map(point).collect()
 }
 
-fn map(points: &[Point]) -> AnyView {
+fn map(points: &[Point]) -> View {
     let slowest = points.iter().filter_map(Point::wait).fold(1, u64::max) as f64;
     let row = |point: &Point| {
         let far = point.wait().map_or(NEVER, |wait| SLOWEST * (wait as f64 / slowest).sqrt());
@@ -70,7 +70,6 @@ fn map(points: &[Point]) -> AnyView {
             {[(false, "Nobody missed what was saved"), (true, "Somebody heard old news")].map(group).collect_view()}
         </table>
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -6,23 +6,23 @@ use faultline_chunk::chunk;
 use faultline_lessons::Goal;
 use faultline_lessons::runner::{Runner, searched};
 use faultline_sim::link;
-use leptos::prelude::*;
 
 use super::study::Study;
 use crate::checks::{MEMORY, grouped, told};
+use crate::ui::*;
 use crate::widgets::LazyPane;
 use crate::worker::{self, Answer, Question, SearchEnd, SearchProgress, WorkerTask};
 
 chunk! {
     rooms: pub fn show_mended(study: Study, goal: Goal) -> LazyPane {
-        Rc::new(move || view! { <Mended study goal=goal.clone()/> }.into_any())
+        Rc::new(move || view! { <Mended study goal=goal.clone()/> })
     }
 }
 
 /// Offers to search the mended system, and says what came of it.
 #[component]
 fn Mended(study: Study, goal: Goal) -> impl IntoView {
-    let task = StoredValue::new_local(None::<WorkerTask>);
+    let task = StoredValue::new(None::<WorkerTask>);
     let now = RwSignal::new(None::<SearchProgress>);
     let label = format!("Try everything {}", mending(&goal));
     let searching =
@@ -46,7 +46,7 @@ fn Mended(study: Study, goal: Goal) -> impl IntoView {
             if let SearchProgress::Done(answer) = &told {
                 study.session().announce(concluded(answer));
             }
-            now.try_set(Some(told));
+            now.set(Some(told));
         })));
     };
     let said = move || match now.get()? {

@@ -7,12 +7,12 @@
 use faultline_lessons::runner::{Pairing, Phase, Trying};
 use faultline_lessons::{Matching, plain};
 use leptos::ev::{KeyboardEvent, MouseEvent, PointerEvent};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::card::TryOut;
 use super::prose::line;
 use super::study::Study;
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// A pointer that moves this far drags.
@@ -61,7 +61,7 @@ pub fn Match(study: Study, matching: Matching, phase: Memo<Phase>) -> impl IntoV
     let question = matching.question.clone();
     let matching = StoredValue::new(matching);
     let body = move || match locked.get() {
-        None => board.open(matching).into_any(),
+        None => board.open(matching).into_view(),
         Some(known) => {
             let told = phase.get() > Phase::Watch;
             let pairs = known.effects.iter().enumerate();
@@ -71,7 +71,6 @@ pub fn Match(study: Study, matching: Matching, phase: Memo<Phase>) -> impl IntoV
                 <ol class="pairs" role="list">{rows.collect_view()}</ol>
                 {words.map(|words| view! { <p class="lesson-quiet">{words}</p> })}
             }
-            .into_any()
         }
     };
     view! {
@@ -83,7 +82,7 @@ pub fn Match(study: Study, matching: Matching, phase: Memo<Phase>) -> impl IntoV
 }
 
 /// A pair that is locked; `told` when it is known which are right.
-fn row(study: Study, matching: StoredValue<Matching>, cause: usize, effect: usize, told: bool) -> AnyView {
+fn row(study: Study, matching: StoredValue<Matching>, cause: usize, effect: usize, told: bool) -> View {
     matching.with_value(|matching| {
         let (own, chosen) = (&matching.pairs[cause], &matching.pairs[effect]);
         let right = cause == effect;
@@ -112,7 +111,6 @@ fn row(study: Study, matching: StoredValue<Matching>, cause: usize, effect: usiz
                 {outcome}
             </li>
         }
-        .into_any()
     })
 }
 
@@ -161,7 +159,7 @@ impl PairBoard {
     }
 
     /// A cause and the place beside it.
-    fn place(self, matching: StoredValue<Matching>, cause: usize) -> impl IntoView + use<> {
+    fn place(self, matching: StoredValue<Matching>, cause: usize) -> View {
         let effect = Memo::new(move |_| self.study.pairing.with(|pairing| pairing.effect(cause)));
         let words = matching.with_value(|matching| line(&matching.pairs[cause].cause));
         let name = move || {
@@ -193,7 +191,7 @@ impl PairBoard {
     }
 
     /// An effect that has no cause yet.
-    fn effect(self, effect: usize) -> impl IntoView + use<> {
+    fn effect(self, effect: usize) -> View {
         let held = move || self.held.get() == Some(effect);
         let click = move |event: MouseEvent| {
             if !self.ends_drag(&event) {

@@ -4,9 +4,9 @@
 use faultline_lessons::{CodeLine, Panel};
 use faultline_model::NodeId;
 use faultline_sim::{NodeView, Status};
-use leptos::prelude::*;
 
 use super::study::Study;
+use crate::ui::*;
 
 /// At most this many events of what really happened are listed.
 const HAPPENED: u32 = 7;
@@ -16,11 +16,11 @@ const HAPPENED: u32 = 7;
 pub fn Panels(study: Study) -> impl IntoView {
     let lesson = study.lesson();
     let panel = |panel: &Panel| match panel {
-        Panel::Knows(node) => view! { <Knows study node=node.clone()/> }.into_any(),
-        Panel::Happened => view! { <Happened study/> }.into_any(),
-        Panel::Clocks => view! { <Clocks study/> }.into_any(),
-        Panel::Reach => view! { <Reach study/> }.into_any(),
-        Panel::Code(lines) => view! { <Code study lines=lines.clone()/> }.into_any(),
+        Panel::Knows(node) => view! { <Knows study node=node.clone()/> },
+        Panel::Happened => view! { <Happened study/> },
+        Panel::Clocks => view! { <Clocks study/> },
+        Panel::Reach => view! { <Reach study/> },
+        Panel::Code(lines) => view! { <Code study lines=lines.clone()/> },
     };
     lesson.panels.iter().map(panel).collect_view()
 }

@@ -1,23 +1,19 @@
 //! A lesson on paper: each step with its picture, its question and room to answer, and the answers on a page of
 //! their own. It is laid out when the browser is about to print and is gone afterwards.
 
-use std::any::Any;
-
 use faultline_chunk::chunk;
 use faultline_lessons::runner::{self, Rehearsed, Watch};
 use faultline_lessons::story::Story;
 use faultline_lessons::{Dial, Lesson, Matching, Settings, Step};
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev::Custom;
-use leptos::mount::mount_to;
-use leptos::prelude::*;
-use wasm_bindgen::JsCast;
 
 use super::prose::{blocks, line};
 use super::study::Study;
 use crate::history::show_order;
 use crate::session::{Flow, Session, Staging};
 use crate::stage::StillStage;
+use crate::ui::*;
 use crate::widgets::LazyPane;
 
 /// For how many pixels the picture is drawn that is as wide as the text on paper; two steps go on a page.
@@ -28,7 +24,7 @@ const TOLD: (f64, f64) = (400.0, 190.0);
 const LATER: u32 = 2_000;
 
 /// What is on paper, until it is dropped.
-type Paper = Vec<Box<dyn Any>>;
+type Paper = Vec<Mounted>;
 
 chunk! { rooms: fn printer() -> fn(Study, Option<&LazyPane>) -> Paper { lay_out } }
 
@@ -36,26 +32,21 @@ chunk! { rooms: fn printer() -> fn(Study, Option<&LazyPane>) -> Paper { lay_out 
 pub fn listen(study: Study) {
     let owner = Owner::current().unwrap_or_default();
     let orders = study.lesson().story().iter().any(|step| step.order.is_some());
+    let (ready, paper) = (StoredValue::new(None), StoredValue::new(Paper::new()));
     leptos::task::spawn_local(async move {
         TimeoutFuture::new(LATER).await;
         // Without a network the page prints as it stands.
         let Ok(lay_out) = printer().await else { return };
         let history = if orders { show_order().await.ok() } else { None };
-        let history = StoredValue::new_local(history);
-        let paper = owner.with(|| StoredValue::new_local(Paper::new()));
-        // They listen as long as the page lives.
-        window_event_listener(Custom::<web_sys::Event>::new("beforeprint"), move |_| {
-            // An author may have put another lesson in its place.
-            if study.value.is_disposed() {
-                return;
-            }
-            paper.set_value(vec![]);
-            paper.set_value(
-                owner.with(|| untrack(|| history.with_value(|pane| lay_out(study, pane.as_ref())))),
-            );
-        });
-        window_event_listener(Custom::<web_sys::Event>::new("afterprint"), move |_| paper.set_value(vec![]));
+        ready.set_value(Some((lay_out, history)));
     });
+    on_window(Custom::<web_sys::Event>::new("beforeprint"), move |_| {
+        paper.set_value(vec![]);
+        if let Some((lay_out, history)) = ready.get_value() {
+            paper.set_value(owner.with(|| untrack(|| lay_out(study, history.as_ref()))));
+        }
+    });
+    on_window(Custom::<web_sys::Event>::new("afterprint"), move |_| paper.set_value(vec![]));
 }
 
 /// `history` shows what clients asked and got, where that is to be put into an order.
@@ -63,15 +54,15 @@ fn lay_out(study: Study, history: Option<&LazyPane>) -> Paper {
     let Some(body) = document().body() else { return vec![] };
     let lesson = study.lesson();
     let shown = lesson.clone();
-    let mut paper: Paper = vec![Box::new(mount_to(body, move || sheet(&shown)))];
+    let mut paper: Paper = vec![mount_to(&body, move || sheet(&shown))];
     // Each picture has a session of its own, for it shows a run of its own.
     for (step, content) in lesson.story().iter().enumerate() {
         for told in [false, true].into_iter().filter(|told| !told || content.plays()) {
-            let place = document().get_element_by_id(&place(step, told)).and_then(|it| it.dyn_into().ok());
+            let place = document().get_element_by_id(&place(step, told));
             if let Some(place) = place {
                 let (lesson, history) =
                     (lesson.clone(), history.filter(|_| content.order.is_some()).cloned());
-                paper.push(Box::new(mount_to(place, move || drawn(&lesson, step, told, history))));
+                paper.push(mount_to(&place, move || drawn(&lesson, step, told, history)));
             }
         }
     }
@@ -83,7 +74,7 @@ fn place(step: usize, told: bool) -> String {
     format!("paper-{}-{step}", if told { "told" } else { "asked" })
 }
 
-fn sheet(lesson: &Lesson) -> AnyView {
+fn sheet(lesson: &Lesson) -> View {
     let top = document().base_uri().ok().flatten().unwrap_or_default();
     let steps = || lesson.story().iter().enumerate();
     view! {
@@ -101,11 +92,10 @@ fn sheet(lesson: &Lesson) -> AnyView {
             </section>
         </article>
     }
-    .into_any()
 }
 
 /// A step as it is handed out.
-fn asked(number: usize, step: &Step) -> AnyView {
+fn asked(number: usize, step: &Step) -> View {
     let Step { prediction, matching, dial, goals, .. } = step;
     let room = |word: &'static str| view! { <p class="paper-line">{word}</p> };
     let predicted = prediction.as_ref().map(|asked| {
@@ -115,7 +105,7 @@ fn asked(number: usize, step: &Step) -> AnyView {
     let turned = dial.as_ref().map(|dial| {
         let none = Some(&dial.none).filter(|none| !none.is_empty());
         let values = dial.values.iter().map(|value| &value.knob).chain(none);
-        choices(dial.labels().into_any(), values.map(|value| value.clone().into_any()))
+        choices(dial.labels().into_view(), values.map(|value| value.clone().into_view()))
     });
     // Where a tap does it, there is no other way to be found.
     let how = if step.tap.is_empty() { "How?" } else { "What will happen?" };
@@ -138,28 +128,27 @@ fn asked(number: usize, step: &Step) -> AnyView {
             {watched.map(|question| view! { <p class="question">{question}</p>{room("")} })}
         </section>
     }
-    .into_any()
 }
 
 /// A question with boxes to tick.
-fn choices(question: AnyView, options: impl Iterator<Item = AnyView>) -> AnyView {
+fn choices(question: View, options: impl Iterator<Item = View>) -> View {
     let options = options.map(|option| view! { <li>{option}</li> }).collect_view();
-    view! { <p class="question">{question}</p><ul class="paper-choices">{options}</ul> }.into_any()
+    view! { <p class="question">{question}</p><ul class="paper-choices">{options}</ul> }
 }
 
 /// Causes at the left, effects at the right, to be joined by lines.
-fn pairs(matching: &Matching) -> AnyView {
+fn pairs(matching: &Matching) -> View {
     let effects = matching.offered();
     let row = |(pair, effect): (&faultline_lessons::Pair, usize)| {
         let effect = matching.pairs.get(effect).map(|pair| line(&pair.effect));
         view! { <li><span>{line(&pair.cause)}</span><span>{effect}</span></li> }
     };
     let rows = matching.pairs.iter().zip(effects).map(row).collect_view();
-    view! { <p class="question">{line(&matching.question)}</p><ul class="paper-pairs">{rows}</ul> }.into_any()
+    view! { <p class="question">{line(&matching.question)}</p><ul class="paper-pairs">{rows}</ul> }
 }
 
 /// What there is to know of a step afterwards.
-fn answered(lesson: &Lesson, number: usize, step: &Step) -> AnyView {
+fn answered(lesson: &Lesson, number: usize, step: &Step) -> View {
     let right = step.prediction.iter().flat_map(|asked| &asked.options).filter(|option| option.right);
     let right = right.map(|option| view! { <p><b>{line(&option.text)}</b></p> }).collect_view();
     let pairs = step.matching.iter().flat_map(|matching| &matching.pairs);
@@ -183,7 +172,6 @@ fn answered(lesson: &Lesson, number: usize, step: &Step) -> AnyView {
             </div>
         </section>
     }
-    .into_any()
 }
 
 /// The values of a dial that do what is asked.
@@ -195,8 +183,8 @@ fn values(lesson: &Lesson, step: usize, dial: &Dial) -> String {
 }
 
 /// The picture of a step where it is asked, or at its outcome with what is said of it.
-fn drawn(lesson: &Lesson, step: usize, told: bool, history: Option<LazyPane>) -> AnyView {
-    let Ok(run) = runner::stage(lesson, step, &Settings::default()) else { return ().into_any() };
+fn drawn(lesson: &Lesson, step: usize, told: bool, history: Option<LazyPane>) -> View {
+    let Ok(run) = runner::stage(lesson, step, &Settings::default()) else { return ().into_view() };
     let Rehearsed { timeline, outcome, notes } = run;
     let session = Session::provide();
     session.set_details(false);
@@ -219,6 +207,6 @@ fn drawn(lesson: &Lesson, step: usize, told: bool, history: Option<LazyPane>) ->
     session.steps(ahead);
     match history {
         Some(history) => history(),
-        None => view! { <StillStage size=if told { TOLD } else { ASKED }/> }.into_any(),
+        None => view! { <StillStage size=if told { TOLD } else { ASKED }/> },
     }
 }

@@ -3,36 +3,36 @@
 use faultline_lessons::{Block, Inline, TermMark};
 use faultline_model::Shape;
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 
 use super::legend::{Legend, Look, use_legend};
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// Paragraphs and lists.
-pub fn blocks(blocks: &[Block]) -> impl IntoView + use<> {
+pub fn blocks(blocks: &[Block]) -> View {
     let block = |block: &Block| match block {
-        Block::Paragraph(text) => view! { <p>{line(text)}</p> }.into_any(),
+        Block::Paragraph(text) => view! { <p>{line(text)}</p> },
         Block::List(items) => {
             let items = items.iter().map(|item| view! { <li>{line(item)}</li> }).collect_view();
-            view! { <ul>{items}</ul> }.into_any()
+            view! { <ul>{items}</ul> }
         }
     };
     blocks.iter().map(block).collect_view()
 }
 
 /// The text of one paragraph, item or answer.
-pub fn line(line: &[Inline]) -> AnyView {
-    line.iter().map(inline).collect_view().into_any()
+pub fn line(line: &[Inline]) -> View {
+    line.iter().map(inline).collect_view()
 }
 
-fn inline(part: &Inline) -> AnyView {
+fn inline(part: &Inline) -> View {
     match part {
-        Inline::Text(text) => text.clone().into_any(),
-        Inline::Emphasis(inner) => view! { <em>{line(inner)}</em> }.into_any(),
-        Inline::Strong(inner) => view! { <strong>{line(inner)}</strong> }.into_any(),
-        Inline::Code(text) => view! { <code>{text.clone()}</code> }.into_any(),
-        Inline::Formula(text) => view! { <span class="formula">{text.clone()}</span> }.into_any(),
+        Inline::Text(text) => text.clone().into_view(),
+        Inline::Emphasis(inner) => view! { <em>{line(inner)}</em> },
+        Inline::Strong(inner) => view! { <strong>{line(inner)}</strong> },
+        Inline::Code(text) => view! { <code>{text.clone()}</code> },
+        Inline::Formula(text) => view! { <span class="formula">{text.clone()}</span> },
         Inline::Link { text, href } => {
             let leaves = href.is_external();
             view! {
@@ -40,15 +40,14 @@ fn inline(part: &Inline) -> AnyView {
                     {line(text)}
                 </a>
             }
-            .into_any()
         }
         Inline::Term { text, mark: TermMark::Word(meaning) } => word(text, meaning),
-        Inline::Term { text, mark } => view! { <Term text=text.clone() mark=mark.clone()/> }.into_any(),
+        Inline::Term { text, mark } => view! { <Term text=text.clone() mark=mark.clone()/> },
     }
 }
 
 /// A word of the field, with what it means under it as long as it is pointed at.
-fn word(text: &str, meaning: &str) -> AnyView {
+fn word(text: &str, meaning: &str) -> View {
     let name = format!("{text}: {meaning}");
     view! {
         <span class="word" role="note" tabindex="0" aria-label=name>
@@ -56,7 +55,6 @@ fn word(text: &str, meaning: &str) -> AnyView {
             <span class="meaning" aria-hidden="true">{meaning.to_owned()}</span>
         </span>
     }
-    .into_any()
 }
 
 /// A word that lights what it speaks of, and is lit with it.
@@ -150,12 +148,11 @@ fn look(legend: &Legend, session: Session, mark: &TermMark) -> Option<Glyph> {
     }
 }
 
-fn glyph(glyph: Glyph) -> AnyView {
+fn glyph(glyph: Glyph) -> View {
     match glyph {
         Glyph::Figure { look, down } => {
             let class = if down { "glyph down" } else { "glyph" };
             view! { <svg viewBox="0 0 12 12" class=class data-hue=hue_word(look.hue) aria-hidden="true">{outline(look.shape)}</svg> }
-                .into_any()
         }
         Glyph::Envelope { look } => {
             let class = if look.hollow { "glyph envelope hollow" } else { "glyph envelope" };
@@ -164,26 +161,24 @@ fn glyph(glyph: Glyph) -> AnyView {
                     <path d="M1 2.8h7l3.2 3.2L8 9.2H1z"/>
                 </svg>
             }
-            .into_any()
         }
         Glyph::Verdict { holds: true } => {
-            view! { <span class="glyph-holds" aria-hidden="true">"✓"</span> }.into_any()
+            view! { <span class="glyph-holds" aria-hidden="true">"✓"</span> }
         }
         Glyph::Verdict { holds: false } => {
-            view! { <span class="glyph-broken" aria-hidden="true">"✕"</span> }.into_any()
+            view! { <span class="glyph-broken" aria-hidden="true">"✕"</span> }
         }
     }
 }
 
-fn outline(shape: Shape) -> AnyView {
+fn outline(shape: Shape) -> View {
     match shape {
-        Shape::Circle => view! { <circle cx="6" cy="6" r="4.6"/> }.into_any(),
-        Shape::Ringed => view! { <circle cx="6" cy="6" r="5.2"/><circle cx="6" cy="6" r="2.2"/> }.into_any(),
-        Shape::Hexagon => view! { <path d="M6 .8l4.5 2.6v5.2L6 11.2 1.5 8.6V3.4z"/> }.into_any(),
-        Shape::Square => view! { <rect x="1.4" y="1.4" width="9.2" height="9.2" rx="1.6"/> }.into_any(),
+        Shape::Circle => view! { <circle cx="6" cy="6" r="4.6"/> },
+        Shape::Ringed => view! { <circle cx="6" cy="6" r="5.2"/><circle cx="6" cy="6" r="2.2"/> },
+        Shape::Hexagon => view! { <path d="M6 .8l4.5 2.6v5.2L6 11.2 1.5 8.6V3.4z"/> },
+        Shape::Square => view! { <rect x="1.4" y="1.4" width="9.2" height="9.2" rx="1.6"/> },
         Shape::Cylinder => {
             view! { <path d="M1.6 3v6c0 2.4 8.8 2.4 8.8 0V3c0-2.4-8.8-2.4-8.8 0zc0 2.4 8.8 2.4 8.8 0"/> }
-                .into_any()
         }
     }
 }

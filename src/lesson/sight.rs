@@ -1,8 +1,9 @@
 //! What is in sight of the lesson's page.
 
 use leptos::ev::MouseEvent;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+
+use crate::ui::*;
 
 /// The pane's top, and the focus on its heading: a new screen is on.
 pub fn begin_reading() {

@@ -3,9 +3,9 @@
 use faultline_lessons::Chart;
 use faultline_model::{Kind, NodeId, Time};
 use faultline_sim::{Event, Timeline, What};
-use leptos::prelude::*;
 
 use super::study::Study;
+use crate::ui::*;
 use crate::widgets::words::length;
 
 /// A request is looked for among so many last events.

@@ -7,8 +7,6 @@ use faultline_lessons::runner::{Phase, Runner, Trying};
 use faultline_lessons::{
     Block, Chart, Choice, Contrast, Dial, Goal, Matching, Prediction, Shows, Step, plain,
 };
-use leptos::portal::Portal;
-use leptos::prelude::*;
 
 use super::card::{Feedback, TryOut};
 use super::chart::LiveChart;
@@ -21,6 +19,7 @@ use super::sight::{hand_on, keep_in_place};
 use super::spans::Spans;
 use super::study::Study;
 use crate::session::Part;
+use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 
 chunk! {
@@ -30,17 +29,25 @@ chunk! {
             {goals.clone().into_iter().map(|goal| view! { <Depth study goal/> }).collect_view()}
             <Knobs study/>
             <Panels study/>
-        }.into_any())
+        })
     }
 }
 chunk! {
     panes: fn show_pairs(study: Study, matching: Matching, phase: Memo<Phase>) -> LazyPane {
-        Rc::new(move || view! { <Match study matching=matching.clone() phase/> }.into_any())
+        Rc::new(move || view! { <Match study matching=matching.clone() phase/> })
     }
 }
 chunk! {
     panes: fn show_belief(study: Study, choice: Choice, index: usize) -> LazyPane {
-        Rc::new(move || view! { <Feedback study choice=choice.clone() run=Trying::Belief(index)/> }.into_any())
+        Rc::new(move || view! { <Feedback study choice=choice.clone() run=Trying::Belief(index)/> })
+    }
+}
+chunk! {
+    figures: pub fn show_chart(study: Study, chart: Chart, phase: Memo<Phase>) -> LazyPane {
+        Rc::new(move || match chart.clone() {
+            chart if chart.shows == Shows::Spans => view! { <Spans study chart/> },
+            chart => view! { <LiveChart study chart phase/> },
+        })
     }
 }
 
@@ -49,7 +56,7 @@ chunk! {
 pub fn StepScreen(study: Study, step: usize) -> impl IntoView {
     let lesson = study.lesson();
     let Some(content) = lesson.steps.get(step).cloned() else {
-        return ().into_any();
+        return ().into_view();
     };
     let details = study.session().details;
     let Step { title, prose, prediction, matching, dial, chart, explanation, contrast, goals, .. } = content;
@@ -92,19 +99,16 @@ pub fn StepScreen(study: Study, step: usize) -> impl IntoView {
             {lazy("The details", move || show_details(study, contrast.get_value(), deep.get_value()))}
         </Show>
     }
-    .into_any()
 }
 
 /// The step's chart, which belongs to the picture. It would give away what is still asked.
 fn on_stage(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
     let (chart, answered) = (StoredValue::new(chart), Memo::new(move |_| phase.get() > Phase::Ask));
-    let drawn = move || match chart.get_value() {
-        chart if chart.shows == Shows::Spans => view! { <Spans study chart/> }.into_any(),
-        chart => view! { <LiveChart study chart phase/> }.into_any(),
-    };
     move || {
         let place: web_sys::Element = study.session().chart.get().filter(|_| answered.get())?.into();
-        Some(view! { <Portal mount=place>{drawn()}</Portal> })
+        Some(
+            view! { <Portal mount=place>{lazy("The chart", move || show_chart(study, chart.get_value(), phase))}</Portal> },
+        )
     }
 }
 
@@ -115,7 +119,7 @@ fn Why(study: Study, explanation: Vec<Block>) -> impl IntoView {
     let explanation = StoredValue::new(explanation);
     move || {
         (explained.get() && explanation.with_value(|text| !text.is_empty())).then(|| {
-            view! { <div class="lesson-why lesson-prose">{explanation.with_value(|text| blocks(text).into_any())}</div> }
+            view! { <div class="lesson-why lesson-prose">{explanation.with_value(|text| blocks(text).into_view())}</div> }
         })
     }
 }
@@ -165,7 +169,7 @@ fn Ask(study: Study, prediction: Prediction, phase: Memo<Phase>) -> impl IntoVie
         if study.session().details.get() {
             return Some(lazy("The answer", move || show_belief(study, choice.clone(), index)));
         }
-        (!choice.right).then(|| view! { <p class="lesson-said">{line(&choice.feedback)}</p> }.into_any())
+        (!choice.right).then(|| view! { <p class="lesson-said">{line(&choice.feedback)}</p> })
     };
     view! {
         <div class="answers asked" role="group" aria-labelledby="question">
@@ -212,8 +216,7 @@ fn Turned(study: Study, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
                 {none}
             </div>
             {said}
-        }
-        .into_any();
+        };
     }
     let sliders = match second {
         None => vec![slider(study, words, label, None, count, 1)],
@@ -222,7 +225,7 @@ fn Turned(study: Study, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
             slider(study, words, other, Some(1), each, 1),
         ],
     };
-    view! { <div class="dials">{sliders}</div> {said} {none} }.into_any()
+    view! { <div class="dials">{sliders}</div> {said} {none} }
 }
 
 /// A slider with `count` places, each `stride` values of the dial from the next. Of two it is the one that `part` of
@@ -234,7 +237,7 @@ fn slider(
     part: Option<usize>,
     count: usize,
     stride: usize,
-) -> AnyView {
+) -> View {
     let place = move || study.value.get() / stride.max(1) % count.max(1);
     let word = move || {
         let name = names.with_value(|names| names.get(study.value.get()).cloned()).unwrap_or_default();
@@ -258,7 +261,6 @@ fn slider(
             />
         </label>
     }
-    .into_any()
 }
 
 /// A value of a dial that has buttons.

@@ -14,7 +14,6 @@ use std::sync::Arc;
 use faultline_lessons::runner::{Pairing, Phase, Runner, Screen, Trying};
 use faultline_lessons::{Inline, Lesson, Predicted, Settings};
 use faultline_sim::Run;
-use leptos::prelude::*;
 
 pub use self::made::Made;
 use super::followed::Followed;
@@ -23,6 +22,7 @@ use super::status::{staging, status};
 use crate::exchange::use_exchange;
 use crate::progress::{Shelf, today};
 use crate::session::{Part, Session, Tone, Touch, Turn};
+use crate::ui::*;
 
 /// Whose run is on stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -33,9 +33,12 @@ pub enum StagedRun {
     Tried(Trying, Option<String>),
 }
 
-/// A handle on the lesson of this page.
-#[derive(Clone, Copy)]
-pub struct Study {
+handle! {
+    /// A handle on the lesson of this page.
+    Study of StudySignals
+}
+
+pub struct StudySignals {
     session: Session,
     shelf: Shelf,
     runner: RwSignal<Runner>,
@@ -109,7 +112,7 @@ impl Study {
         let base = lesson.scenario(&lesson.settings_at(runner.step()));
         let linked = session.begin(base.clone());
         let (seed, cursor) = untrack(|| (session.scenario().map(|scenario| scenario.seed), session.cursor()));
-        let study = Study {
+        let study = Study::of(StudySignals {
             session,
             shelf,
             runner: RwSignal::new(runner),
@@ -132,7 +135,7 @@ impl Study {
             details: StoredValue::new(None),
             pairing: RwSignal::new(Pairing::default()),
             made: StoredValue::new(vec![]),
-        };
+        });
         match linked {
             Ok(true) => study.follow_link(),
             Ok(false) => {
@@ -156,14 +159,14 @@ impl Study {
             Turn::Next => self.next(),
             Turn::Back => self.back(),
         });
-        Effect::new(move |before: Option<u32>| {
+        effect(move |before: Option<u32>| {
             let now = session.rested.get();
             if before.is_some_and(|before| before != now) {
                 untrack(|| self.rested());
             }
             now
         });
-        Effect::new(move |before: Option<u32>| {
+        effect(move |before: Option<u32>| {
             let now = session.ordered.get();
             if before.is_some_and(|before| before != now) {
                 untrack(|| self.turned_out());
@@ -171,7 +174,7 @@ impl Study {
             now
         });
         // Who jumps to the end of a run has seen its outcome, too.
-        Effect::new(move |_| {
+        effect(move |_| {
             let cursor = session.cursor();
             if !session.playing.get_untracked() {
                 untrack(|| self.jumped(cursor));

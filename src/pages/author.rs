@@ -9,7 +9,6 @@ mod preview;
 
 use faultline_lessons::Lesson;
 use gloo_timers::callback::Timeout;
-use leptos::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ClipboardEvent, DataTransfer, DragEvent, File};
 
@@ -19,6 +18,7 @@ use self::preview::Preview;
 use super::own::{Desk, text_at};
 use crate::address::Address;
 use crate::exchange::{download, text_blob};
+use crate::ui::*;
 use crate::widgets::{FileButton, Tabs, ThemeButton};
 use crate::worker::LessonReading;
 
@@ -39,14 +39,14 @@ struct Writing {
     /// What has just been done, and the text that was there before it.
     done: RwSignal<Option<(String, Option<String>)>>,
     /// Fires when nothing has been typed for a while.
-    pause: StoredValue<Option<Timeout>, LocalStorage>,
+    pause: StoredValue<Option<Timeout>>,
 }
 
 /// The page.
 #[component]
 pub fn Author(address: Address) -> impl IntoView {
     let judged = RwSignal::new(Judged::Reading);
-    let lesson = RwSignal::new_local(None::<Lesson>);
+    let lesson = RwSignal::new(None::<Lesson>);
     let editor = Editor::new();
     let desk = Desk::new(move |said| {
         let now = match said {
@@ -61,8 +61,7 @@ pub fn Author(address: Address) -> impl IntoView {
         editor.mark(now.lines());
         judged.set(now);
     });
-    let page =
-        Writing { editor, desk, judged, done: RwSignal::new(None), pause: StoredValue::new_local(None) };
+    let page = Writing { editor, desk, judged, done: RwSignal::new(None), pause: StoredValue::new(None) };
     page.begin(address.lesson.clone());
     let (shown, anew) = (RwSignal::new(0), RwSignal::new(0));
     let tabs = Tabs {
@@ -72,7 +71,7 @@ pub fn Author(address: Address) -> impl IntoView {
         names: vec!["Text", "Lesson"],
         chosen: shown.into(),
         choose: Callback::new(move |tab| shown.set(tab)),
-        badge: Callback::new(|_| ().into_any()),
+        badge: Callback::new(|_| ().into_view()),
     };
     view! {
         <div class="author" data-shown=move || shown.get() on:dragover=|event: DragEvent| if brings_file(&event) { event.prevent_default() }

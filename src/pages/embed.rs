@@ -9,7 +9,6 @@ use faultline_catalogue as catalogue;
 use faultline_lessons::planned;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
-use leptos::prelude::*;
 
 use super::sandbox;
 use crate::address::{Address, Controls, EmbedView};
@@ -19,6 +18,7 @@ use crate::session::{Part, Session, Tone, Trouble};
 use crate::shell::StoryTransport;
 use crate::spacetime::show_diagram;
 use crate::transport::Transport;
+use crate::ui::*;
 use crate::widgets::{LazyPane, LiveRegion, PaneFuture, lazy, lazy_from};
 use crate::{api, keys, shell};
 use height::Shown;
@@ -89,12 +89,12 @@ pub fn Embed(address: Address) -> impl IntoView {
 }
 
 /// A lesson with its text, or the runs of one of its steps without.
-fn player(session: Session, address: &Address, slug: String, title: String) -> AnyView {
+fn player(session: Session, address: &Address, slug: String, title: String) -> View {
     let step = address.step;
     let lesson = match address.view {
         // The picture alone is asked for by name; without that there is the whole lesson.
-        None => view! { <div class="pane pane-lesson"><LessonPane slug step/></div> }.into_any(),
-        Some(_) => view! { <h1 class="sr">{title}</h1><LessonStage slug step/> }.into_any(),
+        None => view! { <div class="pane pane-lesson"><LessonPane slug step/></div> },
+        Some(_) => view! { <h1 class="sr">{title}</h1><LessonStage slug step/> },
     };
     let (view, controls) = (address.view, address.controls);
     let drawn = move || view.is_none() && session.staging.with(|staging| staging.diagram);
@@ -105,11 +105,10 @@ fn player(session: Session, address: &Address, slug: String, title: String) -> A
             <Show when=drawn><div class="pane pane-diagram">{lazy("The diagram", show_diagram)}</div></Show>
         </main>
     }
-    .into_any()
 }
 
 /// Free play, once its protocol has been fetched.
-fn free_play(session: Session, protocol: String, address: Address) -> AnyView {
+fn free_play(session: Session, protocol: String, address: Address) -> View {
     let (view, controls) = (Some(address.view.unwrap_or_default()), address.controls);
     let fetch = move || -> PaneFuture {
         let protocol = protocol.clone();
@@ -124,7 +123,6 @@ fn free_play(session: Session, protocol: String, address: Address) -> AnyView {
                         {panes(view, controls, false)}
                     </main>
                 }
-                .into_any()
             });
             Ok(pane)
         })
@@ -145,9 +143,9 @@ fn word(view: Option<EmbedView>) -> &'static str {
 /// The picture, the diagram or both, with what moves them.
 fn panes(shown: Option<EmbedView>, controls: Controls, story: bool) -> impl IntoView {
     let transport = move || match controls {
-        Controls::Full if story => Some(view! { <StoryTransport/> }.into_any()),
+        Controls::Full if story => Some(view! { <StoryTransport/> }),
         Controls::Full | Controls::Play => {
-            Some(view! { <div class="pane-transport"><Transport controls/></div> }.into_any())
+            Some(view! { <div class="pane-transport"><Transport controls/></div> })
         }
         Controls::None => None,
     };

@@ -5,13 +5,13 @@ mod keeping;
 mod picture;
 
 use faultline_lessons::{Chapter, Planned, chapters};
-use leptos::prelude::*;
 
 use crate::address::PageKind;
 use crate::exchange::{Exchange, ExportStatus};
 use crate::first;
 use crate::language;
 use crate::progress::Shelf;
+use crate::ui::*;
 use crate::widgets::ThemeButton;
 use hero::Live;
 use keeping::Keeping;
@@ -146,7 +146,7 @@ fn unbroken(title: &str) -> String {
 }
 
 /// How long the lesson takes and how far the learner has come in it.
-fn standing(lesson: &Planned, shelf: Shelf) -> AnyView {
+fn standing(lesson: &Planned, shelf: Shelf) -> View {
     let Planned { steps, minutes, .. } = *lesson;
     let record = shelf.lesson(lesson.slug);
     let (class, words, done) = if record.completed {
@@ -154,12 +154,11 @@ fn standing(lesson: &Planned, shelf: Shelf) -> AnyView {
     } else if record.begun() {
         ("open", format!("step {} of {steps}", record.reached + 1), record.reached)
     } else {
-        return format!("{minutes} min").into_any();
+        return format!("{minutes} min").into_view();
     };
     let bars = (0..steps.into()).map(|step| view! { <i class:done=step < done></i> }).collect_view();
     view! {
         {format!("{minutes} min · ")}<span class=class>{words}</span>
         <span class="les-steps" aria-hidden="true">{bars}</span>
     }
-    .into_any()
 }

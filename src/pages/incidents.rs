@@ -1,13 +1,15 @@
 //! What happened to others: each incident is a run of the real protocol, and a switch plays it mended.
 
+use std::rc::Rc;
+
 use faultline_catalogue as catalogue;
-use leptos::prelude::*;
 
 use crate::address::Address;
 use crate::api;
 use crate::lesson::IncidentsPane;
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
+use crate::ui::*;
 
 /// The page of the incidents.
 #[component]
@@ -25,6 +27,6 @@ pub fn Incidents(address: Address) -> impl IntoView {
             .filter(|slug| catalogue::find(slug).is_ok()),
         left: "Incidents",
     });
-    let left = ViewFn::from(|| view! { <IncidentsPane/> });
+    let left = Rc::new(|| view! { <IncidentsPane/> });
     view! { <Player heading first=Pane::Lesson left lesson=true/> }
 }

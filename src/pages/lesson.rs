@@ -1,14 +1,16 @@
 //! The page of a lesson: the player with the lesson at its left.
 
+use std::rc::Rc;
+
 use faultline_catalogue as catalogue;
 use faultline_lessons::planned;
-use leptos::prelude::*;
 
 use crate::address::Address;
 use crate::api;
 use crate::lesson::LessonPane;
 use crate::session::{Pane, Tone};
 use crate::shell::{self, Heading, Player};
+use crate::ui::*;
 
 /// A lesson's page.
 #[component]
@@ -36,6 +38,6 @@ pub fn LessonPage(address: Address, slug: String) -> impl IntoView {
         }
     });
     let step = address.step;
-    let left = ViewFn::from(move || view! { <LessonPane slug=slug.clone() step/> });
+    let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
     view! { <Player heading first=Pane::Lesson left lesson=true/> }
 }

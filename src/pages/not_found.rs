@@ -1,6 +1,6 @@
 //! When this program does not know the page that it has been put on.
 
-use leptos::prelude::*;
+use crate::ui::*;
 
 /// Says so, and where to go on.
 #[component]

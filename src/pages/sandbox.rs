@@ -8,13 +8,13 @@ use faultline_catalogue::{self as catalogue, ProtocolInfo};
 use faultline_lessons::Layout;
 use faultline_model::{Kind, NodeId};
 use faultline_sim::Scenario;
-use leptos::prelude::*;
 
 use crate::address::Address;
 use crate::api;
 use crate::exchange::use_exchange;
 use crate::session::{Pane, Part, Session, Tone, Trouble};
 use crate::shell::{self, Heading, Player};
+use crate::ui::*;
 use crate::widgets::{LazyPane, PaneFuture, lazy_from};
 use knobs::Knobs;
 
@@ -23,7 +23,7 @@ use knobs::Knobs;
 pub fn Sandbox(address: Address) -> impl IntoView {
     let slug = address.page.slug();
     if let Err(error) = catalogue::find(&slug) {
-        return view! { <Unknown why=error.to_string()/> }.into_any();
+        return view! { <Unknown why=error.to_string()/> };
     }
     let session = shell::begin(&address);
     api::install(session);
@@ -54,7 +54,7 @@ pub fn start(session: Session, info: &ProtocolInfo) {
 }
 
 /// The player of a protocol that has been fetched.
-fn play(session: Session, info: ProtocolInfo) -> AnyView {
+fn play(session: Session, info: ProtocolInfo) -> View {
     start(session, &info);
     let heading = Heading {
         kick: "Free play".to_owned(),
@@ -64,8 +64,8 @@ fn play(session: Session, info: ProtocolInfo) -> AnyView {
         left: "Knobs",
     };
     let info = StoredValue::new(info);
-    let left = ViewFn::from(move || view! { <Knobs info=info.get_value()/> });
-    view! { <Player heading=Signal::stored(heading) first=Pane::Stage left/> }.into_any()
+    let left = Rc::new(move || view! { <Knobs info=info.get_value()/> });
+    view! { <Player heading=Signal::stored(heading) first=Pane::Stage left/> }
 }
 
 #[component]

@@ -10,13 +10,13 @@ mod spans;
 use std::rc::Rc;
 
 use faultline_trace::Place;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use crate::address::Address;
 use crate::checks::Evidence;
 use crate::exchange::{Exchange, State, listen};
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::{FileButton, LiveRegion, ThemeButton};
 use history::Judged;
 
@@ -42,9 +42,9 @@ enum Shown {
 struct Desk {
     session: Session,
     exchange: Exchange,
-    shown: RwSignal<Shown, LocalStorage>,
+    shown: RwSignal<Shown>,
     /// What is open, with its name.
-    text: StoredValue<Option<(String, Rc<str>)>, LocalStorage>,
+    text: StoredValue<Option<(String, Rc<str>)>>,
     name: RwSignal<String>,
     /// How the lines of a log are read.
     expression: RwSignal<String>,
@@ -61,8 +61,8 @@ pub fn TracePage(address: Address) -> impl IntoView {
     let desk = Desk {
         session,
         exchange,
-        shown: RwSignal::new_local(Shown::Nothing),
-        text: StoredValue::new_local(None),
+        shown: RwSignal::new(Shown::Nothing),
+        text: StoredValue::new(None),
         name: RwSignal::new(String::new()),
         expression: RwSignal::new(String::new()),
         job: StoredValue::new(0),
@@ -86,7 +86,7 @@ pub fn TracePage(address: Address) -> impl IntoView {
                             <progress aria-label="How far it is" max=of.max(1) value=done></progress>
                             <button type="button" class="btn" on:click=move |_| desk.close()>"Cancel"</button>
                         </div>
-                    }.into_any(),
+                    },
                     Shown::Refused(why, places) => refused(desk, why, places),
                     Shown::Log(told) => log::view(desk, told),
                     Shown::Spans(traces) => spans::view(&traces),
@@ -115,7 +115,7 @@ fn Head(desk: Desk) -> impl IntoView {
 }
 
 /// Where something can be dropped, pasted or chosen.
-fn intake(desk: Desk) -> AnyView {
+fn intake(desk: Desk) -> View {
     let pasted = move |event: web_sys::Event| {
         let event: &web_sys::ClipboardEvent = event.unchecked_ref();
         if let Some(data) = event.clipboard_data() {
@@ -147,11 +147,10 @@ fn intake(desk: Desk) -> AnyView {
             </dl>
         </div>
     }
-    .into_any()
 }
 
 /// Why it cannot be shown, with the events that show it; and another way to read its lines.
-fn refused(desk: Desk, why: String, places: Vec<Place>) -> AnyView {
+fn refused(desk: Desk, why: String, places: Vec<Place>) -> View {
     let contradict = (places.len() == 2).then_some("These two events contradict each other.");
     let place = |place: Place| {
         view! { <li><b>{format!("Line {}, {}", place.line, place.host)}</b><span>{place.text}</span></li> }
@@ -164,5 +163,4 @@ fn refused(desk: Desk, why: String, places: Vec<Place>) -> AnyView {
         </div>
         {move || (!desk.expression.with(String::is_empty)).then(|| log::lines(desk, true))}
     }
-    .into_any()
 }

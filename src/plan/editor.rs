@@ -3,14 +3,14 @@
 use faultline_model::Time;
 use faultline_sim::script::{Command, Script};
 use faultline_sim::{Chaos, Trouble as Fault};
-use leptos::prelude::*;
 
 use super::{PlanForm, Planning};
 use crate::faults::{Field, Preview, Sheet, Values, sentence};
+use crate::ui::*;
 use crate::widgets::{Icon, focus_first, focus_on};
 
 /// The buttons, and the form that is asked for.
-pub fn view(planning: Planning) -> AnyView {
+pub fn view(planning: Planning) -> View {
     let Planning { session, asked, entries, done, .. } = planning;
     let opener = move |which: PlanForm, label: &'static str| {
         let toggle = move |_| {
@@ -20,11 +20,10 @@ pub fn view(planning: Planning) -> AnyView {
             });
         };
         let expanded = move || (asked.get() == Some(which)).to_string();
-        view! { <button class="chip" aria-expanded=expanded on:click=toggle>{label}</button> }.into_any()
+        view! { <button class="chip" aria-expanded=expanded on:click=toggle>{label}</button> }
     };
     let button = move |label: &'static str, able: Memo<bool>, act: Callback<()>| {
         view! { <button class="chip" disabled=move || !able.get() on:click=move |_| act.run(())>{label}</button> }
-            .into_any()
     };
     let some = Memo::new(move |_| entries.with(|entries| !entries.is_empty()));
     let changed = Memo::new(move |_| done.with(|done| !done.is_empty()));
@@ -58,7 +57,6 @@ pub fn view(planning: Planning) -> AnyView {
             {form}
         </div>
     }
-    .into_any()
 }
 
 /// Closes the form; the focus goes to where it came from.
@@ -72,11 +70,11 @@ fn close(planning: Planning, id: Option<u32>) {
 }
 
 /// A line and a time: of a new entry, or of one that there is.
-fn entry_form(planning: Planning, id: Option<u32>) -> AnyView {
+fn entry_form(planning: Planning, id: Option<u32>) -> View {
     let session = planning.session;
     let old = id.and_then(|id| untrack(|| planning.entry(id)));
     if id.is_some() && old.is_none() {
-        return ().into_any();
+        return ().into_view();
     }
     let (at, line) = match &old {
         Some(entry) => (entry.at, entry.text.clone()),
@@ -117,13 +115,12 @@ fn entry_form(planning: Planning, id: Option<u32>) -> AnyView {
         view! {
             <button class="btn" on:click=move |_| planning.remove(id)>{Icon::Close.view()}"Remove"</button>
         }
-        .into_any()
     });
-    view! { <div class="plan-form">{sheet.view()}{remove}</div> }.into_any()
+    view! { <div class="plan-form">{sheet.view()}{remove}</div> }
 }
 
 /// Random faults within a budget.
-fn chaos_form(planning: Planning) -> AnyView {
+fn chaos_form(planning: Planning) -> View {
     let session = planning.session;
     let from = untrack(|| planning.axis.get().next(session.view().time));
     let preview = move |values: Values| {
@@ -152,7 +149,7 @@ fn chaos_form(planning: Planning) -> AnyView {
         submit: Callback::new(submit),
         done: Callback::new(|()| ()),
     };
-    view! { <div class="plan-form">{sheet.view()}</div> }.into_any()
+    view! { <div class="plan-form">{sheet.view()}</div> }
 }
 
 fn chaos_fields(from: Time) -> Vec<Field> {

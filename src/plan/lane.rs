@@ -2,19 +2,17 @@
 
 use faultline_model::sort;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
-use leptos_use_media_query::use_media_query;
 
 use super::axis::levels;
 use super::{Planning, marker};
+use crate::ui::*;
 
 /// The width of a marker with a little room, and of one that a finger must hit.
 const MARK_PX: f64 = 28.0;
 const TOUCH_MARK_PX: f64 = 46.0;
 
 /// The lane.
-pub fn view(planning: Planning) -> AnyView {
+pub fn view(planning: Planning) -> View {
     let Planning { session, entries, axis, .. } = planning;
     let track = NodeRef::<Div>::new();
     // By number and not by time: what is dragged past another keeps its place in the document, and the
@@ -25,7 +23,7 @@ pub fn view(planning: Planning) -> AnyView {
         ids
     });
     // Markers close in time would cover each other: they stand one below the other.
-    let UseElementSizeReturn { width, .. } = use_element_size(track);
+    let ElementSize { width, .. } = use_element_size(track);
     let touch = use_media_query("(pointer: coarse), (max-width: 699px)");
     let places = Memo::new(move |_| {
         let axis = axis.get();
@@ -46,8 +44,8 @@ pub fn view(planning: Planning) -> AnyView {
         let place = axis.get().place(session.display_time.get().max(0.0) as u64);
         format!("width: {:.3}%", place * 100.0)
     };
-    let ticks = move || -> Vec<AnyView> {
-        let tick = |time: faultline_model::Time| view! { <span>{time.to_string()}</span> }.into_any();
+    let ticks = move || -> Vec<View> {
+        let tick = |time: faultline_model::Time| view! { <span>{time.to_string()}</span> };
         axis.get().ticks().into_iter().map(tick).collect()
     };
     view! {
@@ -62,5 +60,4 @@ pub fn view(planning: Planning) -> AnyView {
             <div class="plan-ticks" aria-hidden="true">{ticks}</div>
         </div>
     }
-    .into_any()
 }

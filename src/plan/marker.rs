@@ -3,17 +3,17 @@
 use faultline_sim::{PlanState, PlanView};
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use leptos::html::Div;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::Planning;
+use crate::ui::*;
 use crate::widgets::{Icon, focus_on};
 
 /// A movement shorter than this is a click, pixels.
 const CLICK: f64 = 4.0;
 
 /// The marker of one entry: a slider on the lane's axis, in the row `level` of those that would cover it.
-pub fn view(planning: Planning, id: u32, track: NodeRef<Div>, level: Signal<usize>) -> AnyView {
+pub fn view(planning: Planning, id: u32, track: NodeRef<Div>, level: Signal<usize>) -> View {
     let Planning { session, axis, dragged, roving, .. } = planning;
     let entry = Memo::new(move |_| planning.entry(id));
     let at = Signal::derive(move || match dragged.get() {
@@ -66,7 +66,6 @@ pub fn view(planning: Planning, id: u32, track: NodeRef<Div>, level: Signal<usiz
             {move || entry.with(|entry| entry.as_ref().map(|entry| icon(&entry.verb).view()))}
         </div>
     }
-    .into_any()
 }
 
 /// When it comes, and what has become of it.

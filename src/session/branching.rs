@@ -3,8 +3,6 @@
 
 use faultline_sim::{Run, Timeline};
 
-use leptos::prelude::*;
-
 use super::{Session, Trouble};
 
 impl Session {

@@ -2,7 +2,6 @@
 
 use faultline_catalogue::{self as catalogue, ScenarioError};
 use faultline_sim::{Action, Event, Refused, Run, Scenario, Timeline, export, perform};
-use leptos::prelude::*;
 
 use super::{Engine, Session, Tone};
 

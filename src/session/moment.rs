@@ -175,7 +175,7 @@ impl Speed {
             "story" => return Some(Speed::Story),
             _ => {}
         }
-        let factor: f64 = word.trim_start_matches('×').parse().ok()?;
+        let factor = faultline_model::decimal(word.trim_start_matches('×'))?;
         (0.001..=10.0).contains(&factor).then_some(Speed::Scaled(factor))
     }
 }

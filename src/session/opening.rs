@@ -3,7 +3,6 @@
 use faultline_catalogue as catalogue;
 use faultline_model::Time;
 use faultline_sim::{Run, Scenario, Timeline};
-use leptos::prelude::*;
 
 use super::{Session, Tone, Trouble};
 

@@ -1,7 +1,6 @@
 //! What is planned: changing it, and taking a change back.
 
 use faultline_sim::{Plan, PlanError, Replaced, Timeline};
-use leptos::prelude::*;
 
 use super::{Session, Trouble};
 

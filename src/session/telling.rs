@@ -6,7 +6,6 @@ use faultline_lessons::story::{Beat, Story, reading_ms};
 use faultline_lessons::{Inline, NotePlace, plain};
 use faultline_model::{Cast, MsgId};
 use faultline_sim::{Ahead, Timeline, WorldView};
-use leptos::prelude::*;
 
 use super::{Engine, Session, ShownNote, Speed, Target, Touch};
 
@@ -39,7 +38,10 @@ impl Session {
         self.notes.set(vec![]);
         self.later.set(None);
         // What was told of the run before is no part of this one.
-        self.moment.update_untracked(|moment| Arc::make_mut(&mut moment.view).because = None);
+        self.moment.maybe_update(|moment| {
+            Arc::make_mut(&mut moment.view).because = None;
+            false
+        });
         // Who has chosen another speed keeps it.
         if self.speed.get_untracked() == Speed::default() {
             self.speed.set(Speed::Story);

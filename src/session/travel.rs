@@ -4,9 +4,9 @@ use std::sync::Arc;
 
 use faultline_model::Time;
 use faultline_sim::Timeline;
-use leptos::prelude::*;
 
 use super::{CROWD, Engine, Flow, Moment, Session};
+use crate::ui::*;
 
 /// One animation frame works through at most this many events, so that the page stays alive.
 const MAX_EVENTS_A_FRAME: u32 = 400;
@@ -139,7 +139,7 @@ impl Session {
 
     /// The same session for panes that one reads: while a crowd rushes by, they change only now and then.
     pub fn calm(self) -> Session {
-        Session { followed: self.calm_moment, ..self }
+        Session::of(super::SessionSignals { followed: self.calm_moment, ..*self })
     }
 
     /// True time as such a pane draws it, microseconds; subscribes.

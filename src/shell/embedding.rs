@@ -2,7 +2,6 @@
 
 use faultline_sim::link;
 use leptos::ev::FocusEvent;
-use leptos::prelude::*;
 
 use super::Heading;
 use super::sheets::put_on_clipboard;
@@ -11,6 +10,7 @@ use crate::address::Theme;
 use crate::exchange::HandOut;
 use crate::language;
 use crate::session::{Part, use_session};
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// Where an embed begins.
@@ -92,7 +92,7 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
 /// One of a few things of which one is chosen.
 fn either(
     word: &'static str,
-    on: impl Fn() -> bool + Copy + Send + Sync + 'static,
+    on: impl Fn() -> bool + Copy + 'static,
     choose: impl Fn() + 'static,
 ) -> impl IntoView {
     view! {
@@ -106,7 +106,7 @@ fn Copying(snippet: Memo<Snippet>, form: RwSignal<Form>) -> impl IntoView {
     let session = use_session();
     let text = Memo::new(move |_| snippet.get().text(form.get()));
     let copied = RwSignal::new(None::<bool>);
-    Effect::new(move |_| {
+    effect(move |_| {
         text.track();
         copied.set(None);
     });
@@ -166,11 +166,11 @@ fn looks(chosen: RwSignal<Snippet>) -> impl IntoView {
     let themes = [("as the reader has it", Theme::Auto), ("light", Theme::Light), ("dark", Theme::Dark)];
     let widths = [("as wide as the page", None), ("700 px", Some(700)), ("360 px", Some(360))];
     let languages = [("English", None), ("Español", Some("es".to_owned()))];
-    (
+    [
         setting(chosen, "Size", widths, |it| &mut it.width),
         setting(chosen, "Theme", themes, |it| &mut it.theme),
         setting(chosen, "Language", languages, |it| &mut it.language),
-    )
+    ]
 }
 
 /// A list from which one field of the snippet is chosen.
@@ -179,7 +179,7 @@ fn setting<T: Clone + PartialEq + 'static, const N: usize>(
     label: &'static str,
     values: [(&'static str, T); N],
     field: fn(&mut Snippet) -> &mut T,
-) -> AnyView {
+) -> View {
     let now = field(&mut chosen.get_untracked()).clone();
     let option = |(word, value): &(&'static str, T)| view! { <option value=*word selected=*value == now>{*word}</option> };
     let options = values.iter().map(option).collect_view();
@@ -188,7 +188,7 @@ fn setting<T: Clone + PartialEq + 'static, const N: usize>(
             chosen.update(|snippet| *field(snippet) = value.clone());
         }
     };
-    view! { <label class="field"><span>{label}</span><select class="select" on:change=choose>{options}</select></label> }.into_any()
+    view! { <label class="field"><span>{label}</span><select class="select" on:change=choose>{options}</select></label> }
 }
 
 /// What learners may do.

@@ -1,12 +1,15 @@
 //! The header of a lesson: the way back, how far one is, and the details.
 
+use std::rc::Rc;
+
 use faultline_catalogue as catalogue;
-use leptos::prelude::*;
+use faultline_chunk::chunk;
 
 use super::Heading;
 use super::sheets::Sheet;
 use crate::session::use_session;
-use crate::widgets::{Icon, MenuBox, focus_on, use_themes};
+use crate::ui::*;
+use crate::widgets::{Icon, LazyPane, MenuBox, focus_on, soon, use_themes};
 
 /// Where it is kept whether the details are open.
 const KEY: &str = "faultline.details";
@@ -61,6 +64,27 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
 #[component]
 fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
     let open = RwSignal::new(false);
+    let menu = move || open.get().then(|| soon(move || show_menu(heading, sheet, open)));
+    view! {
+        <div class="more-place">
+            <button
+                type="button" class="btn square quiet more" aria-label="More" title="More" aria-haspopup="menu"
+                aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)
+            >
+                "⋯"
+            </button>
+            {menu}
+        </div>
+    }
+}
+
+chunk! {
+    extras: fn show_menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> LazyPane {
+        Rc::new(move || menu(heading, sheet, open))
+    }
+}
+
+fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> View {
     let themes = use_themes();
     let close = move |back: bool| {
         open.set(false);
@@ -89,29 +113,14 @@ fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoVi
             }
         })
     };
-    let menu = move || {
-        open.get().then(|| {
-            view! {
-                <MenuBox label="More" style=Signal::stored(String::new()) dialog=Signal::stored(false) close=close>
-                    {item("Share", Icon::Share, Callback::new(move |()| show(Sheet::Share)))}
-                    {heading.with_untracked(|heading| heading.embed.is_some())
-                        .then(|| item("Embed", Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
-                    {play_freely()}
-                    {item("Theme", untrack(|| themes.icon()), Callback::new(move |()| themes.turn()))}
-                    {item("Keys", Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
-                </MenuBox>
-            }
-        })
-    };
     view! {
-        <div class="more-place">
-            <button
-                type="button" class="btn square quiet more" aria-label="More" title="More" aria-haspopup="menu"
-                aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)
-            >
-                "⋯"
-            </button>
-            {menu}
-        </div>
+        <MenuBox label="More" style=Signal::stored(String::new()) dialog=Signal::stored(false) close=close>
+            {item("Share", Icon::Share, Callback::new(move |()| show(Sheet::Share)))}
+            {heading.with_untracked(|heading| heading.embed.is_some())
+                .then(|| item("Embed", Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
+            {play_freely()}
+            {item("Theme", untrack(|| themes.icon()), Callback::new(move |()| themes.turn()))}
+            {item("Keys", Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
+        </MenuBox>
     }
 }

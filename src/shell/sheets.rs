@@ -5,7 +5,6 @@ use std::rc::Rc;
 use faultline_chunk::chunk;
 use leptos::ev::KeyboardEvent;
 use leptos::html::Input;
-use leptos::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 
 use super::Heading;
@@ -14,6 +13,7 @@ use crate::address::share_link;
 use crate::exchange::Share;
 use crate::keys::KEYS;
 use crate::session::{Session, use_session};
+use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, focus_on};
 
 /// A row under the header.
@@ -33,7 +33,7 @@ chunk! {
 }
 
 /// The open row.
-fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> AnyView {
+fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> View {
     let name = match shown {
         Sheet::Share => "Share",
         Sheet::Embed => "Embed",
@@ -61,17 +61,15 @@ fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> AnyView {
                         <Copied name="Link to this run" about text=share_link copy_at_once=true/>
                         <Share close/>
                     }
-                    .into_any()
                 }
-                Sheet::Embed => view! { <Embedding heading=heading.get_untracked()/> }.into_any(),
-                Sheet::Keys => view! { <Keys/> }.into_any(),
+                Sheet::Embed => view! { <Embedding heading=heading.get_untracked()/> },
+                Sheet::Keys => view! { <Keys/> },
             }}
             <button class="btn square quiet" aria-label=format!("Close {name}") on:click=move |_| shut()>
                 {Icon::Close.view()}
             </button>
         </section>
     }
-    .into_any()
 }
 
 /// A text that can be copied. It follows the run.
@@ -79,7 +77,7 @@ fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> AnyView {
 fn Copied(
     name: &'static str,
     about: &'static str,
-    text: impl Fn(Session) -> String + Copy + Send + Sync + 'static,
+    text: impl Fn(Session) -> String + Copy + 'static,
     copy_at_once: bool,
 ) -> impl IntoView {
     let session = use_session();
@@ -102,7 +100,7 @@ fn Copied(
             }
         });
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         if copy_at_once {
             copy();
         }

@@ -1,9 +1,8 @@
 //! Moving through a run that is told as a story: thin, below the stage.
 
-use leptos::prelude::*;
-
 use crate::session::use_session;
 use crate::transport::Rail;
+use crate::ui::*;
 use crate::widgets::Icon;
 
 /// Back, play, forward, and the line of time.

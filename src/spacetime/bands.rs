@@ -1,11 +1,11 @@
 //! Bands: nodes that are down or paused, what waits in an inbox, partitions and cut links.
 
 use faultline_model::{NodeId, Time, sort_by};
-use leptos::prelude::*;
 
 use super::axis::Axis;
 use super::geometry::{Frame, NETWORK_Y_PX};
 use super::trace::{Band, Condition, Trace};
+use crate::ui::*;
 
 /// At most this many bands are drawn; the rest lie under them anyway.
 const MAX_BANDS: usize = 300;

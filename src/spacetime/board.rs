@@ -2,8 +2,6 @@
 
 use faultline_model::{MsgId, Time};
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
 use wasm_bindgen::JsCast;
 
 use super::axis::Axis;
@@ -16,6 +14,7 @@ use super::pointer::event_at;
 use super::story::{Story, StoryOptions};
 use super::viewport::Viewport;
 use crate::session::{Session, Target, use_session};
+use crate::ui::*;
 
 /// Beyond the drawn window's edges: marks that begin outside reach in.
 const MARGIN_PX: f64 = 32.0;
@@ -86,7 +85,7 @@ impl Board {
         });
         let story = Story::wanted(session, wants.into());
         let plot = NodeRef::<Div>::new();
-        let UseElementSizeReturn { width, height } = use_element_size(plot);
+        let ElementSize { width, height } = use_element_size(plot);
         let names = Memo::new(move |_| story.with(|story| story.names.clone()));
         let gutter = Memo::new(move |_| names.with(|names| gutter_for(names)));
         let lanes_width = Signal::derive(move || (width.get() - gutter.get()).max(0.0));
@@ -253,7 +252,7 @@ fn gutter_for(names: &[String]) -> f64 {
 
 /// What is lit goes with what is chosen.
 fn lights_follow(session: Session, lights: RwSignal<Lights>) {
-    Effect::new(move |_| {
+    effect(move |_| {
         let lit = lights.get_untracked();
         if let Some(Target::Event(event)) = session.selected.get()
             && (lit.past || lit.future)

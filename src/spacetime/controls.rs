@@ -1,12 +1,11 @@
 //! The row below the diagram: what is pointed at or lit or what the colours mean, the axis, what is asked
 //! about happened-before, and the zoom.
 
-use leptos::prelude::*;
-
 use super::axis::Axis;
 use super::board::Board;
 use super::story::Story;
 use crate::session::{Session, Target};
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// The whole row.
@@ -30,7 +29,7 @@ pub fn Controls(board: Board) -> impl IntoView {
         <div class="spacetime-bar">
             {move || match readout(board) {
                 Some(readout) => readout,
-                None => view! { <Legend session story/> }.into_any(),
+                None => view! { <Legend session story/> },
             }}
             <div class="spacetime-tools">
                 {axis_choice(board)}
@@ -76,7 +75,7 @@ pub fn Controls(board: Board) -> impl IntoView {
 }
 
 /// What the diagram runs along.
-fn axis_choice(board: Board) -> AnyView {
+fn axis_choice(board: Board) -> View {
     let choose = move |event: leptos::ev::Event| {
         let chosen: usize = event_target_value(&event).parse().unwrap_or(0);
         board.set_axis(Axis::ALL.get(chosen).copied().unwrap_or_default());
@@ -89,24 +88,20 @@ fn axis_choice(board: Board) -> AnyView {
             {Axis::ALL.into_iter().enumerate().skip(usize::from(board.timeless)).map(option).collect_view()}
         </select>
     }
-    .into_any()
 }
 
 /// What the row tells: of what is pointed at, else of what is lit; nothing when neither.
-fn readout(board: Board) -> Option<AnyView> {
+fn readout(board: Board) -> Option<View> {
     if let Some(event) = board.pointed.get() {
         let sentence = untrack(|| board.session.narrate(event))?;
         let vector = board.vector_sentence(event);
         let source = (!sentence.source.is_empty()).then(|| view! { <cite>{sentence.source}</cite> });
-        return Some(
-            view! {
-                <p class="readout" aria-hidden="true">
-                    <span class="readout-number">{event}</span>
-                    {sentence.text} {source} {vector.map(|vector| view! { <cite>{vector}</cite> })}
-                </p>
-            }
-            .into_any(),
-        );
+        return Some(view! {
+            <p class="readout" aria-hidden="true">
+                <span class="readout-number">{event}</span>
+                {sentence.text} {source} {vector.map(|vector| view! { <cite>{vector}</cite> })}
+            </p>
+        });
     }
     if let Some(circle) = board.circle.get() {
         let (name, axis) =
@@ -118,26 +113,23 @@ fn readout(board: Board) -> Option<AnyView> {
             axis.words(circle.from),
             axis.words(circle.until)
         );
-        return Some(view! { <p class="readout" aria-hidden="true">{text}</p> }.into_any());
+        return Some(view! { <p class="readout" aria-hidden="true">{text}</p> });
     }
     let sentence = board.lit_sentence()?;
-    Some(
-        view! {
-            <p class="readout lit">
-                {sentence}
-                <button type="button" class="readout-clear" on:click=move |_| board.darken()>"Clear"</button>
-            </p>
-        }
-        .into_any(),
-    )
+    Some(view! {
+        <p class="readout lit">
+            {sentence}
+            <button type="button" class="readout-clear" on:click=move |_| board.darken()>"Clear"</button>
+        </p>
+    })
 }
 
 #[component]
 fn ZoomButton(
     name: &'static str,
     act: impl Fn() + 'static,
-    #[prop(optional, into)] pressed: Signal<Option<bool>>,
-    children: Children,
+    #[prop(optional)] pressed: Option<Signal<Option<bool>>>,
+    children: impl FnOnce() -> View,
 ) -> impl IntoView {
     view! {
         <button
@@ -145,7 +137,7 @@ fn ZoomButton(
             type="button"
             aria-label=name
             title=name
-            aria-pressed=move || pressed.get().map(|pressed| pressed.to_string())
+            aria-pressed=move || pressed?.get().map(|pressed| pressed.to_string())
             on:click=move |_| act()
         >
             <svg viewBox="0 0 16 16" aria-hidden="true">{children()}</svg>
@@ -182,14 +174,12 @@ fn Legend(session: Session, story: Memo<Story>) -> impl IntoView {
     move || {
         let kinds = kinds.get();
         if kinds.is_empty() {
-            return view! { <p class="readout">"Every message becomes an arrow from sender to receiver."</p> }
-                .into_any();
+            return view! { <p class="readout">"Every message becomes an arrow from sender to receiver."</p> };
         }
         view! {
             <ul class="legend" aria-label="Kinds of message">
                 {kinds.into_iter().map(entry).collect_view()}
             </ul>
         }
-        .into_any()
     }
 }

@@ -4,7 +4,6 @@ use std::sync::Arc;
 
 use faultline_model::{SortedMap, Time};
 use faultline_sim::FlightView;
-use leptos::prelude::*;
 
 use super::axis::{Axis, STEP};
 use super::bands::{Areas, BandCaption, Words, areas, captions, place_captions};
@@ -23,6 +22,7 @@ use super::spots::{Spots, event_of_target, is_crowd, spots_in};
 use super::story::Story;
 use crate::checks::{Highlights, use_evidence};
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// The space-time diagram of the session's run.
@@ -215,9 +215,9 @@ fn events_to_walk(board: Board, stop: Memo<u32>) -> Memo<Vec<u32>> {
 
 /// What shows that something is broken: the ways of its messages, and rings round its events.
 fn guilty(board: Board) -> Memo<(String, String)> {
-    let highlights = use_evidence().highlights;
+    let evidence = use_evidence();
     Memo::new(move |_| {
-        let Highlights { events, messages, .. } = highlights.get();
+        let Highlights { events, messages, .. } = Highlights::clone(&evidence.highlights());
         if events.is_empty() {
             return Default::default();
         }

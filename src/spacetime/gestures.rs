@@ -1,12 +1,12 @@
 //! What the pointer, the wheel and the keys do to the diagram.
 
 use leptos::ev;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::board::Board;
 use super::spots::{event_of_target, walk};
 use super::story::Story;
+use crate::ui::*;
 
 /// A movement of the pointer shorter than this is a click.
 const CLICK_PX: f64 = 4.0;

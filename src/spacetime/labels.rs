@@ -2,7 +2,6 @@
 
 use faultline_model::Time;
 use faultline_sim::Loss;
-use leptos::prelude::*;
 
 use super::board::Board;
 use super::geometry::{Frame, clock_text};

@@ -2,10 +2,10 @@
 
 use faultline_model::NodeId;
 use leptos::ev;
-use leptos::prelude::*;
 
 use super::geometry::{BOTTOM_PX, LEAST_GAP_PX, MAX_GAP_PX, TOP_PX};
 use crate::session::{Session, Target};
+use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// A folded lane takes this much.

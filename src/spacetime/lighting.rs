@@ -1,11 +1,10 @@
 //! What a learner asks about happened-before: cones, the way between two events, vector timestamps.
 
-use leptos::prelude::*;
-
 use super::board::Board;
 use super::cones::{Cone, Lights, cone_sentence, vector_words, way, way_sentence};
 use super::story::Story;
 use crate::session::Target;
+use crate::ui::*;
 
 impl Board {
     /// The event that P, F and the buttons speak of: the one in focus, else the chosen one, else that at

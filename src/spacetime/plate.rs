@@ -6,12 +6,11 @@
 use std::sync::Arc;
 
 use leptos::html::Canvas;
-use leptos::prelude::*;
-use leptos_use_media_query::use_media_query;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{CanvasRenderingContext2d, CssStyleDeclaration, Element, Path2d};
 
 use super::picture::{Picture, Stroke};
+use crate::ui::*;
 use crate::widgets::{hue_word, use_themes};
 
 /// A canvas has at most this many pixels; beyond, it is coarser than the screen.
@@ -29,7 +28,7 @@ pub fn Plate(
     let canvas = NodeRef::<Canvas>::new();
     let themes = use_themes();
     let dark = use_media_query("(prefers-color-scheme: dark)");
-    Effect::new(move |_| {
+    effect(move |_| {
         dark.track();
         themes.label();
         let size = (width.get(), height.get());

@@ -3,11 +3,11 @@
 use std::sync::Arc;
 
 use faultline_model::{NodeId, Time};
-use leptos::prelude::*;
 
 use super::axis::Axis;
 use super::geometry::{Frame, NETWORK_Y_PX, tick_step, ticks};
 use super::picture::Picture;
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// All strokes of a picture, bottom to top; nothing when its marks are so numerous that [`Plate`] draws it.

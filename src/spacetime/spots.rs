@@ -1,7 +1,6 @@
 //! The events that can be focused: each is a button whose name is its sentence. Arrow keys walk.
 
 use faultline_model::{NodeId, Time, sort};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
 use super::geometry::Frame;
@@ -10,6 +9,7 @@ use super::story::Story;
 use super::trace::{Dot, Mark, Trace};
 use crate::checks::use_evidence;
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::keep_focus_by;
 
 /// At most this many events are in the document one by one; in a crowd, those around the cursor or the focus.

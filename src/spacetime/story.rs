@@ -2,7 +2,6 @@
 
 use faultline_model::{Cast, NodeId};
 use faultline_sim::{Action, Causality, Event, NodeView, Timeline};
-use leptos::prelude::*;
 
 use super::axis::Axis;
 use super::clocks::Clocks;
@@ -10,6 +9,7 @@ use super::palette::Palette;
 use super::picture::Ink;
 use super::trace::Trace;
 use crate::session::Session;
+use crate::ui::*;
 
 /// So many events at the start of a run are looked at for what their nodes count.
 const MAX_COUNTED: u32 = 200;

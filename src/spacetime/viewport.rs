@@ -1,12 +1,12 @@
 //! Which part of the run is visible: zoom, pan, and following the cursor.
 
 use faultline_model::Time;
-use leptos::prelude::*;
 
 use super::axis::STEP;
 use super::geometry::natural_scale;
 use super::story::Story;
 use crate::session::Session;
+use crate::ui::*;
 
 /// Where the cursor stands while the diagram follows it, as a share of the width.
 const LEAD: f64 = 0.73;

@@ -9,20 +9,29 @@ mod inks;
 mod label;
 mod paint;
 
+use std::rc::Rc;
+
+use faultline_chunk::chunk;
 use faultline_model::sort_by_key;
 use leptos::html::{Canvas, Div};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::CanvasRenderingContext2d;
 
-use super::StageContext;
 use super::geometry::Point;
+use super::{StageContext, StageSignals};
 use crate::session::{CROWD, Target};
+use crate::ui::*;
+use crate::widgets::LazyPane;
 use course::{Course, courses, nearest};
 use inks::{Inks, Probes};
 use paint::{Look, looks};
 
-pub use dots::{Dots, Rings};
+chunk! { figures: pub fn show_painting(stage: StageContext) -> LazyPane { Rc::new(move || view! { <Painting stage/> }) } }
+chunk! {
+    figures: pub fn show_dots(stage: StageContext) -> LazyPane {
+        Rc::new(move || view! { <dots::Rings stage/><dots::Dots stage/> })
+    }
+}
 
 /// What is painted in bulk.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
@@ -92,7 +101,7 @@ impl Courses {
 
 /// The two canvases: what stands, and above it what moves.
 #[component]
-pub fn Painting(stage: StageContext) -> impl IntoView {
+fn Painting(stage: StageContext) -> impl IntoView {
     let (still, moving) = (NodeRef::<Canvas>::new(), NodeRef::<Canvas>::new());
     let probes = NodeRef::<Div>::new();
     let inks = Memo::new(move |_| {
@@ -109,14 +118,14 @@ pub fn Painting(stage: StageContext) -> impl IntoView {
 }
 
 fn paint_what_stands(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<Inks>) {
-    let StageContext { session, geometry, viewport, bulk, links, .. } = stage;
+    let StageSignals { session, geometry, viewport, bulk, links, .. } = *stage;
     let nodes = Memo::new(move |_| -> Vec<Look> {
         if !bulk.get().nodes {
             return vec![];
         }
         session.moment().with(|moment| looks(&moment.view.nodes))
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(ctx) = fresh(stage, canvas) else { return };
         let (corner, field) = (viewport.corner(), viewport.field());
         geometry.with(|geometry| {
@@ -140,7 +149,7 @@ fn paint_what_stands(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<In
 }
 
 fn paint_what_moves(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<Inks>) {
-    let StageContext { session, geometry, viewport, bulk, courses, .. } = stage;
+    let StageSignals { session, geometry, viewport, bulk, courses, .. } = *stage;
     let dirty = StoredValue::new(true);
     let depends = move || {
         geometry.track();

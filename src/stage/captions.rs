@@ -2,7 +2,6 @@
 
 use faultline_model::{MsgId, NodeId};
 use faultline_sim::{FlightView, WorldView};
-use leptos::prelude::*;
 
 use super::clock::dial_boxes;
 use super::geometry::{Box2, Geometry, LABELS_FROM, Point, WORDS_FROM};
@@ -12,6 +11,7 @@ use super::ties::{Tie, TieWord};
 use super::viewport::Viewport;
 use super::words;
 use crate::session::{LostMessage, Moment, Session, progress};
+use crate::ui::*;
 
 /// Maximum number of message labels, and the square pixels of stage that there must be for each.
 const MAX: usize = 24;

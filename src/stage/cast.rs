@@ -5,12 +5,12 @@ use std::sync::Arc;
 use faultline_lessons::Layout;
 use faultline_model::SortedSet;
 use faultline_sim::WorldView;
-use leptos::prelude::*;
 
 use super::geometry::Players;
 use super::links::Links;
 use super::node_label::rows_depth;
 use crate::session::Session;
+use crate::ui::*;
 
 /// An overlay graph is drawn by who talked to whom within this many events.
 const TALK: u32 = 20_000;

@@ -2,13 +2,13 @@
 
 use faultline_model::time_of_day;
 use faultline_sim::{NodeView, Status};
-use leptos::prelude::*;
 use leptos::svg::Text;
 
 use super::StageContext;
 use super::geometry::{Box2, Geometry, HALO, Point, WORDS_FROM};
 use super::labels::text_width;
 use crate::session::Session;
+use crate::ui::*;
 
 /// How large the dial is.
 const DIAL: f64 = 9.0;

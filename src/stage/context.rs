@@ -5,7 +5,6 @@ use std::sync::Arc;
 use faultline_lessons::{Layout, Spot};
 use faultline_model::NodeId;
 use faultline_sim::{Action, FlightView};
-use leptos::prelude::*;
 
 use super::bulk::{Bulk, Courses, NODES};
 use super::captions::{LinkWords, at_links, place_all, taken};
@@ -27,13 +26,17 @@ use super::viewport::Viewport;
 use super::way::Ways;
 use crate::faults::{MenuAnchor, can_be_touched};
 use crate::session::{Session, Staging, Target, Tone, Touch, use_session};
+use crate::ui::*;
 
 /// How far a press of an arrow moves a node, thousandths of the stage; with Shift five times as far.
 const NUDGE: i32 = 10;
 
-/// What every mark on the stage needs.
-#[derive(Clone, Copy)]
-pub struct StageContext {
+handle! {
+    /// What every mark on the stage needs.
+    StageContext of StageSignals
+}
+
+pub struct StageSignals {
     pub session: Session,
     /// The layout in force: the learner's, else the lesson's.
     pub layout: Memo<Layout>,
@@ -133,7 +136,7 @@ impl StageContext {
         let taken = covered(session, geometry, labels);
         let (linked, ties, tie_words) = words_at_lines(session, geometry, taken, links);
         let (ways, roving) = (Ways::new(), RwSignal::new(None));
-        let stage = StageContext {
+        let stage = StageContext::of(StageSignals {
             session,
             layout,
             geometry,
@@ -166,7 +169,7 @@ impl StageContext {
             drawing: Drawing::new(),
             clocks: RwSignal::new(false),
             arrange: RwSignal::new(false),
-        };
+        });
         stage.draw_without_tool();
         provide_context(stage);
         stage
@@ -190,7 +193,7 @@ impl StageContext {
 
     /// Where a line is to be drawn, drawing needs no tool.
     fn draw_without_tool(self) {
-        Effect::new(move |before: Option<bool>| {
+        effect(move |before: Option<bool>| {
             let touch = self.session.staging.with(|staging| staging.touch);
             let draws = self.plain.get() && touch == Some(Touch::Network);
             if before.unwrap_or_default() != draws {
@@ -342,11 +345,8 @@ fn words_at_lines(
 
 /// All links, which change seldom.
 fn links_of(session: Session) -> Memo<Arc<Links>> {
-    Memo::new_with_compare(
-        move |old: Option<&Arc<Links>>| match (old, session.view()) {
-            (Some(old), view) if old.still(&view) => old.clone(),
-            (_, view) => Arc::new(Links::of(view)),
-        },
-        |old, new| !matches!((old, new), (Some(old), Some(new)) if Arc::ptr_eq(old, new)),
-    )
+    Memo::new(move |old: Option<&Arc<Links>>| match (old, session.view()) {
+        (Some(old), view) if old.still(&view) => old.clone(),
+        (_, view) => Arc::new(Links::of(view)),
+    })
 }

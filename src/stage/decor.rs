@@ -1,8 +1,7 @@
 //! What belongs to a layout itself: the ring of a hash ring, the regions of a map.
 
-use leptos::prelude::*;
-
 use super::geometry::{Decor, Geometry};
+use crate::ui::*;
 
 /// The decor, behind everything.
 #[component]

@@ -2,16 +2,16 @@
 //! shorter than a few pixels is a click and none of its business.
 
 use faultline_model::NodeId;
-use leptos::ev::{KeyboardEvent, MouseEvent, PointerEvent, WheelEvent, keydown};
+use leptos::ev::{self, KeyboardEvent, MouseEvent, PointerEvent, WheelEvent, keydown};
 use leptos::html::Div;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 
-use super::StageContext;
 use super::geometry::Point;
 use super::partition::extend;
+use super::{StageContext, StageSignals};
 use crate::faults::target_of;
 use crate::session::Target;
+use crate::ui::*;
 
 /// A movement shorter than this is a click, pixels.
 const CLICK: f64 = 6.0;
@@ -56,21 +56,27 @@ pub struct Gestures {
 
 impl Gestures {
     /// Follows the pointers on `field`; Escape lets go of what they were at.
-    pub fn on(stage: StageContext, field: NodeRef<Div>) -> Gestures {
+    pub fn follow(stage: StageContext, field: NodeRef<Div>) {
         let gestures = Gestures { stage, field, hand: StoredValue::new(Hand::default()) };
-        let escape = window_event_listener(keydown, move |event| {
+        on_window(keydown, move |event| {
             if event.key() == "Escape" && stage.drawing.line.with_untracked(|line| !line.is_empty()) {
                 event.prevent_default();
                 gestures.let_go();
                 stage.session.announce("No partition was drawn.");
             }
         });
-        on_cleanup(move || escape.remove());
-        gestures
+        let Some(field) = field.get_untracked() else { return };
+        on_element(&field, ev::pointerdown, move |event| gestures.press(&event));
+        on_element(&field, ev::pointermove, move |event| gestures.track(&event));
+        on_element(&field, ev::pointerup, move |event| gestures.release(&event, true));
+        on_element(&field, ev::pointercancel, move |event| gestures.release(&event, false));
+        on_element(&field, ev::click, move |event| gestures.click(&event));
+        on_element(&field, ev::wheel, move |event| gestures.wheel(&event));
+        on_element(&field, keydown, move |event| gestures.key(&event));
     }
 
     /// Where an event is in the field, in the stage's own measure.
-    pub fn place(self, event: &MouseEvent) -> Option<Point> {
+    fn place(self, event: &MouseEvent) -> Option<Point> {
         let bounds = self.field.get_untracked()?.get_bounding_client_rect();
         let scale = self.stage.scale.get_untracked();
         Some(Point {
@@ -85,7 +91,7 @@ impl Gestures {
     }
 
     /// A pointer goes down.
-    pub fn press(self, event: &PointerEvent) {
+    fn press(self, event: &PointerEvent) {
         let Some(at) = self.place(event) else { return };
         if event.button() != 0 || in_menu(event) {
             return;
@@ -108,7 +114,7 @@ impl Gestures {
     }
 
     /// A pointer moves.
-    pub fn track(self, event: &PointerEvent) {
+    fn track(self, event: &PointerEvent) {
         let Some(at) = self.place(event) else { return };
         let known = self.hand.try_update_value(|hand| {
             let mine = hand.down.iter_mut().find(|(id, _)| *id == event.pointer_id());
@@ -118,7 +124,7 @@ impl Gestures {
             self.hover(event, at);
             return;
         }
-        let StageContext { viewport, .. } = self.stage;
+        let StageSignals { viewport, .. } = *self.stage;
         let mode = self.hand.with_value(|hand| hand.mode);
         let next = match mode {
             PointerMode::Nothing => return,
@@ -152,7 +158,7 @@ impl Gestures {
     }
 
     /// A click that no mark took opens the menu of the painted message below it.
-    pub fn click(self, event: &MouseEvent) {
+    fn click(self, event: &MouseEvent) {
         let moved = self.hand.with_value(|hand| hand.moved);
         let Some(at) = self.place(event).filter(|_| !moved && !on_mark(event) && !in_menu(event)) else {
             return;
@@ -209,7 +215,7 @@ impl Gestures {
     }
 
     /// A pointer goes up, where it was or out of the browser's hands; `done` says which.
-    pub fn release(self, event: &PointerEvent, done: bool) {
+    fn release(self, event: &PointerEvent, done: bool) {
         let mode = self.hand.try_update_value(|hand| {
             let before = hand.down.len();
             hand.down.retain(|(id, _)| *id != event.pointer_id());
@@ -224,7 +230,7 @@ impl Gestures {
     }
 
     /// The wheel zooms with Ctrl, which is also what a trackpad's pinch says; else it pans.
-    pub fn wheel(self, event: &WheelEvent) {
+    fn wheel(self, event: &WheelEvent) {
         let viewport = self.stage.viewport;
         if event.ctrl_key() {
             event.prevent_default();
@@ -236,7 +242,7 @@ impl Gestures {
     }
 
     /// Plus, minus and zero zoom while the stage has the focus.
-    pub fn key(self, event: &KeyboardEvent) {
+    fn key(self, event: &KeyboardEvent) {
         let viewport = self.stage.viewport;
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || in_menu(event) {
             return;

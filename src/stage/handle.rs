@@ -1,13 +1,17 @@
 //! The part of a mark that can be pointed at, focused and opened: the same for nodes, messages and
 //! links.
 
+use faultline_chunk::chunk;
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 
 use super::StageContext;
 use super::geometry::Point;
 use crate::faults::target_id;
 use crate::session::Target;
+use crate::ui::*;
+use crate::widgets::when_fetched;
+
+chunk! { extras: fn opener() -> fn(StageContext, Target, Point, f64) { StageContext::open } }
 
 /// A button on the stage. Enter or a click opens its menu; pointing at it lights its marks elsewhere.
 #[component]
@@ -19,18 +23,18 @@ pub fn Handle(
     #[prop(into)]
     name: Signal<String>,
     /// What else there is to say.
-    #[prop(optional, into)]
-    state: MaybeProp<String>,
+    #[prop(optional)]
+    state: Option<Signal<Option<String>>>,
     /// Where it is now, and how far it reaches around that, pixels.
     place: impl Fn() -> (Point, f64) + Copy + 'static,
-    children: Children,
+    children: impl FnOnce() -> View,
 ) -> impl IntoView {
     let id = target_id(&target);
     let target = StoredValue::new(target);
     let stop = Memo::new(move |_| stage.stop.with(|stop| target.with_value(|target| target == stop)));
     let open = move || {
         let (at, clear) = untrack(place);
-        stage.open(target.get_value(), at, clear);
+        when_fetched(opener, move |open| open(stage, target.get_value(), at, clear));
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Enter" {
@@ -46,7 +50,7 @@ pub fn Handle(
             tabindex=move || if stop.get() { "0" } else { "-1" }
             aria-haspopup="menu"
             aria-label=move || name.get()
-            aria-description=move || state.get()
+            aria-description=state
             on:click=move |_| open()
             on:keydown=on_key
             on:pointerenter=move |_| stage.point_at(Some(target.get_value()))

@@ -2,12 +2,12 @@
 
 use faultline_model::{NodeId, SortedMap};
 use faultline_sim::{FlightView, LinkView, WorldView};
-use leptos::prelude::*;
 
-use super::StageContext;
 use super::geometry::Lane;
 use super::handle::Handle;
+use super::{StageContext, StageSignals};
 use crate::session::Target;
+use crate::ui::*;
 
 /// Both directions between two nodes, as far as they exist.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -104,7 +104,7 @@ fn sign(link: &LinkView) -> Option<&'static str> {
 /// Both directions between two nodes.
 #[component]
 pub fn LinkMark(stage: StageContext, a: NodeId, b: NodeId) -> impl IntoView {
-    let StageContext { session, geometry, linked, links, players, .. } = stage;
+    let StageSignals { session, geometry, linked, links, players, .. } = *stage;
     let both = Memo::new(move |_| {
         links.with(|links| LinkPair { there: links.get(a, b).cloned(), back: links.get(b, a).cloned() })
     });
@@ -174,7 +174,7 @@ pub fn LinkMark(stage: StageContext, a: NodeId, b: NodeId) -> impl IntoView {
 }
 
 /// Where one direction is cut: an arrow that runs against a stroke.
-fn one_way(dead: &Lane) -> impl IntoView + use<> {
+fn one_way(dead: &Lane) -> View {
     let (at, turn) = (dead.at(0.5), dead.degrees());
     view! {
         <path
@@ -186,7 +186,7 @@ fn one_way(dead: &Lane) -> impl IntoView + use<> {
 }
 
 /// Where one direction is held or drops a kind, in its sender's half.
-fn signed(link: &LinkView, line: &Lane) -> Option<impl IntoView + use<>> {
+fn signed(link: &LinkView, line: &Lane) -> Option<View> {
     let (path, at, turn) = (sign(link)?, line.at(0.46), line.degrees());
     Some(view! {
         <path class="gate" d=path transform=format!("translate({:.1} {:.1}) rotate({turn:.1})", at.x, at.y)/>
@@ -196,7 +196,7 @@ fn signed(link: &LinkView, line: &Lane) -> Option<impl IntoView + use<>> {
 /// The button of one direction: the half of the line that is nearer to its sender.
 #[component]
 fn Way(stage: StageContext, from: NodeId, to: NodeId, link: Signal<Option<LinkView>>) -> impl IntoView {
-    let StageContext { geometry, .. } = stage;
+    let StageSignals { geometry, .. } = *stage;
     let line = Memo::new(move |_| geometry.with(|it| it.line(from.index(), to.index())));
     // The state is in the description: the name is what scripts and tests look for.
     let name = move || {

@@ -14,6 +14,12 @@ pub struct Links {
     places: SortedMap<(NodeId, NodeId), usize>,
 }
 
+impl PartialEq for Links {
+    fn eq(&self, other: &Links) -> bool {
+        self.still(&other.view)
+    }
+}
+
 /// As many links of clients hide what they lead to.
 const WEB: usize = 6;
 

@@ -1,17 +1,17 @@
 //! The cross where a message died. It fades as slowly as the message had travelled.
 
 use faultline_sim::Loss;
-use leptos::prelude::*;
 use leptos::svg::G;
 
-use super::StageContext;
 use super::captions::beside_loss;
 use super::geometry::{Geometry, WORDS_FROM};
 use super::message::letter;
 use super::movement::draw;
 use super::passing::{between, width};
 use super::words;
+use super::{StageContext, StageSignals};
 use crate::session::LostMessage;
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// For how many events a story remembers what was lost, and where there is little room.
@@ -21,7 +21,7 @@ const SOON_FORGOTTEN: u32 = 1;
 /// A message that was lost, where it was lost.
 #[component]
 pub fn LostMessageMark(stage: StageContext, lost: LostMessage) -> impl IntoView {
-    let StageContext { session, geometry, taken, .. } = stage;
+    let StageSignals { session, geometry, taken, .. } = *stage;
     let (from, to, place) = (lost.flight.from.node, lost.flight.to.node, lost.place);
     let half = width(&stage.on_card(&lost.flight)) / 2.0;
     // Where its card was.

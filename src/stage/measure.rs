@@ -1,10 +1,8 @@
 //! How large the stage is drawn, and in which colours.
 
-use leptos::prelude::*;
-use leptos_use_media_query::use_media_query;
-
 use super::geometry::RADIUS;
 use crate::session::Session;
+use crate::ui::*;
 use crate::widgets::use_themes;
 
 /// A stage that is no higher than this is not enlarged, pixels.

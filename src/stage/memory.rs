@@ -1,8 +1,9 @@
 //! The layout that a learner has chosen outlives a reload of the page, in the page's own session.
 
 use faultline_lessons::Layout;
-use leptos::prelude::*;
 use serde::Serialize;
+
+use crate::ui::*;
 
 /// Under which name it is kept; the page's own name follows.
 const KEY: &str = "faultline.layout.";
@@ -20,7 +21,7 @@ fn storage() -> Option<web_sys::Storage> {
 /// What was chosen before; text that cannot be read is as good as none.
 pub fn recall() -> Option<Layout> {
     let text = storage()?.get_item(&key()).ok().flatten()?;
-    serde_wasm_bindgen::from_value(js_sys::JSON::parse(&text).ok()?).ok()
+    crate::json::read(&js_sys::JSON::parse(&text).ok()?)
 }
 
 /// Keeps the choice, or forgets it. Storage that is full or forbidden keeps nothing, and nobody needs

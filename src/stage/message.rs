@@ -1,17 +1,17 @@
 //! One message in flight: an envelope with its trail and its label.
 
 use faultline_sim::FlightView;
-use leptos::prelude::*;
 use leptos::svg::{G, Line};
 
-use super::StageContext;
 use super::geometry::{LABELS_FROM, Lane, Point, WORDS_FROM};
 use super::handle::Handle;
 use super::movement::draw;
 use super::passing::{HEIGHT, between, width};
 use super::words;
+use super::{StageContext, StageSignals};
 use crate::checks::use_evidence;
 use crate::session::Target;
+use crate::ui::*;
 use crate::widgets::hue_word;
 
 /// How long the trail behind an envelope is at most, pixels.
@@ -26,7 +26,7 @@ const ANSWER: &str = "M -9 -6 H 5 L 11 0 L 5 6 H -9 Z M -9 -6 L -3 0 L -9 6";
 /// time.
 #[component]
 pub fn MessageMark(stage: StageContext, flight: FlightView) -> impl IntoView {
-    let StageContext { session, geometry, .. } = stage;
+    let StageSignals { session, geometry, .. } = *stage;
     let (from, to, msg) = (flight.from.node, flight.to.node, flight.msg);
     stage.ways.begin(&flight, session.display_time.get_untracked());
     let lane = Memo::new(move |_| geometry.with(|it| it.lane(from.index(), to.index())));
@@ -92,15 +92,15 @@ pub fn MessageMark(stage: StageContext, flight: FlightView) -> impl IntoView {
 }
 
 /// A dot in a stream, else an envelope.
-fn shape(dot: bool, reply: bool) -> AnyView {
+fn shape(dot: bool, reply: bool) -> View {
     match dot {
-        true => view! { <circle class="drop" r=DOT/> }.into_any(),
-        false => view! { <path class="env" d=if reply { ANSWER } else { ENVELOPE }/> }.into_any(),
+        true => view! { <circle class="drop" r=DOT/> },
+        false => view! { <path class="env" d=if reply { ANSWER } else { ENVELOPE }/> },
     }
 }
 
 /// A card with that text, around the place of its message.
-pub fn letter(text: &str) -> AnyView {
+pub fn letter(text: &str) -> View {
     let (width, height) = (width(text), HEIGHT);
     view! {
         <g class="letter">
@@ -108,7 +108,6 @@ pub fn letter(text: &str) -> AnyView {
             <text y="4.5">{text.to_owned()}</text>
         </g>
     }
-    .into_any()
 }
 
 /// Moves the mark along its lane, its trail behind it.
@@ -152,7 +151,7 @@ fn is_lit(lit: Option<&Target>, flight: &FlightView) -> bool {
 /// What is written at it, where there is room; always while it is pointed at.
 #[component]
 fn Label(stage: StageContext, flight: FlightView, lit: Memo<bool>, chosen: Memo<bool>) -> impl IntoView {
-    let StageContext { geometry, placed, .. } = stage;
+    let StageSignals { geometry, placed, .. } = *stage;
     let label = words::label_of(&flight);
     let at = Memo::new(move |_| {
         let offset = placed.with(|placed| placed.get(&flight.msg).copied().flatten());

@@ -7,7 +7,8 @@
 use std::rc::Rc;
 
 use faultline_model::SortedMap;
-use leptos::prelude::*;
+
+use crate::ui::*;
 
 /// Moves something to where it is at a time, microseconds.
 type Move = Rc<dyn Fn(f64)>;
@@ -21,15 +22,15 @@ struct Crowd {
 /// Everything that moves on one stage.
 #[derive(Clone, Copy)]
 pub struct Movement {
-    crowd: StoredValue<Crowd, LocalStorage>,
+    crowd: StoredValue<Crowd>,
     time: RwSignal<f64>,
 }
 
 impl Movement {
     /// Moves what joins by that time.
     pub fn following(time: RwSignal<f64>) -> Movement {
-        let crowd = StoredValue::new_local(Crowd::default());
-        Effect::new(move |_| {
+        let crowd = StoredValue::new(Crowd::default());
+        effect(move |_| {
             let now = time.get();
             // Copied out, for one that moves may leave.
             let all: Vec<Move> = crowd.with_value(|crowd| crowd.all.values().cloned().collect());
@@ -48,7 +49,7 @@ impl Movement {
             crowd.all.insert(crowd.next, joined);
             crowd.next
         });
-        Effect::new(move |_| {
+        effect(move |_| {
             depends();
             untrack(|| go(self.time.get()));
         });

@@ -3,10 +3,8 @@
 use faultline_model::{Cell, Drawing, NodeId, Shape, Time, Tint};
 use faultline_sim::{NodeView, Status};
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 use leptos::svg::{Path, Rect};
 
-use super::StageContext;
 use super::clock::{Dial, LocalTime, aside, stacked};
 use super::geometry::beneath::FOOT;
 use super::geometry::{Box2, HALO, LABELS_FROM, ROLE_FROM, WORDS_FROM};
@@ -16,14 +14,16 @@ use super::node_label::{Block, Mark};
 use super::queue::{Wear, dots, is_low, shown};
 use super::shapes::{outline, workers};
 use super::words;
+use super::{StageContext, StageSignals};
 use crate::checks::use_evidence;
 use crate::session::Target;
+use crate::ui::*;
 use crate::widgets::{epoch_word, hue_word};
 
 /// A node on the stage.
 #[component]
 pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
-    let StageContext { session, geometry, .. } = stage;
+    let StageSignals { session, geometry, .. } = *stage;
     let index = node.index();
     // A node that has left the run keeps its last look for the moment until it leaves the stage.
     let view = Memo::new(move |old: Option<&Option<NodeView>>| {
@@ -158,7 +158,7 @@ pub fn Covered(stage: StageContext, node: NodeId) -> impl IntoView {
 /// What stands beneath a node.
 #[component]
 fn Beneath(stage: StageContext, index: usize) -> impl IntoView {
-    let StageContext { geometry, labels, .. } = stage;
+    let StageSignals { geometry, labels, .. } = *stage;
     let blocks = Memo::new(move |_| {
         let place = geometry.with(|geometry| geometry.place(index));
         let blocks = labels.with(|labels| labels.get(index).cloned().unwrap_or_default());
@@ -171,7 +171,7 @@ fn Beneath(stage: StageContext, index: usize) -> impl IntoView {
         let block = |Block { at, mark }| match mark {
             Mark::TimeLeft(since, until) => {
                 let truly = |reading: Time| reading.0 as f64 - offset.get() as f64;
-                view! { <TimeLeft stage at since=truly(since) until=truly(until)/> }.into_any()
+                view! { <TimeLeft stage at since=truly(since) until=truly(until)/> }
             }
             mark => drawn(Block { at, mark }),
         };
@@ -200,7 +200,7 @@ fn TimeLeft(stage: StageContext, at: Box2, since: f64, until: f64) -> impl IntoV
 }
 
 /// A block as it is drawn.
-fn drawn(Block { at, mark }: Block) -> AnyView {
+fn drawn(Block { at, mark }: Block) -> View {
     let (middle, width, height) = (at.middle(), at.right - at.left, at.bottom - at.top);
     match mark {
         Mark::Line { text, epoch, anchor } => {
@@ -215,9 +215,8 @@ fn drawn(Block { at, mark }: Block) -> AnyView {
                     {text}
                 </text>
             }
-            .into_any()
         }
-        Mark::Note(text) => view! { <text class="note" x=middle.x y=middle.y + 4.0>{text}</text> }.into_any(),
+        Mark::Note(text) => view! { <text class="note" x=middle.x y=middle.y + 4.0>{text}</text> },
         Mark::Card(card) => {
             let (hue, epoch) = match card.tint {
                 Tint::Plain => (None, None),
@@ -231,15 +230,13 @@ fn drawn(Block { at, mark }: Block) -> AnyView {
                     {card.struck.then(|| view! { <line x1=at.left y1=at.bottom x2=at.right y2=at.top/> })}
                 </g>
             }
-            .into_any()
         }
         Mark::Level(share) => view! {
             <g class="gauge">
                 <rect x=at.left y=at.top width=width height=height/>
                 <rect class="full" x=at.left y=at.top width=width * share height=height/>
             </g>
-        }
-        .into_any(),
+        },
         Mark::Queue(worn, total) => {
             let group = |wear: Wear| {
                 let dots = dots(at, &worn, total).into_iter().filter(|(_, other)| *other == wear);
@@ -253,9 +250,8 @@ fn drawn(Block { at, mark }: Block) -> AnyView {
                     {(more > 0).then(|| view! { <text class="note" x=middle.x y=at.bottom + 12.0>{format!("and {more} more")}</text> })}
                 </g>
             }
-            .into_any()
         }
-        Mark::TimeLeft(..) => ().into_any(),
+        Mark::TimeLeft(..) => ().into_view(),
         Mark::Interval(from, to) => {
             let (left, right) = (at.left + width * from, at.left + width * to);
             view! {
@@ -265,7 +261,6 @@ fn drawn(Block { at, mark }: Block) -> AnyView {
                     <path class="now" d=format!("M {:.1} {:.1} V {:.1}", middle.x, at.top - 1.0, at.bottom + 1.0)/>
                 </g>
             }
-            .into_any()
         }
     }
 }

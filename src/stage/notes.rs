@@ -3,12 +3,12 @@
 use faultline_lessons::story::in_words;
 use faultline_model::{Span, sort_by};
 use faultline_sim::{FlightView, WorldView};
-use leptos::prelude::*;
 
-use super::StageContext;
 use super::geometry::{Box2, Geometry, HALO, Point};
 use super::words::caption_width;
+use super::{StageContext, StageSignals};
 use crate::session::ShownNote;
+use crate::ui::*;
 
 /// A line has about this many letters before the next begins,
 const LINE_CHARS: usize = 24;
@@ -186,7 +186,7 @@ fn wrapped(text: &str, letters: usize) -> Vec<String> {
 
 /// The notes on the stage, at their places.
 pub fn placed(stage: StageContext) -> Memo<Vec<PlacedNote>> {
-    let StageContext { session, geometry, taken, .. } = stage;
+    let StageSignals { session, geometry, taken, .. } = *stage;
     Memo::new(move |_| {
         session.notes.with(|notes| match notes.is_empty() {
             true => vec![],

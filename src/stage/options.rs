@@ -1,10 +1,10 @@
 //! How the stage is looked at: its layout, its clocks, its size. Nothing here changes the run.
 
 use faultline_lessons::Layout;
-use leptos::prelude::*;
 
 use super::use_stage;
 use crate::session::use_session;
+use crate::ui::*;
 
 /// The tool of the bar that arranges the picture.
 #[component]

@@ -6,9 +6,8 @@ mod line;
 mod list;
 mod sketch;
 
-use leptos::prelude::*;
-
 use super::geometry::Point;
+use crate::ui::*;
 
 pub use boundary::boundary;
 pub use groups::{Standing, divide, standing};
@@ -17,7 +16,7 @@ pub use list::PartitionTool;
 pub use sketch::Sketch;
 
 /// The line that is being drawn.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Copy)]
 pub struct Drawing {
     /// Whether a movement of the pointer across the stage draws.
     pub armed: RwSignal<bool>,

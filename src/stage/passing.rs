@@ -2,13 +2,13 @@
 
 use faultline_model::MsgId;
 use faultline_sim::FlightView;
-use leptos::prelude::*;
 
 use super::geometry::{Geometry, Lane, Point};
 use super::labels::text_width;
 use super::way::Ways;
 use super::words;
 use crate::session::Session;
+use crate::ui::*;
 
 /// With more messages than this their cards would cover each other: they are envelopes.
 const MOST: usize = 9;

@@ -1,12 +1,14 @@
 //! The drawing itself: what stands on the stage, bottom to top.
 
+use std::rc::Rc;
+
+use faultline_chunk::chunk;
 use faultline_model::SortedSet;
 use faultline_sim::FlightView;
-use leptos::prelude::*;
 
-use super::bulk::{Dots, Rings};
+use super::bulk::show_dots;
 use super::clock::TrueTime;
-use super::context::StageContext;
+use super::context::{StageContext, StageSignals};
 use super::decor::Backdrop;
 use super::geometry::LABELS_FROM;
 use super::link::LinkMark;
@@ -19,6 +21,8 @@ use super::partition::{Sketch, boundary};
 use super::roving::{follow_message, rove};
 use super::ties::Ties;
 use crate::session::{LostMessage, Target};
+use crate::ui::*;
+use crate::widgets::{LazyPane, soon};
 
 /// With more nodes than this the links between them are drawn fainter.
 const MANY: usize = 12;
@@ -27,10 +31,13 @@ const NEXT: usize = 40;
 /// How many painted links have a mark of their own.
 const OWN: usize = 80;
 
+chunk! { figures: fn show_edge(stage: StageContext) -> LazyPane { Rc::new(move || view! { <Edge stage/> }) } }
+chunk! { extras: fn show_sketch(stage: StageContext) -> LazyPane { Rc::new(move || view! { <Sketch stage/> }) } }
+
 /// The drawing.
 #[component]
 pub fn Picture(stage: StageContext) -> impl IntoView {
-    let StageContext { session, geometry, viewport, bulk, players, .. } = stage;
+    let StageSignals { session, geometry, viewport, bulk, players, .. } = *stage;
     let nodes = Memo::new(move |_| match bulk.get().nodes {
         true => vec![],
         false => session.view().nodes.iter().map(|node| node.node).collect::<Vec<_>>(),
@@ -54,7 +61,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
     view! {
         <svg class="picture" class:many=many class:tiny=tiny class:plain=stage.plain viewBox=frame role="group" aria-label="The system" on:keydown=move |event| rove(stage, &event)>
             <Backdrop geometry/>
-            <Edge stage/>
+            {soon(move || show_edge(stage))}
             <g class="links">
                 <For each=move || links.get() key=|pair| (pair.a, pair.b) let(pair)>
                     <LinkMark stage a=pair.a b=pair.b/>
@@ -63,8 +70,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
             <Ties stage/>
             <Pointers placed=notes/>
             <Show when=move || bulk.get().nodes>
-                <Rings stage/>
-                <Dots stage/>
+                {soon(move || show_dots(stage))}
             </Show>
             // A card with words on it would hide a node that it passes, and what stands beneath one would hide the card.
             <Show when=move || stage.covers()>
@@ -87,7 +93,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
             <Notes stage placed=notes/>
             <Elapsed stage/>
             <TrueTime stage/>
-            <Sketch stage/>
+            {soon(move || show_sketch(stage))}
         </svg>
     }
 }
@@ -111,7 +117,7 @@ fn Messages(stage: StageContext) -> impl IntoView {
 /// Where the network is split.
 #[component]
 fn Edge(stage: StageContext) -> impl IntoView {
-    let StageContext { geometry, players, standing, .. } = stage;
+    let StageSignals { geometry, players, standing, .. } = *stage;
     let edge = Memo::new(move |_| {
         standing.with(|standing| {
             let standing = standing.as_ref()?;
@@ -135,7 +141,7 @@ fn Edge(stage: StageContext) -> impl IntoView {
 /// The messages that have a mark of their own: all of them, or of a painted crowd the one that is
 /// chosen and, while the run stands still, those that arrive next.
 fn flights(stage: StageContext) -> Vec<FlightView> {
-    let StageContext { session, bulk, .. } = stage;
+    let StageSignals { session, bulk, .. } = *stage;
     let crowd = bulk.get().messages;
     session.moment().with(|moment| {
         if !crowd {

@@ -4,13 +4,13 @@
 use faultline_model::NodeId;
 use faultline_sim::{FlightView, WorldView};
 use leptos::ev::{FocusEvent, KeyboardEvent};
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use super::StageContext;
 use crate::faults::{target_id, target_of};
 use crate::session::{Session, Target, Touch};
+use crate::ui::*;
 use crate::widgets::{focus_is_lost, focus_on};
 
 /// The marks in the order in which they are reached.
@@ -21,7 +21,7 @@ const BEYOND: &str = ".answer:enabled, #go:not([hidden]), [aria-label=Transport]
 /// The mark that Tab reaches: where the keyboard was last, else what is to be touched, else the first node.
 pub fn stop(session: Session, last: RwSignal<Option<Target>>) -> Memo<Target> {
     let wanted = Memo::new(move |_| session.staging.with(|staging| staging.touch));
-    Effect::new(move |_| {
+    effect(move |_| {
         // Whoever comes to the stage for something else begins there.
         if wanted.get().is_some()
             && document().query_selector(".picture :focus").is_ok_and(|mark| mark.is_none())

@@ -1,11 +1,11 @@
 //! What a tap on the stage does by itself, and which message it is meant for.
 
 use faultline_sim::{FlightView, NodeView};
-use leptos::prelude::*;
 
 use super::StageContext;
 use super::geometry::Point;
 use crate::session::Target;
+use crate::ui::*;
 
 impl StageContext {
     /// A tap on a node asks it for what the lesson says, if it takes that; whether it does.

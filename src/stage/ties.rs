@@ -2,13 +2,13 @@
 
 use faultline_model::{NodeId, SortedMap};
 use faultline_sim::WorldView;
-use leptos::prelude::*;
 
-use super::StageContext;
 use super::captions::beside_tie;
 use super::geometry::{Box2, Curve, Geometry, WORDS_FROM};
 use super::labels::{LINE, text_width};
+use super::{StageContext, StageSignals};
 use crate::session::Target;
+use crate::ui::*;
 
 /// With more lines than this only those of a node that is pointed at or chosen have their words.
 const MAX_NAMED: usize = 10;
@@ -65,7 +65,7 @@ pub fn tie_words(geometry: &Geometry, taken: &[Box2], ties: &[Tie]) -> Vec<TieWo
 /// The ties that are drawn as elements, each with its word if it has one now.
 #[component]
 pub fn Ties(stage: StageContext) -> impl IntoView {
-    let StageContext { session, geometry, taken, ties, tie_words: always, bulk, .. } = stage;
+    let StageSignals { session, geometry, taken, ties, tie_words: always, bulk, .. } = *stage;
     let pointed = Memo::new(move |_| {
         let of = |target: &Option<Target>| match target {
             Some(Target::Node(NodeId(node))) => Some(usize::from(*node)),

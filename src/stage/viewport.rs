@@ -3,9 +3,8 @@
 //! Zooming makes the stage larger and arranges the nodes anew on it: they come with their names and
 //! words as soon as there is room, instead of growing into large dots.
 
-use leptos::prelude::*;
-
 use super::geometry::Point;
+use crate::ui::*;
 
 /// The stage is drawn at most this many times as large as what is seen.
 const MAX: f64 = 8.0;

@@ -2,9 +2,9 @@
 
 use faultline_model::{MsgId, SortedMap, Time};
 use faultline_sim::FlightView;
-use leptos::prelude::*;
 
 use crate::session::progress;
+use crate::ui::*;
 
 /// A message on its way, since it was last made late.
 #[derive(Clone, Copy, Debug, PartialEq)]

@@ -3,9 +3,9 @@
 
 use faultline_sim::BranchView;
 use leptos::ev;
-use leptos::prelude::*;
 
 use crate::session::{Lower, Session, use_session};
+use crate::ui::*;
 use crate::widgets::{Icon, focus_on};
 
 /// The branch that a branch really left: one that left its parent before the parent began has left the
@@ -62,7 +62,7 @@ pub fn BranchTree() -> impl IntoView {
     }
 }
 
-fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) -> AnyView {
+fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) -> View {
     let BranchView { index, current, length, label, .. } = branch;
     let count = branches.with_untracked(Vec::len);
     view! {
@@ -81,11 +81,10 @@ fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) ->
             </button>
         </li>
     }
-    .into_any()
 }
 
 /// The tree as lines, and where the cursor is.
-fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> AnyView {
+fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
     let lines = move || {
         branches.with(|branches| {
             let lineage = lineage(branches);
@@ -115,11 +114,10 @@ fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> AnyView {
             <line class="branch-cursor" x1=cursor x2=cursor y1="0" y2=rows/>
         </svg>
     }
-    .into_any()
 }
 
 /// Rename and compare.
-fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> AnyView {
+fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
     let current = move || branches.with(|branches| branches.iter().find(|branch| branch.current).cloned());
     let compare = move |_| {
         session.compared.set(None);
@@ -153,7 +151,6 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
                 on:keydown=press
             />
         }
-        .into_any()
     };
     let buttons = move || {
         view! {
@@ -171,7 +168,6 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
             </button>
             <button class="chip" on:click=compare>"Compare"</button>
         }
-        .into_any()
     };
     view! {
         <div class="branch-tools">
@@ -181,7 +177,6 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
             }}
         </div>
     }
-    .into_any()
 }
 
 #[cfg(test)]

@@ -1,8 +1,9 @@
 //! A button that has the reader choose a file.
 
 use leptos::html::Input;
-use leptos::prelude::*;
 use web_sys::File;
+
+use crate::ui::*;
 
 /// The button; `chosen` is called with the file, if one is chosen.
 #[component]

@@ -1,8 +1,9 @@
 //! Where the keyboard is.
 
 use leptos::ev::MouseEvent;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+
+use crate::ui::*;
 
 /// Puts the focus on the first element that `selector` finds; HTML and SVG alike. False when there
 /// is none.

@@ -1,6 +1,6 @@
 //! Icons: single paths on a 16 by 16 grid, filled with the colour of the text.
 
-use leptos::prelude::*;
+use crate::ui::*;
 
 /// Every icon that there is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

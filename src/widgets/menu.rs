@@ -2,8 +2,9 @@
 
 use leptos::ev::KeyboardEvent;
 use leptos::html::Div;
-use leptos::prelude::*;
 use wasm_bindgen::JsCast;
+
+use crate::ui::*;
 
 /// A `menu` whose items are the `[role=menuitem]` buttons within; the first of them gets the focus.
 /// While it shows something else, a form say, it is a `dialog`: a menu has nothing but items.
@@ -19,8 +20,8 @@ pub fn MenuBox(
     /// Whether it holds something else than items.
     #[prop(into)]
     dialog: Signal<bool>,
-    close: impl Fn(bool) + Copy + Send + Sync + 'static,
-    children: Children,
+    close: impl Fn(bool) + Copy + 'static,
+    children: impl FnOnce() -> View,
 ) -> impl IntoView {
     let menu = NodeRef::<Div>::new();
     take_focus(menu, close);
@@ -71,21 +72,20 @@ pub fn MenuBox(
 
 /// Puts the focus on the first item once it is in the document. Until that frame the focus is still
 /// outside, and a quick hand may press Escape before it.
-fn take_focus(menu: NodeRef<Div>, close: impl Fn(bool) + Send + Sync + 'static) {
-    Effect::new(move |_| {
+fn take_focus(menu: NodeRef<Div>, close: impl Fn(bool) + 'static) {
+    effect(move |_| {
         if let Some(menu) = menu.get() {
             request_animation_frame(move || {
                 go(&menu, Step::First);
             });
         }
     });
-    let outside = window_event_listener(leptos::ev::keydown, move |event| {
+    on_window(leptos::ev::keydown, move |event| {
         if event.key() == "Escape" && !event.default_prevented() {
             event.prevent_default();
             close(true);
         }
     });
-    on_cleanup(move || outside.remove());
 }
 
 enum Step<'a> {
@@ -116,8 +116,8 @@ fn go(menu: &web_sys::HtmlDivElement, step: Step<'_>) -> bool {
         Step::Back => here.map_or(last, |here| if here == 0 { last } else { here - 1 }),
         Step::Letter(letter) => {
             let begins = |item: &web_sys::HtmlElement| {
-                let text = item.text_content().unwrap_or_default().trim().to_lowercase();
-                text.starts_with(&letter.to_lowercase())
+                let text = item.text_content().unwrap_or_default().trim().to_ascii_lowercase();
+                text.starts_with(&letter.to_ascii_lowercase())
             };
             let from = here.map_or(0, |here| here + 1);
             match (0..items.len()).map(|i| (from + i) % items.len()).find(|&i| begins(&items[i])) {

@@ -1,9 +1,8 @@
 //! What the learner must see, and what a screen reader says.
 
-use leptos::prelude::*;
-
 use super::Icon;
 use crate::session::{Tone, use_session};
+use crate::ui::*;
 
 /// The messages above the stage.
 #[component]

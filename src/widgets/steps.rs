@@ -1,10 +1,10 @@
 //! Events as links of a chain: a list of buttons, each of which chooses the event that it tells.
 
 use faultline_sim::{Event, Timeline};
-use leptos::prelude::*;
 
 use super::words::moment;
 use crate::session::{Session, Target};
+use crate::ui::*;
 
 /// One link: an event, and what it has to do with the one before.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -42,15 +42,15 @@ pub fn list(
     class: &'static str,
     steps: Vec<Step>,
     chosen: fn(Session),
-) -> AnyView {
+) -> View {
     if steps.is_empty() {
-        return ().into_any();
+        return ().into_view();
     }
     let items = steps.into_iter().map(|step| item(session, step, chosen)).collect_view();
-    view! { <ol class=format!("steps {class}") aria-label=name.to_owned()>{items}</ol> }.into_any()
+    view! { <ol class=format!("steps {class}") aria-label=name.to_owned()>{items}</ol> }
 }
 
-fn item(session: Session, step: Step, chosen: fn(Session)) -> AnyView {
+fn item(session: Session, step: Step, chosen: fn(Session)) -> View {
     let Step { event, lead, text, at } = step;
     let place = if event == 0 { String::new() } else { format!("event {event}, ") };
     let lead = (!lead.is_empty()).then(|| view! { <span class="step-lead">{lead}</span> });
@@ -60,7 +60,7 @@ fn item(session: Session, step: Step, chosen: fn(Session)) -> AnyView {
         <span class="step-place">{place}{at}</span>
     };
     if event == 0 {
-        return view! { <li class="step">{told}</li> }.into_any();
+        return view! { <li class="step">{told}</li> };
     }
     let light = move |on: bool| session.lit.set(on.then_some(Target::Event(event)));
     view! {
@@ -80,7 +80,6 @@ fn item(session: Session, step: Step, chosen: fn(Session)) -> AnyView {
             </button>
         </li>
     }
-    .into_any()
 }
 
 /// Chooses an event wherever the cursor stands, and says it.

@@ -1,9 +1,9 @@
 //! A strip of tabs: one is chosen, arrow keys, Home and End go to the others.
 
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 
 use super::focus_on;
+use crate::ui::*;
 
 /// What a strip of tabs consists of.
 pub struct Tabs {
@@ -19,12 +19,12 @@ pub struct Tabs {
     pub chosen: Signal<usize>,
     pub choose: Callback<usize>,
     /// What a tab says beside its word.
-    pub badge: Callback<usize, AnyView>,
+    pub badge: Callback<usize, View>,
 }
 
 impl Tabs {
     /// The strip.
-    pub fn view(self) -> AnyView {
+    pub fn view(self) -> View {
         let Tabs { label, class, prefix, names, chosen, choose, badge } = self;
         let count = names.len();
         let press = move |event: KeyboardEvent| {
@@ -56,7 +56,6 @@ impl Tabs {
                 {names.into_iter().enumerate().map(tab).collect_view()}
             </div>
         }
-        .into_any()
     }
 }
 

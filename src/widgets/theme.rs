@@ -1,9 +1,8 @@
 //! Light or dark: as the address says, else as the learner chose last, else as the system has it.
 
-use leptos::prelude::*;
-
 use super::Icon;
 use crate::address::Theme;
+use crate::ui::*;
 
 const KEY: &str = "faultline-theme";
 
@@ -36,7 +35,7 @@ pub fn apply(asked: Option<Theme>) -> Themes {
     let kept = kept.and_then(|word| Theme::named(&word)).unwrap_or_default();
     let themes = Themes(RwSignal::new(asked.unwrap_or(kept)));
     provide_context(themes);
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(html) = document().document_element() else {
             return;
         };

@@ -5,7 +5,6 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use gloo_timers::future::TimeoutFuture;
-use leptos::prelude::document;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, HtmlScriptElement, MessageEvent, Worker, WorkerOptions, WorkerType};
@@ -14,6 +13,7 @@ use super::message::{
     ExperimentProgress, LessonReading, LessonText, Question, Request, Response, SearchProgress, Trials, pack,
 };
 use super::work::Work;
+use crate::ui::document;
 
 /// How long the page works itself before it draws its next frame, milliseconds.
 const SLICE: f64 = 8.0;

@@ -1,15 +1,24 @@
+// Minifies scripts and styles.
 // Writes `.br` and `.gz` beside the program, its scripts and its styles, for hosts that serve such files as they are:
 // one that packs while it answers has no time to pack this well. `node xtask/src/pack.mjs dist`.
 import { readFile, readdir, writeFile } from 'node:fs/promises';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, gzip } from 'node:zlib';
 
+const { transform } = createRequire(new URL('../../e2e/', import.meta.url))('esbuild');
 const site = process.argv[2];
 // Only what is named by its content: a packed copy of it can never be out of date.
 const names = (await readdir(site)).filter((name) => /-[0-9a-f]{16}(_bg)?\.(wasm|js|css)$/.test(name));
 await Promise.all(names.map(async (name) => {
-  const content = await readFile(join(site, name));
+  let content = await readFile(join(site, name));
+  const loader = name.split('.').at(-1);
+  // The script that hands lessons out writes its own functions into them, by their names.
+  if (loader !== 'wasm' && !name.startsWith('handout-')) {
+    content = (await transform(content, { loader, minify: true })).code;
+    await writeFile(join(site, name), content);
+  }
   await writeFile(join(site, `${name}.br`), await promisify(brotliCompress)(content));
   await writeFile(join(site, `${name}.gz`), await promisify(gzip)(content, { level: 9 }));
 }));

@@ -35,7 +35,7 @@ fn downloads(dist: &Path) -> Result<usize> {
     let mut pages = Vec::new();
     for lesson in lessons {
         let document = fs::read_to_string(dist.join(lesson))?;
-        let needed = |path: &Path| path.parent() == lesson.parent() || is_loaded(path, &document);
+        let needed = |path: &Path| path == lesson || is_loaded(path, &document);
         let total: usize = sizes.iter().filter(|(path, ..)| needed(path)).map(|(.., packed)| packed).sum();
         pages.push((total, lesson, document));
     }
@@ -45,7 +45,7 @@ fn downloads(dist: &Path) -> Result<usize> {
     println!("{:>9} {:>9}  file (* needed until the heaviest lesson can be played)", "bytes", "gzip");
     let mut program = 0;
     for (path, bytes, packed) in &sizes {
-        let needed = path.parent() == lesson.parent() || is_loaded(path, document);
+        let needed = path == lesson || is_loaded(path, document);
         if needed && path.to_string_lossy().ends_with("_bg.wasm") {
             program = *packed;
         }
@@ -65,11 +65,13 @@ fn downloads(dist: &Path) -> Result<usize> {
 }
 
 /// Pages elsewhere link to it by name; what the program imports or is bound to ask for is in the
-/// document, too, so that it is fetched ahead.
+/// document, too, so that it is fetched ahead. All styles come only when a lesson plays.
 fn is_loaded(relative: &Path, document: &str) -> bool {
     let name = relative.to_string_lossy();
-    relative.starts_with("snippets")
-        || !name.ends_with(".html") && !name.ends_with(".png") && document.contains(&*name)
+    !name.starts_with("style-")
+        && !name.ends_with(".html")
+        && !name.ends_with(".png")
+        && document.contains(&*name)
 }
 
 fn walk(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {

@@ -257,6 +257,13 @@ pub struct Side {
 }
 
 impl Lesson {
+    /// Whether its first run shows a chart, a partition or a crowd, which not every page draws.
+    pub fn begins_with_figures(&self) -> bool {
+        let Some(step) = self.steps.first() else { return false };
+        let parted = step.stage.as_ref().is_some_and(|stage| stage.before.contains("partition"));
+        step.chart.is_some() || parted || self.scenario(&self.settings_at(0)).nodes > 60
+    }
+
     /// The most events that a script brings a run to. A learner watches a few hundred and waits for all of them, but
     /// among a thousand nodes much happens unseen.
     pub const MAX_EVENTS: u32 = 400_000;
@@ -365,13 +372,6 @@ impl Step {
             self.contrast.iter().flat_map(|contrast| [&contrast.failing.trial, &contrast.fixed.trial]);
         let paired = self.matching.iter().flat_map(|matching| &matching.pairs).map(|pair| &pair.run);
         beliefs.filter_map(|option| option.belief.as_ref()).chain(paired).chain(sides)
-    }
-}
-
-impl Question {
-    /// The runs that it tries out.
-    fn trials(&self) -> impl Iterator<Item = &Trial> {
-        self.stage.iter().chain(self.options.iter().filter_map(|option| option.belief.as_ref()))
     }
 }
 

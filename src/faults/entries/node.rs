@@ -61,7 +61,7 @@ fn operations(view: &NodeView, scene: Scene<'_>) -> Vec<Entry> {
     let forms = scene.world.map(|world| world.forms(view.node)).unwrap_or_default();
     let entry = |form: faultline_model::OpForm| {
         let word = form.example.split_whitespace().next().unwrap_or("ask");
-        let mut label: String = word.chars().take(1).flat_map(char::to_uppercase).collect();
+        let mut label: String = word.chars().take(1).map(|first| first.to_ascii_uppercase()).collect();
         label.extend(word.chars().skip(1));
         Entry::ask(&format!("{label}…"), Icon::Pen, Form::Invoke(view.node, vec![form]))
     };

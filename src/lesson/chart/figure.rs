@@ -2,9 +2,9 @@
 
 use faultline_lessons::runner::Phase;
 use faultline_lessons::{Chart, Shows};
-use leptos::prelude::*;
 
 use super::{Line, PARTS, said};
+use crate::ui::*;
 
 /// The drawing's size, and the room below it for what stands at the dial's values.
 const SIZE: (f64, f64) = (360.0, 96.0);
@@ -63,7 +63,7 @@ fn drawn(
     labels: &[String],
     formula: &[f64],
     highest: StoredValue<f64>,
-) -> AnyView {
+) -> View {
     let (width, height) = SIZE;
     let most = lines.iter().flat_map(|line| &line.points).map(|(_, y)| y).chain(&chart.formula);
     let most = most.copied().fold(0.0, f64::max);
@@ -115,5 +115,4 @@ fn drawn(
             {labels.iter().enumerate().map(word).collect_view()}
         </svg>
     }
-    .into_any()
 }

@@ -5,12 +5,11 @@ use std::sync::Arc;
 use faultline_experiments::{Curve, Drawn, Mark, Report, Row};
 use faultline_model::sort_by_key;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::use_element_size;
 
 use super::plot::{HEIGHT, Plot};
 use crate::exchange::{csv_line, download, picture, text_blob};
 use crate::session::Session;
+use crate::ui::*;
 
 /// The hues of arms, in turn; each has its dashes, too, so that no curve is told by its colour alone.
 const HUES: [&str; 7] = ["violet", "rose", "amber", "teal", "sky", "green", "grey"];
@@ -78,15 +77,14 @@ fn layers(report: &Report) -> Vec<&Curve> {
     lines.into_iter().chain(&report.curves).chain(points).collect()
 }
 
-fn drawing(report: &Report, width: f64) -> AnyView {
+fn drawing(report: &Report, width: f64) -> View {
     let plot = Plot::of(report, width);
     let shapes = layers(report).into_iter().map(|curve| {
         view! { <path class=class(curve) data-hue=hue(curve.arm) stroke-dasharray=dashes(curve) d=plot.path(curve)/> }
-            .into_any()
     });
     let (line, end) = plot.margins();
     let text = |class: &'static str, x: f64, y: f64, text: String| {
-        view! { <text class=class x=x y=y>{text}</text> }.into_any()
+        view! { <text class=class x=x y=y>{text}</text> }
     };
     let across = plot.written(&report.x).into_iter().map(|stop| {
         let edge = stop.at + 14.0 > plot.width;
@@ -107,11 +105,10 @@ fn drawing(report: &Report, width: f64) -> AnyView {
             {text("", y.0, y.1, format!("↑ {}", report.y.name))}
         </svg>
     }
-    .into_any()
 }
 
 /// Which curve is which. What the source gives under one name for several arms stands there once.
-fn legend(report: &Report) -> AnyView {
+fn legend(report: &Report) -> View {
     let mut listed: Vec<Curve> = report.curves.clone();
     for curve in &report.references {
         match listed.iter_mut().find(|other| other.name == curve.name) {
@@ -134,16 +131,15 @@ fn legend(report: &Report) -> AnyView {
                 <span>{curve.name.clone()}{mark}</span>
             </li>
         }
-        .into_any()
     };
-    let entries: Vec<AnyView> = listed.iter().map(entry).collect();
+    let entries: Vec<View> = listed.iter().map(entry).collect();
     (!entries.is_empty())
         .then(|| view! { <ul class="experiment-legend" role="list">{entries}</ul> })
-        .into_any()
+        .into_view()
 }
 
 /// Each number of the source beside what was measured.
-fn numbers(found: &Measurements) -> AnyView {
+fn numbers(found: &Measurements) -> View {
     let row = |row: &Row| {
         let text = |value| row.unit.text(value);
         let verdict = found.done.then(|| {
@@ -151,7 +147,7 @@ fn numbers(found: &Measurements) -> AnyView {
                 if row.inside { ("held", "✓ agrees") } else { ("found", "✕ does not agree") };
             let (low, high) = (text(row.range.0), text(row.range.1));
             let range = if low == high { String::new() } else { format!(", {low} to {high}") };
-            view! { <small><span class=class>{sign}</span>{range}</small> }.into_any()
+            view! { <small><span class=class>{sign}</span>{range}</small> }
         });
         let measured = if row.measured.is_nan() { "–".to_owned() } else { text(row.measured) };
         view! {
@@ -161,9 +157,8 @@ fn numbers(found: &Measurements) -> AnyView {
                 <td><b>{row.printed.clone()}</b><small>{format!("{:?} · {}", row.mark, row.place)}</small></td>
             </tr>
         }
-        .into_any()
     };
-    let rows: Vec<AnyView> = found.report.rows.iter().map(row).collect();
+    let rows: Vec<View> = found.report.rows.iter().map(row).collect();
     let mut marks: Vec<Mark> = found.report.rows.iter().map(|row| row.mark).collect();
     sort_by_key(&mut marks, |mark| format!("{mark:?}"));
     marks.dedup();
@@ -175,7 +170,6 @@ fn numbers(found: &Measurements) -> AnyView {
         </table>
         <p class="lesson-quiet">{format!("{}.", marks.join("; "))}</p>
     }
-    .into_any()
 }
 
 fn tools(
@@ -183,7 +177,7 @@ fn tools(
     found: Memo<Option<Measurements>>,
     table: RwSignal<bool>,
     field: NodeRef<Div>,
-) -> AnyView {
+) -> View {
     let save = move |ending: &str, media: &str, text: Result<String, String>| {
         let slug = untrack(|| found.get()).map(|found| found.report.slug.clone()).unwrap_or_default();
         let name = format!("faultline-{slug}.{ending}");
@@ -216,7 +210,6 @@ fn tools(
             <button type="button" class="chip" aria-label="CSV: all points as a file" on:click=csv>"CSV"</button>
         </div>
     }
-    .into_any()
 }
 
 fn csv_of(report: &Report) -> String {
@@ -231,24 +224,22 @@ fn csv_of(report: &Report) -> String {
 }
 
 /// The curves as numbers: of a long one, points at equal distances and the last.
-fn points(report: &Report) -> AnyView {
-    let mut rows: Vec<AnyView> = vec![];
+fn points(report: &Report) -> View {
+    let mut rows: Vec<View> = vec![];
     for curve in report.curves.iter().chain(&report.references) {
         let every = curve.points.len().div_ceil(LISTED).max(1);
         for (x, y) in thinned(&curve.points, every) {
             let (x, y) = (report.x.unit.text(x), report.y.unit.text(y));
-            rows.push(view! { <tr><td>{curve.name.clone()}</td><td>{x}</td><td>{y}</td></tr> }.into_any());
+            rows.push(view! { <tr><td>{curve.name.clone()}</td><td>{x}</td><td>{y}</td></tr> });
         }
     }
     let head = ["curve".to_owned(), report.x.name.to_string(), report.y.name.to_string()];
-    let head: Vec<AnyView> =
-        head.into_iter().map(|name| view! { <th scope="col">{name}</th> }.into_any()).collect();
+    let head: Vec<View> = head.into_iter().map(|name| view! { <th scope="col">{name}</th> }).collect();
     view! {
         <div class="chart-table" role="region" tabindex="0" aria-label=format!("Points: {}", report.title)>
             <table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>
         </div>
     }
-    .into_any()
 }
 
 /// Points at equal distances, counted from the last.

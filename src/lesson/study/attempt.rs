@@ -3,10 +3,10 @@
 use faultline_lessons::runner::{Phase, Runner};
 use faultline_lessons::{Inline, plain};
 use faultline_sim::Timeline;
-use leptos::prelude::*;
 
 use super::super::sight::show_what_is_new;
 use super::Study;
+use crate::ui::*;
 
 /// How many events are taken at most for messages that are not shown.
 const UNSEEN: u32 = 200;

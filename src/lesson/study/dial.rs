@@ -2,7 +2,6 @@
 
 use faultline_lessons::Dial;
 use faultline_lessons::runner::{self, Phase, Runner};
-use leptos::prelude::*;
 
 use super::super::sight::show_what_is_new;
 use super::Study;

@@ -2,7 +2,6 @@
 
 use faultline_model::Time;
 use faultline_sim::{Operation, Timeline};
-use leptos::prelude::*;
 
 use super::Study;
 

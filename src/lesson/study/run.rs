@@ -5,13 +5,13 @@ use faultline_lessons::story::{Showing, Story};
 use faultline_lessons::{Lesson, Note, Scene, Setting};
 use faultline_sim::{Event, Timeline};
 use gloo_timers::callback::Timeout;
-use leptos::prelude::*;
 
 use super::super::card::came_of_it;
 use super::super::followed::{Followed, hear};
 use super::super::sight::show_what_is_new;
 use super::{StagedRun, Study};
 use crate::session::{Flow, Tone};
+use crate::ui::*;
 use crate::widgets::{focus_is_lost, focus_on};
 
 /// How long the outcome of a run is looked at before the next run begins, besides its notes, milliseconds.

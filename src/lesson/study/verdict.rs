@@ -2,7 +2,6 @@
 
 use faultline_lessons::runner::Runner;
 use faultline_lessons::{Block, Prediction, plain};
-use leptos::prelude::*;
 
 use super::Study;
 

@@ -1,8 +1,9 @@
 //! What is being written, as the browser keeps it: for this tab, and the last of all tabs for the next one. So two
 //! tabs do not write over each other.
 
-use leptos::prelude::*;
 use web_sys::Storage;
+
+use crate::ui::*;
 
 const KEY: &str = "faultline.author";
 

@@ -4,9 +4,10 @@
 use js_sys::{Array, Function, Reflect};
 use leptos::ev::KeyboardEvent;
 use leptos::html::{Div, Textarea};
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{HtmlTextAreaElement, ScrollIntoViewOptions, ScrollLogicalPosition};
+
+use crate::ui::*;
 
 /// A handle on the field.
 #[derive(Clone, Copy)]
@@ -149,7 +150,7 @@ fn type_in(text: &str) -> bool {
 #[component]
 pub fn TextField(editor: Editor, typed: Callback<()>) -> impl IntoView {
     // The lines stand behind the first text as soon as both are there.
-    Effect::new(move |_| {
+    effect(move |_| {
         if editor.behind.get().is_some() && editor.field.get().is_some() {
             let first = editor.first.try_update_value(std::mem::take).unwrap_or_default();
             if !first.is_empty() {

@@ -3,9 +3,9 @@
 use std::collections::BTreeSet;
 
 use faultline_lessons::check::{Finding, Gate, Report};
-use leptos::prelude::*;
 
 use super::editor::Editor;
+use crate::ui::*;
 use crate::widgets::words::counted;
 use crate::worker::{self, Fault, LessonReading, LessonText, WorkerTask};
 
@@ -54,14 +54,14 @@ pub fn Findings(
     /// Counts how often the lesson beside the text is to begin anew.
     anew: RwSignal<u32>,
 ) -> impl IntoView {
-    let gates = RwSignal::new_local(Gates::Shut);
-    let task = StoredValue::new_local(None::<WorkerTask>);
+    let gates = RwSignal::new(Gates::Shut);
+    let task = StoredValue::new(None::<WorkerTask>);
     let cancel = move || {
         task.set_value(None);
         gates.set(Gates::Shut);
     };
     // What was found of another text says nothing of this one.
-    Effect::new(move |_| {
+    effect(move |_| {
         if judged.get() == Judged::Reading {
             cancel();
         }
@@ -79,17 +79,17 @@ pub fn Findings(
         };
         task.set_value(Some(worker::read(text, told)));
     };
-    let verdict = move || {
-        match judged.get() {
-        Judged::Reading => view! { <p role="status">"Reading…"</p> }.into_any(),
-        Judged::Stuck(why) => view! { <p class="bad" role="status">{format!("It cannot be played: {why}.")}</p> }.into_any(),
+    let verdict = move || match judged.get() {
+        Judged::Reading => view! { <p role="status">"Reading…"</p> },
+        Judged::Stuck(why) => {
+            view! { <p class="bad" role="status">{format!("It cannot be played: {why}.")}</p> }
+        }
         Judged::Faults(faults) => view! {
             <p class="bad" role="status">{counted(faults.len(), "fault")}</p>
             <ul role="list">
                 {faults.into_iter().map(|fault| place(editor, Some(fault.line), fault.message)).collect_view()}
             </ul>
-        }
-        .into_any(),
+        },
         Judged::Good => match gates.get() {
             Gates::Shut => view! {
                 <p class="good" role="status">"It can be played."</p>
@@ -99,21 +99,17 @@ pub fn Findings(
                 <button type="button" class="btn quiet" on:click=move |_| anew.update(|count| *count += 1) title="Forgets what was answered in it">
                     "Play it from the start"
                 </button>
-            }
-            .into_any(),
+            },
             Gates::Open(done, count) => view! {
                 <label>"Playing every run"<progress max=count.max(1) value=done></progress></label>
                 <button type="button" class="btn" on:click=move |_| cancel()>"Cancel"</button>
-            }
-            .into_any(),
+            },
             Gates::Failed(why) => view! {
                 <p class="bad" role="status">{format!("It could not be checked: {why}.")}</p>
                 <button type="button" class="btn" on:click=check>"Try again"</button>
-            }
-            .into_any(),
-            Gates::Done(report) => told(editor, &report).into_any(),
+            },
+            Gates::Done(report) => told(editor, &report).into_view(),
         },
-    }
     };
     view! { <div class="findings">{verdict}</div> }
 }
@@ -131,7 +127,7 @@ fn place(editor: Editor, line: Option<usize>, message: String) -> impl IntoView 
 }
 
 /// What the gates have found.
-fn told(editor: Editor, report: &Report) -> impl IntoView + use<> {
+fn told(editor: Editor, report: &Report) -> View {
     let failed: BTreeSet<Gate> = report.failures().map(|finding| finding.gate).collect();
     let summary = if failed.is_empty() {
         format!("It passes all {} gates: {} things were looked at.", Gate::ALL.len(), report.findings.len())

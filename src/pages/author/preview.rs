@@ -4,14 +4,15 @@ use faultline_lessons::Lesson;
 use js_sys::{Object, Reflect};
 use leptos::ev;
 use leptos::html::Iframe;
-use leptos::prelude::*;
 use serde::Serialize;
 use wasm_bindgen::JsValue;
+
+use crate::ui::*;
 
 /// The frame; it is sent every lesson that `lesson` becomes.
 #[component]
 pub fn Preview(
-    lesson: RwSignal<Option<Lesson>, LocalStorage>,
+    lesson: RwSignal<Option<Lesson>>,
     /// Counts how often it is to begin anew.
     anew: RwSignal<u32>,
 ) -> impl IntoView {
@@ -19,22 +20,21 @@ pub fn Preview(
     // Counts how often a page in the frame has said that it can be sent one.
     let waiting = RwSignal::new(0_u32);
     let within = move || frame.get_untracked()?.content_window();
-    let listener = window_event_listener(ev::message, move |event: web_sys::MessageEvent| {
+    on_window(ev::message, move |event: web_sys::MessageEvent| {
         let said = Reflect::get(&event.data(), &"faultline".into()).unwrap_or_default();
         let ours = within().is_some_and(|within| event.source().map(JsValue::from) == Some(within.into()));
         if ours && said.as_string().as_deref() == Some("waiting") {
             waiting.update(|count| *count += 1);
         }
     });
-    on_cleanup(move || listener.remove());
-    Effect::new(move |_| {
+    effect(move |_| {
         let packed = lesson.with(|lesson| lesson.as_ref().map(pack));
         if let (Some(packed), Some(within), true) = (packed, within(), waiting.get() > 0) {
             // A page that is just being left needs none.
             let _ = within.post_message(&packed, &window().location().origin().unwrap_or_default());
         }
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(within) = within().filter(|_| anew.get() > 0) {
             let _ = within.location().reload();
         }

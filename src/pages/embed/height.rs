@@ -4,10 +4,10 @@
 //! settles at once, the page around it does not jump from step to step, and no page grows for ever.
 
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::use_element_size;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
+
+use crate::ui::*;
 
 /// Below this width the picture stands above the text; the style sheet knows it, too.
 const NARROW: f64 = 900.0;
@@ -73,12 +73,12 @@ pub fn wanted(shown: Shown, embed: NodeRef<Div>) -> Signal<f64> {
             wanted.set((width, now));
         }
     };
-    Effect::new(move |_| {
+    effect(move |_| {
         size.width.track();
         size.height.track();
         request_animation_frame(measure);
     });
-    Effect::new(move |_| {
+    effect(move |_| {
         if let Some(embed) = embed.get() {
             watch_text(&embed, measure);
         }

@@ -7,10 +7,10 @@ use faultline_lessons::story::Story;
 use faultline_lessons::{Layout, NotePlace, Verb, Words};
 use faultline_sim::{Scenario, Timeline, What};
 use gloo_timers::callback::Timeout;
-use leptos::prelude::*;
 
 use crate::session::{Session, Staging, Touch};
 use crate::stage::Stage;
+use crate::ui::*;
 use crate::widgets::{LazyPane, LiveRegion, PaneFuture, lazy_from};
 use crate::{checks, playback};
 
@@ -43,7 +43,7 @@ fn words() -> Words {
     }
 }
 
-fn running() -> AnyView {
+fn running() -> View {
     let session = Session::provide();
     checks::Evidence::provide(session);
     session.set_details(false);
@@ -59,7 +59,7 @@ fn running() -> AnyView {
     });
     playback::run();
     send(session);
-    Effect::new(move |before: Option<u32>| {
+    effect(move |before: Option<u32>| {
         let now = session.rested.get();
         if before.is_some_and(|before| before != now) {
             untrack(|| say_what_came_of_it(session));
@@ -72,7 +72,7 @@ fn running() -> AnyView {
         }
         now
     });
-    view! { <Stage bar=false/> <LiveRegion/> }.into_any()
+    view! { <Stage bar=false/> <LiveRegion/> }
 }
 
 /// Ana sends her message.

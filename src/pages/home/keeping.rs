@@ -1,12 +1,12 @@
 //! What is kept of a learner, in the learner's own hands: saved as a file, read from one, forgotten.
 
 use faultline_lessons::Progress;
-use leptos::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use crate::exchange::{download, text_blob};
 use crate::progress::{ProgressError, Shelf, of_text, to_text};
+use crate::ui::*;
 use crate::widgets::{FileButton, focus_on};
 
 const FILE_NAME: &str = "faultline-progress.json";

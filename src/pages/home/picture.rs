@@ -2,7 +2,7 @@
 
 use std::f64::consts::TAU;
 
-use leptos::prelude::*;
+use crate::ui::*;
 
 /// One figure of the cast. The shapes are those of the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -194,7 +194,7 @@ fn columns(tiers: &[&[Part]]) -> Drawing {
 }
 
 /// One figure, drawn as on the stage.
-fn figure(part: Part, x: f64, y: f64, r: f64) -> AnyView {
+fn figure(part: Part, x: f64, y: f64, r: f64) -> View {
     let class = match part {
         Part::Server => "cast-server",
         Part::Leader => "cast-leader",
@@ -207,7 +207,6 @@ fn figure(part: Part, x: f64, y: f64, r: f64) -> AnyView {
         Part::Client => {
             let side = r * 1.7;
             view! { <rect class=class x=x - side / 2.0 y=y - side / 2.0 width=side height=side rx="2.5"/> }
-                .into_any()
         }
         Part::Store => {
             let (w, h, e) = (r * 0.95, r * 0.75, r * 0.38);
@@ -221,9 +220,9 @@ fn figure(part: Part, x: f64, y: f64, r: f64) -> AnyView {
                 -2.0 * w,
                 2.0 * w,
             );
-            view! { <path class=class d=path/> }.into_any()
+            view! { <path class=class d=path/> }
         }
-        _ => view! { <circle class=class cx=x cy=y r=r/> }.into_any(),
+        _ => view! { <circle class=class cx=x cy=y r=r/> },
     }
 }
 
@@ -243,9 +242,8 @@ pub fn CastPicture(
     let (x, y) = (ax + (bx - ax) * 0.52, ay + (by - ay) * 0.52);
     let mark = if picture.lost {
         view! { <path class="cast-lost" d=format!("M{:.1} {:.1}l7 7m0-7l-7 7", x - 3.5, y - 3.5)/> }
-            .into_any()
     } else {
-        view! { <circle class="cast-message" cx=x cy=y r="3.4"/> }.into_any()
+        view! { <circle class="cast-message" cx=x cy=y r="3.4"/> }
     };
     let lines = links
         .into_iter()

@@ -3,8 +3,8 @@
 use std::rc::Rc;
 
 use gloo_timers::callback::Timeout;
-use leptos::prelude::*;
 
+use crate::ui::*;
 use crate::worker::{self, LessonReading, LessonText, WorkerTask};
 
 /// How long a lesson may take until everything in it has been read and played once, milliseconds. Those of the course
@@ -16,10 +16,10 @@ type Listener = Rc<dyn Fn(Result<LessonReading, String>)>;
 /// Where one text at a time is read. Another one takes the place of a text that is still being read.
 #[derive(Clone, Copy)]
 pub struct Desk {
-    told: StoredValue<Listener, LocalStorage>,
-    worker: StoredValue<Option<WorkerTask>, LocalStorage>,
+    told: StoredValue<Listener>,
+    worker: StoredValue<Option<WorkerTask>>,
     /// Ends the worker when it fires; there is one while the text is being read.
-    deadline: StoredValue<Option<Timeout>, LocalStorage>,
+    deadline: StoredValue<Option<Timeout>>,
     busy: StoredValue<bool>,
 }
 
@@ -27,9 +27,9 @@ impl Desk {
     /// `told` hears what is said of each text, once.
     pub fn new(told: impl Fn(Result<LessonReading, String>) + 'static) -> Desk {
         Desk {
-            told: StoredValue::new_local(Rc::new(told)),
-            worker: StoredValue::new_local(None),
-            deadline: StoredValue::new_local(None),
+            told: StoredValue::new(Rc::new(told)),
+            worker: StoredValue::new(None),
+            deadline: StoredValue::new(None),
             busy: StoredValue::new(false),
         }
     }

@@ -1,10 +1,11 @@
 //! Fetching a lesson from anywhere, without trusting who sends it.
 
 use js_sys::{Reflect, Uint8Array};
-use leptos::prelude::*;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{AbortSignal, ReadableStreamDefaultReader, RequestCredentials, RequestInit, Response, Url};
+
+use crate::ui::*;
 
 /// The longest text that is read, bytes: the compiler says what is too long for a lesson.
 const MAX_BYTES: usize = 256 * 1024;

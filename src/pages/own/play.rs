@@ -1,10 +1,11 @@
 //! The page that plays a lesson from anywhere: from an address, or from the page on which it is being written.
 
+use std::rc::Rc;
+
 use faultline_catalogue as catalogue;
 use faultline_lessons::Lesson;
 use js_sys::{Object, Reflect};
 use leptos::ev::message;
-use leptos::prelude::*;
 use wasm_bindgen::JsValue;
 
 use super::{Desk, text_at};
@@ -14,6 +15,7 @@ use crate::lesson::{Given, GivenPane};
 use crate::progress::Shelf;
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
+use crate::ui::*;
 use crate::worker::{Fault, LessonReading};
 
 /// The page.
@@ -24,7 +26,7 @@ pub fn OwnLesson(address: Address) -> impl IntoView {
     let session = shell::begin(&address);
     session.set_details(shell::details_were_open());
     api::install(session);
-    let given = Given::new_local(None);
+    let given = Given::new(None);
     // Why there is nothing to be played, in sentences.
     let refused = RwSignal::new(vec![]);
     let from = address.lesson.clone();
@@ -53,15 +55,15 @@ pub fn OwnLesson(address: Address) -> impl IntoView {
     move || {
         let (why, from) = (refused.get(), from.clone());
         if !why.is_empty() {
-            return refusal(why, from).into_any();
+            return refusal(why, from).into_view();
         }
-        let left = ViewFn::from(move || {
+        let left = Rc::new(move || {
             view! {
                 <GivenPane given step/>
                 {from.clone().map(origin)}
             }
         });
-        view! { <Player heading first=Pane::Lesson left lesson=true/> }.into_any()
+        view! { <Player heading first=Pane::Lesson left lesson=true/> }
     }
 }
 
@@ -114,7 +116,7 @@ fn is_framed() -> bool {
 /// Takes the lessons that the page around this one sends, if that is this site's own. It has had them read.
 fn wait_for_author(given: Given) {
     let Ok(Some(parent)) = window().parent() else { return };
-    let listener = window_event_listener(message, move |event: web_sys::MessageEvent| {
+    on_window(message, move |event: web_sys::MessageEvent| {
         let lesson = Reflect::get(&event.data(), &"lesson".into()).unwrap_or_default();
         if event.origin() != window().location().origin().unwrap_or_default() || !lesson.is_object() {
             return;
@@ -123,7 +125,6 @@ fn wait_for_author(given: Given) {
             given.set(Some(lesson));
         }
     });
-    on_cleanup(move || listener.remove());
     // What leads elsewhere must not take the place of the lesson beside its text.
     if let Ok(Some(base)) = document().query_selector("base") {
         let _ = base.set_attribute("target", "_blank");

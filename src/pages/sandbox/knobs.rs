@@ -3,10 +3,10 @@
 use faultline_catalogue::{KnobInfo, ProtocolInfo};
 use faultline_model::{Kind, KnobKind};
 use faultline_sim::Scenario;
-use leptos::prelude::*;
 
 use super::arrange;
 use crate::session::{Session, Trouble, use_session};
+use crate::ui::*;
 use crate::widgets::Icon;
 
 /// The left pane: what the protocol is, its seed, its size, its knobs.
@@ -112,9 +112,9 @@ fn KnobField(knob: KnobInfo) -> impl IntoView {
         move || now.with(|now| *now != default)
     };
     let field = match knob.knob.kind {
-        KnobKind::Flag | KnobKind::Rule { .. } => switch(name, now, change).into_any(),
-        KnobKind::Choice { options } => choice(name, options, now, change).into_any(),
-        kind => text_field(name, kind, now, error, change).into_any(),
+        KnobKind::Flag | KnobKind::Rule { .. } => switch(name, now, change).into_view(),
+        KnobKind::Choice { options } => choice(name, options, now, change).into_view(),
+        kind => text_field(name, kind, now, error, change).into_view(),
     };
     view! {
         <div class="knob" class:changed=changed>

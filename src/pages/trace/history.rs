@@ -6,11 +6,11 @@ use faultline_check::isolation::{Objects, Transactions};
 use faultline_check::least::least;
 use faultline_check::linear::{Check, Disorder, Order, OrderVerdict};
 use faultline_check::spec::Word;
-use leptos::prelude::*;
 
 use super::Desk;
 use super::intervals::Intervals;
 use crate::history::in_order;
+use crate::ui::*;
 
 /// How many possibilities are looked at before the page gets its turn.
 const PORTION: u32 = 20_000;
@@ -192,13 +192,13 @@ fn with_names(history: History) -> Option<History> {
     Some(History::new(operations).ok()?.starting_with(history.initial().cloned()))
 }
 
-fn folded(summary: &'static str, lines: &[String]) -> impl IntoView + use<> {
+fn folded(summary: &'static str, lines: &[String]) -> Option<View> {
     let items = lines.iter().map(|line| view! { <li>{line.clone()}</li> }).collect_view();
     (!lines.is_empty()).then(|| view! { <details><summary>{summary}</summary><ol>{items}</ol></details> })
 }
 
 /// What the judge says, and the operations as intervals.
-pub fn view(desk: Desk, judged: &Judged) -> AnyView {
+pub fn view(desk: Desk, judged: &Judged) -> View {
     let Judged { holds, verdict, why, shows, intervals, order, by_hand } = judged;
     let (class, sign) = match holds {
         Some(true) => ("verdict holds", "✓"),
@@ -211,8 +211,8 @@ pub fn view(desk: Desk, judged: &Judged) -> AnyView {
             <h2 class=class><span class="sign" aria-hidden="true">{sign}</span>" "{verdict.clone()}</h2>
             // What stands between backticks is an operation.
             <p>{why.split('`').enumerate().map(|(place, part)| match place % 2 {
-                1 => view! { <code>{part.to_owned()}</code> }.into_any(),
-                _ => part.to_owned().into_any(),
+                1 => view! { <code>{part.to_owned()}</code> },
+                _ => part.to_owned().into_view(),
             }).collect_view()}</p>
             <ul class="places">{shows}</ul>
             {folded("The order that explains every answer", order)}
@@ -226,5 +226,4 @@ pub fn view(desk: Desk, judged: &Judged) -> AnyView {
             </section>
         })}
     }
-    .into_any()
 }

@@ -3,7 +3,8 @@
 use faultline_check::by_hand::deed;
 use faultline_check::history::{History, Outcome};
 use leptos::html::Div;
-use leptos::prelude::*;
+
+use crate::ui::*;
 
 /// How many operations are drawn at most.
 const MOST: usize = 200;
@@ -61,12 +62,14 @@ impl Intervals {
     }
 
     /// With what is to blame in sight; nothing where there are no operations.
-    pub fn view(&self) -> Option<AnyView> {
+    pub fn view(&self) -> Option<View> {
         let bars = || self.rows.iter().flat_map(|(_, bars)| bars);
         let width = bars().map(|bar| bar.until).max()?;
         let blamed = bars().find(|bar| bar.kind == "blamed").map_or(0, |bar| bar.until * EVENT);
         let pane = NodeRef::<Div>::new();
-        pane.on_load(move |pane| pane.set_scroll_left(blamed as i32 - pane.client_width() * 2 / 3));
+        effect(move |_| {
+            pane.get().map(|pane| pane.set_scroll_left(blamed as i32 - pane.client_width() * 2 / 3))
+        });
         let pixels = |events: u32| format!("{}px", events * EVENT);
         let bar = |Bar { from, until, says, title, kind }| {
             view! { <li class=kind title=title style:left=pixels(from) style:width=pixels(until - from)><span>{says}</span></li> }
@@ -83,6 +86,6 @@ impl Intervals {
                 </div>
             </section>
         };
-        Some(section.into_any())
+        Some(section.into_view())
     }
 }

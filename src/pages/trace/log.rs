@@ -5,20 +5,19 @@ use std::ops::Range;
 use faultline_sim::Timeline;
 use faultline_trace::USUAL;
 use leptos::html::Div;
-use leptos::prelude::*;
-use leptos_use_element_size::{UseElementSizeReturn, use_element_size};
 
 use super::Desk;
 use crate::inspector::visible;
 use crate::session::{Session, Target};
 use crate::spacetime::Diagram;
+use crate::ui::*;
 use crate::widgets::words::counted;
 
 /// The height of a line, as `style/trace.css` has it.
 const ROW_PX: f64 = 28.0;
 
 /// The log that the session has.
-pub fn view(desk: Desk, told: String) -> AnyView {
+pub fn view(desk: Desk, told: String) -> View {
     let session = desk.session;
     let sought = RwSignal::new(String::new());
     let found = Memo::new(move |_| {
@@ -52,7 +51,6 @@ pub fn view(desk: Desk, told: String) -> AnyView {
             {list(session, found)}
         </div>
     }
-    .into_any()
 }
 
 /// The events whose line says so.
@@ -70,15 +68,15 @@ fn choose(session: Session, event: u32) {
 }
 
 /// The lines that were found; only the visible ones are in the document.
-fn list(session: Session, found: Memo<Vec<u32>>) -> AnyView {
+fn list(session: Session, found: Memo<Vec<u32>>) -> View {
     let frame = NodeRef::<Div>::new();
-    let UseElementSizeReturn { height, .. } = use_element_size(frame);
+    let ElementSize { height, .. } = use_element_size(frame);
     let top = RwSignal::new(0.0);
     let count = Memo::new(move |_| found.with(Vec::len));
     let rows = Memo::new(move |_| visible(count.get(), ROW_PX, top.get(), height.get()));
     let scrolled = move |_| top.set(frame.get_untracked().map_or(0.0, |frame| f64::from(frame.scroll_top())));
     // What is chosen in the diagram is in sight here.
-    Effect::new(move |_| {
+    effect(move |_| {
         let place = found.with(|found| found.binary_search(&session.cursor()).ok());
         if let (Some(frame), Some(place)) = (frame.get(), place) {
             let (at, now, high) =
@@ -99,10 +97,9 @@ fn list(session: Session, found: Memo<Vec<u32>>) -> AnyView {
             </ol>
         </div>
     }
-    .into_any()
 }
 
-fn item(session: Session, row: usize, event: u32) -> AnyView {
+fn item(session: Session, row: usize, event: u32) -> View {
     let told = untrack(|| session.narrate(event)).unwrap_or_default();
     let (host, text) = told.text.split_once(": ").unwrap_or(("", &told.text));
     let (host, text) = (host.to_owned(), text.to_owned());
@@ -121,11 +118,10 @@ fn item(session: Session, row: usize, event: u32) -> AnyView {
             </button>
         </li>
     }
-    .into_any()
 }
 
 /// How the lines are read, which can be changed.
-pub fn lines(desk: Desk, open: bool) -> AnyView {
+pub fn lines(desk: Desk, open: bool) -> View {
     let now = desk.expression.get_untracked();
     let known = USUAL.iter().position(|(_, expression)| *expression == now);
     let option = |(index, (name, _)): (usize, &(&'static str, &'static str))| {
@@ -150,5 +146,4 @@ pub fn lines(desk: Desk, open: bool) -> AnyView {
             </label>
         </details>
     }
-    .into_any()
 }

@@ -4,7 +4,6 @@ use std::rc::Rc;
 
 use faultline_trace::{Expression, Reading, USUAL, looks_like_spans, run, spans, usual};
 use js_sys::Uint8Array;
-use leptos::prelude::*;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File};
 

@@ -3,9 +3,8 @@
 use std::rc::Rc;
 
 use faultline_trace::{Span, Trace};
-use leptos::attr::custom::custom_attribute;
-use leptos::prelude::*;
 
+use crate::ui::*;
 use crate::widgets::words::{counted, length};
 
 /// At most this many spans are drawn.
@@ -14,7 +13,7 @@ const MAX_SPANS: usize = 1_000;
 const HUES: [&str; 6] = ["teal", "amber", "violet", "sky", "rose", "green"];
 
 /// The traces of a file, one at a time.
-pub fn view(traces: &Rc<Vec<Trace>>) -> AnyView {
+pub fn view(traces: &Rc<Vec<Trace>>) -> View {
     let chosen = RwSignal::new(0usize);
     let option = |(index, trace): (usize, &Trace)| {
         let name = trace.spans.first().map_or("", |span| span.name.as_str());
@@ -25,7 +24,7 @@ pub fn view(traces: &Rc<Vec<Trace>>) -> AnyView {
     let options = traces.iter().take(MAX_SPANS).enumerate().map(option).collect_view();
     let traces = traces.clone();
     let told = counted(traces.len(), "trace");
-    let traces = StoredValue::new_local(traces);
+    let traces = StoredValue::new(traces);
     view! {
         <div class="brought-bar">
             <select class="select" aria-label="Trace" on:change=move |event| chosen.set(event_target_value(&event).parse().unwrap_or(0))>
@@ -35,10 +34,9 @@ pub fn view(traces: &Rc<Vec<Trace>>) -> AnyView {
         </div>
         {move || traces.with_value(|traces| traces.get(chosen.get()).map(waterfall))}
     }
-    .into_any()
 }
 
-fn waterfall(trace: &Trace) -> AnyView {
+fn waterfall(trace: &Trace) -> View {
     let mut services: Vec<&str> = vec![];
     for span in &trace.spans {
         if !services.contains(&span.service.as_str()) {
@@ -56,10 +54,9 @@ fn waterfall(trace: &Trace) -> AnyView {
         <ul class="spans" role="tree" aria-label="Spans" tabindex="0">{items}</ul>
         {(more > 0).then(|| view! { <p class="brought-more">{format!("{} more are not drawn.", counted(more, "span"))}</p> })}
     }
-    .into_any()
 }
 
-fn item(span: &Span, whole: u64, hue: &'static str) -> AnyView {
+fn item(span: &Span, whole: u64, hue: &'static str) -> View {
     let Span { service, name, start, length: took, depth, failed } = span;
     let share = |time: u64| format!("{:.3}%", time as f64 * 100.0 / whole.max(1) as f64);
     let took_words = length(took / 1_000);
@@ -68,7 +65,7 @@ fn item(span: &Span, whole: u64, hue: &'static str) -> AnyView {
     view! {
         <li
             role="treeitem"
-            {..custom_attribute("aria-level", (depth + 1).to_string())}
+            aria-level=depth + 1
             class="span" class:lost=*failed data-hue=hue aria-label=told.clone() title=told
         >
             <span class="span-title" style:padding-left=format!("{}px", depth.min(&12) * 12)>{name.clone()}</span>
@@ -77,5 +74,4 @@ fn item(span: &Span, whole: u64, hue: &'static str) -> AnyView {
             <span class="span-end" aria-hidden="true">{service.clone()}{failed.then_some(", failed")}</span>
         </li>
     }
-    .into_any()
 }

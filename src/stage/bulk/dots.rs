@@ -3,7 +3,6 @@
 
 use faultline_model::NodeId;
 use leptos::ev::KeyboardEvent;
-use leptos::prelude::*;
 use leptos::svg::G;
 use wasm_bindgen::JsCast;
 
@@ -13,6 +12,7 @@ use super::super::node::{is_lit, nudge};
 use super::super::{StageContext, words};
 use crate::faults::target_of;
 use crate::session::Target;
+use crate::ui::*;
 
 /// How long names may be out of date while time runs, milliseconds.
 const RENAMED: f64 = 600.0;
@@ -74,7 +74,7 @@ fn node_of(event: &web_sys::Event) -> Option<NodeId> {
 
 /// The buttons follow the layout, and Tab finds one of them.
 fn keep_places(stage: StageContext, group: NodeRef<G>) {
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(dots) = group.get().map(|group| group.children()) else { return };
         stage.players.track();
         stage.geometry.with(|geometry| {
@@ -87,7 +87,7 @@ fn keep_places(stage: StageContext, group: NodeRef<G>) {
             }
         });
     });
-    Effect::new(move |before: Option<u32>| {
+    effect(move |before: Option<u32>| {
         let dots = group.get().map(|group| group.children());
         stage.players.track();
         let now = match stage.stop.get() {
@@ -106,7 +106,7 @@ fn keep_places(stage: StageContext, group: NodeRef<G>) {
 fn keep_names(stage: StageContext, group: NodeRef<G>) {
     let session = stage.session;
     let known = StoredValue::new((f64::NEG_INFINITY, Vec::<String>::new()));
-    Effect::new(move |_| {
+    effect(move |_| {
         let Some(dots) = group.get().map(|group| group.children()) else { return };
         stage.players.track();
         let playing = session.playing.get();

@@ -1,9 +1,9 @@
 //! The colours of the style sheet, for a canvas: tokens.css stays the only place that names one.
 
+use crate::ui::*;
 use crate::widgets::{epoch_word, hue_word};
 use faultline_model::{Hue, Tint};
 use leptos::html::Div;
-use leptos::prelude::*;
 
 const HUES: [Hue; 8] =
     [Hue::Sky, Hue::Amber, Hue::Rose, Hue::Violet, Hue::Teal, Hue::Green, Hue::Red, Hue::Grey];

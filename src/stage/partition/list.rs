@@ -2,11 +2,11 @@
 
 use faultline_model::NodeId;
 use faultline_sim::Action;
-use leptos::prelude::*;
 
 use super::super::use_stage;
 use super::{Standing, standing};
 use crate::session::{Session, Tone, use_session};
+use crate::ui::*;
 
 /// With more nodes than this the groups are written as a line instead of chosen one by one.
 const CHOOSERS: usize = 24;
@@ -29,7 +29,7 @@ pub fn PartitionTool() -> impl IntoView {
         <span class="dimmed whole">
             {if many { "Draw a line across the stage, or write the groups:" } else { "Draw a line across the stage, or choose a group for each:" }}
         </span>
-        {if many { view! { <Line session/> }.into_any() } else { view! { <Choosers session/> }.into_any() }}
+        {if many { view! { <Line session/> } } else { view! { <Choosers session/> } }}
         <Show when=move || split.get()>
             <button class="btn" on:click=move |_| session.attempt(Action::HealAll)>"Heal all"</button>
         </Show>
@@ -57,7 +57,7 @@ fn Choosers(session: Session) -> impl IntoView {
     let rows = RwSignal::new(untrack(|| rows(session)));
     // A partition that comes about otherwise is what the choosers say from then on.
     let standing = use_stage().standing;
-    Effect::new(move |known: Option<Option<Standing>>| {
+    effect(move |known: Option<Option<Standing>>| {
         let now = standing.get();
         if known.is_some_and(|known| known != now) {
             rows.set(untrack(|| self::rows(session)));
@@ -89,7 +89,8 @@ fn Choosers(session: Session) -> impl IntoView {
         <div class="groups" role="group" aria-label="Groups">
             {rows.get_untracked().into_iter().enumerate().map(|(index, row)| chooser(index, row)).collect_view()}
         </div>
-        <Show when=move || { groups().len() > 1 } fallback=|| view! { <span class="dimmed">"choose two groups or more"</span> }>
+        <Show when=move || { groups().len() < 2 }><span class="dimmed">"choose two groups or more"</span></Show>
+        <Show when=move || { groups().len() > 1 }>
             <button class="btn p" on:click=move |_| session.attempt(Action::Partition(groups()))>"Split"</button>
         </Show>
     }

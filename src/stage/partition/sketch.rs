@@ -1,10 +1,9 @@
 //! The line while it is drawn, and whom it parts.
 
-use leptos::prelude::*;
-
 use super::super::StageContext;
 use super::super::geometry::{Geometry, Point};
 use super::groups::text;
+use crate::ui::*;
 
 /// At most this many names of a group are written.
 const NAMED: usize = 6;

@@ -23,10 +23,11 @@ pub fn move_inline_script(html: &str, dist: &Path, first: &str, more: &str) -> R
     Ok(format!("{before}<script type=\"module\" src=\"{name}\">{CLOSE}{after}"))
 }
 
-/// Joins `style/*.css` into `style-<hash>.css` and returns its name: the tokens first, then by
+/// Joins the `wanted` of `style/*.css` into `<stem>-<hash>.css` and returns its name: the tokens first, then by
 /// file name. Addresses in it are relative to the site's top, such as `url("assets/a.woff2")`.
-pub fn join_styles(folder: &Path, dist: &Path) -> Result<String> {
+pub fn join_styles(folder: &Path, dist: &Path, stem: &str, wanted: impl Fn(&str) -> bool) -> Result<String> {
     let mut files = files(folder, "css")?;
+    files.retain(|path| wanted(&path.file_stem().unwrap_or_default().to_string_lossy()));
     files.sort_by_key(|path| !path.ends_with("tokens.css"));
     let mut all = String::new();
     for path in files {
@@ -36,19 +37,12 @@ pub fn join_styles(folder: &Path, dist: &Path) -> Result<String> {
             "{}: every file in style/ is in the page already, without @import",
             path.display()
         );
-        all.push_str(&without_comments(&css));
+        all.push_str(&css);
         all.push('\n');
     }
-    let name = hashed("style", "css", &all);
+    let name = hashed(stem, "css", &all);
     fs::write(dist.join(&name), all)?;
     Ok(name)
-}
-
-/// The first paint waits for the styles.
-fn without_comments(css: &str) -> String {
-    let mut parts = css.split("/*");
-    let first = parts.next().into_iter();
-    first.chain(parts.map(|part| part.split_once("*/").map_or("", |(_, rest)| rest))).collect()
 }
 
 /// The folder's files of that kind, by name.
@@ -84,11 +78,6 @@ pub fn hash(content: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
-
-    #[test]
-    fn comments_go_and_rules_stay() {
-        assert_eq!(without_comments("/* style/*.css */a{}/* b */c{}"), "a{}c{}");
-    }
 
     #[test]
     fn the_inline_script_becomes_a_file() {

@@ -9,8 +9,8 @@ use super::Page;
 /// The picture that a link to the site shows elsewhere.
 const PREVIEW: &str = "assets/preview.png";
 
-/// The template with this page's head and prose; the chunks of the program in `ahead` are fetched while
-/// the program itself is.
+/// The template with this page's head and prose; the chunks of the program in `ahead` are fetched before
+/// the program asks for them.
 pub fn fill(
     template: &str,
     page: &Page,
@@ -19,9 +19,11 @@ pub fn fill(
     site: Option<&str>,
 ) -> Result<String> {
     let mut head = head(page, style, site);
+    // src/first.rs says why a lesson asks for them later.
+    let when = if page.path.starts_with("lesson/") { "data-later" } else { "rel" };
     for file in ahead {
         head.push_str(&format!(
-            "<link rel=\"preload\" href=\"{file}\" crossorigin=\"anonymous\" as=\"fetch\" \
+            "<link {when}=\"preload\" href=\"{file}\" crossorigin=\"anonymous\" as=\"fetch\" \
              type=\"application/wasm\">\n"
         ));
     }
@@ -39,6 +41,12 @@ pub fn fill(
     let html = swap(&html, "<base href=\"./\"", &format!("<base href=\"{}\"", page.to_top()))?;
     let html = if page.reads_elsewhere() { open_policy(&html)? } else { html };
     if page.id().starts_with("embed:") { within_others(&html) } else { Ok(html) }
+}
+
+/// The same page with these styles, until its program asks for those that it had.
+pub fn beginning_with(html: &str, style: &str) -> Result<String> {
+    let link = "<link rel=\"stylesheet\"";
+    swap(html, link, &format!("{link} href=\"{style}\">\n<link data-later=\"stylesheet\""))
 }
 
 /// A page that stands in other people's pages: its links lead out of the frame, the frame may become as high as the
@@ -171,11 +179,9 @@ mod tests {
         assert!(html.contains("content=\"1 &lt; 2\""));
         assert!(html.contains("<main id=\"prose\">\n<h1>Votes</h1>\n</main>"));
         assert!(html.contains("og:image\" content=\"../../assets/preview.png\""));
-        assert!(
-            html.contains(
-                "<link rel=\"preload\" href=\"raft-1.wasm\" crossorigin=\"anonymous\" as=\"fetch\""
-            )
-        );
+        assert!(html.contains(
+            "<link data-later=\"preload\" href=\"raft-1.wasm\" crossorigin=\"anonymous\" as=\"fetch\""
+        ));
         assert!(!html.contains("<!--") && !html.contains("<title>x"));
     }
 

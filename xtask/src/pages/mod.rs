@@ -21,10 +21,14 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use faultline_lessons::Lesson;
 use xtask::SITE_VARIABLE;
 
 use self::split::Chunks;
 use crate::shell::root;
+
+/// The styles with which a lesson begins. All of them follow when it plays.
+const QUIET: &[&str] = &["tokens", "lesson", "order", "shell", "stage", "transport", "widgets"];
 
 /// One document of the site.
 pub struct Page {
@@ -62,14 +66,26 @@ impl Page {
         ["author", "play"].contains(&&*self.id())
     }
 
-    /// The files that its program is bound to ask for, beside the main one: those of the chunk of its kind
-    /// of page, if that is one, and of its protocol.
+    /// The lesson that it plays.
+    fn lesson(&self) -> Option<Lesson> {
+        serde_json::from_slice(&self.files.iter().find(|(name, _)| name == "lesson.json")?.1).ok()
+    }
+
+    /// The files that its program is bound to ask for before it can play, beside the main one.
     fn ahead(&self, chunks: &Chunks) -> BTreeSet<String> {
-        let id = self.id();
+        let (id, lesson) = (self.id(), self.lesson());
         let kind = id.split(':').next().unwrap_or_default();
-        let protocol = self.protocol.as_ref().map(|slug| slug.replace('-', "_"));
-        let names = [Some(kind), protocol.as_deref(), (kind == "sandbox").then_some("panes")];
-        names.into_iter().flatten().filter_map(|name| chunks.get(name)).flatten().cloned().collect()
+        let mut names = vec![kind];
+        names.extend(self.protocol.as_deref());
+        if kind == "sandbox" {
+            names.extend(["panes", "extras", "figures"]);
+        }
+        if let Some(lesson) = &lesson {
+            names.extend(lesson.protocols_of_steps());
+            names.extend(lesson.begins_with_figures().then_some("figures"));
+            names.extend(lesson.steps.first().filter(|step| step.order.is_some()).map(|_| "order"));
+        }
+        names.into_iter().filter_map(|name| chunks.get(&name.replace('-', "_"))).flatten().cloned().collect()
     }
 
     /// The way from this page to the site's top.
@@ -101,7 +117,8 @@ pub fn run() -> Result<()> {
 fn generate(dist: &Path, pages: &[Page], chunks: &Chunks, site: Option<&str>) -> Result<usize> {
     let index = dist.join("index.html");
     let built = fs::read_to_string(&index).with_context(|| format!("no {}", index.display()))?;
-    let style = assets::join_styles(&root().join("style"), dist)?;
+    let style = assets::join_styles(&root().join("style"), dist, "style", |_| true)?;
+    let quiet = assets::join_styles(&root().join("style"), dist, "quiet", |name| QUIET.contains(&name))?;
     let free_play = pages.iter().filter(|page| page.path.starts_with("sandbox/"));
     let protocols: Vec<&str> = free_play.filter_map(|page| page.protocol.as_deref()).collect();
     assets::name_script(&root().join("scripts/first.js"), dist)?;
@@ -113,7 +130,10 @@ fn generate(dist: &Path, pages: &[Page], chunks: &Chunks, site: Option<&str>) ->
     let template = assets::move_inline_script(&built, dist, &translated, &more)?;
     let mut edition = String::new();
     for page in pages {
-        let document = document::fill(&template, page, &style, &page.ahead(chunks), site)?;
+        let mut document = document::fill(&template, page, &style, &page.ahead(chunks), site)?;
+        if page.path.starts_with("lesson/") {
+            document = document::beginning_with(&document, &quiet)?;
+        }
         write(dist, page, &document)?;
         edition.push_str(&assets::hash(document.as_bytes()));
         page.files.iter().for_each(|(_, content)| edition.push_str(&assets::hash(content)));

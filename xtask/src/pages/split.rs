@@ -2,9 +2,10 @@
 //!
 //! Trunk builds the program in one piece, with what the linker knows of it. Here it is cut at every
 //! `chunk!` (crates/chunk): what only that chunk reaches goes into a file of its own, what several
-//! reach into a file that they share, and the rest stays. Then each piece goes through wasm-bindgen
+//! reach into a file that they share or into each of theirs, and the rest stays. Then each piece goes through wasm-bindgen
 //! (only the main one needs it), wasm-opt and the ordering of its functions, as Trunk would do with one.
 
+mod glue;
 mod link;
 mod module;
 
@@ -25,9 +26,9 @@ use crate::shell::{self, find, program as command, target_dir};
 const NAME: &str = "faultline-app";
 /// The main piece, as wasm-bindgen names it.
 const MAIN: &str = "faultline-app_bg.wasm";
-/// What chunks share goes into a file of its own if it is at least so large, bytes of code; else into
-/// the main piece: a file costs a request, and packs worse.
-const WORTH_A_FILE: usize = 4_096;
+/// What chunks share is a file of its own if it is at least so large, bytes of code; else each of them has a copy:
+/// a file costs a request, and packs worse.
+const WORTH_A_FILE: usize = 24_000;
 
 /// The files that each chunk takes, by the chunk's name.
 pub type Chunks = BTreeMap<String, Vec<String>>;
@@ -47,6 +48,9 @@ pub fn program(dist: &Path) -> Result<Chunks> {
     let flags = ["--target=web", "--no-typescript", "--keep-lld-exports"];
     let out = [format!("--out-name={NAME}"), format!("--out-dir={}", folder.display())];
     shell::run(command(bindgen).args(flags).args(out).arg(folder.join(format!("{NAME}.wasm"))))?;
+    let (main, script) = (folder.join(MAIN), folder.join(format!("{NAME}.js")));
+    let trimmed = glue::trim(&fs::read(&main)?, &fs::read_to_string(&script)?)?;
+    fs::write(main, trimmed.0).and(fs::write(script, trimmed.1))?;
     let files: BTreeSet<&str> = chunks.values().flatten().map(String::as_str).collect();
     // The main piece takes as long as most of the others together.
     let pieces: Mutex<Vec<&str>> = Mutex::new(files.iter().copied().chain([MAIN]).collect());
@@ -60,32 +64,58 @@ pub fn program(dist: &Path) -> Result<Chunks> {
     install(&folder, dist, &chunks, &files)
 }
 
-/// Cuts. What is shared and small stays in the main piece: a second cut is told so by its exports.
+/// Cuts. What most chunks share, the engine above all, stays in the main piece: a second cut is told so by its exports.
 fn cut(wasm: &[u8], folder: &Path) -> Result<Chunks> {
     let first = cut_once(wasm, folder)?;
     let mut kept = BTreeSet::new();
-    for file in shared(&first) {
-        let functions = module::functions(&fs::read(folder.join(&file))?)?;
-        if functions.iter().map(|(_, bytes)| bytes).sum::<usize>() < WORTH_A_FILE {
+    for (file, users) in users(&first) {
+        if 2 * users > first.len() {
+            let functions = module::functions(&fs::read(folder.join(&file))?)?;
             kept.extend(functions.into_iter().map(|(name, _)| name));
         }
         fs::remove_file(folder.join(file))?;
     }
     let mut chunks = cut_once(&module::exporting(wasm, &kept)?, folder)?;
-    // Constants without code go along.
-    let mut constants = Vec::new();
-    for file in shared(&chunks) {
+    let main = folder.join(format!("{NAME}.wasm"));
+    fs::write(&main, module::without_exports(&fs::read(&main)?, module::KEPT)?)?;
+    let mut apart = BTreeSet::new();
+    for (file, _) in users(&chunks).into_iter().filter(|(_, users)| *users > 1) {
         let piece = fs::read(folder.join(&file))?;
-        if module::functions(&piece)?.is_empty() {
-            constants.extend(module::constants(&piece)?);
-            fs::remove_file(folder.join(&file))?;
-            chunks.values_mut().for_each(|files| files.retain(|other| *other != file));
+        let code: usize = module::functions(&piece)?.iter().map(|(_, bytes)| bytes).sum();
+        // A second copy would set variables back to how they began.
+        if code >= WORTH_A_FILE || module::has_variables(&piece)? {
+            merge(folder, std::slice::from_ref(&file), &file)?;
+            apart.insert(file);
         }
     }
-    let main = folder.join(format!("{NAME}.wasm"));
-    let content = module::with_constants(&fs::read(&main)?, &constants)?;
-    fs::write(main, content)?;
+    for (chunk, files) in &mut chunks {
+        let parts: Vec<String> = files.extract_if(.., |file| !apart.contains(file)).collect();
+        let own = format!("split_{chunk}.wasm");
+        merge(folder, &parts, &own)?;
+        files.push(own);
+    }
     Ok(chunks)
+}
+
+/// Makes one file of several. Each imports the memory and the table by itself, so they are joined to a module that
+/// does it once.
+fn merge(folder: &Path, parts: &[String], merged: &str) -> Result<()> {
+    let contents = parts.iter().map(|part| fs::read(folder.join(part))).collect::<Result<Vec<_>, _>>()?;
+    for (part, content) in parts.iter().zip(&contents) {
+        fs::write(folder.join(part), module::naming_functions_only(content)?)?;
+    }
+    fs::write(folder.join("imports.wasm"), module::forwarding(&contents, link::MAIN)?)?;
+    let mut merge = command(find("wasm-merge").context("run `cargo xtask setup` first")?);
+    merge.current_dir(folder).args(order::FEATURES).args([
+        "--enable-multimemory",
+        "--debuginfo",
+        "-o",
+        merged,
+    ]);
+    merge.args(["imports.wasm", "__wasm_split"]).args(parts.iter().flat_map(|part| [part, part]));
+    let done = merge.output()?;
+    ensure!(done.status.success(), "merging {merged}: {}", String::from_utf8_lossy(&done.stderr));
+    Ok(())
 }
 
 fn cut_once(wasm: &[u8], folder: &Path) -> Result<Chunks> {
@@ -99,18 +129,23 @@ fn cut_once(wasm: &[u8], folder: &Path) -> Result<Chunks> {
     Ok(split.prefetch_map.into_iter().map(|(chunk, stems)| (chunk, files(stems))).collect())
 }
 
-/// The files of more than one chunk.
-fn shared(chunks: &Chunks) -> BTreeSet<String> {
-    let mut seen = BTreeSet::new();
-    let again = |file: &&String| !seen.insert((*file).clone());
-    chunks.values().flatten().filter(again).cloned().collect()
+/// How many chunks take each file.
+fn users(chunks: &Chunks) -> BTreeMap<String, usize> {
+    let mut users = BTreeMap::new();
+    chunks.values().flatten().for_each(|file| *users.entry(file.clone()).or_default() += 1);
+    users
 }
 
 /// Makes one piece small. The large one keeps its names, from which `cargo xtask size` counts.
 fn shrink(large: &Path, small: &Path) -> Result<()> {
     let wasm_opt = find("wasm-opt").context("run `cargo xtask setup` first")?;
     let mut command = command(wasm_opt);
-    command.args(order::FEATURES).args(["-Oz", "--strip-debug", "-o"]).arg(small).arg(large);
+    // The lowest kilobyte is the far end of the stack.
+    command
+        .args(order::FEATURES)
+        .args(["-Oz", "--low-memory-unused", "--strip-debug", "--strip-producers", "-o"])
+        .arg(small)
+        .arg(large);
     shell::run(&mut command)?;
     order::functions(small)
 }
@@ -182,7 +217,7 @@ mod tests {
             ("b".to_owned(), files(&["chunk_1.wasm", "chunk_2.wasm", "split_b.wasm"])),
             ("c".to_owned(), files(&["chunk_2.wasm", "chunk_1.wasm"])),
         ]);
-        assert_eq!(shared(&chunks).into_iter().collect::<Vec<_>>(), ["chunk_1.wasm", "chunk_2.wasm"]);
+        assert_eq!(users(&chunks).into_values().collect::<Vec<_>>(), [3, 2, 1, 1]);
     }
 
     #[test]

@@ -14,6 +14,7 @@ use crate::shell::{ask, cargo, program, root};
 const MAY_KNOW: &[(&str, &[&str])] = &[
     ("faultline-model", &[]),
     ("faultline-chunk", &[]),
+    ("faultline-markup", &[]),
     ("faultline-protocols", &["faultline-model"]),
     ("faultline-sim", &["faultline-model"]),
     ("faultline-check", &["faultline-model", "faultline-sim"]),
@@ -44,6 +45,7 @@ const ANY: &[&str] = &[
     "faultline-trace",
     "faultline-experiments",
     "faultline-chunk",
+    "faultline-markup",
     "faultline-catalogue",
     "faultline-lessons",
 ];

@@ -62,3 +62,10 @@ pub enum QuestionKind {
     /// The same in another system.
     Transfer,
 }
+
+impl Question {
+    /// The runs that it tries out.
+    pub(super) fn trials(&self) -> impl Iterator<Item = &Trial> {
+        self.stage.iter().chain(self.options.iter().filter_map(|option| option.belief.as_ref()))
+    }
+}

@@ -4,6 +4,8 @@ use super::Chunks;
 
 /// How the program calls this script until it has its name.
 pub const MODULE: &str = "./chunks.js";
+/// How chunks call the main piece.
+pub const MAIN: &str = "main";
 
 /// The script, for a program whose own script is `stem`.js. Every chunk has a function that the
 /// program calls with a function of its own to call back, by its place in the table of functions, and
@@ -22,7 +24,7 @@ const LOADER: &str = r#"const loaded = new Map();
 async function instantiate(file) {
   const response = await fetch(new URL(file, import.meta.url));
   if (!response.ok) throw new Error(`${file}: the server answers ${response.status}`);
-  const imports = { __wasm_split: initSync() };
+  const imports = { main: initSync() };
   if (response.headers.get("Content-Type")?.startsWith("application/wasm")) {
     return WebAssembly.instantiateStreaming(response, imports);
   }

@@ -3,16 +3,14 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::{Result, bail};
-use wasm_encoder::{ConstExpr, DataCountSection, DataSection, ExportKind, ExportSection, Module, RawSection};
-use wasmparser::{
-    DataKind, DataSectionReader, ExternalKind, KnownCustom, Name, Operator, Parser, Payload, TypeRef,
+use wasm_encoder::{
+    EntityType, ExportKind, ExportSection, GlobalType, ImportSection, MemoryType, Module, NameMap,
+    NameSection, RawSection, RefType, TableType, ValType,
 };
+use wasmparser::{ExternalKind, KnownCustom, Name, Parser, Payload, TypeRef};
 
 /// Exports that keep functions in the main piece. They are gone from what visitors get.
-const KEPT: &str = "__kept_in_main_";
-
-/// A constant at its address.
-pub type Constant = (i32, Vec<u8>);
+pub const KEPT: &str = "__kept_in_main_";
 
 /// Name and size of the functions that a module defines.
 pub fn functions(wasm: &[u8]) -> Result<Vec<(String, usize)>> {
@@ -71,60 +69,100 @@ pub fn exporting(wasm: &[u8], names: &BTreeSet<String>) -> Result<Vec<u8>> {
     })
 }
 
-/// The constants that a module puts into memory.
-pub fn constants(wasm: &[u8]) -> Result<Vec<Constant>> {
+/// Whether a module fills memory that the program writes to: any but that of constants, `.rodata`.
+pub fn has_variables(wasm: &[u8]) -> Result<bool> {
+    let mut filled = BTreeSet::new();
     for payload in Parser::new(0).parse_all(wasm) {
-        if let Payload::DataSection(section) = payload? {
-            let all = all_constants(&section)?;
-            return Ok(all.into_iter().filter(|(_, bytes)| !bytes.is_empty()).collect());
-        }
-    }
-    Ok(Vec::new())
-}
-
-/// The same module with more constants, and without the exports that [`exporting`] added.
-pub fn with_constants(wasm: &[u8], more: &[Constant]) -> Result<Vec<u8>> {
-    rewrite(wasm, |payload, module| {
-        match payload {
-            Payload::ExportSection(section) => {
-                let mut exports = ExportSection::new();
-                for export in section.clone() {
-                    let export = export?;
-                    if !export.name.starts_with(KEPT) {
-                        exports.export(export.name, kind(export.kind)?, export.index);
+        match payload? {
+            Payload::DataSection(section) => {
+                for (index, data) in (0u32..).zip(section) {
+                    filled.extend((!data?.data.is_empty()).then_some(index));
+                }
+            }
+            Payload::CustomSection(section) => {
+                let KnownCustom::Name(reader) = section.as_known() else { continue };
+                for part in reader {
+                    let Name::Data(map) = part? else { continue };
+                    for naming in
+                        map.into_iter().flatten().filter(|naming| naming.name.starts_with(".rodata"))
+                    {
+                        filled.remove(&naming.index);
                     }
                 }
-                module.section(&exports);
             }
-            Payload::DataCountSection { count, .. } => {
-                module.section(&DataCountSection { count: count + more.len() as u32 });
-            }
-            Payload::DataSection(section) => {
-                let mut data = DataSection::new();
-                for (address, bytes) in all_constants(section)?.iter().chain(more) {
-                    data.active(0, &ConstExpr::i32_const(*address), bytes.iter().copied());
-                }
-                module.section(&data);
-            }
-            _ => return Ok(false),
+            _ => {}
         }
+    }
+    Ok(!filled.is_empty())
+}
+
+/// A module that exports what any of these imports, and has it `from` another: one memory, one table, and the stack
+/// pointer.
+pub fn forwarding(modules: &[Vec<u8>], from: &str) -> Result<Vec<u8>> {
+    let mut wanted = BTreeMap::new();
+    for payload in modules.iter().flat_map(|wasm| Parser::new(0).parse_all(wasm)) {
+        let Payload::ImportSection(section) = payload? else { continue };
+        for import in section.into_imports() {
+            let import = import?;
+            wanted.insert(import.name, import.ty);
+        }
+    }
+    let (mut imports, mut exports, mut kinds) = (ImportSection::new(), ExportSection::new(), vec![]);
+    let (maximum, shared) = (None, false);
+    for (name, wanted) in wanted {
+        let (kind, entity): (_, EntityType) = match wanted {
+            TypeRef::Memory(wasmparser::MemoryType { initial: minimum, .. }) => (
+                ExportKind::Memory,
+                MemoryType { minimum, maximum, shared, memory64: false, page_size_log2: None }.into(),
+            ),
+            TypeRef::Table(wasmparser::TableType { initial: minimum, .. }) => (
+                ExportKind::Table,
+                TableType { minimum, maximum, shared, table64: false, element_type: RefType::FUNCREF }.into(),
+            ),
+            TypeRef::Global(wasmparser::GlobalType { mutable, .. }) => {
+                (ExportKind::Global, GlobalType { mutable, shared, val_type: ValType::I32 }.into())
+            }
+            _ => bail!("a chunk imports {name}, which nobody expects"),
+        };
+        imports.import(from, name, entity);
+        exports.export(name, kind, kinds.iter().filter(|other| **other == kind).count() as u32);
+        kinds.push(kind);
+    }
+    let mut module = Module::new();
+    module.section(&imports).section(&exports);
+    Ok(module.finish())
+}
+
+/// The same module without other names: wasm-merge fails over segments that share one.
+pub fn naming_functions_only(wasm: &[u8]) -> Result<Vec<u8>> {
+    rewrite(wasm, |payload, module| {
+        let Payload::CustomSection(section) = payload else { return Ok(false) };
+        let KnownCustom::Name(reader) = section.as_known() else { return Ok(false) };
+        let (mut names, mut section) = (NameMap::new(), NameSection::new());
+        for part in reader {
+            let Name::Function(map) = part? else { continue };
+            map.into_iter().flatten().for_each(|naming| names.append(naming.index, naming.name));
+        }
+        section.functions(&names);
+        module.section(&section);
         Ok(true)
     })
 }
 
-fn all_constants(section: &DataSectionReader) -> Result<Vec<Constant>> {
-    let mut all = Vec::new();
-    for data in section.clone() {
-        let data = data?;
-        let DataKind::Active { memory_index: 0, offset_expr } = data.kind else {
-            bail!("the program has constants without an address");
-        };
-        let Operator::I32Const { value } = offset_expr.get_operators_reader().read()? else {
-            bail!("the program has constants at an address that is reckoned");
-        };
-        all.push((value, data.data.to_vec()));
-    }
-    Ok(all)
+/// The same module without the exports that have `part` in their names.
+pub fn without_exports(wasm: &[u8], part: &str) -> Result<Vec<u8>> {
+    rewrite(wasm, |payload, module| {
+        let Payload::ExportSection(section) = payload else { return Ok(false) };
+        let mut exports = ExportSection::new();
+        for export in section.clone() {
+            let export = export?;
+            if !export.name.contains(part) {
+                exports.export(export.name, kind(export.kind)?, export.index);
+            }
+        }
+        module.section(&exports);
+        Ok(true)
+    })
 }
 
 fn imported_functions(wasm: &[u8]) -> Result<u32> {
@@ -140,7 +178,10 @@ fn imported_functions(wasm: &[u8]) -> Result<u32> {
 }
 
 /// Copies a module section by section; `change` writes a section itself and says so.
-fn rewrite(wasm: &[u8], mut change: impl FnMut(&Payload, &mut Module) -> Result<bool>) -> Result<Vec<u8>> {
+pub fn rewrite(
+    wasm: &[u8],
+    mut change: impl FnMut(&Payload, &mut Module) -> Result<bool>,
+) -> Result<Vec<u8>> {
     let mut module = Module::new();
     for payload in Parser::new(0).parse_all(wasm) {
         let payload = payload?;
@@ -168,11 +209,16 @@ fn kind(kind: ExternalKind) -> Result<ExportKind> {
 mod tests {
     use super::*;
     use wasm_encoder::{
-        CodeSection, Function, FunctionSection, MemorySection, MemoryType, NameMap, NameSection, TypeSection,
+        CodeSection, ConstExpr, DataCountSection, DataSection, Function, FunctionSection, MemorySection,
+        TypeSection,
     };
 
     /// A module of two functions, of which it exports the first, and a constant.
     fn module() -> Vec<u8> {
+        with_data(".rodata")
+    }
+
+    fn with_data(segment: &str) -> Vec<u8> {
         let mut types = TypeSection::new();
         types.ty().function([], []);
         let (mut functions, mut code, mut names) =
@@ -194,6 +240,9 @@ mod tests {
         data.active(0, &ConstExpr::i32_const(64), [1, 2]);
         let mut name_section = NameSection::new();
         name_section.functions(&names);
+        let mut segments = NameMap::new();
+        segments.append(0, segment);
+        name_section.data(&segments);
         let mut module = Module::new();
         module.section(&types).section(&functions).section(&memory).section(&exports);
         module.section(&DataCountSection { count: 1 }).section(&code).section(&data).section(&name_section);
@@ -215,12 +264,17 @@ mod tests {
     }
 
     #[test]
+    fn only_constants_may_be_copied() {
+        let found = [".rodata", ".data", ".bss"].map(|segment| has_variables(&with_data(segment)).unwrap());
+        assert_eq!(found, [false, true, true]);
+    }
+
+    #[test]
     fn what_was_exported_for_the_cutting_is_gone_after_it() {
         let told = exporting(&module(), &BTreeSet::from(["two".to_owned()])).unwrap();
         assert_eq!(exports(&told), ["one", "__kept_in_main_1"]);
-        let done = with_constants(&told, &[(128, vec![3])]).unwrap();
+        let done = without_exports(&told, KEPT).unwrap();
         assert_eq!(exports(&done), ["one"]);
-        assert_eq!(constants(&done).unwrap(), [(64, vec![1, 2]), (128, vec![3])]);
         assert_eq!(functions(&done).unwrap(), functions(&module()).unwrap());
     }
 }

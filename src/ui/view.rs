@@ -1,0 +1,183 @@
+//! What is to be shown, as data, and how it gets into the document.
+
+use leptos::prelude::{Mountable, Render, RenderEffect};
+use leptos::tachys::reactive_graph::RenderEffectState;
+use web_sys::{Element, Node};
+
+use super::tag::TagState;
+use super::{Call, Tag};
+
+/// A part of a page.
+pub struct View(Box<Content>);
+
+enum Content {
+    Text(String),
+    Tag(Tag),
+    List(Vec<View>),
+    /// What keeps itself up to date once it is built.
+    Live(Box<dyn FnOnce() -> Box<dyn Mountable>>),
+}
+
+impl View {
+    fn new(content: Content) -> View {
+        View(Box::new(content))
+    }
+
+    /// A view of Leptos's own.
+    pub(super) fn live<M: Mountable + 'static>(build: impl FnOnce() -> M + 'static) -> View {
+        View::new(Content::Live(Box::new(|| Box::new(build()))))
+    }
+
+    /// Drawn anew whenever what `draw` has read changes; elements that are the same stay in the document.
+    pub(super) fn following<R: Render + 'static>(draw: Box<dyn Call<(), R>>) -> View {
+        let redraw = move |state: Option<R::State>| match state {
+            Some(mut state) => {
+                draw.call(()).rebuild(&mut state);
+                state
+            }
+            None => draw.call(()).build(),
+        };
+        View::live(|| RenderEffectState::from(RenderEffect::new(redraw)))
+    }
+}
+
+/// What can stand between braces in `view!`.
+pub trait IntoView {
+    fn into_view(self) -> View;
+}
+
+impl IntoView for View {
+    fn into_view(self) -> View {
+        self
+    }
+}
+
+impl IntoView for Tag {
+    fn into_view(self) -> View {
+        View::new(Content::Tag(self))
+    }
+}
+
+impl IntoView for String {
+    fn into_view(self) -> View {
+        View::new(Content::Text(self))
+    }
+}
+
+impl IntoView for Vec<View> {
+    fn into_view(self) -> View {
+        View::new(Content::List(self))
+    }
+}
+
+impl<const N: usize> IntoView for [View; N] {
+    fn into_view(self) -> View {
+        Vec::from(self).into_view()
+    }
+}
+
+impl IntoView for () {
+    fn into_view(self) -> View {
+        Vec::new().into_view()
+    }
+}
+
+impl<V: IntoView> IntoView for Option<V> {
+    fn into_view(self) -> View {
+        self.map_or_else(|| ().into_view(), V::into_view)
+    }
+}
+
+impl<V: IntoView, F: Fn() -> V + 'static> IntoView for F {
+    fn into_view(self) -> View {
+        View::following(Box::new(move |()| self().into_view()))
+    }
+}
+
+macro_rules! shown_as_text {
+    ($($type:ty),+) => {$(
+        impl IntoView for $type {
+            fn into_view(self) -> View {
+                self.to_string().into_view()
+            }
+        }
+    )+};
+}
+shown_as_text!(&str, std::sync::Arc<str>, u8, u16, u32, u64, usize);
+
+/// Views one after the other.
+pub trait CollectView: IntoIterator<Item: IntoView> + Sized {
+    fn collect_view(self) -> View {
+        // `collect` is several times the code, for each iterator.
+        let mut all = vec![];
+        for item in self {
+            all.push(item.into_view());
+        }
+        all.into_view()
+    }
+}
+
+impl<I: IntoIterator<Item: IntoView>> CollectView for I {}
+
+/// A view that has been built.
+pub enum ViewState {
+    Text(<String as Render>::State),
+    Tag(TagState),
+    List(<Vec<View> as Render>::State),
+    Live(Box<dyn Mountable>),
+}
+
+impl Render for View {
+    type State = ViewState;
+
+    fn build(self) -> ViewState {
+        match *self.0 {
+            Content::Text(text) => ViewState::Text(text.build()),
+            Content::Tag(tag) => ViewState::Tag(tag.build()),
+            Content::List(views) => ViewState::List(views.build()),
+            Content::Live(build) => ViewState::Live(build()),
+        }
+    }
+
+    fn rebuild(self, state: &mut ViewState) {
+        match (*self.0, state) {
+            (Content::Text(text), ViewState::Text(state)) => text.rebuild(state),
+            (Content::Tag(tag), ViewState::Tag(state)) if tag.fits(state) => tag.rebuild(state),
+            (Content::List(views), ViewState::List(state)) => views.rebuild(state),
+            (other, state) => {
+                let mut old = std::mem::replace(state, View::new(other).build());
+                old.insert_before_this(state);
+                old.unmount();
+            }
+        }
+    }
+}
+
+macro_rules! whichever {
+    ($state:expr, $($call:tt)+) => {
+        match $state {
+            ViewState::Text(text) => text.$($call)+,
+            ViewState::Tag(tag) => tag.element.$($call)+,
+            ViewState::List(list) => list.$($call)+,
+            ViewState::Live(live) => live.$($call)+,
+        }
+    };
+}
+
+impl Mountable for ViewState {
+    fn unmount(&mut self) {
+        whichever!(self, unmount());
+    }
+
+    fn mount(&mut self, parent: &Element, marker: Option<&Node>) {
+        whichever!(self, mount(parent, marker));
+    }
+
+    fn insert_before_this(&self, child: &mut dyn Mountable) -> bool {
+        whichever!(self, insert_before_this(child))
+    }
+
+    fn elements(&self) -> Vec<Element> {
+        whichever!(self, elements())
+    }
+}
