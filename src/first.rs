@@ -3,6 +3,7 @@
 
 use std::cell::RefCell;
 use std::task::{Poll, Waker};
+use std::time::Duration;
 
 use faultline_chunk::chunk;
 use wasm_bindgen::JsCast;
@@ -62,6 +63,8 @@ fn follow_links(rel: &str) {
 pub fn give_way() {
     // The stage learns its size in the same frame, before that is painted.
     request_animation_frame(take_away);
+    // A tab in the background has no frames.
+    set_timeout(fetch_the_rest, Duration::from_millis(500));
 }
 
 fn take_away() {

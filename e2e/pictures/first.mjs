@@ -37,6 +37,8 @@ async function first() {
     wide?.classList.add('for-wide');
     narrow?.classList.add('for-narrow');
     wide?.after(narrow);
+    // Where a slider stands is not in its markup.
+    for (const input of first.querySelectorAll('input')) input.setAttribute('value', input.value);
     // A diagram comes later, and so do its styles.
     first.querySelector('.pane-diagram')?.replaceChildren();
     // Nothing in the picture can be reached before the program is there.

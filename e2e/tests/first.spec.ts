@@ -12,6 +12,7 @@ test('an answer that is tapped before the program has come is kept, and nothing 
   const answer = player.lesson.getByRole('button', { name: 'Nothing', exact: true });
   const ana = player.stage.getByRole('button', { name: /^Ana\b/ });
   await expect(answer).toBeVisible();
+  await expect(page.getByRole('slider')).toHaveValue('0');
   const places = async () => [await answer.boundingBox(), await ana.boundingBox()];
   const before = await places();
   await answer.click();
@@ -37,4 +38,10 @@ test('whoever comes back begins where he was, not with the first picture', async
   await page.reload({ waitUntil: 'commit' });
   await expect(page.locator('#first')).toBeAttached();
   await expect(page.locator('#first')).toBeHidden();
+});
+
+test('scripts can talk to a lesson that gets no frames, as in a tab in the background', async ({ page }) => {
+  await page.addInitScript(() => (window.requestAnimationFrame = () => 0));
+  await page.goto('lesson/lost-message/');
+  await expect.poll(() => page.evaluate(() => 'faultline' in window)).toBe(true);
 });
