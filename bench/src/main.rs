@@ -22,7 +22,7 @@ use stateright::{Checker, Model};
 /// How many resource managers: 4⁷ + 6⁷ + 2⁷ states.
 const MANAGERS: u64 = 7;
 
-/// Of so many runs the median is printed.
+/// The number of runs whose median is printed.
 const ROUNDS: usize = 5;
 
 const MEASURED: [(&str, fn() -> u64); 8] = [

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 
 use stateright::{Model, Property};
 
-/// With so many resource managers.
+/// The model, for a number of resource managers.
 pub struct TwoPhase {
     pub managers: usize,
 }

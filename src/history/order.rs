@@ -20,7 +20,7 @@ const EDGE: f64 = 0.06;
 
 /// What has come of it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Standing {
+enum Verdict {
     Open,
     /// It was said that no order explains it, and one does.
     Hasty,
@@ -61,7 +61,7 @@ struct Board {
     /// Where each operation's point stands, by the numbers of events.
     points: RwSignal<Vec<f64>>,
     order: Memo<Vec<usize>>,
-    standing: RwSignal<Standing>,
+    verdict: RwSignal<Verdict>,
     /// Those that contradict each other, once nobody can order them.
     guilty: RwSignal<Vec<usize>>,
     /// Whose point a pointer has taken hold of.
@@ -81,7 +81,7 @@ impl Board {
             model,
             points,
             order: Memo::new(move |_| points.with(|points| order_of(points))),
-            standing: RwSignal::new(Standing::Open),
+            verdict: RwSignal::new(Verdict::Open),
             guilty: RwSignal::new(vec![]),
             held: RwSignal::new(None),
             moved: RwSignal::new(false),
@@ -124,11 +124,11 @@ impl Board {
 
     /// The verdict, in one sentence.
     fn told(self) -> String {
-        match (self.standing.get(), self.wrong()) {
-            (Standing::Impossible, _) => {
+        match (self.verdict.get(), self.wrong()) {
+            (Verdict::Impossible, _) => {
                 self.history.with_value(|history| self.guilty.with(|guilty| why_not(history, guilty)))
             }
-            (Standing::Hasty, _) => "There is one. Try a red dot further left, or further right.".to_owned(),
+            (Verdict::Hasty, _) => "There is one. Try a red dot further left, or further right.".to_owned(),
             (_, Some((_, why))) => why,
             (_, None) => "This order explains every answer.".to_owned(),
         }
@@ -139,8 +139,8 @@ impl Board {
         let before = self.order.get_untracked();
         self.moved.set(true);
         self.points.update(|points| points[place] = at.clamp(from + EDGE, until - EDGE));
-        if self.standing.get_untracked() == Standing::Hasty {
-            self.standing.set(Standing::Open);
+        if self.verdict.get_untracked() == Verdict::Hasty {
+            self.verdict.set(Verdict::Open);
         }
         if self.order.get_untracked() != before {
             self.session.announce(untrack(|| self.told()));
@@ -150,8 +150,8 @@ impl Board {
     /// The learner has let go: whether the order is right counts now.
     fn settle(self) {
         self.held.set(None);
-        if self.standing.get_untracked() == Standing::Open && untrack(|| self.wrong()).is_none() {
-            self.standing.set(Standing::Explained);
+        if self.verdict.get_untracked() == Verdict::Open && untrack(|| self.wrong()).is_none() {
+            self.verdict.set(Verdict::Explained);
             self.done.run(());
         }
     }
@@ -162,10 +162,10 @@ impl Board {
             let least = contradiction(history, self.model)?;
             Some(clash(history, &least).map_or(least, Vec::from))
         });
-        self.standing.set(if least.is_some() { Standing::Impossible } else { Standing::Hasty });
+        self.verdict.set(if least.is_some() { Verdict::Impossible } else { Verdict::Hasty });
         self.guilty.set(least.unwrap_or_default());
         self.session.announce(untrack(|| self.told()));
-        if self.standing.get_untracked() == Standing::Impossible {
+        if self.verdict.get_untracked() == Verdict::Impossible {
             self.done.run(());
         }
     }
@@ -218,12 +218,12 @@ impl Board {
         };
         let rows = processes.iter().enumerate().map(row).collect_view();
         let one_key = self.all(|all| all.iter().all(|it| it.call.key == all[0].call.key));
-        let right = move || match self.standing.get() {
-            Standing::Impossible => true,
-            Standing::Hasty => false,
-            Standing::Open | Standing::Explained => self.wrong().is_none(),
+        let right = move || match self.verdict.get() {
+            Verdict::Impossible => true,
+            Verdict::Hasty => false,
+            Verdict::Open | Verdict::Explained => self.wrong().is_none(),
         };
-        let settled = move || self.standing.get() == Standing::Impossible;
+        let settled = move || self.verdict.get() == Verdict::Impossible;
         view! {
             <section class="order" aria-label="Line of time" class:settled=settled class:moved=self.moved>
                 <p class="order-key" aria-hidden="true"><i></i><span>"waits for the answer"</span><b>"time →"</b></p>
@@ -271,7 +271,7 @@ impl Board {
         let wrong = move || {
             let all =
                 self.history.with_value(|history| all_unexplained(history, self.model, &self.order.get()));
-            self.standing.get() != Standing::Impossible && all.iter().any(|wrong| wrong.operation == place)
+            self.verdict.get() != Verdict::Impossible && all.iter().any(|wrong| wrong.operation == place)
         };
         let (count, unanswered) = self.all(|all| (all.len(), all[place].result().is_none()));
         let press = move |event: PointerEvent| {

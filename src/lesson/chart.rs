@@ -16,7 +16,7 @@ const REDRAWN: f64 = 0.15;
 const AT_LEAST: f64 = 8.0;
 /// Into how many parts the time is cut.
 const PARTS: usize = 80;
-/// Another run goes on by at most so many events at once.
+/// The maximum number of events by which another run goes on at once.
 const EVENTS: u32 = 20_000;
 
 /// A line, or dots, or bars: shares of the width, and values.

@@ -41,7 +41,7 @@ fn EndScreen(study: Study) -> impl IntoView {
     let objectives = lesson.objectives.iter().map(|text| view! { <li>{text.clone()}</li> }).collect_view();
     let questions = lesson.quiz.iter().cloned().enumerate();
     let questions =
-        questions.map(|(number, question)| view! { <Asked study number question/> }).collect_view();
+        questions.map(|(number, question)| view! { <QuizQuestion study number question/> }).collect_view();
     let limits = study.session().limits.get_value();
     let (closed, stays) = (limits.close(Part::Details), limits.close(Part::Share));
     let challenges: Vec<_> =
@@ -93,7 +93,7 @@ fn challenge(study: Study, place: usize, step: &Step) -> View {
 
 /// A question of the quiz: a press answers it.
 #[component]
-fn Asked(study: Study, number: usize, question: Question) -> impl IntoView {
+fn QuizQuestion(study: Study, number: usize, question: Question) -> impl IntoView {
     let answered = Memo::new(move |_| study.with(|runner: &Runner| runner.answered(number)));
     let rights = StoredValue::new(question.options.iter().map(|option| option.right).collect::<Vec<_>>());
     let mark = move |index: usize| {

@@ -8,7 +8,7 @@ use super::study::Study;
 use crate::ui::*;
 use crate::widgets::words::length;
 
-/// A request is looked for among so many last events.
+/// How many of the last events are searched for a request.
 const EVENTS: usize = 2_000;
 
 /// Who had the question from when on, and when its answer was back.

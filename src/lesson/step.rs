@@ -180,7 +180,7 @@ fn Ask(study: Study, prediction: Prediction, phase: Memo<Phase>) -> impl IntoVie
     }
 }
 
-/// Values of a dial with at most so many letters are names.
+/// The maximum number of letters in a value of a dial that counts as a name.
 const SHORT: usize = 8;
 
 /// A dial: at each value the run is played anew.

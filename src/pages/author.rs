@@ -15,7 +15,7 @@ use web_sys::{ClipboardEvent, DataTransfer, DragEvent, File};
 use self::editor::{Editor, TextField};
 use self::findings::{Findings, Judged};
 use self::preview::Preview;
-use super::own::{Desk, text_at};
+use super::own::{LessonReader, text_at};
 use crate::address::Address;
 use crate::exchange::{download, text_blob};
 use crate::ui::*;
@@ -34,7 +34,7 @@ const EMPTY: &str = "author/new.md";
 #[derive(Clone, Copy)]
 struct Writing {
     editor: Editor,
-    desk: Desk,
+    reader: LessonReader,
     judged: RwSignal<Judged>,
     /// What has just been done, and the text that was there before it.
     done: RwSignal<Option<(String, Option<String>)>>,
@@ -48,7 +48,7 @@ pub fn Author(address: Address) -> impl IntoView {
     let judged = RwSignal::new(Judged::Reading);
     let lesson = RwSignal::new(None::<Lesson>);
     let editor = Editor::new();
-    let desk = Desk::new(move |said| {
+    let reader = LessonReader::new(move |said| {
         let now = match said {
             Ok(LessonReading::Good(good)) => {
                 lesson.set(Some(*good));
@@ -61,7 +61,7 @@ pub fn Author(address: Address) -> impl IntoView {
         editor.mark(now.lines());
         judged.set(now);
     });
-    let page = Writing { editor, desk, judged, done: RwSignal::new(None), pause: StoredValue::new(None) };
+    let page = Writing { editor, reader, judged, done: RwSignal::new(None), pause: StoredValue::new(None) };
     page.begin(address.lesson.clone());
     let (shown, anew) = (RwSignal::new(0), RwSignal::new(0));
     let tabs = Tabs {
@@ -171,7 +171,7 @@ impl Writing {
             );
         }
         self.judged.update(Judged::outdate);
-        self.pause.set_value(Some(Timeout::new(PAUSE, move || self.desk.read(self.editor.text()))));
+        self.pause.set_value(Some(Timeout::new(PAUSE, move || self.reader.read(self.editor.text()))));
     }
 
     /// Another text takes the place of the one that is there, which can be had back.

@@ -39,7 +39,7 @@ enum Shown {
 
 /// The page's state.
 #[derive(Clone, Copy)]
-struct Desk {
+struct PageState {
     session: Session,
     exchange: Exchange,
     shown: RwSignal<Shown>,
@@ -58,7 +58,7 @@ pub fn TracePage(address: Address) -> impl IntoView {
     let session = Session::provide();
     Evidence::provide(session);
     let exchange = Exchange::provide(&address.page, Some(session));
-    let desk = Desk {
+    let page = PageState {
         session,
         exchange,
         shown: RwSignal::new(Shown::Nothing),
@@ -68,29 +68,29 @@ pub fn TracePage(address: Address) -> impl IntoView {
         job: StoredValue::new(0),
     };
     let dragged = RwSignal::new(false);
-    listen(dragged, move |data, name| desk.take(data, name));
+    listen(dragged, move |data, name| page.take(data, name));
     view! {
         <div class="brought" class:dragged=dragged>
-            <Head desk/>
+            <Head page/>
             {(!address.warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{address.warnings.join(" ")}</p> })}
-            {move || match desk.exchange.state.get() {
+            {move || match page.exchange.state.get() {
                 State::Said { text, .. } => Some(view! { <p class="home-notice" role="status">{text}</p> }),
                 _ => None,
             }}
             <main>
-                {move || match desk.shown.get() {
-                    Shown::Nothing => intake(desk),
+                {move || match page.shown.get() {
+                    Shown::Nothing => intake(page),
                     Shown::Busy(what, done, of) => view! {
                         <div class="brought-said" role="status">
                             <p>{what}</p>
                             <progress aria-label="How far it is" max=of.max(1) value=done></progress>
-                            <button type="button" class="btn" on:click=move |_| desk.close()>"Cancel"</button>
+                            <button type="button" class="btn" on:click=move |_| page.close()>"Cancel"</button>
                         </div>
                     },
-                    Shown::Refused(why, places) => refused(desk, why, places),
-                    Shown::Log(told) => log::view(desk, told),
+                    Shown::Refused(why, places) => refused(page, why, places),
+                    Shown::Log(told) => log::view(page, told),
                     Shown::Spans(traces) => spans::view(&traces),
-                    Shown::History(judged) => history::view(desk, &judged),
+                    Shown::History(judged) => history::view(page, &judged),
                 }}
             </main>
             <LiveRegion/>
@@ -99,15 +99,15 @@ pub fn TracePage(address: Address) -> impl IntoView {
 }
 
 #[component]
-fn Head(desk: Desk) -> impl IntoView {
-    let open = move || desk.shown.with(|shown| *shown != Shown::Nothing);
+fn Head(page: PageState) -> impl IntoView {
+    let open = move || page.shown.with(|shown| *shown != Shown::Nothing);
     view! {
         <header class="top">
             <a class="brand" href="./">"Faultline"</a>
-            <h1>{move || if open() { desk.name.get() } else { "Your own traces".to_owned() }}</h1>
+            <h1>{move || if open() { page.name.get() } else { "Your own traces".to_owned() }}</h1>
             <span class="grow"></span>
             <Show when=open>
-                <button type="button" class="btn" on:click=move |_| desk.close()>"Open another"</button>
+                <button type="button" class="btn" on:click=move |_| page.close()>"Open another"</button>
             </Show>
             <ThemeButton/>
         </header>
@@ -115,15 +115,15 @@ fn Head(desk: Desk) -> impl IntoView {
 }
 
 /// Where something can be dropped, pasted or chosen.
-fn intake(desk: Desk) -> View {
+fn intake(page: PageState) -> View {
     let pasted = move |event: web_sys::Event| {
         let event: &web_sys::ClipboardEvent = event.unchecked_ref();
         if let Some(data) = event.clipboard_data() {
             event.prevent_default();
-            desk.take(&data, "What was pasted");
+            page.take(&data, "What was pasted");
         }
     };
-    let example = move |text: &str| desk.open("An example".to_owned(), text.into());
+    let example = move |text: &str| page.open("An example".to_owned(), text.into());
     let show_one = move |of: &'static str, text: &'static str| {
         let name = format!("Show one: {of}");
         view! { <button type="button" class="btn quiet" aria-label=name on:click=move |_| example(text)>"Show one"</button> }
@@ -133,7 +133,7 @@ fn intake(desk: Desk) -> View {
             <h2>"What did your system do?"</h2>
             <p>"Drop a file anywhere on this page, or paste its text. It stays in your browser."</p>
             <div class="intake-ways">
-                <FileButton word="Choose a file" accept="" chosen=move |file| desk.open_file(file)/>
+                <FileButton word="Choose a file" accept="" chosen=move |file| page.open_file(file)/>
                 <button type="button" class="btn" on:click=move |_| example(examples::LOG)>"Try an example"</button>
             </div>
             <textarea class="input" rows="2" aria-label="Paste a text here" placeholder="Paste it here" on:paste=move |event| pasted(event.into())></textarea>
@@ -150,7 +150,7 @@ fn intake(desk: Desk) -> View {
 }
 
 /// Why it cannot be shown, with the events that show it; and another way to read its lines.
-fn refused(desk: Desk, why: String, places: Vec<Place>) -> View {
+fn refused(page: PageState, why: String, places: Vec<Place>) -> View {
     let contradict = (places.len() == 2).then_some("These two events contradict each other.");
     let place = |place: Place| {
         view! { <li><b>{format!("Line {}, {}", place.line, place.host)}</b><span>{place.text}</span></li> }
@@ -161,6 +161,6 @@ fn refused(desk: Desk, why: String, places: Vec<Place>) -> View {
             <ul class="places">{places.into_iter().map(place).collect_view()}</ul>
             <p>{why}</p>
         </div>
-        {move || (!desk.expression.with(String::is_empty)).then(|| log::lines(desk, true))}
+        {move || (!page.expression.with(String::is_empty)).then(|| log::lines(page, true))}
     }
 }

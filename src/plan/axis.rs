@@ -12,12 +12,12 @@ pub struct Axis {
 /// Round numbers: the axis keeps its scale for a while as time goes on.
 const ROUND: [u64; 7] = [10, 15, 20, 30, 40, 60, 80];
 /// The shortest axis.
-const LEAST: u64 = 1_000_000;
+const MIN_LENGTH: u64 = 1_000_000;
 
 impl Axis {
     /// An axis that shows all of that, and a little room to drag into.
     pub fn reaching(micros: u64) -> Axis {
-        let wanted = micros.saturating_add(micros / 10).max(LEAST);
+        let wanted = micros.saturating_add(micros / 10).max(MIN_LENGTH);
         let mut scale = 1u64;
         loop {
             if let Some(end) =

@@ -19,7 +19,7 @@ const MAX_PX: f64 = 14.0;
 /// and nor than this share of the distance between lanes, so that lines are seen between circles.
 const SHARE: f64 = 0.37;
 /// A number needs a circle of this size above and below it.
-const LEAST_PX: f64 = 8.0;
+const MIN_PX: f64 = 8.0;
 /// Room between a number and the circle's edge.
 const PAD_PX: f64 = 4.5;
 /// A single event is a dot of this size.
@@ -66,7 +66,7 @@ fn middle(trace: &Trace, frame: &Frame, (from, until): (Time, Time)) -> f64 {
 
 /// The circles of a window.
 pub fn circles(trace: &Trace, frame: &Frame, window: (Time, Time), lanes: usize) -> Vec<Circle> {
-    let largest = (frame.least_gap() * SHARE).clamp(LEAST_PX, MAX_PX);
+    let largest = (frame.least_gap() * SHARE).clamp(MIN_PX, MAX_PX);
     let mut circles = vec![];
     for (from, until) in stretches(trace, frame, window) {
         for lane in 0..lanes {
@@ -91,7 +91,7 @@ fn radius(count: usize, largest: f64) -> f64 {
     }
     // Doublings, without a logarithm: which circle is larger must not differ from machine to machine.
     let doublings = f64::from(usize::BITS - count.leading_zeros());
-    (LEAST_PX - 1.0 + 0.6 * doublings).clamp(LEAST_PX, largest)
+    (MIN_PX - 1.0 + 0.6 * doublings).clamp(MIN_PX, largest)
 }
 
 /// A count as people read it, short: "340", "1.2k", "35k", "1.1M".

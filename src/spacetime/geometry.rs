@@ -13,7 +13,7 @@ pub const TOP_PX: f64 = 38.0;
 /// Room below the last lane: the captions of bands.
 pub const BOTTOM_PX: f64 = 30.0;
 /// Lanes are never closer than this; the diagram scrolls instead.
-pub const LEAST_GAP_PX: f64 = 18.0;
+pub const MIN_GAP_PX: f64 = 18.0;
 /// Nor farther apart.
 pub const MAX_GAP_PX: f64 = 96.0;
 /// The y of what belongs to no lane.

@@ -3,7 +3,7 @@
 use faultline_model::NodeId;
 use leptos::ev;
 
-use super::geometry::{BOTTOM_PX, LEAST_GAP_PX, MAX_GAP_PX, TOP_PX};
+use super::geometry::{BOTTOM_PX, MAX_GAP_PX, MIN_GAP_PX, TOP_PX};
 use crate::session::{Session, Target};
 use crate::ui::*;
 use crate::widgets::focus_on;
@@ -87,7 +87,7 @@ impl Arrangement {
                 },
             );
         let room = height - TOP_PX - BOTTOM_PX - folded * FOLDED_PX;
-        let gap = (room / f64::max(open, 1.0)).clamp(LEAST_GAP_PX, MAX_GAP_PX);
+        let gap = (room / f64::max(open, 1.0)).clamp(MIN_GAP_PX, MAX_GAP_PX);
         let size = |is_folded: bool| if is_folded { FOLDED_PX } else { gap };
         let mut ys = vec![TOP_PX; self.order.len()];
         let mut y = TOP_PX;
@@ -285,7 +285,7 @@ mod tests {
             let ys = Arrangement::default().fitted(lanes).ys(height);
             ys.get(1).map_or(0.0, |second| second - ys[0])
         };
-        assert_eq!((gap(200, 196.0), gap(2, 900.0)), (LEAST_GAP_PX, MAX_GAP_PX));
+        assert_eq!((gap(200, 196.0), gap(2, 900.0)), (MIN_GAP_PX, MAX_GAP_PX));
         assert_eq!(Arrangement::default().fitted(1).ys(900.0), [TOP_PX]);
     }
 

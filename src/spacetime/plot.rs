@@ -50,10 +50,10 @@ pub fn Names(
 
 /// A name that has room beside its lane: its beginning and its end.
 fn short(name: &str) -> String {
-    const MOST: usize = 15;
+    const MAX_LETTERS: usize = 15;
     let letters: Vec<char> = name.chars().collect();
     match letters.len() {
-        0..=MOST => name.to_owned(),
+        0..=MAX_LETTERS => name.to_owned(),
         all => letters[..8].iter().chain(&['…']).chain(&letters[all - 6..]).collect(),
     }
 }

@@ -11,7 +11,7 @@ use super::trace::Trace;
 use crate::session::Session;
 use crate::ui::*;
 
-/// So many events at the start of a run are looked at for what their nodes count.
+/// How many events at the start of a run are looked at for what their nodes count.
 const MAX_COUNTED: u32 = 200;
 
 /// What a diagram needs to know of a run besides what everybody does.

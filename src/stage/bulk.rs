@@ -131,8 +131,8 @@ fn paint_what_stands(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<In
         geometry.with(|geometry| {
             inks.with(|inks| {
                 if bulk.get().links {
-                    stage.standing.with(|standing| {
-                        links.with(|links| paint::links(&ctx, links, standing.as_ref(), geometry, inks));
+                    stage.grouping.with(|grouping| {
+                        links.with(|links| paint::links(&ctx, links, grouping.as_ref(), geometry, inks));
                     });
                 }
                 if bulk.get().nodes {

@@ -18,7 +18,7 @@ use super::measure::{Measure, colours, large, measure};
 use super::memory;
 use super::movement::Movement;
 use super::node_label::{Block, labels};
-use super::partition::{Drawing, Standing, divide, sides, standing};
+use super::partition::{Drawing, Grouping, divide, grouping, sides};
 use super::passing::Cards;
 use super::roving::stop;
 use super::ties::{Tie, TieWord, standing_words, ties};
@@ -75,7 +75,7 @@ pub struct StageSignals {
     /// Every link of the view. It changes seldom, and there are many.
     pub links: Memo<Arc<Links>>,
     /// The groups of the partition, if there is one.
-    pub standing: Memo<Option<Standing>>,
+    pub grouping: Memo<Option<Grouping>>,
     /// What is painted rather than drawn as elements.
     pub bulk: Memo<Bulk>,
     pub courses: Courses,
@@ -161,7 +161,7 @@ impl StageContext {
             players,
             wires: Memo::new(move |_| !plain.get() || session.staging.with(Staging::cuts)),
             links,
-            standing: Memo::new(move |_| links.with(|it| standing(&it.view().nodes, &it.view().links))),
+            grouping: Memo::new(move |_| links.with(|it| grouping(&it.view().nodes, &it.view().links))),
             bulk,
             courses: Courses::new(),
             theme: colours(),
@@ -285,7 +285,7 @@ impl StageContext {
         self.geometry.with_untracked(|it| {
             let sides = sides(line, &it.places, it.width, it.height)?;
             // In plain words there is one line at most: a new one takes the place of the old.
-            let now = self.standing.get_untracked().filter(|_| !self.plain.get_untracked());
+            let now = self.grouping.get_untracked().filter(|_| !self.plain.get_untracked());
             let groups = self
                 .players
                 .with_untracked(|players| divide(now.as_ref(), &sides, &players.clients, &it.places));

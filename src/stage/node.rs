@@ -79,7 +79,7 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
     }
 }
 
-/// From so many waiting messages on a node is seen to drown.
+/// The length of a queue from which a node is drawn as overloaded.
 const DROWNING: usize = 12;
 
 /// How many messages are shown to wait at a node.

@@ -234,7 +234,7 @@ fn stack(node: &NodeView, geometry: &Geometry, reach: f64, rows: usize, most: us
     fits_when_low(&mut blocks[first_row..], node, geometry).then_some(blocks)
 }
 
-/// Whether so much stands on its cards that a row of them would be wide.
+/// Whether its cards have too much text to stand in one row.
 fn is_wordy(cell: &Cell) -> bool {
     let cards = cell.drawing.cards();
     cards.len() > 1

@@ -12,7 +12,7 @@ use crate::ui::*;
 
 /// A line has about this many letters before the next begins,
 const LINE_CHARS: usize = 24;
-/// and on a stage that is narrower than this, so many.
+/// and fewer on a narrow stage: the width below which it is one, pixels, and the letters there.
 const NARROW: (f64, usize) = (420.0, 18);
 const LINE: f64 = 17.0;
 /// Around the words.
@@ -41,11 +41,11 @@ const PASSES: f64 = 2_000.0;
 const WAY: f64 = 0.2;
 /// and a node than what stands beneath one.
 const NODE: f64 = 6.0;
-/// On a narrow stage there is less beneath the nodes, and it is what the notes speak of: covering it is so much worse.
+/// By what factor it is worse to cover cards on a narrow stage: there are few, and the notes speak of them.
 const CARDS: f64 = 5.0;
-/// On a narrow stage a note may stand anywhere, at places that are so far apart; each pixel farther from what it
-/// speaks of is as bad as so many square pixels that are covered.
+/// On a narrow stage a note may stand anywhere on a lattice with this spacing, pixels.
 const LATTICE: f64 = 18.0;
+/// What each pixel between a note and what it speaks of costs there, in square pixels that are covered.
 const FAR: f64 = 0.7;
 /// What was said before stays on a narrow stage where it covers no more than this, and stands by who said it.
 const STAYS: f64 = 500.0;

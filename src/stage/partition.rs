@@ -10,7 +10,7 @@ use super::geometry::Point;
 use crate::ui::*;
 
 pub use boundary::boundary;
-pub use groups::{Standing, divide, standing};
+pub use groups::{Grouping, divide, grouping};
 pub use line::{extend, sides};
 pub use list::PartitionTool;
 pub use sketch::Sketch;

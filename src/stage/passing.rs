@@ -7,11 +7,11 @@ use super::geometry::{Geometry, Lane, Point};
 use super::labels::text_width;
 use super::way::Ways;
 use super::words;
-use crate::session::Session;
+use crate::session::{Session, Staging};
 use crate::ui::*;
 
 /// With more messages than this their cards would cover each other: they are envelopes.
-const MOST: usize = 9;
+const MAX_CARDS: usize = 9;
 /// How high a card is, and how far the middles of two lie apart that stand one above the other, pixels.
 pub const HEIGHT: f64 = 25.0;
 const APART: f64 = HEIGHT + 3.0;
@@ -62,10 +62,10 @@ impl Cards {
             Course { flight: flight.clone(), way: between(lane, half), half }
         };
         // In a stream they are dots.
-        let streams = move || session.staging.with(|staging| staging.words.per_second.is_some());
+        let streams = move || session.staging.with(Staging::streams);
         let courses = Memo::new(move |_| {
             session.moment().with(|moment| match moment.view.flights.len() {
-                count if count > MOST || !plain.get() || streams() => vec![],
+                count if count > MAX_CARDS || !plain.get() || streams() => vec![],
                 _ => {
                     geometry.with(|it| moment.view.flights.iter().map(|flight| course(flight, it)).collect())
                 }

@@ -117,11 +117,11 @@ fn Messages(stage: StageContext) -> impl IntoView {
 /// Where the network is split.
 #[component]
 fn Edge(stage: StageContext) -> impl IntoView {
-    let StageSignals { geometry, players, standing, .. } = *stage;
+    let StageSignals { geometry, players, grouping, .. } = *stage;
     let edge = Memo::new(move |_| {
-        standing.with(|standing| {
-            let standing = standing.as_ref()?;
-            players.with(|players| geometry.with(|geometry| boundary(standing, players, geometry)))
+        grouping.with(|grouping| {
+            let grouping = grouping.as_ref()?;
+            players.with(|players| geometry.with(|geometry| boundary(grouping, players, geometry)))
         })
     });
     move || {

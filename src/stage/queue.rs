@@ -12,7 +12,7 @@ const STEP: f64 = 11.0;
 pub const HEIGHT: f64 = ROWS as f64 * STEP;
 pub const LOW: f64 = STEP;
 
-/// How wide they are where there is so much room.
+/// How wide they are within `room`, pixels.
 pub fn width(room: f64) -> f64 {
     ((room / STEP) as usize).clamp(1, ACROSS) as f64 * STEP
 }

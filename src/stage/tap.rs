@@ -4,7 +4,7 @@ use faultline_sim::{FlightView, NodeView};
 
 use super::StageContext;
 use super::geometry::Point;
-use crate::session::Target;
+use crate::session::{Staging, Target};
 use crate::ui::*;
 
 impl StageContext {
@@ -19,7 +19,7 @@ impl StageContext {
             self.touched.set(true);
             self.session.attempt(action);
             // Where no time is told each may be asked before anything comes of it.
-            if self.session.staging.with_untracked(|staging| staging.words.per_second.is_some()) {
+            if self.session.staging.with_untracked(Staging::streams) {
                 self.session.go_on();
             }
         }
@@ -33,7 +33,7 @@ impl StageContext {
 
     /// Whether messages are dots in a stream; subscribes.
     pub fn streams(self) -> bool {
-        self.plain.get() && self.session.staging.with(|staging| staging.words.per_second.is_some())
+        self.plain.get() && self.session.staging.with(Staging::streams)
     }
 
     /// The message that a press at a point is meant for, within a finger's width.

@@ -15,15 +15,15 @@ pub struct Forecast {
 }
 
 /// A few steps say nothing yet: there is always some growth at first.
-const LEAST_STEPS: usize = 5;
-const LEAST_STATES: u32 = 500;
+const MIN_STEPS: usize = 5;
+const MIN_STATES: u32 = 500;
 
 impl Forecast {
     /// From how many states were first reached after each number of steps, the last of them complete.
     pub(crate) fn of(levels: &[u32], bounds: &Bounds) -> Option<Forecast> {
         let [.., before, last] = *levels else { return None };
         let seen: u64 = levels.iter().map(|&count| u64::from(count)).sum();
-        if levels.len() <= LEAST_STEPS || last < LEAST_STATES {
+        if levels.len() <= MIN_STEPS || last < MIN_STATES {
             return None;
         }
         let tenfold_growth = (u64::from(last) * 10 / u64::from(before.max(1))) as u32;

@@ -15,7 +15,7 @@ const BYTES: usize = 1 << 20;
 const MAX_LOOKED_AT: usize = 2_000;
 /// Of how many changes it may be open whether they came before a part or in it.
 const MAX_OPEN: usize = 4;
-/// So many operations back a write is looked for.
+/// How many operations back a write is looked for.
 const FAR_BACK: usize = 64;
 /// What is there where nobody looks.
 const OTHER: &str = "something";

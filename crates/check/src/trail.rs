@@ -32,7 +32,7 @@ impl Trail {
         Trail { states: vec![start], missing: vec![] }
     }
 
-    /// The state that is so many steps along the way last gone.
+    /// The state after the first `steps` of the way last gone.
     pub fn after(&self, steps: u32) -> &Reached {
         &self.states[steps as usize]
     }

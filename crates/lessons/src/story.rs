@@ -19,8 +19,8 @@ const QUIET_MS: f64 = 450.0;
 /// What is shorter than this is no time that one would notice to be left out.
 const SKIPPED: Span = Span::millis(100);
 /// How long a run to its outcome may and should take, milliseconds.
-const LONGEST_MS: f64 = 11_000.0;
-const SHORTEST_MS: f64 = 4_200.0;
+const MAX_RUN_MS: f64 = 11_000.0;
+const MIN_RUN_MS: f64 = 4_200.0;
 /// How long the run of a dial's value may take: it is played at each of them.
 const TURNED_MS: f64 = 4_200.0;
 /// How long one of several runs may take that follow each other.
@@ -103,10 +103,10 @@ impl Story {
     fn to(timeline: &Timeline, outcome: u32, words: &Words) -> Story {
         let alone = Story { words: words.clone(), pace: 1.0 };
         let ms = alone.length(timeline, outcome);
-        let pace = if ms > LONGEST_MS {
-            LONGEST_MS / ms
+        let pace = if ms > MAX_RUN_MS {
+            MAX_RUN_MS / ms
         } else if ms > 0.0 {
-            (SHORTEST_MS / ms).clamp(1.0, 2.0)
+            (MIN_RUN_MS / ms).clamp(1.0, 2.0)
         } else {
             1.0
         };

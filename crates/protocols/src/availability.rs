@@ -242,7 +242,7 @@ impl Site {
     }
 }
 
-/// How much of a year that part of so long a time is.
+/// The same share of a year as `part` is of `of`.
 fn yearly(part: Span, of: Span) -> Span {
     Span((u128::from(part.0) * u128::from(YEAR.0) / u128::from(of.0)) as u64)
 }

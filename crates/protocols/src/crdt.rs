@@ -237,7 +237,7 @@ impl Data {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// All that a replica has after so many changes of its own.
+    /// The number of a replica's own changes, and all that it has after them.
     State(u64, Data),
     /// It has heard all up to that change.
     Heard(u64),

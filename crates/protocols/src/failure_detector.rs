@@ -142,8 +142,8 @@ type Ctx<'a> = Cx<'a, FailureDetector>;
 
 /// φ is followed at least up to here.
 const FOLLOWED: u64 = 8;
-/// Of so many peers there is something to be seen at the monitor.
-const MOST_SHOWN: usize = 3;
+/// The maximum number of peers that are drawn at the monitor.
+const MAX_SHOWN: usize = 3;
 
 impl Monitor {
     fn boot(cx: &mut Ctx<'_>) -> Monitor {
@@ -332,7 +332,7 @@ impl Protocol for FailureDetector {
         };
         let suspects = monitor.peers.values().any(|peer| peer.timeout.suspects || peer.accrual.suspects);
         let (role, hue) = if suspects { ("suspecting", Hue::Red) } else { ("trusting", Hue::Green) };
-        let peers = || monitor.peers.iter().take(MOST_SHOWN);
+        let peers = || monitor.peers.iter().take(MAX_SHOWN);
         // What is left of its patience: until the first of the two detectors suspects the peer.
         let patience = |(&id, peer): (&NodeId, &Watched)| {
             let suspected = peer.timeout.suspects || peer.accrual.suspects;

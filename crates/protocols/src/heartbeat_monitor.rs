@@ -190,8 +190,9 @@ impl Watch {
 
     /// A light for each whom it watches, green or red. Of many only the red ones are shown.
     fn lights(&self, cast: &Cast) -> Cell {
-        const MOST: usize = 5;
-        let shown = self.0.iter().filter(|(_, belief)| self.0.len() <= MOST || **belief == Belief::Dead);
+        const MAX_LIGHTS: usize = 5;
+        let shown =
+            self.0.iter().filter(|(_, belief)| self.0.len() <= MAX_LIGHTS || **belief == Belief::Dead);
         let lights = shown.map(|(&node, belief)| match belief {
             Belief::Alive => Card::new(cast.name(node)).tag("up").hue(Hue::Green).firm(true),
             Belief::Dead => Card::new(cast.name(node)).tag("down").hue(Hue::Red).firm(true),

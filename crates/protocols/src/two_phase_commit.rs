@@ -272,7 +272,7 @@ pub enum Timer {
     Resend(Tx),
     /// A participant that has voted yes waits for the decision.
     Doubt(Tx),
-    /// A coordinator that was asked gives the others so long to decide.
+    /// The time that a coordinator which was asked gives the others to decide.
     TakeOver(Tx),
 }
 

@@ -368,11 +368,11 @@ pub struct Load {
 pub struct AnnotationRecord {
     /// The number of the event in which it came about; 0 is the start of the run.
     pub event: u32,
-    /// Where.
+    /// The node whose handler said it.
     pub node: NodeId,
     /// True time.
     pub at: Time,
-    /// What.
+    /// What has come about.
     pub fact: Annotation,
 }
 
@@ -384,7 +384,7 @@ pub struct Measure {
     pub event: u32,
     /// The series.
     pub series: &'static str,
-    /// Where.
+    /// The node that measured it.
     #[serde(skip)]
     pub node: NodeId,
     /// True time.

@@ -12,7 +12,7 @@ use crate::order::{Arranged, Arranging};
 const MAX_EVENTS: usize = 1_000_000;
 /// The most hosts: each has a lane.
 const MAX_HOSTS: usize = 1_000;
-/// So many events that cannot be read are passed over before a log is given up half-way.
+/// How many unreadable events are passed over before a log is given up half-way.
 const MAX_TORN: usize = 100;
 /// The longest text of an event that is kept, bytes.
 const MAX_TEXT: usize = 2_000;
@@ -180,7 +180,7 @@ impl Reading {
         }
     }
 
-    /// What is wrong with the first event that cannot be read, if more than so many cannot be, and more than one in ten.
+    /// What is wrong with the first event that cannot be read, if more than `most` cannot be, and more than one in ten.
     fn too_much_torn(&self, most: usize) -> Option<LogError> {
         let (error, torn) = self.torn.as_ref()?;
         (*torn > most && torn * 10 > self.found.len()).then(|| error.clone())

@@ -18,7 +18,7 @@ const PICTURE_MOST: f64 = 340.0;
 /// The line below everything.
 const FOOT: f64 = 34.0;
 /// A text that wants more than this scrolls.
-const MOST: f64 = 1_200.0;
+const MAX_HEIGHT: f64 = 1_200.0;
 
 /// What an embed shows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,7 +54,7 @@ fn enough(width: f64, height: f64, missing: f64) -> f64 {
     } else {
         height + missing
     };
-    enough.ceil().min(MOST)
+    enough.ceil().min(MAX_HEIGHT)
 }
 
 /// The height that the embed wants, pixels; 0 until it is known.

@@ -8,7 +8,7 @@ use js_sys::{Object, Reflect};
 use leptos::ev::message;
 use wasm_bindgen::JsValue;
 
-use super::{Desk, text_at};
+use super::{LessonReader, text_at};
 use crate::address::Address;
 use crate::api;
 use crate::lesson::{Given, GivenPane};
@@ -92,7 +92,7 @@ fn origin(from: String) -> impl IntoView {
 }
 
 fn fetch(from: String, given: Given, refused: RwSignal<Vec<String>>) {
-    let desk = Desk::new(move |said| match said {
+    let reader = LessonReader::new(move |said| match said {
         Ok(LessonReading::Good(lesson)) => given.set(Some(*lesson)),
         Ok(LessonReading::Faults(faults)) => {
             let line = |fault: Fault| format!("Line {}: {}.", fault.line, fault.message);
@@ -103,7 +103,7 @@ fn fetch(from: String, given: Given, refused: RwSignal<Vec<String>>) {
     });
     leptos::task::spawn_local(async move {
         match text_at(&from).await {
-            Ok(text) => desk.read(text),
+            Ok(text) => reader.read(text),
             Err(why) => refused.set(vec![format!("It could not be fetched: {why}.")]),
         }
     });

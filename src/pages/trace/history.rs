@@ -7,7 +7,7 @@ use faultline_check::least::least;
 use faultline_check::linear::{Check, Disorder, Order, OrderVerdict};
 use faultline_check::spec::Word;
 
-use super::Desk;
+use super::PageState;
 use super::intervals::Intervals;
 use crate::history::in_order;
 use crate::ui::*;
@@ -198,7 +198,7 @@ fn folded(summary: &'static str, lines: &[String]) -> Option<View> {
 }
 
 /// What the judge says, and the operations as intervals.
-pub fn view(desk: Desk, judged: &Judged) -> View {
+pub fn view(page: PageState, judged: &Judged) -> View {
     let Judged { holds, verdict, why, shows, intervals, order, by_hand } = judged;
     let (class, sign) = match holds {
         Some(true) => ("verdict holds", "✓"),
@@ -222,7 +222,7 @@ pub fn view(desk: Desk, judged: &Judged) -> View {
             <section class="brought-order">
                 <h2>"Put them into an order"</h2>
                 <p>"Drag each point to the moment at which it took effect."</p>
-                {in_order(desk.session, history)}
+                {in_order(page.session, history)}
             </section>
         })}
     }

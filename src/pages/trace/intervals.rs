@@ -7,7 +7,7 @@ use leptos::html::Div;
 use crate::ui::*;
 
 /// How many operations are drawn at most.
-const MOST: usize = 200;
+const MAX_OPERATIONS: usize = 200;
 /// From one event to the next, pixels.
 const EVENT: u32 = 58;
 
@@ -37,8 +37,9 @@ impl Intervals {
         let all = history.operations();
         let of_key = |place: &usize| blamed.is_none_or(|blamed| all[*place].call.key == all[blamed].call.key);
         let places: Vec<usize> = (0..all.len()).filter(of_key).collect();
-        let first = places.partition_point(|place| Some(*place) < blamed).saturating_sub(MOST * 3 / 4);
-        let places = &places[first..places.len().min(first + MOST)];
+        let first =
+            places.partition_point(|place| Some(*place) < blamed).saturating_sub(MAX_OPERATIONS * 3 / 4);
+        let places = &places[first..places.len().min(first + MAX_OPERATIONS)];
         let ends = places.iter().flat_map(|&place| [Some(all[place].invoked), all[place].returned]);
         let events: faultline_model::SortedSet<u32> = ends.flatten().collect();
         let rank = |event: u32| events.iter().take_while(|other| **other < event).count() as u32;

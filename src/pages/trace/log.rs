@@ -6,7 +6,7 @@ use faultline_sim::Timeline;
 use faultline_trace::USUAL;
 use leptos::html::Div;
 
-use super::Desk;
+use super::PageState;
 use crate::inspector::visible;
 use crate::session::{Session, Target};
 use crate::spacetime::Diagram;
@@ -17,8 +17,8 @@ use crate::widgets::words::counted;
 const ROW_PX: f64 = 28.0;
 
 /// The log that the session has.
-pub fn view(desk: Desk, told: String) -> View {
-    let session = desk.session;
+pub fn view(page: PageState, told: String) -> View {
+    let session = page.session;
     let sought = RwSignal::new(String::new());
     let found = Memo::new(move |_| {
         let sought = sought.get().to_lowercase();
@@ -44,7 +44,7 @@ pub fn view(desk: Desk, told: String) -> View {
                 on:input=move |event| sought.set(event_target_value(&event)) on:keydown=next
             />
             <p role="status">{said}</p>
-            {lines(desk, false)}
+            {lines(page, false)}
         </div>
         <div class="brought-log">
             <Diagram timeless=true/>
@@ -121,8 +121,8 @@ fn item(session: Session, row: usize, event: u32) -> View {
 }
 
 /// How the lines are read, which can be changed.
-pub fn lines(desk: Desk, open: bool) -> View {
-    let now = desk.expression.get_untracked();
+pub fn lines(page: PageState, open: bool) -> View {
+    let now = page.expression.get_untracked();
     let known = USUAL.iter().position(|(_, expression)| *expression == now);
     let option = |(index, (name, _)): (usize, &(&'static str, &'static str))| {
         view! { <option value=index selected=known == Some(index)>{*name}</option> }
@@ -130,7 +130,7 @@ pub fn lines(desk: Desk, open: bool) -> View {
     let take = move |event| {
         let chosen: Option<usize> = event_target_value(&event).parse().ok();
         if let Some((_, expression)) = chosen.and_then(|index| USUAL.get(index)) {
-            desk.read_by((*expression).to_owned());
+            page.read_by((*expression).to_owned());
         }
     };
     view! {
@@ -142,7 +142,7 @@ pub fn lines(desk: Desk, open: bool) -> View {
             </select>
             <label>
                 "A regular expression with the groups host, clock and event"
-                <input class="input" type="text" spellcheck="false" autocomplete="off" value=now on:change=move |event| desk.read_by(event_target_value(&event))/>
+                <input class="input" type="text" spellcheck="false" autocomplete="off" value=now on:change=move |event| page.read_by(event_target_value(&event))/>
             </label>
         </details>
     }

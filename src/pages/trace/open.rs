@@ -8,7 +8,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File};
 
 use super::history::Judging;
-use super::{Desk, Shown};
+use super::{PageState, Shown};
 use crate::exchange::breathe;
 use crate::widgets::words::counted;
 
@@ -20,7 +20,7 @@ const TURN_MS: f64 = 100.0;
 /// How much of a text is looked at to find out what it is.
 const LOOKED_AT: usize = 20_000;
 
-impl Desk {
+impl PageState {
     /// Takes what was dropped or pasted.
     pub fn take(self, data: &DataTransfer, name: &str) {
         if let Some(file) = data.files().and_then(|files| files.get(0)) {

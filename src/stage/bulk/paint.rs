@@ -10,7 +10,7 @@ use super::super::geometry::{Curve, Geometry, LABELS_FROM, Point, ROLE_FROM, WOR
 use super::super::links::Links;
 use super::super::message::DOT;
 use super::super::node_label::Block;
-use super::super::partition::Standing;
+use super::super::partition::Grouping;
 use super::super::ties::Tie;
 use super::super::words;
 use super::course::Course;
@@ -196,7 +196,7 @@ fn names(ctx: &Context, all: &[Look], geometry: &Geometry, inks: &Inks, window: 
 
 /// The links: plain ones faint, set ones dashed, cut ones dotted and in the colour of harm. Those that a
 /// partition cuts are left to its outlines.
-pub fn links(ctx: &Context, all: &Links, parted: Option<&Standing>, geometry: &Geometry, inks: &Inks) {
+pub fn links(ctx: &Context, all: &Links, parted: Option<&Grouping>, geometry: &Geometry, inks: &Inks) {
     let set = |link: &LinkView| {
         link.loss.is_some() || link.latency.is_some() || link.duplication.is_some() || link.fifo.is_some()
     };
@@ -208,7 +208,7 @@ pub fn links(ctx: &Context, all: &Links, parted: Option<&Standing>, geometry: &G
     let mut kinds: [Vec<(NodeId, NodeId)>; 3] = Default::default();
     for link in all.view().links.iter() {
         let (from, to) = (link.from.node, link.to.node);
-        let group = |node: NodeId| parted.and_then(|standing| standing.get(node.index()).copied().flatten());
+        let group = |node: NodeId| parted.and_then(|grouping| grouping.get(node.index()).copied().flatten());
         if link.cut && group(from) != group(to) {
             continue;
         }

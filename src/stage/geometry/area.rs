@@ -151,8 +151,8 @@ pub fn chain(area: Area, count: usize) -> Placement {
     Placement { radius, places: (0..count).map(place).collect() }
 }
 
-/// From one tier to the next there is at most so much, where they stand side by side.
-const FARTHEST: f64 = 330.0;
+/// The maximum distance between two tiers that stand side by side, pixels.
+const MAX_TIER_GAP: f64 = 330.0;
 
 /// Tiers of one node each, from left to right: so what goes between them is seen longest, and on a phone, too, all have
 /// their names.
@@ -161,7 +161,7 @@ fn in_a_row(area: Area, count: usize) -> Placement {
     // Two on a phone leave more room for the way between them than they take themselves.
     let (radius, gap) = match count {
         2 if area.width < NARROW => (cells.radius().min(area.width / 9.0), area.width * 0.6),
-        _ => (cells.radius(), (area.width / count as f64).min(FARTHEST)),
+        _ => (cells.radius(), (area.width / count as f64).min(MAX_TIER_GAP)),
     };
     let place = |node: usize| {
         let off = node as f64 - (count as f64 - 1.0) / 2.0;

@@ -5,8 +5,8 @@ use super::area::{Area, Placement};
 use super::beneath::depth;
 use super::{AROUND, NARROW, Point, WORDS_FROM};
 
-/// As many have room for their words so.
-const MOST: usize = 7;
+/// The maximum number of nodes that have room for their words in levels.
+const MAX_NODES: usize = 7;
 /// Between what stands beneath a node and the node below it, pixels.
 const GAP: f64 = 10.0;
 /// Two levels are at most so far apart.
@@ -18,7 +18,7 @@ const CROWDED: f64 = 34.0;
 
 /// The first at the top, the others clockwise; `None` where a ring is better.
 pub fn levels(area: Area, servers: usize) -> Option<Placement> {
-    if area.width >= NARROW || !(2..=MOST).contains(&servers) {
+    if area.width >= NARROW || !(2..=MAX_NODES).contains(&servers) {
         return None;
     }
     if servers == 2 {

@@ -2,7 +2,7 @@
 //! around every group. Pure.
 
 use super::super::geometry::{Geometry, Players, Point};
-use super::groups::Standing;
+use super::groups::Grouping;
 use faultline_model::sort_by;
 
 /// Dashed curves, and where their name stands.
@@ -18,17 +18,17 @@ pub struct Boundary {
 
 /// The boundary of a partition: a curve if its two groups stand side by side on the ring, else
 /// outlines if they do not overlap.
-pub fn boundary(standing: &Standing, players: &Players, geometry: &Geometry) -> Option<Boundary> {
+pub fn boundary(grouping: &Grouping, players: &Players, geometry: &Geometry) -> Option<Boundary> {
     let servers: Vec<usize> =
-        (0..standing.len()).filter(|&i| players.clients.get(i) == Some(&false)).collect();
+        (0..grouping.len()).filter(|&i| players.clients.get(i) == Some(&false)).collect();
     let across = (3..=24).contains(&servers.len()) && geometry.ringed;
-    across.then(|| curve(standing, &servers, geometry)).flatten().or_else(|| outlines(standing, geometry))
+    across.then(|| curve(grouping, &servers, geometry)).flatten().or_else(|| outlines(grouping, geometry))
 }
 
 /// A curve through the two gaps between two groups on the ring.
-fn curve(standing: &Standing, servers: &[usize], geometry: &Geometry) -> Option<Boundary> {
+fn curve(grouping: &Grouping, servers: &[usize], geometry: &Geometry) -> Option<Boundary> {
     let count = servers.len();
-    let group = |i: usize| standing[servers[i]];
+    let group = |i: usize| grouping[servers[i]];
     if (0..count).any(|i| group(i).is_none_or(|group| group > 1)) {
         return None;
     }
@@ -63,11 +63,11 @@ fn curve(standing: &Standing, servers: &[usize], geometry: &Geometry) -> Option<
 }
 
 /// An outline around every group, if none reaches into another.
-fn outlines(standing: &Standing, geometry: &Geometry) -> Option<Boundary> {
-    let groups = standing.iter().flatten().max()? + 1;
+fn outlines(grouping: &Grouping, geometry: &Geometry) -> Option<Boundary> {
+    let groups = grouping.iter().flatten().max()? + 1;
     let reach = geometry.radius * 1.3 + 7.0;
     let around = |group: usize| {
-        let nodes = (0..standing.len()).filter(|&node| standing[node] == Some(group));
+        let nodes = (0..grouping.len()).filter(|&node| grouping[node] == Some(group));
         grown(&hull(nodes.map(|node| geometry.place(node)).collect()), reach)
     };
     let wide: Vec<Vec<Point>> = (0..groups).map(around).collect();
@@ -145,8 +145,8 @@ mod tests {
     fn of(layout: &Layout, groups: &[usize]) -> Option<Boundary> {
         let names = (1..=groups.len()).map(|i| format!("S{i}")).collect();
         let players = Players { names, clients: vec![false; groups.len()], ..Players::default() };
-        let standing: Standing = groups.iter().copied().map(Some).collect();
-        boundary(&standing, &players, &Geometry::arrange(layout, &players, &[], 700.0, 500.0))
+        let grouping: Grouping = groups.iter().copied().map(Some).collect();
+        boundary(&grouping, &players, &Geometry::arrange(layout, &players, &[], 700.0, 500.0))
     }
 
     #[test]

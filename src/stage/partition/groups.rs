@@ -6,14 +6,14 @@ use faultline_sim::{LinkView, NodeView};
 use super::super::geometry::Point;
 
 /// Every node's group, counted from 0; `None` for a node that reaches more than one.
-pub type Standing = Vec<Option<usize>>;
+pub type Grouping = Vec<Option<usize>>;
 
 /// The groups of a partition: servers that can still reach each other, if every link between two
 /// groups is cut both ways. `None` while there is no such partition.
 ///
 /// `links` are all links of a small system; of a large one those that somebody has changed, and all
 /// servers of it are taken to reach each other otherwise.
-pub fn standing(nodes: &[NodeView], links: &[LinkView]) -> Option<Standing> {
+pub fn grouping(nodes: &[NodeView], links: &[LinkView]) -> Option<Grouping> {
     let mut cut: SortedMap<(NodeId, NodeId), bool> = SortedMap::new();
     for link in links {
         let (a, b) = (link.from.node, link.to.node);
@@ -31,7 +31,7 @@ pub fn standing(nodes: &[NodeView], links: &[LinkView]) -> Option<Standing> {
         away.entry(b).or_default().push(a);
     }
     let mut numbers: SortedMap<Vec<NodeId>, usize> = SortedMap::new();
-    let mut groups: Standing = vec![None; nodes.len()];
+    let mut groups: Grouping = vec![None; nodes.len()];
     let mut sizes = vec![];
     for node in nodes.iter().filter(|node| !node.client) {
         let mut key = away.remove(&node.node).unwrap_or_default();
@@ -63,13 +63,13 @@ pub fn standing(nodes: &[NodeView], links: &[LinkView]) -> Option<Standing> {
 /// The groups once a line has parted every group that it runs through. A client goes with the nearest
 /// server on its side.
 pub fn divide(
-    standing: Option<&Standing>,
+    grouping: Option<&Grouping>,
     second: &[bool],
     clients: &[bool],
     places: &[Point],
 ) -> Vec<Vec<NodeId>> {
     let mut groups: SortedMap<(usize, bool), Vec<NodeId>> = SortedMap::new();
-    let group_of = |node: usize| standing.and_then(|standing| standing.get(node).copied().flatten());
+    let group_of = |node: usize| grouping.and_then(|grouping| grouping.get(node).copied().flatten());
     let servers: Vec<usize> = (0..clients.len()).filter(|&node| !clients[node]).collect();
     for node in 0..clients.len().min(second.len()) {
         let nearest = || {
@@ -118,22 +118,22 @@ mod tests {
         Action::Partition(groups.iter().map(|g| g.iter().map(|&n| NodeId(n)).collect()).collect())
     }
 
-    fn standing_of(world: &dyn AnyWorld) -> Option<Standing> {
+    fn grouping_of(world: &dyn AnyWorld) -> Option<Grouping> {
         let view = world.view();
-        standing(&view.nodes, &view.links)
+        grouping(&view.nodes, &view.links)
     }
 
     #[test]
     fn a_partition_is_seen_again_whatever_the_number_of_groups() {
         let mut raft = world("raft", 5);
-        assert_eq!(standing_of(raft.as_ref()), None);
+        assert_eq!(grouping_of(raft.as_ref()), None);
         // C1 is node 5 and reaches everybody.
         raft.apply(&partition(&[&[0, 1], &[2], &[3, 4]])).unwrap();
-        let found = standing_of(raft.as_ref()).unwrap();
+        let found = grouping_of(raft.as_ref()).unwrap();
         assert_eq!(found[..5], [Some(0), Some(0), Some(1), Some(2), Some(2)]);
         assert_eq!(found[5], None);
         raft.apply(&partition(&[&[0, 1, 5], &[2, 3, 4]])).unwrap();
-        assert_eq!(standing_of(raft.as_ref()).unwrap()[5], Some(0));
+        assert_eq!(grouping_of(raft.as_ref()).unwrap()[5], Some(0));
     }
 
     #[test]
@@ -141,7 +141,7 @@ mod tests {
         let mut many = world("last-writer-wins", 60);
         let (a, b): (Vec<u16>, Vec<u16>) = (0..60).partition(|n| n % 3 == 0);
         many.apply(&partition(&[&a, &b])).unwrap();
-        let found = standing_of(many.as_ref()).unwrap();
+        let found = grouping_of(many.as_ref()).unwrap();
         assert!((0..60).all(|n| found[n] == Some(usize::from(n % 3 != 0))));
     }
 
@@ -149,9 +149,9 @@ mod tests {
     fn single_cuts_are_no_partition() {
         let mut raft = world("raft", 3);
         raft.apply(&Action::Cut(NodeId(0), NodeId(1))).unwrap();
-        assert_eq!(standing_of(raft.as_ref()), None);
+        assert_eq!(grouping_of(raft.as_ref()), None);
         raft.apply(&Action::Cut(NodeId(1), NodeId(0))).unwrap();
-        assert_eq!(standing_of(raft.as_ref()), None, "both still reach the third");
+        assert_eq!(grouping_of(raft.as_ref()), None, "both still reach the third");
     }
 
     #[test]
@@ -160,8 +160,8 @@ mod tests {
         let clients = [false, false, false, false, true];
         let once = divide(None, &[false, false, true, true, true], &clients, &places);
         assert_eq!(once, [vec![NodeId(0), NodeId(1)], vec![NodeId(2), NodeId(3), NodeId(4)]]);
-        let standing = vec![Some(0), Some(0), Some(1), Some(1), Some(1)];
-        let twice = divide(Some(&standing), &[false, false, false, true, true], &clients, &places);
+        let grouping = vec![Some(0), Some(0), Some(1), Some(1), Some(1)];
+        let twice = divide(Some(&grouping), &[false, false, false, true, true], &clients, &places);
         assert_eq!(twice, [vec![NodeId(0), NodeId(1)], vec![NodeId(2)], vec![NodeId(3), NodeId(4)],]);
         let names: Vec<String> = ["S1", "S2", "S3", "S4", "C1"].map(str::to_owned).into();
         assert_eq!(text(&twice, &names, 8), "S1 S2 | S3 | S4 C1");

@@ -4,7 +4,7 @@ use faultline_model::NodeId;
 use faultline_sim::Action;
 
 use super::super::use_stage;
-use super::{Standing, standing};
+use super::{Grouping, grouping};
 use crate::session::{Session, Tone, use_session};
 use crate::ui::*;
 
@@ -39,11 +39,11 @@ pub fn PartitionTool() -> impl IntoView {
 /// The groups as they stand, else a majority on one side, for that is the usual question.
 fn rows(session: Session) -> Vec<Row> {
     let view = session.view();
-    let standing = standing(&view.nodes, &view.links);
+    let grouping = grouping(&view.nodes, &view.links);
     let servers = view.nodes.iter().filter(|node| !node.client).count();
     let first = servers / 2 + servers % 2;
-    let group = |index: usize, client: bool| match &standing {
-        Some(standing) => standing[index].map_or(0, |group| (group as u16 + 1).min(MAX_GROUPS)),
+    let group = |index: usize, client: bool| match &grouping {
+        Some(grouping) => grouping[index].map_or(0, |group| (group as u16 + 1).min(MAX_GROUPS)),
         None if client => 0,
         None => 1 + u16::from(index >= first),
     };
@@ -56,9 +56,9 @@ fn rows(session: Session) -> Vec<Row> {
 fn Choosers(session: Session) -> impl IntoView {
     let rows = RwSignal::new(untrack(|| rows(session)));
     // A partition that comes about otherwise is what the choosers say from then on.
-    let standing = use_stage().standing;
-    effect(move |known: Option<Option<Standing>>| {
-        let now = standing.get();
+    let grouping = use_stage().grouping;
+    effect(move |known: Option<Option<Grouping>>| {
+        let now = grouping.get();
         if known.is_some_and(|known| known != now) {
             rows.set(untrack(|| self::rows(session)));
         }

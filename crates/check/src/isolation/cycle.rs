@@ -6,8 +6,8 @@ use super::infer::Edges;
 use super::{Anomaly, Objects, Outcome, Transactions};
 use crate::transactions::Dependency;
 
-/// After so many steps a shorter cycle is no longer looked for, and the one at hand is taken.
-const MOST_STEPS: usize = 3_000_000;
+/// The number of steps after which a shorter cycle is no longer looked for, and the one at hand is taken.
+const MAX_STEPS: usize = 3_000_000;
 
 /// Transactions and, for real time, events: what ended before an event leads to it, it leads to the next and to
 /// what begins there.
@@ -126,7 +126,7 @@ impl Graph<'_> {
             });
             for (from, to) in overtaken {
                 let most = single.as_ref().map_or(usize::MAX, |single| single.len() - 3);
-                if most == 0 || walk.steps > MOST_STEPS {
+                if most == 0 || walk.steps > MAX_STEPS {
                     break;
                 }
                 if let Some(path) = self.path(to, from, |kind| kind != Dependency::ReadWrite, most, &mut walk)
@@ -139,7 +139,7 @@ impl Graph<'_> {
             }
         }
         for node in all {
-            if best.len() <= 3 || walk.steps > MOST_STEPS {
+            if best.len() <= 3 || walk.steps > MAX_STEPS {
                 break;
             }
             best = self.path(node, node, counts, best.len() - 2, &mut walk).unwrap_or(best);

@@ -21,21 +21,21 @@ const BYTES: usize = 1 << 30;
 
 /// What was asked, and so how it is judged.
 #[derive(Clone, Copy, Debug)]
-enum Asked {
+enum HistoryKind {
     /// Single operations, judged for linearizability.
     Of(Model),
     /// Transactions, judged for serializability.
     Transactions(Objects),
 }
 
-impl FromStr for Asked {
+impl FromStr for HistoryKind {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<Asked, String> {
+    fn from_str(text: &str) -> Result<HistoryKind, String> {
         match text {
-            "list-append" => Ok(Asked::Transactions(Objects::ListAppend)),
-            "rw-register" => Ok(Asked::Transactions(Objects::RwRegister)),
-            _ => text.parse().map(Asked::Of).map_err(|_| {
+            "list-append" => Ok(HistoryKind::Transactions(Objects::ListAppend)),
+            "rw-register" => Ok(HistoryKind::Transactions(Objects::RwRegister)),
+            _ => text.parse().map(HistoryKind::Of).map_err(|_| {
                 "use cas-register, register, kv, mutex, set or queue, or for transactions list-append or rw-register"
                     .to_owned()
             }),
@@ -49,7 +49,7 @@ pub struct Args {
     /// What was asked: cas-register, register, kv for a key-value store, mutex for a lock, set,
     /// queue; of transactions list-append or rw-register.
     #[arg(long)]
-    model: Asked,
+    model: HistoryKind,
     /// What a register, or each of its keys, holds at first; nothing if this is not said.
     #[arg(long, value_name = "VALUE")]
     initial: Option<String>,
@@ -111,8 +111,8 @@ struct Entry {
 /// Judges each file.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     match args.model {
-        Asked::Of(model) => operations(args, model, json),
-        Asked::Transactions(objects) => transactions::run(&args.files, objects, !args.any_order, json),
+        HistoryKind::Of(model) => operations(args, model, json),
+        HistoryKind::Transactions(objects) => transactions::run(&args.files, objects, !args.any_order, json),
     }
 }
 

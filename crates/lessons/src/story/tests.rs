@@ -90,15 +90,15 @@ fn the_same_run_gives_the_same_beats() {
 #[test]
 fn a_long_run_is_hurried_and_a_short_one_takes_its_time() {
     // Of the longer run only the beginning is measured, and the rest taken to be alike.
-    for (seconds, most) in [(2, LONGEST_MS + 1.0), (60, LONGEST_MS * 1.1)] {
+    for (seconds, most) in [(2, MAX_RUN_MS + 1.0), (60, MAX_RUN_MS * 1.1)] {
         let timeline = played("raft", &[], 7, &format!("run {seconds}s"));
         let story = Story::to(&timeline, timeline.len(), &Words::default());
         let ms = length(&beats(&story, &timeline));
-        assert!((SHORTEST_MS..most).contains(&ms), "{seconds} s of Raft take {ms} ms");
+        assert!((MIN_RUN_MS..most).contains(&ms), "{seconds} s of Raft take {ms} ms");
     }
     let timeline = locks(&[], "invoke C1 lock\nrun until C1.role = holder");
     let story = Story::to(&timeline, timeline.len(), &Words::default());
-    assert!(near(length(&beats(&story, &timeline)), SHORTEST_MS), "{}", story.pace);
+    assert!(near(length(&beats(&story, &timeline)), MIN_RUN_MS), "{}", story.pace);
 }
 
 #[test]

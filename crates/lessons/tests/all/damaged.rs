@@ -66,7 +66,7 @@ static FILES: LazyLock<Vec<LessonFile>> = LazyLock::new(|| content::files().unwr
 #[derive(Clone, Debug)]
 enum Damage {
     Insert(String),
-    /// So many bytes are missing.
+    /// A number of bytes are missing.
     Cut(usize),
     /// They are there twice.
     Repeat(usize),

@@ -5,7 +5,7 @@ use faultline_lessons::story::{Showing, Story};
 use faultline_lessons::{Block, Lesson, content, plain};
 
 /// How long a run may be on show, milliseconds.
-const LONGEST_MS: f64 = 16_000.0;
+const MAX_RUN_MS: f64 = 16_000.0;
 
 fn incidents() -> Vec<Lesson> {
     content::incidents().unwrap_or_else(|error| panic!("{error}"))
@@ -25,7 +25,7 @@ fn what_happened_happens_and_what_would_have_helped_helps() {
             let (mut timeline, outcome) = (run.timeline, run.outcome.unwrap_or(0));
             let story = Story::of(Showing::Alone, &timeline, Some(outcome), &incident.words_at(0));
             let ms = story.length(&timeline, outcome);
-            assert!((2_000.0..=LONGEST_MS).contains(&ms), "{what}: {ms} ms on show");
+            assert!((2_000.0..=MAX_RUN_MS).contains(&ms), "{what}: {ms} ms on show");
             let mut watch = Watch::over(None, &run.notes, &[], &timeline);
             while timeline.cursor() < timeline.len() && timeline.step().is_some() {
                 watch.observe(&timeline).notes.iter().for_each(|&note| said[note] = true);

@@ -17,7 +17,7 @@ mod write;
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub(super) struct Plain {
-    /// So many nodes have this role.
+    /// A role, whose nodes are counted.
     #[serde(skip_serializing_if = "Option::is_none")]
     role: Option<String>,
     /// A part of a node's state.
@@ -62,13 +62,13 @@ pub(super) struct Plain {
     /// First this, at a later event that.
     #[serde(skip_serializing_if = "Option::is_none")]
     then: Option<Vec<Predicate>>,
-    /// Exactly so many.
+    /// Exactly this number.
     #[serde(skip_serializing_if = "Option::is_none")]
     count: Option<u32>,
-    /// At least so many.
+    /// At least this number.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_least: Option<u32>,
-    /// At most so many.
+    /// At most this number.
     #[serde(skip_serializing_if = "Option::is_none")]
     at_most: Option<u32>,
 }

@@ -19,7 +19,7 @@ pub fn form_word(name: &str) -> String {
 }
 
 /// Time never stands still under a workload that is answered within the same microsecond.
-const LEAST: Span = Span::micros(1);
+const MIN_PAUSE: Span = Span::micros(1);
 
 /// One of a mix: a form and where its share of the draw ends.
 #[derive(Clone, Debug)]
@@ -202,7 +202,7 @@ impl Running {
         state.open = None;
         // What has ended stays ended.
         state.due?;
-        state.due = self.fixed.in_time(now + think.max(LEAST));
+        state.due = self.fixed.in_time(now + think.max(MIN_PAUSE));
         Some((session as u32, state.due?))
     }
 
@@ -235,7 +235,7 @@ impl Fixed {
             return Span::ZERO;
         };
         let mean = Span(1_000_000_000 / u64::from(rate));
-        self.draw(GAP, session, ordinal).exponential(mean).max(LEAST)
+        self.draw(GAP, session, ordinal).exponential(mean).max(MIN_PAUSE)
     }
 
     fn in_time(&self, at: Time) -> Option<Time> {

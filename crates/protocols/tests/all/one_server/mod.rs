@@ -91,12 +91,12 @@ pub fn refused(term: u64, prev_log_index: u64, conflict: Option<Conflict>) -> Ms
 }
 
 impl Bench {
-    /// S1 of so many servers, with an empty disk.
+    /// S1 of a cluster of that size, with an empty disk.
     pub fn new(servers: usize) -> Bench {
         Bench::with(servers, RaftParams::default(), None)
     }
 
-    /// S1 of so many servers, with that term and log on its disk.
+    /// S1 of a cluster of that size, with that term and log on its disk.
     pub fn follower(servers: usize, term: u64, log: Log) -> Bench {
         let disk = Durable { current_term: term, log, ..Durable::default() };
         Bench::with(servers, RaftParams::default(), Some(disk))

@@ -13,9 +13,9 @@ const LIMIT: u32 = 10_000;
 
 type Listener = Rc<dyn Fn(Result<LessonReading, String>)>;
 
-/// Where one text at a time is read. Another one takes the place of a text that is still being read.
+/// Has one text at a time read. Another one takes the place of a text that is still being read.
 #[derive(Clone, Copy)]
-pub struct Desk {
+pub struct LessonReader {
     told: StoredValue<Listener>,
     worker: StoredValue<Option<WorkerTask>>,
     /// Ends the worker when it fires; there is one while the text is being read.
@@ -23,10 +23,10 @@ pub struct Desk {
     busy: StoredValue<bool>,
 }
 
-impl Desk {
+impl LessonReader {
     /// `told` hears what is said of each text, once.
-    pub fn new(told: impl Fn(Result<LessonReading, String>) + 'static) -> Desk {
-        Desk {
+    pub fn new(told: impl Fn(Result<LessonReading, String>) + 'static) -> LessonReader {
+        LessonReader {
             told: StoredValue::new(Rc::new(told)),
             worker: StoredValue::new(None),
             deadline: StoredValue::new(None),
