@@ -7,7 +7,9 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { brotliCompress, gzip } from 'node:zlib';
 
-const { transform } = createRequire(new URL('../../e2e/', import.meta.url))('esbuild');
+const require = createRequire(new URL('../../e2e/', import.meta.url));
+const { transform } = require('esbuild');
+const { gzipAsync: zopfli } = require('@gfx/zopfli');
 const site = process.argv[2];
 // Only what is named by its content: a packed copy of it can never be out of date.
 const names = (await readdir(site)).filter((name) => /-[0-9a-f]{16}(_bg)?\.(wasm|js|css)$/.test(name));
@@ -20,6 +22,8 @@ await Promise.all(names.map(async (name) => {
     await writeFile(join(site, name), content);
   }
   await writeFile(join(site, `${name}.br`), await promisify(brotliCompress)(content));
-  await writeFile(join(site, `${name}.gz`), await promisify(gzip)(content, { level: 9 }));
+  // Zopfli's gzip is a twentieth smaller, and slow to make: it is for the piece that everybody waits for.
+  const packed = name.endsWith('_bg.wasm') ? zopfli(content, { numiterations: 3 }) : promisify(gzip)(content, { level: 9 });
+  await writeFile(join(site, `${name}.gz`), await packed);
 }));
 console.log(`  ${names.length} files packed with Brotli and gzip`);

@@ -5,9 +5,9 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
-use wasmparser::{KnownCustom, Name, Parser, Payload, TypeRef};
 
-use crate::shell::{self, find, program, root, target_dir};
+use crate::pages::split::module::functions;
+use crate::shell::{root, target_dir};
 
 /// `cargo xtask size`, of the last release build.
 pub fn run() -> Result<()> {
@@ -25,7 +25,9 @@ fn downloads(dist: &Path) -> Result<usize> {
     let mut sizes = Vec::new();
     for path in files {
         let content = fs::read(&path)?;
-        sizes.push((path.strip_prefix(dist)?.to_owned(), content.len(), gzip(&content)));
+        let packed =
+            fs::read(path.with_added_extension("gz")).map_or_else(|_| gzip(&content), |copy| copy.len());
+        sizes.push((path.strip_prefix(dist)?.to_owned(), content.len(), packed));
     }
     let lessons: Vec<&Path> = sizes
         .iter()
@@ -91,22 +93,17 @@ fn gzip(content: &[u8]) -> usize {
     18 + miniz_oxide::deflate::compress_to_vec(content, 9).len()
 }
 
-/// Function bodies of the main piece as visitors get them, but with the names kept. Code that was inlined
+/// Function bodies of the main piece as it was cut, with their symbols; the steps after that take a third away. Code that was inlined
 /// counts where it went, and generic code counts for the crate that wrote it.
 fn by_crate(packed: usize) -> Result<()> {
-    // The main piece, joined to JavaScript and not yet shrunk: see `pages/split.rs`.
-    let built = target_dir().join("split/faultline-app_bg.wasm");
-    ensure!(built.is_file(), "no release build: run `cargo xtask build --release` first");
-    let out = target_dir().join("size");
-    fs::create_dir_all(&out)?;
-    println!("\nNaming the code of the main piece of the last release build");
-    let wasm_opt = find("wasm-opt").context("run `cargo xtask setup` first")?;
-    let named = out.join("named.wasm");
-    shell::run(program(wasm_opt).args(["-Oz", "-g", "-o"]).arg(&named).arg(built))?;
-    let wasm = fs::read(named)?;
-    let sizes = sum_by_crate(&wasm)?;
-    let all: u64 = sizes.values().sum();
-    ensure!(all > 0, "the build holds no code");
+    let built = target_dir().join("split/faultline-app.wasm");
+    let wasm = fs::read(built).context("no release build: run `cargo xtask build --release` first")?;
+    let mut sizes = BTreeMap::<String, usize>::new();
+    for (symbol, bytes) in functions(&wasm)? {
+        *sizes.entry(crate_of(&symbol)).or_default() += bytes;
+    }
+    let all: usize = sizes.values().sum();
+    ensure!(sizes.contains_key("faultline_sim"), "the functions of the main piece have lost their symbols");
     let mut rows: Vec<_> = sizes.into_iter().collect();
     rows.sort_by_key(|(_, bytes)| std::cmp::Reverse(*bytes));
 
@@ -119,42 +116,6 @@ fn by_crate(packed: usize) -> Result<()> {
     }
     println!("{all:>9} 100.0%  all");
     Ok(())
-}
-
-fn sum_by_crate(wasm: &[u8]) -> Result<BTreeMap<String, u64>> {
-    let mut imports = 0;
-    let mut bodies = Vec::new();
-    let mut names = BTreeMap::new();
-    for payload in Parser::new(0).parse_all(wasm) {
-        match payload? {
-            Payload::ImportSection(section) => {
-                for import in section.into_imports() {
-                    imports += u32::from(matches!(import?.ty, TypeRef::Func(_) | TypeRef::FuncExact(_)));
-                }
-            }
-            Payload::CodeSectionEntry(body) => bodies.push(body.range().len() as u64),
-            Payload::CustomSection(section) => {
-                let KnownCustom::Name(reader) = section.as_known() else {
-                    continue;
-                };
-                for part in reader {
-                    let Name::Function(map) = part? else { continue };
-                    for naming in map {
-                        let naming = naming?;
-                        names.insert(naming.index, naming.name);
-                    }
-                }
-            }
-            _ => {}
-        }
-    }
-    ensure!(!names.is_empty(), "the build has no names: was it stripped?");
-    let mut sizes = BTreeMap::new();
-    for (index, bytes) in (imports..).zip(bodies) {
-        let name = names.get(&index).map_or("(no name)", |symbol| symbol);
-        *sizes.entry(crate_of(name)).or_insert(0) += bytes;
-    }
-    Ok(sizes)
 }
 
 /// The crate in which a function was written: the first path in its name.

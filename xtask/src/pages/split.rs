@@ -7,7 +7,7 @@
 
 mod glue;
 mod link;
-mod module;
+pub mod module;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -43,7 +43,7 @@ pub fn program(dist: &Path) -> Result<Chunks> {
     let small = folder.join("small");
     fs::create_dir_all(&small)?;
     let wasm = fs::read(&whole).with_context(|| format!("no program at {}", whole.display()))?;
-    let chunks = cut(&wasm, &folder)?;
+    let chunks = cut(&glue::without_stream_exports(&wasm)?, &folder)?;
     let bindgen = find("wasm-bindgen").context("run `cargo xtask setup` first")?;
     let flags = ["--target=web", "--no-typescript", "--keep-lld-exports"];
     let out = [format!("--out-name={NAME}"), format!("--out-dir={}", folder.display())];

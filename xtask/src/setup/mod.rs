@@ -167,7 +167,7 @@ fn wasm_bindgen() -> Result<()> {
 
 /// `npm ci` unless the lock file is the one that was installed last.
 fn node_packages() -> Result<()> {
-    let what = "Playwright, axe, esbuild and wasm-opt";
+    let what = "Playwright, axe, esbuild, Zopfli and wasm-opt";
     let e2e = root().join("e2e");
     let lock = fs::read(e2e.join("package-lock.json")).context("e2e/package-lock.json is missing")?;
     let stamp = e2e.join("node_modules/.installed-lock.json");

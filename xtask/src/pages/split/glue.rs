@@ -9,12 +9,16 @@ use super::module::{rewrite, without_exports};
 /// Leptos brings streams for talking to a server, and wasm-bindgen exports their classes whether used or not.
 const STREAMS: &str = "IntoUnderlying";
 
-/// The program and its script without those streams, and with numbers for the names of imports: each name ends in a
+/// The program without those streams. Before it is cut: afterwards the table of functions holds on to their code.
+pub fn without_stream_exports(wasm: &[u8]) -> Result<Vec<u8>> {
+    without_exports(wasm, &STREAMS.to_lowercase())
+}
+
+/// The script without those streams, and both with numbers for the names of imports: each name ends in a
 /// hash, which cannot be packed.
 pub fn trim(wasm: &[u8], script: &str) -> Result<(Vec<u8>, String)> {
     let mut script = without_streams(script);
-    let wasm = without_exports(wasm, &STREAMS.to_lowercase())?;
-    let wasm = rewrite(&wasm, |payload, module| {
+    let wasm = rewrite(wasm, |payload, module| {
         let Payload::ImportSection(section) = payload else { return Ok(false) };
         let mut imports = ImportSection::new();
         for (number, import) in section.clone().into_imports().enumerate() {
