@@ -33,9 +33,18 @@
     answer.classList.add('mine');
     answer.setAttribute('aria-pressed', 'true');
     for (const other of answers) other.disabled = true;
+    // The page looks as it will while the run plays, with the answer still under the finger, and says what it waits for.
+    const { top } = answer.getBoundingClientRect();
+    first.querySelector('.lesson').dataset.phase = 'watch';
+    first.querySelector('.lesson-page').scrollBy({ top: answer.getBoundingClientRect().top - top, behavior: 'instant' });
+    first.querySelector('.lesson-foot').innerHTML = '<p class="go soft starting" role="status">Starting…</p>';
   });
   addEventListener('error', ({ target }) => {
-    const foot = target instanceof HTMLScriptElement && document.querySelector('#first .lesson-foot');
-    if (foot) foot.innerHTML = '<p role="alert">The program could not be loaded. <a href="">Try again</a></p>';
+    // A script has not come, or has thrown because the program has not.
+    const foot = (target === window || target instanceof HTMLScriptElement) && document.querySelector('#first .lesson-foot');
+    if (!foot) return;
+    foot.innerHTML = '<p role="alert">The program could not be loaded. <a>Try again</a></p>';
+    // An empty address would lead to the site's top, which is the document's base.
+    foot.querySelector('a').href = location.href;
   }, true);
 }

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use faultline_chunk::chunk;
 use wasm_bindgen::JsCast;
-use web_sys::HtmlElement;
+use web_sys::{Element, HtmlElement};
 
 use crate::ui::*;
 
@@ -24,6 +24,11 @@ pub fn arrive() {
         Ok(Some(_)) => WAITING.set(Some(vec![])),
         _ => fetch_the_rest(),
     }
+}
+
+/// Whether a lesson begins with its first step, whose first run is yet to have all that it needs.
+pub fn stands() -> bool {
+    WAITING.with_borrow(Option::is_some)
 }
 
 /// Waits until the first run has all that it needs of network and processor.
@@ -59,7 +64,7 @@ fn follow_links(rel: &str) {
     {}
 }
 
-/// Takes it away as soon as the page itself is drawn, and passes on the answer that was tapped in it.
+/// Passes on the answer that was tapped in the first picture, and takes that away as soon as the page itself is drawn.
 pub fn give_way() {
     // The stage learns its size in the same frame, before that is painted.
     request_animation_frame(take_away);
@@ -68,21 +73,68 @@ pub fn give_way() {
 }
 
 fn take_away() {
+    let first = document().get_element_by_id("first");
+    if let Some(first) = &first
+        && let Some(tapped) = first.get_attribute("data-tapped")
+        && first.remove_attribute("data-tapped").is_ok()
+    {
+        // The page takes a frame to look as the first picture has since the tap.
+        request_animation_frame(take_away);
+        return press(&tapped);
+    }
     request_animation_frame(fetch_the_rest);
-    let Some(first) = document().get_element_by_id("first") else { return };
-    let tapped = first.get_attribute("data-tapped");
-    first.remove();
-    if let Some(page) = document().document_element() {
+    if let Some((first, page)) = first.zip(document().document_element()) {
+        first.remove();
         // Without the class everything is where it belongs: there is nothing to do if that fails.
         let _ = page.class_list().remove_1("first");
     }
-    let Some(tapped) = tapped else { return };
-    // The main button has no number.
+}
+
+/// Presses the answer of that number, or the main button, which has none.
+fn press(tapped: &str) {
     let target = match tapped.parse::<u32>() {
-        Ok(answer) => document().query_selector_all(".answer").ok().and_then(|all| all.item(answer)),
-        Err(_) => document().get_element_by_id("go").map(Into::into),
+        Ok(answer) => {
+            document().query_selector_all("body > .app .answer").ok().and_then(|all| all.item(answer))
+        }
+        Err(_) => document().query_selector("body > .app #go").ok().flatten().map(Into::into),
     };
     if let Some(button) = target.and_then(|node| node.dyn_into::<HtmlElement>().ok()) {
         button.click();
     }
+}
+
+/// In how many frames a stage goes from the size of its first picture to its own.
+const GLIDE_FRAMES: u32 = 20;
+
+/// The size for which a stage is drawn in a field of the size `real`, pixels, and whether it is still on its way there.
+/// A first picture was drawn for some screen and is scaled to this one; the stage begins exactly so, and its nodes
+/// glide to their places.
+pub fn glide(real: Signal<(f64, f64)>) -> (Signal<(f64, f64)>, Signal<bool>) {
+    fn count_down(frames: RwSignal<u32>) {
+        request_animation_frame(move || {
+            let covered = document().get_element_by_id("first").is_some();
+            if covered || frames.try_update(|left| std::mem::replace(left, *left - 1)) > Some(1) {
+                count_down(frames);
+            }
+        });
+    }
+    let Some(drawn) = drawn_for() else { return (real, Signal::stored(false)) };
+    let frames = RwSignal::new(GLIDE_FRAMES);
+    count_down(frames);
+    let size = Memo::new(move |_| {
+        let (left, real) = (f64::from(frames.get()) / f64::from(GLIDE_FRAMES), real.get());
+        let share = left * left * (3.0 - 2.0 * left);
+        (real.0 + share * (drawn.0 - real.0), real.1 + share * (drawn.1 - real.1))
+    });
+    (size.into(), Signal::derive(move || frames.get() > 0))
+}
+
+/// The field for which the first picture in sight was drawn, pixels; `None` for whoever asks for less motion.
+fn drawn_for() -> Option<(f64, f64)> {
+    let pictures = document().query_selector_all("#first [data-width]").ok()?;
+    let pictures = (0..pictures.length()).filter_map(|index| pictures.item(index));
+    let shown = pictures.map(JsCast::unchecked_into::<Element>).find(|picture| picture.client_width() > 0)?;
+    let pixels = |name| Some(f64::from(shown.get_attribute(name)?.parse::<u32>().ok()?));
+    let still = use_media_query("(prefers-reduced-motion: reduce)").get_untracked();
+    pixels("data-width").zip(pixels("data-height")).filter(|_| !still)
 }

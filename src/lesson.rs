@@ -108,16 +108,23 @@ fn taken_up(slug: String, step: Option<u32>) -> TakenUp {
             let fetched = ready.and(fetched);
             // The study lives as long as the page, not as long as this task.
             let begun = owner.with(|| fetched.map(|lesson| Study::begin(session, shelf, lesson, step)));
+            let lesson = begun.as_ref().ok().map(|study| study.lesson());
             study.set(Some(begun));
+            if let Some(lesson) = lesson {
+                first::begun().await;
+                // What fails is asked for again, and said, when the learner goes on.
+                let _ = fetch_protocols(lesson.protocols_of_steps()).await;
+            }
         });
     });
     TakenUp { study, tries }
 }
 
-/// The lesson with the workings of every protocol that its steps speak of.
+/// The lesson with the protocols of its steps. Where the page begins with the first one, those of the others follow.
 pub async fn fetch(slug: &str) -> Result<Lesson, String> {
     let lesson = read(slug).await?;
-    fetch_protocols(lesson.protocols_of_steps()).await?;
+    fetch_protocols(if first::stands() { lesson.protocols_to_begin() } else { lesson.protocols_of_steps() })
+        .await?;
     if lesson.begins_with_figures() {
         // If it cannot be had, that is said where it would stand.
         let _ = step::show_chart::fetch().await;

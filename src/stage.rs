@@ -43,6 +43,7 @@ use faultline_sim::Sentence;
 use leptos::html::Div;
 
 use crate::faults::{Menu, StageBar, Tool, tool_row};
+use crate::first;
 use crate::session::{Touch, use_session};
 use crate::stage::bulk::show_painting;
 use crate::stage::context::{StageContext, StageSignals, use_stage};
@@ -85,9 +86,10 @@ pub fn Stage(
 ) -> impl IntoView {
     let field = NodeRef::<Div>::new();
     let size = use_element_size(field);
-    let stage = StageContext::provide(Signal::derive(move || (size.width.get(), size.height.get())));
+    let (size, gliding) = first::glide(Signal::derive(move || (size.width.get(), size.height.get())));
+    let stage = StageContext::provide(size);
     view! {
-        <section class="stage" role="region" aria-label="Stage">
+        <section class="stage" class:gliding=gliding role="region" aria-label="Stage">
             <Show when=move || bar && !stage.plain.get()>
                 {lazy("The bar of faults", show_bar)}
             </Show>

@@ -46,7 +46,7 @@ export class Player {
 
   async openHome() {
     await this.page.goto('');
-    await this.page.waitForFunction(() => document.querySelector('.home') && !document.getElementById('first'));
+    await this.page.waitForFunction(() => document.querySelector('.home') && !document.querySelector('#first, .gliding'));
   }
 
   async openLesson(slug: string, query = '') {
@@ -75,7 +75,7 @@ export class Player {
   async ready() {
     await this.page.waitForFunction(() => {
       const api = (window as unknown as { faultline?: { view(): { nodes: unknown[] } } }).faultline;
-      return api !== undefined && api.view().nodes.length > 0 && !document.getElementById('first');
+      return api !== undefined && api.view().nodes.length > 0 && !document.querySelector('#first, .gliding');
     });
   }
 

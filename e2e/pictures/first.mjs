@@ -18,25 +18,39 @@ await page.route('**/*', (route) => {
   return route.fulfill({ path: join(site, path.endsWith('/') ? `${path}index.html` : path) });
 });
 
-/** The page as it stands, for screens of both kinds: they differ in the picture alone. */
+/** The screens for which a picture is drawn; style/widgets.css chooses one. A phone's browser leaves a low one. */
+const SCREENS = { wide: [1440, 900], narrow: [390, 844], low: [390, 664] };
+
+/** The page as it stands, for all screens: they differ in the picture alone. */
 async function first() {
-  await page.setViewportSize({ width: 1440, height: 900 });
   await page.waitForSelector('.home svg.picture, .app .lesson-step-title');
   await page.waitForSelector('svg.picture, .order');
   // A lesson is whole once scripts can talk to it.
   await page.waitForFunction(() => globalThis.faultline ?? document.querySelector('.home'));
-  const drawn = () => page.evaluate(() => new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done))));
-  await drawn();
-  await page.evaluate(() => (globalThis.first = document.querySelector('.app, .home').cloneNode(true)));
-  await page.setViewportSize({ width: 390, height: 844 });
-  await drawn();
+  for (const [screen, [width, height]] of Object.entries(SCREENS)) {
+    await page.setViewportSize({ width, height });
+    await page.evaluate(async (screen) => {
+      // Text, field and picture follow each other, a frame apart.
+      for (let same = 0, before; same < 4; ) {
+        await new Promise(requestAnimationFrame);
+        const picture = document.querySelector('svg.picture');
+        const now = `${picture?.clientHeight} ${picture?.getAttribute('viewBox')}`;
+        [same, before] = [now === before ? same + 1 : 0, now];
+      }
+      if (!globalThis.begun) {
+        globalThis.begun = document.querySelector('.app, .home').cloneNode(true);
+        globalThis.begun.querySelector('svg.picture')?.remove();
+      }
+      const shown = document.querySelector('svg.picture');
+      if (!shown) return;
+      const picture = shown.cloneNode(true);
+      picture.classList.add(`for-${screen}`);
+      Object.assign(picture.dataset, { width: shown.clientWidth, height: shown.clientHeight });
+      globalThis.begun.querySelector('.stage-field').append(picture);
+    }, screen);
+  }
   return page.evaluate(() => {
-    const { first } = globalThis;
-    const wide = first.querySelector('svg.picture');
-    const narrow = document.querySelector('svg.picture')?.cloneNode(true);
-    wide?.classList.add('for-wide');
-    narrow?.classList.add('for-narrow');
-    wide?.after(narrow);
+    const first = globalThis.begun;
     // Where a slider stands is not in its markup.
     for (const input of first.querySelectorAll('input')) input.setAttribute('value', input.value);
     // A diagram comes later, and so do its styles.
@@ -57,6 +71,7 @@ for (const path of pages) {
   if (html.includes('<div id="first">')) continue;
   const prose = /<main id="prose">[^]*?<\/main>/;
   if (!prose.test(html)) throw new Error(`${file} has no prose`);
+  await page.setViewportSize({ width: SCREENS.wide[0], height: SCREENS.wide[1] });
   await page.goto(host + path);
   const drawn = `<div id="first">${await first()}</div>`;
   // The script is read before the body is painted.

@@ -1,7 +1,7 @@
 // The program comes in chunks: a page fetches its own protocol and what it shows, no more; and what
 // could not be fetched is said, and can be had when the network is back.
 import { type Page } from '@playwright/test';
-import { expect, test } from '../pages/journey';
+import { drawn, expect, test } from '../pages/journey';
 
 /** Names of the WebAssembly files that a page has asked for, without what tells their content. */
 function fetched(page: Page): string[] {
@@ -60,6 +60,25 @@ test('a protocol that cannot be fetched says so in the lesson, which can be trie
   await player.lesson.getByRole('button', { name: 'Try again' }).click();
   await player.ready();
   await expect(player.node('S1')).toBeVisible();
+});
+
+test('the protocols of later steps follow the first run, and are waited for', async ({ page, player, trouble }) => {
+  trouble.allow(/ben-or-|Failed to fetch|ERR_FAILED/);
+  const later = /\/ben-or-[0-9a-f]+\.wasm$/;
+  await page.route(later, (route) => route.abort());
+  await player.openLesson('total-order');
+  await page.keyboard.press('Shift+ArrowRight');
+  await expect(player.notice('the protocol `ben-or` could not be fetched')).toBeVisible();
+  let arrive = () => {};
+  const arrived = new Promise<void>((done) => (arrive = done));
+  await page.route(later, (route) => arrived.then(() => route.continue()));
+  await page.keyboard.press('Shift+ArrowRight');
+  await page.keyboard.press('Shift+ArrowRight');
+  expect((await player.status()).step).toBe(1);
+  arrive();
+  await expect.poll(async () => (await player.status()).step).toBe(2);
+  await drawn(page);
+  expect((await player.status()).step).toBe(2);
 });
 
 test('what comes unasked is asked for until it has come', async ({ page, player, trouble }) => {

@@ -10,12 +10,11 @@ const read = (name: string) => readFileSync(join(site, name));
 
 /** Kilobytes, from a host that serves Brotli. */
 const USUAL = 400;
-/** Those with a large protocol or several, and those that begin with figures. */
+/** Those with a large protocol, and those that begin with figures. */
 const HEAVIER: Record<string, number> = {
-  'retries-and-backoff': 407, quorums: 409, paxos: 411, 'two-phase-commit': 418, 'total-order': 430, 'raft-elections': 433,
-  caches: 439, 'one-server': 440, overload: 440, 'tail-at-scale': 440, 'load-balancing': 441, gossip: 442,
-  'nines-and-traces': 442, linearizability: 448, 'raft-logs': 467, 'raft-commit': 467, 'vector-clocks': 481,
-  'last-writer-wins': 402,
+  caches: 404, 'retries-and-backoff': 405, quorums: 408, paxos: 410, 'two-phase-commit': 416, 'raft-elections': 432,
+  'one-server': 438, overload: 438, 'tail-at-scale': 438, 'load-balancing': 439, gossip: 441, linearizability: 446,
+  'raft-logs': 466, 'raft-commit': 466,
 };
 
 const lessons = readdirSync(join(site, 'lesson'));
@@ -67,7 +66,7 @@ test('no lesson begins with anything that comes later, but for a diagram', async
   };
   for (const slug of lessons) {
     const release = await onlyWeighed(page, slug);
-    await expect(page.locator('#first, .pane-stage .lazy')).toHaveCount(0);
+    await expect(page.locator('#first, .gliding, .pane-stage .lazy')).toHaveCount(0);
     const before = await seen();
     release();
     await player.ready();

@@ -8,6 +8,7 @@ use faultline_lessons::{Dial, Lesson, Matching, Settings, Step};
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev::Custom;
 
+use super::fetch_protocols;
 use super::prose::{blocks, line};
 use super::study::Study;
 use crate::history::show_order;
@@ -31,12 +32,16 @@ chunk! { rooms: fn printer() -> fn(Study, Option<&LazyPane>) -> Paper { lay_out 
 /// Has the page print its lesson as a handout, however printing is asked for.
 pub fn listen(study: Study) {
     let owner = Owner::current().unwrap_or_default();
-    let orders = study.lesson().story().iter().any(|step| step.order.is_some());
+    let lesson = study.lesson();
+    let orders = lesson.story().iter().any(|step| step.order.is_some());
     let (ready, paper) = (StoredValue::new(None), StoredValue::new(Paper::new()));
     leptos::task::spawn_local(async move {
         TimeoutFuture::new(LATER).await;
         // Without a network the page prints as it stands.
-        let Ok(lay_out) = printer().await else { return };
+        let (Ok(lay_out), Ok(())) = (printer().await, fetch_protocols(lesson.protocols_of_steps()).await)
+        else {
+            return;
+        };
         let history = if orders { show_order().await.ok() } else { None };
         ready.set_value(Some((lay_out, history)));
     });

@@ -16,6 +16,7 @@ use faultline_lessons::{Inline, Lesson, Predicted, Settings};
 use faultline_sim::Run;
 
 pub use self::made::Made;
+use super::fetch_protocols;
 use super::followed::Followed;
 use super::sight::begin_reading;
 use super::status::{staging, status};
@@ -23,6 +24,7 @@ use crate::exchange::use_exchange;
 use crate::progress::{Shelf, today};
 use crate::session::{Part, Session, Tone, Touch, Turn};
 use crate::ui::*;
+use crate::widgets::spawn_at_once;
 
 /// Whose run is on stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -263,12 +265,20 @@ impl Study {
         }
     }
 
-    /// One screen on.
+    /// One screen on, as soon as the protocols of later steps have come.
     pub fn next(self) {
-        let before = self.runner.with_untracked(Runner::screen);
-        if let Some(screen) = self.runner.try_update(Runner::advance).filter(|screen| *screen != before) {
-            self.arrive(screen);
-        }
+        let (before, lesson) = (self.runner.with_untracked(Runner::screen), self.lesson());
+        spawn_at_once(Box::pin(async move {
+            if let Err(why) = fetch_protocols(lesson.protocols_of_steps()).await {
+                return self.session.notify(Tone::Warning, format!("The lesson could not be loaded: {why}."));
+            }
+            // Whoever has asked twice meanwhile goes on once.
+            let advance = |runner: &mut Runner| (runner.screen() == before).then(|| runner.advance());
+            if let Some(screen) = self.runner.try_update(advance).flatten().filter(|screen| *screen != before)
+            {
+                self.arrive(screen);
+            }
+        }));
     }
 
     /// One screen back.

@@ -41,7 +41,7 @@ pub fn lazy(what: &'static str, fetch: impl Fn() -> Fetching<LazyPane> + 'static
 pub fn when_fetched<T: 'static>(fetch: impl Fn() -> Fetching<T> + 'static, then: impl FnOnce(T) + 'static) {
     fn wait<T: 'static>(fetch: Box<dyn Fn() -> Fetching<T>>, then: Box<dyn FnOnce(T)>) {
         let (owner, alive) = (Owner::current().unwrap_or_default().downgrade(), StoredValue::new(()));
-        begin(Box::pin(async move {
+        spawn_at_once(Box::pin(async move {
             crate::first::begun().await;
             while let (fetched, Some(()), Some(owner)) =
                 (fetch().await, alive.try_get_value(), owner.upgrade())
@@ -82,7 +82,7 @@ fn place(what: &'static str, fetch: Rc<dyn Fn() -> PaneFuture>) -> View {
     let came = StoredValue::new(None::<LazyPane>);
     let ask = StoredValue::new(move || {
         let coming = fetch();
-        begin(Box::pin(async move {
+        spawn_at_once(Box::pin(async move {
             match coming.await {
                 Ok(pane) => {
                     came.set_value(Some(pane));
@@ -122,8 +122,8 @@ fn lose_patience(state: RwSignal<State>) {
     }
 }
 
-/// What has come already is there at once, without a frame between.
-fn begin(mut task: Pin<Box<dyn Future<Output = ()>>>) {
+/// Runs a task here and now, up to where it has to wait: what has come already is there without a frame between.
+pub fn spawn_at_once(mut task: Pin<Box<dyn Future<Output = ()>>>) {
     if task.as_mut().poll(&mut Context::from_waker(Waker::noop())).is_pending() {
         leptos::task::spawn_local(task);
     }

@@ -319,21 +319,26 @@ impl Lesson {
 
     /// The protocols of all its runs, its own first, each once.
     pub fn protocols(&self) -> Vec<&str> {
-        self.protocols_with(&self.quiz)
+        self.protocols_with(&self.steps, &self.quiz)
     }
 
     /// Those that are needed before its end.
     pub fn protocols_of_steps(&self) -> Vec<&str> {
-        self.protocols_with(&[])
+        self.protocols_with(&self.steps, &[])
     }
 
-    fn protocols_with<'l>(&'l self, quiz: &'l [Question]) -> Vec<&'l str> {
+    /// Those that are needed before its second step.
+    pub fn protocols_to_begin(&self) -> Vec<&str> {
+        self.protocols_with(self.steps.get(..1).unwrap_or_default(), &[])
+    }
+
+    fn protocols_with<'l>(&'l self, steps: &'l [Step], quiz: &'l [Question]) -> Vec<&'l str> {
         let mut found = vec![self.protocol.as_str()];
-        let trials = self.steps.iter().flat_map(Step::trials).chain(quiz.iter().flat_map(Question::trials));
-        let staged = self.steps.iter().filter_map(|step| Some(&step.stage.as_ref()?.settings));
-        let goals = self.steps.iter().flat_map(|step| &step.goals);
+        let trials = steps.iter().flat_map(Step::trials).chain(quiz.iter().flat_map(Question::trials));
+        let staged = steps.iter().filter_map(|step| Some(&step.stage.as_ref()?.settings));
+        let goals = steps.iter().flat_map(|step| &step.goals);
         let mended = goals.filter_map(|goal| Some(&goal.resists.as_ref()?.settings));
-        let again = self.steps.iter().flat_map(|step| &step.again).map(|scene| &scene.settings);
+        let again = steps.iter().flat_map(|step| &step.again).map(|scene| &scene.settings);
         for settings in staged.chain(trials.map(|trial| &trial.settings)).chain(mended).chain(again) {
             if let Some(name) = settings.protocol.as_deref().filter(|name| !found.contains(name)) {
                 found.push(name);

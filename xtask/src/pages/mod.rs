@@ -14,7 +14,7 @@ mod guide;
 mod handout;
 mod offline;
 mod order;
-mod split;
+pub mod split;
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -81,7 +81,7 @@ impl Page {
             names.extend(["panes", "extras", "figures"]);
         }
         if let Some(lesson) = &lesson {
-            names.extend(lesson.protocols_of_steps());
+            names.extend(lesson.protocols_to_begin());
             names.extend(lesson.begins_with_figures().then_some("figures"));
             names.extend(lesson.steps.first().filter(|step| step.order.is_some()).map(|_| "order"));
         }

@@ -54,6 +54,7 @@ fn every_lesson_passes_every_gate() {
 fn a_lesson_names_all_its_protocols() {
     assert_eq!(written("leases-and-fencing").protocols(), ["lease-lock", "raft"]);
     assert_eq!(written("total-order").protocols(), ["state-machine", "ben-or"]);
+    assert_eq!(written("total-order").protocols_to_begin(), ["state-machine"]);
     let mut lesson = written("leases-and-fencing");
     lesson.quiz[0].options[0].belief.as_mut().expect("a run").settings.protocol = Some("paxos".to_owned());
     assert!(lesson.protocols().contains(&"paxos"));
