@@ -1,5 +1,5 @@
 // Runs before the first paint, while the program is on its way: shows the page as it begins, which
-// the build has drawn into the document, and keeps the answer that is tapped meanwhile (see src/first.rs).
+// the build has drawn into the document, and keeps what is tapped meanwhile, as a selector (see src/first.rs).
 {
   const page = document.documentElement;
   const kept = (key) => {
@@ -25,18 +25,21 @@
   if (!location.search && !location.hash && kept('faultline.details') !== 'open' && !begun()) page.classList.add('first');
 
   addEventListener('click', ({ target }) => {
-    const answer = target.closest('#first .answer, #first #go');
-    const first = answer?.closest('#first');
-    if (!first || first.dataset.tapped) return;
-    const answers = [...first.querySelectorAll('.answer')];
-    first.dataset.tapped = answers.indexOf(answer);
-    answer.classList.add('mine');
-    answer.setAttribute('aria-pressed', 'true');
-    for (const other of answers) other.disabled = true;
-    // The page looks as it will while the run plays, with the answer still under the finger, and says what it waits for.
-    const { top } = answer.getBoundingClientRect();
-    first.querySelector('.lesson').dataset.phase = 'watch';
-    first.querySelector('.lesson-page').scrollBy({ top: answer.getBoundingClientRect().top - top, behavior: 'instant' });
+    const button = target.closest('#first .app [class] > button, #first .takes > .handle');
+    const first = button?.closest('#first');
+    // The last tap counts, but an answer is final.
+    if (!first || first.querySelector('.answer.mine')) return;
+    const { children, classList } = button.parentElement;
+    first.dataset.tapped = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
+    if (button.matches('.answer')) {
+      button.classList.add('mine');
+      button.setAttribute('aria-pressed', 'true');
+      for (const answer of first.querySelectorAll('.answer')) answer.disabled = true;
+      // The page looks as it will while the run plays, with the answer still under the finger.
+      const { top } = button.getBoundingClientRect();
+      first.querySelector('.lesson').dataset.phase = 'watch';
+      first.querySelector('.lesson-page').scrollBy({ top: button.getBoundingClientRect().top - top, behavior: 'instant' });
+    }
     first.querySelector('.lesson-foot').innerHTML = '<p class="go soft starting" role="status">Starting…</p>';
   });
   addEventListener('error', ({ target }) => {

@@ -7,7 +7,7 @@ use std::time::Duration;
 
 use faultline_chunk::chunk;
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, MouseEvent};
 
 use crate::ui::*;
 
@@ -64,7 +64,7 @@ fn follow_links(rel: &str) {
     {}
 }
 
-/// Passes on the answer that was tapped in the first picture, and takes that away as soon as the page itself is drawn.
+/// Passes on what was tapped in the first picture, and takes that away as soon as the page itself is drawn.
 pub fn give_way() {
     // The stage learns its size in the same frame, before that is painted.
     request_animation_frame(take_away);
@@ -90,16 +90,13 @@ fn take_away() {
     }
 }
 
-/// Presses the answer of that number, or the main button, which has none.
+/// Presses the button of the page itself that this selector finds.
 fn press(tapped: &str) {
-    let target = match tapped.parse::<u32>() {
-        Ok(answer) => {
-            document().query_selector_all("body > .app .answer").ok().and_then(|all| all.item(answer))
-        }
-        Err(_) => document().query_selector("body > .app #go").ok().flatten().map(Into::into),
-    };
-    if let Some(button) = target.and_then(|node| node.dyn_into::<HtmlElement>().ok()) {
-        button.click();
+    if let Ok(Some(button)) = document().query_selector(&format!("body > .app {tapped}"))
+        && let Ok(click) = MouseEvent::new("click")
+    {
+        // Only an event that is being dispatched already is refused.
+        let _ = button.dispatch_event(&click);
     }
 }
 

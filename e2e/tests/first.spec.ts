@@ -13,7 +13,7 @@ async function withoutProgram(page: Page, slug: string) {
     await route.continue();
   });
   await page.goto(`lesson/${slug}/`, { waitUntil: 'commit' });
-  await expect(page.locator('#first .answer').first()).toBeVisible();
+  await expect(page.locator('#first h1')).toBeVisible();
   return arrive;
 }
 
@@ -58,6 +58,22 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
     await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
   });
 }
+
+test('a tap on the stage is kept, too, where that is how a lesson begins', { tag: '@phone' }, async ({ page, player }) => {
+  const arrive = await withoutProgram(page, 'one-server');
+  await player.node('Guests').tap();
+  await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
+  arrive();
+  await player.ready();
+  await expect.poll(async () => (await player.call<unknown[]>('history')).length).toBe(1);
+});
+
+test('any other button is pressed as soon as it can be', async ({ page, player }) => {
+  const arrive = await withoutProgram(page, 'lost-message');
+  await page.getByRole('button', { name: 'Details', exact: true }).click();
+  arrive();
+  await expect(player.inspector).toBeVisible();
+});
 
 test('a program that does not come is not waited for in silence', async ({ page, player, trouble }) => {
   trouble.allow(/faultline-app-|Failed to fetch|ERR_FAILED/);

@@ -1,5 +1,5 @@
 // Small screens and readers who ask for less motion.
-import { expect, test } from '../pages/journey';
+import { drawn, expect, test } from '../pages/journey';
 import type { Player } from '../pages/player';
 
 const pages: [string, (player: Player) => Promise<unknown>][] = [
@@ -55,6 +55,17 @@ for (const slug of ['raft-elections', 'total-order', 'paxos']) {
     await expect.poll(async () => Math.abs((await top()) - before)).toBeLessThan(2);
   });
 }
+
+test('on a low screen a wrong answer is still in sight with its verdict', { tag: '@phone' }, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 664 });
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await player.openLesson('lost-message');
+  await player.option('One message is missing').tap();
+  await player.see();
+  await expect(player.lesson.locator('.lesson-said').first()).toBeInViewport({ ratio: 1 });
+  await drawn(page);
+  await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toBeInViewport({ ratio: 1 });
+});
 
 test('a menu opens by touch and stays on the screen', { tag: '@phone' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');

@@ -8,7 +8,7 @@ use gloo_timers::callback::Timeout;
 
 use super::super::card::came_of_it;
 use super::super::followed::{Followed, hear};
-use super::super::sight::show_what_is_new;
+use super::super::sight::{show_verdict, show_what_is_new};
 use super::{StagedRun, Study};
 use crate::session::{Flow, Tone};
 use crate::ui::*;
@@ -340,7 +340,11 @@ impl Study {
             }
             self.runner.update(|runner| runner.finish(phase));
             self.publish();
-            show_what_is_new();
+            if phase == Phase::Watch {
+                show_verdict()
+            } else {
+                show_what_is_new()
+            }
             self.say_soon(self.verdict());
             // An answer that was pressed is closed by then: the way on is the main button.
             request_animation_frame(|| {
