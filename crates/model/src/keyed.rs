@@ -51,8 +51,13 @@ impl Draw {
     #[inline]
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
         debug_assert!(low <= high, "an empty range: {low}..={high}");
-        let width = u128::from(high.saturating_sub(low)) + 1;
-        low + ((u128::from(self.bits()) * width) >> 64) as u64
+        let (bits, reach) = (self.bits(), high.saturating_sub(low));
+        // The upper half of bits × width. WebAssembly has no such product, and most widths need only two of its parts.
+        if reach < u64::from(u32::MAX) {
+            let width = reach + 1;
+            return low + (((bits >> 32) * width + (((bits & 0xffff_ffff) * width) >> 32)) >> 32);
+        }
+        low + ((u128::from(bits) * (u128::from(reach) + 1)) >> 64) as u64
     }
 
     /// True in `per_million` of a million cases.
@@ -134,6 +139,17 @@ mod tests {
         let drawn: std::collections::BTreeSet<u64> =
             (0..200).map(|i| Draw::new(9, TEST, 0, i).between(3, 6)).collect();
         assert_eq!(drawn.into_iter().collect::<Vec<_>>(), [3, 4, 5, 6]);
+    }
+
+    #[test]
+    fn narrow_and_wide_ranges_are_drawn_alike() {
+        for (ordinal, high) in
+            (0..600).zip([0, 6, 999_999, (1 << 32) - 2, 1 << 32, u64::MAX].into_iter().cycle())
+        {
+            let draw = || Draw::new(9, TEST, 0, ordinal);
+            let product = u128::from(draw().bits()) * (u128::from(high) + 1);
+            assert_eq!(u128::from(draw().between(0, high)), product >> 64);
+        }
     }
 
     #[test]

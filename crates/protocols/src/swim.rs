@@ -166,10 +166,14 @@ impl Swim {
         self.members.get(&of).copied().unwrap_or_default()
     }
 
-    /// At most `count` different members that are not declared faulty, but `except`, at random.
-    fn choose(&self, count: usize, except: &[NodeId], cx: &mut Ctx<'_>) -> Vec<NodeId> {
-        let fits = |id: &NodeId| !except.contains(id) && self.opinion(*id).health != Health::Faulty;
-        let mut rest: Vec<NodeId> = cx.peers().filter(fits).collect();
+    /// At most `count` different peers that are not declared faulty, but `except`, at random.
+    fn choose(&self, count: usize, except: Option<NodeId>, cx: &mut Ctx<'_>) -> Vec<NodeId> {
+        let mut rest = Vec::with_capacity(cx.cast().len());
+        for peer in cx.peers() {
+            if Some(peer) != except && self.opinion(peer).health != Health::Faulty {
+                rest.push(peer);
+            }
+        }
         let mut chosen = vec![];
         while chosen.len() < count && !rest.is_empty() {
             let place = cx.pick(CHOICE, 0, rest.len() as u64 - 1);
@@ -208,16 +212,15 @@ impl Swim {
     }
 
     fn next_target(&mut self, cx: &mut Ctx<'_>) -> Option<NodeId> {
-        let me = cx.me();
         if !cx.params().round_robin {
-            return self.choose(1, &[me], cx).pop();
+            return self.choose(1, None, cx).pop();
         }
         while let Some(target) = self.turn.pop() {
             if self.opinion(target).health != Health::Faulty {
                 return Some(target);
             }
         }
-        self.turn = self.choose(usize::MAX, &[me], cx);
+        self.turn = self.choose(usize::MAX, None, cx);
         self.turn.pop()
     }
 
@@ -239,7 +242,7 @@ impl Swim {
         let Some(Probe { target, answered: false }) = self.probe else {
             return;
         };
-        for helper in self.choose(cx.params().helpers as usize, &[cx.me(), target], cx) {
+        for helper in self.choose(cx.params().helpers as usize, Some(target), cx) {
             let news = self.tell(cx);
             self.send(helper, Msg::PingReq { target, news }, cx);
         }

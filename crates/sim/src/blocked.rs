@@ -102,7 +102,7 @@ impl<P: Protocol> System<P> {
     }
 
     /// Whether a message in flight stands still, because its link is held.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn stands_still(&self, flight: &Flight) -> bool {
         self.links.get(flight.from, flight.to).held && flight.doomed != Some(Loss::Alike)
     }

@@ -130,7 +130,7 @@ impl<P: Protocol> System<P> {
     }
 
     /// Notes that something will happen by itself.
-    #[inline]
+    #[inline(always)]
     pub(crate) fn plan(&mut self, due: Due) {
         if !self.by_hand {
             self.queue.push(due);

@@ -104,7 +104,7 @@ impl<P: Protocol> System<P> {
         handler: impl FnOnce(&mut P, &mut Cx<'_, P>),
     ) -> Option<faultline_model::RuleId> {
         let mut outbox = self.outbox.take().unwrap_or_default();
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots.as_mut_slice()[node.index()].change();
         let around = Surroundings {
             me: node,
             true_now: self.now,
@@ -124,7 +124,7 @@ impl<P: Protocol> System<P> {
     /// Lets the protocol note for the all-seeing observer what has become true at a node.
     pub(crate) fn note(&mut self, node: NodeId) {
         if size_of::<P::Witness>() > 0 {
-            self.slots[node.index()].state.witness(node, &mut self.witness);
+            self.slots.as_slice()[node.index()].state.witness(node, &mut self.witness);
         }
     }
 
@@ -260,7 +260,7 @@ impl<P: Protocol> System<P> {
 
     #[inline]
     fn arm(&mut self, node: NodeId, timer: P::Timer, after: Span) {
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots.as_mut_slice()[node.index()].change();
         let due = self.now + slot.clock.true_span(self.now, after);
         let arming = slot.armings;
         slot.armings += 1;
@@ -283,7 +283,7 @@ impl<P: Protocol> System<P> {
             return;
         }
         let cargo = self.cargo(from, to, &msg);
-        let slot = self.slots[from.index()].change();
+        let slot = self.slots.as_mut_slice()[from.index()].change();
         let carried: &mut Carried = slot.carried(to);
         let ordinal = carried.count;
         if from == to || P::same_machine(&self.setup.cast, from, to) {

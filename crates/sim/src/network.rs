@@ -126,14 +126,17 @@ pub(crate) struct Links {
 }
 
 impl Links {
-    #[inline]
+    #[inline(always)]
     pub fn get(&self, from: NodeId, to: NodeId) -> &LinkState {
-        if self.changed.is_empty() {
-            return &UNCHANGED;
-        }
+        if self.changed.is_empty() { &UNCHANGED } else { self.look_up(from, to) }
+    }
+
+    #[inline(never)]
+    fn look_up(&self, from: NodeId, to: NodeId) -> &LinkState {
         self.changed.get(&(from, to)).unwrap_or(&UNCHANGED)
     }
 
+    #[inline(always)]
     pub fn is_cut(&self, from: NodeId, to: NodeId) -> bool {
         self.get(from, to).cut
     }
@@ -286,7 +289,7 @@ impl<M: Clone> Flights<M> {
         let carriage = Rc::new(Carriage::new(header, payload));
         match self.free.pop() {
             Some(slot) => {
-                self.slots[slot as usize] = Some(carriage);
+                self.slots.as_mut_slice()[slot as usize] = Some(carriage);
                 slot
             }
             None => {
@@ -297,9 +300,9 @@ impl<M: Clone> Flights<M> {
     }
 
     /// Takes a message out of flight. The slot must be occupied.
-    #[inline]
+    #[inline(always)]
     pub fn take(&mut self, slot: u32) -> (Flight, M) {
-        let carriage = self.slots[slot as usize].take().expect("an occupied slot");
+        let carriage = self.slots.as_mut_slice()[slot as usize].take().expect("an occupied slot");
         self.free.push(slot);
         let Carriage { header, payload, .. } = Rc::unwrap_or_clone(carriage);
         (header, payload)

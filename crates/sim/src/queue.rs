@@ -77,14 +77,9 @@ impl Queue {
     }
 
     pub fn push(&mut self, due: Due) {
-        let mut hole = self.0.len();
+        let hole = self.0.len();
         self.0.push(due);
-        let heap = self.0.as_mut_slice();
-        while hole > 0 && due.is_before(&heap[(hole - 1) / 2]) {
-            heap[hole] = heap[(hole - 1) / 2];
-            hole = (hole - 1) / 2;
-        }
-        heap[hole] = due;
+        rise(&mut self.0, hole, due);
     }
 
     pub fn pop(&mut self) -> Option<Due> {
@@ -94,15 +89,23 @@ impl Queue {
         let (mut hole, mut child) = (0, 1);
         while child < heap.len() {
             child += usize::from(child + 1 < heap.len() && heap[child + 1].is_before(&heap[child]));
-            if !heap[child].is_before(&last) {
-                break;
-            }
             heap[hole] = heap[child];
             (hole, child) = (child, 2 * child + 1);
         }
-        heap[hole] = last;
+        // The last one mostly belongs at the bottom again: from there it takes the fewest comparisons.
+        rise(heap, hole, last);
         Some(first)
     }
+}
+
+/// Puts `due` into the hole, or as far above it as it belongs.
+#[inline(always)]
+fn rise(heap: &mut [Due], mut hole: usize, due: Due) {
+    while hole > 0 && due.is_before(&heap[(hole - 1) / 2]) {
+        heap[hole] = heap[(hole - 1) / 2];
+        hole = (hole - 1) / 2;
+    }
+    heap[hole] = due;
 }
 
 #[cfg(test)]

@@ -243,7 +243,7 @@ impl<P: Protocol> System<P> {
                     flight.msg.0 == msg && flight.due == due.at && !self.stands_still(flight)
                 })
             }
-            Pending::Timer { node, arming } => self.slots[node.index()]
+            Pending::Timer { node, arming } => self.slots.as_slice()[node.index()]
                 .timers
                 .iter()
                 .any(|timer| timer.arming == arming && timer.due == due.at),
@@ -280,13 +280,14 @@ impl<P: Protocol> System<P> {
     /// A message reaches the end of its way, in time or by hand.
     pub(crate) fn arrive(&mut self, slot: u32) -> Event {
         let (flight, payload) = self.flights.take(slot);
-        let waits = self.slots[flight.to.index()].must_wait(self.now, Some(&payload));
+        let receiver = &self.slots.as_slice()[flight.to.index()];
+        let waits = receiver.must_wait(self.now, Some(&payload));
         let lost = match flight.doomed {
             Some(loss) => Some(loss),
             None if self.links.is_cut(flight.from, flight.to) => Some(Loss::Cut),
             None if self.is_dropped(&flight, &payload) => Some(Loss::Alike),
-            None if !self.slots[flight.to.index()].is_up() => Some(Loss::Down),
-            None if waits && self.slots[flight.to.index()].is_full() => Some(Loss::Full),
+            None if !receiver.is_up() => Some(Loss::Down),
+            None if waits && receiver.is_full() => Some(Loss::Full),
             None => None,
         };
         if let Some(loss) = lost {
