@@ -7,24 +7,22 @@ mod attempt;
 mod dial;
 mod made;
 mod run;
+mod screens;
 mod verdict;
 
 use std::sync::Arc;
 
-use faultline_lessons::runner::{Pairing, Phase, Runner, Screen, Trying};
+use faultline_lessons::runner::{Pairing, Phase, Runner, Trying};
 use faultline_lessons::{Inline, Lesson, Predicted, Settings};
 use faultline_sim::Run;
 
 pub use self::made::Made;
-use super::fetch_protocols;
 use super::followed::Followed;
-use super::sight::begin_reading;
 use super::status::{staging, status};
 use crate::exchange::use_exchange;
 use crate::progress::{Shelf, today};
 use crate::session::{Part, Session, Tone, Touch, Turn};
 use crate::ui::*;
-use crate::widgets::spawn_at_once;
 
 /// Whose run is on stage.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -263,75 +261,6 @@ impl Study {
             Way::Try | Way::Again => self.attempt(),
             Way::Skip | Way::Next => self.next(),
         }
-    }
-
-    /// One screen on, as soon as the protocols of later steps have come.
-    pub fn next(self) {
-        let (before, lesson) = (self.runner.with_untracked(Runner::screen), self.lesson());
-        spawn_at_once(Box::pin(async move {
-            if let Err(why) = fetch_protocols(lesson.protocols_of_steps()).await {
-                return self.session.notify(Tone::Warning, format!("The lesson could not be loaded: {why}."));
-            }
-            // Whoever has asked twice meanwhile goes on once.
-            let advance = |runner: &mut Runner| (runner.screen() == before).then(|| runner.advance());
-            if let Some(screen) = self.runner.try_update(advance).flatten().filter(|screen| *screen != before)
-            {
-                self.arrive(screen);
-            }
-        }));
-    }
-
-    /// One screen back.
-    pub fn back(self) {
-        let was = self.runner.with_untracked(Runner::screen);
-        if let Some(screen) = self.runner.try_update(Runner::back).filter(|screen| *screen != was) {
-            self.arrive(screen);
-        }
-    }
-
-    /// Shows the end to somebody who is busy elsewhere: the focus stays.
-    pub fn open_end(self) {
-        self.runner.update(|runner| while runner.advance() != Screen::End {});
-        self.publish();
-    }
-
-    /// Takes up a challenge, which needs all that there is to a run.
-    pub fn challenge(self, step: usize) {
-        self.details.set_value(Some(self.session.details.get_untracked()));
-        self.session.set_details(true);
-        self.runner.update(|runner| runner.open_at(step));
-        self.arrive(Screen::Step(step));
-    }
-
-    /// A new screen is on: its run, the focus on its heading.
-    fn arrive(self, screen: Screen) {
-        self.session.pause();
-        if screen == Screen::End
-            && let Some(open) = self.details.try_update_value(Option::take).flatten()
-        {
-            self.session.set_details(open);
-        }
-        self.said.set(None);
-        if self.over.with_untracked(|over| !over.set.is_empty()) {
-            self.over.update(|over| over.set.clear());
-        }
-        self.on_stage.set(StagedRun::Own);
-        match screen {
-            Screen::Step(_) => self.enter(),
-            Screen::End => {
-                self.session.about.set(String::new());
-                self.session.notes.set(vec![]);
-                self.publish();
-            }
-        }
-        let end = (screen == Screen::End).then(|| super::end::fetch(self));
-        leptos::task::spawn_local(async move {
-            if let Some(end) = end {
-                // Its heading comes with it.
-                let _ = end.await;
-            }
-            begin_reading();
-        });
     }
 
     /// Answers the step's question, which starts its run.
