@@ -1,5 +1,5 @@
 // Runs before the first paint, while the program is on its way: shows the page as it begins, which
-// the build has drawn into the document, and keeps what is tapped meanwhile, as a selector (see src/first.rs).
+// the build has drawn into the document, and keeps what is tapped meanwhile, as selectors (see src/first.rs).
 {
   const page = document.documentElement;
   const kept = (key) => {
@@ -24,13 +24,16 @@
   // Whoever comes back, or by an address that asks for more, begins elsewhere.
   if (!location.search && !location.hash && kept('faultline.details') !== 'open' && !begun()) page.classList.add('first');
 
+  const nodes = [];
   addEventListener('click', ({ target }) => {
     const button = target.closest('#first .app [class] > button, #first .takes > .handle');
     const first = button?.closest('#first');
-    // The last tap counts, but an answer is final.
     if (!first || first.querySelector('.answer.mine')) return;
     const { children, classList } = button.parentElement;
-    first.dataset.tapped = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
+    const selector = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
+    // Each tap on a node asks it for something. Of the buttons the last one counts, and an answer is final.
+    if (button.matches('.handle')) nodes.push(selector);
+    first.dataset.tapped = [...nodes, ...(button.matches('.handle') ? [] : [selector])].join();
     if (button.matches('.answer')) {
       button.classList.add('mine');
       button.setAttribute('aria-pressed', 'true');

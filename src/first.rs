@@ -80,7 +80,7 @@ fn take_away() {
     {
         // The page takes a frame to look as the first picture has since the tap.
         request_animation_frame(take_away);
-        return press(&tapped);
+        return tapped.split(',').for_each(press);
     }
     request_animation_frame(fetch_the_rest);
     if let Some((first, page)) = first.zip(document().document_element()) {

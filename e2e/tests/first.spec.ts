@@ -59,13 +59,13 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
   });
 }
 
-test('a tap on the stage is kept, too, where that is how a lesson begins', { tag: '@phone' }, async ({ page, player }) => {
+test('every tap on the stage is kept, too, where that is how a lesson begins', { tag: '@phone' }, async ({ page, player }) => {
   const arrive = await withoutProgram(page, 'one-server');
-  await player.node('Guests').tap();
+  for (let tap = 0; tap < 3; tap++) await player.node('Guests').tap();
   await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
   arrive();
   await player.ready();
-  await expect.poll(async () => (await player.call<unknown[]>('history')).length).toBe(1);
+  await expect.poll(async () => (await player.call<unknown[]>('history')).length).toBe(3);
 });
 
 test('any other button is pressed as soon as it can be', async ({ page, player }) => {

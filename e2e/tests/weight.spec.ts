@@ -53,6 +53,13 @@ test('what is weighed is all that the first run needs', async ({ page, player })
   await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
 });
 
+test('so it is where a lesson begins with a tap on the stage', async ({ page, player }) => {
+  await onlyWeighed(page, 'caches');
+  await expect(page.locator('#first')).toHaveCount(0);
+  await player.node('Board').click();
+  await expect(player.go).toHaveText('Next');
+});
+
 test('no lesson begins with anything that comes later, but for a diagram', async ({ page, player }) => {
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const seen = async () => {

@@ -33,6 +33,10 @@ pub fn Handle(
     let target = StoredValue::new(target);
     let stop = Memo::new(move |_| stage.stop.with(|stop| target.with_value(|target| target == stop)));
     let open = move || {
+        // Lessons begin with such a tap, so it waits for no chunk.
+        if stage.asks(&target.get_value()) {
+            return;
+        }
         let (at, clear) = untrack(place);
         when_fetched(opener, move |open| open(stage, target.get_value(), at, clear));
     };

@@ -10,7 +10,7 @@ use crate::ui::*;
 impl StageContext {
     /// A tap on a node asks it for what the lesson says, if it takes that; whether it does.
     pub(super) fn asks(self, target: &Target) -> bool {
-        let Target::Node(node) = *target else { return false };
+        let (true, &Target::Node(node)) = (self.plain.get_untracked(), target) else { return false };
         let view = untrack(|| self.session.node(node));
         let action =
             view.and_then(|view| self.session.staging.with_untracked(|staging| staging.at_once(&view)));
