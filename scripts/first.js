@@ -28,7 +28,7 @@
   addEventListener('click', ({ target }) => {
     const button = target.closest('#first .app [class] > button, #first .takes > .handle');
     const first = button?.closest('#first');
-    if (!first || first.querySelector('.answer.mine')) return;
+    if (!first || first.querySelector('.answer.mine, [role=alert]')) return;
     const { children, classList } = button.parentElement;
     const selector = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
     // Each tap on a node asks it for something. Of the buttons the last one counts, and an answer is final.

@@ -80,6 +80,8 @@ test('a program that does not come is not waited for in silence', async ({ page,
   await page.route(PROGRAM, (route) => route.abort());
   await page.goto('lesson/lost-message/');
   await expect(player.lesson.getByRole('alert')).toHaveText('The program could not be loaded. Try again');
+  await player.option('Nothing').click();
+  await expect(player.lesson.getByRole('alert'), 'a tap does not take that away').toBeVisible();
   await page.unroute(PROGRAM);
   await player.lesson.getByRole('link', { name: 'Try again' }).click();
   await player.ready();
