@@ -150,7 +150,9 @@ impl<P: Protocol> System<P> {
         if let Some((by, how)) = out.correction.take() {
             self.change_clock(node, &mut |clock, now| clock.correct(now, by, how));
         }
-        self.carry_out(node, &mut out.effects);
+        if !out.effects.is_empty() {
+            self.carry_out(node, &mut out.effects);
+        }
     }
 
     /// Lets effects leave in their order. Behind a write or a flush that has to wait, everything waits for the last

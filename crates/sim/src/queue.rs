@@ -66,23 +66,52 @@ impl Due {
     }
 }
 
-/// Everything that is due, as a binary heap. The standard library's calls a function for each comparison where it is
-/// optimised for size, which was a tenth of a run's time in the page.
+/// Everything that is due. Timers are apart: most are overtaken long before their time, and every message would have to
+/// pass them.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Queue(Vec<Due>);
+pub(crate) struct Queue {
+    timers: Heap,
+    others: Heap,
+}
 
 impl Queue {
     pub fn peek(&self) -> Option<&Due> {
-        self.0.first()
+        if self.timer_is_next() { &self.timers } else { &self.others }.0.first()
     }
 
     pub fn push(&mut self, due: Due) {
+        let is_timer = matches!(due.pending, Pending::Timer { .. });
+        if is_timer { &mut self.timers } else { &mut self.others }.push(due);
+    }
+
+    pub fn pop(&mut self) -> Option<Due> {
+        if self.timer_is_next() { &mut self.timers } else { &mut self.others }.pop()
+    }
+
+    #[inline(always)]
+    fn timer_is_next(&self) -> bool {
+        match (self.timers.0.as_slice(), self.others.0.as_slice()) {
+            ([timer, ..], [other, ..]) => timer.is_before(other),
+            (_, others) => others.is_empty(),
+        }
+    }
+}
+
+/// A binary heap. The standard library's calls a function for each comparison where it is optimised for size, which was
+/// a tenth of a run's time in the page.
+#[derive(Clone, Debug, Default)]
+struct Heap(Vec<Due>);
+
+impl Heap {
+    #[inline(always)]
+    fn push(&mut self, due: Due) {
         let hole = self.0.len();
         self.0.push(due);
         rise(&mut self.0, hole, due);
     }
 
-    pub fn pop(&mut self) -> Option<Due> {
+    #[inline(always)]
+    fn pop(&mut self) -> Option<Due> {
         let last = self.0.pop()?;
         let heap = self.0.as_mut_slice();
         let Some(&first) = heap.first() else { return Some(last) };
@@ -114,7 +143,9 @@ proptest::proptest! {
     fn the_soonest_comes_first(mut all in proptest::collection::vec((0..5u64, 0..3u64, 0..3u32), 0..40)) {
         let mut queue = Queue::default();
         for &(at, tie, msg) in &all {
-            queue.push(Due { at: Time(at), tie, pending: Pending::Arrival { slot: 0, msg } });
+            let timer = Pending::Timer { node: NodeId(0), arming: 0 };
+            let pending = if msg == 0 { timer } else { Pending::Arrival { slot: 0, msg } };
+            queue.push(Due { at: Time(at), tie, pending });
         }
         all.sort_unstable();
         assert!(std::iter::from_fn(|| queue.pop()).map(|due| (due.at.0, due.tie, due.copy())).eq(all));

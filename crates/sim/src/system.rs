@@ -235,6 +235,7 @@ impl<P: Protocol> System<P> {
     }
 
     /// Whether an entry of the queue still says what will happen.
+    #[inline(always)]
     fn is_true(&self, due: &Due) -> bool {
         match due.pending {
             Pending::Arrival { slot, msg } => {
