@@ -59,6 +59,21 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
   });
 }
 
+test('on the screen that the first picture was drawn for, everything ends where it began', async ({ page, player }) => {
+  const arrive = await withoutProgram(page, 'lost-message');
+  const answer = player.lesson.getByRole('button', { name: 'Nothing', exact: true });
+  const places = async () => [(await answer.boundingBox())!, (await player.node('Ana').boundingBox())!];
+  const before = await places();
+  await answer.click();
+  arrive();
+  await player.ready();
+  await drawn(page);
+  for (const [index, box] of (await places()).entries()) {
+    expect(Math.abs(box.x - before[index].x)).toBeLessThan(2);
+    expect(Math.abs(box.y - before[index].y)).toBeLessThan(2);
+  }
+});
+
 test('every tap on the stage is kept, too, where that is how a lesson begins', { tag: '@phone' }, async ({ page, player }) => {
   const arrive = await withoutProgram(page, 'one-server');
   for (let tap = 0; tap < 3; tap++) await player.node('Guests').tap();
