@@ -1,6 +1,6 @@
 // What was done in a lesson's workbench is passed on: crash, loss, branch, link.
 import type { Branch } from '../pages/api';
-import { expect, test } from '../pages/journey';
+import { drawn, expect, test } from '../pages/journey';
 import { Player } from '../pages/player';
 
 test('a learner crashes the leader, loses a vote, sees a new leader, forks and shares', async ({ browser, baseURL, player }) => {
@@ -46,3 +46,39 @@ test('a learner crashes the leader, loses a vote, sees a new leader, forks and s
   await expect(other.timeline).toHaveAttribute('aria-valuetext', (await player.timeline.getAttribute('aria-valuetext'))!);
   await theirs.close();
 });
+
+/** Opens a sheet of free play, in a browser that refuses the clipboard when the returned function is called. */
+async function copyIn(player: Player, sheet: 'Share' | 'Embed') {
+  const { page } = player;
+  await player.openSandbox('raft', '?at=60');
+  const asked = await page.evaluateHandle(() => {
+    const asked: { refuse?: () => void } = {};
+    navigator.clipboard.writeText = () => new Promise((_, refuse) => (asked.refuse = refuse));
+    return asked;
+  });
+  await page.getByRole('button', { name: sheet, exact: true }).click();
+  if (sheet === 'Embed') await page.getByRole('button', { name: 'Copy', exact: true }).click();
+  await page.waitForFunction((asked) => asked.refuse, asked);
+  return async () => {
+    await asked.evaluate((asked) => asked.refuse!());
+    await drawn(page);
+  };
+}
+
+for (const [sheet, field] of [['Share', 'Link to this run'], ['Embed', 'Text for your page']] as const) {
+  test(`${sheet}: what the clipboard refuses is selected for the keyboard`, async ({ page, player }) => {
+    const refuse = await copyIn(player, sheet);
+    await refuse();
+    await expect(page.getByRole('textbox', { name: field })).toBeFocused();
+    await expect(player.sentence).toContainText('copy it with the keyboard');
+  });
+
+  test(`${sheet}: a late refusal leaves the focus with whoever has gone on`, async ({ page, player }) => {
+    const refuse = await copyIn(player, sheet);
+    const elsewhere = page.getByRole('button', { name: `Close ${sheet}`, exact: true });
+    await elsewhere.focus();
+    await refuse();
+    await expect(elsewhere).toBeFocused();
+    await expect(player.sentence).toContainText('Not copied');
+  });
+}

@@ -4,7 +4,7 @@ use faultline_sim::link;
 use leptos::ev::FocusEvent;
 
 use super::Heading;
-use super::sheets::put_on_clipboard;
+use super::sheets::copy;
 use super::snippet::{Form, Snippet};
 use crate::address::Theme;
 use crate::exchange::HandOut;
@@ -111,17 +111,7 @@ fn Copying(snippet: Memo<Snippet>, form: RwSignal<Form>) -> impl IntoView {
         copied.set(None);
     });
     request_animation_frame(|| _ = focus_on("#embed-copy"));
-    let copy = move |_| {
-        leptos::task::spawn_local(async move {
-            let done = put_on_clipboard(&text.get_untracked()).await;
-            copied.set(Some(done));
-            if !done && focus_on("#embed-text") {
-                session.announce("Selected: copy it with the keyboard.");
-            } else {
-                session.announce("Copied.");
-            }
-        });
-    };
+    let copy_text = move |_| copy(session, text.get_untracked(), "#embed-text", copied);
     let word = move || match copied.get() {
         None => "Copy",
         Some(true) => "Copied",
@@ -136,7 +126,7 @@ fn Copying(snippet: Memo<Snippet>, form: RwSignal<Form>) -> impl IntoView {
             id="embed-text" class="input" readonly rows="5" spellcheck="false" aria-label="Text for your page"
             prop:value=move || text.get() on:focus=select
         ></textarea>
-        <button type="button" id="embed-copy" class="btn p" on:click=copy>{word}</button>
+        <button type="button" id="embed-copy" class="btn p" on:click=copy_text>{word}</button>
     }
 }
 

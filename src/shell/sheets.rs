@@ -3,8 +3,7 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use leptos::ev::KeyboardEvent;
-use leptos::html::Input;
+use leptos::ev::{FocusEvent, KeyboardEvent};
 use wasm_bindgen_futures::JsFuture;
 
 use super::Heading;
@@ -14,7 +13,7 @@ use crate::exchange::Share;
 use crate::keys::KEYS;
 use crate::session::{Session, use_session};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, focus_on};
+use crate::widgets::{Icon, LazyPane, focus_is_lost, focus_on};
 
 /// A row under the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -55,13 +54,7 @@ fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> View {
     view! {
         <section class="sheet" class:whole=shown == Sheet::Embed aria-label=name on:keydown=on_key>
             {match shown {
-                Sheet::Share => {
-                    let about = "The link holds the whole run: seed, faults, branch and cursor.";
-                    view! {
-                        <Copied name="Link to this run" about text=share_link copy_at_once=true/>
-                        <Share close/>
-                    }
-                }
+                Sheet::Share => view! { <Link/> <Share close/> },
                 Sheet::Embed => view! { <Embedding heading=heading.get_untracked()/> },
                 Sheet::Keys => view! { <Keys/> },
             }}
@@ -72,68 +65,51 @@ fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> View {
     }
 }
 
-/// A text that can be copied. It follows the run.
+/// The link to the run, which it follows. It is copied at once.
 #[component]
-fn Copied(
-    name: &'static str,
-    about: &'static str,
-    text: impl Fn(Session) -> String + Copy + 'static,
-    copy_at_once: bool,
-) -> impl IntoView {
+fn Link() -> impl IntoView {
     let session = use_session();
-    let current = Memo::new(move |_| {
+    let link = Memo::new(move |_| {
         session.revision();
-        untrack(|| text(session))
+        untrack(|| share_link(session))
     });
-    let field = NodeRef::<Input>::new();
     let done = RwSignal::new(None::<bool>);
-    let copy = move || {
-        leptos::task::spawn_local(async move {
-            let copied = put_on_clipboard(&current.get_untracked()).await;
-            done.set(Some(copied));
-            if copied {
-                session.announce(format!("{name}: copied."));
-            } else if let Some(field) = field.get_untracked() {
-                // Without the clipboard the text is selected, ready for the keyboard.
-                field.select();
-                session.announce(format!("{name}: selected, copy it with the keyboard."));
-            }
-        });
-    };
-    effect(move |_| {
-        if copy_at_once {
-            copy();
-        }
-    });
+    let copy_link = move || copy(session, link.get_untracked(), "#sheet-text", done);
+    effect(move |_| copy_link());
     let word = move || match done.get() {
         None => "Copy",
         Some(true) => "Copied",
         Some(false) => "Select",
     };
+    let select = |event: FocusEvent| event_target::<web_sys::HtmlInputElement>(&event).select();
     view! {
-        <label class="sr" for="sheet-text">{name}</label>
-        <input
-            id="sheet-text"
-            class="input address"
-            readonly
-            node_ref=field
-            prop:value=move || current.get()
-            on:focus=move |_| if let Some(field) = field.get_untracked() { field.select() }
-        />
-        <button class="btn p" on:click=move |_| copy()>{word}</button>
-        <p>{about}</p>
+        <label class="sr" for="sheet-text">"Link to this run"</label>
+        <input id="sheet-text" class="input address" readonly prop:value=move || link.get() on:focus=select/>
+        <button class="btn p" on:click=move |_| copy_link()>{word}</button>
+        <p>"The link holds the whole run: seed, faults, branch and cursor."</p>
         <span class="grow"></span>
     }
 }
 
-/// Whether the browser has taken the text.
-pub async fn put_on_clipboard(text: &str) -> bool {
-    // Absent in frames and on plain http: then the property is undefined, and so is its method.
-    let clipboard = window().navigator().clipboard();
-    if clipboard.is_undefined() {
-        return false;
-    }
-    JsFuture::from(clipboard.write_text(text)).await.is_ok()
+/// Puts `text` on the clipboard, and tells `done` whether the browser has taken it. If not, the focus goes to `field`,
+/// a selector of what shows the text and selects it then.
+///
+/// A browser may take its time to refuse, or ask first. Whoever has gone on meanwhile keeps the focus.
+pub fn copy(session: Session, text: String, field: &'static str, done: RwSignal<Option<bool>>) {
+    /// The buttons by which something is copied.
+    const WAITING: &str = ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p):focus";
+    leptos::task::spawn_local(async move {
+        // Absent in frames and on plain http: then the property is undefined, and so is its method.
+        let clipboard = window().navigator().clipboard();
+        let copied = !clipboard.is_undefined() && JsFuture::from(clipboard.write_text(&text)).await.is_ok();
+        done.set(Some(copied));
+        let waits = || focus_is_lost() || matches!(document().query_selector(WAITING), Ok(Some(_)));
+        session.announce(match copied {
+            true => "Copied.",
+            false if waits() && focus_on(field) => "Selected: copy it with the keyboard.",
+            false => "Not copied.",
+        });
+    });
 }
 
 #[component]
