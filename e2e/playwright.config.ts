@@ -33,6 +33,7 @@ export default defineConfig({
   reporter: [['list'], ['html', { open: 'never', outputFolder: 'playwright-report' }]],
   use: {
     baseURL: site,
+    actionTimeout: 120_000,
     // Recording each step takes a tenth of the time: `npx playwright test --trace on <file>` shows what a journey did.
     screenshot: 'only-on-failure',
     // It would answer for the site in the middle of a journey; offline.spec.ts is about it.

@@ -9,6 +9,14 @@ export async function drawn(page: Page) {
   await page.evaluate(() => new Promise((seen) => requestAnimationFrame(() => requestAnimationFrame(seen))));
 }
 
+/** Keeps the requests that `which` matches on their way until the returned function is called. */
+export async function holdBack(page: Page, which: Parameters<Page['route']>[0]) {
+  let release = () => {};
+  const released = new Promise<void>((done) => (release = done));
+  await page.route(which, (route) => released.then(() => route.continue()));
+  return release;
+}
+
 /**
  * Between two keys a person sees at least a frame, and the page moves the focus with a frame. Without
  * that pause a key of a journey may reach what had the focus before the last one.

@@ -1,7 +1,7 @@
 // The program comes in chunks: a page fetches its own protocol and what it shows, no more; and what
 // could not be fetched is said, and can be had when the network is back.
 import { type Page } from '@playwright/test';
-import { drawn, expect, test } from '../pages/journey';
+import { drawn, expect, holdBack, test } from '../pages/journey';
 
 /** Names of the WebAssembly files that a page has asked for, without what tells their content. */
 function fetched(page: Page): string[] {
@@ -69,9 +69,7 @@ test('the protocols of later steps follow the first run, and are waited for', as
   await player.openLesson('total-order');
   await page.keyboard.press('Shift+ArrowRight');
   await expect(player.notice('the protocol `ben-or` could not be fetched')).toBeVisible();
-  let arrive = () => {};
-  const arrived = new Promise<void>((done) => (arrive = done));
-  await page.route(later, (route) => arrived.then(() => route.continue()));
+  const arrive = await holdBack(page, later);
   await page.keyboard.press('Shift+ArrowRight');
   await page.keyboard.press('Shift+ArrowRight');
   expect((await player.status()).step).toBe(1);

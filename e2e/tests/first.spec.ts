@@ -1,17 +1,12 @@
 // A lesson can be read and answered before its program is there.
 import { type Page } from '@playwright/test';
-import { drawn, expect, test } from '../pages/journey';
+import { drawn, expect, holdBack, test } from '../pages/journey';
 
 const PROGRAM = /faultline-app-.*\.wasm$/;
 
 /** Opens a lesson whose program comes when the returned function is called. */
 async function withoutProgram(page: Page, slug: string) {
-  let arrive = () => {};
-  const arrived = new Promise<void>((done) => (arrive = done));
-  await page.route(PROGRAM, async (route) => {
-    await arrived;
-    await route.continue();
-  });
+  const arrive = await holdBack(page, PROGRAM);
   await page.goto(`lesson/${slug}/`, { waitUntil: 'commit' });
   await expect(page.locator('#first h1')).toBeVisible();
   return arrive;
