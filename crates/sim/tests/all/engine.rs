@@ -34,8 +34,9 @@ proptest! {
         let mut moments = |timeline: &mut Timeline| seen.push(fingerprint(timeline.world()));
         for (events, action) in &plan {
             for _ in 0..*events {
-                straight.step();
-                moments(&mut straight);
+                if straight.step().is_some() {
+                    moments(&mut straight);
+                }
             }
             if straight.act(action.clone()).is_ok() {
                 moments(&mut straight);

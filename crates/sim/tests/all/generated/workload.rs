@@ -175,9 +175,11 @@ fn a_line_of_a_script_says_it_and_mistakes_are_pointed_out() {
     assert!(error("workload open 5/s clients C1,,C2").contains("is no node"));
 }
 
-/// What servers do among each other.
+/// What servers do among each other. Whether a message stood in the inbox is no part of it: one that comes in the very
+/// microsecond in which a server gets free does so behind a client's, though for no time.
 fn among_servers(timeline: &Timeline) -> Vec<(Time, &'static str, NodeId)> {
-    let own = |event: &&Event| ["Pulse", "Beat", "Answer"].contains(&event.kind);
+    let own =
+        |event: &&Event| ["Pulse", "Beat", "Answer"].contains(&event.kind) && event.what != What::Queued;
     timeline.events().iter().filter(own).map(|event| (event.at, event.kind, event.node)).collect()
 }
 
