@@ -121,7 +121,10 @@ impl<'a> Place<'a> {
 
     /// The library's error, with the line in the whole text and what would be right.
     fn error(&self, error: &Error, looked_at: usize) -> HistoryError {
-        let mut line = self.line + error.line.map_or(0, |line| line.saturating_sub(1) as u32);
+        // The library begins a line at a lone carriage return, too: its count is not that of the rest.
+        let mut at = Place { ..*self };
+        at.advance(self.rest.get(error.ptr.unwrap_or(0)..).unwrap_or_default());
+        let mut line = at.line;
         let text = match error.code {
             Code::UnexpectedEOF => {
                 line = self.line;
@@ -139,9 +142,11 @@ impl<'a> Place<'a> {
                 r#"a text has an escape that there is not: use \n, \t, \r, \" or \\"#.to_owned()
             }
             _ => {
-                let from = self.rest.get(error.ptr.unwrap_or(0)..).unwrap_or_default();
-                let found =
-                    from.split(|c: char| c.is_whitespace() || ")]},;".contains(c)).next().unwrap_or_default();
+                let found = at
+                    .rest
+                    .split(|c: char| c.is_whitespace() || ")]},;".contains(c))
+                    .next()
+                    .unwrap_or_default();
                 format!("`{}` is no value: use a number, a text in quotes, a :keyword or nil", shorten(found))
             }
         };

@@ -87,6 +87,8 @@ fn a_broken_map_is_named() {
         ("{:process 0 ]", "line 2: `]` closes nothing that is open here"),
         ("{:process \"\\x\"}", "line 2: a text has an escape that there is not"),
         ("{:process 0 :time 1x}", "line 2: `1x` is no value"),
+        ("{:process 0\r:time 1x}", "line 2: `1x` is no value"),
+        ("{:process 0\r\n:time 1x}", "line 3: `1x` is no value"),
     ];
     for (line, expected) in cases {
         let message = refused(&format!("{good}{line}"));
