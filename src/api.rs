@@ -16,10 +16,11 @@ use js_sys::{Function, Object, Promise, Reflect};
 use serde::Serialize;
 use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
+use web_sys::MessageEvent;
 
-use crate::session::Session;
+use crate::session::{LessonStatus, Session};
 use crate::ui::*;
-use crate::widgets::{Themes, use_themes};
+use crate::widgets::{Themes, use_themes, when_fetched};
 
 /// What a call gives back: a value, or the reason why not.
 type Answer = Result<JsValue, String>;
@@ -67,7 +68,16 @@ struct Page {
     height: Option<Signal<f64>>,
 }
 
-chunk! { api: fn installer() -> fn(Page) { install_at_once } }
+/// What there was while the calls were on their way: a lesson can be answered before they have come.
+#[derive(Default)]
+struct Meanwhile {
+    /// How far the learner was when the lesson began.
+    lesson: Option<LessonStatus>,
+    /// What other windows have sent.
+    messages: Vec<MessageEvent>,
+}
+
+chunk! { api: fn installer() -> fn(Page, Meanwhile) { install_at_once } }
 
 /// Puts the object on the window and listens for messages, as soon as that part of the program has come.
 pub fn install(session: Session) {
@@ -80,19 +90,28 @@ pub fn install_embed(session: Session, height: Signal<f64>) {
 }
 
 fn fetch_and_install(page: Page) {
+    let meanwhile = StoredValue::new(Some(Meanwhile::default()));
+    on_window(leptos::ev::message, move |event| {
+        meanwhile.update_value(|kept| kept.iter_mut().for_each(|kept| kept.messages.push(event.clone())));
+    });
+    effect(move |_| {
+        meanwhile.update_value(|kept| {
+            if let Some(Meanwhile { lesson: lesson @ None, .. }) = kept {
+                *lesson = page.session.lesson.get();
+            }
+        });
+    });
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
         crate::first::begun().await;
         // A script finds the page whole.
         crate::first::fetch_extras().await;
-        match installer().await {
-            Ok(install) => owner.with(|| install(page)),
-            Err(unfetched) => leptos::logging::error!("window.faultline is missing: {unfetched}"),
-        }
+        let meanwhile = move || meanwhile.try_update_value(Option::take).flatten().unwrap_or_default();
+        owner.with(|| when_fetched(installer, move |install| install(page, meanwhile())));
     });
 }
 
-fn install_at_once(page: Page) {
+fn install_at_once(page: Page, Meanwhile { lesson, messages }: Meanwhile) {
     let api = Object::new();
     for (name, kind) in CALLS {
         let call = Closure::<dyn Fn(JsValue) -> Result<JsValue, JsValue>>::new(move |argument| match kind {
@@ -103,9 +122,9 @@ fn install_at_once(page: Page) {
         put(&api, name, &call.into_js_value());
     }
     put(&api, "version", &version());
-    subscribe::install(page, &api);
+    subscribe::install(page, &api, lesson);
     put(&window(), "faultline", &api);
-    post::listen(page);
+    post::listen(page, messages);
 }
 
 /// A call that takes a while, as a promise.

@@ -1,7 +1,7 @@
 // Lessons in somebody else's page, on another site: what is copied plays there, fits, and tells what came of it.
 import type { FrameLocator, Page } from '@playwright/test';
 import { Course, examples, rendered } from '../pages/course';
-import { expect, test as base } from '../pages/journey';
+import { expect, holdBack, test as base } from '../pages/journey';
 
 const test = base.extend<{ course: Course }>({
   course: async ({}, use) => {
@@ -119,6 +119,16 @@ test('every example of the guide works as it stands', async ({ page, course, bas
   expect(links).toHaveLength(1);
   await page.goto(links[0]);
   await expect(page.locator('.nodes .handle').first()).toBeVisible();
+});
+
+test('what is asked and answered before the calls have come is not lost', async ({ page, course, baseURL }) => {
+  const arrive = await holdBack(page, /\/api-[0-9a-f]+\.wasm$/);
+  await course.show(page, `${LISTENER}<iframe src="${baseURL}embed/lost-message/" width="900" height="560"></iframe>`);
+  await answer(page.frameLocator('iframe'));
+  const asked = await page.evaluateHandle(() => ({ lesson: (window as unknown as Host).ask('lesson') }));
+  arrive();
+  await expect.poll(async () => (await told(page)).filter(({ name }) => name === 'answer')).toHaveLength(1);
+  expect(await asked.evaluate(({ lesson }) => lesson)).toMatchObject({ value: { slug: 'lost-message' } });
 });
 
 test('a locked-in lesson plays without a storage, and tells a learning record store', async ({ page, course, baseURL }) => {

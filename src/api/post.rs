@@ -19,9 +19,9 @@ thread_local! {
     static RESIZER: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Answers what other windows ask. They can do to this run what its reader can, and no more.
-pub fn listen(page: Page) {
-    on_window(message, move |event: web_sys::MessageEvent| {
+/// Answers what other windows ask, and have asked `before`. They can do to this run what its reader can, and no more.
+pub fn listen(page: Page, before: Vec<web_sys::MessageEvent>) {
+    let hear = move |event: web_sys::MessageEvent| {
         let data = event.data();
         let text = |name| get(&data, name).and_then(|value| value.as_string());
         if text("context").as_deref() == Some("h5p") {
@@ -45,7 +45,9 @@ pub fn listen(page: Page) {
             };
             send(&event, &object(&[("faultline", "answer".into()), ("id", id), (key, value)]));
         });
-    });
+    };
+    before.into_iter().for_each(hear);
+    on_window(message, hear);
     if page.height.is_some() {
         tell_parent(&h5p("hello", &[]));
     }

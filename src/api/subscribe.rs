@@ -11,7 +11,7 @@ use wasm_bindgen::closure::Closure;
 
 use super::records::Records;
 use super::{Page, call, error, function, get, json, post, put};
-use crate::session::{AnswerStatus, Session};
+use crate::session::{AnswerStatus, LessonStatus, Session};
 use crate::ui::*;
 
 const NAMES: [&str; 6] = ["ready", "event", "answer", "goal", "complete", "resize"];
@@ -25,8 +25,8 @@ struct Subscribers {
     ready: Option<JsValue>,
 }
 
-/// Adds `on` to the object and watches the session.
-pub fn install(page: Page, api: &Object) {
+/// Adds `on` to the object and watches the session. What the learner has achieved since `began` is told at once.
+pub fn install(page: Page, api: &Object, began: Option<LessonStatus>) {
     let subscribers = Rc::new(RefCell::new(Subscribers::default()));
     let known = subscribers.clone();
     let on = Closure::<dyn Fn(JsValue, JsValue) -> Result<JsValue, JsValue>>::new(
@@ -51,7 +51,7 @@ pub fn install(page: Page, api: &Object) {
         }
         post::tell(name, value);
     };
-    watch(page.session, tell.clone());
+    watch(page.session, began, tell.clone());
     let Some(height) = page.height else { return resize(tell) };
     effect(move |_| {
         let height = height.get();
@@ -98,7 +98,7 @@ struct Achieved {
 }
 
 /// Tells of the session's changes.
-fn watch(session: Session, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
+fn watch(session: Session, began: Option<LessonStatus>, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
     let say = tell.clone();
     effect(move |was: Option<(bool, u64)>| {
         let (loaded, revision) = session.moment().with(|moment| (moment.loaded, moment.revision));
@@ -120,33 +120,36 @@ fn watch(session: Session, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
         (loaded, revision)
     });
     let records = Records::of_this_page();
-    effect(move |was: Option<Option<Achieved>>| {
-        let status = session.lesson.get()?;
+    let tell_news = move |was: Option<Achieved>, status: &LessonStatus| {
         let met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();
         let now = Achieved { answers: status.answers.clone(), met, completed: status.completed };
-        let was = was.flatten();
         // Who keeps records must hear of what a learner brought from an earlier visit, too.
         if let Some(records) = &records
             && status.completed
             && !was.as_ref().is_some_and(|was| was.completed)
         {
-            records.completed(&status);
+            records.completed(status);
         }
         // To others that is no news.
-        let Some(was) = was else { return Some(now) };
+        let Some(was) = was else { return now };
         for answer in status.answers.iter().filter(|answer| !was.answers.contains(answer)) {
             tell("answer", &json(answer).unwrap_or_default());
             if let Some(records) = &records {
-                records.answered(&status, answer);
+                records.answered(status, answer);
             }
         }
         for goal in status.goals.iter().filter(|goal| goal.met && !was.met.contains(&goal.id)) {
             tell("goal", &json(goal).unwrap_or_default());
         }
         if status.completed && !was.completed {
-            tell("complete", &json(&status).unwrap_or_default());
+            tell("complete", &json(status).unwrap_or_default());
         }
-        Some(now)
+        now
+    };
+    effect(move |was: Option<Option<Achieved>>| {
+        let status = session.lesson.get()?;
+        let was = was.flatten().or_else(|| began.as_ref().map(|began| tell_news(None, began)));
+        Some(tell_news(was, &status))
     });
 }
 
