@@ -119,6 +119,7 @@ test('a lesson file that does not come, or is damaged, is said and can be tried 
   await expect(player.lesson.getByText(/the file is damaged/)).toBeVisible();
   answer = 'real';
   await player.lessonButton('Try again').click();
+  await player.ready();
   await expect.poll(() => player.status(), 'the lesson is there').not.toBeNull();
   await player.expectStep(1, (await player.status()).steps);
 });

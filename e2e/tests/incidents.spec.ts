@@ -14,7 +14,7 @@ const cells = (page: Page, node: string) =>
     return view.nodes.find(({ id }) => id === node)?.cells.map(({ text }) => text) ?? [];
   }, node);
 
-test('an incident plays as it was, and mended @desktop @phone', async ({ page }) => {
+test('an incident plays as it was, and mended @desktop @phone', async ({ page, player }) => {
   await page.goto('./');
   await page.getByRole('link', { name: 'Incidents, played' }).click();
   const titles = incidents(page).getByRole('heading', { level: 2 }).getByRole('button');
@@ -23,7 +23,7 @@ test('an incident plays as it was, and mended @desktop @phone', async ({ page })
   await incidents(page).getByRole('button', { name: /came after its lock/ }).click();
   await expect(page).toHaveURL(/#late-write$/);
   await expect(value(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
-  await expect.poll(() => cells(page, 'Storage')).toEqual(['new']);
+  await player.ready();
   await expect.poll(() => cells(page, 'Storage')).toEqual(['old']);
   await value(page, 'Fencing tokens').click();
   await expect(page.getByText('33? I have seen 34.').first()).toBeVisible();

@@ -1,7 +1,7 @@
 // The whole player by keyboard alone: not one click.
 import type { Page } from '@playwright/test';
 import type { Branch } from '../pages/api';
-import { expect, test } from '../pages/journey';
+import { drawn, expect, test } from '../pages/journey';
 import type { Player } from '../pages/player';
 
 /** Presses a key until the element in focus has an id that begins so. */
@@ -189,6 +189,9 @@ class Keys {
 
   async press(key: string): Promise<Focus> {
     await this.page.keyboard.press(key);
+    // What the key has opened may have to be fetched, and takes the focus then.
+    await expect(this.page.locator('.lazy[aria-busy]')).toHaveCount(0);
+    await drawn(this.page);
     await expect.poll(async () => (await focus(this.page)).seen, `the focus can be seen after ${key}`).toBe(true);
     return focus(this.page);
   }

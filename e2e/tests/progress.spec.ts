@@ -21,7 +21,7 @@ test('progress is saved, forgotten, taken back, and read where there is none', a
   await expect(card).not.toContainText('step');
   await expect(row.getByRole('status')).toHaveText('Everything is forgotten.');
   await expect(button('Undo')).toBeFocused();
-  await page.reload();
+  await player.openHome();
   await expect(card).not.toContainText('step');
   await expect(button('Forget it')).toBeDisabled();
   await expect(button('Undo')).toHaveCount(0);
