@@ -56,13 +56,13 @@ for (const slug of ['raft-elections', 'total-order', 'paxos']) {
   });
 }
 
-test('on a low screen a wrong answer is still in sight with its verdict', { tag: '@phone' }, async ({ page, player }) => {
+test('on a low screen a wrong answer is in sight with all of its reason', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 664 });
   await page.emulateMedia({ reducedMotion: 'reduce' });
   await player.openLesson('lost-message');
   await player.option('One message is missing').tap();
   await player.see();
-  await expect(player.lesson.locator('.lesson-said').first()).toBeInViewport({ ratio: 1 });
+  await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
   await drawn(page);
   await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toBeInViewport({ ratio: 1 });
 });
