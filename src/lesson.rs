@@ -259,7 +259,7 @@ fn Foot(study: Study) -> impl IntoView {
             {move || if end.get() { on() } else {
                 view! {
                     <button
-                        type="button" id="go" class="go" class:soft=move || matches!(way.get(), Way::Watching | Way::Again) || way.get() == Way::Start && (!study.acted() || study.goes_on_by_taps())
+                        type="button" id="go" class="go" class:soft=move || matches!(way.get(), Way::Watching | Way::Again) || way.get() == Way::Start && !study.acted()
                         class:stuck=stuck hidden=move || matches!(way.get(), Way::Answer | Way::Skip)
                         on:click=move |_| study.go()
                     >

@@ -6,6 +6,7 @@ test('guests are sent by taps until they wait, and the chart says how long', asy
   const guests = player.node('Guests');
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText('How long it took each guest');
+  await expect(player.go, 'nothing would come of letting it run').toBeHidden();
   // The first is served before the others come, however fast they are.
   await guests.click();
   await expect(chart).toContainText(/On average \d+(\.\d+)? s/);

@@ -3,7 +3,7 @@ import { existsSync, readFileSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { brotliCompressSync } from 'node:zlib';
 import { type Page } from '@playwright/test';
-import { drawn, expect, test } from '../pages/journey';
+import { drawn, expect, holdBack, test } from '../pages/journey';
 
 const site = join(import.meta.dirname, '..', '..', 'dist');
 const read = (name: string) => readFileSync(join(site, name));
@@ -13,8 +13,8 @@ const USUAL = 400;
 /** Those with a large protocol, and those that begin with figures. */
 const HEAVIER: Record<string, number> = {
   caches: 404, 'retries-and-backoff': 405, quorums: 408, paxos: 410, 'two-phase-commit': 416, 'raft-elections': 432,
-  'one-server': 438, overload: 438, 'tail-at-scale': 438, 'load-balancing': 439, gossip: 441, linearizability: 446,
-  'raft-logs': 466, 'raft-commit': 466,
+  'one-server': 432, overload: 432, 'tail-at-scale': 432, 'load-balancing': 433, gossip: 435, linearizability: 446,
+  'raft-logs': 460, 'raft-commit': 460,
 };
 
 const lessons = readdirSync(join(site, 'lesson'));
@@ -37,12 +37,7 @@ test('each lesson stays within its bytes', () => {
 /** Holds back whatever is not weighed, until the returned function is called. */
 async function onlyWeighed(page: Page, slug: string) {
   const weighed = files(slug);
-  let release = () => {};
-  const released = new Promise<void>((done) => (release = done));
-  await page.route(/\.(wasm|css|js)$/, async (route) => {
-    if (!weighed.some((name) => route.request().url().endsWith(name))) await released;
-    await route.continue();
-  });
+  const release = await holdBack(page, ({ href }) => /\.(wasm|css|js)$/.test(href) && !weighed.some((name) => href.endsWith(name)));
   await page.goto(`lesson/${slug}/`, { waitUntil: 'domcontentloaded' });
   return release;
 }

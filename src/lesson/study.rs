@@ -223,9 +223,10 @@ impl Study {
             Phase::Ask => Way::Answer,
             Phase::Watch if self.session.playing.get() || self.first_seen() => Way::Watching,
             Phase::Watch => Way::Watch,
-            // Where a line is to be drawn nothing has to run before.
+            // Where a line is to be drawn, or a tap sets a stream going, nothing has to run before.
             Phase::Do if self.doing.get() && !self.begun() => match self.session.staging.get().touch {
                 Some(Touch::Network) => Way::Answer,
+                _ if self.goes_on_by_taps() => Way::Answer,
                 _ => Way::Start,
             },
             Phase::Do if self.doing.get() => Way::Again,

@@ -42,11 +42,6 @@ impl Default for Staging {
 }
 
 impl Staging {
-    /// Whether requests come as a stream, which is told by its rate.
-    pub fn streams(&self) -> bool {
-        self.words.per_second.is_some()
-    }
-
     /// Whether the learner is at a task in which links can be cut.
     pub fn cuts(&self) -> bool {
         self.touch.is_some() && self.offers(Verb::Cut)

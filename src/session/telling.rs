@@ -57,7 +57,7 @@ impl Session {
     pub fn beat(self) -> Option<Beat> {
         let shown = self.shown();
         self.drive(|engine| {
-            if engine.story.words.per_second.is_some() {
+            if engine.story.words.streams() {
                 // Time goes by even where nothing happens.
                 engine.wait_until(shown);
             }
@@ -182,7 +182,7 @@ impl Engine {
             return view;
         }
         let words = &self.story.words;
-        if words.per_second.is_some() {
+        if words.streams() {
             // Of a stream no single event is told: what was before it need not be looked at.
             view.because = last.because.clone();
             words.apply(&mut view);

@@ -177,9 +177,6 @@ impl StageContext {
 
     /// Opens the menu of `target`, which reaches `clear` pixels around a point of the stage.
     pub fn open(self, target: Target, at: Point, clear: f64) {
-        if self.asks(&target) {
-            return;
-        }
         if self.plain.get_untracked() && !can_be_touched(self.session, &target) {
             return;
         }

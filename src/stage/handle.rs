@@ -1,7 +1,6 @@
 //! The part of a mark that can be pointed at, focused and opened: the same for nodes, messages and
 //! links.
 
-use faultline_chunk::chunk;
 use leptos::ev::KeyboardEvent;
 
 use super::StageContext;
@@ -9,9 +8,6 @@ use super::geometry::Point;
 use crate::faults::target_id;
 use crate::session::Target;
 use crate::ui::*;
-use crate::widgets::when_fetched;
-
-chunk! { extras: fn opener() -> fn(StageContext, Target, Point, f64) { StageContext::open } }
 
 /// A button on the stage. Enter or a click opens its menu; pointing at it lights its marks elsewhere.
 #[component]
@@ -33,12 +29,8 @@ pub fn Handle(
     let target = StoredValue::new(target);
     let stop = Memo::new(move |_| stage.stop.with(|stop| target.with_value(|target| target == stop)));
     let open = move || {
-        // Lessons begin with such a tap, so it waits for no chunk.
-        if stage.asks(&target.get_value()) {
-            return;
-        }
         let (at, clear) = untrack(place);
-        when_fetched(opener, move |open| open(stage, target.get_value(), at, clear));
+        stage.tap(target.get_value(), at, clear);
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Enter" {

@@ -7,7 +7,7 @@ use super::geometry::{Geometry, Lane, Point};
 use super::labels::text_width;
 use super::way::Ways;
 use super::words;
-use crate::session::{Session, Staging};
+use crate::session::Session;
 use crate::ui::*;
 
 /// With more messages than this their cards would cover each other: they are envelopes.
@@ -62,7 +62,7 @@ impl Cards {
             Course { flight: flight.clone(), way: between(lane, half), half }
         };
         // In a stream they are dots.
-        let streams = move || session.staging.with(Staging::streams);
+        let streams = move || session.staging.with(|staging| staging.words.streams());
         let courses = Memo::new(move |_| {
             session.moment().with(|moment| match moment.view.flights.len() {
                 count if count > MAX_CARDS || !plain.get() || streams() => vec![],

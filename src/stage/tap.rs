@@ -1,15 +1,27 @@
 //! What a tap on the stage does by itself, and which message it is meant for.
 
+use faultline_chunk::chunk;
 use faultline_sim::{FlightView, NodeView};
 
 use super::StageContext;
 use super::geometry::Point;
-use crate::session::{Staging, Target};
+use crate::session::Target;
 use crate::ui::*;
+use crate::widgets::when_fetched;
+
+chunk! { extras: fn opener() -> fn(StageContext, Target, Point, f64) { StageContext::open } }
 
 impl StageContext {
+    /// A tap on `target`, which reaches `clear` pixels around a point of the stage: does what the lesson says, or else
+    /// opens its menu. Lessons begin with the former, so only the menu waits for a chunk.
+    pub fn tap(self, target: Target, at: Point, clear: f64) {
+        if !self.asks(&target) {
+            when_fetched(opener, move |open| open(self, target, at, clear));
+        }
+    }
+
     /// A tap on a node asks it for what the lesson says, if it takes that; whether it does.
-    pub(super) fn asks(self, target: &Target) -> bool {
+    fn asks(self, target: &Target) -> bool {
         let (true, &Target::Node(node)) = (self.plain.get_untracked(), target) else { return false };
         let view = untrack(|| self.session.node(node));
         let action =
@@ -19,7 +31,7 @@ impl StageContext {
             self.touched.set(true);
             self.session.attempt(action);
             // Where no time is told each may be asked before anything comes of it.
-            if self.session.staging.with_untracked(Staging::streams) {
+            if untrack(|| self.streams()) {
                 self.session.go_on();
             }
         }
@@ -33,7 +45,7 @@ impl StageContext {
 
     /// Whether messages are dots in a stream; subscribes.
     pub fn streams(self) -> bool {
-        self.plain.get() && self.session.staging.with(Staging::streams)
+        self.plain.get() && self.session.staging.with(|staging| staging.words.streams())
     }
 
     /// The message that a press at a point is meant for, within a finger's width.

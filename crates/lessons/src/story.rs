@@ -83,7 +83,7 @@ impl Default for Story {
 impl Story {
     /// The clock of a run that is shown from its cursor to event number `outcome`.
     pub fn of(showing: Showing, timeline: &Timeline, outcome: Option<u32>, words: &Words) -> Story {
-        let Some(outcome) = outcome.filter(|_| words.per_second.is_none()) else {
+        let Some(outcome) = outcome.filter(|_| !words.streams()) else {
             return Story { words: words.clone(), ..Story::default() };
         };
         let mut story = match showing {

@@ -39,6 +39,11 @@ const TEXT: &str = "{text}";
 const VALUE: &str = "{value}";
 
 impl Words {
+    /// Whether requests come as a stream, which is told by its rate.
+    pub fn streams(&self) -> bool {
+        self.per_second.is_some()
+    }
+
     pub fn is_empty(&self) -> bool {
         *self == Words::default()
     }
@@ -70,7 +75,7 @@ impl Words {
         }
         view.flights.retain(|flight| self.shows(flight));
         // In a stream there are thousands, and nothing is written on them.
-        for flight in view.flights.iter_mut().filter(|_| self.per_second.is_none()) {
+        for flight in view.flights.iter_mut().filter(|_| !self.streams()) {
             flight.verb = self.on(flight);
             flight.text.clear();
         }
@@ -118,7 +123,7 @@ impl Words {
         after: &WorldView,
         action: Option<&Action>,
     ) -> Option<Sentence> {
-        if self.per_second.is_some() {
+        if self.streams() {
             // Of a stream of requests no single one is told.
             return None;
         }

@@ -6,7 +6,6 @@ use faultline_sim::Timeline;
 
 use super::super::sight::show_what_is_new;
 use super::Study;
-use crate::session::Staging;
 use crate::ui::*;
 
 /// How many events are taken at most for messages that are not shown.
@@ -74,7 +73,7 @@ impl Study {
 
     /// Whether the next tap takes up an attempt that has failed, so that nobody needs to start again.
     pub fn goes_on_by_taps(self) -> bool {
-        self.taps() && self.session.staging.with_untracked(Staging::streams)
+        self.taps() && self.session.staging.with_untracked(|staging| staging.words.streams())
     }
 
     /// Whether a tap on a node asks it for something.

@@ -37,7 +37,7 @@ pub fn Dots(stage: StageContext) -> impl IntoView {
     let open = move |event: &web_sys::Event| {
         if let Some(node) = node_of(event) {
             let (at, clear) = stage.geometry.with_untracked(|it| (it.place(node.index()), it.radius + 8.0));
-            stage.open(Target::Node(node), at, clear);
+            stage.tap(Target::Node(node), at, clear);
         }
     };
     let on_key = move |event: KeyboardEvent| {

@@ -34,7 +34,7 @@ impl Reader<'_> {
             if let Some(told) = told {
                 self.push(LineKind::Told, Some(ms), told.text);
             }
-            if words.per_second.is_none() || timeline.cursor() == end {
+            if !words.streams() || timeline.cursor() == end {
                 self.shown(&after, &mut shown, ms);
             }
             let noticed = watch.observe(&timeline);
