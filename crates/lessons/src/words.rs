@@ -39,13 +39,13 @@ const TEXT: &str = "{text}";
 const VALUE: &str = "{value}";
 
 impl Words {
+    pub fn is_empty(&self) -> bool {
+        *self == Words::default()
+    }
+
     /// Whether requests come as a stream, which is told by its rate.
     pub fn streams(&self) -> bool {
         self.per_second.is_some()
-    }
-
-    pub fn is_empty(&self) -> bool {
-        *self == Words::default()
     }
 
     /// Whether a message is part of the story.
