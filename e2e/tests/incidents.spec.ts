@@ -25,6 +25,11 @@ test('an incident plays as it was, and mended @desktop @phone', async ({ page, p
   await expect(value(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
   await player.ready();
   await expect.poll(() => cells(page, 'Storage')).toEqual(['old']);
+  // What it replaced stood there only for a moment, which a slow machine may miss.
+  await player.call('pause');
+  let { event } = await player.view();
+  while (event > 0 && (await cells(page, 'Storage')).includes('old')) await player.call('seek', { event: --event });
+  expect(await cells(page, 'Storage')).toEqual(['new']);
   await value(page, 'Fencing tokens').click();
   await expect(page.getByText('33? I have seen 34.').first()).toBeVisible();
   expect(await cells(page, 'Storage')).toEqual(['new']);

@@ -62,6 +62,7 @@ test('on a low screen a wrong answer is in sight with all of its reason', { tag:
   await player.openLesson('lost-message');
   await player.option('One message is missing').tap();
   await player.see();
+  await expect(player.lesson.locator('.lesson-said').first()).toBeInViewport({ ratio: 1 });
   await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
   await drawn(page);
   await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toBeInViewport({ ratio: 1 });
