@@ -53,7 +53,7 @@ fn write(trial: &Trial<'_>) -> Vec<f64> {
         if arrives && event.node == client {
             return vec![f64::from(among_servers)];
         }
-        among_servers += u32::from(arrives && matches!(event.kind, "Copy" | "Has"));
+        among_servers += u32::from(arrives && matches!(event.kind, "Replicate" | "Ack"));
     }
     panic!("the write is never answered")
 }

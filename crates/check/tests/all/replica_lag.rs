@@ -24,7 +24,7 @@ fn a_replica_that_is_not_told_what_its_client_has_seen_answers_with_something_ol
 
 #[test]
 fn a_replica_that_is_told_waits_or_asks() {
-    for (behind, states) in [("wait", 241), ("redirect", 273)] {
+    for (behind, states) in [("wait", 361), ("redirect", 405)] {
         let world = world(behind);
         assert_eq!(exhausted(&world, Some("read-your-writes"), bounds(&world)), states, "{behind}");
     }
