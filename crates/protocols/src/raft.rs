@@ -182,6 +182,8 @@ rules! {
     LEAVE_OFFICE = "leave-office", "steps down: its own removal is committed", "Raft dissertation §4.2.2";
     END_JOINT = "end-joint-membership",
         "commits what the majorities of both memberships store, and appends the new one alone", "Raft §6";
+    CONFIRM_DEPARTURE = "confirm-departure", "stops replicating to the removed server, which now knows it was removed",
+        "Raft dissertation §4.2.3";
 }
 
 choice! {
@@ -330,6 +332,7 @@ pub enum Msg {
     Confirm(Confirm),
     ConfirmReply(Confirm),
     TimeoutNow(TimeoutNow),
+    Departed(Departed),
 }
 
 /// A heartbeat for one read, and its answer (Raft §8).
@@ -513,6 +516,7 @@ impl Msg {
             Msg::InstallSnapshotReply(m) => Some(m.term),
             Msg::Confirm(m) | Msg::ConfirmReply(m) => Some(m.term),
             Msg::TimeoutNow(m) => Some(m.term),
+            Msg::Departed(m) => Some(m.term),
             Msg::Request(_) | Msg::Response(_) => None,
         }
     }
@@ -780,6 +784,7 @@ impl Protocol for Raft {
                     MessageLabel::new("not leader", hint, Hue::Red).reply()
                 }
             },
+            Msg::Departed(_) => MessageLabel::new("departed", "", Hue::Grey).reply(),
             Msg::Confirm(_) => MessageLabel::new("still leader?", "", Hue::Teal),
             Msg::ConfirmReply(_) => MessageLabel::new("confirm", "", Hue::Teal).reply(),
             Msg::TimeoutNow(_) => MessageLabel::new("take over", "", Hue::Amber),
@@ -891,13 +896,14 @@ fn disk(start: Start, node: NodeId, cast: &Cast) -> Option<Durable> {
 
 /// "When the leader at the top comes to power, it is possible that any of scenarios (a–f) could occur in
 /// follower logs" (Raft Fig. 7). S1 has yet to come to power: it knows of term 7, because it voted for d
-/// in it, and stands for term 8. The others know of no later term than that of their last entry.
+/// in it, and stands for term 8. So did a and b. The others know only the term of their last entry.
 fn figure_7(node: NodeId, cast: &Cast) -> Option<Durable> {
     let (name, terms) = FIGURE_7.iter().find(|(name, _)| *name == cast.name(node))?;
-    let (d, stands) = (cast.find("d")?, *name == "S1");
+    // A majority must remember electing d, or a second leader could be elected in term 7.
+    let (d, elected_d) = (cast.find("d")?, ["S1", "a", "b", "d"].contains(name));
     Some(Durable {
-        current_term: if stands { 7 } else { *terms.last()? },
-        voted_for: (stands || node == d).then_some(d),
+        current_term: if elected_d { 7 } else { *terms.last()? },
+        voted_for: elected_d.then_some(d),
         log: log(terms),
         ..Durable::default()
     })

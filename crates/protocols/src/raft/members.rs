@@ -27,6 +27,14 @@ impl Argument for Named {
     }
 }
 
+/// A removed server's confirmation that it knows its removal is committed, so the leader can stop contacting it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Departed {
+    pub term: u64,
+    /// Index of the entry that removed it.
+    pub index: u64,
+}
+
 /// Several servers as operations name them: "S1,S2,S4".
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
@@ -174,8 +182,68 @@ impl Server {
     /// Whether this server has no part in the cluster, as far as it knows for certain. One whose removal is not
     /// committed "might still be needed" (dissertation §4.2.2).
     pub(super) fn stands_aside(&self, cx: &Ctx<'_>) -> bool {
-        let outside = |members: &Arc<Members>| members.index <= self.commit_index && !members.votes(&cx.me());
-        self.members.as_ref().is_some_and(outside)
+        let Some(members) = self.members.as_ref().filter(|members| !members.votes(&cx.me())) else {
+            return false;
+        };
+        // Only a voter can still be needed. A learner or an outsider never is, whatever change is pending.
+        members.index <= self.commit_index.max(self.committed_removal) || !self.was_voter(cx.me(), cx)
+    }
+
+    /// Whether a server is a voter in the latest configuration or, during joint consensus, in the new one.
+    pub(super) fn is_voter(&self, id: NodeId) -> bool {
+        self.members.as_ref().is_none_or(|members| members.servers.contains(&id))
+    }
+
+    /// Whether a server was a voter just before the latest configuration change. False once that is compacted.
+    fn was_voter(&self, id: NodeId, cx: &Ctx<'_>) -> bool {
+        let change = self.members.as_ref().map_or(0, |members| members.index);
+        change > self.log.base_index()
+            && self.members_at(change - 1, cx).is_some_and(|before| before.votes(&id))
+    }
+
+    /// Whether the latest configuration change removed this voter.
+    pub(super) fn is_departing(&self, id: NodeId, cx: &Ctx<'_>) -> bool {
+        self.members.as_ref().is_some_and(|members| !members.hears(&id)) && self.was_voter(id, cx)
+    }
+
+    /// Keeps replicating to removed voters until they know that their removal is committed. Otherwise they would
+    /// time out and disrupt the cluster with elections (dissertation §4.2.3).
+    pub(super) fn replicate_to_departing(&self, cx: &mut Ctx<'_>) {
+        for peer in cx.peers() {
+            if self.is_departing(peer, cx) && !self.departed.contains(&peer) {
+                self.replicate(peer, cx);
+            }
+        }
+    }
+
+    /// Tells the leader if this server knows that the latest configuration change has removed it.
+    pub(super) fn confirm_departure(&self, leader: NodeId, cx: &mut Ctx<'_>) {
+        let index = self.committed_removal;
+        if index > 0 && self.members.as_ref().is_some_and(|members| members.index == index) {
+            cx.send(leader, Msg::Departed(Departed { term: self.current_term, index }));
+        }
+    }
+
+    pub(super) fn on_departed(&mut self, from: NodeId, departed: Departed, cx: &mut Ctx<'_>) {
+        let latest = self.members.as_ref().is_some_and(|members| members.index == departed.index);
+        if self.role == Role::Leader && latest {
+            cx.because(CONFIRM_DEPARTURE);
+            self.departed.insert(from);
+        } else {
+            cx.because(NOT_ADDRESSED);
+        }
+    }
+
+    /// Records that this server's own removal is committed. Returns whether that is news, to be persisted: the commit
+    /// index is volatile, so after a restart the server would otherwise campaign again.
+    pub(super) fn record_own_removal(&mut self, cx: &Ctx<'_>) -> bool {
+        let Some(members) = &self.members else { return false };
+        let news = (self.committed_removal + 1..=self.commit_index).contains(&members.index)
+            && self.is_departing(cx.me(), cx);
+        if news {
+            self.committed_removal = members.index;
+        }
+        news
     }
 
     /// Why a change cannot begin now.

@@ -47,7 +47,7 @@ impl Server {
 
     /// A leader is asked to hand over.
     pub(super) fn hand_over(&mut self, ticket: Ticket, to: NodeId, cx: &mut Ctx<'_>) {
-        if !self.others(cx).any(|other| other == to) {
+        if !self.others(cx).any(|other| other == to) || !self.is_voter(to) {
             cx.because(NO_SUCCESSOR);
             return respond(ticket, Ret::Refused, cx);
         }
@@ -84,6 +84,8 @@ impl Server {
             cx.because(STALE_REQUEST);
         } else if self.role == Role::Leader {
             cx.because(NOT_ADDRESSED);
+        } else if !self.is_voter(cx.me()) {
+            cx.because(STAND_ASIDE);
         } else {
             self.start_election(true, cx);
             cx.because(TAKE_OVER);

@@ -435,7 +435,7 @@ fn lacks(log: &Log, other: &Log, index: u64) -> bool {
 // Where servers are named, for a search that takes interchangeable ones for the same
 
 renamed!(nameless Role, Timer, Ret, Session, Halted, AppendEntriesReply);
-renamed!(nameless RequestVote, RequestVoteReply, InstallSnapshotReply, Confirm, TimeoutNow);
+renamed!(nameless RequestVote, RequestVoteReply, InstallSnapshotReply, Confirm, TimeoutNow, Departed);
 renamed!(struct Request { serial, op });
 renamed!(struct Handover { to, ticket, told });
 renamed!(struct Members { index, servers, old, learners });
@@ -452,7 +452,7 @@ renamed! {
     enum Msg {
         RequestVote(it), RequestVoteReply(it), PreVote(it), PreVoteReply(it), AppendEntries(it), AppendEntriesReply(it),
         InstallSnapshot(it), InstallSnapshotReply(it), Request(it), Response(it), Confirm(it), ConfirmReply(it),
-        TimeoutNow(it),
+        TimeoutNow(it), Departed(it),
     }
 }
 renamed!(struct Client { open, asks, queue });
@@ -462,10 +462,10 @@ renamed!(struct Rivals { term, first, second });
 renamed!(struct Commit { through, term, leader });
 renamed!(struct Clash { index, first, second });
 renamed!(struct Incomplete { index, committed_in, committed_by, leader, term });
-renamed!(struct Durable { current_term, voted_for, log, snapshot, staged_leader, damaged });
+renamed!(struct Durable { current_term, voted_for, log, snapshot, staged_leader, damaged, committed_removal });
 renamed!(struct Server {
     role, current_term, voted_for, log, commit_index, last_applied, leader, votes, next_index, match_index,
-    machine, snapshot, heard, waiting, reads, active, handover, members
+    machine, snapshot, heard, waiting, reads, active, handover, members, committed_removal, departed, staged
 });
 
 impl Renamed for Op {

@@ -60,6 +60,15 @@ pub struct Server {
     /// Who belongs to the cluster; `None` where that is fixed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub members: Option<Arc<Members>>,
+    /// Index of the committed entry that last removed this server from the cluster, or 0. Kept on disk.
+    #[serde(skip)]
+    pub committed_removal: u64,
+    /// The removed servers that are believed to know of their removal.
+    #[serde(skip_serializing_if = "SortedSet::is_empty")]
+    pub departed: SortedSet<NodeId>,
+    /// Whether its disk still marks it as the leader of a staged run.
+    #[serde(skip)]
+    pub staged: bool,
 }
 
 /// What a server keeps on disk: "Updated on stable storage before responding to RPCs" (Raft Fig. 2).
@@ -78,6 +87,9 @@ pub struct Durable {
     /// writes it: that is what a damaged disk comes to.
     #[serde(skip)]
     pub damaged: Option<u64>,
+    /// See [`Server::committed_removal`].
+    #[serde(skip)]
+    pub committed_removal: u64,
 }
 
 impl Hash for Durable {
@@ -90,6 +102,9 @@ impl Hash for Durable {
         // Nothing of a sound disk, so that digests of runs without damage stay what they were.
         if let Some(entry) = self.damaged {
             entry.hash(state);
+        }
+        if self.committed_removal > 0 {
+            self.committed_removal.hash(state);
         }
     }
 }
@@ -137,6 +152,9 @@ impl Server {
             active: SortedSet::new(),
             handover: None,
             members: None,
+            committed_removal: saved.committed_removal,
+            departed: SortedSet::new(),
+            staged: saved.staged_leader.is_some(),
         };
         server.read_members(cx);
         match saved.staged_leader {
@@ -160,6 +178,7 @@ impl Server {
             snapshot: self.snapshot.clone(),
             staged_leader: None,
             damaged: None,
+            committed_removal: self.committed_removal,
         }
     }
 
@@ -202,6 +221,7 @@ impl Server {
             // itself may still be committed by another leader.
             self.waiting.retain(|ticket| ticket.client == cx.me());
             self.reads.clear();
+            self.departed.clear();
             if cx.params().check_quorum {
                 self.active.clear();
                 cx.disarm(Timer::Quorum);
@@ -239,6 +259,10 @@ impl Server {
     /// current term to the larger value. If a candidate or leader discovers that its term is out of date,
     /// it immediately reverts to follower state" (§5.1).
     pub fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        if matches!(msg, Msg::RequestVote(_) | Msg::PreVote(_)) {
+            // A server that campaigns evidently doesn't know of its removal.
+            self.departed.remove(&from);
+        }
         if let Msg::RequestVote(ask) = &msg
             && self.keeps_its_leader(ask, cx)
         {
@@ -267,6 +291,7 @@ impl Server {
             Msg::AppendEntriesReply(reply) => self.on_append_reply(from, reply, cx),
             Msg::InstallSnapshotReply(reply) => self.on_snapshot_reply(from, reply, cx),
             Msg::ConfirmReply(reply) => self.on_confirm_reply(from, reply, cx),
+            Msg::Departed(departed) => self.on_departed(from, departed, cx),
         }
     }
 
@@ -285,6 +310,7 @@ impl Server {
     }
 
     pub fn on_saved(&mut self, saved: &Durable, cx: &mut Ctx<'_>) {
+        self.staged = false;
         if saved.current_term != self.current_term {
             return;
         }
@@ -348,8 +374,15 @@ impl Server {
 
     /// Appends an entry of the current term, sends it out, and writes it to disk.
     pub(super) fn append_own(&mut self, command: Command, cx: &mut Ctx<'_>) {
+        if self.staged {
+            // Until the mark is gone, a restart would make it lead this term again and reuse the index.
+            cx.flush();
+        }
         self.log.push(Entry { term: self.current_term, command });
         self.read_members(cx);
+        if self.members.as_ref().is_some_and(|members| members.index == self.log.last_index()) {
+            self.departed.clear();
+        }
         for peer in self.others(cx) {
             self.replicate(peer, cx);
         }
@@ -445,7 +478,8 @@ impl Server {
         cx.measure("leader", self.current_term as i64);
         cx.annotate(Annotation::Did(LEADS, self.current_term));
         self.take_office(cx);
-        if cx.params().no_op {
+        // A server elected while its removal is pending only has to commit that removal, and then steps down.
+        if cx.params().no_op || self.is_departing(cx.me(), cx) {
             self.append_own(Command::NoOp, cx);
         } else {
             for peer in self.others(cx) {
@@ -546,6 +580,8 @@ impl Server {
         for peer in self.others(cx) {
             self.replicate(peer, cx);
         }
+        self.replicate_to_departing(cx);
+        self.repeat_confirmations(cx);
         cx.arm(Timer::Heartbeat, cx.params().heartbeat);
     }
 
@@ -593,6 +629,11 @@ impl Server {
         };
         let reply = AppendEntriesReply { term: self.current_term, outcome, stores };
         self.answer(from, Msg::AppendEntriesReply(reply), changed, cx);
+        self.confirm_departure(from, cx);
+        // A leader that removes itself needn't be told.
+        if self.is_departing(from, cx) {
+            self.departed.insert(from);
+        }
     }
 
     /// "The consistency check" (§5.3). What a snapshot has replaced is committed and therefore matches.
@@ -745,6 +786,7 @@ impl Server {
     fn apply_committed(&mut self, cx: &mut Ctx<'_>) -> bool {
         // Before and not after: what this event applies stays in the log, where it can be seen.
         let compacted = self.compact_if_due(cx);
+        let removed = self.record_own_removal(cx);
         while self.last_applied < self.commit_index {
             // A committed entry can be gone only when a rule is switched off.
             let Some(entry) = self.log.get(self.last_applied + 1) else {
@@ -765,7 +807,7 @@ impl Server {
                 respond(ticket, result, cx);
             }
         }
-        compacted
+        compacted || removed
     }
 }
 
@@ -908,6 +950,15 @@ impl Server {
         if !asking.is_empty() {
             cx.because(CONFIRM_LEADERSHIP);
             self.serve_reads(cx);
+        }
+    }
+
+    /// Asks again for the confirmations that reads are still missing, since messages can be lost.
+    fn repeat_confirmations(&self, cx: &mut Ctx<'_>) {
+        for read in self.reads.iter().filter(|read| read.index.is_some()) {
+            for peer in self.others(cx).filter(|peer| !read.confirmed.contains(peer)) {
+                cx.send(peer, Msg::Confirm(Confirm { term: self.current_term, serial: read.ticket.serial }));
+            }
         }
     }
 
