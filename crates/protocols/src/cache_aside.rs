@@ -121,6 +121,8 @@ impl Protocol for CacheAside {
             Msg::Miss(id, lease) => cx.send_by(FETCH, cx.cast().the("database"), Msg::Read(id, lease)),
             Msg::Read(id, lease) => {
                 let value = self.value.clone().unwrap_or_default();
+                // A crash could still undo a write that isn't on disk yet.
+                cx.flush();
                 cx.send_by(TELL, from, Msg::Row(id, lease, value));
             }
             Msg::Row(id, lease, value) => {
@@ -188,7 +190,9 @@ fn same_in_the_end(global: &GlobalState<'_, CacheAside>) -> Verdict {
     let [cache, database] = ["cache", "database"].map(|role| global.cast.the(role));
     let [copy, truth] = [cache, database].map(|node| (global.node)(node).0.value.as_deref());
     match (copy, truth) {
-        (Some(copy), Some(truth)) if global.quiet && copy != truth => {
+        (Some(copy), Some(truth))
+            if global.quiet && global.up().any(|(_, node)| node.role == "database") && copy != truth =>
+        {
             let why = format!("{} has {copy}, and {} has {truth}", global.name(cache), global.name(database));
             broken(why, &[cache, database])
         }

@@ -255,7 +255,7 @@ impl Protocol for Node {
             "client" => Node::Client { calls: Calls::default(), chain, told: None },
             "master" => {
                 chain.iter().for_each(|&node| cx.arm(Timer::Silent(node), cx.params().silence));
-                cx.arm(Timer::Ping, Span(cx.params().silence.0 / 3));
+                cx.arm(Timer::Ping, Span((cx.params().silence.0 / 3).max(1)));
                 Node::Master { chain }
             }
             _ => {
@@ -308,7 +308,7 @@ impl Protocol for Node {
             (Node::Master { .. }, Timer::Ping) => {
                 cx.because(PING);
                 cx.broadcast(&Msg::Ping);
-                cx.arm(Timer::Ping, Span(cx.params().silence.0 / 3));
+                cx.arm(Timer::Ping, Span((cx.params().silence.0 / 3).max(1)));
             }
             (Node::Master { chain }, Timer::Silent(gone)) => {
                 cx.because(REMOVE);

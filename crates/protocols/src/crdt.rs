@@ -327,6 +327,8 @@ impl Protocol for Crdt {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        // An acknowledgment promises that the state is on disk.
+        cx.flush();
         match msg {
             Msg::State(changes, theirs) => {
                 let before = self.data.clone();
@@ -355,6 +357,7 @@ impl Protocol for Crdt {
     }
 
     fn on_timer(&mut self, _: Timer, cx: &mut Ctx<'_>) {
+        cx.flush();
         self.tell(cx);
         cx.because(TELL_AGAIN);
     }
@@ -446,7 +449,8 @@ type View<'a, 'b> = &'a GlobalState<'b, Crdt>;
 
 /// What all have when nothing is in flight and everybody is up; empty before that.
 fn rested<'a>(global: View<'_, 'a>) -> Vec<(NodeId, &'a Data)> {
-    if !global.quiet || global.all().any(|(_, _, up)| !up) {
+    // An unacknowledged state is about to be retransmitted, so it counts as in flight.
+    if !global.quiet || global.all().any(|(_, replica, up)| !up || !replica.silent.is_empty()) {
         return vec![];
     }
     global.all().map(|(id, replica, _)| (id, &replica.data)).collect()
@@ -459,6 +463,9 @@ fn made<'a>(global: View<'_, 'a>) -> impl DoubleEndedIterator<Item = &'a Op> {
 }
 
 fn every_change_counts(global: View<'_, '_>) -> Verdict {
+    if has_unanswered_change(global) {
+        return Ok(());
+    }
     for (id, data) in rested(global) {
         for (name, counter) in data.counters.iter() {
             let count = |op: &Op| match op {
@@ -477,6 +484,9 @@ fn every_change_counts(global: View<'_, '_>) -> Verdict {
 }
 
 fn added_is_there(global: View<'_, '_>) -> Verdict {
+    if has_unanswered_change(global) {
+        return Ok(());
+    }
     for (id, data) in rested(global) {
         for (name, item) in data.items.iter().filter(|(_, item)| !item.is_in()) {
             let last = made(global).rfind(|op| matches!(op, Op::Add(it) | Op::Remove(it) if it == name));
@@ -487,6 +497,11 @@ fn added_is_there(global: View<'_, '_>) -> Verdict {
         }
     }
     Ok(())
+}
+
+/// A change whose replica crashed before answering may or may not have taken effect.
+fn has_unanswered_change(global: View<'_, '_>) -> bool {
+    global.history.iter().any(|record| record.returned.is_none())
 }
 
 #[cfg(test)]

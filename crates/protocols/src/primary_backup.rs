@@ -378,6 +378,8 @@ impl Protocol for PrimaryBackup {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        // A server stays silent until its disk records that it has run. Otherwise it could restart as if it were new.
+        cx.flush();
         match (self, msg) {
             (PrimaryBackup::Server(server), msg) => server.on_message(from, msg, cx),
             (PrimaryBackup::Client(client), msg) => client.on_message(from, msg, cx),
@@ -395,6 +397,7 @@ impl Protocol for PrimaryBackup {
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
+        cx.flush();
         match (self, timer) {
             (PrimaryBackup::Server(server), Timer::Heartbeat) => server.on_heartbeat(cx),
             (PrimaryBackup::Server(server), Timer::Log) => server.log_again(cx),

@@ -268,6 +268,8 @@ impl Client {
     /// Answers are overdue: names that rule, and returns the replicas that it has asked again.
     pub(crate) fn on_retry<P: Quorums>(&self, rule: RuleId, cx: &mut Cx<'_, P>) -> Vec<NodeId> {
         cx.because(if self.phase.is_some() { rule } else { NOTHING_TO_RETRY });
+        // A retry must not overtake the disk write that reserves the version number.
+        cx.flush();
         self.ask_the_silent(cx)
     }
 

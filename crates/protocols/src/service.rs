@@ -731,6 +731,20 @@ fn pause(call: &Call, cx: &mut Ctx<'_>) -> Span {
     }
 }
 
+/// Whether a distribution can only produce zero. Requests at such intervals would keep time from ever passing.
+fn is_always_zero(interval: Latency) -> bool {
+    match interval {
+        Latency::Constant(scale) | Latency::Exponential(scale) | Latency::Pareto(scale, _) => {
+            scale == Span::ZERO
+        }
+        Latency::Uniform(one, other) | Latency::Normal(one, other) => one.max(other) == Span::ZERO,
+        Latency::Mixture(Chance(share), first, second) => {
+            (share == 0 || is_always_zero(first.latency()))
+                && (share == 1_000_000 || is_always_zero(second.latency()))
+        }
+    }
+}
+
 impl Protocol for Service {
     type Msg = Msg;
     type Timer = Timer;
@@ -804,7 +818,7 @@ impl Protocol for Service {
             let is_own = |key: &u64| servers[*key as usize % servers.len()] == cx.me();
             service.sessions = (1..=cx.params().keys).filter(is_own).collect();
         }
-        if cx.role() == "clients" && cx.params().every != Latency::Constant(Span::ZERO) {
+        if cx.role() == "clients" && !is_always_zero(cx.params().every) {
             cx.arm(Timer::Arrival, cx.params().every.draw(&mut cx.draw(ARRIVAL, 0)));
         }
         service.will_fail(cx);

@@ -896,6 +896,7 @@ impl Council {
         self.ballots.insert(tx, Ballot { proposal: Some(outcome), accepted_by, ..Ballot::default() });
         self.save(cx);
         Council::tell_others(&Msg::Propose { tx, ballot, outcome }, cx);
+        Council::retry_later(tx, cx);
     }
 
     /// Takes a message; says what has been decided if that is news.
@@ -949,6 +950,16 @@ impl Council {
         self.ballots.insert(tx, Ballot { number, promises, ..Ballot::default() });
         self.save(cx);
         Council::tell_others(&Msg::TakeOver { tx, ballot: number }, cx);
+        Council::retry_later(tx, cx);
+    }
+
+    /// Schedules another ballot in case this one stalls. Inquiries normally trigger one sooner, but they stop once the
+    /// participants have learned the outcome from someone else.
+    fn retry_later(tx: Tx, cx: &mut Ctx<'_>) {
+        let me = cx.me();
+        let rank = coordinators(cx.cast()).position(|node| node == me).unwrap_or(0) as u64;
+        let Knobs { doubt_timeout, resend, .. } = *cx.params();
+        cx.arm(Timer::TakeOver(tx), doubt_timeout.times(10) + resend.times(rank));
     }
 
     fn on_take_over(&mut self, from: NodeId, tx: Tx, ballot: u64, cx: &mut Ctx<'_>) {

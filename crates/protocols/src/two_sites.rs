@@ -95,6 +95,8 @@ pub struct Open {
     pub id: OpId,
     /// What it writes; `None` for a read.
     pub writes: Option<Held>,
+    /// For a read, the version that it will return once every site is known to hold it.
+    pub reads: Option<Held>,
     pub heard: SortedSet<NodeId>,
     /// A write that was answered alone stays here until all others have it.
     pub answered: bool,
@@ -134,9 +136,18 @@ impl Site {
             Op::Write(value) => Some(Held { number: self.held.number + 1, by: cx.me(), value }),
         };
         writes.iter().for_each(|held| self.take(held, cx));
-        self.open.push(Open { client, id, writes, heard: SortedSet::new(), answered: false, waits: false });
+        let reads = writes.is_none().then(|| self.held.clone());
+        self.open.push(Open {
+            client,
+            id,
+            writes,
+            reads,
+            heard: SortedSet::new(),
+            answered: false,
+            waits: false,
+        });
         let place = self.open.len() - 1;
-        if cx.params().ask_first {
+        if cx.params().ask_first && cx.servers() > 1 {
             self.ask(place, cx);
             cx.because(ASK_OTHERS);
         } else {
@@ -167,10 +178,9 @@ impl Site {
         let (first, all) = (!open.answered, open.heard.len() == cx.servers() - 1);
         open.answered = true;
         if first {
-            let version = open
-                .writes
-                .as_ref()
-                .map_or_else(|| self.held.version(&self.held.value), |it| it.version("ok"));
+            let read = open.reads.as_ref().filter(|_| all).unwrap_or(&self.held);
+            let version =
+                open.writes.as_ref().map_or_else(|| read.version(&read.value), |it| it.version("ok"));
             cx.send(open.client, Msg::Answer(open.id, version));
         }
         if all || open.writes.is_none() {
@@ -184,6 +194,19 @@ impl Site {
     fn on_holds(&mut self, from: NodeId, id: OpId, held: Held, cx: &mut Ctx<'_>) {
         self.take(&held, cx);
         let Some(place) = self.open.iter().position(|open| open.id == id) else { return cx.because(LATE) };
+        // A read writes its result back first, or a later operation at another site could miss it (ABD 1995).
+        let Open { reads, heard, .. } = &mut self.open[place];
+        match reads {
+            Some(result) if held < *result => {
+                return cx.send_by(COUNT, from, Msg::Update(id, result.clone()));
+            }
+            Some(result) if held > *result => {
+                let behind = std::mem::take(heard);
+                behind.iter().for_each(|&site| cx.send(site, Msg::Update(id, held.clone())));
+                *result = held;
+            }
+            _ => {}
+        }
         self.open[place].heard.insert(from);
         if self.open[place].heard.len() < cx.servers() - 1 {
             return cx.because(COUNT);
@@ -193,6 +216,7 @@ impl Site {
     }
 
     fn on_silence(&mut self, id: OpId, cx: &mut Ctx<'_>) {
+        cx.flush();
         let Some(place) = self.open.iter().position(|open| open.id == id) else { return cx.because(LATE) };
         let is_first = cx.cast().rank(cx.me()) == 0;
         let alone = if is_first { cx.params().first } else { cx.params().others };
@@ -206,6 +230,8 @@ impl Site {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        // Nothing may leave that a crash could still take back.
+        cx.flush();
         match msg {
             Msg::Request(id, op) => self.on_request(from, id, op, cx),
             Msg::Update(id, held) => {

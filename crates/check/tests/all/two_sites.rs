@@ -25,7 +25,7 @@ fn two_that_answer_while_they_do_not_hear_each_other_are_wrong() {
 #[test]
 fn one_that_waits_keeps_both_right() {
     for (first, others, states) in
-        [("wait", "answer", 2_145), ("answer", "wait", 3_515), ("wait", "wait", 3_019)]
+        [("wait", "answer", 2_405), ("answer", "wait", 4_028), ("wait", "wait", 3_423)]
     {
         let world = world(first, others);
         assert_eq!(exhausted(&world, Some("linearizable"), bounds(&world)), states, "{first} {others}");
