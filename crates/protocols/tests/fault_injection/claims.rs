@@ -1,0 +1,235 @@
+//! What each protocol claims and under which assumptions, as declared in `assumptions.txt`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fmt;
+use std::sync::LazyLock;
+
+use faultline_catalogue::{KnobInfo, ProtocolInfo};
+use faultline_model::KnobKind;
+use faultline_sim::Scenario;
+
+/// Broken variants that the test must catch: protocol, the rule to switch off, and the property that then fails.
+pub const MUTANTS: [(&str, &str, &str); 5] = [
+    ("raft", "up-to-date", "leader-completeness"),
+    ("paxos", "adopt-highest", "chosen-value-stays"),
+    ("two-phase-commit", "wait-for-decision", "atomic-commit"),
+    ("primary-backup", "test-and-set", "one-goes-on"),
+    ("lamport-clocks", "receive-rule", "clock-condition"),
+];
+
+/// A protocol that stops serving requests after enough crashes, even if every node restarts.
+pub const NEVER_RECOVERS: &str = "chain-replication";
+
+static ASSUMPTIONS: LazyLock<String> = LazyLock::new(|| {
+    let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/assumptions.txt");
+    std::fs::read_to_string(path).expect("the assumptions")
+});
+
+/// Something that a run does and that a claim may rule out. `assumptions.txt` documents each.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Fault {
+    Loss,
+    Duplication,
+    Reordering,
+    Delay,
+    ClockError,
+    Crash,
+    CrashOf(&'static str),
+    MajorityDown,
+    Restart,
+    DiskLoss,
+    Lies,
+    Membership,
+    Operation(String),
+    /// A knob that sets a duration, a rate or a probability differs from its default.
+    Tuning,
+}
+
+impl Fault {
+    fn parse(text: &'static str) -> Fault {
+        match text.split_once(' ').unwrap_or((text, "")) {
+            ("loss", "") => Fault::Loss,
+            ("duplication", "") => Fault::Duplication,
+            ("reordering", "") => Fault::Reordering,
+            ("delay", "") => Fault::Delay,
+            ("clock-error", "") => Fault::ClockError,
+            ("crash", "") => Fault::Crash,
+            ("crash", role) => Fault::CrashOf(role),
+            ("majority-down", "") => Fault::MajorityDown,
+            ("restart", "") => Fault::Restart,
+            ("disk-loss", "") => Fault::DiskLoss,
+            ("membership", "") => Fault::Membership,
+            ("tuning", "") => Fault::Tuning,
+            ("operation", word) => Fault::Operation(word.to_owned()),
+            _ => panic!("unknown fault `{text}`"),
+        }
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Goal {
+    /// This property holds after every event.
+    Safety(&'static str),
+    /// This property comes true after the faults heal.
+    Liveness(&'static str),
+    /// A new request completes after the faults heal.
+    Progress,
+}
+
+impl fmt::Display for Goal {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Goal::Safety(property) | Goal::Liveness(property) => f.write_str(property),
+            Goal::Progress => f.write_str("progress"),
+        }
+    }
+}
+
+/// A goal, and the assumptions under which the protocol meets it.
+#[derive(Clone, Debug)]
+pub struct Claim {
+    pub goal: Goal,
+    pub excluded: BTreeSet<Fault>,
+    /// The allowed values of each restricted knob.
+    pub knobs: BTreeMap<&'static str, Vec<&'static str>>,
+    /// Pairs of knob settings. The first is required whenever the second is in effect.
+    pub conditional: Vec<[(&'static str, &'static str); 2]>,
+    pub min_nodes: u16,
+    pub max_nodes: u16,
+}
+
+impl Claim {
+    /// The default: every rule is on and no node lies. Only liveness depends on timeouts that suit the network.
+    pub fn strict(goal: Goal, info: &ProtocolInfo) -> Claim {
+        let rules = info.knobs.iter().filter(|it| matches!(it.knob.kind, KnobKind::Rule { .. }));
+        let mut excluded = BTreeSet::from([Fault::Lies]);
+        if !matches!(goal, Goal::Safety(_)) {
+            excluded.insert(Fault::Tuning);
+        }
+        let knobs = rules.map(|it| (it.knob.name, vec!["on"])).collect();
+        Claim { goal, excluded, knobs, conditional: vec![], min_nodes: 1, max_nodes: u16::MAX }
+    }
+
+    fn assume(&mut self, assumption: &'static str, info: &ProtocolInfo) {
+        let setting = |text: &'static str| {
+            let (knob, values) = text.split_once(" = ").expect("`knob = value`");
+            assert!(info.knobs.iter().any(|it| it.knob.name == knob), "{} has no knob `{knob}`", info.slug);
+            (knob, values)
+        };
+        if let Some(fault) = assumption.strip_prefix("no ") {
+            self.excluded.insert(Fault::parse(fault));
+        } else if let Some(count) = assumption.strip_prefix("nodes >= ") {
+            self.min_nodes = count.parse().expect("a number of nodes");
+        } else if let Some(count) = assumption.strip_prefix("nodes <= ") {
+            self.max_nodes = count.parse().expect("a number of nodes");
+        } else if let Some((required, condition)) = assumption.split_once(" if ") {
+            self.conditional.push([required, condition].map(setting));
+        } else {
+            let (knob, values) = setting(assumption);
+            self.knobs.insert(knob, values.split(" | ").collect());
+        }
+    }
+
+    pub fn tolerates(&self, faults: &[Fault]) -> bool {
+        !faults.iter().any(|fault| self.excluded.contains(fault))
+    }
+
+    /// Whether a knob may have this value.
+    pub fn allows(&self, knob: &KnobInfo, value: &str) -> bool {
+        if let Some(values) = self.knobs.get(knob.knob.name) {
+            return values.contains(&value);
+        }
+        let mut faults = match (knob.environment, knob.knob.name, value) {
+            (_, _, "0%") => vec![],
+            (true, "loss", _) => vec![Fault::Loss],
+            (true, "duplication", _) => vec![Fault::Duplication],
+            (true, "fifo", "off") => vec![Fault::Reordering],
+            _ => vec![],
+        };
+        let is_timing = matches!(
+            knob.knob.kind,
+            KnobKind::Span { .. } | KnobKind::Latency | KnobKind::Bandwidth | KnobKind::Chance
+        );
+        if is_timing && value != knob.default {
+            faults.push(Fault::Tuning);
+        }
+        self.tolerates(&faults)
+    }
+
+    pub fn covers(&self, scenario: &Scenario, info: &ProtocolInfo) -> bool {
+        let value = |knob: &KnobInfo| {
+            let set = scenario.set.iter().find(|(name, _)| name == knob.knob.name);
+            set.map_or(&knob.default, |(_, value)| value).clone()
+        };
+        let is =
+            |(name, wanted)| info.knobs.iter().any(|knob| knob.knob.name == name && value(knob) == wanted);
+        (self.min_nodes..=self.max_nodes).contains(&scenario.nodes)
+            && info.knobs.iter().all(|knob| self.allows(knob, &value(knob)))
+            && self.conditional.iter().all(|&[required, condition]| is(required) || !is(condition))
+    }
+}
+
+/// A protocol and its claims.
+pub struct Spec {
+    pub info: ProtocolInfo,
+    pub claims: Vec<Claim>,
+    /// The request that tests progress, if not the first operation that a node offers.
+    pub probe: Option<&'static str>,
+}
+
+impl Spec {
+    pub fn of(slug: &str) -> Spec {
+        let info = faultline_catalogue::describe(slug).expect("a protocol");
+        let scenario = Scenario { protocol: slug.to_owned(), ..Scenario::default() };
+        let verdicts = faultline_catalogue::build(&scenario).expect("the default scenario").verdicts();
+        let goal = |name: &str| {
+            let index = info.properties.iter().position(|property| property.id == name)?;
+            let id = info.properties[index].id;
+            match verdicts[index].scope {
+                "always" => Some(Goal::Safety(id)),
+                "eventually" => Some(Goal::Liveness(id)),
+                _ => None,
+            }
+        };
+        let goals = info.properties.iter().filter_map(|property| goal(property.id));
+        let goals = goals.chain((!info.operations.is_empty()).then_some(Goal::Progress));
+        let mut claims: Vec<Claim> = goals.map(|goal| Claim::strict(goal, &info)).collect();
+        let mut probe = None;
+        for line in section(slug) {
+            let (targets, assumptions) = line.split_once(": ").expect("`targets: assumptions`");
+            if targets == "probe" {
+                probe = Some(assumptions);
+                continue;
+            }
+            for target in targets.split(", ") {
+                let is_meant = |claim: &Claim| match (target, &claim.goal) {
+                    ("all", _) | ("safety", Goal::Safety(_)) => true,
+                    ("liveness", Goal::Liveness(_) | Goal::Progress) => true,
+                    (_, goal) => goal.to_string() == target,
+                };
+                assert!(claims.iter().any(is_meant), "{slug} has no property `{target}`");
+                if assumptions == "not guaranteed" {
+                    claims.retain(|claim| !is_meant(claim));
+                }
+                for claim in claims.iter_mut().filter(|claim| is_meant(claim)) {
+                    assumptions.split(", ").for_each(|assumption| claim.assume(assumption, &info));
+                }
+            }
+        }
+        Spec { info, claims, probe }
+    }
+}
+
+/// Returns the lines under `[slug]`, without comments.
+fn section(slug: &str) -> impl Iterator<Item = &'static str> {
+    let heading = format!("[{slug}]");
+    let lines = ASSUMPTIONS.lines().skip_while(move |line| *line != heading).skip(1);
+    lines.take_while(|line| !line.starts_with('[')).filter(|line| !line.is_empty() && !line.starts_with('#'))
+}
+
+#[test]
+fn every_section_names_a_protocol() {
+    for slug in ASSUMPTIONS.lines().filter_map(|line| line.strip_prefix('[')?.strip_suffix(']')) {
+        faultline_catalogue::find(slug).unwrap();
+    }
+}

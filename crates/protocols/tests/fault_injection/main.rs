@@ -1,0 +1,119 @@
+//! Fault injection over the whole catalog.
+//!
+//! Every protocol is run with random knobs, cluster sizes, operations and faults. No run may panic or livelock. Each
+//! of the protocol's [`Claim`]s must hold in every run that meets the claim's assumptions, which `assumptions.txt`
+//! declares. A failing run is shrunk and printed as a script for `faultline run`.
+//!
+//! `FAULTLINE_SEEDS` sets the number of runs per protocol, or a range of seeds such as `200..10000`. This is a test
+//! program of its own so that a long soak doesn't rerun the other tests.
+
+mod actions;
+mod case;
+mod claims;
+mod random;
+mod run;
+mod shrink;
+
+use std::collections::BTreeSet;
+use std::ops::Range;
+
+use faultline_sim::{Scenario, Script, Timeline, VERBS};
+
+use crate::case::Case;
+use crate::claims::{Claim, Goal, Spec};
+use crate::run::{Failure, Outcome};
+
+const DEFAULT_SEEDS: u64 = 200;
+
+macro_rules! survives_faults {
+    ($($module:ident $protocol:ident $slug:literal;)+) => {$(
+        #[test]
+        fn $module() {
+            check(&Spec::of($slug));
+        }
+    )+};
+}
+
+faultline_protocols::every_protocol!(survives_faults);
+
+#[allow(clippy::disallowed_methods, reason = "it selects which runs to try, and doesn't affect any of them")]
+fn seeds() -> Range<u64> {
+    let Ok(text) = std::env::var("FAULTLINE_SEEDS") else { return 0..DEFAULT_SEEDS };
+    let (start, end) = text.split_once("..").unwrap_or(("0", &text));
+    let number = |text: &str| text.parse().expect("FAULTLINE_SEEDS is a number or a range such as 200..1000");
+    number(start)..number(end)
+}
+
+/// Runs all seeds, and reports the first run that fails in each distinct way.
+fn check(spec: &Spec) {
+    let mut failures: Vec<Failure> = vec![];
+    let mut reports = vec![];
+    let mut checked = vec![0; spec.claims.len()];
+    for seed in seeds() {
+        let case = Case::generate(spec, seed);
+        let outcome = case.run(spec);
+        outcome.checked.iter().for_each(|&claim| checked[claim] += 1);
+        if let Some(failure) = outcome.failure.filter(|failure| !failures.contains(failure)) {
+            println!("{}, seed {seed}: {failure}", spec.info.slug);
+            reports.push(shrink::shrink(case, spec, &failure).script(spec));
+            failures.push(failure);
+        }
+    }
+    assert!(reports.is_empty(), "\n\n{}", reports.join("\n"));
+    for (claim, runs) in spec.claims.iter().zip(checked) {
+        println!("{}: {} checked in {runs} of {} runs", spec.info.slug, claim.goal, seeds().count());
+        assert!(runs >= seeds().count() / 25, "the assumptions of {} held in only {runs} runs", claim.goal);
+    }
+}
+
+#[test]
+fn every_kind_of_action_takes_effect() {
+    let mut missing: BTreeSet<&str> = VERBS.iter().copied().filter(|&verb| verb != "skip").collect();
+    for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "service"] {
+        let spec = Spec::of(slug);
+        for seed in 0..DEFAULT_SEEDS {
+            if missing.is_empty() {
+                return;
+            }
+            let Outcome { verbs, .. } = Case::generate(&spec, seed).run(&spec);
+            missing.retain(|verb| !verbs.contains(verb));
+        }
+    }
+    assert!(missing.is_empty(), "never applied: {missing:?}");
+}
+
+/// Finds and shrinks a run in which `goal` fails, and replays the printed script. Returns the replay's error.
+fn find_and_replay(spec: &Spec, goal: &Goal) -> Option<String> {
+    let failure = Failure::Unmet(goal.clone());
+    let mut cases = (0..5_000).map(|seed| Case::generate(spec, seed));
+    let case = cases.find(|case| case.run(spec).failure.as_ref() == Some(&failure));
+    let case = case.unwrap_or_else(|| panic!("{goal} never failed in {}", spec.info.slug));
+    let shrunk = shrink::shrink(case.clone(), spec, &failure);
+    assert!(shrunk.steps.len() < case.steps.len());
+    let script = Script::parse(&shrunk.script(spec)).expect("a valid script");
+    let scenario = script.scenario(Scenario::default());
+    let world = faultline_catalogue::build(&scenario).expect("a valid scenario");
+    let mut timeline = Timeline::new(scenario, world);
+    let error = script.run(&mut timeline).err().map(|failure| failure.statement);
+    assert_eq!(timeline.digest(), shrunk.run(spec).digest, "the script replays the same run");
+    error
+}
+
+/// Each protocol's rule switches are ready-made mutants.
+#[test]
+fn a_protocol_with_a_rule_switched_off_is_caught() {
+    for (slug, rule, property) in claims::MUTANTS {
+        let mut spec = Spec::of(slug);
+        let goal = Goal::Safety(property);
+        spec.claims.retain(|claim| claim.goal == goal);
+        spec.claims[0].knobs.insert(rule, vec!["off"]);
+        assert_eq!(find_and_replay(&spec, &goal), Some(format!("expect holds {property}")));
+    }
+}
+
+#[test]
+fn a_protocol_that_does_not_recover_is_caught() {
+    let mut spec = Spec::of(claims::NEVER_RECOVERS);
+    spec.claims = vec![Claim::strict(Goal::Progress, &spec.info)];
+    assert!(find_and_replay(&spec, &Goal::Progress).is_some_and(|line| line.starts_with("expect")));
+}

@@ -1,0 +1,362 @@
+//! Executes a random run, checks it, and writes it down as a script.
+
+use std::cell::{Cell, RefCell};
+use std::collections::BTreeSet;
+use std::fmt::{self, Write};
+use std::hint::black_box;
+use std::panic::{self, AssertUnwindSafe};
+use std::sync::Once;
+
+use faultline_model::{Kind, NodeId, Span};
+use faultline_sim::{Action, AnyWorld, Event, Scenario, Status, describe_action};
+
+use crate::actions::{Picker, faults, nodes, repair};
+use crate::case::{Case, Step};
+use crate::claims::{Claim, Fault, Goal, Spec};
+use crate::random::Rng;
+
+/// The most events between two steps.
+const EVENTS_PER_STEP: u32 = 60;
+/// The most events to wait for a goal after the faults have healed.
+const RECOVERY_EVENTS: u32 = 20_000;
+/// How long to wait for a request to complete or a property to come true.
+const RECOVERY_TIME: Span = Span::secs(120);
+/// How often a client retries a new request that is refused, for example while a lease runs out.
+const ATTEMPTS: u32 = 20;
+/// This many events without time passing, beyond the work already queued, are a livelock.
+const LIVELOCK_EVENTS: u32 = 10_000;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Failure {
+    /// A panic, identified by its location.
+    Panic(String),
+    Livelock,
+    Unmet(Goal),
+}
+
+impl fmt::Display for Failure {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Failure::Panic(location) => write!(f, "panic at {location}"),
+            Failure::Livelock => write!(f, "livelock: time stands still for {LIVELOCK_EVENTS} events"),
+            Failure::Unmet(goal) => write!(f, "{goal} fails although its assumptions hold"),
+        }
+    }
+}
+
+#[derive(Default)]
+pub struct Outcome {
+    pub failure: Option<Failure>,
+    /// The indexes of the claims whose assumptions held to the end.
+    pub checked: Vec<usize>,
+    /// The verbs of the actions that took effect.
+    pub verbs: BTreeSet<&'static str>,
+    pub digest: u64,
+    /// The lines of the script, if one was asked for.
+    lines: Option<Vec<String>>,
+    /// Events that have run since the last line.
+    unrecorded: u32,
+    evidence: String,
+}
+
+impl Outcome {
+    fn record(&mut self, line: impl FnOnce() -> String) {
+        let events = std::mem::take(&mut self.unrecorded);
+        if let Some(lines) = &mut self.lines {
+            lines.extend((events > 0).then(|| format!("run {events} events")));
+            lines.extend(Some(line()).filter(|line| !line.is_empty()));
+        }
+    }
+}
+
+impl Case {
+    pub fn run(&self, spec: &Spec) -> Outcome {
+        self.execute(spec, Outcome::default())
+    }
+
+    /// Returns the run as a script that ends where it fails.
+    pub fn script(&self, spec: &Spec) -> String {
+        let mut outcome = self.execute(spec, Outcome { lines: Some(vec![]), ..Outcome::default() });
+        outcome.record(String::new);
+        let Scenario { protocol, nodes, seed, set, .. } = &self.scenario;
+        let failure = outcome.failure.expect("a failing run");
+        let mut text = format!("# {failure}\n# {}\n", outcome.evidence.replace('\n', " "));
+        writeln!(text, "protocol {protocol}\nnodes {nodes}\nseed {seed}").unwrap();
+        set.iter().for_each(|(knob, value)| writeln!(text, "set {knob} = {value}").unwrap());
+        outcome.lines.iter().flatten().for_each(|line| writeln!(text, "{line}").unwrap());
+        text
+    }
+
+    fn execute(&self, spec: &Spec, mut outcome: Outcome) -> Outcome {
+        let result = catch_panic(|| {
+            let world = faultline_catalogue::build(&self.scenario).unwrap_or_else(|error| panic!("{error}"));
+            let covers = |&index: &usize| spec.claims[index].covers(&self.scenario, &spec.info);
+            outcome.checked = (0..spec.claims.len()).filter(covers).collect();
+            let target = self.target.map(|index| &spec.claims[index]);
+            let instant_links = self.scenario.set.iter().any(|(knob, _)| knob == "latency");
+            let mut runner = Runner {
+                spec,
+                target,
+                world,
+                outcome: &mut outcome,
+                repairs: vec![],
+                stalled: 0,
+                instant_links,
+            };
+            let result = runner.play(&self.steps);
+            outcome.digest = runner.world.digest();
+            result
+        });
+        outcome.failure = result.map(Result::err).unwrap_or_else(|(location, message)| {
+            outcome.evidence = message;
+            Some(Failure::Panic(location))
+        });
+        outcome
+    }
+}
+
+/// Runs `body`, and returns the location and message of its panic instead of printing them.
+fn catch_panic<T>(body: impl FnOnce() -> T) -> Result<T, (String, String)> {
+    thread_local! {
+        static CATCHING: Cell<bool> = const { Cell::new(false) };
+        static CAUGHT: RefCell<(String, String)> = RefCell::default();
+    }
+    static HOOK: Once = Once::new();
+    HOOK.call_once(|| {
+        let default = panic::take_hook();
+        panic::set_hook(Box::new(move |info| {
+            if !CATCHING.get() {
+                return default(info);
+            }
+            let location = info.location().map(ToString::to_string).unwrap_or_default();
+            CAUGHT.set((location, info.payload_as_str().unwrap_or_default().to_owned()));
+        }));
+    });
+    CATCHING.set(true);
+    let result = panic::catch_unwind(AssertUnwindSafe(body));
+    CATCHING.set(false);
+    result.map_err(|_| CAUGHT.take())
+}
+
+struct Runner<'a> {
+    spec: &'a Spec,
+    target: Option<&'a Claim>,
+    world: Box<dyn AnyWorld>,
+    outcome: &'a mut Outcome,
+    /// The actions that end the faults injected so far.
+    repairs: Vec<Action>,
+    /// How many events have run since time last passed.
+    stalled: u32,
+    /// Whether a link's latency was changed and so may be zero, which lets a healthy protocol run in no time.
+    instant_links: bool,
+}
+
+impl<'a> Runner<'a> {
+    fn play(&mut self, steps: &[Step]) -> Result<(), Failure> {
+        for &step in steps {
+            match step {
+                Step::Act(seed) => self.inject(seed)?,
+                Step::Events(count) => (0..count).try_for_each(|_| self.step().map(drop))?,
+                Step::Wait(span) => drop(self.run_until(span, EVENTS_PER_STEP, |_| false)?),
+                Step::Render => self.render(),
+            }
+        }
+        self.render();
+        self.check_livelock()?;
+        self.recover()
+    }
+
+    /// Returns the claims whose assumptions have held so far.
+    fn claims(&self) -> impl Iterator<Item = &'a Claim> {
+        self.outcome.checked.iter().map(|&index| &self.spec.claims[index])
+    }
+
+    fn inject(&mut self, seed: u64) -> Result<(), Failure> {
+        let extreme = self.target.is_none_or(|claim| matches!(claim.goal, Goal::Safety(_)));
+        let mut picker = Picker { rng: Rng::new(seed), world: self.world.as_ref(), extreme };
+        let Some(action) = picker.action() else { return Ok(()) };
+        if self.apply(&action)? {
+            self.instant_links |= matches!(action, Action::Latency(..));
+            self.repairs.extend(repair(&action));
+        }
+        Ok(())
+    }
+
+    /// Applies an action unless the target claim rules it out or the engine refuses it.
+    fn apply(&mut self, action: &Action) -> Result<bool, Failure> {
+        let faults = faults(action, self.world.as_ref());
+        if self.target.is_some_and(|claim| !claim.tolerates(&faults)) {
+            return Ok(false);
+        }
+        self.force(action, &faults)
+    }
+
+    /// Applies an action, unless the engine refuses it, and drops the claims that don't tolerate `faults`.
+    fn force(&mut self, action: &Action, faults: &[Fault]) -> Result<bool, Failure> {
+        // The line is written first, so that it's there if the action panics.
+        let before = (self.outcome.lines.clone(), self.outcome.unrecorded);
+        self.outcome.record(|| describe_action(action, self.world.as_ref()).expect("its target exists"));
+        let Ok(event) = self.world.apply(action) else {
+            (self.outcome.lines, self.outcome.unrecorded) = before;
+            return Ok(false);
+        };
+        self.outcome.verbs.insert(action.verb());
+        self.outcome.checked.retain(|&index| self.spec.claims[index].tolerates(faults));
+        black_box(self.world.narrate(&event, Some(action)));
+        self.check_safety().map(|()| true)
+    }
+
+    fn step(&mut self) -> Result<Option<Event>, Failure> {
+        let Some(due) = self.world.next_due() else { return Ok(None) };
+        self.stalled = if due == self.world.now() { self.stalled + 1 } else { 0 };
+        self.outcome.unrecorded += 1;
+        let event = self.world.step();
+        if let Some(event) = event.filter(|_| self.world.events().is_multiple_of(8)) {
+            black_box(self.world.narrate(&event, None));
+        }
+        // Properties get more expensive as history grows, so long recoveries check them less often.
+        if self.world.events().is_multiple_of(1 + (self.world.events() / 500).pow(2)) {
+            self.check_safety()?;
+        }
+        Ok(event)
+    }
+
+    /// Runs until `done`, for at most that time and that many events. Returns whether it is done.
+    fn run_until(
+        &mut self,
+        span: Span,
+        events: u32,
+        done: impl Fn(&dyn AnyWorld) -> bool,
+    ) -> Result<bool, Failure> {
+        let (end, unrecorded) = (self.world.now() + span, self.outcome.unrecorded);
+        for count in 0..events {
+            // `done` is expensive, so long waits look less often.
+            if count.is_multiple_of(1 + count / 8) && done(self.world.as_ref()) {
+                return Ok(true);
+            }
+            if self.world.next_due().is_none_or(|due| due > end) {
+                self.world.wait(end);
+                self.outcome.unrecorded = unrecorded;
+                self.outcome.record(|| format!("run {span}"));
+                break;
+            }
+            self.step()?;
+        }
+        Ok(done(self.world.as_ref()))
+    }
+
+    fn check_safety(&mut self) -> Result<(), Failure> {
+        let is_safety = |claim: &Claim| matches!(claim.goal, Goal::Safety(_));
+        if !self.claims().any(is_safety) || self.world.broken(None).is_none() {
+            return Ok(());
+        }
+        let is_broken =
+            |claim: &&Claim| matches!(claim.goal, Goal::Safety(id) if self.world.broken(Some(id)).is_some());
+        let broken = self.claims().find(is_broken);
+        broken.map_or(Ok(()), |claim| self.property_fails(&claim.goal))
+    }
+
+    fn property_fails(&mut self, goal: &Goal) -> Result<(), Failure> {
+        let verdict = self.world.verdicts().into_iter().find(|verdict| verdict.property == goal.to_string());
+        self.outcome.evidence = verdict.expect("a property").why;
+        self.outcome.record(|| format!("expect holds {goal}"));
+        Err(Failure::Unmet(goal.clone()))
+    }
+
+    fn render(&self) {
+        let world = self.world.as_ref();
+        let view = world.view();
+        black_box((world.history(), world.fingerprint()));
+        view.nodes.iter().take(8).for_each(|node| drop(black_box(world.detail(node.node))));
+        view.flights.iter().take(8).for_each(|flight| drop(black_box(world.payload(flight.msg))));
+    }
+
+    /// If the run ends with time standing still, checks that it moves again.
+    fn check_livelock(&mut self) -> Result<(), Failure> {
+        if self.stalled < EVENTS_PER_STEP || self.instant_links {
+            return Ok(());
+        }
+        let mut world = self.world.fork();
+        let (now, queued) = (world.now(), world.enabled().len() as u32 + world.load().waiting);
+        let limit = LIVELOCK_EVENTS + 4 * queued;
+        if (0..limit).any(|_| world.step().is_none_or(|event| event.at > now)) {
+            return Ok(());
+        }
+        self.outcome.unrecorded += limit;
+        Err(Failure::Livelock)
+    }
+
+    /// Heals every fault, then checks the target claim if it is about liveness.
+    fn recover(&mut self) -> Result<(), Failure> {
+        let target = self.target.filter(|target| self.claims().any(|claim| claim.goal == target.goal));
+        let spec = self.spec;
+        // Other runs may have delays that take too many events to wait out.
+        self.outcome.checked.retain(|&index| {
+            let goal = &spec.claims[index].goal;
+            matches!(goal, Goal::Safety(_)) || target.is_some_and(|target| target.goal == *goal)
+        });
+        for action in std::mem::take(&mut self.repairs).iter().rev() {
+            self.apply(action)?;
+        }
+        self.run_until(Span::secs(2), 2 * EVENTS_PER_STEP, |_| false)?;
+        match target.map(|claim| &claim.goal) {
+            Some(Goal::Progress) => self.check_progress(),
+            Some(goal @ Goal::Liveness(id)) => {
+                // Properties such as "a value is learned" need a request to be about.
+                if let Some((node, request)) = self.probe().filter(|_| self.world.history().is_empty()) {
+                    self.apply(&Action::Invoke(node, request))?;
+                }
+                let holds =
+                    |world: &dyn AnyWorld| world.verdicts().iter().any(|it| it.property == *id && it.holds);
+                if self.run_until(RECOVERY_TIME, RECOVERY_EVENTS, holds)? {
+                    Ok(())
+                } else {
+                    self.property_fails(goal)
+                }
+            }
+            Some(Goal::Safety(_)) | None => Ok(()),
+        }
+    }
+
+    /// Returns a running node, a client if possible, and a request for it.
+    fn probe(&self) -> Option<(NodeId, String)> {
+        let world = self.world.as_ref();
+        let mut candidates = nodes(world.cast());
+        let is_client =
+            |&node: &NodeId| world.cast().kind(node) == Kind::Client && !world.forms(node).is_empty();
+        if candidates.iter().any(is_client) {
+            candidates.retain(is_client);
+        }
+        candidates.retain(|&node| world.node(node).is_some_and(|view| view.status != Status::Down));
+        candidates.into_iter().find_map(|node| {
+            let example = world.forms(node).into_iter().next()?.example;
+            Some((node, self.spec.probe.map_or(example, str::to_owned)))
+        })
+    }
+
+    fn check_progress(&mut self) -> Result<(), Failure> {
+        let Some((node, request)) = self.probe() else {
+            self.outcome.checked.retain(|&index| self.spec.claims[index].goal != Goal::Progress);
+            return Ok(());
+        };
+        let mut result = None;
+        for _ in 0..ATTEMPTS {
+            let index = self.world.history().len();
+            assert!(self.force(&Action::Invoke(node, request.clone()), &[])?, "`{request}` was refused");
+            self.run_until(RECOVERY_TIME, RECOVERY_EVENTS, |world| world.history()[index].result.is_some())?;
+            let operation = self.world.history().swap_remove(index);
+            if operation.result.is_some() && !operation.failed {
+                return Ok(());
+            }
+            result = operation.result;
+            if result.is_none() {
+                break;
+            }
+            self.run_until(Span::secs(5), RECOVERY_EVENTS, |_| false)?;
+        }
+        let result = result.unwrap_or_else(|| "open".to_owned());
+        self.outcome.evidence = format!("the last `{request}` is {result}");
+        self.outcome.record(|| format!("expect not {}.operation = {result}", self.world.cast().name(node)));
+        Err(Failure::Unmet(Goal::Progress))
+    }
+}
