@@ -11,6 +11,7 @@ mod signal;
 mod tag;
 mod view;
 
+pub use faultline_i18n::{msg, tr, translate, trn};
 pub use faultline_markup::view;
 pub use leptos::prelude::{
     Owner, component, document, event_target, event_target_checked, event_target_value, expect_context,

@@ -12,18 +12,24 @@ use crate::shell::{ask, cargo, program, root};
 /// Every crate of the workspace and the ones of it that its code may name. Its tests may name more:
 /// the simulator's tests run real protocols.
 const MAY_KNOW: &[(&str, &[&str])] = &[
-    ("faultline-model", &[]),
+    ("faultline-i18n-macros", &[]),
+    ("faultline-i18n", &["faultline-i18n-macros"]),
+    ("faultline-model", &["faultline-i18n"]),
     ("faultline-chunk", &[]),
     ("faultline-markup", &[]),
-    ("faultline-protocols", &["faultline-model"]),
-    ("faultline-sim", &["faultline-model"]),
-    ("faultline-check", &["faultline-model", "faultline-sim"]),
-    ("faultline-trace", &["faultline-model", "faultline-sim"]),
-    ("faultline-experiments", &["faultline-model", "faultline-sim"]),
-    ("faultline-catalogue", &["faultline-model", "faultline-chunk", "faultline-protocols", "faultline-sim"]),
+    ("faultline-protocols", &["faultline-i18n", "faultline-model"]),
+    ("faultline-sim", &["faultline-i18n", "faultline-model"]),
+    ("faultline-check", &["faultline-i18n", "faultline-model", "faultline-sim"]),
+    ("faultline-trace", &["faultline-i18n", "faultline-model", "faultline-sim"]),
+    ("faultline-experiments", &["faultline-i18n", "faultline-model", "faultline-sim"]),
+    (
+        "faultline-catalogue",
+        &["faultline-i18n", "faultline-model", "faultline-chunk", "faultline-protocols", "faultline-sim"],
+    ),
     (
         "faultline-lessons",
         &[
+            "faultline-i18n",
             "faultline-model",
             "faultline-sim",
             "faultline-catalogue",
@@ -38,6 +44,7 @@ const MAY_KNOW: &[(&str, &[&str])] = &[
 ];
 
 const ANY: &[&str] = &[
+    "faultline-i18n",
     "faultline-model",
     "faultline-protocols",
     "faultline-sim",
