@@ -1,21 +1,20 @@
-// The journeys run against the site as visitors get it, in dist/, served under a path of its own:
-// an address that would only work at a host's top fails here. `cargo xtask test` builds it first;
-// alone: `cargo xtask build --release`, then `npx playwright test` in this folder.
+// The end-to-end tests run in Chromium against the release build in dist/. The site is served under a base path, to
+// catch links that only work at a host's root. `cargo xtask test` builds the site first. To run the tests on their
+// own, run `cargo xtask build --release` and then `npx playwright test` in this directory.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { defineConfig, devices } from '@playwright/test';
 
 const site = process.env.FAULTLINE_SITE ?? 'http://127.0.0.1:4173/faultline/';
 const { port, pathname } = new URL(site);
-const serve = process.env.FAULTLINE_XTASK ?? 'cargo xtask';
+const xtask = process.env.FAULTLINE_XTASK ?? 'cargo xtask';
 
-/** Any Chrome or Chromium; without one on PATH, the one that Playwright may have installed. */
-function browser(): string | undefined {
-  const named = process.env.FAULTLINE_CHROME;
-  if (named) return named;
+/** Finds Chrome or Chromium. If this returns `undefined`, Playwright uses its own build. */
+function findChrome(): string | undefined {
+  if (process.env.FAULTLINE_CHROME) return process.env.FAULTLINE_CHROME;
   const names = ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome', 'google-chrome-stable'];
-  const folders = (process.env.PATH ?? '').split(delimiter);
-  return names.flatMap((name) => folders.map((folder) => join(folder, name))).find(existsSync);
+  const directories = (process.env.PATH ?? '').split(delimiter);
+  return names.flatMap((name) => directories.map((directory) => join(directory, name))).find(existsSync);
 }
 
 export default defineConfig({
@@ -25,8 +24,8 @@ export default defineConfig({
   forbidOnly: !!process.env.CI,
   retries: 0,
   workers: 2,
-  // Nothing here is about speed. What is waited for comes at once on a quiet machine and late on a busy
-  // one: only what hangs reaches these limits, and a page that is broken all over ends the run early.
+  // No test measures speed. The timeouts are generous enough that only a hang reaches them, even on a busy machine,
+  // and `maxFailures` cuts the run short if the whole site is broken.
   timeout: 600_000,
   expect: { timeout: 120_000 },
   maxFailures: 10,
@@ -34,12 +33,12 @@ export default defineConfig({
   use: {
     baseURL: site,
     actionTimeout: 120_000,
-    // Recording each step takes a tenth of the time: `npx playwright test --trace on <file>` shows what a journey did.
+    // Tracing slows the tests by about 10%. Enable it with `npx playwright test --trace on <file>`.
     screenshot: 'only-on-failure',
-    // It would answer for the site in the middle of a journey; offline.spec.ts is about it.
+    // The service worker would start intercepting requests partway through a test. offline.spec.ts covers it.
     serviceWorkers: 'block',
     launchOptions: {
-      executablePath: browser(),
+      executablePath: findChrome(),
       args: [
         '--no-sandbox',
         '--disable-gpu',
@@ -52,8 +51,7 @@ export default defineConfig({
       ],
     },
   },
-  // Each journey runs on the desktop, unless its tags name other screens instead: a tag is the name
-  // of a project, and @everywhere is all three.
+  // Tests run on the desktop by default. The tags @desktop, @tablet and @phone select projects; @everywhere selects all.
   projects: [
     {
       name: 'desktop',
@@ -72,8 +70,8 @@ export default defineConfig({
     },
   ],
   webServer: {
-    command: `${serve} serve --no-build --port ${port} --base ${pathname}`,
-    cwd: '..',
+    command: `${xtask} serve --no-build --port ${port} --base ${pathname}`,
+    cwd: join(import.meta.dirname, '..'),
     url: site,
     reuseExistingServer: !process.env.CI,
     timeout: 120_000,

@@ -3,7 +3,6 @@ import { readFileSync } from 'node:fs';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import type { Page } from '@playwright/test';
 import ts from 'typescript';
 
 /** A statement as a learning record store gets it. */
@@ -45,7 +44,7 @@ export class Course {
     return `http://localhost:${(this.server.address() as AddressInfo).port}/`;
   }
 
-  async show(page: Page, body: string) {
+  async show(page: { goto(url: string): Promise<unknown> }, body: string) {
     this.body = body;
     await page.goto(this.address);
   }

@@ -1,130 +1,193 @@
-//! `cargo xtask test`: everything that must hold before a change is good, in the order in which
-//! mistakes are cheapest to find. It stops at the first step that fails.
+//! `cargo xtask test`: runs all checks, cheapest first, and stops at the first failure.
 
 use std::fs::{self, File};
+use std::process::Command;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::setup::{self, Need};
-use crate::shell::{EVERYTHING, begin, cargo, find, program, root, run as start, target_dir};
+use crate::setup::{self, Engine, Need};
+use crate::shell::{self, EVERYTHING, begin, cargo, find, program, root, target_dir};
 use crate::{tidy, web};
 
-/// What `cargo xtask test` takes.
+/// Arguments of `cargo xtask test`.
 #[derive(clap::Args)]
 pub struct Args {
-    /// Leave out what needs a browser: the release build and the journeys
+    /// Skip the release build and the end-to-end tests, which need a browser
     #[arg(long)]
     quick: bool,
 }
 
-/// The site's address in the browser tests: not at a host's top, so that an address which would
-/// only work there fails.
-const SITE: &str = "http://127.0.0.1:4173/faultline/";
+/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's root.
+const SITE_URL: &str = "http://127.0.0.1:4173/faultline/";
 
-type Step = (&'static str, fn() -> Result<()>);
+/// The environment variable that seeds proptest.
+const PROPTEST_SEED_VAR: &str = "PROPTEST_RNG_SEED";
 
-const QUICK: &[Step] =
-    &[("Crates", crates), ("Formatting", formatting), ("House rules", tidy::run), ("Lints", lints)];
+/// The result of a step that didn't fail.
+enum Outcome {
+    Passed,
+    /// The step can't run on this machine, for the given reason.
+    Skipped(String),
+}
 
-const TESTS: Step = ("Native tests, examples in documentation", native_tests);
+type Step = (&'static str, fn() -> Result<Outcome>);
 
-const SLOW: &[Step] = &[
-    ("Native tests, examples in documentation, and the page as visitors get it", tests_beside_page),
-    ("Journeys in the browser", journeys),
+const STATIC_CHECKS: &[Step] = &[
+    ("Dependencies", fetch_dependencies),
+    ("Formatting", check_formatting),
+    ("Project lints", || tidy::run().map(|()| Outcome::Passed)),
+    ("Clippy", clippy),
 ];
 
-/// `cargo xtask test`.
+const QUICK_TESTS: &[Step] = &[("Native tests and doctests", native_tests)];
+
+const FULL_TESTS: &[Step] = &[
+    ("Native tests, doctests and the release build", native_tests_and_release_build),
+    ("End-to-end tests in Chromium", chromium_tests),
+    ("Smoke tests in Firefox", || smoke_tests(Engine::Firefox)),
+    ("Smoke tests in WebKit", || smoke_tests(Engine::WebKit)),
+];
+
+/// Runs `cargo xtask test`.
 pub fn run(args: &Args) -> Result<()> {
-    let begun = Instant::now();
+    let start = Instant::now();
     if args.quick {
         setup::ensure(&[Need::WasmTarget], || Ok(()))?;
     } else {
         setup::ensure(setup::TO_TEST, || web::compile(true))?;
     }
-    let steps: Vec<_> = QUICK.iter().chain(if args.quick { &[TESTS] } else { SLOW }).collect();
-    let mut times = Vec::new();
+    let steps: Vec<_> =
+        STATIC_CHECKS.iter().chain(if args.quick { QUICK_TESTS } else { FULL_TESTS }).collect();
+    let mut results = Vec::new();
     for (number, (name, step)) in (1..).zip(&steps) {
         println!("\n== {number} of {}: {name}", steps.len());
-        let begun = Instant::now();
-        step().with_context(|| format!("step {number}, {name}"))?;
-        times.push((name, begun.elapsed()));
+        let step_start = Instant::now();
+        let outcome = step().with_context(|| format!("step {number} failed: {name}"))?;
+        if let Outcome::Skipped(reason) = &outcome {
+            println!("  skipped: {reason}");
+        }
+        results.push((*name, outcome, step_start.elapsed()));
     }
-    println!("\nAll {} steps passed in {}", steps.len(), shown(begun.elapsed()));
-    for (name, time) in times {
-        println!("  {:>9}  {name}", shown(time));
-    }
+    print!("\n{}", summary(&results, start.elapsed()));
     Ok(())
 }
 
-fn shown(time: Duration) -> String {
-    let seconds = time.as_secs();
+fn summary(results: &[(&str, Outcome, Duration)], total: Duration) -> String {
+    let skipped = results.iter().filter(|(_, outcome, _)| matches!(outcome, Outcome::Skipped(_))).count();
+    let (passed, total) = (results.len() - skipped, format_duration(total));
+    let mut text = match skipped {
+        0 => format!("All {passed} steps passed in {total}\n"),
+        _ => format!("{passed} of {} steps passed in {total}; {skipped} skipped\n", results.len()),
+    };
+    for (name, outcome, elapsed) in results {
+        text += &match outcome {
+            Outcome::Passed => format!("  {:>11}  {name}\n", format_duration(*elapsed)),
+            Outcome::Skipped(reason) => format!("  {:>11}  {name}: {reason}\n", "SKIPPED"),
+        };
+    }
+    text
+}
+
+fn format_duration(duration: Duration) -> String {
+    let seconds = duration.as_secs();
     if seconds < 60 {
-        format!("{:.1} s", time.as_secs_f32())
+        format!("{:.1} s", duration.as_secs_f32())
     } else {
         format!("{} min {:02} s", seconds / 60, seconds % 60)
     }
 }
 
-/// Everything that Cargo.lock names, which also proves that it is up to date.
-fn crates() -> Result<()> {
-    start(cargo().args(["fetch", "--locked"]))
+fn check(command: &mut Command) -> Result<Outcome> {
+    shell::run(command).map(|()| Outcome::Passed)
 }
 
-fn formatting() -> Result<()> {
-    start(cargo().args(["fmt", "--all", "--check"])).context("`cargo fmt --all` puts it right")
+/// Fetches all dependencies, which also verifies that `Cargo.lock` is up to date.
+fn fetch_dependencies() -> Result<Outcome> {
+    check(cargo().args(["fetch", "--locked"]))
 }
 
-fn lints() -> Result<()> {
-    let deny = ["--", "-D", "warnings"];
-    start(cargo().args(["clippy", "--locked", "--all-targets"]).args(EVERYTHING).args(deny))
+fn check_formatting() -> Result<Outcome> {
+    check(cargo().args(["fmt", "--all", "--check"])).context("run `cargo fmt --all` to fix this")
 }
 
-fn native_tests() -> Result<()> {
+fn clippy() -> Result<Outcome> {
+    let deny_warnings = ["--", "-D", "warnings"];
+    check(cargo().args(["clippy", "--locked", "--all-targets"]).args(EVERYTHING).args(deny_warnings))
+}
+
+fn native_tests() -> Result<Outcome> {
     let mut command = cargo();
     command.args(["test", "--locked", "--no-fail-fast"]).args(EVERYTHING);
-    // A change is judged by the same cases each time; what new ones find, with another seed, gets a
-    // test of its own.
-    if std::env::var_os(PROPERTY_SEED).is_none() {
-        command.env(PROPERTY_SEED, "20260401");
+    // A fixed seed keeps the run reproducible. Failures found with other seeds become regression tests.
+    if std::env::var_os(PROPTEST_SEED_VAR).is_none() {
+        command.env(PROPTEST_SEED_VAR, "20260401");
     }
-    start(&mut command)
+    check(&mut command)
 }
 
-/// Where proptest takes the seed of its cases from.
-const PROPERTY_SEED: &str = "PROPTEST_RNG_SEED";
-
-/// What makes the page small uses one core, and so do many tests: both at once. Of the page one sees only
-/// what went wrong.
-fn tests_beside_page() -> Result<()> {
-    let log = target_dir().join("page.log");
-    let output = File::create(&log)?;
-    println!("  the page is built meanwhile, with its words in {}", log.display());
-    let mut page = program(std::env::current_exe()?);
-    page.args(["build", "--release", "--site", SITE]).stdout(output.try_clone()?).stderr(output);
-    let mut page = begin(page.env(web::BESIDE_TESTS, "1"))?;
+/// Runs the native tests and the release build concurrently, since both are largely single-threaded. The
+/// build's output is only shown if it fails.
+fn native_tests_and_release_build() -> Result<Outcome> {
+    let log_path = target_dir().join("page.log");
+    let log_file = File::create(&log_path)?;
+    println!("  building the site in the background; see {}", log_path.display());
+    let mut build = program(std::env::current_exe()?);
+    build.args(["build", "--release", "--site", SITE_URL]).stdout(log_file.try_clone()?).stderr(log_file);
+    let mut build = begin(build.env(web::BESIDE_TESTS, "1"))?;
     let tests = native_tests();
-    println!("  waiting for the page");
-    let built = page.wait()?.success();
+    println!("  waiting for the release build");
+    let status = build.wait()?;
     tests?;
-    let said = fs::read_to_string(log)?;
-    ensure!(built, "the page could not be built:\n{said}");
-    // What only the page compiles has no lints but the compiler's own.
-    ensure!(!said.contains("\nwarning: `faultline"), "the page was built with warnings:\n{said}");
-    Ok(())
+    let log = fs::read_to_string(log_path)?;
+    ensure!(status.success(), "the release build failed:\n{log}");
+    // Clippy doesn't see code that is only compiled for WebAssembly, so rustc's warnings count as errors.
+    ensure!(!log.contains("\nwarning: `faultline"), "the release build has warnings:\n{log}");
+    Ok(Outcome::Passed)
 }
 
-fn journeys() -> Result<()> {
-    let chrome = setup::chrome().context("no browser: run `cargo xtask setup`")?;
-    let npx = find("npx").context("npx is not on PATH: install Node.js 20 or newer")?;
-    let e2e = root().join("e2e");
-    start(program(&npx).current_dir(&e2e).args(["tsc", "--noEmit"]))?;
-    start(
-        program(npx)
-            .current_dir(e2e)
-            .args(["playwright", "test"])
-            .env("FAULTLINE_CHROME", chrome)
-            .env("FAULTLINE_SITE", SITE)
-            .env("FAULTLINE_XTASK", std::env::current_exe()?),
+fn chromium_tests() -> Result<Outcome> {
+    let chrome = setup::chrome().context("Chromium not found; run `cargo xtask setup`")?;
+    shell::run(npx()?.args(["tsc", "--noEmit"]))?;
+    check(playwright()?.env("FAULTLINE_CHROME", chrome))
+}
+
+/// Runs the tests in `e2e/engines`, or skips them if `engine` isn't installed.
+fn smoke_tests(engine: Engine) -> Result<Outcome> {
+    let Some(executable) = engine.find() else {
+        return Ok(Outcome::Skipped(engine.install_hint()));
+    };
+    let project = engine.name().to_lowercase();
+    check(
+        playwright()?.args(["--config", "engines", "--project", &project]).env(engine.path_var(), executable),
     )
+}
+
+fn playwright() -> Result<Command> {
+    let mut command = npx()?;
+    command.args(["playwright", "test"]);
+    command.env("FAULTLINE_SITE", SITE_URL).env("FAULTLINE_XTASK", std::env::current_exe()?);
+    Ok(command)
+}
+
+fn npx() -> Result<Command> {
+    let mut command = program(find("npx").context("npx not found; install Node.js 20 or later")?);
+    command.current_dir(root().join("e2e"));
+    Ok(command)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn summary_does_not_count_skipped_steps_as_passed() {
+        let second = Duration::from_secs(1);
+        let skipped = Outcome::Skipped("not installed".to_owned());
+        let results = [("Clippy", Outcome::Passed, second), ("WebKit", skipped, second)];
+        let text = summary(&results, second * 61);
+        assert!(text.starts_with("1 of 2 steps passed in 1 min 01 s; 1 skipped\n"), "{text}");
+        assert!(text.ends_with("SKIPPED  WebKit: not installed\n"), "{text}");
+        assert!(summary(&results[..1], second).starts_with("All 1 steps passed"));
+    }
 }

@@ -1,5 +1,5 @@
-//! Installs what the other commands need, and only that. Each step says what it does and why, does
-//! nothing when the thing is there, and never asks.
+//! Installs the tools that the other commands need. Every step is idempotent, explains what it's doing, and
+//! never prompts.
 
 mod browser;
 
@@ -9,134 +9,136 @@ use std::process::Child;
 
 use anyhow::{Context, Result, bail, ensure};
 
-pub use browser::chrome;
+pub use browser::{Engine, chrome};
 
 use crate::pins;
 use crate::shell::{
     EVERYTHING, ask, begin, binaryen_dir, build, cargo, find, program, root, run, target_dir, tools_dir,
 };
 
-/// Something that a command may need.
+/// A tool that a command depends on.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Need {
+pub enum Need  {
     WasmTarget,
     Trunk,
     WasmBindgen,
     NodePackages,
     WasmOpt,
-    Browser,
+    Browsers,
 }
 
-/// What building the page takes.
+/// The tools for a development build.
 pub const TO_BUILD: &[Need] = &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen];
 
-/// What building it for visitors takes.
+/// The tools for a release build.
 pub const TO_RELEASE: &[Need] =
     &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen, Need::NodePackages, Need::WasmOpt];
 
-/// What testing everything takes.
+/// The tools for the full test suite.
 pub const TO_TEST: &[Need] =
-    &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen, Need::NodePackages, Need::WasmOpt, Need::Browser];
+    &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen, Need::NodePackages, Need::WasmOpt, Need::Browsers];
 
-/// `cargo xtask setup`.
+/// Runs `cargo xtask setup`.
 pub fn everything() -> Result<()> {
     ensure(TO_TEST, || Ok(()))?;
-    println!("\nReady. `cargo xtask serve` shows the page, `cargo xtask test` checks everything.");
+    println!("\nReady. Run `cargo xtask serve` to view the site or `cargo xtask test` to run all checks.");
     Ok(())
 }
 
-/// Makes sure that all of these are there. Trunk takes by far the longest, much of it on one core: when
-/// it is missing, the others come while it compiles, and then what the caller has to do in any case.
-pub fn ensure(needs: &[Need], meanwhile: impl FnOnce() -> Result<()>) -> Result<()> {
+/// Installs any of `tools` that are missing.
+///
+/// Compiling Trunk takes by far the longest and is mostly single-threaded, so it runs in the background. In
+/// that case only, `while_waiting` is called to make use of the time.
+pub fn ensure(tools: &[Need], while_waiting: impl FnOnce() -> Result<()>) -> Result<()> {
     println!("Setting up");
-    if needs.contains(&Need::WasmTarget) {
-        wasm_target()?;
+    if tools.contains(&Need::WasmTarget) {
+        install_wasm_target()?;
     }
-    let trunk = if needs.contains(&Need::Trunk) { begin_trunk()? } else { None };
-    for need in needs {
-        match need {
+    let trunk_build = if tools.contains(&Need::Trunk) { install_trunk()? } else { None };
+    for tool in tools {
+        match tool {
             Need::WasmTarget | Need::Trunk => {}
-            Need::WasmBindgen => wasm_bindgen()?,
-            Need::NodePackages => node_packages()?,
-            Need::WasmOpt => wasm_opt(),
-            Need::Browser => browser::ensure()?,
+            Need::WasmBindgen => install_wasm_bindgen()?,
+            Need::NodePackages => install_node_packages()?,
+            Need::WasmOpt => install_wasm_opt(),
+            Need::Browsers => {
+                browser::ensure_chrome()?;
+                Engine::Firefox.try_install()?;
+                Engine::WebKit.try_install()?;
+            }
         }
     }
-    if let Some(mut compiling) = trunk {
-        meanwhile()?;
+    if let Some(mut trunk_build) = trunk_build {
+        while_waiting()?;
         println!("  waiting for trunk");
-        let status = compiling.wait()?;
-        ensure!(status.success(), "trunk could not be installed: what cargo says stands above");
+        ensure!(trunk_build.wait()?.success(), "failed to install trunk; see Cargo's output above");
     }
     Ok(())
 }
 
-fn there(what: &str) {
-    println!("  {what}: already there");
+fn report_installed(name: &str) {
+    println!("  {name}: already installed");
 }
 
-fn missing(what: &str, why: &str) {
-    println!("  {what}: installing, {why}");
+fn report_installing(name: &str, purpose: &str) {
+    println!("  {name}: installing {purpose}");
 }
 
-fn wasm_target() -> Result<()> {
+fn install_wasm_target() -> Result<()> {
     const TARGET: &str = "wasm32-unknown-unknown";
-    let what = "Rust's standard library for WebAssembly";
-    let libs = ask(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
-    if libs.is_some_and(|dir| Path::new(&dir).is_dir()) {
-        there(what);
+    let lib_dir = ask(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
+    if lib_dir.is_some_and(|dir| Path::new(&dir).is_dir()) {
+        report_installed(TARGET);
         return Ok(());
     }
-    missing(what, "since the page runs as WebAssembly");
+    report_installing(TARGET, "to compile the app to WebAssembly");
     run(program("rustup").args(["target", "add", TARGET]))
-        .with_context(|| format!("add the target {TARGET} to this Rust toolchain by hand"))
+        .with_context(|| format!("add the {TARGET} target to your Rust toolchain manually"))
 }
 
-/// Begins to install Trunk unless it is there: from conda-forge in seconds where micromamba or one of its
-/// kin is at hand, else by compiling it.
-fn begin_trunk() -> Result<Option<Child>> {
-    let what = format!("trunk {}", pins::TRUNK);
-    if says("trunk", "--version", &what) {
-        there(&what);
+/// Installs Trunk from conda-forge if possible, which takes seconds. Otherwise starts compiling it and returns
+/// the running process.
+fn install_trunk() -> Result<Option<Child>> {
+    let name = format!("trunk {}", pins::TRUNK);
+    if has_version("trunk", &name) {
+        report_installed(&name);
         return Ok(None);
     }
-    if let Some(mamba) = mamba() {
-        missing(&what, "which builds the page, from conda-forge");
-        match trunk_from_conda(&mamba) {
-            Ok(()) if says("trunk", "--version", &what) => return Ok(None),
-            Ok(()) => println!("  it does not run here"),
-            Err(error) => println!("  not from conda-forge: {error:#}"),
+    if let Some(conda) = find_conda() {
+        report_installing(&name, "from conda-forge to build the site");
+        match install_trunk_from_conda(&conda) {
+            Ok(()) if has_version("trunk", &name) => return Ok(None),
+            Ok(()) => println!("  the conda-forge build doesn't run on this machine"),
+            Err(error) => println!("  couldn't install it from conda-forge: {error:#}"),
         }
     }
-    missing(&what, "which builds the page (400 crates, some minutes, once)");
-    begin_compiling_trunk().map(Some)
+    report_installing(&name, "from source to build the site (takes a few minutes)");
+    spawn_trunk_build().map(Some)
 }
 
-fn trunk_from_conda(mamba: &Path) -> Result<()> {
-    let folder = target_dir().join("trunk");
-    from_conda(mamba, &format!("trunk={}", pins::TRUNK), &folder)?;
-    put_in_tools(&folder.join("bin/trunk"))
+fn install_trunk_from_conda(conda: &Path) -> Result<()> {
+    let prefix = target_dir().join("trunk");
+    conda_install(conda, &format!("trunk={}", pins::TRUNK), &prefix)?;
+    copy_to_tools(&prefix.join("bin/trunk"))
 }
 
-/// What installs from conda-forge, where somebody has it.
-fn mamba() -> Option<PathBuf> {
+fn find_conda() -> Option<PathBuf> {
     ["micromamba", "mamba", "conda"].into_iter().find_map(find)
 }
 
-fn from_conda(mamba: &Path, package: &str, folder: &Path) -> Result<()> {
-    let mut create = program(mamba);
-    create.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]).arg(folder);
-    run(create.arg(package))
+fn conda_install(conda: &Path, package: &str, prefix: &Path) -> Result<()> {
+    let mut command = program(conda);
+    command.args(["create", "--yes", "--quiet", "--channel", "conda-forge", "--prefix"]).arg(prefix);
+    run(command.arg(package))
 }
 
-/// In a folder of its own under `target`, so that an interrupted build goes on where it stopped. A debug
-/// build takes a third of the time and works as well; what the defaults add is self-update and servers
-/// that nobody uses here.
-fn begin_compiling_trunk() -> Result<Child> {
-    let versioned = format!("trunk@{}", pins::TRUNK);
+/// Starts `cargo install` for Trunk, with a persistent target directory so that an interrupted build resumes.
+/// A debug build without default features takes a third of the time and does everything we need.
+fn spawn_trunk_build() -> Result<Child> {
+    let package = format!("trunk@{}", pins::TRUNK);
     let mut command = cargo();
     command
-        .args(["install", "--locked", "--debug", "--no-default-features", &versioned, "--root"])
+        .args(["install", "--locked", "--debug", "--no-default-features", &package, "--root"])
         .arg(tools_dir())
         .arg("--target-dir")
         .arg(target_dir().join("tools-install"))
@@ -144,65 +146,62 @@ fn begin_compiling_trunk() -> Result<Child> {
     begin(&mut command)
 }
 
-/// Copies a program to where `program` looks first.
-fn put_in_tools(built: &Path) -> Result<()> {
-    let bin = tools_dir().join("bin");
-    fs::create_dir_all(&bin)?;
-    fs::copy(built, bin.join(built.file_name().unwrap_or_default()))
-        .with_context(|| format!("cannot copy {} to .tools/bin", built.display()))?;
+/// Copies an executable to `.tools/bin`, which is first on the `PATH` of every command we run.
+fn copy_to_tools(executable: &Path) -> Result<()> {
+    let bin_dir = tools_dir().join("bin");
+    fs::create_dir_all(&bin_dir)?;
+    fs::copy(executable, bin_dir.join(executable.file_name().unwrap_or_default()))
+        .with_context(|| format!("failed to copy {} to .tools/bin", executable.display()))?;
     Ok(())
 }
 
-/// Built from the workspace's own `tools` package and copied beside Trunk, which must find this
-/// version first on PATH or it would try to download one.
-fn wasm_bindgen() -> Result<()> {
-    let what = format!("wasm-bindgen {}", pins::WASM_BINDGEN);
-    if says("wasm-bindgen", "--version", &what) {
-        there(&what);
+/// Builds wasm-bindgen from the workspace's `tools` package. Trunk tries to download a copy unless it finds this
+/// exact version on `PATH`.
+fn install_wasm_bindgen() -> Result<()> {
+    let name = format!("wasm-bindgen {}", pins::WASM_BINDGEN);
+    if has_version("wasm-bindgen", &name) {
+        report_installed(&name);
         return Ok(());
     }
-    missing(&what, "which joins WebAssembly to JavaScript (about a minute, once)");
-    put_in_tools(&build("wasm-bindgen", &EVERYTHING)?)
+    report_installing(&name, "to generate the JavaScript bindings (takes about a minute)");
+    copy_to_tools(&build("wasm-bindgen", &EVERYTHING)?)
 }
 
-/// `npm ci` unless the lock file is the one that was installed last.
-fn node_packages() -> Result<()> {
-    let what = "Playwright, axe, esbuild, Zopfli and wasm-opt";
+/// Runs `npm ci` if the lock file has changed since the last installation.
+fn install_node_packages() -> Result<()> {
+    let name = "npm packages";
     let e2e = root().join("e2e");
     let lock = fs::read(e2e.join("package-lock.json")).context("e2e/package-lock.json is missing")?;
     let stamp = e2e.join("node_modules/.installed-lock.json");
     if fs::read(&stamp).is_ok_and(|installed| installed == lock) {
-        there(what);
+        report_installed(name);
         return Ok(());
     }
-    missing(what, "which test the page and shrink its download");
+    report_installing(name, "to test and minify the site");
     if find("npm").is_none() {
-        bail!("npm is not on PATH: install Node.js 20 or newer, then run this again");
+        bail!("npm not found; install Node.js 20 or later and try again");
     }
-    run(program("npm").current_dir(&e2e).args([
-        "ci",
-        "--ignore-scripts",
-        "--no-audit",
-        "--no-fund",
-        "--loglevel=error",
-    ]))?;
+    let flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+    run(program("npm").current_dir(&e2e).arg("ci").args(flags))?;
     fs::write(stamp, lock)?;
     Ok(())
 }
 
-/// The npm package has wasm-opt as JavaScript, which takes minutes longer over the page's many pieces.
-fn wasm_opt() {
-    let what = format!("wasm-opt {}", pins::WASM_OPT);
-    if says("wasm-opt", "--version", &what.replace(' ', " version ")) {
-        there(&what);
-    } else if let Some(mamba) = mamba() {
-        missing(&what, "which makes the page small, from conda-forge");
-        if let Err(error) = from_conda(&mamba, &format!("binaryen={}", pins::WASM_OPT), &binaryen_dir()) {
-            println!("  not from conda-forge, so the slower one does it: {error:#}");
+/// Installs a native wasm-opt if conda is available. The fallback is the JavaScript build from npm, which adds
+/// minutes to a release build.
+fn install_wasm_opt() {
+    let name = format!("wasm-opt {}", pins::WASM_OPT);
+    if has_version("wasm-opt", &format!("wasm-opt version {}", pins::WASM_OPT)) {
+        report_installed(&name);
+    } else if let Some(conda) = find_conda() {
+        report_installing(&name, "from conda-forge to shrink the WebAssembly");
+        if let Err(error) = conda_install(&conda, &format!("binaryen={}", pins::WASM_OPT), &binaryen_dir()) {
+            println!("  couldn't install it from conda-forge; using the slower npm build: {error:#}");
         }
     }
 }
 
-fn says(name: &str, flag: &str, expected: &str) -> bool {
-    find(name).and_then(|path| ask(program(path).arg(flag))).is_some_and(|text| text == expected)
+/// Returns `true` if `name --version` prints exactly `expected`.
+fn has_version(name: &str, expected: &str) -> bool {
+    find(name).and_then(|path| ask(program(path).arg("--version"))).is_some_and(|output| output == expected)
 }
