@@ -4,6 +4,7 @@
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { chromium } from '@playwright/test';
+import { saveWorksheet } from './worksheet.mjs';
 
 const site = resolve(process.argv[2]);
 const host = 'http://faultline.invalid/';
@@ -80,6 +81,7 @@ for (const path of pages) {
   const [map] = html.match(/<pre id="course"[^]*?<\/pre>/) ?? [''];
   const replaced = (whole) => `${drawn}\n${map}\n<noscript>${whole.replace(map, '')}</noscript>`;
   await writeFile(file, begun.replace(prose, replaced));
+  if (path) await saveWorksheet(page, site, path.split('/')[1]);
 }
 await browser.close();
 console.log(`  ${pages.length} pages begin with their first picture`);

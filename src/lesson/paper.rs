@@ -1,16 +1,18 @@
 //! A lesson on paper: each step with its picture, its question and room to answer, and the answers on a page of
 //! their own. It is laid out when the browser is about to print and is gone afterwards.
+//!
+//! Until this code has loaded, `scripts/worksheet.js` prints a copy that the build rendered with it.
 
 use faultline_chunk::chunk;
 use faultline_lessons::runner::{self, Rehearsed, Watch};
 use faultline_lessons::story::Story;
 use faultline_lessons::{Dial, Lesson, Matching, Settings, Step};
-use gloo_timers::future::TimeoutFuture;
 use leptos::ev::Custom;
 
 use super::fetch_protocols;
 use super::prose::{blocks, line};
 use super::study::Study;
+use crate::first;
 use crate::history::show_order;
 use crate::session::{Flow, Session, Staging};
 use crate::stage::StillStage;
@@ -21,33 +23,41 @@ use crate::widgets::LazyPane;
 const ASKED: (f64, f64) = (640.0, 222.0);
 /// The same of one that stands beside an answer.
 const TOLD: (f64, f64) = (400.0, 190.0);
-/// How long after the start the means to print are fetched, milliseconds.
-const LATER: u32 = 2_000;
 
 /// What is on paper, until it is dropped.
 type Paper = Vec<Mounted>;
 
-chunk! { rooms: fn printer() -> fn(Study, Option<&LazyPane>) -> Paper { lay_out } }
+type Printer = fn(Study, Option<&LazyPane>) -> Paper;
+
+chunk! { rooms: fn printer() -> Printer { lay_out } }
+
+/// Loads the code needed to lay out `lesson` synchronously. Returns `None` if a download fails.
+pub async fn load(lesson: &Lesson) -> Option<(Printer, Option<LazyPane>)> {
+    first::fetch_extras().await;
+    let lay_out = printer().await.ok()?;
+    fetch_protocols(lesson.protocols_of_steps()).await.ok()?;
+    let orders = lesson.story().iter().any(|step| step.order.is_some());
+    Some((lay_out, if orders { show_order().await.ok() } else { None }))
+}
 
 /// Has the page print its lesson as a handout, however printing is asked for.
 pub fn listen(study: Study) {
     let owner = Owner::current().unwrap_or_default();
     let lesson = study.lesson();
-    let orders = lesson.story().iter().any(|step| step.order.is_some());
     let (ready, paper) = (StoredValue::new(None), StoredValue::new(Paper::new()));
     leptos::task::spawn_local(async move {
-        TimeoutFuture::new(LATER).await;
-        // Without a network the page prints as it stands.
-        let (Ok(lay_out), Ok(())) = (printer().await, fetch_protocols(lesson.protocols_of_steps()).await)
-        else {
-            return;
-        };
-        let history = if orders { show_order().await.ok() } else { None };
-        ready.set_value(Some((lay_out, history)));
+        first::begun().await;
+        if let (Some(loaded), Some(root)) = (load(&lesson).await, document().document_element()) {
+            ready.set_value(Some(loaded));
+            // Tells `scripts/worksheet.js` that its copy is no longer needed.
+            let _ = root.set_attribute("data-printable", "");
+        }
     });
     on_window(Custom::<web_sys::Event>::new("beforeprint"), move |_| {
         paper.set_value(vec![]);
-        if let Some((lay_out, history)) = ready.get_value() {
+        if let Some((lay_out, history)) = ready.get_value()
+            && let Ok(None) = document().query_selector(".paper")
+        {
             paper.set_value(owner.with(|| untrack(|| lay_out(study, history.as_ref()))));
         }
     });

@@ -56,11 +56,21 @@ pub fn files(folder: &Path, kind: &str) -> Result<Vec<PathBuf>> {
     Ok(files)
 }
 
-/// Writes `first-<hash>.js`, which `e2e/pictures/first.mjs` puts into pages.
-pub fn name_script(script: &Path, dist: &Path) -> Result<()> {
+/// Makes Trunk's start script load the module `handler` (`scripts/failure.js`) if the app fails to start.
+pub fn catch_start_failure(html: &str, handler: &str) -> Result<String> {
+    let (before, rest) = html.split_once("await init(").context("Trunk's start script doesn't call init")?;
+    let (arguments, after) = rest.split_once(");").context("the call to init has no end")?;
+    let catch = format!("async (error) => (await import(\"./{handler}\")).reportStartFailure(error)");
+    Ok(format!("{before}await init({arguments}).catch({catch});{after}"))
+}
+
+/// Copies `script` to `dist` as `<stem>-<hash>.js` and returns that name.
+pub fn name_script(script: &Path, dist: &Path) -> Result<String> {
     let content = fs::read_to_string(script).with_context(|| format!("no file {}", script.display()))?;
     let stem = script.file_stem().unwrap_or_default().to_string_lossy();
-    Ok(fs::write(dist.join(hashed(&stem, "js", &content)), content)?)
+    let name = hashed(&stem, "js", &content);
+    fs::write(dist.join(&name), content)?;
+    Ok(name)
 }
 
 /// A file's name with what it says of its content.
@@ -78,6 +88,14 @@ pub fn hash(content: &[u8]) -> String {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn start_failures_reach_the_handler() {
+        let script = catch_start_failure("const wasm = await init({ path: 'a' });\nnext();", "f.js").unwrap();
+        assert!(script.starts_with("const wasm = await init({ path: 'a' }).catch("), "{script}");
+        assert!(script.ends_with("import(\"./f.js\")).reportStartFailure(error));\nnext();"), "{script}");
+        assert!(catch_start_failure("next();", "f.js").is_err());
+    }
 
     #[test]
     fn the_inline_script_becomes_a_file() {

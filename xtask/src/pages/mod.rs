@@ -122,6 +122,9 @@ fn generate(dist: &Path, pages: &[Page], chunks: &Chunks, site: Option<&str>) ->
     let free_play = pages.iter().filter(|page| page.path.starts_with("sandbox/"));
     let protocols: Vec<&str> = free_play.filter_map(|page| page.protocol.as_deref()).collect();
     assets::name_script(&root().join("scripts/first.js"), dist)?;
+    assets::name_script(&root().join("scripts/worksheet.js"), dist)?;
+    let failure = assets::name_script(&root().join("scripts/failure.js"), dist)?;
+    let built = assets::catch_start_failure(&built, &failure)?;
     let handout = handout::write(&root().join("scripts/handout"), dist, &style, &protocols)?;
     // Only a build for visitors is in chunks.
     let for_visitors = !chunks.is_empty();
