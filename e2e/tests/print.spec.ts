@@ -1,48 +1,94 @@
-// A lesson on paper: a handout, and the page as it was once it is printed.
-import type { Page } from '@playwright/test';
-import { expect, test } from '../pages/journey';
+// Printing a lesson produces a worksheet, no matter how much of the app has loaded.
+import { writeFile } from 'node:fs/promises';
+import { pathToFileURL } from 'node:url';
+import type { Locator, Page } from '@playwright/test';
+import { createHandout } from '../pages/handout';
+import { expect, holdBack, test } from '../pages/journey';
 
-/** The page as it goes to the printer. The means to print come a while after the start. */
-async function printed(page: Page) {
-  const paper = page.locator('.paper');
-  await expect
-    .poll(async () => {
-      await page.evaluate(() => dispatchEvent(new Event('beforeprint')));
-      return paper.count();
-    })
-    .toBe(1);
+/** Starts printing and returns the worksheet, which must exist by the time the event has been handled. */
+async function startPrinting(page: Page): Promise<Locator> {
+  const worksheetCount = await page.evaluate(() => {
+    dispatchEvent(new Event('beforeprint'));
+    return document.querySelectorAll('.paper').length;
+  });
+  expect(worksheetCount).toBe(1);
   await page.emulateMedia({ media: 'print' });
-  return paper;
+  return page.locator('.paper');
 }
 
-test('a lesson prints as a handout, with the answers on a page of their own', async ({ page, player }) => {
-  await player.openLesson('lost-message');
-  const { steps } = await player.status();
-  const before = await player.digest();
-  const paper = await printed(page);
-  await expect(player.stage).toBeHidden();
-  const asked = paper.locator('.paper-step');
-  await expect(asked).toHaveCount(steps);
-  await expect(asked.first()).toContainText('What does Bo notice?');
-  // The picture is drawn by the code of the stage, and so is the message on its way.
-  await expect(asked.first().getByRole('button', { name: 'Hi Bo from Ana to Bo' })).toBeVisible();
-  const answers = paper.locator('.paper-answers');
+async function finishPrinting(page: Page) {
+  await page.evaluate(() => dispatchEvent(new Event('afterprint')));
+  await page.emulateMedia({ media: 'screen' });
+  await expect(page.locator('.paper')).toHaveCount(0);
+}
+
+/** Prints `lost-message`, checks the result, and returns the worksheet's text. */
+async function expectWorksheet(page: Page, baseURL: string): Promise<string> {
+  const worksheet = await startPrinting(page);
+  await expect(page.locator('body > :not(.paper):visible, .app:visible')).toHaveCount(0);
+  await expect(worksheet).toContainText(`${baseURL}lesson/lost-message/`);
+  const steps = worksheet.locator('.paper-step');
+  await expect(steps).toHaveCount(5);
+  await expect(steps.first()).toContainText('What does Bo notice?');
+  await expect(steps.first().getByRole('button', { name: 'Hi Bo from Ana to Bo' }), 'the stage is drawn').toBeVisible();
+  const answers = worksheet.locator('.paper-answers');
   await expect(answers).toHaveCSS('break-before', 'page');
   await expect(answers.locator('.paper-answer').first()).toContainText('Nothing');
   await expect(answers.getByRole('note').first()).toBeVisible();
+  const text = await worksheet.innerText();
+  await finishPrinting(page);
+  return text;
+}
 
-  await page.evaluate(() => dispatchEvent(new Event('afterprint')));
-  await page.emulateMedia({ media: 'screen' });
-  await expect(paper).toHaveCount(0);
+const waitForLiveWorksheet = (page: Page) => page.waitForSelector('html[data-printable]', { state: 'attached' });
+
+test('printing shows the worksheet and leaves the run unchanged', async ({ page, player, baseURL }) => {
+  await player.openLesson('lost-message');
+  await waitForLiveWorksheet(page);
+  const digest = await player.digest();
+  await expectWorksheet(page, baseURL!);
   await expect(player.stage).toBeVisible();
-  expect(await player.digest()).toBe(before);
+  expect(await player.digest()).toBe(digest);
 });
 
-test('a history that is to be ordered prints as its bars, with no order given', async ({ page, player }) => {
+for (const [path, pending, file] of [
+  ['lesson/lost-message/', 'any module', /\/(start|faultline-app)-[^/]+$/],
+  ['lesson/lost-message/?step=3', 'the main bundle', /_bg\.wasm$/],
+  ['lesson/lost-message/', 'the printing code', /\/rooms-[^/]+\.wasm$/],
+  ['lesson/lost-message/', 'the full stylesheet', /\/style-[^/]+\.css$/],
+  ['embed/lost-message/', 'the main bundle', /_bg\.wasm$/],
+] as const) {
+  test(`${path} prints the same worksheet before ${pending} has loaded`, async ({ page, player, baseURL, trouble }) => {
+    trouble.allow(/preloaded using link preload/);
+    const release = await holdBack(page, file);
+    await page.goto(path, { waitUntil: 'commit' });
+    await page.waitForFunction(() => document.readyState !== 'loading');
+    if (pending === 'the printing code') await player.ready();
+    if (pending === 'the full stylesheet') await waitForLiveWorksheet(page);
+    const earlyText = await expectWorksheet(page, baseURL!);
+    release();
+    await waitForLiveWorksheet(page);
+    expect(await expectWorksheet(page, baseURL!)).toBe(earlyText);
+  });
+}
+
+test('a handout prints its worksheet before the app has started', async ({ page, baseURL }, info) => {
+  await page.goto('lesson/lost-message/');
+  await writeFile(info.outputPath('handout.html'), await createHandout(page, 'html', ['lost-message']));
+  await page.addInitScript(() => {
+    WebAssembly.instantiateStreaming = () => new Promise(() => Object.assign(window, { stalled: true }));
+  });
+  await page.goto(pathToFileURL(info.outputPath('handout.html')).href);
+  await page.waitForFunction(() => 'stalled' in window);
+  await expectWorksheet(page, baseURL!);
+});
+
+test('an ordering exercise prints its operations without the solution', async ({ page, player }) => {
   await player.openLesson('linearizability');
-  const asked = (await printed(page)).locator('.paper-step').first();
-  const history = asked.getByRole('region', { name: 'Line of time' });
+  await waitForLiveWorksheet(page);
+  const step = (await startPrinting(page)).locator('.paper-step').first();
+  const history = step.locator('.order');
   await expect(history.getByText('read 0:0', { exact: true })).toBeVisible();
   await expect(history.getByRole('slider', { includeHidden: true }).first()).toBeHidden();
-  await expect(asked).toContainText('Number them so that one order explains every answer.');
+  await expect(step).toContainText('Number them so that one order explains every answer.');
 });

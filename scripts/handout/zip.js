@@ -1,36 +1,47 @@
-// A ZIP archive of a few texts (PKWARE's APPNOTE 6.3, sections 4.3.7, 4.3.12 and 4.3.16).
+// A minimal ZIP writer (PKWARE APPNOTE 6.3, §4.3.7, §4.3.12 and §4.3.16).
 
-/** `files` are texts by their names, in plain letters. */
+/** Returns an archive of `files`, an object that maps ASCII file names to text. */
 async function zip(files) {
-  const [parts, index] = [[], []];
-  let at = 0;
+  const [entries, directory] = [[], []];
+  let offset = 0;
   for (const [name, text] of Object.entries(files)) {
-    const [letters, content] = [name, text].map((words) => new TextEncoder().encode(words));
-    const small = await through(new CompressionStream('deflate-raw'), content);
-    // Version 2.0, no flags, deflated; 1 January 2024, so that the same lesson gives the same archive.
-    const about = [[20, 2], [0, 2], [8, 2], [0, 2], [0x5821, 2], [checksum(content), 4], [small.length, 4], [content.length, 4], [letters.length, 2], [0, 2]];
-    const head = record(0x04034b50, about);
-    parts.push(head, letters, small);
-    index.push(record(0x02014b50, [[20, 2], ...about, [0, 2], [0, 2], [0, 2], [0, 4], [at, 4]]), letters);
-    at += head.length + letters.length + small.length;
+    const [nameBytes, data] = [name, text].map((string) => new TextEncoder().encode(string));
+    const deflated = await compress('deflate-raw', data);
+    const sharedFields = [
+      [20, 2], // Version needed to extract: 2.0
+      [0, 2], // Flags
+      [8, 2], // Compression method: deflate
+      [0, 2], // Modification time
+      [0x5821, 2], // Modification date: fixed at January 1, 2024, to make archives reproducible
+      [crc32(data), 4],
+      [deflated.length, 4],
+      [data.length, 4],
+      [nameBytes.length, 2],
+      [0, 2], // Extra field length
+    ];
+    const localHeader = encodeRecord(0x04034b50, sharedFields);
+    entries.push(localHeader, nameBytes, deflated);
+    directory.push(encodeRecord(0x02014b50, [[20, 2], ...sharedFields, [0, 2], [0, 2], [0, 2], [0, 4], [offset, 4]]), nameBytes);
+    offset += localHeader.length + nameBytes.length + deflated.length;
   }
-  const [count, length] = [index.length / 2, index.reduce((sum, part) => sum + part.length, 0)];
-  const end = record(0x06054b50, [[0, 2], [0, 2], [count, 2], [count, 2], [length, 4], [at, 4], [0, 2]]);
-  return new Blob([...parts, ...index, end], { type: 'application/zip' });
+  const count = Object.keys(files).length;
+  const directorySize = directory.reduce((sum, part) => sum + part.length, 0);
+  const endRecord = encodeRecord(0x06054b50, [[0, 2], [0, 2], [count, 2], [count, 2], [directorySize, 4], [offset, 4], [0, 2]]);
+  return new Blob([...entries, ...directory, endRecord], { type: 'application/zip' });
 }
 
-/** A signature and numbers of two or four bytes, the least byte first. */
-function record(signature, numbers) {
-  const all = [[signature, 4], ...numbers];
-  return Uint8Array.from(all.flatMap(([value, size]) => Array.from({ length: size }, (_, byte) => (value >>> (8 * byte)) & 255)));
+/** Encodes a signature followed by little-endian fields, each given as `[value, size in bytes]`. */
+function encodeRecord(signature, fields) {
+  const encode = ([value, size]) => Array.from({ length: size }, (_, byte) => (value >>> (8 * byte)) & 255);
+  return Uint8Array.from([[signature, 4], ...fields].flatMap(encode));
 }
 
-/** CRC-32 with the polynomial of ISO 3309. */
-function checksum(content) {
-  let sum = -1;
-  for (const byte of content) {
-    sum ^= byte;
-    for (let bit = 0; bit < 8; bit++) sum = (sum >>> 1) ^ (sum & 1 && 0xedb88320);
+/** Computes CRC-32 with the ISO 3309 polynomial. */
+function crc32(bytes) {
+  let crc = -1;
+  for (const byte of bytes) {
+    crc ^= byte;
+    for (let bit = 0; bit < 8; bit++) crc = (crc >>> 1) ^ (crc & 1 && 0xedb88320);
   }
-  return ~sum >>> 0;
+  return ~crc >>> 0;
 }

@@ -1,0 +1,59 @@
+// The handout formats, and this module's entry point.
+
+const FORMATS = {
+  html: async (stem, slugs, title) => [`${stem}.html`, new Blob([await buildHtml(slugs, title)], { type: 'text/html' })],
+  zip: async (stem, slugs, title) => [`${stem}.zip`, await zip({ 'index.html': await buildHtml(slugs, title) })],
+  'scorm-1.2': (stem, slugs, title) => buildScormPackage('1.2', stem, slugs, title),
+  'scorm-2004': (stem, slugs, title) => buildScormPackage('2004', stem, slugs, title),
+};
+
+/** Packages the lessons in `slugs`. Resolves to `[fileName, blob]`. */
+export function handOut(format, name, slugs, title) {
+  return FORMATS[format](`faultline-${name}`, slugs, title);
+}
+
+async function buildScormPackage(version, stem, slugs, title) {
+  const files = {
+    'imsmanifest.xml': buildManifest(version, `faultline-${slugs[0]}`, escapeXml(title)),
+    'index.html': `<!doctype html>
+<html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">
+<meta name="color-scheme" content="light dark"><title>${escapeXml(title)}</title>
+<style>html,body{height:100%;margin:0}body{display:flex;flex-direction:column;font:15px system-ui}p{margin:8px 16px}iframe{flex:1;border:0}</style>
+<body><script>(${runScormSession})(${JSON.stringify(version)}, ${JSON.stringify(slugs)});</script></body></html>
+`,
+    'lessons.html': await buildHtml(slugs, title),
+  };
+  return [`${stem}-scorm-${version}.zip`, await zip(files)];
+}
+
+const escapeXml = (text) => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
+
+/** Returns `imsmanifest.xml`. See the Content Aggregation Model, §2.3 in SCORM 1.2 and §3.4 in SCORM 2004 4th Edition. */
+function buildManifest(version, id, title) {
+  const is12 = version === '1.2';
+  const namespaces = is12
+    ? 'xmlns="http://www.imsproject.org/xsd/imscp_rootv1p1p2" xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_rootv1p2"'
+    : `xmlns="http://www.imsglobal.org/xsd/imscp_v1p1" xmlns:adlcp="http://www.adlnet.org/xsd/adlcp_v1p3"
+  xmlns:imsss="http://www.imsglobal.org/xsd/imsss"`;
+  // Without this, a SCORM 2004 LMS marks the activity as complete when the learner leaves.
+  const sequencing = is12
+    ? ''
+    : '\n      <imsss:sequencing><imsss:deliveryControls completionSetByContent="true" objectiveSetByContent="true"/></imsss:sequencing>';
+  return `<?xml version="1.0" encoding="UTF-8"?>
+<manifest identifier="${id}" version="1.0" ${namespaces}>
+  <metadata><schema>ADL SCORM</schema><schemaversion>${is12 ? '1.2' : '2004 4th Edition'}</schemaversion></metadata>
+  <organizations default="course">
+    <organization identifier="course">
+      <title>${title}</title>
+      <item identifier="unit" identifierref="pages"><title>${title}</title>${sequencing}</item>
+    </organization>
+  </organizations>
+  <resources>
+    <resource identifier="pages" type="webcontent" adlcp:${is12 ? 'scormtype' : 'scormType'}="sco" href="index.html">
+      <file href="index.html"/>
+      <file href="lessons.html"/>
+    </resource>
+  </resources>
+</manifest>
+`;
+}
