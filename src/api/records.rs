@@ -4,10 +4,11 @@
 //! platforms write: <https://github.com/RusticiSoftware/launch/blob/master/lms_lrs.md#launch>. Nothing here stands in
 //! the learner's way: what cannot be sent is said in the console.
 
+mod delivery;
+
 use js_sys::{Array, JSON, Reflect};
 use serde::Serialize;
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
+use wasm_bindgen::JsValue;
 
 use super::{get, json, object, put};
 use crate::address::parameter;
@@ -177,6 +178,9 @@ impl Records {
     fn state(&self, statement: Statement) {
         let Ok(statement) = json(&statement) else { return };
         put(&statement, "actor", &self.actor);
+        if let Some(id) = delivery::statement_id() {
+            put(&statement, "id", &id);
+        }
         let body = JSON::stringify(&statement).map(JsValue::from).unwrap_or_default();
         let headers = object(&[
             ("Content-Type", "application/json".into()),
@@ -192,17 +196,7 @@ impl Records {
             ("body", body),
             ("keepalive", true.into()),
         ]);
-        let answer = window().fetch_with_str_and_init(&self.store, request.unchecked_ref());
-        leptos::task::spawn_local(async move {
-            let why = match JsFuture::from(answer).await {
-                Ok(response) => match get(&response, "status").and_then(|status| status.as_f64()) {
-                    Some(200.0..300.0) => return,
-                    status => format!("it answers {}", status.unwrap_or_default()),
-                },
-                Err(why) => format!("{why:?}"),
-            };
-            leptos::logging::warn!("The learning record store has not taken a statement: {why}");
-        });
+        leptos::task::spawn_local(delivery::deliver(self.store.clone(), request));
     }
 }
 

@@ -95,6 +95,7 @@ struct Achieved {
     answers: Vec<AnswerStatus>,
     met: SortedSet<String>,
     completed: bool,
+    score: f64,
 }
 
 /// Tells of the session's changes.
@@ -122,11 +123,17 @@ fn watch(session: Session, began: Option<LessonStatus>, tell: impl Fn(&str, &JsV
     let records = Records::of_this_page();
     let tell_news = move |was: Option<Achieved>, status: &LessonStatus| {
         let met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();
-        let now = Achieved { answers: status.answers.clone(), met, completed: status.completed };
+        let now = Achieved {
+            answers: status.answers.clone(),
+            met,
+            completed: status.completed,
+            score: status.score,
+        };
         // Who keeps records must hear of what a learner brought from an earlier visit, too.
         if let Some(records) = &records
             && status.completed
-            && !was.as_ref().is_some_and(|was| was.completed)
+            // Skipped questions can still be answered after the end, which raises the score.
+            && !was.as_ref().is_some_and(|was| was.completed && was.score >= status.score)
         {
             records.completed(status);
         }
