@@ -1,104 +1,103 @@
-// The service worker: a page that was opened once opens without a network, too.
+// The service worker, which makes every visited page available offline.
 //
-// Before this stand `SITE`, what the program consists of, and `EDITION`, which changes with anything on the
-// site. Each edition has a store of its own, with the whole program. With a network every page comes from
-// there, so nobody sees an old lesson; a page and its lesson are taken together from one place, so no program
-// meets a lesson of another edition. A new edition fills its store beside the old one and takes over when no
-// page of the old one is open any more.
+// The build prepends two constants: `SITE` lists the app's files, and `EDITION` is a hash of the whole site. Each
+// edition has its own cache with a full copy of the app. Pages are network-first, so online visitors never see a
+// stale lesson. A page and its lesson data always come from the same source, so the app never reads a lesson from
+// another edition. A new edition fills its cache alongside the old one and takes over once the old pages are closed.
 
-// Other sites of the same host may have stores, too.
-const OURS = `faultline ${registration.scope} `;
-const STORE = OURS + EDITION;
-const address = (name) => new URL(name, registration.scope).href;
-const program = SITE.files.map(address);
-/** The lessons that come with the pages which were asked for last. */
-const lessons = new Map();
+// Other sites on the same origin may have caches too.
+const CACHE_PREFIX = `faultline ${registration.scope} `;
+const CACHE_NAME = CACHE_PREFIX + EDITION;
+const resolve = (path) => new URL(path, registration.scope).href;
+const appFiles = SITE.files.map(resolve);
+/** Responses for the lesson data of recently requested pages, by URL. */
+const pendingLessons = new Map();
 
-addEventListener('install', (event) => event.waitUntil(fill()));
-addEventListener('activate', (event) => event.waitUntil(clear()));
+addEventListener('install', (event) => event.waitUntil(precache()));
+addEventListener('activate', (event) => event.waitUntil(deleteOldCaches()));
 addEventListener('fetch', (event) => {
   const { request } = event;
-  const url = plain(request.url);
+  const url = stripQueryAndFragment(request.url);
   if (request.method !== 'GET' || !url.startsWith(registration.scope)) return;
-  if (request.mode === 'navigate') event.respondWith(page(event, url));
-  else if (program.includes(url)) event.respondWith(stored(url).then((found) => found ?? fetch(request)));
-  else if (url.endsWith('/lesson.json')) event.respondWith(lesson(url));
+  if (request.mode === 'navigate') event.respondWith(servePage(event, url));
+  else if (appFiles.includes(url)) event.respondWith(fromCache(url).then((cached) => cached ?? fetch(request)));
+  else if (url.endsWith('/lesson.json')) event.respondWith(serveLesson(url));
 });
 
-const plain = (url) => url.replace(/[?#].*/, '');
-const stored = async (url) => (await caches.open(STORE)).match(url);
-const fresh = (url) => fetch(url, { cache: 'no-cache', redirect: 'manual' });
+const stripQueryAndFragment = (url) => url.replace(/[?#].*/, '');
+const fromCache = async (url) => (await caches.open(CACHE_NAME)).match(url);
+const fromNetwork = (url) => fetch(url, { cache: 'no-cache', redirect: 'manual' });
 
-/** The lesson that a page asks for. */
-function lessonOf(url) {
-  const [, slug] = /\/(?:lesson|embed)\/([^/]+)\/$/.exec(url) ?? [];
-  return slug && address(`lesson/${slug}/lesson.json`);
+/** Returns the URL of the lesson data that a page loads, if any. */
+function lessonUrlFor(pageUrl) {
+  const [, slug] = /\/(?:lesson|embed)\/([^/]+)\/$/.exec(pageUrl) ?? [];
+  return slug && resolve(`lesson/${slug}/lesson.json`);
 }
 
-async function page(event, url) {
-  const data = lessonOf(url);
+async function servePage(event, url) {
+  const lessonUrl = lessonUrlFor(url);
   try {
-    const found = await fresh(url);
-    if (found.ok) {
-      if (data) lessons.set(data, fresh(data));
-      event.waitUntil(keep(url, found.clone(), lessons.get(data)));
+    const response = await fromNetwork(url);
+    if (response.ok) {
+      if (lessonUrl) pendingLessons.set(lessonUrl, fromNetwork(lessonUrl));
+      event.waitUntil(cachePage(url, response.clone(), pendingLessons.get(lessonUrl)));
     }
-    return found;
+    return response;
   } catch {
-    if (data) lessons.set(data, stored(data));
-    return (await stored(url)) ?? missing();
+    if (lessonUrl) pendingLessons.set(lessonUrl, fromCache(lessonUrl));
+    return (await fromCache(url)) ?? offlinePage();
   }
 }
 
-async function lesson(url) {
-  const taken = await Promise.resolve(lessons.get(url)).catch(() => undefined);
-  lessons.delete(url);
-  return taken?.clone() ?? fresh(url).catch(async () => (await stored(url)) ?? Response.error());
+async function serveLesson(url) {
+  const pending = await Promise.resolve(pendingLessons.get(url)).catch(() => undefined);
+  pendingLessons.delete(url);
+  return pending?.clone() ?? fromNetwork(url).catch(async () => (await fromCache(url)) ?? Response.error());
 }
 
-/** Keeps a page with its lesson, unless they belong to a newer edition, which will keep them itself. */
-async function keep(url, found, lesson) {
-  const data = lesson && (await lesson).clone();
-  const store = await caches.open(STORE);
-  if (!(await found.clone().text()).includes(SITE.start) || (data && !data.ok)) return;
-  if (data) await store.put(lessonOf(url), data);
-  await store.put(url, found);
+/** Caches a page and its lesson data, unless they belong to a newer edition, whose own worker will cache them. */
+async function cachePage(url, page, pendingLesson) {
+  const lesson = pendingLesson && (await pendingLesson).clone();
+  const cache = await caches.open(CACHE_NAME);
+  if (!(await page.clone().text()).includes(SITE.start) || (lesson && !lesson.ok)) return;
+  if (lesson) await cache.put(lessonUrlFor(url), lesson);
+  await cache.put(url, page);
 }
 
-/** The program, the start page, what is open now, and what an older edition kept. */
-async function fill() {
-  const store = await caches.open(STORE);
-  const take = async (url) => store.put(url, (await caches.match(url)) ?? (await whole(url)));
-  await Promise.all(program.map(take));
+/** Caches the app, the home page, all open pages, and every page that an older edition had cached. */
+async function precache() {
+  const cache = await caches.open(CACHE_NAME);
+  const cacheFile = async (url) => cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
+  await Promise.all(appFiles.map(cacheFile));
   const windows = await clients.matchAll({ type: 'window', includeUncontrolled: true });
-  const pages = new Set([registration.scope, ...windows.map((open) => plain(open.url))]);
-  for (const name of await stores()) {
+  const pages = new Set([registration.scope, ...windows.map((client) => stripQueryAndFragment(client.url))]);
+  for (const name of await cacheNames()) {
     for (const { url } of await (await caches.open(name)).keys()) if (url.endsWith('/')) pages.add(url);
   }
   for (const url of pages) {
-    const data = lessonOf(url);
-    const found = await fresh(url);
-    if (found.ok) await keep(url, found, data && fresh(data));
+    const lessonUrl = lessonUrlFor(url);
+    const response = await fromNetwork(url);
+    if (response.ok) await cachePage(url, response, lessonUrl && fromNetwork(lessonUrl));
   }
 }
 
-async function whole(url) {
-  const found = await fetch(url);
-  if (!found.ok) throw new Error(`${url}: the server answers ${found.status}`);
-  return found;
+async function fetchOrThrow(url) {
+  const response = await fetch(url);
+  if (!response.ok) throw new Error(`${url}: HTTP ${response.status}`);
+  return response;
 }
 
-const stores = async () => (await caches.keys()).filter((name) => name.startsWith(OURS));
+const cacheNames = async () => (await caches.keys()).filter((name) => name.startsWith(CACHE_PREFIX));
 
-async function clear() {
-  const old = (await stores()).filter((name) => name !== STORE);
-  await Promise.all(old.map((name) => caches.delete(name)));
+async function deleteOldCaches() {
+  const oldNames = (await cacheNames()).filter((name) => name !== CACHE_NAME);
+  await Promise.all(oldNames.map((name) => caches.delete(name)));
 }
 
-function missing() {
-  const text = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
-<title>No network</title><body style="font:17px system-ui;margin:15vh auto;max-width:30em;padding:0 20px">
-<h1>There is no network</h1><p>This page was not opened on this device before. What was opened works:
-<a href="${registration.scope}">all lessons</a>.</p></body></html>`;
-  return new Response(text, { status: 503, headers: { 'Content-Type': 'text/html; charset=utf-8' } });
+function offlinePage() {
+  const html = `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width">
+<title>Offline</title><body style="font:17px system-ui;margin:15vh auto;max-width:30em;padding:0 20px">
+<h1>You’re offline</h1><p>This page isn’t saved on this device yet. Lessons that you’ve already opened still work:
+see <a href="${registration.scope}">all lessons</a>.</p></body></html>`;
+  return new Response(html, { status: 503, headers: { 'Content-Type': 'text/html; charset=utf-8' } });
 }

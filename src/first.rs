@@ -1,5 +1,9 @@
-//! The page as it begins, which a release build draws into the document of a lesson and of the start page
-//! (`e2e/pictures/first.mjs`) and `scripts/first.js` shows while the program is on its way.
+//! The handover from the prerendered page to the app.
+//!
+//! A release build prerenders the home page and each lesson's first step into the HTML as `#first`
+//! (`e2e/pictures/first.mjs`), and `scripts/first.js` shows it while the WebAssembly module downloads. This
+//! module replays the clicks made in the meantime, removes the prerendered copy, and defers every download
+//! that the first run doesn't need.
 
 use std::cell::RefCell;
 use std::task::{Poll, Waker};
@@ -12,101 +16,108 @@ use web_sys::{Element, MouseEvent};
 use crate::ui::*;
 
 thread_local! {
-    /// Who waits for [`begun`]; `None` where nobody has to.
-    static WAITING: RefCell<Option<Vec<Waker>>> = const { RefCell::new(None) };
+    /// Tasks blocked in [`wait_for_first_run`], or `None` if downloads aren't being deferred.
+    static WAITERS: RefCell<Option<Vec<Waker>>> = const { RefCell::new(None) };
 }
 
-/// The program has come. What else a lesson's first run needs is fetched only now: a slow phone takes as long to start
-/// the program as that takes to come. All the rest waits for the run.
+/// Starts the downloads that a lesson's first run needs and defers all others. Call once at startup.
+///
+/// The downloads start this late so that they don't compete with the main bundle. On a slow phone they finish
+/// while the app initializes.
 pub fn arrive() {
-    follow_links("preload");
+    activate_links("preload");
     match document().query_selector(".first[data-page^=lesson] #first") {
-        Ok(Some(_)) => WAITING.set(Some(vec![])),
+        Ok(Some(_)) => WAITERS.set(Some(vec![])),
         _ => fetch_the_rest(),
     }
 }
 
-/// Whether a lesson begins with its first step, whose first run is yet to have all that it needs.
+/// Returns `true` while downloads are deferred in favor of a lesson's first run.
 pub fn stands() -> bool {
-    WAITING.with_borrow(Option::is_some)
+    WAITERS.with_borrow(Option::is_some)
 }
 
-/// Waits until the first run has all that it needs of network and processor.
+/// Waits until the first run no longer needs the network and the CPU to itself.
 pub async fn begun() {
-    let wait = |waker: &Waker| WAITING.with_borrow_mut(|all| all.as_mut().map(|all| all.push(waker.clone())));
-    std::future::poll_fn(|cx| if wait(cx.waker()).is_some() { Poll::Pending } else { Poll::Ready(()) }).await;
+    let register = |waker: &Waker| {
+        WAITERS.with_borrow_mut(|waiters| waiters.as_mut().map(|waiters| waiters.push(waker.clone())))
+    };
+    std::future::poll_fn(|cx| if register(cx.waker()).is_some() { Poll::Pending } else { Poll::Ready(()) })
+        .await;
 }
 
-/// Ends the wait for [`begun`].
+/// Loads the full stylesheet and wakes the tasks blocked in [`wait_for_first_run`].
 pub fn fetch_the_rest() {
-    follow_links("stylesheet");
-    WAITING.take().unwrap_or_default().into_iter().for_each(Waker::wake);
+    activate_links("stylesheet");
+    WAITERS.take().unwrap_or_default().into_iter().for_each(Waker::wake);
 }
 
 chunk! {
-    /// What no first run needs: keys, gestures, menus, evidence.
+    /// Loads the code that no first run needs: keyboard shortcuts, gestures, menus and evidence.
     extras: fn extras() {}
 }
 chunk! {
-    /// What only some do: charts, partitions, crowds.
+    /// Loads the code that only some first runs need: charts, partitions and large clusters.
     figures: fn figures() {}
 }
 
-/// Fetches what every page with a stage comes to have. What cannot be had is asked for again by whoever needs it.
+/// Prefetches the chunks that every page with a stage eventually uses. Errors are ignored, because each chunk
+/// is requested again when it's needed.
 pub async fn fetch_extras() {
     let _ = (extras().await, figures().await);
 }
 
-/// A lesson's document has links that do nothing until they are given their `rel`.
-fn follow_links(rel: &str) {
+/// Activates the `<link data-later="…">` elements of the given kind by setting their `rel` attribute.
+fn activate_links(rel: &str) {
     while let Ok(Some(link)) = document().query_selector(&format!("[data-later={rel}]:not([rel])"))
         && link.set_attribute("rel", rel).is_ok()
     {}
 }
 
-/// Passes on what was tapped in the first picture, and takes that away as soon as the page itself is drawn.
+/// Replays the clicks made on the prerendered page, and removes it once the app has rendered.
 pub fn give_way() {
-    // The stage learns its size in the same frame, before that is painted.
-    request_animation_frame(take_away);
-    // A tab in the background has no frames.
+    // The stage measures itself in the same frame, before the browser paints.
+    request_animation_frame(remove_prerendered);
+    // Background tabs get no animation frames.
     set_timeout(fetch_the_rest, Duration::from_millis(500));
 }
 
-fn take_away() {
-    let first = document().get_element_by_id("first");
-    if let Some(first) = &first
-        && let Some(tapped) = first.get_attribute("data-tapped")
-        && first.remove_attribute("data-tapped").is_ok()
+fn remove_prerendered() {
+    let prerendered = document().get_element_by_id("first");
+    if let Some(prerendered) = &prerendered
+        && let Some(selectors) = prerendered.get_attribute("data-tapped")
+        && prerendered.remove_attribute("data-tapped").is_ok()
     {
-        // The page takes a frame to look as the first picture has since the tap.
-        request_animation_frame(take_away);
-        return tapped.split(',').for_each(press);
+        // The app needs one more frame to render the result of the clicks.
+        request_animation_frame(remove_prerendered);
+        return selectors.split(',').for_each(replay_click);
     }
     request_animation_frame(fetch_the_rest);
-    if let Some((first, page)) = first.zip(document().document_element()) {
-        first.remove();
-        // Without the class everything is where it belongs: there is nothing to do if that fails.
-        let _ = page.class_list().remove_1("first");
+    if let Some((prerendered, root)) = prerendered.zip(document().document_element()) {
+        prerendered.remove();
+        // This only fails for an invalid class name.
+        let _ = root.class_list().remove_1("first");
     }
 }
 
-/// Presses the button of the page itself that this selector finds.
-fn press(tapped: &str) {
-    if let Ok(Some(button)) = document().query_selector(&format!("body > .app {tapped}"))
+/// Clicks the element of the live app that matches `selector`.
+fn replay_click(selector: &str) {
+    if let Ok(Some(button)) = document().query_selector(&format!("body > .app {selector}"))
         && let Ok(click) = MouseEvent::new("click")
     {
-        // Only an event that is being dispatched already is refused.
+        // This only fails for an event that is already being dispatched.
         let _ = button.dispatch_event(&click);
     }
 }
 
-/// In how many frames a stage goes from the size of its first picture to its own.
-const GLIDE_FRAMES: u32 = 20;
+/// The number of frames that the stage takes to go from its prerendered size to its actual size.
+const TRANSITION_FRAMES: u32 = 20;
 
-/// The size for which a stage is drawn in a field of the size `real`, pixels, and whether it is still on its way there.
-/// A first picture was drawn for some screen and is scaled to this one; the stage begins exactly so, and its nodes
-/// glide to their places.
-pub fn glide(real: Signal<(f64, f64)>) -> (Signal<(f64, f64)>, Signal<bool>) {
+/// Returns the size to lay the stage out for, in pixels, and whether that size is still changing.
+///
+/// The prerendered stage was laid out for a reference screen and scaled to fit this one. The live stage starts
+/// with the same layout and eases toward the `actual` size, so that nodes don't jump.
+pub fn glide(actual: Signal<(f64, f64)>) -> (Signal<(f64, f64)>, Signal<bool>) {
     fn count_down(frames: RwSignal<u32>) {
         request_animation_frame(move || {
             let covered = document().get_element_by_id("first").is_some();
@@ -115,23 +126,25 @@ pub fn glide(real: Signal<(f64, f64)>) -> (Signal<(f64, f64)>, Signal<bool>) {
             }
         });
     }
-    let Some(drawn) = drawn_for() else { return (real, Signal::stored(false)) };
-    let frames = RwSignal::new(GLIDE_FRAMES);
+    let Some(initial) = prerendered_size() else { return (actual, Signal::stored(false)) };
+    let frames = RwSignal::new(TRANSITION_FRAMES);
     count_down(frames);
     let size = Memo::new(move |_| {
-        let (left, real) = (f64::from(frames.get()) / f64::from(GLIDE_FRAMES), real.get());
-        let share = left * left * (3.0 - 2.0 * left);
-        (real.0 + share * (drawn.0 - real.0), real.1 + share * (drawn.1 - real.1))
+        let (remaining, actual) = (f64::from(frames.get()) / f64::from(TRANSITION_FRAMES), actual.get());
+        // Smoothstep easing.
+        let weight = remaining * remaining * (3.0 - 2.0 * remaining);
+        (actual.0 + weight * (initial.0 - actual.0), actual.1 + weight * (initial.1 - actual.1))
     });
     (size.into(), Signal::derive(move || frames.get() > 0))
 }
 
-/// The field for which the first picture in sight was drawn, pixels; `None` for whoever asks for less motion.
-fn drawn_for() -> Option<(f64, f64)> {
-    let pictures = document().query_selector_all("#first [data-width]").ok()?;
-    let pictures = (0..pictures.length()).filter_map(|index| pictures.item(index));
-    let shown = pictures.map(JsCast::unchecked_into::<Element>).find(|picture| picture.client_width() > 0)?;
-    let pixels = |name| Some(f64::from(shown.get_attribute(name)?.parse::<u32>().ok()?));
-    let still = use_media_query("(prefers-reduced-motion: reduce)").get_untracked();
-    pixels("data-width").zip(pixels("data-height")).filter(|_| !still)
+/// Returns the size in pixels that the visible prerendered stage was laid out for, or `None` if there is no
+/// such stage or the user prefers reduced motion.
+fn prerendered_size() -> Option<(f64, f64)> {
+    let stages = document().query_selector_all("#first [data-width]").ok()?;
+    let stages = (0..stages.length()).filter_map(|index| stages.item(index));
+    let visible = stages.map(JsCast::unchecked_into::<Element>).find(|stage| stage.client_width() > 0)?;
+    let pixels = |name| Some(f64::from(visible.get_attribute(name)?.parse::<u32>().ok()?));
+    let reduced_motion = use_media_query("(prefers-reduced-motion: reduce)").get_untracked();
+    pixels("data-width").zip(pixels("data-height")).filter(|_| !reduced_motion)
 }

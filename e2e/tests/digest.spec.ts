@@ -1,4 +1,4 @@
-// The same seed gives the same trace here and natively.
+// A seed produces the same trace in WebAssembly as in the native build.
 import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,26 +8,26 @@ import { expect, test } from '../pages/journey';
 const root = join(import.meta.dirname, '..', '..');
 const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
 
-/** When a source of the command was last changed. */
-function changed(): number {
+/** Returns the latest modification time of the CLI's source files. */
+function lastSourceChange(): number {
   const crates = ['model', 'sim', 'protocols', 'check', 'catalogue', 'lessons', 'cli'].map((name) => join(root, 'crates', name, 'src'));
-  const files = crates.flatMap((folder) => readdirSync(folder, { recursive: true, withFileTypes: true }));
+  const files = crates.flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }));
   return Math.max(...files.map((file) => statSync(join(file.parentPath, file.name)).mtimeMs));
 }
 
-/** The `faultline` command, if it has been built from this source: an older one says nothing of it. */
-function command(): string | undefined {
-  const built = ['faultline', 'faultline.exe'].map((name) => join(target, 'debug', name)).find(existsSync);
-  return built && statSync(built).mtimeMs >= changed() ? built : undefined;
+/** Returns the path of the `faultline` binary, unless it is missing or older than its sources. */
+function findCli(): string | undefined {
+  const path = ['faultline', 'faultline.exe'].map((name) => join(target, 'debug', name)).find(existsSync);
+  return path && statSync(path).mtimeMs >= lastSourceChange() ? path : undefined;
 }
 
-/** What the command prints last. */
-async function native(command: string, args: string[]): Promise<string> {
-  const { stdout } = await promisify(execFile)(command, ['run', ...args], { maxBuffer: 1 << 26 });
+/** Runs a scenario with the CLI and returns the digest from its last line of output. */
+async function nativeDigest(cli: string, args: string[]): Promise<string> {
+  const { stdout } = await promisify(execFile)(cli, ['run', ...args], { maxBuffer: 1 << 26 });
   return stdout.trim().split('\n').at(-1)!.replace('trace ', '');
 }
 
-/** As the command printed them: a change of these breaks links, and belongs in the change log. */
+/** Digests printed by the CLI. Changing one breaks existing links, so note it in the changelog. */
 const PINNED: Record<string, string> = {
   raft: '6f82a0405da55b4d',
   'raft on a slow network': 'bf17f387d8fbbcd4',
@@ -46,26 +46,26 @@ const scenarios: [string, string[], object, number][] = [
 ];
 
 for (const [name, args, scenario, events] of scenarios) {
-  test(`${name}: the page and the command line agree`, async ({ player }) => {
+  test(`${name}: the browser and the CLI produce the same digest`, async ({ player }) => {
     const expected = PINNED[name];
-    const faultline = command();
-    test.info().annotations.push({ type: 'native', description: faultline ?? 'not built from this source: pinned digests only' });
-    if (faultline) expect(await native(faultline, args), 'links to older runs break when a digest changes').toBe(expected);
+    const cli = findCli();
+    test.info().annotations.push({ type: 'native', description: cli ?? 'the CLI is missing or stale; comparing with the pinned digest only' });
+    if (cli) expect(await nativeDigest(cli, args), 'changing a digest breaks existing links').toBe(expected);
     await player.openSandbox('raft');
     await player.call('load', scenario);
-    const start = await player.digest();
+    const initialDigest = await player.digest();
     await player.call('step', events);
     expect((await player.view()).event).toBe(events);
     expect(await player.digest()).toBe(expected);
-    // The digest is of the trace up to the cursor, not of the whole of it.
+    // The digest only covers the trace up to the cursor.
     await player.call('seek', { event: events - 1 });
     expect(await player.digest()).not.toBe(expected);
     await player.call('seek', { event: 0 });
-    expect(await player.digest()).toBe(start);
+    expect(await player.digest()).toBe(initialDigest);
   });
 }
 
-test('every protocol has the digest that is pinned natively: 200 seeds, with faults of every kind', async ({ player }) => {
+test('every protocol matches its native digest over 200 seeds with faults', async ({ player }) => {
   const scripts = join(root, 'crates', 'protocols', 'scripts');
   const slugs = readdirSync(join(root, 'dist', 'sandbox')).filter((name) => !name.includes('.'));
   expect(slugs).toContain('raft');

@@ -1,114 +1,114 @@
-// A lesson can be read and answered before its program is there.
+// The prerendered first step of a lesson can be read and answered before the app has loaded.
 import { type Page } from '@playwright/test';
 import { drawn, expect, holdBack, test } from '../pages/journey';
 
-const PROGRAM = /faultline-app-.*\.wasm$/;
+const MAIN_BUNDLE = /faultline-app-.*\.wasm$/;
 
-/** Opens a lesson whose program comes when the returned function is called. */
-async function withoutProgram(page: Page, slug: string) {
-  const arrive = await holdBack(page, PROGRAM);
+/** Opens a lesson, and blocks the download of the app until the returned function is called. */
+async function openWithoutApp(page: Page, slug: string) {
+  const release = await holdBack(page, MAIN_BUNDLE);
   await page.goto(`lesson/${slug}/`, { waitUntil: 'commit' });
   await expect(page.locator('#first h1')).toBeVisible();
-  return arrive;
+  return release;
 }
 
-/** How far answers and nodes move from the last frame of the first picture to the next, pixels. */
-function jump(page: Page) {
+/** Returns how far the answers and nodes move, in pixels, when the app reboxes the prerendered page. */
+function measureLayoutShift(page: Page) {
   return page.evaluate(async () => {
     for (let before: DOMRect[] = []; ; ) {
-      // At the start of a frame everything is as the last one painted it.
+      // At the start of a frame, the layout still matches what was last painted.
       await new Promise(requestAnimationFrame);
-      const first = document.getElementById('first');
-      const marks = [...(first ?? document).querySelectorAll('.answer, .node .body')];
-      const now = marks.map((mark) => mark.getBoundingClientRect()).filter(({ width }) => width > 0);
-      if (!first) return Math.max(...now.map(({ x, y }, index) => Math.hypot(x - before[index].x, y - before[index].y)));
+      const prerendered = document.getElementById('first');
+      const elements = [...(prerendered ?? document).querySelectorAll('.answer, .node .body')];
+      const now = elements.map((element) => element.getBoundingClientRect()).filter(({ width }) => width > 0);
+      if (!prerendered) return Math.max(...now.map(({ x, y }, index) => Math.hypot(x - before[index].x, y - before[index].y)));
       before = now;
     }
   });
 }
 
 for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844], [412, 780], [360, 640]]) {
-  test(`an answer that is tapped before the program has come is kept, and nothing jumps when it comes, at ${width}×${height}`, async ({ page, player }) => {
+  test(`replays an early answer without a layout shift at ${width}×${height}`, async ({ page, player }) => {
     await page.setViewportSize({ width, height });
-    const arrive = await withoutProgram(page, 'lost-message');
+    const release = await openWithoutApp(page, 'lost-message');
     const answer = player.lesson.getByRole('button', { name: 'Nothing', exact: true });
     await expect(page.getByRole('slider')).toHaveValue('0');
     const before = (await answer.boundingBox())!;
     await answer.click();
     await expect(answer).toHaveAttribute('aria-pressed', 'true');
     await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
-    expect(Math.abs((await answer.boundingBox())!.y - before.y), 'it stays under the finger').toBeLessThan(2);
+    expect(Math.abs((await answer.boundingBox())!.y - before.y), 'the answer stays under the pointer').toBeLessThan(2);
 
-    const moved = jump(page);
+    const shift = measureLayoutShift(page);
     await drawn(page);
-    arrive();
-    expect(await moved).toBeLessThan(2);
+    release();
+    expect(await shift).toBeLessThan(2);
     await player.ready();
-    const misfit = await page.locator('svg.picture').evaluate((picture: SVGSVGElement) => {
-      const { width, height } = picture.viewBox.baseVal;
-      return Math.abs(Math.max(200, (width * picture.clientHeight) / picture.clientWidth) - height);
+    const sizeError = await page.locator('svg.picture').evaluate((svg: SVGSVGElement) => {
+      const { width, height } = svg.viewBox.baseVal;
+      return Math.abs(Math.max(200, (width * svg.clientHeight) / svg.clientWidth) - height);
     });
-    expect(misfit, 'the stage ends drawn for its own field').toBeLessThan(2);
+    expect(sizeError, 'the stage is laid out for its actual size').toBeLessThan(2);
     await player.see();
     await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
   });
 }
 
-test('on the screen that the first picture was drawn for, everything ends where it began', async ({ page, player }) => {
-  const arrive = await withoutProgram(page, 'lost-message');
+test('nothing moves at the screen size used for prerendering', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'lost-message');
   const answer = player.lesson.getByRole('button', { name: 'Nothing', exact: true });
-  const places = async () => [(await answer.boundingBox())!, (await player.node('Ana').boundingBox())!];
-  const before = await places();
+  const boxes = async () => [(await answer.boundingBox())!, (await player.node('Ana').boundingBox())!];
+  const before = await boxes();
   await answer.click();
-  arrive();
+  release();
   await player.ready();
   await drawn(page);
-  for (const [index, box] of (await places()).entries()) {
+  for (const [index, box] of (await boxes()).entries()) {
     expect(Math.abs(box.x - before[index].x)).toBeLessThan(2);
     expect(Math.abs(box.y - before[index].y)).toBeLessThan(2);
   }
 });
 
-test('every tap on the stage is kept, too, where that is how a lesson begins', { tag: '@phone' }, async ({ page, player }) => {
-  const arrive = await withoutProgram(page, 'one-server');
+test('replays every early tap on a node', { tag: '@phone' }, async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'one-server');
   for (let tap = 0; tap < 3; tap++) await player.node('Guests').tap();
   await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
-  arrive();
+  release();
   await player.ready();
   await expect.poll(async () => (await player.call<unknown[]>('history')).length).toBe(3);
 });
 
-test('any other button is pressed as soon as it can be', async ({ page, player }) => {
-  const arrive = await withoutProgram(page, 'lost-message');
+test('replays an early click on any other button', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'lost-message');
   await page.getByRole('button', { name: 'Details', exact: true }).click();
-  arrive();
+  release();
   await expect(player.inspector).toBeVisible();
 });
 
-test('a program that does not come is not waited for in silence', async ({ page, player, trouble }) => {
+test('reports a failed download and offers a retry', async ({ page, player, trouble }) => {
   trouble.allow(/faultline-app-|Failed to fetch|ERR_FAILED/);
-  await page.route(PROGRAM, (route) => route.abort());
+  await page.route(MAIN_BUNDLE, (route) => route.abort());
   await page.goto('lesson/lost-message/');
-  await expect(player.lesson.getByRole('alert')).toHaveText('The program could not be loaded. Try again');
+  await expect(player.lesson.getByRole('alert')).toHaveText('The lesson couldn’t be loaded. Try again');
   await player.option('Nothing').click();
-  await expect(player.lesson.getByRole('alert'), 'a tap does not take that away').toBeVisible();
-  await page.unroute(PROGRAM);
+  await expect(player.lesson.getByRole('alert'), 'a click does not dismiss the error').toBeVisible();
+  await page.unroute(MAIN_BUNDLE);
   await player.lesson.getByRole('link', { name: 'Try again' }).click();
   await player.ready();
   await expect(page).toHaveURL(/lesson\/lost-message\/$/);
 });
 
-test('whoever comes back begins where he was, not with the first picture', async ({ page, player }) => {
+test('hides the prerendered step from a returning learner', async ({ page, player }) => {
   await player.openLesson('lost-message');
   await page.keyboard.press('Shift+ArrowRight');
   await expect(player.lesson.getByRole('heading', { level: 1 })).toHaveText('Number the messages');
-  await page.route(PROGRAM, () => undefined);
+  await page.route(MAIN_BUNDLE, () => undefined);
   await page.reload({ waitUntil: 'commit' });
   await expect(page.locator('#first')).toBeAttached();
   await expect(page.locator('#first')).toBeHidden();
 });
 
-test('scripts can talk to a lesson that gets no frames, as in a tab in the background', async ({ page }) => {
+test('installs the API without animation frames, as in a background tab', async ({ page }) => {
   await page.addInitScript(() => (window.requestAnimationFrame = () => 0));
   await page.goto('lesson/lost-message/');
   await expect.poll(() => page.evaluate(() => 'faultline' in window)).toBe(true);

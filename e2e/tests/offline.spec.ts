@@ -1,4 +1,4 @@
-// What was opened once opens without a network, and what is new is seen at the next visit.
+// Visited pages work offline, and updates to the site appear on the next visit.
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Page } from '@playwright/test';
@@ -6,25 +6,25 @@ import { expect, test } from '../pages/journey';
 
 test.use({ serviceWorkers: 'allow' });
 
-/** The network between the browser and the site: it can fail, and the site can change. */
-class Network {
+/** A proxy for the site that can simulate an outage or a new release. */
+class SiteProxy {
   down = false;
-  /** What the site says anew, by the end of an address. */
-  readonly changed = new Map<string, (old: string) => string>();
+  /** Functions that rewrite response bodies, by URL suffix. */
+  readonly rewrites = new Map<string, (body: string) => string>();
   private readonly server: Server;
 
   constructor(site: string) {
     this.server = createServer(async (request, response) => {
       if (this.down) return void request.socket.destroy();
-      const found = await fetch(new URL(request.url!.slice(1), site), { redirect: 'manual' });
-      const [, change] = [...this.changed].find(([end]) => request.url!.endsWith(end)) ?? [];
-      const body = change ? change(await found.text()) : Buffer.from(await found.arrayBuffer());
-      response.writeHead(found.status, { 'Content-Type': found.headers.get('Content-Type') ?? '' }).end(body);
+      const upstream = await fetch(new URL(request.url!.slice(1), site), { redirect: 'manual' });
+      const [, rewrite] = [...this.rewrites].find(([suffix]) => request.url!.endsWith(suffix)) ?? [];
+      const body = rewrite ? rewrite(await upstream.text()) : Buffer.from(await upstream.arrayBuffer());
+      response.writeHead(upstream.status, { 'Content-Type': upstream.headers.get('Content-Type') ?? '' }).end(body);
     });
   }
 
-  async open(): Promise<string> {
-    await new Promise<void>((ready) => this.server.listen(0, '127.0.0.1', ready));
+  async start(): Promise<string> {
+    await new Promise<void>((resolve) => this.server.listen(0, '127.0.0.1', resolve));
     return `http://127.0.0.1:${(this.server.address() as AddressInfo).port}/`;
   }
 
@@ -34,56 +34,56 @@ class Network {
   }
 }
 
-/** Until that page can be opened without a network, in whatever edition. */
-async function kept(page: Page, address: string, words = '') {
-  const found = () => page.evaluate(async (address) => (await caches.match(address))?.text(), address);
-  await expect.poll(found).toContain(words);
+/** Waits until any of the caches has a response for `url` that contains `text`. */
+async function waitForCache(page: Page, url: string, text = '') {
+  const cachedText = () => page.evaluate(async (url) => (await caches.match(url))?.text(), url);
+  await expect.poll(cachedText).toContain(text);
 }
 
-test('a lesson that was opened once works without a network', async ({ page, player, trouble, baseURL }) => {
+test('a visited lesson works offline', async ({ page, player, trouble, baseURL }) => {
   trouble.allow(/ERR_|503/);
-  const network = new Network(baseURL!);
-  const site = await network.open();
+  const proxy = new SiteProxy(baseURL!);
+  const site = await proxy.start();
   const lesson = `${site}lesson/lost-message/`;
   await page.goto(lesson);
   await player.ready();
-  await kept(page, lesson);
+  await waitForCache(page, lesson);
   await page.evaluate(() => navigator.serviceWorker.ready);
 
-  network.down = true;
+  proxy.down = true;
   await page.goto(`${lesson}?step=2`);
   await player.ready();
   expect((await player.status()).step).toBe(2);
-  // What a lesson fetches only when it is opened is there, too.
+  // Lazily loaded chunks are cached too.
   await page.getByRole('button', { name: 'Details', exact: true }).click();
   await expect(player.inspector).toBeVisible();
   await page.goto(site);
   await expect(page.getByRole('link', { name: /never came/ }).first()).toBeVisible();
   await page.goto(`${site}lesson/partial-failure/`);
-  await expect(page.getByRole('heading')).toHaveText('There is no network');
-  network.close();
+  await expect(page.getByRole('heading')).toHaveText('You’re offline');
+  proxy.close();
 });
 
-test('a new edition of a lesson is seen at the next visit, and then kept', async ({ page, player, trouble, baseURL }) => {
+test('an updated lesson appears on the next visit and replaces the cached one', async ({ page, player, trouble, baseURL }) => {
   trouble.allow(/ERR_/);
-  const network = new Network(baseURL!);
-  const lesson = `${await network.open()}lesson/lost-message/`;
+  const proxy = new SiteProxy(baseURL!);
+  const lesson = `${await proxy.start()}lesson/lost-message/`;
   await page.goto(lesson);
   await player.ready();
-  await kept(page, lesson);
+  await waitForCache(page, lesson);
   await page.evaluate(() => navigator.serviceWorker.ready);
 
-  network.changed.set('/lesson.json', (old) => old.replace('"title":"The message that never came"', '"title":"A new title"'));
-  network.changed.set('/sw.js', (old) => old.replace('const EDITION = "', 'const EDITION = "new'));
+  proxy.rewrites.set('/lesson.json', (body) => body.replace('"title":"The message that never came"', '"title":"A new title"'));
+  proxy.rewrites.set('/sw.js', (body) => body.replace('const EDITION = "', 'const EDITION = "new'));
   await page.goto(lesson);
   await player.ready();
   expect((await player.status()).title).toBe('A new title');
-  await kept(page, lesson.replace(/$/, 'lesson.json'), 'A new title');
+  await waitForCache(page, `${lesson}lesson.json`, 'A new title');
 
-  network.down = true;
+  proxy.down = true;
   await page.goto('about:blank');
   await page.goto(lesson);
   await player.ready();
   expect((await player.status()).title).toBe('A new title');
-  network.close();
+  proxy.close();
 });

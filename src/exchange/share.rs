@@ -1,4 +1,4 @@
-//! The sheet with everything that leads out of the page and into it.
+//! The export, recording and import controls of the Share sheet.
 
 use leptos::html::Textarea;
 
@@ -6,90 +6,90 @@ use super::{Exchange, Kind, use_exchange, video};
 use crate::ui::*;
 use crate::widgets::{FileButton, focus_is_lost, focus_on};
 
-/// Save, record, open.
+/// Renders the Save, Record and Open rows.
 #[component]
 pub fn Share(
-    /// Closes the sheet: it would stand before what was opened, and in the picture of a recording.
+    /// Closes the sheet, so that it doesn't cover a run that was just opened or is being recorded.
     close: Callback<()>,
 ) -> impl IntoView {
     let exchange = use_exchange();
-    effect(move |before: Option<u32>| {
-        let adopted = exchange.adopted.get();
-        if before.is_some_and(|before| before != adopted) {
+    effect(move |previous: Option<u32>| {
+        let opened_count = exchange.adopted.get();
+        if previous.is_some_and(|previous| previous != opened_count) {
             close.run(());
-            // Who pressed a button of the sheet finds the way back next.
+            // Closing the sheet drops the focus. Move it to the button that restores the previous run.
             request_animation_frame(|| {
                 if focus_is_lost() {
                     focus_on(".export-status button");
                 }
             });
         }
-        adopted
+        opened_count
     });
-    let save = move |kind: Kind| {
-        let (word, about) = kind.label();
-        button(word, about, move || exchange.save(kind))
+    let save_button = move |kind: Kind| {
+        let (label, tooltip) = kind.label();
+        button(label, tooltip, move || exchange.save(kind))
     };
     view! {
         <div class="share">
-            <div class="share-row" role="group" aria-label="Save">
-                <span class="share-head" aria-hidden="true">"Save"</span>
-                {Kind::ALL.into_iter().filter(|kind| *kind != Kind::Link).map(save).collect_view()}
+            <div class="share-row" role="group" aria-label=tr!("Save")>
+                <span class="share-head" aria-hidden="true">{tr!("Save")}</span>
+                {Kind::ALL.into_iter().filter(|kind| *kind != Kind::Link).map(save_button).collect_view()}
             </div>
-            <div class="share-row" role="group" aria-label="Record">
-                <span class="share-head" aria-hidden="true">"Record"</span>
-                {record(exchange, close)}
+            <div class="share-row" role="group" aria-label=tr!("Record")>
+                <span class="share-head" aria-hidden="true">{tr!("Record")}</span>
+                {record_controls(exchange, close)}
             </div>
-            <div class="share-row" role="group" aria-label="Open a run">
-                <span class="share-head" aria-hidden="true">"Open"</span>
-                {open(exchange)}
+            <div class="share-row" role="group" aria-label=tr!("Open a run")>
+                <span class="share-head" aria-hidden="true">{tr!("Open")}</span>
+                {open_controls(exchange)}
             </div>
         </div>
     }
 }
 
-fn button(word: &'static str, about: &'static str, act: impl Fn() + 'static) -> View {
-    view! { <button type="button" class="btn" title=about on:click=move |_| act()>{word}</button> }
+fn button(label: &'static str, tooltip: &'static str, on_click: impl Fn() + 'static) -> View {
+    view! { <button type="button" class="btn" title=tooltip on:click=move |_| on_click()>{label}</button> }
 }
 
-fn record(exchange: Exchange, close: Callback<()>) -> View {
+fn record_controls(exchange: Exchange, close: Callback<()>) -> View {
     if !video::possible() {
-        return view! { <small>"This browser cannot record: it has no MediaRecorder."</small> };
+        return view! { <small>{tr!("This browser cannot record video.")}</small> };
     }
-    let start = move |place: &'static str| {
+    let start = move |pane: &'static str| {
         close.run(());
-        exchange.record(place);
+        exchange.record(pane);
     };
     view! {
-        {button("Record the stage", "A video of the stage, while time runs", move || start("stage"))}
-        {button("Record the diagram", "A video of the space-time diagram, while time runs", move || start("diagram"))}
-        <small>"As a video, for at most two minutes, until you stop it."</small>
+        {button(tr!("Record the stage"), tr!("Save a video of the stage"), move || start("stage"))}
+        {button(tr!("Record the diagram"), tr!("Save a video of the space-time diagram"), move || start("diagram"))}
+        <small>{tr!("Records until you stop it, for up to two minutes.")}</small>
     }
 }
 
-fn open(exchange: Exchange) -> View {
-    let text = NodeRef::<Textarea>::new();
+fn open_controls(exchange: Exchange) -> View {
+    let input = NodeRef::<Textarea>::new();
     let open_text = move || {
-        if let Some(text) = text.get_untracked() {
-            exchange.open_text("The text", &text.value());
+        if let Some(input) = input.get_untracked() {
+            exchange.open_text(tr!("The text"), &input.value());
         }
     };
     view! {
         <FileButton
-            word="Choose a file…"
-            about="A run as JSON or script, or a picture that was exported here"
+            word=tr!("Choose a file…")
+            about=tr!("A JSON run, a script, or an image exported from Faultline")
             accept=".json,.txt,.svg,.png,application/json,text/plain,image/svg+xml,image/png"
             chosen=move |file| exchange.open_file(file)
         />
         <textarea
-            node_ref=text
+            node_ref=input
             class="input share-text"
             rows="1"
             spellcheck="false"
-            aria-label="Link, script or JSON"
-            placeholder="or a link, script or JSON"
+            aria-label=tr!("Link, script or JSON")
+            placeholder=tr!("or a link, script or JSON")
         ></textarea>
-        {button("Open", "Opens the text as a run", open_text)}
-        <small>"Or drop a file anywhere, or paste. The run on stage is kept."</small>
+        {button(tr!("Open"), tr!("Open the text as a run"), open_text)}
+        <small>{tr!("You can also paste or drop a file anywhere. You can return to the current run afterward.")}</small>
     }
 }
