@@ -4,6 +4,7 @@
 
 use faultline_chunk::chunk;
 use faultline_lessons::Layout;
+use faultline_lessons::runner::Screen;
 use faultline_model::Time;
 use faultline_sim::{Run, link};
 
@@ -100,7 +101,7 @@ pub struct Address {
     /// `seed`, `at` and the fragment.
     pub opening: Opening,
     /// `step`: the lesson's step, from 1.
-    pub step: Option<u32>,
+    pub step: Option<Screen>,
     pub speed: Option<Speed>,
     pub theme: Option<Theme>,
     /// `view`, or `show=stage`; `None` when neither was given.
@@ -195,8 +196,8 @@ impl Address {
                 self.opening.seed = Some(seed);
             }
             "step" => {
-                let step = value.parse().ok().filter(|step| (1..=99).contains(step));
-                self.step = Some(step.ok_or("a step is a whole number from 1")?);
+                let step = Screen::from_parameter(value);
+                self.step = Some(step.ok_or("expected a step number such as 2, or `end`")?);
             }
             "at" => {
                 let at =
@@ -307,6 +308,10 @@ pub fn share_link(session: Session) -> String {
     if let Some(from) = escaped("lesson") {
         page.push_str(&format!("?lesson={from}"));
     }
+    if let Some(screen) = session.lesson_screen() {
+        let separator = if page.contains('?') { '&' } else { '?' };
+        page.push_str(&format!("{separator}step={}", screen.to_parameter()));
+    }
     let run = session.run().map(|run| link::encode(&run));
     run.map_or_else(|| page.clone(), |run| format!("{page}#s={run}"))
 }
@@ -323,7 +328,7 @@ mod tests {
         assert_eq!(address.page, PageKind::Embed("raft-elections".to_owned()));
         assert_eq!(address.opening.seed, Some(7));
         assert_eq!(address.opening.at, Some(RunPosition::Time(Time(1_500_000))));
-        assert_eq!((address.step, address.speed), (Some(3), Some(Speed::Scaled(0.1))));
+        assert_eq!((address.step, address.speed), (Some(Screen::Step(2)), Some(Speed::Scaled(0.1))));
         assert_eq!((address.theme, address.view), (Some(Theme::Dark), Some(EmbedView::Both)));
         assert_eq!((address.controls, address.warnings.len()), (Controls::Play, 0));
         assert_eq!((address.layout, address.language.as_deref()), (Some(Layout::HashRing), Some("es")));

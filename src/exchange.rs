@@ -7,6 +7,7 @@
 mod csv;
 mod embedded;
 mod events;
+mod fragment;
 mod gather;
 mod handout;
 mod incoming;
@@ -23,6 +24,7 @@ mod visit;
 
 use std::rc::Rc;
 
+use faultline_lessons::runner::Screen;
 use faultline_sim::Timeline;
 
 use crate::address::PageKind;
@@ -95,6 +97,8 @@ pub struct Exchange {
     job: StoredValue<u32>,
     /// The run that was on stage before.
     previous: StoredValue<Option<Timeline>>,
+    /// The lesson screens that the current and the previous run belong to, if known.
+    screens: StoredValue<(Option<Screen>, Option<Screen>)>,
     adopt: StoredValue<Option<Adopt>>,
     /// The run that was left behind on another page, as JSON.
     far: StoredValue<Option<String>>,
@@ -119,11 +123,13 @@ impl Exchange {
             request: StoredValue::new(RecordingRequest::Go),
             job: StoredValue::new(0),
             previous: StoredValue::new(None),
+            screens: StoredValue::new((None, None)),
             adopt: StoredValue::new(None),
             far: StoredValue::new(None),
             adopted: RwSignal::new(0),
         };
         provide_context(exchange);
+        fragment::watch(exchange);
         exchange
     }
 
@@ -132,6 +138,11 @@ impl Exchange {
     pub fn ready(self, adopt: impl Fn() + 'static) {
         self.adopt.set_value(Some(Rc::new(adopt)));
         visit::arrive(self);
+    }
+
+    /// Returns the lesson screen that the most recently opened run belongs to, if known.
+    pub fn opened_screen(self) -> Option<Screen> {
+        self.screens.get_value().0
     }
 
     /// Says something in the status row and to screen readers.
@@ -165,8 +176,9 @@ impl Exchange {
     }
 
     /// Puts a run on stage in place of the one that is there, which is kept.
-    fn adopt(self, timeline: Timeline) {
+    fn adopt(self, timeline: Timeline, screen: Option<Screen>) {
         let Some(session) = self.session else { return };
+        self.screens.set_value((screen, untrack(|| session.lesson_screen())));
         self.previous.set_value(session.swap(timeline));
         if let Some(adopt) = self.adopt.get_value() {
             adopt();
@@ -177,7 +189,7 @@ impl Exchange {
     /// Puts the run back on stage that was there before, and keeps this one.
     pub fn back(self) {
         if let Some(timeline) = self.previous.try_update_value(Option::take).flatten() {
-            self.adopt(timeline);
+            self.adopt(timeline, self.screens.get_value().1);
             self.say(false, "Back at the previous run.".to_owned(), true);
         } else {
             visit::back(self);

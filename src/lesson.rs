@@ -43,7 +43,7 @@ pub use given::{Given, GivenPane};
 pub use incidents::IncidentsPane;
 use study::{Study, Way};
 
-/// The pane of the lesson with that slug, opened at `step` (from 1) if the address names one.
+/// The pane of the lesson with that slug, opened at `step` if the address names one.
 #[component]
 pub fn LessonPane(
     /// The lesson's slug.
@@ -51,7 +51,7 @@ pub fn LessonPane(
     slug: String,
     /// The step that the address names.
     #[prop(optional_no_strip)]
-    step: Option<u32>,
+    step: Option<Screen>,
 ) -> impl IntoView {
     let title = planned(&slug).map_or(slug.clone(), |(_, lesson)| lesson.title.to_owned());
     let TakenUp { study, tries } = taken_up(slug, step);
@@ -69,7 +69,7 @@ pub fn LessonPane(
 
 /// The runs of a lesson without its text: what an embed of the picture alone plays.
 #[component]
-pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<u32>) -> impl IntoView {
+pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
     let study = taken_up(slug, step).study;
     effect(move |_| match study.get() {
         Some(Err(why)) => {
@@ -88,7 +88,7 @@ struct TakenUp {
 }
 
 /// Takes up the lesson of that slug as soon as it has been fetched.
-fn taken_up(slug: String, step: Option<u32>) -> TakenUp {
+fn taken_up(slug: String, step: Option<Screen>) -> TakenUp {
     let shelf = Shelf::provide();
     let session = use_session();
     legend::provide_legend(session);

@@ -148,7 +148,7 @@ test('what is no run is refused in words and changes nothing', async ({ page, pl
   const flipped = Buffer.from(png);
   flipped[200] ^= 1;
   const cases: [string, Buffer | string, RegExp][] = [
-    ['empty.json', '', /there is nothing in it/],
+    ['empty.json', '', /it is empty/],
     ['cut.json', JSON.stringify(file).slice(0, -40), /this is no JSON: .+/],
     ['other.json', '{"format": "something"}', /its format is not “faultline run”/],
     ['list.json', '[1, 2]', /this JSON is no run/],
@@ -160,10 +160,10 @@ test('what is no run is refused in words and changes nothing', async ({ page, pl
     ['knob.json', changed((run) => (run.scenario.set = [['no-such-knob', '1']])), /no-such-knob/],
     ['script.txt', 'protocol raft\nrun 5 events\ncrush S1', /as a script: .*line 3/i],
     ['photo.jpg', Buffer.from([0xff, 0xd8, 0xff, 0xe0, 0, 1]), /neither text nor a PNG/],
-    ['plain.svg', '<svg xmlns="http://www.w3.org/2000/svg"><script>alert(1)</script></svg>', /this SVG holds no run/],
+    ['plain.svg', '<svg xmlns="http://www.w3.org/2000/svg"><script>alert(1)</script></svg>', /this SVG doesn't contain a run/],
     ['cut.png', png.subarray(0, 300), /this PNG is damaged: it breaks off/],
     ['flipped.png', flipped, /this PNG is damaged: the checksum/],
-    ['address.txt', 'https://example.org/', /this address holds no run/],
+    ['address.txt', 'https://example.org/', /this URL doesn't contain a run/],
     ['link.txt', 'https://example.org/#s=AQAAAA', /damaged/],
     ['nested.json', '['.repeat(100_000), /this is no JSON|this JSON is no run/],
     ['large.json', `{"x": "${'y'.repeat(5_000_000)}"}`, /too large/],

@@ -1,74 +1,91 @@
-//! What somebody dropped, pasted or chose: which of the forms of a run it is.
+//! Format detection for runs that the user drops, pastes or picks from a file.
+
+use faultline_lessons::runner::Screen;
 
 use super::embedded::{PictureError, from_png, from_svg, is_png};
+use crate::ui::*;
 
-/// The largest file that is read, bytes: a picture of a stage with a thousand nodes is far below.
+/// The maximum size of an imported file. An image of a stage with a thousand nodes is far smaller.
 pub const MAX_BYTES: usize = 16 * 1024 * 1024;
-/// The longest run as text that is read, bytes: ten thousand interventions are about one million.
-const MAX_TEXT: usize = 4 * 1024 * 1024;
+/// The maximum size of a run in text form. Ten thousand interventions take about 1 MB.
+const MAX_TEXT_BYTES: usize = 4 * 1024 * 1024;
+/// The minimum length of a bare encoded run. Every script keyword is shorter.
+const MIN_ENCODED_RUN_LEN: usize = 20;
 
-/// A run in one of its forms, still as text.
+/// An unparsed run, tagged with its format.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Incoming {
-    /// JSON, see [`faultline_sim::RunFile`].
+pub enum Incoming  {
+    /// JSON, in the format of [`faultline_sim::RunFile`].
     Json(String),
     Script(String),
-    /// What stands behind `#s=` in a link.
+    /// A shared link, or only the encoded run that follows its `#s=`.
     Link(String),
 }
 
-/// Why it is no run. It reads as a sentence without its subject and full stop.
+impl Incoming {
+    /// Returns the lesson screen named by a link's `step` parameter.
+    pub fn screen(&self) -> Option<Screen> {
+        let Incoming::Link(link) = self else { return None };
+        let (_, query) = link.split_once("#s=")?.0.split_once('?')?;
+        query.split('&').find_map(|pair| Screen::from_parameter(pair.strip_prefix("step=")?))
+    }
+}
+
+/// Returns the encoded run in the text of a link.
+pub fn encoded_run(link: &str) -> &str {
+    link.split_once("#s=").map_or(link, |(_, run)| run)
+}
+
+/// The reason that some input isn't a run. It displays as a lowercase clause without a final period.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ImportError {
-    /// There is nothing in it.
+    /// The input is empty or only whitespace.
     Empty,
-    /// It is larger than anything that is written here.
+    /// The input exceeds the size limit. Holds its size in bytes.
     TooLarge(usize),
-    /// It is neither text nor a picture that can hold a run.
+    /// The input is binary data other than a PNG.
     NotText,
-    /// An address without a run.
-    Address,
-    /// A picture that holds no run, or a damaged one.
-    Picture(&'static str, PictureError),
+    /// The input is a URL without a run in its fragment.
+    UrlWithoutRun,
+    /// The input is an image in the named format whose embedded run is missing or damaged.
+    Image(&'static str, PictureError),
 }
 
 impl std::fmt::Display for ImportError {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        const EXPECTED: &str = "a run is JSON, a script, a link, or an SVG or PNG that was exported here";
-        match self {
-            ImportError::Empty => write!(f, "there is nothing in it: {EXPECTED}"),
-            ImportError::TooLarge(bytes) => {
-                let (size, most) = (bytes.div_ceil(1 << 20), MAX_TEXT >> 20);
-                write!(
-                    f,
-                    "it is too large ({size} MB): a run has at most {most} MB, a picture {} MB",
-                    MAX_BYTES >> 20
-                )
+        let message = match self {
+            ImportError::Empty => {
+                tr!("it is empty; expected JSON, a script, a link, or an image exported from Faultline").to_owned()
             }
-            ImportError::NotText => write!(f, "it is neither text nor a PNG: {EXPECTED}"),
-            ImportError::Address => {
-                f.write_str("this address holds no run: the link to a run has a part that begins with #s=")
+            ImportError::TooLarge(bytes) => tr!(
+                "it is too large ({size} MB); the limit is {text_limit} MB for text and {image_limit} MB for images",
+                size = bytes.div_ceil(1 << 20),
+                text_limit = MAX_TEXT_BYTES >> 20,
+                image_limit = MAX_BYTES >> 20
+            ),
+            ImportError::NotText => tr!(
+                "it is neither text nor a PNG; expected JSON, a script, a link, or an image exported from Faultline"
+            )
+            .to_owned(),
+            ImportError::UrlWithoutRun => {
+                tr!("this URL doesn't contain a run; a shared link includes #s=").to_owned()
             }
-            ImportError::Picture(kind, PictureError::NoRun) => {
-                write!(
-                    f,
-                    "this {kind} holds no run: only pictures that were exported here do, and only unchanged"
-                )
+            ImportError::Image(kind, PictureError::NoRun) => {
+                tr!("this {kind} doesn't contain a run; only unedited images exported from Faultline do")
             }
-            ImportError::Picture(kind, PictureError::Damaged(why)) => {
-                write!(f, "this {kind} is damaged: {why}")
-            }
-        }
+            ImportError::Image(kind, PictureError::Damaged(reason)) => tr!("this {kind} is damaged: {reason}"),
+        };
+        f.write_str(&message)
     }
 }
 
-/// Finds out what it is. Bounded in time and memory, whatever it is.
+/// Detects the format of `bytes` and extracts the run's text. Time and memory are bounded for any input.
 pub fn recognise(bytes: &[u8]) -> Result<Incoming, ImportError> {
     if bytes.len() > MAX_BYTES {
         return Err(ImportError::TooLarge(bytes.len()));
     }
     if is_png(bytes) {
-        return of_text(&from_png(bytes).map_err(|why| ImportError::Picture("PNG", why))?);
+        return detect_text_format(&from_png(bytes).map_err(|error| ImportError::Image("PNG", error))?);
     }
     let text = std::str::from_utf8(bytes).map_err(|_| ImportError::NotText)?;
     if text.contains('\0') {
@@ -76,36 +93,32 @@ pub fn recognise(bytes: &[u8]) -> Result<Incoming, ImportError> {
     }
     let text = text.trim_start_matches('\u{feff}');
     if text.trim_start().starts_with('<') {
-        return of_text(&from_svg(text).map_err(|why| ImportError::Picture("SVG", why))?);
+        return detect_text_format(&from_svg(text).map_err(|error| ImportError::Image("SVG", error))?);
     }
-    of_text(text)
+    detect_text_format(text)
 }
 
-fn of_text(text: &str) -> Result<Incoming, ImportError> {
+fn detect_text_format(text: &str) -> Result<Incoming, ImportError> {
     let text = text.trim();
     if text.is_empty() {
         return Err(ImportError::Empty);
     }
-    if text.len() > MAX_TEXT {
+    if text.len() > MAX_TEXT_BYTES {
         return Err(ImportError::TooLarge(text.len()));
     }
     if text.starts_with(['{', '[']) {
         return Ok(Incoming::Json(text.to_owned()));
     }
-    // Every line of a script has a blank; a link has none.
+    // Links never contain whitespace.
     if text.contains(char::is_whitespace) {
         return Ok(Incoming::Script(text.to_owned()));
     }
-    if let Some((_, run)) = text.split_once("#s=") {
-        return Ok(Incoming::Link(run.to_owned()));
+    let is_base64url = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_');
+    if text.contains("#s=") || is_base64url && text.len() >= MIN_ENCODED_RUN_LEN {
+        return Ok(Incoming::Link(text.to_owned()));
     }
     if text.contains("://") {
-        return Err(ImportError::Address);
-    }
-    // The shortest run as a link is longer than any word of a script.
-    const MIN: usize = 20;
-    if text.len() >= MIN && text.bytes().all(|b| b.is_ascii_alphanumeric() || b == b'-' || b == b'_') {
-        return Ok(Incoming::Link(text.to_owned()));
+        return Err(ImportError::UrlWithoutRun);
     }
     Ok(Incoming::Script(text.to_owned()))
 }
@@ -115,12 +128,13 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_form_is_known_by_its_look() {
+    fn detects_each_format() {
+        let url = "https://example.org/sandbox/raft/#s=AQab";
         let cases: [(&str, Incoming); 6] = [
             ("\u{feff} {\"run\": 1}\n", Incoming::Json("{\"run\": 1}".to_owned())),
             ("crash S2", Incoming::Script("crash S2".to_owned())),
             ("# none yet\r\ncrash S2\r\n", Incoming::Script("# none yet\r\ncrash S2".to_owned())),
-            ("https://example.org/sandbox/raft/#s=AQab", Incoming::Link("AQab".to_owned())),
+            (url, Incoming::Link(url.to_owned())),
             ("AQabcdefghijklmnop_-rstuvw", Incoming::Link("AQabcdefghijklmnop_-rstuvw".to_owned())),
             ("<svg><metadata id=\"faultline-run\">{}</metadata></svg>", Incoming::Json("{}".to_owned())),
         ];
@@ -130,21 +144,34 @@ mod tests {
     }
 
     #[test]
-    fn what_is_no_run_is_refused_with_what_would_be_one() {
+    fn extracts_step_and_run_from_link() {
+        for (link, screen) in [
+            ("https://example.org/lesson/x/?lang=es&step=3#s=AQab", Some(Screen::Step(2))),
+            ("https://example.org/lesson/x/?step=end#s=AQab", Some(Screen::End)),
+            ("https://example.org/lesson/x/?step=0#s=AQab", None),
+            ("https://example.org/lesson/x/#s=AQab", None),
+            ("AQab", None),
+        ] {
+            assert_eq!((Incoming::Link(link.to_owned()).screen(), encoded_run(link)), (screen, "AQab"));
+        }
+    }
+
+    #[test]
+    fn rejects_other_input_with_a_reason() {
         let cases: [(&[u8], &str); 6] = [
-            (b" \n", "there is nothing in it"),
+            (b" \n", "it is empty"),
             (b"\xff\xd8\xff\xe0", "neither text nor a PNG"),
             (b"a\0b", "neither text nor a PNG"),
-            (b"https://example.org/", "begins with #s="),
-            (b"<html></html>", "this SVG holds no run"),
+            (b"https://example.org/", "includes #s="),
+            (b"<html></html>", "this SVG doesn't contain a run"),
             (b"\x89PNG\r\n\x1a\n\0\0", "this PNG is damaged: it breaks off"),
         ];
-        for (bytes, why) in cases {
+        for (bytes, expected) in cases {
             let error = recognise(bytes).unwrap_err().to_string();
-            assert!(error.contains(why), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
         let large = vec![b' '; MAX_BYTES + 1];
         assert_eq!(recognise(&large), Err(ImportError::TooLarge(MAX_BYTES + 1)));
-        assert!(matches!(recognise(&vec![b'x'; MAX_TEXT + 1]), Err(ImportError::TooLarge(_))));
+        assert!(matches!(recognise(&vec![b'x'; MAX_TEXT_BYTES + 1]), Err(ImportError::TooLarge(_))));
     }
 }

@@ -9,7 +9,7 @@ use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use super::gather::{APP, protocol_version};
-use super::incoming::{Incoming, MAX_BYTES, recognise};
+use super::incoming::{Incoming, MAX_BYTES, encoded_run, recognise};
 use super::play::{Piece, Play, scenario_of};
 use super::{Exchange, State, breathe, json, visit};
 use crate::ui::*;
@@ -120,7 +120,7 @@ impl Exchange {
             return Ok(None);
         }
         let said = words(name, &timeline, stopped.as_deref(), &differences);
-        self.adopt(timeline);
+        self.adopt(timeline, incoming.screen());
         Ok(Some(said))
     }
 
@@ -129,9 +129,9 @@ impl Exchange {
             Incoming::Json(text) => {
                 json::read(text).map(|read| FileContent::Run(read.run, read.file.map(Box::new)))
             }
-            Incoming::Link(text) => {
-                link::decode(text).map(|run| FileContent::Run(run, None)).map_err(|error| error.to_string())
-            }
+            Incoming::Link(text) => link::decode(encoded_run(text))
+                .map(|run| FileContent::Run(run, None))
+                .map_err(|error| error.to_string()),
             Incoming::Script(text) => {
                 let script = Script::parse(text).map_err(|error| format!("as a script: {error}"))?;
                 // Lines that do not say which protocol they are for are meant for the run on stage.

@@ -5,7 +5,7 @@ use faultline_lessons::runner::Screen;
 use faultline_lessons::{Lesson, LessonProgress};
 
 use super::study::Study;
-use super::{Pane, fetch_protocols, legend, waiting};
+use super::{Pane, fetch_protocols, legend, paper, waiting};
 use crate::progress::Shelf;
 use crate::session::{Session, Tone, Trouble, use_session};
 use crate::ui::*;
@@ -16,7 +16,7 @@ pub type Given = RwSignal<Option<Lesson>>;
 type Playing = RwSignal<Option<Study>>;
 
 #[component]
-pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<u32>) -> impl IntoView {
+pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
     let (shelf, session) = (Shelf::provide(), use_session());
     legend::provide_legend(session);
     let page = Owner::current().unwrap_or_default();
@@ -47,6 +47,8 @@ pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<u32>) -> 
 
 async fn fetch(session: Session, lesson: &Lesson) -> Result<(), String> {
     fetch_protocols(lesson.protocols()).await?;
+    // Custom lessons have no prerendered worksheet, so they must be printable as soon as they appear.
+    paper::load(lesson).await;
     session.fetch(&lesson.protocol).await.map_err(|Trouble(why)| why)
 }
 
@@ -56,7 +58,7 @@ fn begin(
     shelf: Shelf,
     playing: Playing,
     lesson: Lesson,
-    step: Option<u32>,
+    step: Option<Screen>,
 ) -> Option<Study> {
     let before = playing.get_untracked();
     let Some(before) = before else { return Some(Study::begin(session, shelf, lesson, step)) };

@@ -80,8 +80,10 @@ impl Incidents {
             followed: StoredValue::new(None),
         };
         on_cleanup(session.tap(move |timeline| incidents.told(timeline)));
-        let stranger = move || incidents.followed.set_value(None);
-        use_exchange().ready(stranger);
+        use_exchange().ready(move || {
+            incidents.followed.set_value(None);
+            incidents.take_up_link();
+        });
         if linked == Ok(true) {
             incidents.take_up_link();
         } else {

@@ -67,5 +67,6 @@ pub fn status(runner: &Runner) -> LessonStatus {
         hints: record.hints.values().sum(),
         score: runner.score(),
         completed: record.completed,
+        screen: Some(runner.screen()),
     }
 }

@@ -5,6 +5,7 @@
 
 mod attempt;
 mod dial;
+mod link;
 mod made;
 mod run;
 mod screens;
@@ -12,7 +13,7 @@ mod verdict;
 
 use std::sync::Arc;
 
-use faultline_lessons::runner::{Pairing, Phase, Runner, Trying};
+use faultline_lessons::runner::{Pairing, Phase, Runner, Screen, Trying};
 use faultline_lessons::{Inline, Lesson, Predicted, Settings};
 use faultline_sim::Run;
 
@@ -46,7 +47,7 @@ pub struct StudySignals {
     /// Counts runs that are put on stage: what was to follow an earlier one does not come any more.
     staged: StoredValue<u32>,
     stash: StoredValue<Option<Run>>,
-    /// Whether the run on stage came with the link: it is not replaced by the step's own.
+    /// Whether the run on stage came with the link: it stays until the learner starts the step's own.
     linked: StoredValue<bool>,
     /// What differs from the lesson: the seed of the address, the knobs that the learner has turned.
     over: RwSignal<Settings>,
@@ -96,16 +97,14 @@ pub enum Way {
 
 impl Study {
     /// Takes up a lesson where it was left, or at the step that the address names.
-    pub fn begin(session: Session, shelf: Shelf, lesson: Lesson, step: Option<u32>) -> Study {
+    pub fn begin(session: Session, shelf: Shelf, lesson: Lesson, step: Option<Screen>) -> Study {
         let lesson = Arc::new(lesson);
         let record = untrack(|| shelf.lesson(&lesson.slug));
         let mut runner = Runner::new(lesson.clone(), record);
         if session.limits.with_value(|limits| limits.close(Part::Answers)) {
             runner.ask_nobody();
         }
-        if let Some(step) = step {
-            runner.open_at(step.saturating_sub(1) as usize);
-        }
+        let step = step.filter(|screen| link::open_screen(session, &mut runner, *screen));
         if runner.content().is_some_and(|step| step.challenge) {
             session.set_details(true);
         }
@@ -119,9 +118,10 @@ impl Study {
             followed: StoredValue::new(None),
             staged: StoredValue::new(0),
             stash: StoredValue::new(None),
-            linked: StoredValue::new(linked == Ok(true)),
+            linked: StoredValue::new(false),
             over: RwSignal::new(Settings {
-                seed: seed.filter(|seed| *seed != base.seed),
+                // A linked run's seed belongs to that run only.
+                seed: seed.filter(|seed| *seed != base.seed && linked != Ok(true)),
                 ..Settings::default()
             }),
             on_stage: RwSignal::new(StagedRun::Own),
@@ -137,7 +137,7 @@ impl Study {
             made: StoredValue::new(vec![]),
         });
         match linked {
-            Ok(true) => study.follow_link(),
+            Ok(true) => study.adopt_run(step),
             Ok(false) => {
                 study.enter();
                 if cursor > 0 {
@@ -180,11 +180,8 @@ impl Study {
                 untrack(|| self.jumped(cursor));
             }
         });
-        use_exchange().ready(move || {
-            // What was opened is not replaced by the step's own run, like a link's.
-            self.linked.set_value(true);
-            self.follow_link();
-        });
+        let exchange = use_exchange();
+        exchange.ready(move || self.adopt_run(exchange.opened_screen()));
     }
 
     /// The state of the lesson; subscribes.
@@ -256,6 +253,11 @@ impl Study {
     pub fn go(self) {
         match untrack(|| self.way()) {
             Way::Answer => {}
+            // A linked run has no known outcome, so the step could never finish with it.
+            Way::Watch | Way::Watching if self.linked.get_value() => {
+                self.enter();
+                self.session.play();
+            }
             Way::Watching => self.skip_ahead(),
             Way::Watch | Way::Start => self.session.play(),
             // It stands still until it is touched or started, so that nobody has to be quick.

@@ -7,6 +7,7 @@ use std::rc::Rc;
 
 use faultline_catalogue as catalogue;
 use faultline_lessons::planned;
+use faultline_lessons::runner::Screen;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
@@ -66,12 +67,16 @@ pub fn Embed(address: Address) -> impl IntoView {
     api::install_embed(session, height::wanted(shown, embed));
     session.set_details(free.is_some());
     let left_out = session.limits.with_value(|limits| limits.close(Part::Share));
+    let href = move || match session.lesson_screen() {
+        None | Some(Screen::Step(0)) => way.clone(),
+        Some(screen) => format!("{way}?step={}", screen.to_parameter()),
+    };
     let foot = (!left_out).then(|| {
         view! {
             <footer class="embed-foot">
                 <span>{title.clone()}</span>
                 <span class="grow"></span>
-                <a href=way target="_blank" rel="noopener">"Open in Faultline"</a>
+                <a href=href target="_blank" rel="noopener">"Open in Faultline"</a>
             </footer>
         }
     });

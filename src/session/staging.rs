@@ -1,5 +1,6 @@
 //! What a lesson sets on the stage around it, and what it tells of itself.
 
+use faultline_lessons::runner::Screen;
 use faultline_lessons::{Layout, Verb, Words};
 use faultline_model::NodeId;
 use faultline_sim::{Action, NodeView, Status};
@@ -143,6 +144,16 @@ pub struct LessonStatus {
     pub score: f64,
     /// Whether the end has been reached.
     pub completed: bool,
+    /// The current screen. Unlike `step`, this also identifies challenges and the end.
+    #[serde(skip)]
+    pub screen: Option<Screen>,
+}
+
+impl super::Session {
+    /// Returns the current screen of the lesson, or `None` on a page without one. Tracked.
+    pub fn lesson_screen(self) -> Option<Screen> {
+        self.lesson.with(|lesson| lesson.as_ref()?.screen)
+    }
 }
 
 /// One answer.

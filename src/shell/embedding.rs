@@ -1,5 +1,6 @@
 //! The Embed sheet: what is copied, and beside it that very thing.
 
+use faultline_lessons::runner::Screen;
 use faultline_sim::link;
 use leptos::ev::FocusEvent;
 
@@ -43,6 +44,7 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
     let touched = untrack(|| session.cursor() > 0 || !session.interventions().is_empty());
     // Who has played freely wants to show what came of it.
     let start = RwSignal::new(if free && touched { Start::Run } else { Start::Beginning });
+    let screen = untrack(|| session.lesson_screen());
     let form = RwSignal::new(Form::Html);
     let own = slug.clone();
     let plain = Snippet {
@@ -58,8 +60,8 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
         let mut snippet = chosen.get();
         match start.get() {
             Start::Beginning => {}
-            Start::Step(step) => snippet.step = Some(step),
-            Start::Run => snippet.run = run.clone(),
+            Start::Step(step) => snippet.step = Some(Screen::Step(step.saturating_sub(1) as usize)),
+            Start::Run => (snippet.step, snippet.run) = (screen, run.clone()),
         }
         snippet
     });

@@ -71,6 +71,7 @@ fn Link() -> impl IntoView {
     let session = use_session();
     let link = Memo::new(move |_| {
         session.revision();
+        session.lesson.track();
         untrack(|| share_link(session))
     });
     let done = RwSignal::new(None::<bool>);

@@ -1,5 +1,7 @@
 //! The text that puts a lesson, its picture or free play into somebody else's page.
 
+use faultline_lessons::runner::Screen;
+
 use crate::address::Theme;
 use crate::session::Part;
 
@@ -14,8 +16,8 @@ pub struct Snippet {
     pub title: String,
     /// The picture alone.
     pub picture: bool,
-    /// The lesson's step, from 1.
-    pub step: Option<u32>,
+    /// The lesson screen to open.
+    pub step: Option<Screen>,
     /// A whole run, as a link has it.
     pub run: Option<String>,
     pub theme: Theme,
@@ -50,7 +52,7 @@ impl Snippet {
         let hidden: Vec<_> = hidden.map(|(word, _)| *word).collect();
         let query: Vec<String> = [
             (self.picture && !self.slug.starts_with("free/")).then(|| "show=stage".to_owned()),
-            self.step.map(|step| format!("step={step}")),
+            self.step.map(|step| format!("step={}", step.to_parameter())),
             (self.theme != Theme::Auto).then(|| format!("theme={}", self.theme.word())),
             (!hidden.is_empty())
                 .then(|| format!("{}={}", if self.locked { "lock" } else { "hide" }, hidden.join(","))),
@@ -112,7 +114,7 @@ mod tests {
         assert_eq!(snippet().address(), "https://a.example/f/embed/lost-message/");
         let chosen = Snippet {
             picture: true,
-            step: Some(3),
+            step: Some(Screen::Step(2)),
             theme: Theme::Dark,
             hidden: vec![Part::Share, Part::Hints],
             run: Some("AbC".to_owned()),

@@ -6,6 +6,7 @@
 //! Nothing here ever refuses to go on: a learner predicts and then sees the outcome at once, which is what makes
 //! a demonstration teach (Crouch et al. 2004; Miller et al. 2013), and may leave out whatever does not invite.
 
+mod link;
 mod matching;
 mod rehearsal;
 mod watch;

@@ -57,11 +57,7 @@ impl Study {
 
     /// Plays the step's run from its beginning to its outcome.
     pub(super) fn see(self) {
-        if self.linked.get_value() {
-            self.publish();
-        } else {
-            self.set_stage();
-        }
+        self.set_stage();
         if self.runner.with_untracked(Runner::phase) == Phase::Watch {
             let about = self.runner.with_untracked(|runner| runner.content().map(|step| step.about.clone()));
             self.session.about.set(about.unwrap_or_default());

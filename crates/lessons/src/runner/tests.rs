@@ -8,6 +8,7 @@ use crate::{
     Setting, Settings, Side, Stage, Trial, Try, Words,
 };
 
+mod links;
 mod pairs;
 mod scenes;
 mod trials;

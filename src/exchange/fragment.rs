@@ -1,0 +1,52 @@
+//! Opens a shared link that differs from the current URL only in its fragment. The browser doesn't reload the
+//! page for such a link.
+
+use faultline_catalogue as catalogue;
+use faultline_chunk::chunk;
+use faultline_sim::{Run, Timeline};
+
+use super::Exchange;
+use crate::address::Address;
+use crate::session::Tone;
+use crate::ui::*;
+
+chunk! { api: fn fragment_opener() -> fn(Exchange) { open_fragment } }
+
+/// Opens the run in the URL fragment whenever the fragment changes.
+pub fn watch(exchange: Exchange) {
+    on_window(leptos::ev::hashchange, move |_| {
+        leptos::task::spawn_local(async move {
+            match fragment_opener().await {
+                Ok(open) => open(exchange),
+                Err(error) => exchange.warn(error.to_string()),
+            }
+        });
+    });
+}
+
+fn open_fragment(exchange: Exchange) {
+    let is_run = window().location().hash().is_ok_and(|hash| hash.starts_with("#s="));
+    let Some(session) = exchange.session.filter(|_| is_run) else { return };
+    let job = exchange.begin();
+    leptos::task::spawn_local(async move {
+        let Address { opening, step, mut warnings, .. } = Address::of_this_page().await;
+        if let Some(run) = &opening.run {
+            match replay(run).await {
+                _ if exchange.cancelled(job) => return,
+                // The page is still loading and will pick the run up when it starts.
+                Ok(_) if exchange.adopt.with_value(Option::is_none) => session.set_opening(opening),
+                Ok(timeline) => exchange.adopt(timeline, step),
+                Err(reason) => warnings.push(tr!("The linked run cannot be opened: {reason}.")),
+            }
+        }
+        if !warnings.is_empty() {
+            session.notify(Tone::Warning, warnings.join(" "));
+        }
+    });
+}
+
+async fn replay(run: &Run) -> Result<Timeline, String> {
+    catalogue::fetch(&run.scenario.protocol).await.map_err(|error| error.to_string())?;
+    let world = catalogue::build(&run.scenario).map_err(|error| error.to_string())?;
+    Timeline::restore(run, world).map_err(|error| error.to_string())
+}
