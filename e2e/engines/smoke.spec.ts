@@ -1,5 +1,5 @@
 // The features most likely to break in a browser engine other than Chromium.
-import { readFileSync, readdirSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -131,9 +131,9 @@ test('the search runs in a worker and finds a counterexample', async ({ engine, 
   expect(new Set(await engine.evaluate(() => window.events))).toEqual(new Set(['message']));
 });
 
-test('every protocol matches its native digest', async ({ engine, baseURL }) => {
-  const slugs = readdirSync(join(root, 'dist', 'sandbox')).filter((name) => !name.includes('.'));
-  expect(slugs).toContain('raft');
+// Each digest covers 200 runs with faults. The Chromium suite checks every protocol; a sample keeps this step short.
+test('digests match the native build', async ({ engine, baseURL }) => {
+  const slugs = ['unreliable-link', 'last-writer-wins', 'two-phase-commit', 'paxos', 'raft'];
   await engine.goto(`${baseURL}sandbox/raft/`);
   await waitForApp(engine);
   for (const slug of slugs) {
