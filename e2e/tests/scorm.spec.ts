@@ -66,12 +66,14 @@ for (const version of ['1.2', '2004'] as const) {
       const { launcher, lesson, grade, state } = await launch(page, version);
       await answerFirstStepCorrectly(lesson);
       const expected = { passed: false, score: await currentScore(lesson) };
-      for (const [type, persisted] of [['visibilitychange'], ['beforeunload'], ['pagehide', true], ['pageshow', true]] as const) {
+      for (const [type, persisted] of [['visibilitychange'], ['pagehide', true], ['pageshow', true]] as const) {
         await page.evaluate('lms.committed = {}');
         await dispatch(launcher, type, persisted);
         expect(await grade(), type).toEqual(expected);
         expect((await state()).finished, type).toBe(false);
       }
+      // The learner starts to leave, but cancels.
+      await dispatch(launcher, 'beforeunload');
       await skipToEnd(lesson);
       expect(await grade()).toEqual({ ...expected, passed: true });
 

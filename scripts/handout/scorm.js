@@ -63,8 +63,7 @@ async function runScormSession(version, slugs) {
     if (source === frame.contentWindow && data?.name === 'ready') onProgress();
   });
   document.addEventListener('visibilitychange', () => document.visibilityState === 'hidden' && commit());
-  // Some browsers block the LMS's requests during pagehide. The user can still cancel, so the session stays open.
-  addEventListener('beforeunload', () => void commit());
+  // There is deliberately no beforeunload handler: the user can cancel it, and Chrome blocks synchronous requests in it.
   addEventListener('pagehide', ({ persisted }) => {
     commit();
     // A page in the back/forward cache can be restored, and an LMS rejects all calls after Finish.
