@@ -1,19 +1,19 @@
-// What the nodes' own logs say, and what they hide: skewed stamps, and the trace of a request.
+// The workbench's Logs and Trace tabs: clock skew in merged logs, and the trace of a request.
 import { expect, test } from '../pages/journey';
 
-test('a skewed clock turns the merged logs round, and the true order is at hand', async ({ page, player }) => {
+test('clock skew reorders the merged logs, and the true order can be restored', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;
   await page.getByRole('tab', { name: 'Logs', exact: true }).click();
   const logs = page.getByRole('tabpanel', { name: 'Logs' });
-  const told = logs.getByRole('status');
-  await expect(told).toContainText('all in the order in which they were written');
+  const status = logs.getByRole('status');
+  await expect(status).toContainText('all in the order in which they were written');
 
   await player.call('seek', { event: 0 });
   await player.act({ script: `skew ${leader} -200ms` });
   await player.act({ script: 'run until leader' });
-  await expect(told).toContainText(/\d+ of \d+ lines stand in the wrong place; \d+ lines? stands? before (its|their) cause/);
+  await expect(status).toContainText(/\d+ of \d+ lines stand in the wrong place; \d+ lines? stands? before (its|their) cause/);
   const lines = logs.getByRole('list', { name: 'Log lines' }).getByRole('listitem');
   await expect(lines.filter({ hasText: 'before its cause' }).first()).toBeVisible();
 
@@ -29,7 +29,7 @@ test('a skewed clock turns the merged logs round, and the true order is at hand'
   await expect(player.inspector.getByRole('tabpanel')).toContainText(`${leader}’s election timer fires`);
 });
 
-test('the trace of a request is a tree that arrow keys walk, and tells what no log has', async ({ page, player }) => {
+test('a request trace is keyboard navigable and shows messages missing from the logs', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.perform('run until leader\ninvoke C1 write x=1');
   await player.stepUntil((view) => view.flights.some((flight) => flight.kind === 'AppendEntries' && /x=1/.test(flight.text)));

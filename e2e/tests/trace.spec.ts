@@ -1,18 +1,24 @@
-// What people bring: logs, traces and histories, whole and broken.
+// The /trace/ page: opening logs, traces and histories, including malformed ones.
+import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectClean } from '../pages/clean';
 import { expect, test } from '../pages/journey';
 
-const bring = async (page: Page, name: string, text: string | Buffer) => {
+const upload = async (page: Page, name: string, text: string | Buffer) => {
   await page.goto('trace/');
   await page.locator('input[type=file]').setInputFiles({ name, mimeType: '', buffer: Buffer.from(text) });
 };
-/** A history in Jepsen's notation: who, what of it, which operation, and its value. */
+const uploadFixture = async (page: Page, crate: string, name: string) => {
+  await page.goto('trace/');
+  const path = join(test.info().project.testDir, '../../crates', crate, 'tests/fixtures', name);
+  await page.locator('input[type=file]').setInputFiles(path);
+};
+/** Builds a Jepsen history from `[process, type, f, value]` entries. */
 const history = (...entries: [number, string, string, string][]) =>
   entries.map(([process, type, f, value]) => `{:process ${process}, :type :${type}, :f :${f}, :value ${value}}\n`).join('');
-const lines = (page: Page) => page.getByRole('list', { name: 'Lines of the log' }).getByRole('button');
+const lines = (page: Page) => page.getByRole('list', { name: 'Log lines' }).getByRole('button');
 
-/** Many hosts that gossip, as GoVector writes it. */
+/** Generates a GoVector log of hosts that gossip at random. */
 function gossip(hosts: number, events: number) {
   const clocks = Array.from({ length: hosts }, () => new Map<number, number>());
   const text: string[] = [];
@@ -29,11 +35,11 @@ function gossip(hosts: number, events: number) {
   return text.join('');
 }
 
-test('a log is drawn, searched, and asked what led to an event @desktop @phone', async ({ page }) => {
+test('a log can be searched and an event traced to its causes @desktop @phone', async ({ page }) => {
   await page.goto('./');
   await page.getByRole('link', { name: 'Open your own traces' }).click();
   await page.getByRole('button', { name: 'Try an example' }).click();
-  await expect(page.getByText('8 events of 3 hosts.').first()).toBeVisible();
+  await expect(page.getByText('8 events on 3 hosts.').first()).toBeVisible();
   await expect(lines(page)).toHaveCount(8);
   await page.getByRole('searchbox', { name: 'Search the log' }).fill('cake');
   await expect(lines(page)).toHaveCount(4);
@@ -44,17 +50,17 @@ test('a log is drawn, searched, and asked what led to an event @desktop @phone',
   await expect(page.getByRole('button', { name: 'Lane bank' })).toHaveAttribute('aria-expanded', 'false');
 });
 
-test('a hundred thousand events of forty hosts are a log like any other', async ({ page }) => {
-  await bring(page, 'large.log', gossip(40, 100_000));
-  await expect(page.getByText('100000 events of 40 hosts.').first()).toBeVisible();
+test('opens a log with 100,000 events on 40 hosts', async ({ page }) => {
+  await upload(page, 'large.log', gossip(40, 100_000));
+  await expect(page.getByText('100000 events on 40 hosts.').first()).toBeVisible();
   await page.getByRole('searchbox', { name: 'Search the log' }).fill('event 99998 ');
   await expect(lines(page)).toHaveCount(1);
   await lines(page).click();
   await expect(page.locator('.spacetime [aria-current="true"]')).toBeAttached();
 });
 
-test('clocks that cannot be are refused with the two events', async ({ page }) => {
-  await bring(page, 'odd.log', 'a {"a":1, "b":1}\nsends\nb {"a":1, "b":1}\nsends, too\n');
+test('reports the two events whose clocks contradict each other', async ({ page }) => {
+  await upload(page, 'odd.log', 'a {"a":1, "b":1}\nsends\nb {"a":1, "b":1}\nsends, too\n');
   const alert = page.getByRole('alert');
   await expect(alert).toContainText('These two events contradict each other');
   await expect(alert).toContainText('Line 1, a');
@@ -63,12 +69,12 @@ test('clocks that cannot be are refused with the two events', async ({ page }) =
   await expect(page.getByRole('button', { name: 'Try an example' })).toBeVisible();
 });
 
-test('a small history is put into an order by hand @desktop @phone', async ({ page }) => {
+test('a small history can be ordered manually @desktop @phone', async ({ page }) => {
   const overlapping = history(
     [1, 'invoke', 'read', 'nil'], [0, 'invoke', 'write', '1'], [0, 'ok', 'write', '1'],
     [2, 'invoke', 'read', 'nil'], [2, 'ok', 'read', '1'], [1, 'ok', 'read', 'nil'],
   );
-  await bring(page, 'history.edn', overlapping);
+  await upload(page, 'history.edn', overlapping);
   await expect(page.getByRole('heading', { name: 'Linearizable', exact: true })).toBeVisible();
   const board = page.getByRole('region', { name: 'Line of time' });
   await expect(board).toContainText('Process 1 read nothing, but Process 0 saved 1 before that.');
@@ -84,54 +90,111 @@ test('a small history is put into an order by hand @desktop @phone', async ({ pa
   await expect(board).toContainText('but Process 0 saved 1 before that.');
 });
 
-test('what a register held at first is found out', async ({ page }) => {
-  await bring(page, 'history.edn', history([0, 'invoke', 'read', 'nil'], [0, 'ok', 'read', '0']));
-  await expect(page.getByRole('heading', { name: 'Linearizable, if it held 0 at first' })).toBeVisible();
+test('infers the initial value of a register', async ({ page }) => {
+  await upload(page, 'history.edn', history([0, 'invoke', 'read', 'nil'], [0, 'ok', 'read', '0'], [0, 'invoke', 'write', '1'], [0, 'ok', 'write', '1']));
+  await expect(page.getByRole('heading', { name: 'Linearizable if the initial value was 0' })).toBeVisible();
 });
 
-test('of a long history that has no order the shortest part is shown', async ({ page }) => {
-  const turn: [number, string, string, string][] = [0, 1, 2, 3].flatMap((value) => [
+test('reduces a long history to a minimal violation', async ({ page }) => {
+  const rounds: [number, string, string, string][] = [0, 1, 2, 3].flatMap((value) => [
     [0, 'invoke', 'write', `${value}`], [0, 'ok', 'write', `${value}`],
     [1, 'invoke', 'read', 'nil'], [1, 'ok', 'read', `${value}`],
   ]);
   const stale: [number, string, string, string][] = [[2, 'invoke', 'read', 'nil'], [2, 'ok', 'read', '1']];
-  await bring(page, 'history.edn', history(...Array(40).fill(turn).flat(), ...stale));
+  await upload(page, 'history.edn', history(...Array(40).fill(rounds).flat(), ...stale));
   await expect(page.getByRole('heading', { name: 'Not linearizable' })).toBeVisible();
   const board = page.getByRole('region', { name: 'Line of time' });
   await expect(board.getByRole('slider')).toHaveCount(2);
-  await expect(page.getByRole('heading', { name: 'As it happened: 151 of 321 operations' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: 'Timeline: 151 of 321 operations' })).toBeVisible();
   await expect(page.locator('.intervals .blamed')).toHaveText('read 1');
   await expect(page.locator('.intervals .blamed')).toBeInViewport();
   await board.getByRole('button', { name: 'No order explains it' }).click();
   await expect(board).toContainText('Process 0 saved 3. Only after that did Process 2 ask, and Process 2 read 1.');
 });
 
-test('a history is judged, and a trace becomes a waterfall', async ({ page }) => {
-  await bring(page, 'history.edn', history([0, 'invoke', 'write', '1'], [0, 'ok', 'write', '1'], [1, 'invoke', 'read', 'nil'], [1, 'ok', 'read', 'nil']));
-  await expect(page.getByRole('heading', { name: 'Not linearizable' })).toBeVisible();
-  await expect(page.getByText('Lines 3–4, process 1: read = nil')).toBeVisible();
-  const span = (spanId: string, parentSpanId: string, name: string, from: number, to: number) => ({ traceId: 't', spanId, parentSpanId, name, startTimeUnixNano: `${from}000000`, endTimeUnixNano: `${to}000000` });
-  const spans = [span('a', '', 'order', 1, 90), span('b', 'a', 'pay', 5, 60)];
-  await bring(page, 'trace.json', JSON.stringify({ resourceSpans: [{ scopeSpans: [{ spans }] }] }));
-  await expect(page.getByRole('treeitem')).toHaveCount(2);
-  await expect(page.getByRole('treeitem').last()).toHaveAttribute('aria-level', '2');
-});
-
-test('whatever is broken gets a sentence, and the page goes on', async ({ page }) => {
-  const broken: [string, string | Buffer, RegExp][] = [
-    ['picture.png', Buffer.from([137, 80, 78, 71, 0, 0]), /is no text/],
-    ['notes.txt', 'nothing of the kind\n', /finds no event/],
-    ['half.log', 'a {"a":1}\nx\na {"a":}\ny\n', /Line 3: .* is no vector clock/],
-    ['half.json', '{"resourceSpans": [', /this is no JSON/],
-    ['half.edn', '{:process 0, :type :invoke, :f :write', /Line 1/],
+test('names the workload and checks its own guarantee', async ({ page }) => {
+  const cases: [string, string, RegExp][] = [
+    ['counter-valid.edn', 'Valid', /Workload: eventually consistent counter/],
+    ['counter-lost-add.edn', 'Invalid', /Line 8: process 1's final read is 3, not 5/],
+    ['broadcast-valid.edn', 'Valid', /Workload: broadcast/],
+    ['text-for-number.edn', 'Not linearizable', /the number 7 was written, but the string "7" was read/],
+    ['nothing-succeeded.edn', 'Linearizable', /Warning: No operation succeeded/],
+    ['register-stale-read.json', 'Not linearizable', /Line 1, process 1: read = nil/],
   ];
-  for (const [name, text, why] of broken) {
-    await bring(page, name, text);
-    await expect(page.getByRole('alert')).toContainText(why);
+  for (const [name, verdict, text] of cases) {
+    await uploadFixture(page, 'check', name);
+    await expect(page.getByRole('heading', { name: verdict, exact: true })).toBeVisible();
+    await expect(page.getByRole('main')).toContainText(text);
   }
 });
 
-test('the page for what people bring is clean @everywhere', async ({ page }) => {
+test('the workload and the isolation level can be overridden', async ({ page }) => {
+  await upload(page, 'history.edn', history([0, 'invoke', 'add', '1'], [0, 'ok', 'add', '1']));
+  await expect(page.getByRole('alert')).toContainText('Unknown workload');
+  await page.getByRole('combobox', { name: 'Workload' }).selectOption('counter');
+  await expect(page.getByRole('main')).toContainText('no successful final reads');
+
+  const [append, read] = ['[[:append 1 1]]', '[[:r 1 nil]]'];
+  await upload(page, 'history.edn', history([0, 'invoke', 'txn', append], [0, 'ok', 'txn', append], [1, 'invoke', 'txn', read], [1, 'ok', 'txn', read]));
+  await expect(page.getByRole('heading', { name: 'Not strictly serializable' })).toBeVisible();
+  await page.getByRole('combobox', { name: 'Isolation level' }).selectOption('serializable');
+  await expect(page.getByRole('heading', { name: 'Serializable', exact: true })).toBeVisible();
+  await expectClean(page, 'a transaction history');
+});
+
+test('switches between the executions of a log', async ({ page }) => {
+  await uploadFixture(page, 'trace', 'two-executions.log');
+  await expect(lines(page)).toHaveText([/2.*web.*send ping/, /4.*db.*receive ping/]);
+  const picker = page.getByRole('combobox', { name: 'Execution' });
+  await picker.focus();
+  await picker.selectOption({ label: 'second run' });
+  await expect(lines(page)).toHaveText([/7.*db.*send ping/, /9.*web.*receive ping/]);
+  await expect(picker).toBeFocused();
+});
+
+test('the waterfall has a time axis and shows span details @desktop @phone', async ({ page }) => {
+  await uploadFixture(page, 'trace', 'zipkin-shared-id.json');
+  const spans = page.getByRole('treeitem');
+  await expect(spans).toHaveCount(3);
+  await expect(spans.last()).toHaveAttribute('aria-level', '3');
+  const tick = page.getByRole('img', { name: 'Time axis from 0 to 90 ms' }).getByText('20 ms');
+  expect((await tick.boundingBox())!.x).toBeCloseTo((await spans.nth(1).locator('.span-bar').boundingBox())!.x, 0);
+
+  const details = page.getByRole('region', { name: 'Span details' });
+  await spans.nth(1).click();
+  await expect(details).toContainText('client');
+  await page.keyboard.press('ArrowDown');
+  await expect(spans.last()).toBeFocused();
+  await expect(details).toContainText('starts 15 ms before its parent');
+  await expectClean(page, 'a waterfall');
+  await page.keyboard.press('Escape');
+  await expect(details).toBeHidden();
+  await page.keyboard.press('Enter');
+  await expect(details).toBeVisible();
+
+  await page.getByRole('button', { name: 'Open another' }).click();
+  await page.getByRole('button', { name: 'Example trace' }).click();
+  await spans.filter({ hasText: 'Wait for a connection' }).click();
+  await expect(details).toContainText(/db\.system\s*postgresql/);
+});
+
+test('an unreadable file gets an error that says what it is', async ({ page }) => {
+  const cases: [string, string | Buffer, RegExp][] = [
+    ['picture.png', Buffer.from([137, 80, 78, 71, 0, 0]), /This is an image/],
+    ['notes.txt', 'hello\n', /This is plain text/],
+    ['results.edn', '{:valid? true}', /Jepsen results file/],
+    ['package.json', '{"name": "app"}', /This is JSON/],
+    ['half.log', 'a {"a":1}\nx\na {"a":}\ny\n', /Line 3: Expected a vector clock/],
+    ['half.json', '{"resourceSpans": [', /JSON is truncated/],
+    ['half.edn', '{:process 0, :type :invoke, :f :write', /Line 1: .* never closed/],
+  ];
+  for (const [name, text, message] of cases) {
+    await upload(page, name, text);
+    await expect(page.getByRole('alert')).toContainText(message);
+  }
+});
+
+test('the page passes the accessibility and layout checks @everywhere', async ({ page }) => {
   await page.goto('trace/');
   await page.getByRole('button', { name: 'Try an example' }).click();
   await expect(lines(page)).toHaveCount(8);

@@ -1,4 +1,4 @@
-//! What somebody brings: logs with vector clocks, traces, histories. Nothing of it leaves the browser.
+//! The `/trace/` page, which opens the user's own logs, traces and histories. Files never leave the browser.
 
 mod examples;
 mod history;
@@ -9,7 +9,8 @@ mod spans;
 
 use std::rc::Rc;
 
-use faultline_trace::Place;
+use faultline_check::history::Options;
+use faultline_trace::{EventRef, LogFile, Trace};
 use wasm_bindgen::JsCast;
 
 use crate::address::Address;
@@ -18,79 +19,93 @@ use crate::exchange::{Exchange, State, listen};
 use crate::session::Session;
 use crate::ui::*;
 use crate::widgets::{FileButton, LiveRegion, ThemeButton};
-use history::Judged;
+use history::HistoryResult;
 
-/// What is on the page.
+/// The contents of the page's main area.
 #[derive(Clone, Debug, PartialEq)]
-enum Shown {
-    /// Nothing yet.
-    Nothing,
-    /// Something is being read: what, how far, of how much.
-    Busy(String, u32, u32),
-    /// It cannot be shown: why, and the events that show it.
-    Refused(String, Vec<Place>),
-    /// A log, with what there is to say of it. The run is the session's.
+enum Content {
+    Empty,
+    /// A status message, with progress as `(done, total)` if it's known.
+    Loading(String, Option<(u32, u32)>),
+    /// An error message, and the pair of log events that contradict each other, if any.
+    Error(String, Vec<EventRef>),
+    /// A summary of the open log. The session holds its events.
     Log(String),
-    /// Traces.
-    Spans(Rc<Vec<faultline_trace::Trace>>),
-    /// A history of clients, and what the judge says.
-    History(Rc<Judged>),
+    Traces(Rc<Vec<Trace>>),
+    History(Rc<HistoryResult>),
 }
 
-/// The page's state.
+/// The open file, kept so that it can be processed again with different settings.
+#[derive(Clone)]
+enum Source {
+    None,
+    Log(Rc<LogFile>),
+    History(Rc<str>),
+}
+
 #[derive(Clone, Copy)]
 struct PageState {
     session: Session,
     exchange: Exchange,
-    shown: RwSignal<Shown>,
-    /// What is open, with its name.
-    text: StoredValue<Option<(String, Rc<str>)>>,
-    name: RwSignal<String>,
-    /// How the lines of a log are read.
-    expression: RwSignal<String>,
-    /// Counts what is opened: an earlier one that is still being read is given up.
-    job: StoredValue<u32>,
+    content: RwSignal<Content>,
+    source: RwSignal<Source>,
+    file_name: RwSignal<String>,
+    /// The line pattern for logs.
+    pattern: RwSignal<String>,
+    /// The index of the log's selected execution.
+    execution: StoredValue<usize>,
+    /// The settings for checking histories.
+    options: StoredValue<Options>,
+    /// The ID of the current background task. Older tasks stop when they see that it has changed.
+    task: StoredValue<u32>,
 }
 
-/// The page.
+/// The page for opening logs, traces and histories.
 #[component]
 pub fn TracePage(address: Address) -> impl IntoView {
     let session = Session::provide();
     Evidence::provide(session);
-    let exchange = Exchange::provide(&address.page, Some(session));
     let page = PageState {
         session,
-        exchange,
-        shown: RwSignal::new(Shown::Nothing),
-        text: StoredValue::new(None),
-        name: RwSignal::new(String::new()),
-        expression: RwSignal::new(String::new()),
-        job: StoredValue::new(0),
+        exchange: Exchange::provide(&address.page, Some(session)),
+        content: RwSignal::new(Content::Empty),
+        source: RwSignal::new(Source::None),
+        file_name: RwSignal::new(String::new()),
+        pattern: RwSignal::new(String::new()),
+        execution: StoredValue::new(0),
+        options: StoredValue::new(Options::default()),
+        task: StoredValue::new(0),
     };
-    let dragged = RwSignal::new(false);
-    listen(dragged, move |data, name| page.take(data, name));
+    let is_dragging = RwSignal::new(false);
+    listen(is_dragging, move |data, name| page.open_transfer(data, name));
     view! {
-        <div class="brought" class:dragged=dragged>
-            <Head page/>
+        <div class="brought" class:dragged=is_dragging>
+            <Header page/>
             {(!address.warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{address.warnings.join(" ")}</p> })}
             {move || match page.exchange.state.get() {
                 State::Said { text, .. } => Some(view! { <p class="home-notice" role="status">{text}</p> }),
                 _ => None,
             }}
             <main>
-                {move || match page.shown.get() {
-                    Shown::Nothing => intake(page),
-                    Shown::Busy(what, done, of) => view! {
+                // The pickers are separate from the content, so they keep the focus while it reloads.
+                {move || match page.source.get() {
+                    Source::None => None,
+                    Source::Log(file) => log::execution_picker(page, &file),
+                    Source::History(_) => Some(history::settings(page)),
+                }}
+                {move || match page.content.get() {
+                    Content::Empty => file_picker(page),
+                    Content::Loading(status, progress) => view! {
                         <div class="brought-said" role="status">
-                            <p>{what}</p>
-                            <progress aria-label="How far it is" max=of.max(1) value=done></progress>
-                            <button type="button" class="btn" on:click=move |_| page.close()>"Cancel"</button>
+                            <p>{status}</p>
+                            <progress aria-label=tr!("Progress") max=progress.map(|(_, total)| total) value=progress.map(|(done, _)| done)></progress>
+                            <button type="button" class="btn" on:click=move |_| page.close()>{tr!("Cancel")}</button>
                         </div>
                     },
-                    Shown::Refused(why, places) => refused(page, why, places),
-                    Shown::Log(told) => log::view(page, told),
-                    Shown::Spans(traces) => spans::view(&traces),
-                    Shown::History(judged) => history::view(page, &judged),
+                    Content::Error(message, conflict) => error_view(page, &message, conflict),
+                    Content::Log(summary) => log::view(page, summary),
+                    Content::Traces(traces) => spans::view(traces),
+                    Content::History(result) => history::view(page, &result),
                 }}
             </main>
             <LiveRegion/>
@@ -99,68 +114,90 @@ pub fn TracePage(address: Address) -> impl IntoView {
 }
 
 #[component]
-fn Head(page: PageState) -> impl IntoView {
-    let open = move || page.shown.with(|shown| *shown != Shown::Nothing);
+fn Header(page: PageState) -> impl IntoView {
+    let has_file = move || page.content.with(|content| *content != Content::Empty);
     view! {
         <header class="top">
             <a class="brand" href="./">"Faultline"</a>
-            <h1>{move || if open() { page.name.get() } else { "Your own traces".to_owned() }}</h1>
+            <h1>{move || if has_file() { page.file_name.get() } else { tr!("Your own traces").to_owned() }}</h1>
             <span class="grow"></span>
-            <Show when=open>
-                <button type="button" class="btn" on:click=move |_| page.close()>"Open another"</button>
+            <Show when=has_file>
+                <button type="button" class="btn" on:click=move |_| page.close()>{tr!("Open another")}</button>
             </Show>
             <ThemeButton/>
         </header>
     }
 }
 
-/// Where something can be dropped, pasted or chosen.
-fn intake(page: PageState) -> View {
-    let pasted = move |event: web_sys::Event| {
+/// Renders the initial screen, where a file can be dropped, pasted or chosen.
+fn file_picker(page: PageState) -> View {
+    let on_paste = move |event: web_sys::Event| {
         let event: &web_sys::ClipboardEvent = event.unchecked_ref();
         if let Some(data) = event.clipboard_data() {
             event.prevent_default();
-            page.take(&data, "What was pasted");
+            page.open_transfer(&data, tr!("Pasted text"));
         }
     };
-    let example = move |text: &str| page.open("An example".to_owned(), text.into());
-    let show_one = move |of: &'static str, text: &'static str| {
-        let name = format!("Show one: {of}");
-        view! { <button type="button" class="btn quiet" aria-label=name on:click=move |_| example(text)>"Show one"</button> }
+    let open_example = move |text: &str| page.open_text(tr!("Example").to_owned(), text.into());
+    let example_button = move |label: &'static str, text: &'static str| {
+        view! { <button type="button" class="btn quiet" on:click=move |_| open_example(text)>{label}</button> }
     };
     view! {
         <div class="intake">
-            <h2>"What did your system do?"</h2>
-            <p>"Drop a file anywhere on this page, or paste its text. It stays in your browser."</p>
+            <h2>{tr!("What did your system do?")}</h2>
+            <p>{tr!("Drop a file anywhere on this page, or paste its text. It stays in your browser.")}</p>
             <div class="intake-ways">
-                <FileButton word="Choose a file" accept="" chosen=move |file| page.open_file(file)/>
-                <button type="button" class="btn" on:click=move |_| example(examples::LOG)>"Try an example"</button>
+                <FileButton word=tr!("Choose a file") accept="" chosen=move |file| page.open_file(file)/>
+                <button type="button" class="btn" on:click=move |_| open_example(examples::LOG)>{tr!("Try an example")}</button>
             </div>
-            <textarea class="input" rows="2" aria-label="Paste a text here" placeholder="Paste it here" on:paste=move |event| pasted(event.into())></textarea>
+            <textarea class="input" rows="2" aria-label=tr!("Paste text here") placeholder=tr!("Paste text here") on:paste=move |event| on_paste(event.into())></textarea>
             <dl>
-                <dt>"Logs with vector clocks"</dt>
-                <dd>"as GoVector writes them and ShiViz reads them: who heard of what, and what could not know of each other"</dd>
-                <dt>"Traces"</dt>
-                <dd>"of OpenTelemetry or Jaeger, as JSON: where the time of a request went"{show_one("a trace", examples::SPANS)}</dd>
-                <dt>"Histories"</dt>
-                <dd>"of Jepsen or Maelstrom: whether any order explains all that clients saw"{show_one("a history", examples::HISTORY)}</dd>
+                <dt>{tr!("Logs with vector clocks")}</dt>
+                <dd>{tr!("See which events caused which in a GoVector or ShiViz log.")}</dd>
+                <dt>{tr!("Traces")}</dt>
+                <dd>{tr!("See where a request spent its time, from OpenTelemetry, Jaeger or Zipkin JSON.")}{example_button(tr!("Example trace"), examples::SPANS)}</dd>
+                <dt>{tr!("Histories")}</dt>
+                <dd>{tr!("Check a Jepsen, Maelstrom, Porcupine or Elle history against its workload's guarantee.")}{example_button(tr!("Example history"), examples::HISTORY)}</dd>
             </dl>
         </div>
     }
 }
 
-/// Why it cannot be shown, with the events that show it; and another way to read its lines.
-fn refused(page: PageState, why: String, places: Vec<Place>) -> View {
-    let contradict = (places.len() == 2).then_some("These two events contradict each other.");
-    let place = |place: Place| {
-        view! { <li><b>{format!("Line {}, {}", place.line, place.host)}</b><span>{place.text}</span></li> }
+/// Renders an error. For a log, also offers to change the line pattern.
+fn error_view(page: PageState, message: &str, conflict: Vec<EventRef>) -> View {
+    let (heading, is_log) = page.source.with_untracked(|source| match source {
+        Source::Log(_) if !conflict.is_empty() => (tr!("These two events contradict each other"), true),
+        Source::History(_) => (tr!("No verdict"), false),
+        other => (tr!("Can't open this file"), matches!(other, Source::Log(_))),
+    });
+    let item = |event: EventRef| {
+        view! { <li><b>{tr!("Line {line}, {host}", line = event.line, host = event.host)}</b><span>{event.text}</span></li> }
     };
     view! {
         <div class="brought-said" role="alert">
-            {contradict.map(|text| view! { <h2>{text}</h2> })}
-            <ul class="places">{places.into_iter().map(place).collect_view()}</ul>
-            <p>{why}</p>
+            <h2>{heading}</h2>
+            <ul class="places">{conflict.into_iter().map(item).collect_view()}</ul>
+            <p>{with_code_spans(message)}</p>
         </div>
-        {move || (!page.expression.with(String::is_empty)).then(|| log::lines(page, true))}
+        {is_log.then(|| log::pattern_editor(page, true))}
     }
+}
+
+/// Renders the parts of `text` between backticks as code.
+fn with_code_spans(text: &str) -> View {
+    let render = |(index, part): (usize, &str)| match index % 2 {
+        1 => view! { <code>{part.to_owned()}</code> },
+        _ => part.to_owned().into_view(),
+    };
+    text.split('`').enumerate().map(render).collect_view()
+}
+
+fn capitalize(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+}
+
+/// Turns a checker's lowercase clause into a sentence.
+fn to_sentence(clause: &str) -> String {
+    capitalize(clause) + if clause.ends_with(['.', '?']) { "" } else { "." }
 }

@@ -1,152 +1,170 @@
-//! Recorded histories: what clients asked and what came back, in the order in which it happened.
+//! Client histories: the operations that clients invoked and the responses they got, in real-time order.
+//!
+//! [`Analysis`] checks a file recorded by Jepsen, Maelstrom, Porcupine or Elle against the guarantee of its
+//! [`Workload`]. [`History`] is the input to the consistency checkers, from either a file or a simulated run.
 
+mod analysis;
+pub(crate) mod edn;
 pub(crate) mod entry;
 mod error;
-mod record;
+mod eventual;
+mod operations;
+pub(crate) mod record;
 mod simulated;
+mod workload;
 
+use faultline_i18n::tr;
 use serde::Serialize;
 
 use crate::spec::{Call, Model, Ret, Word};
 
+pub use analysis::{Analysis, Details, Findings, Options, Report, Verdict};
 pub use error::{HistoryError, Trouble};
+pub use workload::Workload;
 
-/// The most operations in a history.
+/// The maximum number of operations in a history.
 pub const MAX_OPERATIONS: usize = 200_000;
 
-/// What became of an operation.
+/// The outcome of an operation, as seen by its client.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
-    /// It took effect, and this came back.
+    /// The operation took effect and returned this result.
     Returned(Ret),
-    /// It did not take effect and never will.
+    /// The operation didn't take effect and never will.
     Failed,
-    /// Nobody knows: it may take effect at any later time, or never.
+    /// The operation may take effect at any later time, or never.
     Unknown,
 }
 
-/// One operation of a client.
+/// A client operation.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Operation {
     pub process: Word,
     pub call: Call,
-    /// What became of it.
     pub outcome: Outcome,
-    /// The number of the event with which it began; the history's first is 1. No two events have the
-    /// same number.
+    /// The event number of the invocation. Event numbers are unique and start at 1.
     pub invoked: u32,
-    /// The number of the event with which it ended; `None` while its outcome is unknown.
+    /// The event number of the response, or `None` if the outcome is unknown.
     pub returned: Option<u32>,
 }
 
-/// Operations in the order in which they were invoked.
+/// A list of operations in invocation order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct History {
     operations: Vec<Operation>,
     events: u32,
-    /// The line of each event in the text that it was read from; empty when there was none.
+    /// The source line of each event. Empty unless the history was parsed from text.
     lines: Vec<u32>,
-    /// What each object holds at first.
+    /// The initial value of every object.
     #[serde(skip_serializing_if = "Option::is_none")]
     initial: Option<Word>,
 }
 
 impl Operation {
-    /// Whether it had ended when `other` began.
+    /// Returns `true` if this operation returned before `other` was invoked.
     pub fn precedes(&self, other: &Operation) -> bool {
         self.returned.is_some_and(|returned| returned < other.invoked)
     }
 
-    /// What it returned, if anybody saw it.
+    /// Returns the result, if the client received one.
     pub fn result(&self) -> Option<&Ret> {
         match &self.outcome {
-            Outcome::Returned(ret) => Some(ret),
+            Outcome::Returned(result) => Some(result),
             Outcome::Failed | Outcome::Unknown => None,
         }
     }
 
-    /// For people: "process 3: read = 4".
+    /// Describes the operation, for example "process 3: read = 4".
     pub fn describe(&self) -> String {
         let Operation { process, call, outcome, .. } = self;
         match outcome {
-            Outcome::Returned(ret @ Ret::Value(_)) => format!("process {process}: {call} = {ret}"),
-            Outcome::Returned(Ret::Done) => format!("process {process}: {call}"),
-            Outcome::Returned(Ret::Mismatch) => format!("process {process}: {call}, which failed"),
-            Outcome::Failed => format!("process {process}: {call}, which had no effect"),
-            Outcome::Unknown => format!("process {process}: {call}, outcome unknown"),
+            Outcome::Returned(result @ Ret::Value(_)) => tr!("process {process}: {call} = {result}"),
+            Outcome::Returned(Ret::Done) => tr!("process {process}: {call}"),
+            Outcome::Returned(Ret::Mismatch) => tr!("process {process}: {call} (rejected)"),
+            Outcome::Failed => tr!("process {process}: {call} (failed)"),
+            Outcome::Unknown => tr!("process {process}: {call} (outcome unknown)"),
         }
     }
 }
 
 impl History {
-    /// A history of these operations, in the order in which they were invoked.
+    /// Creates a history from operations in invocation order.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there are too many operations or their event numbers are inconsistent.
     pub fn new(operations: Vec<Operation>) -> Result<History, HistoryError> {
-        let wrong = |trouble| Err(HistoryError { line: None, trouble });
         if operations.len() > MAX_OPERATIONS {
-            return wrong(Trouble::TooMany(MAX_OPERATIONS));
+            return Err(HistoryError::too_long(None));
         }
         let mut events: Vec<u32> = operations.iter().map(|operation| operation.invoked).collect();
-        let ordered = events.is_sorted();
+        let is_ordered = events.is_sorted();
         events.extend(operations.iter().filter_map(|operation| operation.returned));
         events.sort_unstable();
-        let apart = events.windows(2).all(|pair| pair[0] < pair[1]) && events.first() != Some(&0);
-        let ends = |operation: &Operation| match operation.returned {
-            Some(event) => event > operation.invoked && operation.outcome != Outcome::Unknown,
-            None => operation.outcome == Outcome::Unknown,
-        };
-        match operations.iter().position(|operation| !ends(operation)) {
-            _ if !ordered || !apart => wrong(Trouble::Events),
-            Some(place) => wrong(Trouble::End { operation: operations[place].describe() }),
-            None => {
-                let events = events.last().copied().unwrap_or(0);
-                Ok(History { events, operations, ..History::default() })
-            }
+        if !is_ordered || events.first() == Some(&0) || events.windows(2).any(|pair| pair[0] == pair[1]) {
+            let message = "operations must be in invocation order, with unique nonzero event numbers";
+            return Err(HistoryError::invalid(None, message));
         }
+        let is_malformed = |operation: &&Operation| match operation.returned {
+            Some(event) => event < operation.invoked || operation.outcome == Outcome::Unknown,
+            None => operation.outcome != Outcome::Unknown,
+        };
+        if let Some(operation) = operations.iter().find(is_malformed).map(Operation::describe) {
+            let message =
+                format!("`{operation}` must return after its invocation if and only if its outcome is known");
+            return Err(HistoryError::invalid(None, message));
+        }
+        Ok(History { events: events.last().copied().unwrap_or(0), operations, ..History::default() })
     }
 
-    /// Reads a recorded history: maps in EDN, or lines of any log in which operations stand. It does not
-    /// matter which model is meant; see [`History::check_model`].
+    /// Parses operations on a sequential object from EDN, JSON, JSON Lines or a Jepsen log.
     ///
-    /// The number 4 and the string "4" are the same value. Where all values are `[key value]` pairs, each
-    /// key is an object of its own.
+    /// If every value is a `[key value]` pair, each key is an independent object.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is malformed or has an operation that no [`Model`] supports.
     pub fn parse(text: &str) -> Result<History, HistoryError> {
-        let mut recorder = record::Recorder::default();
-        entry::read(text, &mut |entry| recorder.note(entry))?;
-        recorder.finish()
+        let mut recording = record::Recording::parse(text)?;
+        recording.split_keys()?;
+        operations::build_history(&recording)
     }
 
-    /// The same history of objects that hold this value at first; by default they hold none.
+    /// Sets the initial value of every object. By default, objects start empty.
     pub fn starting_with(self, initial: Option<Word>) -> History {
         History { initial, ..self }
     }
 
-    /// The same history, with the lines of its events.
+    /// Sets the source line of each event.
     pub(crate) fn on_lines(self, lines: Vec<u32>) -> History {
         History { lines, ..self }
     }
 
-    /// What each object holds at first.
+    /// Returns the initial value of every object.
     pub fn initial(&self) -> Option<&Word> {
         self.initial.as_ref()
     }
 
-    /// The history of a run in the simulator. Of events at the same microsecond, invocations count as
-    /// earlier than returns, so that operations which may have overlapped are never said not to have.
+    /// Builds the history of a simulated run.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the run has no operations, or has one that isn't a register operation.
     pub fn of_run(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
-        simulated::history(operations)
+        simulated::build_history(operations)
     }
 
-    /// The operations, in the order in which they were invoked.
+    /// Returns the operations in invocation order.
     pub fn operations(&self) -> &[Operation] {
         &self.operations
     }
 
-    /// The history as it was after `events` events: later ones have not happened yet.
+    /// Returns the first `events` events. Operations still pending at that point have an unknown outcome.
     pub fn prefix(&self, events: u32) -> History {
-        let begun = self.operations.iter().filter(|operation| operation.invoked <= events);
-        let operations = begun.map(|operation| match operation.returned {
+        let invoked = self.operations.iter().filter(|operation| operation.invoked <= events);
+        let operations = invoked.map(|operation| match operation.returned {
             Some(returned) if returned > events => {
                 Operation { outcome: Outcome::Unknown, returned: None, ..operation.clone() }
             }
@@ -157,28 +175,47 @@ impl History {
         History { operations, events: events.min(self.events), lines, initial }
     }
 
-    /// How many events there are: invocations, returns, and failures to know.
+    /// Returns the number of events: invocations plus completions of any kind.
     pub fn events(&self) -> u32 {
         self.events
     }
 
-    /// The line on which an event stands in the text that was read; `None` when nothing was read.
+    /// Returns the source line of an event, if the history was parsed from text.
     pub fn line(&self, event: u32) -> Option<u32> {
         self.lines.get((event as usize).checked_sub(1)?).copied()
     }
 
-    /// What its objects are, as far as the operations say: the first model that takes all of them.
-    pub fn model(&self) -> Model {
-        let takes = |model: &Model| self.check_model(*model).is_ok();
-        Model::ALL.into_iter().find(takes).unwrap_or(Model::CasRegister)
+    /// Describes an operation with its source lines, for example "lines 3–4, process 1: read = nil".
+    pub fn describe_with_lines(&self, operation: &Operation) -> String {
+        let lines = (self.line(operation.invoked), operation.returned.and_then(|event| self.line(event)));
+        let operation = operation.describe();
+        match lines {
+            (Some(first), Some(last)) if first != last => tr!("lines {first}–{last}, {operation}"),
+            (Some(line), _) => tr!("line {line}, {operation}"),
+            (None, _) => operation,
+        }
     }
 
-    /// Whether every operation can be asked of that model; names the first that cannot.
+    /// Returns a model that supports all of the operations.
+    pub fn model(&self) -> Model {
+        // Only a key-value store returns the empty string for a key that was never written.
+        let empty = Ret::Value(Some(Word::default()));
+        let reads_empty = self.operations.iter().any(|operation| operation.result() == Some(&empty));
+        let mut candidates = reads_empty.then_some(Model::Kv).into_iter().chain(Model::ALL);
+        candidates.find(|model| self.check_model(*model).is_ok()).unwrap_or(Model::CasRegister)
+    }
+
+    /// Checks that `model` supports every operation.
+    ///
+    /// # Errors
+    ///
+    /// Reports the first unsupported operation.
     pub fn check_model(&self, model: Model) -> Result<(), HistoryError> {
-        let stranger = self.operations.iter().find(|operation| !model.takes(&operation.call.verb));
-        stranger.map_or(Ok(()), |operation| {
-            let trouble = Trouble::Verb { call: operation.call.to_string(), model, verbs: model.verbs() };
-            Err(HistoryError { line: self.line(operation.invoked), trouble })
+        let unsupported = self.operations.iter().find(|operation| !model.supports(&operation.call.verb));
+        unsupported.map_or(Ok(()), |operation| {
+            let (call, supported) = (&operation.call, model.operation_names());
+            let message = tr!("the {model} model doesn't support `{call}`; its operations are {supported}");
+            Err(HistoryError::invalid(self.line(operation.invoked), message))
         })
     }
 }

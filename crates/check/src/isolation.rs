@@ -1,36 +1,36 @@
-//! Whether recorded transactions could have come one after the other.
+//! Checks transaction histories for isolation anomalies.
 //!
-//! Their clients saw only values, so what depends on what must be inferred from them (Kingsbury and Alvaro,
-//! *Elle: Inferring Isolation Anomalies from Experimental Observations*, VLDB 2020). A list to which unique values
-//! are appended shows the whole order of its versions; a register shows only which version was read, and which one
-//! a transaction replaced after it had read it. What is found is named as there, after Adya.
+//! Clients observe only values, so dependencies between transactions have to be inferred (Kingsbury and
+//! Alvaro, *Elle: Inferring Isolation Anomalies from Experimental Observations*, VLDB 2020). Reading a list
+//! of unique values reveals its whole version order. A register reveals much less, so some anomalies go
+//! undetected, but every reported anomaly is real.
 
 mod cycle;
 mod infer;
-mod read;
+mod parse;
 
-use std::fmt;
-
+use faultline_i18n::tr;
 use serde::Serialize;
 
 use crate::history::HistoryError;
+use crate::history::record::Recording;
 use crate::spec::Word;
 
-/// What transactions read and write, each value only once.
+/// The type of object that transactions operate on. Each value may be written to a key only once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Objects {
+pub enum DataType {
     /// `[:append key value]` and `[:r key [values]]`.
     ListAppend,
     /// `[:w key value]` and `[:r key value]`.
     RwRegister,
 }
 
-/// A step of a transaction.
+/// A read or write within a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
-enum Step {
+enum MicroOp {
     Write(Word, Word),
-    /// The values read: of a register one at most. `None` if nobody saw the answer.
+    /// The key and the values read (at most one for a register), or `None` if the result is unknown.
     Read(Word, Option<Vec<Word>>),
 }
 
@@ -38,95 +38,146 @@ enum Step {
 enum Outcome {
     Committed,
     Aborted,
-    /// It counts if somebody saw what it wrote.
+    /// Treated as committed if another transaction observes one of its writes.
     Unknown,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Transaction {
     process: Word,
-    steps: Vec<Step>,
+    ops: Vec<MicroOp>,
     outcome: Outcome,
-    /// Numbers of events, the first being 0.
+    /// The 0-based event numbers of the invocation and the acknowledged commit.
     invoked: usize,
-    ended: Option<usize>,
-    /// The line that says most of it.
+    committed: Option<usize>,
+    /// The line of the successful completion, or else of the invocation.
     line: u32,
 }
 
-/// Recorded transactions.
+/// A history of transactions.
 #[derive(Clone, Debug)]
 pub struct Transactions {
-    objects: Objects,
-    all: Vec<Transaction>,
+    data_type: DataType,
+    list: Vec<Transaction>,
     events: usize,
 }
 
-/// Why transactions cannot have come one after the other.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Anomaly {
-    /// Its name in the field, such as "G-single".
-    pub name: String,
-    /// What that means.
-    pub meaning: &'static str,
-    /// Whether an order exists if real time does not matter.
-    pub only_in_real_time: bool,
-    /// The transactions, each with its line.
-    pub transactions: Vec<String>,
-    /// What is wrong, or why each comes before the next, and the last before the first.
-    pub because: Vec<String>,
+/// An isolation level, from weakest to strongest (Adya, *Weak Consistency*, 1999).
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Isolation {
+    /// Forbids write cycles (G0).
+    ReadUncommitted,
+    /// Also forbids aborted reads, intermediate reads and circular information flow (G1).
+    ReadCommitted,
+    /// Forbids all dependency cycles.
+    Serializable,
+    /// Also requires the serial order to respect real time.
+    StrictSerializable,
 }
 
-impl Transactions {
-    /// Reads the entries `{:type :ok, :f :txn, :value [[:append 3 2] [:r 3 [1 2]]]}` of a recorded history, in any
-    /// of the forms that [`crate::history::History::parse`] reads.
-    pub fn parse(text: &str, objects: Objects) -> Result<Transactions, HistoryError> {
-        read::transactions(text, objects)
+impl Isolation {
+    /// Every level, from weakest to strongest.
+    pub const ALL: [Isolation; 4] = [
+        Isolation::ReadUncommitted,
+        Isolation::ReadCommitted,
+        Isolation::Serializable,
+        Isolation::StrictSerializable,
+    ];
+
+    /// Returns the name that Elle and Maelstrom use.
+    pub fn name(self) -> &'static str {
+        match self {
+            Isolation::ReadUncommitted => "read-uncommitted",
+            Isolation::ReadCommitted => "read-committed",
+            Isolation::Serializable => "serializable",
+            Isolation::StrictSerializable => "strict-serializable",
+        }
     }
 
-    /// How many there are.
-    pub fn count(&self) -> usize {
-        self.all.len()
+    /// Looks up a level by its [name](Self::name).
+    pub fn from_name(name: &str) -> Option<Isolation> {
+        Isolation::ALL.into_iter().find(|level| level.name() == name)
     }
 
-    /// What shows that no serial order explains every answer, one that keeps to real time if `strict`; `None` if
-    /// nothing does.
-    pub fn judge(&self, strict: bool) -> Result<Option<Anomaly>, HistoryError> {
-        let edges = match infer::edges(self)? {
-            Ok(edges) => edges,
-            Err(anomaly) => return Ok(Some(anomaly)),
-        };
-        Ok(cycle::find(self, &edges, strict))
-    }
-
-    fn describe(&self, place: usize) -> String {
-        let Transaction { process, steps, line, .. } = &self.all[place];
-        let steps: Vec<String> = steps.iter().map(|step| self.step(step)).collect();
-        let process = if process.is_empty() { String::new() } else { format!(", process {process}") };
-        format!("line {line}{process}: {}", steps.join(", "))
-    }
-
-    fn step(&self, step: &Step) -> String {
-        match (step, self.objects) {
-            (Step::Write(key, value), Objects::ListAppend) => format!("append {value} to {key}"),
-            (Step::Write(key, value), Objects::RwRegister) => format!("write {key}={value}"),
-            (Step::Read(key, None), _) => format!("read {key}"),
-            (Step::Read(key, Some(values)), Objects::ListAppend) => {
-                format!("read {key} = [{}]", values.join(" "))
-            }
-            (Step::Read(key, Some(values)), Objects::RwRegister) => {
-                format!("read {key} = {}", values.first().map_or("nil", |value| &**value))
-            }
+    /// Returns the adjective that describes a history at this level.
+    pub fn description(self) -> &'static str {
+        match self {
+            Isolation::ReadUncommitted => tr!("read uncommitted"),
+            Isolation::ReadCommitted => tr!("read committed"),
+            Isolation::Serializable => tr!("serializable"),
+            Isolation::StrictSerializable => tr!("strictly serializable"),
         }
     }
 }
 
-impl fmt::Display for Objects {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(match self {
-            Objects::ListAppend => "list-append",
-            Objects::RwRegister => "rw-register",
-        })
+/// A violation of an isolation level.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Anomaly {
+    /// Elle's name for the anomaly, such as "G-single".
+    pub name: String,
+    /// A short definition of that name.
+    pub meaning: &'static str,
+    /// The weakest level that forbids the anomaly. No anomaly was found at any weaker level.
+    pub violates: Isolation,
+    /// A description of each transaction involved, with its line number.
+    pub transactions: Vec<String>,
+    /// The explanation. For a cycle, there is one entry per edge.
+    #[serde(rename = "because")]
+    pub reasons: Vec<String>,
+}
+
+impl Transactions {
+    /// Parses entries such as `{:type :ok, :f :txn, :value [[:append 3 2] [:r 3 [1 2]]]}`, in any syntax that
+    /// [`crate::history::History::parse`] accepts.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is malformed or contains anything other than transactions on `data_type`.
+    pub fn parse(text: &str, data_type: DataType) -> Result<Transactions, HistoryError> {
+        Transactions::from_recording(&Recording::parse(text)?, data_type)
+    }
+
+    /// Returns the most severe anomaly that `isolation` forbids, if one can be inferred.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the same value is written to a key twice, which makes dependencies ambiguous.
+    pub fn check(&self, isolation: Isolation) -> Result<Option<Anomaly>, HistoryError> {
+        for level in Isolation::ALL.into_iter().filter(|level| *level <= isolation) {
+            let anomaly = match infer::dependencies(self, level)? {
+                Ok(edges) => cycle::find(self, &edges, level),
+                Err(anomaly) => Some(anomaly),
+            };
+            if let Some(anomaly) = anomaly {
+                return Ok(Some(Anomaly { violates: level, ..anomaly }));
+            }
+        }
+        Ok(None)
+    }
+
+    fn describe(&self, index: usize) -> String {
+        let Transaction { process, ops, line, .. } = &self.list[index];
+        let ops = ops.iter().map(|op| self.describe_op(op)).collect::<Vec<_>>().join(", ");
+        if process.is_empty() {
+            tr!("line {line}: {ops}")
+        } else {
+            tr!("line {line}, process {process}: {ops}")
+        }
+    }
+
+    fn describe_op(&self, op: &MicroOp) -> String {
+        match (op, self.data_type) {
+            (MicroOp::Write(key, value), DataType::ListAppend) => format!("append {value} to {key}"),
+            (MicroOp::Write(key, value), DataType::RwRegister) => format!("write {key}={value}"),
+            (MicroOp::Read(key, None), _) => format!("read {key}"),
+            (MicroOp::Read(key, Some(values)), DataType::ListAppend) => {
+                format!("read {key} = [{}]", values.join(" "))
+            }
+            (MicroOp::Read(key, Some(values)), DataType::RwRegister) => {
+                format!("read {key} = {}", values.first().map_or("nil", |value| &**value))
+            }
+        }
     }
 }

@@ -1,269 +1,204 @@
-//! Whether the operations of a history can be put into one order that explains every answer.
+//! Checks histories for linearizability and sequential consistency.
 //!
-//! *Linearizable*: into an order that also keeps to real time (Herlihy and Wing, TOPLAS 1990).
-//! *Sequentially consistent*: into one that keeps to the order of each process (Lamport, *How to Make a
-//! Multiprocessor Computer That Correctly Executes Multiprocess Programs*, 1979). The first is judged key
-//! by key, since it is local; the second over all keys at once, since it is not.
+//! Both require a total order of the operations that the sequential specification accepts. For
+//! *linearizability* (Herlihy and Wing, TOPLAS 1990) the order must respect real time; for *sequential
+//! consistency* (Lamport, 1979) only each process's program order. Linearizability is local, so it's checked
+//! one key at a time.
 //!
-//! An operation with an unknown outcome may have its place anywhere after its invocation, or nowhere; that
-//! includes one that has not ended. The problem is NP-complete (Gibbons and Korach, *Testing Shared
-//! Memories*, 1997): a [`Check`] goes on in portions, and gives up at a bound on memory, never with a wrong
-//! answer.
+//! An operation with an unknown outcome may take effect at any point after its invocation, or never. The
+//! problem is NP-complete (Gibbons and Korach, *Testing Shared Memories*, 1997), so a check runs
+//! incrementally and gives up at a memory limit.
 
 mod blame;
-mod order;
-mod prefix;
-mod seen;
+mod cache;
+mod key;
+mod scheduler;
+mod search;
 
 use std::collections::BTreeMap;
 
+use faultline_i18n::{tr, trn};
 use serde::Serialize;
 
 use crate::history::{History, HistoryError, Operation, Outcome};
 use crate::spec::{Model, Store, Word};
-use order::{Found, Orders, Step};
-use prefix::Prefix;
+use scheduler::KeyScheduler;
+use search::{OrderSearch, SearchOp, SearchResult};
 
-/// What is asked of a history.
+/// The consistency model to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Order {
-    /// One order that keeps to real time.
+pub enum Order  {
+    /// The order must respect real time.
     Linearizable,
-    /// One order that keeps to each process's own.
+    /// The order must respect each process's program order.
     Sequential,
 }
 
-/// What came of a check.
+/// The result of a check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "verdict")]
 pub enum OrderVerdict {
-    /// There is such an order: places in [`History::operations`]. Operations with an unknown outcome that
-    /// are not in it need not have taken effect.
+    /// A valid order exists, given as indices into [`History::operations`]. It may omit operations with an
+    /// unknown outcome.
     Holds { order: Vec<usize> },
-    /// There is none.
+    /// No valid order exists.
+    #[serde(rename = "broken")]
     Broken(Disorder),
-    /// The bound on memory was reached before an answer was found.
+    /// The search reached its memory limit.
     Undecided {
-        /// The bound.
+        /// The limit, in bytes.
         bytes: usize,
     },
 }
 
-/// Why operations cannot be ordered.
+/// Evidence that no valid order exists. Indices refer to [`History::operations`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Disorder {
-    /// The key whose operations cannot be ordered; `None` when all keys are judged together.
+pub struct Disorder  {
+    /// The affected key, or `None` if all keys were checked together.
     pub key: Option<Word>,
-    /// How many events the shortest prefix of the history has that cannot be ordered. `None` for
-    /// sequential consistency, which a longer history may have when its prefix has not: a read may
-    /// return what is written later.
+    /// The number of events in the failing prefix. `None` for sequential consistency, which isn't
+    /// prefix-closed: a read may return a value that is written later.
     pub prefix: Option<u32>,
-    /// Whether there is surely no shorter one; false when the bound on memory was reached while looking.
+    /// Whether the prefix is known to be the shortest. False if the search for a shorter one hit a limit.
     pub shortest: bool,
-    /// The operation whose end makes it impossible, the last of the prefix. `None` without a prefix.
+    /// The operation whose return ends the prefix.
     pub last: Option<usize>,
-    /// The operation whose answer nothing explains: the last, or one that ended before a write failed that it
-    /// had seen. `None` without a prefix.
+    /// The operation whose result can't be explained. Differs from `last` if it observed a write that later
+    /// failed.
     pub blamed: Option<usize>,
-    /// What it saw although nobody had written it, if the object may have held that at first.
+    /// The value that `blamed` observed, if it was never written and could be the initial value.
     pub unwritten: Option<Word>,
-    /// The operations concerned: the last, those that were under way when it ended, and the last change in
-    /// the order; or, without a prefix, the next of each process. Places in [`History::operations`].
+    /// The operations pending at the end of the prefix, plus the last update in `order`. Without a prefix,
+    /// the next operation of each process.
+    #[serde(rename = "concerned")]
     pub concerned: Vec<usize>,
-    /// A longest order that was found, of operations on that key: one that explains everything before
-    /// the end of the prefix.
+    /// The longest valid order found, which covers everything before the end of the prefix.
     pub order: Vec<usize>,
 }
 
-/// A check that goes on as long as its owner lets it.
-///
-/// It holds the history, and at most about the bytes it is given for what it has seen: exceeding them
-/// ends it with [`OrderVerdict::Undecided`].
-pub struct Check {
+/// A resumable consistency check with a memory limit.
+pub struct Check  {
     history: History,
-    work: Work,
-    bytes: usize,
+    strategy: Strategy,
+    memory_limit: usize,
+    steps: u64,
     verdict: Option<OrderVerdict>,
 }
 
-enum Work {
-    Keys(Box<Keys>),
-    Together(Box<Orders<Store>>),
-}
-
-/// Keys are judged one after the other. Once one is broken, the others are judged only up to there.
-struct Keys {
-    model: Model,
-    left: Vec<(Word, Vec<usize>)>,
-    now: Option<Prefix>,
-    /// The orders found, key by key.
-    orders: Vec<Vec<usize>>,
-    worst: Option<Disorder>,
-    /// Whether a key could not be decided.
-    undecided: bool,
+enum Strategy {
+    PerKey(Box<KeyScheduler>),
+    Combined(Box<OrderSearch<Store>>),
 }
 
 impl Check {
-    /// What a check may hold, in bytes, if nothing else is said: 256 MiB, which a browser's tab can spare.
+    /// A memory limit that a browser tab can afford, in bytes.
     pub const BYTES: usize = 256 << 20;
 
-    /// A check of a history of that model, with a bound on what it may hold, in bytes.
-    pub fn new(history: History, model: Model, order: Order, bytes: usize) -> Result<Check, HistoryError> {
+    /// Creates a check. Exceeding `memory_limit` bytes ends it with [`OrderVerdict::Undecided`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if `model` doesn't support one of the history's operations.
+    pub fn new(
+        history: History,
+        model: Model,
+        consistency: Order,
+        memory_limit: usize,
+    ) -> Result<Check, HistoryError> {
         history.check_model(model)?;
-        // What is seen is known by the place of its first word, which has 32 bits.
-        let bytes = bytes.min((u32::MAX as usize).saturating_mul(size_of::<u64>()));
-        let work = match order {
+        // The memoization tables use 32-bit offsets into an array of `u64`.
+        let memory_limit = memory_limit.min((u32::MAX as usize).saturating_mul(size_of::<u64>()));
+        let strategy = match consistency {
             Order::Linearizable => {
-                let mut left: Vec<_> = by_key(&history).into_iter().collect();
-                left.reverse();
-                Work::Keys(Box::new(Keys {
-                    model,
-                    left,
-                    now: None,
-                    orders: vec![],
-                    worst: None,
-                    undecided: false,
-                }))
+                Strategy::PerKey(Box::new(KeyScheduler::new(&history, model, memory_limit)))
             }
-            Order::Sequential => Work::Together(Box::new(together(&history, model, bytes))),
+            Order::Sequential => {
+                Strategy::Combined(Box::new(sequential_search(&history, model, memory_limit)))
+            }
         };
-        Ok(Check { history, work, bytes, verdict: None })
+        Ok(Check { history, strategy, memory_limit, steps: 0, verdict: None })
     }
 
-    /// The history that is judged.
+    /// Returns the history being checked.
     pub fn history(&self) -> &History {
         &self.history
     }
 
-    /// Looks at about `portion` possibilities; returns the verdict once there is one.
-    pub fn run_for(&mut self, portion: u32) -> Option<&OrderVerdict> {
-        let mut left = portion;
+    /// Returns the number of search steps taken so far, a machine-independent measure of cost.
+    pub fn steps(&self) -> u64 {
+        self.steps
+    }
+
+    /// Runs for at most `steps` search steps. Returns the verdict once it's known.
+    pub fn run_for(&mut self, steps: u32) -> Option<&OrderVerdict> {
+        let mut budget = steps;
         if self.verdict.is_none() {
-            self.verdict = match &mut self.work {
-                Work::Keys(keys) => keys.run_for(&self.history, self.bytes, &mut left),
-                Work::Together(orders) => orders.run_for(&mut left).map(|found| match found {
-                    Found::Order => OrderVerdict::Holds { order: orders.order() },
-                    Found::None => OrderVerdict::Broken(stuck(orders)),
-                    Found::TooMuch => OrderVerdict::Undecided { bytes: self.bytes },
+            self.verdict = match &mut self.strategy {
+                Strategy::PerKey(scheduler) => scheduler.run_for(&self.history, &mut budget),
+                Strategy::Combined(search) => search.run_for(&mut budget).map(|result| match result {
+                    SearchResult::Order => OrderVerdict::Holds { order: search.order() },
+                    SearchResult::NoOrder => OrderVerdict::Broken(sequential_violation(search)),
+                    SearchResult::OutOfMemory => OrderVerdict::Undecided { bytes: self.memory_limit },
                 }),
             };
         }
+        self.steps += u64::from(steps - budget);
         self.verdict.as_ref()
     }
 
-    /// Goes on to the end.
+    /// Runs to completion.
     pub fn finish(&mut self) -> &OrderVerdict {
-        while self.verdict.is_none() {
-            self.run_for(1 << 16);
-        }
-        self.verdict.as_ref().expect("there is a verdict now")
+        while self.run_for(u32::MAX).is_none() {}
+        self.verdict.as_ref().expect("the loop ends only with a verdict")
     }
 
-    /// The verdict in one sentence, once there is one.
+    /// Explains the verdict in a lowercase clause, once it's known.
     pub fn sentence(&self) -> Option<String> {
         Some(match self.verdict.as_ref()? {
             OrderVerdict::Holds { order } => {
-                format!("one order of {} operations explains every answer", order.len())
+                trn!(
+                    "found a valid order of {n} operation",
+                    "found a valid order of {n} operations",
+                    order.len()
+                )
             }
             OrderVerdict::Undecided { bytes } => {
-                format!("undecided: an answer needs more than {} MiB", bytes >> 20)
+                tr!("the search reached its memory limit of {limit} MiB", limit = bytes >> 20)
             }
-            OrderVerdict::Broken(Disorder { prefix, blamed, concerned, order, .. }) => {
-                let all = self.history.operations();
-                match (prefix, blamed) {
-                    (Some(prefix), Some(blamed)) => format!(
-                        "{}; the first {prefix} events cannot be ordered",
-                        blame::sentence(&self.history, *blamed)
-                    ),
-                    _ => {
-                        let next: Vec<String> = concerned.iter().map(|&at| all[at].describe()).collect();
-                        format!(
-                            "no order that keeps to each process's own explains every answer: after {} operations none of \
-                             these can be next: {}",
-                            order.len(),
-                            next.join("; ")
-                        )
-                    }
-                }
+            OrderVerdict::Broken(Disorder { blamed: Some(blamed), .. }) => {
+                blame::explain(&self.history, *blamed)
+            }
+            OrderVerdict::Broken(violation) => {
+                let operations = self.history.operations();
+                let blocked: Vec<String> =
+                    violation.concerned.iter().map(|&index| operations[index].describe()).collect();
+                tr!(
+                    "no order respects every process's program order; after {count} operations, none of these can come next: {blocked}",
+                    count = violation.order.len(),
+                    blocked = blocked.join("; ")
+                )
             }
         })
     }
 }
 
-fn by_key(history: &History) -> BTreeMap<Word, Vec<usize>> {
-    let mut keys: BTreeMap<Word, Vec<usize>> = BTreeMap::new();
-    for (place, operation) in history.operations().iter().enumerate() {
-        keys.entry(operation.call.key.clone()).or_default().push(place);
-    }
-    keys
-}
-
-impl Keys {
-    fn run_for(&mut self, history: &History, bytes: usize, portion: &mut u32) -> Option<OrderVerdict> {
-        loop {
-            let Some(now) = &mut self.now else {
-                let Some((key, operations)) = self.left.pop() else {
-                    return Some(self.conclude(history, bytes));
-                };
-                let end = self
-                    .worst
-                    .as_ref()
-                    .and_then(|worst| worst.prefix)
-                    .map_or(history.events(), |prefix| prefix - 1);
-                self.now = Some(Prefix::new(history, self.model, key, operations, end, bytes));
-                continue;
-            };
-            match now.run_for(history, portion)? {
-                OrderVerdict::Holds { order } => self.orders.push(order),
-                OrderVerdict::Broken(disorder) => self.worst = Some(disorder),
-                // Another key may still be broken, and that is an answer.
-                OrderVerdict::Undecided { .. } => self.undecided = true,
-            }
-            self.now = None;
-        }
-    }
-
-    /// Joins the orders of the keys into one. An operation's point is its invocation or that of the last
-    /// one before it in its key's order, whichever is later; that is before its return, so the points of
-    /// all keys together keep to real time.
-    fn conclude(&mut self, history: &History, bytes: usize) -> OrderVerdict {
-        if let Some(mut worst) = self.worst.take() {
-            worst.shortest &= !self.undecided;
-            return OrderVerdict::Broken(worst);
-        }
-        if self.undecided {
-            return OrderVerdict::Undecided { bytes };
-        }
-        let mut points = vec![];
-        for order in &self.orders {
-            let mut point = 0;
-            for &place in order {
-                point = point.max(history.operations()[place].invoked);
-                points.push((point, place));
-            }
-        }
-        points.sort_by_key(|&(point, _)| point);
-        OrderVerdict::Holds { order: points.into_iter().map(|(_, place)| place).collect() }
-    }
-}
-
-/// All keys as one object, a list a process.
-fn together(history: &History, model: Model, bytes: usize) -> Orders<Store> {
+/// Creates a search that treats all keys as one object, with one list per process.
+fn sequential_search(history: &History, model: Model, memory_limit: usize) -> OrderSearch<Store> {
     let mut keys: BTreeMap<&Word, u32> = BTreeMap::new();
     let mut processes: BTreeMap<&Word, u32> = BTreeMap::new();
-    let mut steps = vec![];
-    for (place, operation) in history.operations().iter().enumerate() {
+    let mut ops = vec![];
+    for (index, operation) in history.operations().iter().enumerate() {
         let Operation { process, call, outcome, invoked, returned } = operation;
-        let (known_keys, known_processes) = (keys.len() as u32, processes.len() as u32);
-        let key = *keys.entry(&call.key).or_insert(known_keys);
-        let list = *processes.entry(process).or_insert(known_processes);
+        let (next_key, next_list) = (keys.len() as u32, processes.len() as u32);
+        let key = *keys.entry(&call.key).or_insert(next_key);
+        let list = *processes.entry(process).or_insert(next_list);
         if *outcome == Outcome::Failed || returned.is_none() && call.is_read() {
             continue;
         }
-        steps.push(Step {
-            operation: place,
+        ops.push(SearchOp {
+            operation: index,
             call: (key, call.verb.clone()),
             result: operation.result().cloned(),
             list,
@@ -273,11 +208,11 @@ fn together(history: &History, model: Model, bytes: usize) -> Orders<Store> {
     }
     let store = Store { model, keys: keys.len() as u32 };
     let start = vec![model.holding(history.initial()); keys.len()];
-    Orders::new(store, start, steps, processes.len() as u32, bytes)
+    OrderSearch::new(store, start, ops, processes.len() as u32, memory_limit)
 }
 
-fn stuck(orders: &Orders<Store>) -> Disorder {
-    let farthest = orders.farthest();
+fn sequential_violation(search: &OrderSearch<Store>) -> Disorder {
+    let deepest = search.deepest();
     Disorder {
         key: None,
         prefix: None,
@@ -285,7 +220,7 @@ fn stuck(orders: &Orders<Store>) -> Disorder {
         last: None,
         blamed: None,
         unwritten: None,
-        concerned: farthest.blocked.clone(),
-        order: farthest.order.clone(),
+        concerned: deepest.blocked.clone(),
+        order: deepest.order.clone(),
     }
 }

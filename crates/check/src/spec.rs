@@ -1,31 +1,30 @@
-//! Sequential specifications: what an object does when its operations come one at a time.
+//! Sequential specifications, which define how an object behaves when operations run one at a time.
 //!
-//! A history is judged against one of these (Herlihy and Wing, *Linearizability: A Correctness Condition
-//! for Concurrent Objects*, TOPLAS 1990, §2.2).
+//! See Herlihy and Wing, *Linearizability: A Correctness Condition for Concurrent Objects*, TOPLAS 1990,
+//! §2.2.
 
 use std::fmt;
 use std::hash::Hash;
-use std::str::FromStr;
 use std::sync::Arc;
 
 use serde::Serialize;
 
-/// A key or a value.
-pub type Word = Arc<str>;
+/// An immutable, cheaply cloned key, value or process name.
+pub type Word  = Arc<str>;
 
-/// What an object does when its operations come one at a time.
+/// A deterministic sequential specification.
 pub trait Spec {
     /// The object's state.
     type State: Clone + Eq + Hash;
     type Call;
-    /// What comes back.
+    /// The result of a call.
     type Ret: PartialEq;
 
-    /// The state after a call, and what it returns.
+    /// Returns the next state and the call's result.
     fn apply(&self, state: &Self::State, call: &Self::Call) -> (Self::State, Self::Ret);
 
-    /// The state after a call that returned `result`, or `None` if it cannot have returned that. A
-    /// result that nobody saw (`None`) can have been any.
+    /// Returns the next state, or `None` if the call can't return `result` in this state. An unknown result
+    /// (`None`) matches anything.
     fn after(
         &self,
         state: &Self::State,
@@ -36,11 +35,11 @@ pub trait Spec {
         result.is_none_or(|result| *result == returned).then_some(next)
     }
 
-    /// Whether a call that returned that can have changed nothing, whatever the state was.
+    /// Returns `true` if a call with this result never changes the state.
     fn is_read(&self, call: &Self::Call, result: &Self::Ret) -> bool;
 
-    /// The bytes that a state owns beside its own size, for the bound on memory.
-    fn owned_bytes(&self, _state: &Self::State) -> usize {
+    /// Returns the heap memory that a state owns, which counts toward the search's memory limit.
+    fn heap_bytes(&self, _state: &Self::State) -> usize {
         0
     }
 }
@@ -48,50 +47,51 @@ pub trait Spec {
 /// An operation on one key.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Call {
-    /// Which of several independent objects; empty when there is only one.
+    /// The key of the object. Empty if there is only one object.
     pub key: Word,
+    #[serde(rename = "verb")]
     pub verb: Verb,
 }
 
-/// What can be asked of a register or of a key's value.
+/// An operation on a single object.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Verb {
-    /// Reads the value; a key-value store calls it get.
+pub enum Verb  {
+    /// Reads the value (`get` in a key-value store).
     Read,
-    /// Writes a value; a key-value store calls it put.
+    /// Writes a value (`put` in a key-value store).
     Write(Word),
-    /// Writes the second value if the first is there; `None` stands for the empty register.
+    /// Compare-and-set with the expected and new values. `None` expects an empty register.
     Cas(Option<Word>, Word),
-    /// Puts a text behind the value.
+    /// Appends a string to the value.
     Append(Word),
-    /// Takes the value away.
+    /// Removes the value.
     Delete,
-    /// Takes a lock that is free.
+    /// Acquires a free lock.
     Acquire,
-    /// Gives a lock back that is held, by whomever.
+    /// Releases a held lock, regardless of which process holds it.
     Release,
-    /// Puts a member into a set.
+    /// Adds an element to a set.
     Add(Word),
-    /// Puts a value at the end of a queue.
+    /// Adds a value to the back of a queue.
     Enqueue(Word),
-    /// Takes the first value out of a queue.
+    /// Removes the value at the front of a queue.
     Dequeue,
 }
 
-/// What came back.
+/// The result of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Ret {
+pub enum Ret  {
     Done,
-    /// The value; `None` when there is none.
+    /// The value that was read, or `None` if the object was empty.
     Value(Option<Word>),
-    /// A compare-and-set found another value and wrote nothing, or a lock was not as it should be.
+    /// The precondition of a compare-and-set or lock operation didn't hold, so nothing changed.
     Mismatch,
 }
 
 impl Call {
-    /// Whether it can change nothing, whatever the state.
+    /// Returns `true` if the call never changes the state.
     pub fn is_read(&self) -> bool {
         self.verb == Verb::Read
     }
@@ -131,22 +131,21 @@ impl fmt::Display for Ret {
     }
 }
 
-/// The objects that recorded histories are judged against. Each is the specification of one key.
+/// The built-in specifications. Each describes a single key.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Model {
-    /// Read, write and delete; empty at first.
+    /// A register with read, write and delete. Initially empty.
     Register,
-    /// The same, with compare-and-set.
+    /// A register that also supports compare-and-set.
     CasRegister,
-    /// Get, put, append, delete and compare-and-set on a text that is empty at first. No value and the
-    /// empty text are the same.
+    /// A string with get, put, append, delete and compare-and-set. A missing value equals the empty string.
     Kv,
-    /// A lock that one at most holds; free at first.
+    /// A lock with at most one holder. Initially free.
     Mutex,
-    /// Members are added, and all are read at once. The state is their words in order, with spaces between them.
+    /// A grow-only set that is read as a whole. The state is the sorted, space-separated elements.
     Set,
-    /// First in, first out; the state is the values' words with spaces between them.
+    /// A FIFO queue. The state is the space-separated values.
     Queue,
 }
 
@@ -154,20 +153,20 @@ impl Model {
     pub const ALL: [Model; 6] =
         [Model::CasRegister, Model::Register, Model::Kv, Model::Mutex, Model::Set, Model::Queue];
 
-    /// Its name on the command line.
+    /// Returns the name used on the command line.
     pub fn name(self) -> &'static str {
         match self {
             Model::Register => "register",
             Model::CasRegister => "cas-register",
             Model::Kv => "kv",
             Model::Mutex => "mutex",
-            Model::Set => "set",
+            Model::Set => "linearizable-set",
             Model::Queue => "queue",
         }
     }
 
-    /// Whether this can be asked of it.
-    pub fn takes(self, verb: &Verb) -> bool {
+    /// Returns `true` if the model has this operation.
+    pub fn supports(self, verb: &Verb) -> bool {
         match verb {
             Verb::Acquire | Verb::Release => self == Model::Mutex,
             Verb::Enqueue(_) | Verb::Dequeue => self == Model::Queue,
@@ -180,8 +179,8 @@ impl Model {
         }
     }
 
-    /// What can be asked of it, for a message.
-    pub fn verbs(self) -> &'static str {
+    /// Lists the model's operations for an error message.
+    pub fn operation_names(self) -> &'static str {
         match self {
             Model::Register => "read, write, delete",
             Model::CasRegister => "read, write, cas, delete",
@@ -192,7 +191,7 @@ impl Model {
         }
     }
 
-    /// The state with this value in it.
+    /// Returns the state that holds `value`.
     pub(crate) fn holding(self, value: Option<&Word>) -> Option<Word> {
         value.filter(|value| self != Model::Kv || !value.is_empty()).cloned()
     }
@@ -201,20 +200,6 @@ impl Model {
 impl fmt::Display for Model {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self.name())
-    }
-}
-
-/// There is no such model.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("there is no model `{0}`: use cas-register, register, kv, mutex, set or queue")]
-pub struct UnknownModel(pub String);
-
-impl FromStr for Model {
-    type Err = UnknownModel;
-
-    fn from_str(text: &str) -> Result<Model, UnknownModel> {
-        let named = Model::ALL.into_iter().find(|model| model.name() == text);
-        named.ok_or_else(|| UnknownModel(text.chars().take(40).collect()))
     }
 }
 
@@ -232,17 +217,17 @@ impl Spec for Model {
             }
             Verb::Cas(..) => (state.clone(), Ret::Mismatch),
             Verb::Append(text) => {
-                let longer = [state.as_deref().unwrap_or_default(), text].concat();
-                (self.holding(Some(&longer.into())), Ret::Done)
+                let appended = [state.as_deref().unwrap_or_default(), text].concat();
+                (self.holding(Some(&appended.into())), Ret::Done)
             }
             Verb::Delete => (None, Ret::Done),
-            Verb::Add(member) => {
-                let mut members: Vec<&str> = state.iter().flat_map(|all| all.split(' ')).collect();
-                match members.binary_search(&&**member) {
+            Verb::Add(element) => {
+                let mut elements: Vec<&str> = state.iter().flat_map(|state| state.split(' ')).collect();
+                match elements.binary_search(&&**element) {
                     Ok(_) => return (state.clone(), Ret::Done),
-                    Err(place) => members.insert(place, member),
+                    Err(index) => elements.insert(index, element),
                 }
-                (Some(members.join(" ").into()), Ret::Done)
+                (Some(elements.join(" ").into()), Ret::Done)
             }
             Verb::Enqueue(value) => match state {
                 None => (Some(value.clone()), Ret::Done),
@@ -263,7 +248,7 @@ impl Spec for Model {
     }
 
     fn after(&self, state: &Option<Word>, verb: &Verb, result: Option<&Ret>) -> Option<Option<Word>> {
-        // Spares a read the copy, and makes no difference between no value and the empty text in a store.
+        // Compare normalized values, so that a key-value store may return the empty string for a missing key.
         if let (Verb::Read, Some(result)) = (verb, result) {
             let Ret::Value(read) = result else {
                 return None;
@@ -278,32 +263,32 @@ impl Spec for Model {
         *verb == Verb::Read || *result == Ret::Mismatch
     }
 
-    fn owned_bytes(&self, state: &Option<Word>) -> usize {
-        // Two counters stand before a shared text.
+    fn heap_bytes(&self, state: &Option<Word>) -> usize {
+        // An `Arc` stores two reference counts alongside the string.
         state.as_ref().map_or(0, |text| text.len() + 2 * size_of::<usize>())
     }
 }
 
-/// Several objects of one model side by side, as one object. Sequential consistency needs it: unlike
-/// linearizability it is not local (Herlihy and Wing, §3.3), so its keys cannot be judged apart.
+/// Several objects of the same model, treated as one. Unlike linearizability, sequential consistency isn't
+/// local (Herlihy and Wing, §3.3), so its keys can't be checked separately.
 #[derive(Clone, Debug)]
 pub struct Store {
-    /// What each of them is.
+    /// The model of every object.
     pub model: Model,
     pub keys: u32,
 }
 
 impl Spec for Store {
     type State = Vec<Option<Word>>;
-    /// Which object, and what is asked of it.
+    /// The object's index and the operation on it.
     type Call = (u32, Verb);
     type Ret = Ret;
 
     fn apply(&self, state: &Self::State, (key, verb): &(u32, Verb)) -> (Self::State, Ret) {
-        let (value, ret) = self.model.apply(&state[*key as usize], verb);
+        let (value, output) = self.model.apply(&state[*key as usize], verb);
         let mut next = state.clone();
         next[*key as usize] = value;
-        (next, ret)
+        (next, output)
     }
 
     fn after(
@@ -322,9 +307,9 @@ impl Spec for Store {
         self.model.is_read(verb, result)
     }
 
-    fn owned_bytes(&self, state: &Self::State) -> usize {
-        let words: usize = state.iter().map(|value| self.model.owned_bytes(value)).sum();
-        size_of_val(state.as_slice()) + words
+    fn heap_bytes(&self, state: &Self::State) -> usize {
+        let value_bytes: usize = state.iter().map(|value| self.model.heap_bytes(value)).sum();
+        size_of_val(state.as_slice()) + value_bytes
     }
 }
 
@@ -333,7 +318,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_compare_and_set_writes_only_over_what_it_expects() {
+    fn cas_writes_only_if_the_value_matches() {
         let model = Model::CasRegister;
         let cas = Verb::Cas(Some("1".into()), "2".into());
         let one: Option<Word> = Some("1".into());
@@ -345,38 +330,26 @@ mod tests {
     }
 
     #[test]
-    fn a_store_knows_no_difference_between_nothing_and_the_empty_text() {
-        let read = |model: Model, ret: Option<&str>| {
-            let ret = Ret::Value(ret.map(Word::from));
-            model.after(&None, &Verb::Read, Some(&ret)).is_some()
+    fn kv_treats_missing_and_empty_as_equal() {
+        let read = |model: Model, output: Option<&str>| {
+            let output = Ret::Value(output.map(Word::from));
+            model.after(&None, &Verb::Read, Some(&output)).is_some()
         };
         assert!(read(Model::Kv, Some("")) && read(Model::Kv, None));
         assert!(read(Model::Register, None) && !read(Model::Register, Some("")));
     }
 
     #[test]
-    fn sets_have_each_member_once_and_queues_keep_their_order() {
-        let run = |model: Model, verbs: &[Verb]| {
-            verbs.iter().fold((None, Ret::Done), |(state, _), verb| model.apply(&state, verb))
+    fn sets_deduplicate_and_queues_are_fifo() {
+        let run = |model: Model, commands: &[Verb]| {
+            commands.iter().fold((None, Ret::Done), |(state, _), verb| model.apply(&state, verb))
         };
-        let add = |member: &str| Verb::Add(member.into());
+        let add = |element: &str| Verb::Add(element.into());
         let read = run(Model::Set, &[add("2"), add("1"), add("2"), Verb::Read]).1;
         assert_eq!(read, Ret::Value(Some("1 2".into())));
         let enqueue = |value: &str| Verb::Enqueue(value.into());
         let queue = [enqueue("b"), enqueue("a"), Verb::Dequeue, Verb::Dequeue, Verb::Dequeue];
-        let answers: Vec<Ret> = (3..=5).map(|count| run(Model::Queue, &queue[..count]).1).collect();
-        assert_eq!(answers, [Ret::Value(Some("b".into())), Ret::Value(Some("a".into())), Ret::Value(None)]);
-    }
-
-    #[test]
-    fn every_model_is_found_by_its_name() {
-        assert!(Model::ALL.into_iter().all(|model| model.name().parse() == Ok(model)));
-        assert!(
-            "tree"
-                .parse::<Model>()
-                .unwrap_err()
-                .to_string()
-                .contains("cas-register, register, kv, mutex, set or queue")
-        );
+        let outputs: Vec<Ret> = (3..=5).map(|count| run(Model::Queue, &queue[..count]).1).collect();
+        assert_eq!(outputs, [Ret::Value(Some("b".into())), Ret::Value(Some("a".into())), Ret::Value(None)]);
     }
 }

@@ -20,15 +20,13 @@ pub fn read(path: &Path) -> Result<String> {
         .wrap_err_with(|| format!("cannot read {} as text", path.display()))
 }
 
-/// The text of a recorded history. What is no text in it is some logger's, and is replaced by a sign.
-pub fn read_history(path: &Path) -> Result<String> {
-    let bytes = bytes(path, MAX_HISTORY)?.ok_or_else(|| {
+/// Reads a recorded history without decoding it.
+pub fn read_history(path: &Path) -> Result<Vec<u8>> {
+    bytes(path, MAX_HISTORY)?.ok_or_else(|| {
         let message =
             "is larger than 64 MiB: take only the lines with :invoke, :ok, :fail and :info, or a shorter run";
         miette!("{} {message}", path.display())
-    })?;
-    Ok(String::from_utf8(bytes)
-        .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned()))
+    })
 }
 
 /// What a file, or standard input for `-`, holds; `None` if that is more than `most`.

@@ -44,7 +44,7 @@ enum Verb {
     Verify(verbs::verify::Args),
     /// Check lesson files, scripts and exported runs.
     Validate(verbs::validate::Args),
-    /// Judge whether recorded histories are linearizable.
+    /// Check histories recorded by Jepsen, Maelstrom, Porcupine or Elle.
     History(verbs::history::Args),
     /// Try everything that can happen within bounds; print the shortest run that breaks a property.
     Search(verbs::search::Args),

@@ -1,99 +1,92 @@
-//! `faultline history` says what it should, and its exit status means what the contract says.
-
-use std::path::PathBuf;
+//! Output and exit status of `faultline history`.
 
 use assert_cmd::Command;
+use assert_cmd::assert::Assert;
 use predicates::prelude::*;
-use predicates::str::contains;
+use predicates::str::{contains, starts_with};
 
-const WRITTEN: &str = "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n";
+const WRITE: &str = "INFO  jepsen.util - 0\t:invoke\t:write\t1\nINFO  jepsen.util - 0\t:ok\t:write\t1\n";
 
-fn history(model: &str, text: &str) -> assert_cmd::assert::Assert {
+/// Runs the command in the directory of history fixtures.
+fn history(args: &str, stdin: impl Into<Vec<u8>>) -> Assert {
     let mut command = Command::cargo_bin("faultline").unwrap();
-    command.args(["history", "--model", model, "-"]).write_stdin(text).assert()
+    command.current_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../check/tests/fixtures"));
+    command.arg("history").args(args.split(' ')).write_stdin(stdin).assert()
 }
 
-fn read(value: &str) -> String {
-    format!(
-        "{WRITTEN}INFO  jepsen.util - 1\t:invoke\t:read\tnil\nINFO  jepsen.util - 1\t:ok\t:read\t{value}\n"
-    )
-}
-
-#[test]
-fn a_history_is_linearizable_or_not() {
-    history("register", &read("1")).code(0).stdout("-: linearizable\n");
-    let stale = contains("-: not linearizable\n").and(contains("the first 4 events cannot be ordered"));
-    history("register", &read("nil")).code(1).stdout(stale);
+fn write_then_read(value: &str) -> String {
+    format!("{WRITE}1 :invoke :read nil\n1 :ok :read {value}\n")
 }
 
 #[test]
-fn a_broken_line_is_named() {
-    let broken = format!("{WRITTEN}INFO  jepsen.util - 1 :invoke :reed nil\n");
-    history("register", &broken).code(2).stdout("").stderr(contains("-:3:").and(contains("use :read")));
-    let queue = history("tree", WRITTEN).code(2);
-    queue.stderr(contains(
-        "use cas-register, register, kv, mutex, set or queue, or for transactions list-append",
-    ));
-}
-
-#[test]
-fn the_document_names_the_prefix_and_the_lines() {
-    let mut command = Command::cargo_bin("faultline").unwrap();
-    command.args(["history", "--json", "--model", "cas-register", "-"]).write_stdin(read("nil"));
-    let output = command.assert().code(1).get_output().stdout.clone();
-    let document: serde_json::Value = serde_json::from_slice(&output).unwrap();
-    let judged = &document[0];
-    assert_eq!(judged["linearizable"], false);
-    assert_eq!((&judged["prefix"]["events"], &judged["prefix"]["line"]), (&4.into(), &4.into()));
-    assert_eq!(judged["prefix"]["concerned"][1]["operation"], "process 1: read = nil");
-    assert_eq!(judged["order"][0]["returned"], 2);
-}
-
-#[test]
-fn one_bad_history_among_many_is_enough() {
-    let folder = PathBuf::from(env!("CARGO_TARGET_TMPDIR"));
-    let (good, bad) = (folder.join("good.log"), folder.join("bad.log"));
-    std::fs::write(&good, read("1")).unwrap();
-    std::fs::write(&bad, read("2")).unwrap();
-    let mut command = Command::cargo_bin("faultline").unwrap();
-    command.args(["history", "--model", "register"]).args([&good, &bad]);
-    command
-        .assert()
-        .code(1)
-        .stdout(contains("good.log: linearizable").and(contains("bad.log: not linearizable")));
-}
-
-#[test]
-fn a_register_may_hold_something_at_first() {
-    let zero = "0 :invoke :read nil\n0 :ok :read 0\n";
-    history("register", zero).code(1).stdout(
-        contains("line 2: `process 0: read = 0` saw 0, which nobody had written")
-            .and(contains("--initial 0")),
+fn exit_status_follows_the_verdict() {
+    history("-", write_then_read("1")).code(0).stdout(starts_with("-: linearizable\n"));
+    history("--model register -", write_then_read("nil")).code(1).stdout(
+        starts_with("-: not linearizable\n")
+            .and(contains("line 4: `process 1: read = nil` saw a stale value")),
     );
-    let mut command = Command::cargo_bin("faultline").unwrap();
-    command
-        .args(["history", "--model", "register", "--initial", "0", "-"])
-        .write_stdin(zero)
-        .assert()
-        .code(0);
 }
 
 #[test]
-fn transactions_are_judged_with_the_cycle_named() {
+fn names_the_recognized_workload() {
+    history("counter-valid.edn", "").code(0).stdout(contains("workload: eventually consistent counter"));
+    history("--model pn-counter counter-lost-add.edn", "").code(1).stdout(contains("final read is 3, not 5"));
+    history("nothing-succeeded.edn", "").code(0).stdout(contains("warning: no operation succeeded"));
+}
+
+#[test]
+fn exits_with_2_when_there_is_no_verdict() {
+    history("-", "0 :invoke :poll [[:poll]]\n").code(2).stdout("").stderr(contains("unknown workload"));
+    history("-", "0 :invoke :broadcast 1\n0 :ok :broadcast 1\n").code(2).stdout(starts_with("-: no verdict"));
+    history("--model register -", format!("{WRITE}1 :invoke :reed nil\n")).code(2).stderr(contains("-:3:"));
+    history("--model tree -", WRITE).code(2).stderr(contains("expected one of register, cas-register"));
+}
+
+#[test]
+fn identifies_files_that_are_not_histories() {
+    history("../../../trace/tests/fixtures/zipkin-shared-id.json", "")
+        .code(2)
+        .stderr(contains("distributed"));
+    history("-", [0x1f, 0x8b, 8, 0]).code(2).stderr(contains("compressed"));
+}
+
+#[test]
+fn json_output_has_the_prefix_and_lines() {
+    let output = history("--json -", write_then_read("nil")).code(1).get_output().stdout.clone();
+    let report = &serde_json::from_slice::<serde_json::Value>(&output).unwrap()[0];
+    assert_eq!((&report["model"], &report["valid"]), (&"register".into(), &false.into()));
+    assert_eq!(report["linearizable"], false);
+    assert_eq!((&report["prefix"]["events"], &report["prefix"]["line"]), (&4.into(), &4.into()));
+    assert_eq!(report["prefix"]["concerned"][1]["operation"], "process 1: read = nil");
+    assert_eq!(report["order"][0]["returned"], 2);
+}
+
+#[test]
+fn reports_every_file_and_fails_if_any_is_invalid() {
+    history("history.txt missing.edn keyed.edn", "")
+        .code(1)
+        .stdout(contains("history.txt: linearizable").and(contains("keyed.edn: not linearizable")))
+        .stderr(contains("missing.edn"));
+}
+
+#[test]
+fn suggests_and_accepts_an_initial_value() {
+    history("starts-at-zero.edn", "").code(1).stdout(contains("never written").and(contains("--initial 0")));
+    history("--initial 0 starts-at-zero.edn", "").code(0);
+}
+
+#[test]
+fn checks_transactions_at_the_chosen_isolation_level() {
     let stale = "0 :invoke :txn [[:append x 1]]\n0 :ok :txn [[:append x 1]]\n1 :invoke :txn [[:r x nil]]\n\
                  1 :ok :txn [[:r x []]]\n";
-    history("list-append", stale).code(1).stdout(
-        contains("-: serializable, but not in real time").and(contains("T2: line 4, process 1: read x = []")),
+    history("-", stale).code(1).stdout(
+        starts_with("-: not strictly serializable").and(contains("T2: line 4, process 1: read x = []")),
     );
-    let mut command = Command::cargo_bin("faultline").unwrap();
-    command.args(["history", "--model", "list-append", "--any-order", "-"]).write_stdin(stale);
-    command.assert().code(0).stdout("-: serializable\n");
+    history("--any-order -", stale).code(0).stdout(starts_with("-: serializable\n"));
+    history("--isolation read-committed -", stale).code(0).stdout(starts_with("-: read committed\n"));
 }
 
 #[test]
-fn what_is_no_text_in_a_log_is_passed_over() {
-    let mut bytes = b"WARN \xff\xfe no text\n".to_vec();
-    bytes.extend(read("1").as_bytes());
-    let mut command = Command::cargo_bin("faultline").unwrap();
-    command.args(["history", "--model", "register", "-"]).write_stdin(bytes).assert().code(0);
+fn tolerates_invalid_utf8_in_a_log() {
+    history("-", [b"WARN \xff\xfe\n", write_then_read("1").as_bytes()].concat()).code(0);
 }

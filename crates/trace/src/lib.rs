@@ -1,23 +1,27 @@
-//! What other systems write down, read so that it can be drawn: logs with vector clocks, and spans.
+//! Parsers for the logs and traces that other systems produce.
 //!
-//! [`Reading`] makes a [`Log`] of a text and the [`Expression`] that says how its lines are to be read; a log
-//! whose clocks contradict each other is refused with the two events that do. [`run`] makes a log a run, so that
-//! everything that shows runs shows it. [`spans`] reads traces of OpenTelemetry.
+//! - [`Format`] identifies a file, so that it reaches the right parser or gets an accurate error.
+//! - [`LogFile`] splits a ShiViz log into executions, [`LogParser`] parses one into a [`Log`], and
+//!   [`to_timeline`] converts that into a run that the app's views can display.
+//! - [`parse_traces`] reads OpenTelemetry, Jaeger and Zipkin spans.
 //!
-//! This crate must never know a browser, a file or a wall clock. Whatever text it is given, it answers in a time
-//! that is in proportion to its length.
+//! This crate does no I/O and treats all input as untrusted.
 
-// Names and types explain themselves mostly; a comment stands only where it adds something.
+// Items whose names and types are self-explanatory have no doc comment.
 #![allow(missing_docs)]
 
+mod causality;
 mod clocks;
-mod expression;
+mod executions;
+mod format;
 mod log;
-mod order;
-mod recorded;
+mod pattern;
+mod playback;
 mod spans;
 
-pub use expression::{Expression, USUAL, usual};
-pub use log::{Log, LogError, Logged, Place, Reading};
-pub use recorded::run;
-pub use spans::{Span, SpanError, Trace, looks_like_spans, spans};
+pub use executions::{Execution, LogFile};
+pub use format::{Format, decode};
+pub use log::{EventRef, Log, LogError, LogEvent, LogParser};
+pub use pattern::{PRESETS, Pattern, detect_pattern};
+pub use playback::to_timeline;
+pub use spans::{Span, SpanError, Trace, parse_traces};

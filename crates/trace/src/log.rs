@@ -1,168 +1,171 @@
-//! A log with vector clocks, event by event.
+//! Parses one execution of a log with vector clocks.
 
 use std::fmt;
 use std::ops::Range;
 use std::rc::Rc;
 
-use crate::clocks::{Clocks, Folding};
-use crate::expression::Expression;
-use crate::order::{Arranged, Arranging};
+use faultline_i18n::tr;
 
-/// The most events of a log.
+use crate::causality::{CausalOrder, Sorter};
+use crate::clocks::{Clocks, FoldState};
+use crate::executions::Execution;
+use crate::pattern::Pattern;
+
+/// The maximum number of events in an execution.
 const MAX_EVENTS: usize = 1_000_000;
-/// The most hosts: each has a lane.
+/// The maximum number of hosts. Each needs a lane in the diagram.
 const MAX_HOSTS: usize = 1_000;
-/// How many unreadable events are passed over before a log is given up half-way.
-const MAX_TORN: usize = 100;
-/// The longest text of an event that is kept, bytes.
-const MAX_TEXT: usize = 2_000;
+/// The number of malformed events tolerated before parsing may stop early.
+const MAX_MALFORMED: usize = 100;
+/// Longer event descriptions are truncated.
+const MAX_TEXT_BYTES: usize = 2_000;
 
-/// A log whose clocks agree with each other.
+/// An execution with consistent vector clocks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Log {
-    /// Who wrote it, in the order of their first events.
+    /// Host names in order of their first events.
     pub hosts: Vec<String>,
-    /// The events, each behind all that happened before it, and else as they stand in the text.
-    pub events: Vec<Logged>,
-    /// The first line that the expression did not read, if there is one, and how many there are.
-    pub left_out: Option<(u32, u32)>,
+    /// The events in causal order. Concurrent events keep their file order.
+    pub events: Vec<LogEvent>,
+    /// The first line that the pattern skipped and the number of skipped lines, if there are any.
+    pub skipped: Option<(u32, u32)>,
 }
 
-/// One event of a log.
+/// An event in a [`Log`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Logged {
-    /// Whose it is, a place in [`Log::hosts`].
+pub struct LogEvent {
+    /// An index into [`Log::hosts`].
     pub host: u16,
-    /// The line on which it begins, from 1.
+    /// The 1-based line on which the event starts.
     pub line: u32,
     pub text: String,
-    /// The events of other hosts that it is the first of its host to know of, places in [`Log::events`]; those that
-    /// follow from one of them are not among them.
-    pub heard: Vec<u32>,
+    /// The events that this one received a message from, as indices into [`Log::events`].
+    pub senders: Vec<u32>,
 }
 
-/// An event as a message names it.
+/// An event cited in an error.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Place {
+pub struct EventRef {
     pub line: u32,
     pub host: String,
     pub text: String,
 }
 
-/// Why a text is no log that can be drawn.
+/// An error from parsing a log.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LogError {
-    /// The line where it is seen, if it is seen at one.
+    /// The line of the error, if it concerns a single line.
     pub line: Option<u32>,
-    /// What is wrong and what would be right, in whole sentences.
-    pub why: String,
-    /// The two events that contradict each other, if that is what is wrong.
-    pub places: Vec<Place>,
+    /// The explanation, in complete sentences.
+    pub message: String,
+    /// The two events whose clocks contradict each other. Empty for other errors.
+    pub conflict: Vec<EventRef>,
 }
 
 impl LogError {
-    pub(crate) fn at(line: u32, why: String) -> LogError {
-        LogError { line: Some(line), why, places: vec![] }
+    pub(crate) fn at(line: u32, message: String) -> LogError {
+        LogError { line: Some(line), message, conflict: vec![] }
     }
 
-    fn whole(why: impl Into<String>) -> LogError {
-        LogError { line: None, why: why.into(), places: vec![] }
+    fn new(message: impl Into<String>) -> LogError {
+        LogError { line: None, message: message.into(), conflict: vec![] }
     }
 }
 
 impl fmt::Display for LogError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.line {
-            Some(line) => write!(f, "Line {line}: {}", self.why),
-            None => f.write_str(&self.why),
+            Some(line) => f.write_str(&tr!("Line {line}: {message}", message = self.message)),
+            None => f.write_str(&self.message),
         }
     }
 }
 
 impl std::error::Error for LogError {}
 
-/// An event as the expression has found it.
+/// A match of the line pattern.
 #[derive(Clone, Debug)]
-pub(crate) struct Found {
-    /// Whose it is, by the name's number among the clocks.
+pub(crate) struct RawEvent {
+    /// The host's ID in [`Clocks`].
     pub host: u32,
     pub clock: usize,
     pub line: u32,
     text: Range<usize>,
 }
 
-/// A text that is being read, piece by piece, so that whoever waits for it can be told how far it is.
-pub struct Reading {
+/// An incremental parser, so that the page can show progress. It folds the clocks, matches the line pattern,
+/// and then sorts the events.
+pub struct LogParser {
     text: Rc<str>,
-    /// The text without its clocks, which are read first.
-    folding: Option<Folding>,
+    /// The progress of the first phase, until it ends.
+    fold_state: Option<FoldState>,
     folded: String,
     pub(crate) clocks: Clocks,
-    expression: Expression,
-    pub(crate) found: Vec<Found>,
-    at: usize,
-    /// How many lines lie before `at`.
+    pattern: Pattern,
+    pub(crate) raw_events: Vec<RawEvent>,
+    offset: usize,
+    /// The number of lines in the file before `offset`.
     lines: u32,
-    left_out: Option<(u32, u32)>,
-    /// What is wrong with the first event that cannot be read, and how many cannot be.
-    torn: Option<(LogError, usize)>,
-    /// At last what was found is put into its order.
-    arranging: Option<Arranging>,
+    skipped: Option<(u32, u32)>,
+    /// The first malformed event's error, and the number of malformed events.
+    malformed: Option<(LogError, usize)>,
+    /// The progress of the last phase, once it starts.
+    sorter: Option<Sorter>,
 }
 
-impl Reading {
-    /// Begins to read a text.
-    pub fn new(text: Rc<str>, expression: Expression) -> Reading {
-        Reading {
-            text,
-            folding: Some(Folding::default()),
+impl LogParser {
+    /// Creates a parser for one execution.
+    pub fn new(execution: &Execution, pattern: Pattern) -> LogParser {
+        LogParser {
+            text: execution.text.clone(),
+            fold_state: Some(FoldState::default()),
             folded: String::new(),
             clocks: Clocks::default(),
-            expression,
-            found: vec![],
-            at: 0,
-            lines: 0,
-            left_out: None,
-            torn: None,
-            arranging: None,
+            pattern,
+            raw_events: vec![],
+            offset: 0,
+            lines: execution.line_offset,
+            skipped: None,
+            malformed: None,
+            sorter: None,
         }
     }
 
-    /// How far it is, and of how much.
+    /// Returns the progress as `(done, total)` in arbitrary units.
     pub fn progress(&self) -> (u32, u32) {
-        let share = |done: usize, all: usize| (done as f64 / all.max(1) as f64 * 1_000.0) as u32;
-        let done = match (&self.folding, &self.arranging) {
-            (Some(folding), _) => share(folding.at, self.text.len()),
-            (None, None) => 1_000 + share(self.at, self.folded.len()),
-            (None, Some(arranging)) => 2_000 + share(arranging.followed(), self.found.len()),
+        let permille = |done: usize, total: usize| (done as f64 / total.max(1) as f64 * 1_000.0) as u32;
+        let done = match (&self.fold_state, &self.sorter) {
+            (Some(fold_state), _) => permille(fold_state.offset, self.text.len()),
+            (None, None) => 1_000 + permille(self.offset, self.folded.len()),
+            (None, Some(sorter)) => 2_000 + permille(sorter.processed(), self.raw_events.len()),
         };
         (done, 3_000)
     }
 
-    /// Goes on by about that many events; the log once all is read.
-    pub fn go(&mut self, events: usize) -> Option<Result<Log, LogError>> {
-        if let Some(folding) = &mut self.folding {
-            if self.clocks.fold_on(&self.text, folding, events) {
-                self.folded = std::mem::take(&mut folding.folded);
-                self.folding = None;
+    /// Processes about `events` more events. Returns the result once parsing is complete.
+    pub fn advance(&mut self, events: usize) -> Option<Result<Log, LogError>> {
+        if let Some(fold_state) = &mut self.fold_state {
+            if self.clocks.fold_next(&self.text, fold_state, events) {
+                self.folded = std::mem::take(&mut fold_state.folded);
+                self.fold_state = None;
             }
             return None;
         }
-        if let Some(arranging) = &mut self.arranging {
-            return match arranging.go(&self.found, &self.clocks, events) {
+        if let Some(sorter) = &mut self.sorter {
+            return match sorter.advance(&self.raw_events, &self.clocks, events) {
                 Ok(false) => None,
-                Ok(true) => self.arranging.take().map(|arranging| self.finish(arranging.done())),
-                Err((first, second, why)) => Some(Err(self.contradiction(first, second, why))),
+                Ok(true) => self.sorter.take().map(|sorter| self.build_log(sorter.finish())),
+                Err((first, second, message)) => Some(Err(self.contradiction(first, second, message))),
             };
         }
         for _ in 0..events {
-            match self.next() {
+            match self.parse_next() {
                 Ok(true) => {}
-                Ok(false) if self.found.is_empty() || self.too_much_torn(0).is_some() => {
-                    return Some(Err(self.too_much_torn(0).unwrap_or_else(|| self.nothing())));
+                Ok(false) if self.raw_events.is_empty() || self.malformed_error(0).is_some() => {
+                    return Some(Err(self.malformed_error(0).unwrap_or_else(|| self.no_events_error())));
                 }
                 Ok(false) => {
-                    self.arranging = Some(Arranging::new(&self.found, &self.clocks));
+                    self.sorter = Some(Sorter::new(&self.raw_events, &self.clocks));
                     return None;
                 }
                 Err(error) => return Some(Err(error)),
@@ -171,156 +174,160 @@ impl Reading {
         None
     }
 
-    /// Reads all at once.
-    pub fn finish_at_once(mut self) -> Result<Log, LogError> {
+    /// Runs to completion.
+    pub fn finish(mut self) -> Result<Log, LogError> {
         loop {
-            if let Some(log) = self.go(usize::MAX) {
+            if let Some(log) = self.advance(usize::MAX) {
                 return log;
             }
         }
     }
 
-    /// What is wrong with the first event that cannot be read, if more than `most` cannot be, and more than one in ten.
-    fn too_much_torn(&self, most: usize) -> Option<LogError> {
-        let (error, torn) = self.torn.as_ref()?;
-        (*torn > most && torn * 10 > self.found.len()).then(|| error.clone())
+    /// Returns the first error if more than `limit` events, and more than 10% of them, are malformed.
+    fn malformed_error(&self, limit: usize) -> Option<LogError> {
+        let (error, malformed) = self.malformed.as_ref()?;
+        (*malformed > limit && malformed * 10 > self.raw_events.len()).then(|| error.clone())
     }
 
-    /// The next event; false when there is none.
-    fn next(&mut self) -> Result<bool, LogError> {
-        let found = self.expression.regex().captures_at(&self.folded, self.at);
-        let Some((whole, parts)) = found.as_ref().and_then(|found| Some((found.get(0)?, found))) else {
+    /// Parses the next event. Returns `false` at the end of the text.
+    fn parse_next(&mut self) -> Result<bool, LogError> {
+        let captures = self.pattern.regex().captures_at(&self.folded, self.offset);
+        let Some((whole, groups)) = captures.as_ref().and_then(|groups| Some((groups.get(0)?, groups)))
+        else {
             self.skip(self.folded.len());
             return Ok(false);
         };
         let (start, end) = (whole.start(), whole.end());
-        let part = |name: &str| parts.name(name).map_or(start..start, |part| part.range());
-        let (host, clock, text) = (part("host"), part("clock"), part("event"));
+        let group = |name: &str| groups.name(name).map_or(start..start, |group| group.range());
+        let (host, clock, text) = (group("host"), group("clock"), group("event"));
         self.skip(start);
         let line = self.lines + 1;
-        match self.event(host, clock, text, line) {
-            Ok(event) => self.found.push(event),
-            // A torn line is no reason to read none.
+        match self.parse_event(host, clock, text, line) {
+            Ok(event) => self.raw_events.push(event),
+            // Tolerate an occasional torn line.
             Err(error) => {
-                let (_, torn) = self.torn.get_or_insert((error, 0));
-                *torn += 1;
-                let (first, count) = self.left_out.unwrap_or((line, 0));
-                self.left_out = Some((first, count + 1));
+                let (_, malformed) = self.malformed.get_or_insert((error, 0));
+                *malformed += 1;
+                let (first, count) = self.skipped.unwrap_or((line, 0));
+                self.skipped = Some((first, count + 1));
             }
         }
-        if let Some(error) = self.too_much_torn(MAX_TORN) {
+        if let Some(error) = self.malformed_error(MAX_MALFORMED) {
             return Err(error);
         }
-        if self.found.len() > MAX_EVENTS {
-            return Err(LogError::whole(format!(
-                "The log has more than {MAX_EVENTS} events. Cut it into parts."
+        if self.raw_events.len() > MAX_EVENTS {
+            return Err(LogError::new(tr!(
+                "The log has more than {max} events. Split it into smaller files.",
+                max = MAX_EVENTS
             )));
         }
-        self.lines += newlines(&self.folded[start..end]);
-        // An expression that matches nothing at all must not stand still.
-        self.at = if end > start { end } else { next_letter(&self.folded, end) };
-        Ok(self.at < self.folded.len())
+        self.lines += count_newlines(&self.folded[start..end]);
+        // Always advance, even after an empty match.
+        self.offset = if end > start { end } else { self.folded.ceil_char_boundary(end + 1) };
+        Ok(self.offset < self.folded.len())
     }
 
-    fn event(
+    fn parse_event(
         &self,
         host: Range<usize>,
         clock: Range<usize>,
         text: Range<usize>,
         line: u32,
-    ) -> Result<Found, LogError> {
-        let (name, vector) = (&self.folded[host], &self.folded[clock]);
-        if self.clocks.marked(vector).is_none() {
-            let seen: String = self.clocks.unfold(vector, &self.text).chars().take(60).collect();
-            let why =
-                format!("“{seen}” is no vector clock. It is written like {{\"{name}\": 3, \"other\": 1}}.");
-            return Err(LogError::at(line, why));
+    ) -> Result<RawEvent, LogError> {
+        let (name, placeholder) = (&self.folded[host], &self.folded[clock]);
+        if self.clocks.parse_placeholder(placeholder).is_none() {
+            let excerpt: String = self.clocks.unfold(placeholder, &self.text).chars().take(60).collect();
+            let message = tr!(
+                "Expected a vector clock such as {example}, found “{text}”.",
+                example = format!("{{{name:?}: 3}}"),
+                text = excerpt
+            );
+            return Err(LogError::at(line, message));
         }
-        match self.clocks.own(name, vector) {
-            Some((host, clock)) => Ok(Found { host, clock, line, text }),
-            None => Err(LogError::at(line, format!("The clock does not count “{name}”, whose event it is."))),
+        match self.clocks.resolve(name, placeholder) {
+            Some((host, clock)) => Ok(RawEvent { host, clock, line, text }),
+            None => Err(LogError::at(line, tr!("The clock has no entry for its own host, “{name}”."))),
         }
     }
 
-    /// Passes over what no event was found in.
+    /// Advances past text that the pattern didn't match, counting its nonblank lines as skipped.
     fn skip(&mut self, to: usize) {
-        let gap = &self.folded[self.at..to];
+        let gap = &self.folded[self.offset..to];
         let mut number = self.lines;
         for line in gap.split_inclusive('\n') {
             number += 1;
-            // What a clock is folded into is no letter of the text; a lone end of a line is no line.
             if !line.trim().is_empty() {
-                let (first, count) = self.left_out.unwrap_or((number, 0));
-                self.left_out = Some((first, count + 1));
+                let (first, count) = self.skipped.unwrap_or((number, 0));
+                self.skipped = Some((first, count + 1));
             }
         }
-        self.lines += newlines(gap);
-        self.at = to;
+        self.lines += count_newlines(gap);
+        self.offset = to;
     }
 
-    fn nothing(&self) -> LogError {
-        LogError::whole(match self.folded.trim().is_empty() {
-            true => "There is nothing in it. A log has a line or two for each event, with a vector clock.",
+    fn no_events_error(&self) -> LogError {
+        LogError::new(match self.folded.trim().is_empty() {
+            true => tr!("The log is empty."),
             false => {
-                "The expression finds no event in it. Each needs a vector clock, such as {\"a\": 2, \"b\": 1}. Choose another \
-                 expression, or write your own."
+                tr!("The line pattern doesn't match any events. Choose another pattern, or write your own.")
             }
         })
     }
 
-    fn finish(&self, arranged: Arranged) -> Result<Log, LogError> {
-        let Arranged { order, mut heard } = arranged;
+    fn build_log(&self, sorted: CausalOrder) -> Result<Log, LogError> {
+        let CausalOrder { order, mut senders } = sorted;
         let mut hosts: Vec<u32> = vec![];
-        let mut place = vec![u16::MAX; self.clocks.names.len()];
-        for event in &self.found {
-            if place[event.host as usize] == u16::MAX {
-                place[event.host as usize] = hosts.len() as u16;
+        let mut host_index = vec![u16::MAX; self.clocks.names.len()];
+        for event in &self.raw_events {
+            if host_index[event.host as usize] == u16::MAX {
+                host_index[event.host as usize] = hosts.len() as u16;
                 hosts.push(event.host);
             }
             if hosts.len() > MAX_HOSTS {
-                return Err(LogError::whole(format!(
-                    "More than {MAX_HOSTS} hosts wrote it: too many to be drawn."
+                return Err(LogError::new(tr!(
+                    "The log has more than {max} hosts, which is too many to draw.",
+                    max = MAX_HOSTS
                 )));
             }
         }
-        let logged = |&index: &u32| {
-            let found = &self.found[index as usize];
-            let heard = std::mem::take(&mut heard[index as usize]);
-            Logged { host: place[found.host as usize], line: found.line, text: self.text_of(found), heard }
+        let to_event = |&index: &u32| {
+            let raw = &self.raw_events[index as usize];
+            let senders = std::mem::take(&mut senders[index as usize]);
+            LogEvent {
+                host: host_index[raw.host as usize],
+                line: raw.line,
+                text: self.event_text(raw),
+                senders,
+            }
         };
         Ok(Log {
-            events: order.iter().map(logged).collect(),
+            events: order.iter().map(to_event).collect(),
             hosts: hosts.iter().map(|&host| self.clocks.names[host as usize].clone()).collect(),
-            left_out: self.left_out,
+            skipped: self.skipped,
         })
     }
 
-    fn text_of(&self, found: &Found) -> String {
-        let mut text = self.clocks.unfold(self.folded[found.text.clone()].trim(), &self.text);
-        if text.len() > MAX_TEXT {
-            let end = (0..=MAX_TEXT).rev().find(|end| text.is_char_boundary(*end)).unwrap_or(0);
-            text.truncate(end);
+    fn event_text(&self, raw: &RawEvent) -> String {
+        let mut text = self.clocks.unfold(self.folded[raw.text.clone()].trim(), &self.text);
+        if text.len() > MAX_TEXT_BYTES {
+            text.truncate(text.floor_char_boundary(MAX_TEXT_BYTES));
             text.push('…');
         }
         text
     }
 
-    fn contradiction(&self, first: u32, second: u32, why: String) -> LogError {
-        let place = |event: u32| {
-            let found = &self.found[event as usize];
-            let host = self.clocks.names[found.host as usize].clone();
-            Place { line: found.line, host, text: self.text_of(found) }
+    fn contradiction(&self, first: u32, second: u32, message: String) -> LogError {
+        let event_ref = |event: u32| {
+            let raw = &self.raw_events[event as usize];
+            let host = self.clocks.names[raw.host as usize].clone();
+            EventRef { line: raw.line, host, text: self.event_text(raw) }
         };
-        let (first, second) = (place(first.min(second)), place(first.max(second)));
-        let places = vec![first, second];
-        LogError { line: None, why, places }
+        let (first, second) = (event_ref(first.min(second)), event_ref(first.max(second)));
+        let conflict = vec![first, second];
+        LogError { line: None, message, conflict }
     }
 }
 
-fn newlines(text: &str) -> u32 {
+fn count_newlines(text: &str) -> u32 {
     text.bytes().filter(|byte| *byte == b'\n').count() as u32
-}
-
-fn next_letter(text: &str, at: usize) -> usize {
-    (at + 1..=text.len()).find(|next| text.is_char_boundary(*next)).unwrap_or(text.len() + 1).min(text.len())
 }

@@ -1,211 +1,183 @@
-//! Traces of OpenTelemetry: spans as its exporters write them in JSON, whole or a line each, and as Jaeger hands
-//! them out.
+//! Distributed traces, arranged as trees of spans for a waterfall chart.
+
+mod json;
 
 use std::cmp::Reverse;
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
+use std::fmt;
+use std::rc::Rc;
 
+use faultline_i18n::tr;
 use serde_json::Value;
-use thiserror::Error;
 
-/// The most spans of a file.
+/// The maximum number of spans in a file.
 const MAX_SPANS: usize = 200_000;
 
-/// The work on one request, or on a part of it.
-#[derive(Clone, Debug, PartialEq, Eq)]
+/// A timed unit of work within a request. Times are in nanoseconds.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Span {
-    /// What did it: "checkout".
+    pub id: String,
+    /// The name of the service, such as "checkout".
     pub service: String,
-    /// What it did: "POST /orders".
+    /// The name of the operation, such as "POST /orders".
     pub name: String,
-    /// When it began, since the trace did, nanoseconds.
+    /// "client", "server", "producer", "consumer" or "internal". Empty if unspecified.
+    pub kind: String,
+    /// The start time, relative to the start of the trace.
     pub start: u64,
-    /// How long it took, nanoseconds.
-    pub length: u64,
-    /// How many spans lie above it.
+    pub duration: u64,
+    /// The number of ancestors.
     pub depth: u16,
-    /// Whether it failed.
     pub failed: bool,
+    /// How long before its parent the span appears to start, which indicates clock skew. Usually zero.
+    pub skew: u64,
+    /// The span's attributes or tags, as `(key, value)` pairs.
+    pub attributes: Vec<(String, String)>,
+    /// The attributes of the process that reported the span.
+    pub resource: Rc<[(String, String)]>,
+    /// Events, logs or annotations, with times relative to the start of the trace.
+    pub events: Vec<(u64, String)>,
 }
 
-/// One request, from end to end.
+/// All the spans of one request.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Trace {
     pub id: String,
-    /// How long it took, nanoseconds.
-    pub length: u64,
-    /// Its spans, each behind the one that caused it, by their beginning.
+    /// The time from the earliest start to the latest end, in nanoseconds.
+    pub duration: u64,
+    /// The spans in depth-first order, with siblings sorted by start time.
     pub spans: Vec<Span>,
 }
 
-/// Why a text is no trace.
-#[derive(Clone, Debug, PartialEq, Eq, Error)]
-pub enum SpanError {
-    #[error(
-        "Line {line}, column {column}: this is no JSON. Spans are exported as JSON by OpenTelemetry and Jaeger."
-    )]
-    Json { line: usize, column: usize },
-    #[error(
-        "There are no spans in it. OpenTelemetry writes them under “resourceSpans”, Jaeger under “data”."
-    )]
-    None,
-    #[error("Span {0}: it has no {1}.")]
-    Lacks(usize, &'static str),
-    #[error("It has more than {MAX_SPANS} spans. Export fewer traces.")]
-    TooMany,
+impl Trace {
+    /// Returns at most five evenly spaced, round times for an axis, starting at zero.
+    pub fn ticks(&self) -> Vec<u64> {
+        let mut steps = (0..19).flat_map(|exponent| [1, 2, 5].map(|digit| digit * 10u64.pow(exponent)));
+        let step = steps.find(|step| self.duration / step < 5).unwrap_or(u64::MAX);
+        (0..=self.duration / step).map(|index| index * step).collect()
+    }
 }
 
-/// A span as it stands in the file.
-struct Raw {
-    trace: String,
-    id: String,
-    parent: String,
+/// An error from [`parse_traces`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum SpanError {
+    InvalidJson {
+        line: usize,
+        column: usize,
+    },
+    Truncated,
+    NoSpans,
+    /// The span with this 1-based number lacks a required field.
+    MissingField(usize, &'static str),
+    TooManySpans,
+}
+
+impl fmt::Display for SpanError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&match self {
+            SpanError::InvalidJson { line, column } => {
+                tr!("This looks like a trace, but its JSON is invalid at line {line}, column {column}.")
+            }
+            SpanError::Truncated => tr!("This looks like a trace, but its JSON is truncated.").to_owned(),
+            SpanError::NoSpans => tr!("This looks like a trace export, but it has no spans.").to_owned(),
+            SpanError::MissingField(number, field) => tr!("Span {number} has no {field}."),
+            SpanError::TooManySpans => {
+                tr!("The file has more than {max} spans. Export fewer traces.", max = MAX_SPANS)
+            }
+        })
+    }
+}
+
+impl std::error::Error for SpanError {}
+
+/// A span with absolute times that hasn't been placed in its tree yet.
+struct RawSpan {
+    trace_id: String,
+    parent_id: String,
+    /// Zipkin allows spans without a timestamp.
+    has_start: bool,
     span: Span,
 }
 
-/// Whether a text looks like spans in JSON.
-pub fn looks_like_spans(text: &str) -> bool {
-    let start: String = text.trim_start().chars().take(100_000).collect();
-    start.starts_with(['{', '['])
-        && ["\"resourceSpans\"", "\"spanID\"", "\"spanId\""].iter().any(|key| start.contains(key))
-}
-
-/// Reads spans, and puts them in order: the longest traces first.
-pub fn spans(text: &str) -> Result<Vec<Trace>, SpanError> {
-    let mut all = vec![];
-    for value in serde_json::Deserializer::from_str(text).into_iter::<Value>() {
-        let value = value.map_err(|error| SpanError::Json { line: error.line(), column: error.column() })?;
-        collect(&value, &mut all)?;
+/// Parses OTLP, Jaeger or Zipkin JSON, either one document or one per line. Returns the longest trace first.
+///
+/// # Errors
+///
+/// Fails if the text isn't valid JSON, has no spans or too many, or has a span without an ID or times.
+pub fn parse_traces(text: &str) -> Result<Vec<Trace>, SpanError> {
+    let mut spans = vec![];
+    for document in
+        serde_json::Deserializer::from_str(text.trim_start_matches('\u{feff}')).into_iter::<Value>()
+    {
+        let document = document.map_err(|error| match error.is_eof() {
+            true => SpanError::Truncated,
+            false => SpanError::InvalidJson { line: error.line(), column: error.column() },
+        })?;
+        json::collect(&document, &mut spans)?;
     }
-    if all.is_empty() {
-        return Err(SpanError::None);
+    if spans.is_empty() {
+        return Err(SpanError::NoSpans);
     }
-    let mut traces: Vec<(String, Vec<Raw>)> = vec![];
-    let mut places = BTreeMap::new();
-    for raw in all {
-        let place = *places.entry(raw.trace.clone()).or_insert_with(|| {
-            traces.push((raw.trace.clone(), vec![]));
-            traces.len() - 1
-        });
-        traces[place].1.push(raw);
+    let mut by_trace: BTreeMap<String, Vec<RawSpan>> = BTreeMap::new();
+    for raw in spans {
+        by_trace.entry(raw.trace_id.clone()).or_default().push(raw);
     }
-    let mut traces: Vec<Trace> = traces.into_iter().map(|(id, raw)| in_order(id, raw)).collect();
-    traces.sort_by_key(|trace| Reverse(trace.length));
+    let mut traces: Vec<Trace> = by_trace.into_iter().map(|(id, spans)| build_trace(id, spans)).collect();
+    traces.sort_by_key(|trace| Reverse(trace.duration));
     Ok(traces)
 }
 
-/// Finds the spans of a value.
-fn collect(value: &Value, all: &mut Vec<Raw>) -> Result<(), SpanError> {
-    let list = |key: &str| value.get(key).and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-    if let Value::Array(values) = value {
-        return values.iter().try_for_each(|value| collect(value, all));
-    }
-    for resource in list("resourceSpans") {
-        let named = attribute(resource.get("resource").unwrap_or(&Value::Null), "service.name");
-        let scopes = ["scopeSpans", "instrumentationLibrarySpans"]
-            .iter()
-            .filter_map(|key| resource.get(key)?.as_array());
-        for spans in scopes.flatten().filter_map(|scope| scope.get("spans")?.as_array()) {
-            spans.iter().try_for_each(|span| add(open_telemetry(span, &named, all.len() + 1)?, all))?;
-        }
-    }
-    for trace in list("data") {
-        let spans = trace.get("spans").and_then(Value::as_array).map_or(&[][..], Vec::as_slice);
-        spans.iter().try_for_each(|span| add(jaeger(span, trace, all.len() + 1)?, all))?;
-    }
-    Ok(())
-}
-
-fn add(raw: Raw, all: &mut Vec<Raw>) -> Result<(), SpanError> {
-    all.push(raw);
-    if all.len() > MAX_SPANS { Err(SpanError::TooMany) } else { Ok(()) }
-}
-
-fn text(value: &Value, key: &str) -> String {
-    value.get(key).and_then(Value::as_str).unwrap_or_default().to_owned()
-}
-
-/// A number, which may stand in quotes: JSON's own are too short for nanoseconds.
-fn number(value: &Value, key: &str) -> Option<u64> {
-    let value = value.get(key)?;
-    value.as_u64().or_else(|| value.as_str()?.parse().ok())
-}
-
-fn attribute(value: &Value, key: &str) -> String {
-    let attributes = value.get("attributes").and_then(Value::as_array).into_iter().flatten();
-    let mut named = attributes.filter(|attribute| attribute.get("key").and_then(Value::as_str) == Some(key));
-    named
-        .next()
-        .and_then(|found| found.get("value"))
-        .map(|value| text(value, "stringValue"))
-        .unwrap_or_default()
-}
-
-/// See opentelemetry-proto, trace/v1/trace.proto.
-fn open_telemetry(span: &Value, service: &str, count: usize) -> Result<Raw, SpanError> {
-    let lacks = |what| move || SpanError::Lacks(count, what);
-    let start = number(span, "startTimeUnixNano").ok_or_else(lacks("startTimeUnixNano"))?;
-    let end = number(span, "endTimeUnixNano").ok_or_else(lacks("endTimeUnixNano"))?;
-    let code = span.get("status").and_then(|status| status.get("code"));
-    let failed =
-        code.is_some_and(|code| code.as_u64() == Some(2) || code.as_str() == Some("STATUS_CODE_ERROR"));
-    let id = Some(text(span, "spanId")).filter(|id| !id.is_empty()).ok_or_else(lacks("spanId"))?;
-    let (service, name) = (service.to_owned(), text(span, "name"));
-    let length = end.saturating_sub(start);
-    let span_of = Span { service, name, start, length, depth: 0, failed };
-    Ok(Raw { trace: text(span, "traceId"), id, parent: text(span, "parentSpanId"), span: span_of })
-}
-
-/// See jaegertracing.io, "APIs", the JSON of its query service; its times are microseconds.
-fn jaeger(span: &Value, trace: &Value, count: usize) -> Result<Raw, SpanError> {
-    let lacks = |what| move || SpanError::Lacks(count, what);
-    let start = number(span, "startTime").ok_or_else(lacks("startTime"))?;
-    let length = number(span, "duration").ok_or_else(lacks("duration"))?;
-    let process = trace.get("processes").and_then(|all| all.get(text(span, "processID")));
-    let references = span.get("references").and_then(Value::as_array).into_iter().flatten();
-    let parent = references.map(|reference| text(reference, "spanID")).next().unwrap_or_default();
-    let mut tags = span.get("tags").and_then(Value::as_array).into_iter().flatten();
-    let failed = tags.any(|tag| text(tag, "key") == "error" && tag.get("value") != Some(&Value::Bool(false)));
-    let span_of = Span {
-        service: process.map(|process| text(process, "serviceName")).unwrap_or_default(),
-        name: text(span, "operationName"),
-        start: start.saturating_mul(1_000),
-        length: length.saturating_mul(1_000),
-        depth: 0,
-        failed,
-    };
-    Ok(Raw { trace: text(span, "traceID"), id: text(span, "spanID"), parent, span: span_of })
-}
-
-/// The spans of one trace as a tree, from its beginning on.
-fn in_order(id: String, mut all: Vec<Raw>) -> Trace {
-    all.sort_by_key(|raw| (raw.span.start, u64::MAX - raw.span.length));
-    let begin = all.first().map_or(0, |first| first.span.start);
-    let known: BTreeSet<&str> = all.iter().map(|raw| raw.id.as_str()).collect();
-    let mut below: BTreeMap<&str, Vec<usize>> = BTreeMap::new();
-    let mut open: Vec<(usize, u16)> = vec![];
-    for (index, raw) in all.iter().enumerate() {
-        if raw.parent != raw.id && known.contains(raw.parent.as_str()) {
-            below.entry(&raw.parent).or_default().push(index);
+/// Returns the index of each span's parent.
+///
+/// In Zipkin, the client and server sides of a call share one ID. The server side becomes a child of the
+/// client side, and spans that name the ID as their parent attach to the side in their own service.
+fn find_parents(spans: &[RawSpan]) -> Vec<Option<usize>> {
+    let mut by_id: BTreeMap<&str, usize> = BTreeMap::new();
+    let mut by_service: BTreeMap<(&str, &str), usize> = BTreeMap::new();
+    let mut callers: BTreeMap<&str, usize> = BTreeMap::new();
+    for (index, RawSpan { span, .. }) in spans.iter().enumerate() {
+        if span.kind == "server" {
+            by_id.insert(&span.id, index);
+            by_service.insert((&span.id, &span.service), index);
         } else {
-            open.push((index, 0));
+            by_id.entry(&span.id).or_insert(index);
+            by_service.entry((&span.id, &span.service)).or_insert(index);
+            callers.entry(&span.id).or_insert(index);
         }
     }
-    open.reverse();
-    let mut spans = vec![];
-    let mut told = vec![false; all.len()];
-    // Spans that are each other's parents hang from none: they stand at the end.
-    let mut rest = 0..all.len();
-    loop {
-        let next = open.pop().or_else(|| rest.find(|&index| !told[index]).map(|index| (index, 0)));
-        let Some((index, depth)) = next else { break };
-        if std::mem::replace(&mut told[index], true) {
-            continue;
-        }
-        let span = &all[index].span;
-        spans.push(Span { start: span.start - begin, depth, ..span.clone() });
-        let children = below.get(all[index].id.as_str()).into_iter().flatten().rev();
-        open.extend(children.map(|&child| (child, depth.saturating_add(1))));
+    let parent = |RawSpan { span, parent_id, .. }: &RawSpan| {
+        let caller = callers.get(span.id.as_str()).filter(|_| span.kind == "server");
+        let named =
+            by_service.get(&(parent_id.as_str(), span.service.as_str())).or(by_id.get(parent_id.as_str()));
+        caller.or(named.filter(|_| *parent_id != span.id)).copied()
+    };
+    spans.iter().map(parent).collect()
+}
+
+fn build_trace(id: String, mut raw: Vec<RawSpan>) -> Trace {
+    raw.sort_by_key(|raw| (!raw.has_start, raw.span.start, Reverse(raw.span.duration)));
+    let origin = raw.first().map_or(0, |first| first.span.start);
+    let parents = find_parents(&raw);
+    let mut children = vec![vec![]; raw.len()];
+    for (index, parent) in parents.iter().enumerate() {
+        children[parent.unwrap_or(index)].push(index);
     }
-    let length = spans.iter().map(|span| span.start.saturating_add(span.length)).max().unwrap_or(0);
-    Trace { id, length, spans }
+    // Spans whose parents form a cycle aren't reachable from a root, so they become roots at the end.
+    let roots = (0..raw.len()).filter(|&index| parents[index].is_none()).chain(0..raw.len());
+    let mut stack: Vec<(usize, Option<usize>)> = roots.rev().map(|index| (index, None)).collect();
+    let mut unvisited: Vec<Option<RawSpan>> = raw.into_iter().map(Some).collect();
+    let mut spans: Vec<Span> = vec![];
+    while let Some((index, parent)) = stack.pop() {
+        let Some(RawSpan { mut span, has_start, .. }) = unvisited[index].take() else { continue };
+        let parent = parent.map(|parent| &spans[parent]);
+        let parent_start = parent.map_or(0, |parent| parent.start);
+        span.start = if has_start { span.start - origin } else { parent_start };
+        span.skew = parent_start.saturating_sub(span.start);
+        span.depth = parent.map_or(0, |parent| parent.depth.saturating_add(1));
+        span.events.iter_mut().for_each(|(time, _)| *time = time.saturating_sub(origin));
+        stack.extend(children[index].iter().rev().map(|&child| (child, Some(spans.len()))));
+        spans.push(span);
+    }
+    let duration = spans.iter().map(|span| span.start.saturating_add(span.duration)).max().unwrap_or(0);
+    Trace { id, duration, spans }
 }

@@ -1,85 +1,139 @@
-//! Logs as people have them, whole and damaged, and logs that cannot be.
+//! Parsing of logs and traces, including corrupted and contradictory ones.
+//!
+//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see CONTRIBUTING.md.
 
 use std::fmt::Write as _;
-use std::path::PathBuf;
+use std::path::Path;
 
 use faultline_sim::{Causality, What};
-use faultline_trace::{Expression, Log, LogError, Reading, USUAL, run, spans, usual};
+use faultline_trace::{
+    Format, Log, LogError, LogFile, LogParser, PRESETS, Pattern, SpanError, decode, detect_pattern,
+    parse_traces, to_timeline,
+};
 use proptest::prelude::*;
 
-/// The text of a recorded log; `None` where there are none.
-#[expect(clippy::disallowed_methods, reason = "where the logs are is no part of a run")]
-fn recorded(name: &str) -> Option<String> {
-    let folder = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/traces");
-    let folder = PathBuf::from(std::env::var("FAULTLINE_TRACES").unwrap_or_else(|_| folder.to_owned()));
-    match std::fs::read_to_string(folder.join(name)) {
-        Ok(text) => Some(text),
-        Err(error) if std::env::var("CI").is_ok() => panic!("{name} must be there in CI: {error}"),
-        Err(error) => {
-            println!("skipped: {name} is not there ({error})");
-            None
+const ZIPKIN: &str = include_str!("fixtures/zipkin-shared-id.json");
+const JAEGER: &str = include_str!("fixtures/jaeger-bare-trace.json");
+const TWO_EXECUTIONS: &str = include_str!("fixtures/two-executions.log");
+
+fn parse_executions(text: &str) -> Result<Vec<Log>, LogError> {
+    let file = LogFile::parse(text)?;
+    let pattern = Pattern::new(&file.pattern).unwrap();
+    file.executions.iter().map(|execution| LogParser::new(execution, pattern.clone()).finish()).collect()
+}
+
+fn parse_log(text: &str) -> Result<Log, LogError> {
+    parse_executions(text).map(|mut logs| logs.remove(0))
+}
+
+#[test]
+fn detects_the_line_pattern() {
+    let layouts = ["CLOCK\nEVENT\n", "EVENT\nCLOCK\n", "CLOCK EVENT\n", "EVENT CLOCK\n"];
+    for (layout, (_, pattern)) in layouts.into_iter().zip(PRESETS) {
+        // The longer logs are cut off at different points of the sample.
+        for (count, padding) in [(2, 0), (3, 0), (2_000, 0), (2_000, 1), (2_000, 2), (2_000, 3)] {
+            let event = |n| {
+                layout
+                    .replace("CLOCK", &format!("a {{\"a\":{n}}}"))
+                    .replace("EVENT", &"text".repeat(3 + padding))
+            };
+            let text: String = (1..=count).map(event).collect();
+            assert_eq!(detect_pattern(&text), Some(pattern), "{count} × {layout:?}");
+            assert_eq!(parse_log(&text.replace('\n', "\r\n")).unwrap().events.len(), count);
         }
     }
-}
-
-fn read(text: &str) -> Result<Log, LogError> {
-    let expression = Expression::new(usual(text).unwrap_or(USUAL[0].1)).unwrap();
-    Reading::new(text.into(), expression).finish_at_once()
+    assert_eq!(detect_pattern("no clock here\n"), None);
+    let log = parse_log(include_str!("fixtures/one-line-events.log")).unwrap();
+    assert_eq!((log.events.len(), log.hosts.len(), log.skipped), (4, 4, None));
 }
 
 #[test]
-fn the_form_of_a_log_is_found_out() {
-    let (clock, event) = (|n: u32| format!("a {{\"a\":{n}}}"), "something happens");
-    let forms = [
-        (format!("{}\n{event}\n{}\n{event}\n", clock(1), clock(2)), 0),
-        (format!("{event}\n{}\n{event}\n{}\n", clock(1), clock(2)), 1),
-        (format!("{} {event}\n{} {event}\n{} {event}\n", clock(1), clock(2), clock(3)), 2),
+fn splits_executions() {
+    let names =
+        |text: &str| LogFile::parse(text).unwrap().executions.into_iter().map(|e| e.name).collect::<Vec<_>>();
+    assert_eq!(names(TWO_EXECUTIONS), ["first run", "second run"]);
+    let logs = parse_executions(TWO_EXECUTIONS).unwrap();
+    assert_eq!((logs[0].events.len(), logs[1].events.len(), logs[1].skipped), (2, 2, None));
+    assert_eq!((logs[1].hosts[0].as_str(), logs[1].events[0].line), ("db", 7));
+
+    let with_header = "(?<clock>{.*})@(?<host>\\w+): (?<event>.*)\n^-- (?<trace>.*)$\n\
+                       -- x\n{\"a\":1}@a: one\n-- y\n{\"a\":1}@a: two\n";
+    assert_eq!(names(with_header), ["x", "y"]);
+    let event = &parse_executions(with_header).unwrap()[1].events[0];
+    assert_eq!((event.text.as_str(), event.line), ("two", 6));
+}
+
+#[test]
+fn identifies_files() {
+    let late_history =
+        format!("{}INFO jepsen.util - 0\t:invoke\t:read\tnil\n", "INFO setting up\n".repeat(20_000));
+    let cases = [
+        (ZIPKIN, Format::Spans),
+        (JAEGER, Format::Spans),
+        (OTLP, Format::Spans),
+        (TWO_EXECUTIONS, Format::Log),
+        (&late_history, Format::History),
+        (r#"[{"process": 0, "type": "invoke", "f": "read"}]"#, Format::History),
+        ("{:stats {:valid? true}, :op {:type :invoke}}", Format::JepsenResults),
+        (r#"{"src":"c1","dest":"n1","body":{"type":"init"}}"#, Format::MaelstromMessages),
+        (r#"{"resourceLogs":[{"traceId":"a","spanId":"b"}]}"#, Format::OtherTelemetry),
+        (r#"{"traceEvents":[]}"#, Format::ChromeTrace),
+        (r#"{"name":"app","limits":{"cpu":1}}"#, Format::Json),
+        ("<!DOCTYPE html>", Format::Markup),
+        ("[INFO] started", Format::Text),
+        (" \n", Format::Empty),
     ];
-    for (text, form) in forms {
-        assert_eq!(usual(&text), Some(USUAL[form].1), "{text}");
+    for (text, format) in cases {
+        assert_eq!(Format::detect(text), format, "{text:.80}");
     }
-    assert_eq!(usual("no clock here\n"), None);
+    assert_eq!(decode(vec![0x1f, 0x8b, 8, 0]), Err(Format::Archive));
+    assert_eq!(decode(vec![0x0a, 0x02, 0x01, 0x00]), Err(Format::Binary));
+    assert_eq!(decode(vec![0xff, 0xfe, b'o', 0, b'k', 0]).as_deref(), Ok("ok"));
 }
 
-/// Events, hosts and receipts of each file, counted by another program that follows ShiViz's rules.
+/// The expected counts come from an independent implementation of ShiViz's rules.
 #[test]
-fn recorded_logs_are_read_as_they_are() {
-    for (name, events, hosts, receipts) in
+#[ignore = "needs the third-party corpus; set FAULTLINE_CORPUS"]
+#[expect(clippy::disallowed_methods, reason = "the corpus location doesn't affect any simulation")]
+fn corpus_logs_match_shiviz() {
+    let corpus = std::env::var("FAULTLINE_CORPUS").expect("FAULTLINE_CORPUS");
+    for (name, events, hosts, deliveries) in
         [("chord.log", 1_235, 8, 541), ("simple-reliable-broadcast.log", 39, 3, 16)]
     {
-        let Some(text) = recorded(name) else { continue };
-        let log = read(&text).unwrap();
-        let heard: usize = log.events.iter().map(|event| event.heard.len()).sum();
+        let log =
+            parse_log(&std::fs::read_to_string(Path::new(&corpus).join("traces").join(name)).expect(name))
+                .unwrap();
+        let messages: usize = log.events.iter().map(|event| event.senders.len()).sum();
         assert_eq!(
-            (log.events.len(), log.hosts.len(), heard, log.left_out),
-            (events, hosts, receipts, None),
+            (log.events.len(), log.hosts.len(), messages, log.skipped),
+            (events, hosts, deliveries, None),
             "{name}"
         );
-        let timeline = run(log);
+        let timeline = to_timeline(log);
         assert_eq!(timeline.len() as usize, events);
-        let arrived = timeline.events().iter().filter(|event| event.what == What::Delivered).count();
-        assert_eq!(arrived, receipts);
+        assert_eq!(
+            timeline.events().iter().filter(|event| event.what == What::Delivered).count(),
+            deliveries
+        );
     }
 }
 
-/// The run says the same of the order as the clocks in the file.
 #[test]
-fn what_happened_before_what_is_what_the_clocks_say() {
-    let Some(text) = recorded("simple-reliable-broadcast.log") else { return };
-    let log = read(&text).unwrap();
-    let clocks: Vec<Vec<u32>> = log
-        .events
-        .iter()
-        .map(|event| {
-            let line = text.lines().nth(event.line as usize - 1).unwrap();
-            let count = |host: &String| {
-                let rest = line.split_once(&format!("\"{host}\" : ")).map_or("0", |(_, rest)| rest);
-                rest.split(|c: char| !c.is_ascii_digit()).next().unwrap().parse().unwrap()
-            };
-            log.hosts.iter().map(count).collect()
-        })
-        .collect();
-    let timeline = run(log);
+fn happened_before_matches_the_clocks() {
+    let text = gossip_log(4, 60);
+    let log = parse_log(&text).unwrap();
+    let clock = |line: u32| -> Vec<u32> {
+        let line = text.lines().nth(line as usize - 1).unwrap();
+        let count = |host: &String| {
+            let rest = line.split_once(&format!("\"{host}\":")).map_or("0", |(_, rest)| rest);
+            rest.split(|c: char| !c.is_ascii_digit()).next().unwrap().parse().unwrap()
+        };
+        log.hosts.iter().map(count).collect()
+    };
+    // Each event has at most one sender here, so log events and timeline events correspond one to one.
+    let clocks: Vec<Vec<u32>> = log.events.iter().map(|event| clock(event.line)).collect();
+    let timeline = to_timeline(log);
+    assert_eq!(timeline.len() as usize, clocks.len());
     let causality = Causality::of(timeline.events());
     for (a, first) in clocks.iter().enumerate() {
         for (b, second) in clocks.iter().enumerate().filter(|(b, _)| *b != a) {
@@ -90,66 +144,73 @@ fn what_happened_before_what_is_what_the_clocks_say() {
 }
 
 #[test]
-fn events_that_contradict_each_other_are_named() {
+fn reports_contradictory_events() {
     let cases = [
-        ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", [1, 3], "Both are event 1 of a."),
-        ("a {\"a\":1, \"b\":1}\nx\nb {\"b\":1}\ny\na {\"a\":2}\nz\n", [1, 5], "A clock forgets nothing."),
-        ("a {\"a\":1, \"b\":1}\nx\nb {\"a\":1, \"b\":1}\ny\n", [1, 3], "Each of them knows of the other"),
+        ("a {\"a\":1}\nx\na {\"a\":1}\ny\n", [1, 3], "Both claim to be event 1 of a."),
+        (
+            "a {\"a\":1, \"b\":1}\nx\nb {\"b\":1}\ny\na {\"a\":2}\nz\n",
+            [1, 5],
+            "a's count for b drops from 1 to 0",
+        ),
+        ("a {\"a\":1, \"b\":1}\nx\nb {\"a\":1, \"b\":1}\ny\n", [1, 3], "Each clock includes the other event"),
         (
             "c {\"c\":1}\nx\nb {\"b\":1, \"c\":1}\ny\na {\"a\":1, \"b\":1}\nz\n",
             [3, 5],
-            "a knows of this event of b, which knew of 1 events of c, and knows of only 0",
+            "a's event follows b's, so its count for c must be at least 1, but it's 0",
         ),
     ];
-    for (text, lines, why) in cases {
-        let error = read(text).unwrap_err();
-        assert!(error.why.contains(why), "{error}");
-        assert_eq!(error.places.iter().map(|place| place.line).collect::<Vec<_>>(), lines, "{error}");
+    for (text, lines, message) in cases {
+        let error = parse_log(text).unwrap_err();
+        assert!(error.message.contains(message), "{error}");
+        assert_eq!(error.conflict.iter().map(|event| event.line).collect::<Vec<_>>(), lines, "{error}");
     }
 }
 
 #[test]
-fn what_is_no_log_is_refused_with_the_line_and_what_would_be_right() {
+fn reports_malformed_logs() {
     let cases = [
-        ("", "There is nothing in it"),
-        ("hello\nworld\n", "finds no event"),
+        ("", "The log is empty"),
+        ("hello\nworld\n", "doesn't match any events"),
         (
             "a {\"a\":1}\nx\na {\"a\":2,}\ny\n",
-            "Line 3: “{\"a\":2,}” is no vector clock. It is written like {\"a\": 3",
+            "Line 3: Expected a vector clock such as {\"a\": 3}, found “{\"a\":2,}”",
         ),
-        ("a {\"b\":1}\nx\n", "Line 1: The clock does not count “a”"),
+        ("a {\"b\":1}\nx\n", "Line 1: The clock has no entry for its own host, “a”"),
     ];
-    for (text, why) in cases {
-        let error = read(text).unwrap_err().to_string();
-        assert!(error.contains(why), "{error}");
+    for (text, message) in cases {
+        let error = parse_log(text).unwrap_err().to_string();
+        assert!(error.contains(message), "{error}");
     }
     let text = "noise\na {\"a\":1}\nx\nmore\n\n";
-    let log = Reading::new(text.into(), Expression::new(USUAL[0].1).unwrap()).finish_at_once().unwrap();
-    assert_eq!((log.events.len(), log.left_out), (1, Some((1, 2))));
+    let log =
+        LogParser::new(&LogFile::parse(text).unwrap().executions[0], Pattern::new(PRESETS[0].1).unwrap())
+            .finish()
+            .unwrap();
+    assert_eq!((log.events.len(), log.skipped), (1, Some((1, 2))));
 }
 
-/// As they are where a log was cut off and begun anew.
+/// Torn lines occur when a process is killed while writing its log.
 #[test]
-fn a_torn_line_is_left_out() {
+fn skips_a_torn_line() {
     let line = |n: usize| format!("a {{\"a\":{n}}} something happens\n");
     let lines: Vec<String> = (1..=30).map(line).collect();
-    let log = read(&format!("{}a] {{\"a\" : 9}} cut line\n{}", lines[..20].concat(), lines[20..].concat()))
-        .unwrap();
-    assert_eq!((log.events.len(), log.left_out), (30, Some((21, 1))));
+    let log =
+        parse_log(&format!("{}a] {{\"a\" : 9}} cut line\n{}", lines[..20].concat(), lines[20..].concat()))
+            .unwrap();
+    assert_eq!((log.events.len(), log.skipped), (30, Some((21, 1))));
 }
 
-/// Several messages that are first heard of at one event arrive one after the other.
 #[test]
-fn two_senders_at_one_event_are_two_arrivals() {
-    let log = read("a {\"a\":1}\nx\nb {\"b\":1}\ny\nc {\"a\":1, \"b\":1, \"c\":1}\nz\n").unwrap();
-    let timeline = run(log);
+fn two_senders_become_two_deliveries() {
+    let log = parse_log("a {\"a\":1}\nx\nb {\"b\":1}\ny\nc {\"a\":1, \"b\":1, \"c\":1}\nz\n").unwrap();
+    let timeline = to_timeline(log);
     assert_eq!(timeline.len(), 4);
-    assert!(timeline.narrate(3).unwrap().text.contains("which the log does not say"));
+    assert!(timeline.narrate(3).unwrap().text.contains("unlogged message"));
     assert!(Causality::of(timeline.events()).happened_before(1, 4));
 }
 
-/// A log in which everybody gossips with everybody.
-fn large(hosts: usize, events: usize) -> String {
+/// Generates a log of hosts that gossip at random.
+fn gossip_log(hosts: usize, events: usize) -> String {
     let mut clocks = vec![vec![0u32; hosts]; hosts];
     let mut text = String::new();
     let mut seed = 1u64;
@@ -173,71 +234,99 @@ fn large(hosts: usize, events: usize) -> String {
 }
 
 #[test]
-fn forty_hosts_and_a_hundred_thousand_events_are_read() {
-    let text = large(40, 100_000);
-    let log = read(&text).unwrap();
+fn parses_a_large_log() {
+    let text = gossip_log(40, 100_000);
+    let log = parse_log(&text).unwrap();
     assert_eq!((log.hosts.len(), log.events.len()), (40, 100_000));
-    assert!(run(log).len() >= 100_000);
+    assert!(to_timeline(log).len() >= 100_000);
 }
 
-const SPANS: &str = r#"{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},
+const OTLP: &str = r#"{"resourceSpans":[{"resource":{"attributes":[{"key":"service.name","value":{"stringValue":"shop"}}]},
 "scopeSpans":[{"spans":[
-{"traceId":"t","spanId":"b","parentSpanId":"a","name":"pay","startTimeUnixNano":"2000","endTimeUnixNano":"5000","status":{"code":2}},
+{"traceId":"t","spanId":"b","parentSpanId":"a","name":"pay","startTimeUnixNano":"2000","endTimeUnixNano":"5000","status":{"code":2},
+ "attributes":[{"key":"retries","value":{"intValue":"3"}}]},
 {"traceId":"t","spanId":"a","name":"order","startTimeUnixNano":"1000","endTimeUnixNano":"9000"}]}]}]}"#;
 
 #[test]
-fn spans_stand_below_the_one_that_caused_them() {
-    let traces = spans(SPANS).unwrap();
-    let shown =
-        |span: &faultline_trace::Span| (span.name.clone(), span.start, span.length, span.depth, span.failed);
-    let told: Vec<_> = traces[0].spans.iter().map(shown).collect();
-    assert_eq!(told, [("order".to_owned(), 0, 8_000, 0, false), ("pay".to_owned(), 1_000, 3_000, 1, true)]);
-    let jaeger = r#"{"data":[{"processes":{"p":{"serviceName":"s"}},"spans":[{"traceID":"t","spanID":"a","operationName":"o",
-        "references":[],"startTime":5,"duration":7,"processID":"p"}]}]}"#;
+fn reads_otlp() {
+    let spans = parse_traces(OTLP).unwrap().remove(0).spans;
+    let summary: Vec<_> =
+        spans.iter().map(|s| (s.name.as_str(), s.start, s.duration, s.depth, s.failed)).collect();
+    assert_eq!(summary, [("order", 0, 8_000, 0, false), ("pay", 1_000, 3_000, 1, true)]);
+    assert_eq!(spans[1].attributes, [("retries".to_owned(), "3".to_owned())]);
+    let tempo = OTLP.replace("resourceSpans", "batches");
+    let snake_case = OTLP.replace("Spans", "_spans").replace("parentSpanId", "parent_span_id");
+    for variant in [tempo, snake_case, format!("{{\"result\":{OTLP}}}")] {
+        assert_eq!(parse_traces(&variant).unwrap()[0].spans, spans);
+    }
+}
+
+#[test]
+fn reads_jaeger_with_or_without_an_envelope() {
+    for text in [JAEGER.to_owned(), format!("{{\"data\":[{JAEGER}]}}"), format!("[{JAEGER}]")] {
+        let trace = parse_traces(&text).unwrap().remove(0);
+        assert_eq!(
+            (trace.spans.len(), trace.spans[0].service.as_str(), trace.duration),
+            (1, "web", 9_000_000)
+        );
+        assert_eq!(trace.ticks(), [0, 2_000_000, 4_000_000, 6_000_000, 8_000_000]);
+    }
+}
+
+#[test]
+fn zipkin_server_span_nests_under_the_client_span_with_the_same_id() {
+    let child = r#"{"traceId":"00000000000000aa","id":"3","parentId":"0000000000000002","tags":{"error":"timeout"},
+        "localEndpoint":{"serviceName":"prices"}}"#;
+    let spans = parse_traces(&format!("[{ZIPKIN}, [{child}]]")).unwrap().remove(0).spans;
+    let summary: Vec<_> =
+        spans.iter().map(|s| (s.service.as_str(), s.depth, s.skew / 1_000_000, s.failed)).collect();
     assert_eq!(
-        (spans(jaeger).unwrap()[0].length, &*spans(jaeger).unwrap()[0].spans[0].service),
-        (7_000, "s")
+        summary,
+        [("web", 0, 0, false), ("web", 1, 0, false), ("prices", 2, 15, false), ("prices", 3, 0, true)]
     );
-    assert!(spans("{\"a\": }").unwrap_err().to_string().starts_with("Line 1, column 7: this is no JSON"));
-    assert!(spans("{}").unwrap_err().to_string().contains("resourceSpans"));
-    assert!(
-        spans(&SPANS.replace("spanId\":\"a", "spanI\":\"a")).unwrap_err().to_string().starts_with("Span 2")
+    assert_eq!(spans[3].start, spans[2].start, "a span without a timestamp starts with its parent");
+}
+
+#[test]
+fn reports_malformed_traces() {
+    assert_eq!(parse_traces("{\"a\": }"), Err(SpanError::InvalidJson { line: 1, column: 7 }));
+    assert_eq!(parse_traces(&OTLP[..50]), Err(SpanError::Truncated));
+    assert_eq!(parse_traces("{\"data\":[]}"), Err(SpanError::NoSpans));
+    assert_eq!(
+        parse_traces(&OTLP.replace("spanId\":\"a", "spanI\":\"a")),
+        Err(SpanError::MissingField(2, "spanId"))
     );
 }
 
 proptest! {
-    /// Whatever happens to a file, it is read or refused with a sentence.
     #[test]
-    fn damaged_files_are_read_or_refused(
-        file in 0..3usize,
-        damages in prop::collection::vec((any::<prop::sample::Index>(), any::<prop::sample::Index>(), 0..5u8), 1..6),
+    fn corrupted_files_parse_or_get_an_error(
+        file in 0..5usize,
+        mutations in prop::collection::vec((any::<prop::sample::Index>(), any::<prop::sample::Index>(), 0..5u8), 1..6),
     ) {
-        let text = match file {
-            0 => recorded("simple-reliable-broadcast.log"),
-            1 => recorded("chord.log").map(|text| text[..8_000].to_owned()),
-            _ => Some(SPANS.to_owned()),
-        };
-        let mut letters: Vec<char> = text.unwrap_or_else(|| large(3, 30)).chars().collect();
-        for (from, to, how) in damages {
-            if letters.is_empty() { break; }
-            let (from, to) = (from.index(letters.len()), to.index(letters.len()));
-            match how {
-                0 => letters.truncate(from),
-                1 => drop(letters.drain(from.min(to)..from.max(to))),
-                2 => letters.swap(from, to),
-                3 => letters[from] = ['"', '{', '}', '\n', 'ß', '9', '\u{1}'][to % 7],
+        let text = [&gossip_log(3, 30), TWO_EXECUTIONS, OTLP, ZIPKIN, JAEGER][file].to_owned();
+        let mut chars: Vec<char> = text.chars().collect();
+        for (from, to, mutation) in mutations {
+            if chars.is_empty() { break; }
+            let (from, to) = (from.index(chars.len()), to.index(chars.len()));
+            match mutation {
+                0 => chars.truncate(from),
+                1 => drop(chars.drain(from.min(to)..from.max(to))),
+                2 => chars.swap(from, to),
+                3 => chars[from] = ['"', '{', '}', '\n', 'ß', '9', '\u{1}'][to % 7],
                 _ => {
-                    let part = letters[from.min(to)..from.max(to)].to_vec();
-                    letters.splice(from..from, part);
+                    let part = chars[from.min(to)..from.max(to)].to_vec();
+                    chars.splice(from..from, part);
                 }
             }
         }
-        let text: String = letters.into_iter().collect();
-        match read(&text) {
-            Ok(log) => prop_assert!(!run(log).is_empty()),
+        let text: String = chars.into_iter().collect();
+        prop_assert!(Format::detect(&text).describe().ends_with('.'));
+        match parse_log(&text) {
+            Ok(log) => prop_assert!(!to_timeline(log).is_empty()),
             Err(error) => prop_assert!(error.to_string().ends_with('.'), "{error}"),
         }
-        if let Err(error) = spans(&text) {
+        if let Err(error) = parse_traces(&text) {
             prop_assert!(error.to_string().ends_with('.'), "{error}");
         }
     }

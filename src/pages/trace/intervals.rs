@@ -1,4 +1,4 @@
-//! A history as it happened: a row for each process, a bar for each operation from its call to its answer.
+//! Draws a history as a timeline, with a row per process and a bar from each invocation to its response.
 
 use faultline_check::by_hand::deed;
 use faultline_check::history::{History, Outcome};
@@ -6,83 +6,91 @@ use leptos::html::Div;
 
 use crate::ui::*;
 
-/// How many operations are drawn at most.
+/// The maximum number of operations drawn.
 const MAX_OPERATIONS: usize = 200;
-/// From one event to the next, pixels.
-const EVENT: u32 = 58;
+/// The horizontal distance between consecutive events.
+const EVENT_WIDTH_PX: u32 = 58;
 
-/// An operation between two events, which are counted from the first that is drawn.
+/// One operation. `start` and `end` count events from the left edge.
 #[derive(Clone, Debug, PartialEq)]
 struct Bar {
-    from: u32,
-    until: u32,
-    says: String,
-    /// What is said of it in full.
+    start: u32,
+    end: u32,
+    label: String,
+    /// The tooltip.
     title: String,
-    /// How the style sheet knows what came of it.
-    kind: &'static str,
+    css_class: &'static str,
 }
 
-/// The part of a history that is drawn.
+/// The visible part of a history.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Intervals {
     rows: Vec<(String, Vec<Bar>)>,
-    /// How many operations the whole has.
-    all: usize,
+    /// The number of operations in the whole history.
+    total: usize,
 }
 
 impl Intervals {
-    /// The beginning of a history; or, where one operation is to blame, those of its key around it.
-    pub fn of(history: &History, blamed: Option<usize>) -> Intervals {
-        let all = history.operations();
-        let of_key = |place: &usize| blamed.is_none_or(|blamed| all[*place].call.key == all[blamed].call.key);
-        let places: Vec<usize> = (0..all.len()).filter(of_key).collect();
+    /// Selects the operations on the same key around the blamed one, or else the start of the history.
+    pub fn new(history: &History, blamed: Option<usize>) -> Intervals {
+        let operations = history.operations();
+        let has_blamed_key = |index: &usize| {
+            blamed.is_none_or(|blamed| operations[*index].call.key == operations[blamed].call.key)
+        };
+        let indices: Vec<usize> = (0..operations.len()).filter(has_blamed_key).collect();
         let first =
-            places.partition_point(|place| Some(*place) < blamed).saturating_sub(MAX_OPERATIONS * 3 / 4);
-        let places = &places[first..places.len().min(first + MAX_OPERATIONS)];
-        let ends = places.iter().flat_map(|&place| [Some(all[place].invoked), all[place].returned]);
-        let events: faultline_model::SortedSet<u32> = ends.flatten().collect();
+            indices.partition_point(|index| Some(*index) < blamed).saturating_sub(MAX_OPERATIONS * 3 / 4);
+        let indices = &indices[first..indices.len().min(first + MAX_OPERATIONS)];
+        let endpoints =
+            indices.iter().flat_map(|&index| [Some(operations[index].invoked), operations[index].returned]);
+        let events: faultline_model::SortedSet<u32> = endpoints.flatten().collect();
         let rank = |event: u32| events.iter().take_while(|other| **other < event).count() as u32;
         let mut rows: Vec<(String, Vec<Bar>)> = vec![];
-        for &place in places {
-            let operation = &all[place];
-            let (kind, says) = match operation.outcome {
+        for &index in indices {
+            let operation = &operations[index];
+            let (css_class, label) = match operation.outcome {
                 Outcome::Failed => ("failed", operation.call.to_string()),
-                Outcome::Returned(_) if Some(place) == blamed => ("blamed", deed(operation)),
+                Outcome::Returned(_) if Some(index) == blamed => ("blamed", deed(operation)),
                 Outcome::Returned(_) => ("", deed(operation)),
                 _ => ("unanswered", format!("{}?", operation.call)),
             };
-            let (from, until) = (rank(operation.invoked), rank(operation.returned.unwrap_or(u32::MAX)));
-            let bar = Bar { from, until, says, title: super::history::line(history, operation), kind };
+            let (start, end) = (rank(operation.invoked), rank(operation.returned.unwrap_or(u32::MAX)));
+            let bar = Bar {
+                start,
+                end,
+                label,
+                title: super::capitalize(&history.describe_with_lines(operation)),
+                css_class,
+            };
             match rows.iter_mut().find(|(process, _)| **process == *operation.process) {
                 Some((_, bars)) => bars.push(bar),
                 None => rows.push((operation.process.to_string(), vec![bar])),
             }
         }
-        Intervals { rows, all: all.len() }
+        Intervals { rows, total: operations.len() }
     }
 
-    /// With what is to blame in sight; nothing where there are no operations.
+    /// Renders the timeline, scrolled to the blamed operation. Returns `None` if it's empty.
     pub fn view(&self) -> Option<View> {
         let bars = || self.rows.iter().flat_map(|(_, bars)| bars);
-        let width = bars().map(|bar| bar.until).max()?;
-        let blamed = bars().find(|bar| bar.kind == "blamed").map_or(0, |bar| bar.until * EVENT);
+        let width = bars().map(|bar| bar.end).max()?;
+        let blamed = bars().find(|bar| bar.css_class == "blamed").map_or(0, |bar| bar.end * EVENT_WIDTH_PX);
         let pane = NodeRef::<Div>::new();
         effect(move |_| {
             pane.get().map(|pane| pane.set_scroll_left(blamed as i32 - pane.client_width() * 2 / 3))
         });
-        let pixels = |events: u32| format!("{}px", events * EVENT);
-        let bar = |Bar { from, until, says, title, kind }| {
-            view! { <li class=kind title=title style:left=pixels(from) style:width=pixels(until - from)><span>{says}</span></li> }
+        let pixels = |events: u32| format!("{}px", events * EVENT_WIDTH_PX);
+        let bar = |Bar { start, end, label, title, css_class }| {
+            view! { <li class=css_class title=title style:left=pixels(start) style:width=pixels(end - start)><span>{label}</span></li> }
         };
         let row = |(process, bars): (String, Vec<Bar>)| {
             view! { <b>{process}</b><ul style:width=pixels(width)>{bars.into_iter().map(bar).collect_view()}</ul> }
         };
         let section = view! {
             <section class="brought-order">
-                <h2>{format!("As it happened: {} of {} operations", bars().count(), self.all)}</h2>
-                <p>"A row for each process. What failed is struck out; what got no answer may take effect at any later time."</p>
-                <div class="intervals" role="group" aria-label="Operations over time" tabindex="0" node_ref=pane>
+                <h2>{tr!("Timeline: {shown} of {total} operations", shown = bars().count(), total = self.total)}</h2>
+                <p>{tr!("Each row is a process. Failed operations are struck through. Those with no response may take effect at any later time.")}</p>
+                <div class="intervals" role="group" aria-label=tr!("Operations over time") tabindex="0" node_ref=pane>
                     <div>{self.rows.iter().cloned().map(row).collect_view()}</div>
                 </div>
             </section>

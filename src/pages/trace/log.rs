@@ -1,9 +1,9 @@
-//! A log: its lines, which can be searched, and the space-time diagram of the same events.
+//! Displays a log as a space-time diagram next to a searchable list of its events.
 
 use std::ops::Range;
 
 use faultline_sim::Timeline;
-use faultline_trace::USUAL;
+use faultline_trace::{Execution, LogFile, PRESETS};
 use leptos::html::Div;
 
 use super::PageState;
@@ -11,108 +11,115 @@ use crate::inspector::visible;
 use crate::session::{Session, Target};
 use crate::spacetime::Diagram;
 use crate::ui::*;
-use crate::widgets::words::counted;
 
-/// The height of a line, as `style/trace.css` has it.
+/// The height of a row in the event list.
 const ROW_PX: f64 = 28.0;
 
-/// The log that the session has.
-pub fn view(page: PageState, told: String) -> View {
+/// Renders the session's log.
+pub fn view(page: PageState, summary: String) -> View {
     let session = page.session;
-    let sought = RwSignal::new(String::new());
-    let found = Memo::new(move |_| {
-        let sought = sought.get().to_lowercase();
-        session.look(|timeline| matching(timeline, &sought)).unwrap_or_default()
+    let query = RwSignal::new(String::new());
+    let matches = Memo::new(move |_| {
+        let query = query.get().to_lowercase();
+        session.look(|timeline| matching_events(timeline, &query)).unwrap_or_default()
     });
-    let said = move || {
-        if sought.with(String::is_empty) { told.clone() } else { counted(found.with(Vec::len), "line") }
+    let status = move || {
+        if query.with(String::is_empty) {
+            summary.clone()
+        } else {
+            trn!("{n} matching line", "{n} matching lines", matches.with(Vec::len))
+        }
     };
-    // To the next line that was found, from the one that is chosen.
-    let next = move |event: leptos::ev::KeyboardEvent| {
+    // Enter jumps to the next match, wrapping around.
+    let on_key = move |event: leptos::ev::KeyboardEvent| {
         if event.key() == "Enter" {
             event.prevent_default();
-            let here = session.cursor();
-            let next = found
-                .with_untracked(|found| found.iter().find(|event| **event > here).or(found.first()).copied());
-            next.into_iter().for_each(|next| choose(session, next));
+            let cursor = session.cursor();
+            let next = matches.with_untracked(|matches| {
+                matches.iter().find(|event| **event > cursor).or(matches.first()).copied()
+            });
+            next.into_iter().for_each(|next| select_event(session, next));
         }
     };
     view! {
         <div class="brought-bar">
             <input
-                class="input" type="search" aria-label="Search the log" placeholder="Search"
-                on:input=move |event| sought.set(event_target_value(&event)) on:keydown=next
+                class="input" type="search" aria-label=tr!("Search the log") placeholder=tr!("Search")
+                on:input=move |event| query.set(event_target_value(&event)) on:keydown=on_key
             />
-            <p role="status">{said}</p>
-            {lines(page, false)}
+            <p role="status">{status}</p>
+            {pattern_editor(page, false)}
         </div>
         <div class="brought-log">
             <Diagram timeless=true/>
-            {list(session, found)}
+            {event_list(session, matches)}
         </div>
     }
 }
 
-/// The events whose line says so.
-fn matching(timeline: &Timeline, sought: &str) -> Vec<u32> {
-    let says = |event: &u32| {
-        sought.is_empty()
-            || timeline.narrate(*event).is_some_and(|told| told.text.to_lowercase().contains(sought))
+/// Returns the events whose text contains `query`, which must be lowercase.
+fn matching_events(timeline: &Timeline, query: &str) -> Vec<u32> {
+    let is_match = |event: &u32| {
+        query.is_empty()
+            || timeline.narrate(*event).is_some_and(|narration| narration.text.to_lowercase().contains(query))
     };
-    (1..=timeline.len()).filter(says).collect()
+    (1..=timeline.len()).filter(is_match).collect()
 }
 
-fn choose(session: Session, event: u32) {
+fn select_event(session: Session, event: u32) {
     session.selected.set(Some(Target::Event(event)));
     session.seek(event);
 }
 
-/// The lines that were found; only the visible ones are in the document.
-fn list(session: Session, found: Memo<Vec<u32>>) -> View {
-    let frame = NodeRef::<Div>::new();
-    let ElementSize { height, .. } = use_element_size(frame);
+/// Renders the matching events. Only the rows in view are in the DOM.
+fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
+    let viewport = NodeRef::<Div>::new();
+    let ElementSize { height, .. } = use_element_size(viewport);
     let top = RwSignal::new(0.0);
-    let count = Memo::new(move |_| found.with(Vec::len));
+    let count = Memo::new(move |_| matches.with(Vec::len));
     let rows = Memo::new(move |_| visible(count.get(), ROW_PX, top.get(), height.get()));
-    let scrolled = move |_| top.set(frame.get_untracked().map_or(0.0, |frame| f64::from(frame.scroll_top())));
-    // What is chosen in the diagram is in sight here.
+    let on_scroll =
+        move |_| top.set(viewport.get_untracked().map_or(0.0, |viewport| f64::from(viewport.scroll_top())));
+    // Scroll to the event that is selected in the diagram.
     effect(move |_| {
-        let place = found.with(|found| found.binary_search(&session.cursor()).ok());
-        if let (Some(frame), Some(place)) = (frame.get(), place) {
-            let (at, now, high) =
-                (place as f64 * ROW_PX, f64::from(frame.scroll_top()), height.get_untracked());
-            if at < now || at + ROW_PX > now + high {
-                frame.set_scroll_top((at - high / 2.0).max(0.0) as i32);
+        let row = matches.with(|matches| matches.binary_search(&session.cursor()).ok());
+        if let (Some(viewport), Some(row)) = (viewport.get(), row) {
+            let (row_top, scroll_top, viewport_height) =
+                (row as f64 * ROW_PX, f64::from(viewport.scroll_top()), height.get_untracked());
+            if row_top < scroll_top || row_top + ROW_PX > scroll_top + viewport_height {
+                viewport.set_scroll_top((row_top - viewport_height / 2.0).max(0.0) as i32);
             }
         }
     });
-    let shown = Memo::new(move |_| {
+    let visible_rows = Memo::new(move |_| {
         let Range { start, end } = rows.get();
-        found.with(|found| (start..end.min(found.len())).map(|row| (row, found[row])).collect::<Vec<_>>())
+        matches.with(|matches| {
+            (start..end.min(matches.len())).map(|row| (row, matches[row])).collect::<Vec<_>>()
+        })
     });
     view! {
-        <div class="log" node_ref=frame on:scroll=scrolled>
-            <ol aria-label="Lines of the log" style:height=move || format!("{}px", count.get() as f64 * ROW_PX) style:--row=format!("{ROW_PX}px")>
-                <For each=move || shown.get() key=|row| *row children=move |(row, event)| item(session, row, event)/>
+        <div class="log" node_ref=viewport on:scroll=on_scroll>
+            <ol aria-label=tr!("Log lines") style:height=move || format!("{}px", count.get() as f64 * ROW_PX) style:--row=format!("{ROW_PX}px")>
+                <For each=move || visible_rows.get() key=|row| *row children=move |(row, event)| event_row(session, row, event)/>
             </ol>
         </div>
     }
 }
 
-fn item(session: Session, row: usize, event: u32) -> View {
-    let told = untrack(|| session.narrate(event)).unwrap_or_default();
-    let (host, text) = told.text.split_once(": ").unwrap_or(("", &told.text));
+fn event_row(session: Session, row: usize, event: u32) -> View {
+    let narration = untrack(|| session.narrate(event)).unwrap_or_default();
+    let (host, text) = narration.text.split_once(": ").unwrap_or(("", &narration.text));
     let (host, text) = (host.to_owned(), text.to_owned());
-    let here = Memo::new(move |_| session.cursor() == event);
-    let lit = Memo::new(move |_| session.lit.get() == Some(Target::Event(event)));
-    let light = move |on: bool| session.lit.set(on.then_some(Target::Event(event)));
+    let is_current = Memo::new(move |_| session.cursor() == event);
+    let is_highlighted = Memo::new(move |_| session.lit.get() == Some(Target::Event(event)));
+    let highlight = move |on: bool| session.lit.set(on.then_some(Target::Event(event)));
     view! {
-        <li style:--place=row.to_string() class:lit=lit class:here=here>
+        <li style:--place=row.to_string() class:lit=is_highlighted class:here=is_current>
             <button
-                type="button" aria-current=move || here.get().then_some("true") on:click=move |_| choose(session, event)
-                on:mouseenter=move |_| light(true) on:mouseleave=move |_| light(false)
+                type="button" aria-current=move || is_current.get().then_some("true") on:click=move |_| select_event(session, event)
+                on:mouseenter=move |_| highlight(true) on:mouseleave=move |_| highlight(false)
             >
-                <span class="log-stamp">{told.source.replace("line ", "")}</span>
+                <span class="log-stamp">{narration.source.replace("line ", "")}</span>
                 <span class="log-node">{host}</span>
                 <span class="log-text">{text}</span>
             </button>
@@ -120,29 +127,58 @@ fn item(session: Session, row: usize, event: u32) -> View {
     }
 }
 
-/// How the lines are read, which can be changed.
-pub fn lines(page: PageState, open: bool) -> View {
-    let now = page.expression.get_untracked();
-    let known = USUAL.iter().position(|(_, expression)| *expression == now);
-    let option = |(index, (name, _)): (usize, &(&'static str, &'static str))| {
-        view! { <option value=index selected=known == Some(index)>{*name}</option> }
+/// Renders a picker if the file has more than one execution.
+pub fn execution_picker(page: PageState, file: &LogFile) -> Option<View> {
+    let option = |(index, execution): (usize, &Execution)| {
+        let label = match execution.name.as_str() {
+            "" => tr!("Execution {number}", number = index + 1),
+            name => name.to_owned(),
+        };
+        view! { <option value=index>{label}</option> }
     };
-    let take = move |event| {
-        let chosen: Option<usize> = event_target_value(&event).parse().ok();
-        if let Some((_, expression)) = chosen.and_then(|index| USUAL.get(index)) {
-            page.read_by((*expression).to_owned());
+    let select = move |event| {
+        page.execution.set_value(event_target_value(&event).parse().unwrap_or(0));
+        page.reload();
+    };
+    let count = file.executions.len();
+    (count > 1).then(|| view! {
+        <div class="brought-bar">
+            <label>
+                {tr!("Execution")}
+                <select class="select" on:change=select>{file.executions.iter().enumerate().map(option).collect_view()}</select>
+            </label>
+            <p>{tr!("This log has {count} executions.")}</p>
+        </div>
+    })
+}
+
+/// Renders the controls for choosing or editing the line pattern.
+pub fn pattern_editor(page: PageState, is_open: bool) -> View {
+    let current = page.pattern.get_untracked();
+    let preset = PRESETS.iter().position(|(_, pattern)| *pattern == current);
+    let option = |(index, (label, _)): (usize, &(&'static str, &'static str))| {
+        view! { <option value=index selected=preset == Some(index)>{translate(label)}</option> }
+    };
+    let apply = move |pattern: String| {
+        page.pattern.set(pattern);
+        page.reload();
+    };
+    let select_preset = move |event| {
+        let index: Option<usize> = event_target_value(&event).parse().ok();
+        if let Some((_, pattern)) = index.and_then(|index| PRESETS.get(index)) {
+            apply((*pattern).to_owned());
         }
     };
     view! {
-        <details class="how-read" open=open>
-            <summary>"How its lines are read"</summary>
-            <select class="select" aria-label="The usual forms" on:change=take>
-                {USUAL.iter().enumerate().map(option).collect_view()}
-                <option value="own" selected=known.is_none()>"In another way"</option>
+        <details class="how-read" open=is_open>
+            <summary>{tr!("Line pattern")}</summary>
+            <select class="select" aria-label=tr!("Preset") on:change=select_preset>
+                {PRESETS.iter().enumerate().map(option).collect_view()}
+                <option value="custom" selected=preset.is_none()>{tr!("Custom")}</option>
             </select>
             <label>
-                "A regular expression with the groups host, clock and event"
-                <input class="input" type="text" spellcheck="false" autocomplete="off" value=now on:change=move |event| page.read_by(event_target_value(&event))/>
+                {tr!("Regular expression with the named groups host, clock and event")}
+                <input class="input" type="text" spellcheck="false" autocomplete="off" value=current on:change=move |event| apply(event_target_value(&event))/>
             </label>
         </details>
     }

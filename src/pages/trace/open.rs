@@ -1,185 +1,217 @@
-//! From what was dropped to what is shown: whatever it is, there is a sentence at once, and the page goes on.
+//! Loads a file in the background, yielding regularly so that the page stays responsive.
 
 use std::rc::Rc;
 
-use faultline_trace::{Expression, Reading, USUAL, looks_like_spans, run, spans, usual};
-use js_sys::Uint8Array;
+use faultline_check::history::{Analysis, Options, Report, Verdict};
+use faultline_trace::{
+    Execution, Format, LogError, LogFile, LogParser, Pattern, decode, parse_traces, to_timeline,
+};
+use js_sys::{Date, Uint8Array};
+use leptos::task::spawn_local;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File};
 
-use super::history::Judging;
-use super::{PageState, Shown};
+use super::history::HistoryResult;
+use super::{Content, PageState, Source, to_sentence};
 use crate::exchange::breathe;
-use crate::widgets::words::counted;
+use crate::ui::*;
 
-/// The largest file that is read, bytes.
-const MAX_BYTES: f64 = 128.0 * 1024.0 * 1024.0;
-/// How many events of a log are read at once, and how long before the page gets its turn, milliseconds.
-const PIECE: usize = 1_000;
-const TURN_MS: f64 = 100.0;
-/// How much of a text is looked at to find out what it is.
-const LOOKED_AT: usize = 20_000;
+const MAX_FILE_MB: f64 = 128.0;
+/// The amount of work between checks of the clock.
+const LOG_EVENTS_PER_BATCH: usize = 1_000;
+const SEARCH_STEPS_PER_BATCH: u32 = 20_000;
+/// The longest that a task runs before yielding to the browser.
+const TIME_SLICE_MS: f64 = 100.0;
 
 impl PageState {
-    /// Takes what was dropped or pasted.
-    pub fn take(self, data: &DataTransfer, name: &str) {
+    /// Opens a dropped or pasted file or text.
+    pub fn open_transfer(self, data: &DataTransfer, name: &str) {
         if let Some(file) = data.files().and_then(|files| files.get(0)) {
             return self.open_file(file);
         }
         let text = data.get_data("text/plain").unwrap_or_default();
         if !text.trim().is_empty() {
-            self.open(name.to_owned(), text.into());
+            self.open_text(name.to_owned(), text.into());
         }
     }
 
-    /// Back to where something can be opened.
+    /// Cancels any background task and returns to the file picker.
     pub fn close(self) {
-        self.job.update_value(|job| *job += 1);
-        self.text.set_value(None);
-        self.shown.set(Shown::Nothing);
+        self.task.update_value(|task| *task += 1);
+        self.source.set(Source::None);
+        self.content.set(Content::Empty);
     }
 
-    fn begin(self, name: &str) -> u32 {
-        self.job.update_value(|job| *job += 1);
-        self.name.set(name.to_owned());
-        self.expression.set(String::new());
-        self.shown.set(Shown::Busy(format!("Reading {name} …"), 0, 1));
-        self.job.get_value()
-    }
-
-    fn is_on(self, job: u32) -> bool {
-        self.job.try_get_value() == Some(job)
-    }
-
-    pub fn refuse(self, why: impl Into<String>) {
-        self.shown.set(Shown::Refused(why.into(), vec![]));
-    }
-
-    /// Reads a file.
+    /// Reads, decodes and opens a file.
     pub fn open_file(self, file: File) {
-        let name = file.name();
-        let job = self.begin(&name);
-        if file.size() > MAX_BYTES {
-            let (size, most) = (file.size() / 1_048_576.0, MAX_BYTES / 1_048_576.0);
+        let task = self.start_file(file.name());
+        let size = file.size() / 1_048_576.0;
+        if size > MAX_FILE_MB {
             return self
-                .refuse(format!("{name} has {size:.0} MB. Cut a part of at most {most} MB out of it."));
+                .show_error(tr!("The file is {size:.0} MB, and the limit is {max} MB.", max = MAX_FILE_MB));
         }
-        leptos::task::spawn_local(async move {
-            let bytes = JsFuture::from(file.array_buffer()).await;
-            if !self.is_on(job) {
+        spawn_local(async move {
+            let buffer = JsFuture::from(file.array_buffer()).await;
+            if !self.is_current(task) {
                 return;
             }
-            let Ok(buffer) = bytes else { return self.refuse(format!("The browser cannot read {name}.")) };
-            let bytes = Uint8Array::new(&buffer).to_vec();
-            if bytes.iter().take(LOOKED_AT).any(|byte| *byte == 0) {
-                return self.refuse(format!("{name} is no text. Logs, traces and histories are."));
+            match buffer.map(|buffer| decode(Uint8Array::new(&buffer).to_vec())) {
+                Ok(Ok(text)) => self.open_text(file.name(), text.into()),
+                Ok(Err(format)) => self.show_error(format.describe()),
+                Err(_) => self.show_error(tr!("The browser couldn't read the file.")),
             }
-            // A log may hold anything; what is no letter does not keep the others from being read.
-            let text = String::from_utf8(bytes)
-                .unwrap_or_else(|odd| String::from_utf8_lossy(odd.as_bytes()).into_owned());
-            self.open(name, text.into());
         });
     }
 
-    /// Opens a text for what it is.
-    pub fn open(self, name: String, text: Rc<str>) {
-        let job = self.begin(&name);
-        self.text.set_value(Some((name.clone(), text.clone())));
-        leptos::task::spawn_local(async move {
-            // Twice, so that the sentence is there before anything takes long.
-            breathe().await;
-            breathe().await;
-            if !self.is_on(job) {
+    /// Detects a text's format and opens it in the matching view.
+    pub fn open_text(self, name: String, text: Rc<str>) {
+        let task = self.start_file(name.clone());
+        spawn_local(async move {
+            if !self.wait_for_paint(task).await {
                 return;
             }
-            let start: String = text.chars().take(LOOKED_AT).collect();
-            if looks_like_spans(&text) {
-                match spans(&text) {
-                    Ok(traces) => self.shown.set(Shown::Spans(Rc::new(traces))),
-                    Err(error) => self.refuse(error.to_string()),
+            match Format::detect(&text) {
+                Format::Spans => match parse_traces(&text) {
+                    Ok(traces) => self.content.set(Content::Traces(Rc::new(traces))),
+                    Err(error) => self.show_error(error.to_string()),
+                },
+                Format::History => {
+                    self.source.set(Source::History(text));
+                    self.reload();
                 }
-            } else if start.contains(":invoke") {
-                self.judge(job, Judging::new(&text)).await;
-            } else if is_run(&start) {
-                self.close();
-                self.exchange.open_text(&name, &text);
-            } else {
-                self.expression.set(usual(&text).unwrap_or(USUAL[0].1).to_owned());
-                self.read_log(job, text).await;
+                Format::Log => match LogFile::parse(&text) {
+                    Ok(file) => {
+                        self.pattern.set(file.pattern.clone());
+                        self.source.set(Source::Log(Rc::new(file)));
+                        self.reload();
+                    }
+                    Err(error) => self.show_log_error(error),
+                },
+                Format::Run => {
+                    self.close();
+                    self.exchange.open_text(&name, &text);
+                }
+                unsupported => self.show_error(unsupported.describe()),
             }
         });
     }
 
-    /// Reads the lines of the open log in another way.
-    pub fn read_by(self, expression: String) {
-        let Some((name, text)) = self.text.get_value() else { return };
-        let job = self.begin(&name);
-        self.expression.set(expression);
-        leptos::task::spawn_local(async move {
-            breathe().await;
-            self.read_log(job, text).await;
-        });
-    }
-
-    async fn read_log(self, job: u32, text: Rc<str>) {
-        let expression = match Expression::new(&self.expression.get_untracked()) {
-            Ok(expression) => expression,
-            Err(why) => return self.refuse(why),
-        };
-        let mut reading = Reading::new(text, expression);
-        let mut since = js_sys::Date::now();
-        let log = loop {
-            if let Some(log) = reading.go(PIECE) {
-                break log;
-            }
-            if js_sys::Date::now() - since < TURN_MS {
-                continue;
-            }
-            let (done, of) = reading.progress();
-            self.shown.set(Shown::Busy(format!("Reading {} …", self.name.get_untracked()), done, of));
-            breathe().await;
-            if !self.is_on(job) {
+    /// Processes the open log or history with the current settings.
+    pub fn reload(self) {
+        let task = self.start_task();
+        spawn_local(async move {
+            if !self.wait_for_paint(task).await {
                 return;
             }
-            since = js_sys::Date::now();
-        };
-        drop(reading);
-        let log = match log {
-            Ok(log) => log,
-            Err(error) => return self.shown.set(Shown::Refused(error.to_string(), error.places)),
-        };
-        let (events, hosts) = (counted(log.events.len(), "event"), counted(log.hosts.len(), "host"));
-        let left_out = log.left_out.map_or_else(String::new, |(first, count)| {
-            format!(" {} could not be read, the first is line {first}.", counted(count as usize, "line"))
+            match self.source.get_untracked() {
+                Source::None => None,
+                Source::Log(file) => self.load_log(task, &file.executions[self.execution.get_value()]).await,
+                Source::History(text) => self.load_history(task, &text).await,
+            };
         });
-        self.session.open(run(log));
-        let told = format!("{events} of {hosts}.{left_out}");
-        self.session.announce(told.clone());
-        self.shown.set(Shown::Log(told));
     }
 
-    async fn judge(self, job: u32, judging: Result<Judging, String>) {
-        let mut judging = match judging {
-            Ok(judging) => judging,
-            Err(why) => return self.refuse(why),
-        };
+    fn start_file(self, name: String) -> u32 {
+        self.file_name.set(name);
+        self.source.set(Source::None);
+        self.execution.set_value(0);
+        self.options.set_value(Options::default());
+        self.start_task()
+    }
+
+    fn start_task(self) -> u32 {
+        self.task.update_value(|task| *task += 1);
+        self.show_progress(None);
+        self.task.get_value()
+    }
+
+    fn is_current(self, task: u32) -> bool {
+        self.task.try_get_value() == Some(task)
+    }
+
+    /// Lets the browser show the loading message before slow work starts. Returns `false` if canceled.
+    async fn wait_for_paint(self, task: u32) -> bool {
+        breathe().await;
+        breathe().await;
+        self.is_current(task)
+    }
+
+    /// Calls `step` until it returns a result instead of its progress. Returns `None` if canceled.
+    async fn run_in_slices<T>(
+        self,
+        task: u32,
+        mut step: impl FnMut() -> Result<T, Option<(u32, u32)>>,
+    ) -> Option<T> {
+        let mut slice_start = Date::now();
         loop {
-            if let Some(judged) = judging.go() {
-                return self.shown.set(Shown::History(Rc::new(judged)));
+            match step() {
+                Ok(result) => return Some(result),
+                Err(_) if Date::now() - slice_start < TIME_SLICE_MS => continue,
+                Err(progress) => self.show_progress(progress),
             }
-            self.shown.set(Shown::Busy("Looking for an order that explains all answers …".to_owned(), 0, 0));
             breathe().await;
-            if !self.is_on(job) {
-                return;
-            }
+            slice_start = self.is_current(task).then(Date::now)?;
         }
     }
-}
 
-/// Whether it is a run of this laboratory, which has a page of its own.
-fn is_run(start: &str) -> bool {
-    let first = start.trim_start();
-    first.contains("#s=")
-        || first.starts_with('{') && first.contains("\"scenario\"")
-        || first.starts_with("protocol ")
+    fn show_progress(self, progress: Option<(u32, u32)>) {
+        let loading =
+            Content::Loading(tr!("Processing {name}…", name = self.file_name.get_untracked()), progress);
+        if self.content.with_untracked(|content| *content != loading) {
+            self.content.set(loading);
+        }
+    }
+
+    fn show_error(self, message: impl Into<String>) {
+        self.content.set(Content::Error(message.into(), vec![]));
+    }
+
+    fn show_log_error(self, error: LogError) {
+        self.content.set(Content::Error(error.to_string(), error.conflict));
+    }
+
+    async fn load_log(self, task: u32, execution: &Execution) -> Option<()> {
+        let pattern =
+            Pattern::new(&self.pattern.get_untracked()).map_err(|error| self.show_error(error)).ok()?;
+        let mut parser = LogParser::new(execution, pattern);
+        let step = move || parser.advance(LOG_EVENTS_PER_BATCH).ok_or_else(|| Some(parser.progress()));
+        let log = self.run_in_slices(task, step).await?.map_err(|error| self.show_log_error(error)).ok()?;
+        let mut summary = tr!(
+            "{events} on {hosts}.",
+            events = trn!("{n} event", "{n} events", log.events.len()),
+            hosts = trn!("{n} host", "{n} hosts", log.hosts.len())
+        );
+        if let Some((line, count)) = log.skipped {
+            summary.push(' ');
+            summary += &trn!(
+                "Skipped line {line}, which doesn't match the pattern.",
+                "Skipped {n} lines that don't match the pattern, starting at line {line}.",
+                count
+            );
+        }
+        self.session.open(to_timeline(log));
+        self.session.announce(summary.clone());
+        self.content.set(Content::Log(summary));
+        Some(())
+    }
+
+    async fn load_history(self, task: u32, text: &str) -> Option<()> {
+        let options = self.options.get_value();
+        let mut report = self.analyze(task, text, &options).await?;
+        // The page has no `--initial` option, so it tries the suggested value itself.
+        if let Some(initial) = report.suggested_initial().cloned() {
+            let retry = self.analyze(task, text, &Options { initial: Some(initial), ..options }).await?;
+            if retry.findings.verdict == Verdict::Valid {
+                report = retry;
+            }
+        }
+        self.content.set(Content::History(Rc::new(HistoryResult::new(report))));
+        Some(())
+    }
+
+    async fn analyze(self, task: u32, text: &str, options: &Options) -> Option<Report> {
+        let analysis = Analysis::new(text, options);
+        let mut analysis = analysis.map_err(|error| self.show_error(to_sentence(&error.to_string()))).ok()?;
+        self.run_in_slices(task, || analysis.run_for(SEARCH_STEPS_PER_BATCH).cloned().ok_or(None)).await
+    }
 }

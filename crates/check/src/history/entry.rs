@@ -1,301 +1,223 @@
-//! The entries of a recorded history, from whatever text a run leaves behind: maps in EDN, as in Jepsen's
-//! `history.edn`, or lines in which an operation stands somewhere, as in `history.txt` and `jepsen.log`.
+//! Splits a history file into entries, one for each invocation or completion.
+//!
+//! Entries are either maps (`history.edn`, JSON and JSON Lines) or log lines (`history.txt`, `jepsen.log`).
 
-use std::borrow::Cow;
+use faultline_i18n::tr;
 
-use clojure_reader::edn::{self, Edn};
-use clojure_reader::error::{Code, Error};
-
-use super::error::{HistoryError, Trouble, shorten};
+use super::edn::{Edn, Reader};
+use super::error::{HistoryError, shorten};
 use crate::spec::Word;
 
-/// The longest entry, in bytes: reading a longer one would take more memory than it is worth.
-const MAX_ENTRY: usize = 1 << 20;
-const EXAMPLE: &str = "`{:process 3, :type :invoke, :f :write, :value 4}`";
+pub(super) const EXAMPLE: &str = "{:process 3, :type :invoke, :f :write, :value 4}";
 
-/// What an entry says of an operation.
+/// An entry's `:type`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) enum Kind {
+pub(crate) enum EntryType {
     Invoke,
     Ok,
+    /// The operation definitely didn't take effect.
     Fail,
+    /// The operation may take effect at any later time, or never.
     Info,
 }
 
-impl Kind {
-    fn named(name: &str) -> Option<Kind> {
+impl EntryType {
+    fn from_name(name: &str) -> Option<EntryType> {
         Some(match name {
-            "invoke" => Kind::Invoke,
-            "ok" => Kind::Ok,
-            "fail" => Kind::Fail,
-            "info" => Kind::Info,
+            "invoke" => EntryType::Invoke,
+            "ok" => EntryType::Ok,
+            "fail" => EntryType::Fail,
+            "info" => EntryType::Info,
             _ => return None,
         })
     }
-
-    pub fn name(self) -> &'static str {
-        match self {
-            Kind::Invoke => ":invoke",
-            Kind::Ok => ":ok",
-            Kind::Fail => ":fail",
-            Kind::Info => ":info",
-        }
-    }
-
-    /// Whether it says what was asked or answered; the value of a failure or of an unknown outcome says nothing.
-    pub fn is_known(self) -> bool {
-        matches!(self, Kind::Invoke | Kind::Ok)
-    }
 }
 
-/// What a client asked, or what became of it.
+/// The invocation or completion of a client operation.
 #[derive(Clone, Debug)]
 pub(crate) struct Entry<'a> {
-    /// Empty if the entry does not say it.
+    /// Empty if the entry has no `:process`.
     pub process: Word,
-    pub kind: Kind,
-    /// Its `:f`; empty if there is none.
-    pub function: Cow<'a, str>,
-    pub key: Option<Edn<'a>>,
+    pub kind: EntryType,
+    /// The `:f` field, or empty if there is none.
+    pub function: String,
+    pub key: Option<Word>,
     pub value: Edn<'a>,
+    /// Whether the entry is marked `:final? true`.
+    pub is_final: bool,
+    /// Nanoseconds since the test began.
+    pub time: Option<i64>,
     pub line: u32,
 }
 
-impl Entry<'_> {
-    pub fn wrong(&self, text: impl Into<String>) -> HistoryError {
-        entry_error(self.line, text)
-    }
+/// The layout of a history file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Syntax {
+    Edn,
+    Json,
+    /// Log lines, which record neither `:final?` nor `:time`.
+    Log,
 }
 
-fn entry_error(line: u32, text: impl Into<String>) -> HistoryError {
-    HistoryError { line: Some(line), trouble: Trouble::Entry(text.into()) }
-}
-
-/// What takes the entries, one by one; it may refuse one, and with it the history.
-type Take<'t, 'a> = &'t mut dyn FnMut(Entry<'a>) -> Result<(), HistoryError>;
-
-/// Hands over every entry of a client, in the order of the text. Those of the nemesis are none.
-pub(crate) fn read<'a>(text: &'a str, take: Take<'_, 'a>) -> Result<(), HistoryError> {
-    let text = text.trim_start_matches('\u{feff}');
-    if text.trim_start_matches(|c: char| c == ',' || c.is_whitespace()).starts_with(['{', '[', '(', '#', ';'])
-    {
-        maps(text, take)
-    } else {
-        (1u32..)
-            .zip(text.lines())
-            .try_for_each(|(line, text)| entry_of_line(text, line)?.map_or(Ok(()), &mut *take))
-    }
-}
-
-// Maps
-
-struct Place<'a> {
-    rest: &'a str,
-    line: u32,
-}
-
-impl<'a> Place<'a> {
-    fn advance(&mut self, rest: &'a str) {
-        let read = &self.rest.as_bytes()[..self.rest.len() - rest.len()];
-        self.line += read.iter().filter(|&&byte| byte == b'\n').count() as u32;
-        self.rest = rest;
-    }
-
-    /// Goes to where the next value, or a closing bracket, stands.
-    fn skip_blanks(&mut self) {
-        loop {
-            self.advance(self.rest.trim_start_matches(|c: char| c == ',' || c.is_whitespace()));
-            if !self.rest.starts_with(';') {
-                return;
-            }
-            self.advance(&self.rest[self.rest.find('\n').unwrap_or(self.rest.len())..]);
+impl Syntax {
+    pub fn detect(text: &str) -> Syntax {
+        let mut reader = Reader::new(text, false);
+        if matches!(reader.peek(), Some(b'[' | b'(')) {
+            reader.offset += 1;
         }
-    }
-
-    fn value(&mut self) -> Result<Edn<'a>, HistoryError> {
-        let window = &self.rest[..self.rest.floor_char_boundary(MAX_ENTRY)];
-        let (value, rest) = edn::read(window).map_err(|error| self.error(&error, window.len()))?;
-        self.advance(&self.rest[window.len() - rest.len()..]);
-        Ok(value)
-    }
-
-    /// The library's error, with the line in the whole text and what would be right.
-    fn error(&self, error: &Error, looked_at: usize) -> HistoryError {
-        // The library begins a line at a lone carriage return, too: its count is not that of the rest.
-        let mut at = Place { ..*self };
-        at.advance(self.rest.get(error.ptr.unwrap_or(0)..).unwrap_or_default());
-        let mut line = at.line;
-        let text = match error.code {
-            Code::UnexpectedEOF => {
-                line = self.line;
-                let more = if looked_at < self.rest.len() { " within 1 MiB" } else { "" };
-                format!("what opens here is never closed{more}: close it, or remove it if the file was cut")
-            }
-            Code::UnmatchedDelimiter(found) => {
-                format!("`{found}` closes nothing that is open here: check the brackets")
-            }
-            Code::HashMapDuplicateKey => {
-                format!("a map has the same key twice: end it with `}}`, as in {EXAMPLE}")
-            }
-            Code::SetDuplicateKey => "a set has the same member twice: remove one".to_owned(),
-            Code::InvalidEscape => {
-                r#"a text has an escape that there is not: use \n, \t, \r, \" or \\"#.to_owned()
-            }
-            _ => {
-                let found = at
-                    .rest
-                    .split(|c: char| c.is_whitespace() || ")]},;".contains(c))
-                    .next()
-                    .unwrap_or_default();
-                format!("`{}` is no value: use a number, a text in quotes, a :keyword or nil", shorten(found))
-            }
-        };
-        HistoryError { line: Some(line), trouble: Trouble::Edn(text) }
-    }
-
-    /// Whether its line is an entry of the nemesis that is no EDN: whatever is written there does not count.
-    fn is_strange(&self) -> bool {
-        // All entries may stand in one line: no more of it is looked at for each.
-        let near = &self.rest[..self.rest.floor_char_boundary(4096)];
-        let line = near.lines().next().unwrap_or_default();
-        let broken = |line| edn::read(line).is_err_and(|error| error.code != Code::UnexpectedEOF);
-        line.contains(":process :nemesis") && broken(line)
-    }
-}
-
-/// Maps, whether they stand alone or in one vector or list.
-fn maps<'a>(text: &'a str, take: Take<'_, 'a>) -> Result<(), HistoryError> {
-    let mut place = Place { rest: text, line: 1 };
-    let (mut close, mut first) = (None, true);
-    loop {
-        place.skip_blanks();
-        let line = place.line;
-        match (place.rest.chars().next(), close) {
-            (None, None) => return Ok(()),
-            (None, Some(close)) => {
-                return Err(entry_error(
-                    line,
-                    format!("the history ends before its `{close}`: add it, or the rest"),
-                ));
-            }
-            (Some(open @ ('[' | '(')), None) if first => {
-                place.advance(&place.rest[1..]);
-                close = Some(if open == '[' { ']' } else { ')' });
-            }
-            (Some(found), Some(expected)) if found == expected => {
-                place.advance(&place.rest[1..]);
-                place.skip_blanks();
-                let more = "something follows the end of the history: remove it";
-                return if place.rest.is_empty() { Ok(()) } else { Err(entry_error(place.line, more)) };
-            }
-            (Some(_), _) if place.is_strange() => {
-                place.advance(&place.rest[place.rest.find('\n').unwrap_or(place.rest.len())..]);
-            }
-            (Some(_), _) => entry_of_value(place.value()?, line)?.map_or(Ok(()), &mut *take)?,
-        }
-        first = false;
-    }
-}
-
-fn entry_of_value(value: Edn<'_>, line: u32) -> Result<Option<Entry<'_>>, HistoryError> {
-    let mut value = value;
-    loop {
-        match &mut value {
-            // A tag says of what type the value is, such as `#jepsen.history.Op{…}`.
-            Edn::Tagged(_, inner) => value = std::mem::replace(&mut **inner, Edn::Nil),
-            Edn::Map(map) => {
-                let mut get = |name: &'static str| map.remove(&Edn::Key(Cow::Borrowed(name)));
-                let process = get("process");
-                if process.as_ref().is_some_and(is_nemesis) {
-                    return Ok(None);
-                }
-                let process = process.as_ref().and_then(word).unwrap_or_default();
-                let kind = get("type")
-                    .as_ref()
-                    .and_then(word)
-                    .and_then(|kind| Kind::named(kind.trim_start_matches(':')));
-                let kind = kind.ok_or_else(|| {
-                    entry_error(line, "the entry needs a :type: :invoke, :ok, :fail or :info")
-                })?;
-                let function = match &get("f") {
-                    Some(Edn::Key(name) | Edn::Str(name) | Edn::Symbol(name)) => Cow::Owned(name.to_string()),
-                    _ => Cow::Borrowed(""),
-                };
-                let (key, value) = (get("key"), get("value").unwrap_or(Edn::Nil));
-                return Ok(Some(Entry { process, kind, function, key, value, line }));
-            }
-            other => {
-                let found = shorten(&other.to_string());
-                return Err(entry_error(
-                    line,
-                    format!("`{found}` stands where a map should, such as {EXAMPLE}"),
-                ));
-            }
+        let first = reader.peek();
+        let after = reader.rest().get(1..).unwrap_or_default();
+        match first {
+            Some(b'{') if after.trim_start().starts_with('"') => Syntax::Json,
+            Some(b'{' | b'[') => Syntax::Edn,
+            Some(b'#') if after.starts_with(char::is_alphabetic) => Syntax::Edn,
+            _ => Syntax::Log,
         }
     }
 }
 
-fn is_nemesis(process: &Edn<'_>) -> bool {
-    matches!(process, Edn::Key(_) | Edn::Str(_) | Edn::Symbol(_))
-        && word(process).is_some_and(|name| name.trim_start_matches(':') == "nemesis")
-}
+type Visitor<'v, 'a> = &'v mut dyn FnMut(Entry<'a>) -> Result<(), HistoryError>;
 
-/// A value as a word; `None` for nil. A number and a text with the same digits are the same word.
-pub(crate) fn word(value: &Edn<'_>) -> Option<Word> {
-    match value {
-        Edn::Nil => None,
-        Edn::Str(text) | Edn::Symbol(text) => Some(Word::from(&**text)),
-        other => Some(other.to_string().into()),
+/// Calls `visit` with every client entry in file order, skipping the nemesis.
+pub(super) fn for_each<'a>(
+    text: &'a str,
+    syntax: Syntax,
+    visit: Visitor<'_, 'a>,
+) -> Result<(), HistoryError> {
+    if syntax != Syntax::Log {
+        return for_each_map(text, syntax, visit);
     }
+    (1u32..)
+        .zip(text.lines())
+        .try_for_each(|(line, text)| parse_line(text, line)?.map_or(Ok(()), &mut *visit))
 }
 
-/// The members of a vector or a list.
-pub(crate) fn sequence<'v, 'a>(value: &'v Edn<'a>) -> Option<&'v [Edn<'a>]> {
-    match value {
-        Edn::Vector(members) | Edn::List(members) => Some(members),
+/// Reads a sequence of maps, which may be wrapped in a vector or list.
+fn for_each_map<'a>(text: &'a str, syntax: Syntax, visit: Visitor<'_, 'a>) -> Result<(), HistoryError> {
+    let newlines =
+        |from: usize, to: usize| text.as_bytes()[from..to].iter().filter(|&&b| b == b'\n').count() as u32;
+    let mut reader = Reader::new(text, syntax == Syntax::Json);
+    let mut close = match reader.peek() {
+        Some(b'[') => Some(b']'),
+        Some(b'(') => Some(b')'),
         _ => None,
-    }
-}
-
-// Lines
-
-/// The operation that stands in a line, behind whatever a logger writes before it: a process's number, what
-/// became of it, the function and its value. All other lines are a log's own.
-fn entry_of_line(text: &str, line: u32) -> Result<Option<Entry<'_>>, HistoryError> {
-    let wrong = || HistoryError { line: Some(line), trouble: Trouble::Line(shorten(text)) };
-    let Some((process, after)) = operation_in(text) else { return Ok(None) };
-    let word = |text: &str| text.find(char::is_whitespace).unwrap_or(text.len());
-    let (kind, rest) = after.split_at(word(after));
-    let (function, rest) = rest.trim_start().split_at(word(rest.trim_start()));
-    let function = function.strip_prefix(':').filter(|name| !name.is_empty());
-    let (kind, function) = match (Kind::named(&kind[1..]), function) {
-        (Some(kind), Some(function)) => (kind, function),
-        // A number before some keyword, in what a logger says.
-        (None, None) => return Ok(None),
-        _ => return Err(wrong()),
     };
-    let mut place = Place { rest, line };
-    place.skip_blanks();
-    // Behind the value may stand an error in any notation.
-    let value = if place.rest.is_empty() || !kind.is_known() { Edn::Nil } else { place.value()? };
-    let function = Cow::Borrowed(function);
-    Ok(Some(Entry { process: process.into(), kind, function, key: None, value, line }))
-}
-
-/// The number of a process and what follows it, if a keyword does. What stands in brackets is no operation,
-/// but a part of something else.
-fn operation_in(text: &str) -> Option<(&str, &str)> {
-    let (mut depth, mut at) = (0i32, 0);
-    for word in text.split_inclusive(char::is_whitespace) {
-        at += word.len();
-        let process = word.trim_end();
-        if depth == 0 && !process.is_empty() && process.bytes().all(|byte| byte.is_ascii_digit()) {
-            let after = text[at..].trim_start();
-            if after.starts_with(':') {
-                return Some((process, after));
+    reader.offset += usize::from(close.is_some());
+    let (mut line, mut start) = (1, 0);
+    while let Some(next) = reader.peek() {
+        line += newlines(start, reader.offset);
+        start = reader.offset;
+        if close.take_if(|close| *close == next).is_some() {
+            reader.offset += 1;
+            continue;
+        }
+        match reader.read() {
+            Ok(value) => parse_map(value, line)?.map_or(Ok(()), &mut *visit)?,
+            // A nemesis can log arbitrary objects, and its entries don't affect the verdict.
+            Err(error) if error.offset.is_some() && is_nemesis_line(&text[start..]) => {
+                reader.offset = start;
+                reader.skip_line();
+            }
+            Err(error) => {
+                let line = line + newlines(start, error.offset.unwrap_or(start));
+                return Err(HistoryError::invalid(line, error.message));
             }
         }
-        for byte in process.bytes() {
+    }
+    close.map_or(Ok(()), |close| {
+        let message =
+            tr!("the closing `{bracket}` is missing; is the file truncated?", bracket = char::from(close));
+        Err(HistoryError::invalid(line, message))
+    })
+}
+
+/// Returns `true` if `text` starts with a line that holds one nemesis entry and nothing else.
+fn is_nemesis_line(text: &str) -> bool {
+    let line = text.lines().next().unwrap_or_default();
+    line.contains(":process :nemesis") && line.matches(":process ").count() == 1
+}
+
+fn parse_map(map: Edn<'_>, line: u32) -> Result<Option<Entry<'_>>, HistoryError> {
+    let Edn::Map(mut fields) = map else {
+        let found = shorten(&map.to_string());
+        let message = tr!("expected an entry such as `{example}`, found `{found}`", example = EXAMPLE);
+        return Err(HistoryError::invalid(line, message));
+    };
+    let mut take = |name: &str| {
+        let field = fields.iter_mut().find(|(key, _)| key.name() == Some(name));
+        field.map(|(_, value)| std::mem::take(value)).unwrap_or_default()
+    };
+    let process = take("process");
+    if process.name() == Some("nemesis") {
+        return Ok(None);
+    }
+    let Some(kind) = take("type").name().and_then(EntryType::from_name) else {
+        return Err(HistoryError::invalid(line, tr!("the entry needs a type: invoke, ok, fail or info")));
+    };
+    Ok(Some(Entry {
+        process: process.to_atom().unwrap_or_default(),
+        kind,
+        function: take("f").name().unwrap_or_default().to_owned(),
+        key: take("key").to_atom(),
+        value: take("value"),
+        is_final: [take("final?"), take("final")].contains(&Edn::Symbol("true")),
+        time: take("time").as_integer(),
+        line,
+    }))
+}
+
+/// Parses `<logger prefix> <process> <type> <f> <value>`. Returns `None` for any other log output.
+fn parse_line(text: &str, line: u32) -> Result<Option<Entry<'_>>, HistoryError> {
+    let Some((process, rest)) = find_process(text) else { return Ok(None) };
+    let (kind, rest) = split_word(rest);
+    let (function, rest) = split_word(rest);
+    let function = function.strip_prefix(':').filter(|name| !name.is_empty());
+    let is_misspelled = function.is_some() && kind.starts_with(":invoke");
+    let (kind, function) = match (EntryType::from_name(&kind[1..]), function) {
+        (Some(kind), Some(function)) => (kind, function.to_owned()),
+        // A number followed by some other keyword, as in the results at the end of `jepsen.log`.
+        (None, _) if !is_misspelled => return Ok(None),
+        _ => {
+            let message = tr!(
+                "expected an operation such as `3 :invoke :write 4`, found `{found}`",
+                found = shorten(text)
+            );
+            return Err(HistoryError::invalid(line, message));
+        }
+    };
+    // Failures are followed by an error in no particular syntax, and their values aren't needed.
+    let mut reader = Reader::new(rest, false);
+    let value = match kind {
+        EntryType::Invoke | EntryType::Ok if reader.peek().is_some() => {
+            reader.read().map_err(|error| HistoryError::invalid(line, error.message))?
+        }
+        _ => Edn::Nil,
+    };
+    let process = process.into();
+    Ok(Some(Entry { process, kind, function, key: None, value, is_final: false, time: None, line }))
+}
+
+fn split_word(text: &str) -> (&str, &str) {
+    let text = text.trim_start();
+    text.split_at(text.find(char::is_whitespace).unwrap_or(text.len()))
+}
+
+/// Finds the first number outside brackets that is followed by a keyword. Also returns the rest.
+fn find_process(text: &str) -> Option<(&str, &str)> {
+    let (mut depth, mut offset) = (0i32, 0);
+    for word in text.split_inclusive(char::is_whitespace) {
+        offset += word.len();
+        let word = word.trim_end();
+        if depth == 0 && word == ":nemesis" {
+            return None;
+        }
+        if depth == 0 && !word.is_empty() && word.bytes().all(|byte| byte.is_ascii_digit()) {
+            let rest = text[offset..].trim_start();
+            if rest.starts_with(':') {
+                return Some((word, rest));
+            }
+        }
+        for byte in word.bytes() {
             match byte {
                 b'[' | b'(' | b'{' => depth += 1,
                 b']' | b')' | b'}' => depth -= 1,

@@ -1,195 +1,183 @@
-//! From entries of a recorded history to operations.
+//! Pairs invocations with their completions, without interpreting them. Every checker starts from here.
 
 use std::collections::BTreeMap;
 
-use clojure_reader::edn::Edn;
+use faultline_i18n::tr;
 
-use super::entry::{Entry, Kind, sequence, word};
+use super::MAX_OPERATIONS;
+use super::edn::Edn;
+use super::entry::{self, Entry, EntryType, Syntax};
 use super::error::{HistoryError, Trouble, shorten};
-use super::{History, MAX_OPERATIONS, Operation, Outcome};
-use crate::spec::{Call, Ret, Verb, Word};
+use crate::spec::Word;
 
-/// Pairs invocations with what became of them.
-#[derive(Default)]
-pub(super) struct Recorder {
-    history: History,
-    open: BTreeMap<Word, usize>,
-    /// Whether values are `[key value]` pairs, as the tests of independent registers write them. The first
-    /// invocation decides.
-    pairs: Option<bool>,
-    /// Whether members are added: then what is read is a set, in whatever form and order.
-    sets: bool,
+/// A client operation as it appears in the file.
+#[derive(Clone, Debug)]
+pub(crate) struct Record<'a> {
+    pub call: Entry<'a>,
+    pub completion: Option<Entry<'a>>,
+    /// The 1-based event number of the invocation.
+    pub invoked: u32,
+    /// The event number of the completion, or `invoked` if there is none.
+    pub last_event: u32,
 }
 
-const PAIR: &str = "is no [key value] pair, as the values before it are: write one, such as [1 4]";
-
-impl Recorder {
-    pub fn note(&mut self, mut entry: Entry<'_>) -> Result<(), HistoryError> {
-        if entry.process.is_empty() {
-            return Err(entry.wrong("the entry does not say whose it is: add :process and a number"));
-        }
-        if entry.function.is_empty() {
-            return Err(
-                entry.wrong("the entry needs an :f, what is asked: :read, :write, :cas, :get, :put, :append")
-            );
-        }
-        if entry.kind == Kind::Invoke && self.pairs.is_none() {
-            self.pairs = Some(entry.key.is_none() && is_pair(&entry));
-        }
-        if self.pairs == Some(true) && entry.kind.is_known() {
-            entry = apart(entry)?;
-        }
-        self.history.events += 1;
-        self.history.lines.push(entry.line);
-        let event = self.history.events;
-        if entry.kind == Kind::Invoke { self.invoke(&entry, event) } else { self.end(&entry, event) }
+impl<'a> Record<'a> {
+    pub fn function(&self) -> &str {
+        &self.call.function
     }
 
-    pub fn finish(self) -> Result<History, HistoryError> {
-        if self.history.operations.is_empty() {
-            return Err(HistoryError { line: None, trouble: Trouble::Empty });
-        }
-        Ok(self.history)
+    pub fn is_read(&self) -> bool {
+        matches!(self.function(), "read" | "get" | "final-read")
     }
 
-    fn since(&self, operation: usize) -> u32 {
-        self.history.line(self.history.operations[operation].invoked).unwrap_or_default()
+    pub fn is_final(&self) -> bool {
+        let is_marked = self.call.is_final || self.completion.as_ref().is_some_and(|entry| entry.is_final);
+        is_marked || self.function() == "final-read"
     }
 
-    fn invoke(&mut self, entry: &Entry<'_>, event: u32) -> Result<(), HistoryError> {
-        let wrong = |trouble| Err(HistoryError { line: Some(entry.line), trouble });
-        let process = entry.process.clone();
-        if let Some(&last) = self.open.get(&process) {
-            return wrong(Trouble::StillOpen { process: process.to_string(), since: self.since(last) });
+    /// Returns the completion's type. An operation that never completed is indeterminate.
+    pub fn status(&self) -> EntryType {
+        self.completion.as_ref().map_or(EntryType::Info, |entry| entry.kind)
+    }
+
+    pub fn is_ok(&self) -> bool {
+        self.status() == EntryType::Ok
+    }
+
+    /// Returns the value of a successful completion.
+    pub fn output(&self) -> Option<&Edn<'a>> {
+        self.completion.as_ref().filter(|_| self.is_ok()).map(|entry| &entry.value)
+    }
+
+    /// Returns the completion, or the invocation if there is none.
+    pub fn last_entry(&self) -> &Entry<'a> {
+        self.completion.as_ref().unwrap_or(&self.call)
+    }
+}
+
+/// The client operations in a file, in invocation order.
+#[derive(Debug)]
+pub(crate) struct Recording<'a> {
+    pub records: Vec<Record<'a>>,
+    /// The line number of each event.
+    pub lines: Vec<u32>,
+    pub syntax: Syntax,
+    /// Whether the file has invocations. Elle accepts transaction histories that list only completions.
+    pub has_invocations: bool,
+}
+
+impl<'a> Recording<'a> {
+    pub fn parse(text: &'a str) -> Result<Recording<'a>, HistoryError> {
+        let text = text.trim_start_matches('\u{feff}');
+        let syntax = Syntax::detect(text);
+        let mut recording = Recording { records: vec![], lines: vec![], syntax, has_invocations: false };
+        let mut pending = BTreeMap::new();
+        entry::for_each(text, syntax, &mut |entry| recording.push(entry, &mut pending))?;
+        if recording.records.is_empty() { Err(Trouble::Empty.into()) } else { Ok(recording) }
+    }
+
+    fn push(&mut self, entry: Entry<'a>, pending: &mut BTreeMap<Word, usize>) -> Result<(), HistoryError> {
+        let (process, line) = (entry.process.clone(), entry.line);
+        let event = self.lines.len() as u32 + 1;
+        let fail = |message: String| Err(HistoryError::invalid(line, message));
+        match (entry.kind, pending.remove(&process)) {
+            (EntryType::Invoke, None) => {
+                self.has_invocations = true;
+                pending.insert(process, self.records.len());
+                self.records.push(Record {
+                    call: entry,
+                    completion: None,
+                    invoked: event,
+                    last_event: event,
+                });
+            }
+            (EntryType::Invoke, Some(_)) if process.is_empty() => {
+                return fail(tr!("concurrent operations need a process field to tell them apart").to_owned());
+            }
+            (EntryType::Invoke, Some(index)) => {
+                return fail(tr!(
+                    "process {process} invokes an operation before its previous one (line {previous}) completes",
+                    previous = self.records[index].call.line
+                ));
+            }
+            (_, Some(index)) => {
+                let record = &mut self.records[index];
+                if !entry.function.is_empty() && entry.function != record.call.function {
+                    return Err(mismatch(&record.call, &entry));
+                }
+                (record.completion, record.last_event) = (Some(entry), event);
+            }
+            (_, None) if !self.has_invocations && is_transaction(&entry) => {
+                let call = entry.clone();
+                self.records.push(Record {
+                    call,
+                    completion: Some(entry),
+                    invoked: event,
+                    last_event: event,
+                });
+            }
+            // Fault injectors log unpaired `:info` entries, and they aren't always named `:nemesis`.
+            (EntryType::Info, None) => return Ok(()),
+            (_, None) => return fail(tr!("process {process} completes an operation that it never invoked")),
         }
-        if self.history.operations.len() == MAX_OPERATIONS {
-            return wrong(Trouble::TooMany(MAX_OPERATIONS));
+        self.lines.push(line);
+        if self.records.len() > MAX_OPERATIONS { Err(HistoryError::too_long(line)) } else { Ok(()) }
+    }
+
+    /// Moves the key out of each `[key value]` pair if the history uses `jepsen.independent`.
+    ///
+    /// Every invocation must be a pair, reads included; otherwise the pairs are ordinary values.
+    pub fn split_keys(&mut self) -> Result<(), HistoryError> {
+        let is_pair = |call: &Entry<'_>| match call.value.as_list() {
+            // A compare-and-set has two arguments even without a key.
+            Some([_, arguments]) if call.function == "cas" => arguments.as_list().is_some(),
+            Some([_, _]) => call.key.is_none(),
+            _ => false,
+        };
+        if !self.records.iter().all(|record| is_pair(&record.call)) {
+            return Ok(());
         }
-        self.open.insert(process.clone(), self.history.operations.len());
-        let key = entry.key.as_ref().map(|key| key_of(entry, key)).transpose()?.unwrap_or_default();
-        let call = Call { key, verb: verb(entry)? };
-        self.sets |= matches!(call.verb, Verb::Add(_));
-        let outcome = Outcome::Unknown;
-        self.history.operations.push(Operation { process, call, outcome, invoked: event, returned: None });
+        for record in &mut self.records {
+            split_key(&mut record.call)?;
+            if let Some(entry) = &mut record.completion
+                && entry.kind == EntryType::Ok
+                && entry.value != Edn::Nil
+            {
+                split_key(entry)?;
+            }
+        }
         Ok(())
     }
+}
 
-    fn end(&mut self, entry: &Entry<'_>, event: u32) -> Result<(), HistoryError> {
-        let wrong = |trouble| HistoryError { line: Some(entry.line), trouble };
-        let process = entry.process.to_string();
-        let Some(last) = self.open.remove(&entry.process) else {
-            return Err(wrong(Trouble::NotOpen { process, kind: entry.kind.name() }));
-        };
-        let asked = &self.history.operations[last].call;
-        let key = entry.key.as_ref().map(|key| key_of(entry, key)).transpose()?;
-        let same = key.is_none_or(|key| key == asked.key) && answers(entry, &asked.verb)?;
-        if !same {
-            let answer = format!("{} {}", entry.kind.name(), entry.function);
-            let (asked, since) = (asked.to_string(), self.since(last));
-            return Err(wrong(Trouble::Answer { process, answer: shorten(&answer), asked, since }));
-        }
-        let operation = &mut self.history.operations[last];
-        operation.outcome = match entry.kind {
-            Kind::Ok if self.sets && operation.call.is_read() => {
-                Outcome::Returned(Ret::Value(members(&entry.value)))
-            }
-            Kind::Ok if operation.call.verb == Verb::Dequeue => {
-                Outcome::Returned(Ret::Value(word(&entry.value).map(|value| member(&value))))
-            }
-            Kind::Ok if operation.call.is_read() => Outcome::Returned(Ret::Value(word(&entry.value))),
-            Kind::Ok => Outcome::Returned(Ret::Done),
-            Kind::Fail => Outcome::Failed,
-            Kind::Info | Kind::Invoke => Outcome::Unknown,
-        };
-        operation.returned = (operation.outcome != Outcome::Unknown).then_some(event);
-        Ok(())
+fn split_key(entry: &mut Entry<'_>) -> Result<(), HistoryError> {
+    if let Edn::List(pair) = &mut entry.value
+        && let [key, value] = pair.as_mut_slice()
+    {
+        let (key, value) = (key.to_atom(), std::mem::take(value));
+        (entry.key, entry.value) = (key, value);
+        return Ok(());
     }
+    let found = shorten(&entry.value.to_string());
+    Err(HistoryError::invalid(
+        entry.line,
+        tr!("expected a [key value] pair as in the invocation, found `{found}`"),
+    ))
 }
 
-/// A member of a set or a queue: spaces stand between them, so none may have one.
-fn member(value: &Word) -> Word {
-    if value.contains(' ') { value.replace(' ', "\u{a0}").into() } else { value.clone() }
+/// Returns `true` if the entry is a list of micro-operations, such as `[[:append 1 2] [:r 1 nil]]`.
+pub(super) fn is_transaction(entry: &Entry<'_>) -> bool {
+    let is_micro_op = |value: &Edn<'_>| value.as_list().and_then(|op| op.first()?.name()).is_some();
+    matches!(entry.function.as_str(), "txn" | "")
+        && entry.value.as_list().is_some_and(|ops| ops.iter().all(is_micro_op))
 }
 
-/// What was read of a set, as [`crate::spec::Model::Set`] has it; `None` if it is empty.
-fn members(value: &Edn<'_>) -> Option<Word> {
-    let mut members: Vec<Word> = match value {
-        Edn::Set(members) => members.iter().filter_map(word).collect(),
-        other => sequence(other).into_iter().flatten().filter_map(word).collect(),
-    };
-    members.iter_mut().for_each(|value| *value = member(value));
-    members.sort_unstable();
-    members.dedup();
-    (!members.is_empty()).then(|| members.join(" ").into())
-}
-
-fn is_pair(entry: &Entry<'_>) -> bool {
-    match (sequence(&entry.value), &*entry.function) {
-        // A compare-and-set has two values of its own.
-        (Some([_, values]), "cas") => sequence(values).is_some(),
-        (Some([_, _]), _) => true,
-        _ => false,
-    }
-}
-
-/// Takes a `[key value]` pair apart. An answer need not repeat it.
-fn apart(entry: Entry<'_>) -> Result<Entry<'_>, HistoryError> {
-    match (sequence(&entry.value), entry.kind) {
-        (Some([key, value]), _) => {
-            let (key, value) = (Some(key.clone()), value.clone());
-            Ok(Entry { key, value, ..entry })
-        }
-        (None, Kind::Ok) if entry.value == Edn::Nil => Ok(entry),
-        _ => Err(entry.wrong(format!("`{}` {PAIR}", shorten(&entry.value.to_string())))),
-    }
-}
-
-fn key_of(entry: &Entry<'_>, key: &Edn<'_>) -> Result<Word, HistoryError> {
-    word(key).ok_or_else(|| entry.wrong("nil is no key: use a number or a text"))
-}
-
-/// What is asked.
-fn verb(entry: &Entry<'_>) -> Result<Verb, HistoryError> {
-    let value = || word(&entry.value).ok_or_else(|| entry.wrong("nil is no value: use a number or a string"));
-    Ok(match &*entry.function {
-        "read" | "get" => Verb::Read,
-        "write" | "put" => Verb::Write(value()?),
-        "append" => Verb::Append(value()?),
-        "delete" => Verb::Delete,
-        "add" => Verb::Add(member(&value()?)),
-        "enqueue" => Verb::Enqueue(member(&value()?)),
-        "dequeue" => Verb::Dequeue,
-        "acquire" | "lock" => Verb::Acquire,
-        "release" | "unlock" => Verb::Release,
-        "cas" => match sequence(&entry.value) {
-            Some([old, new]) if *new != Edn::Nil => Verb::Cas(word(old), word(new).unwrap_or_default()),
-            _ => return Err(entry.wrong("a :cas needs the old and the new value, such as [1 2]")),
-        },
-        "txn" => {
-            let message =
-                "these are transactions: judge them with --model list-append or --model rw-register";
-            return Err(entry.wrong(message));
-        }
-        _ => {
-            let message = "there is no such :f here: use :read, :write, :cas, :get, :put, :append, :delete, :acquire, \
-                           :release, :add, :enqueue or :dequeue";
-            return Err(entry.wrong(message));
-        }
-    })
-}
-
-/// Whether an entry can be the answer to what was asked: its function is the same, and so is the value of an
-/// :ok that repeats it.
-fn answers(entry: &Entry<'_>, asked: &Verb) -> Result<bool, HistoryError> {
-    let says_nothing = !entry.kind.is_known() || entry.value == Edn::Nil;
-    Ok(match (asked, &*entry.function) {
-        (Verb::Read, "read" | "get") | (Verb::Delete, "delete") | (Verb::Dequeue, "dequeue") => true,
-        (Verb::Acquire, "acquire" | "lock") | (Verb::Release, "release" | "unlock") => true,
-        (Verb::Write(_), "write" | "put")
-        | (Verb::Append(_), "append")
-        | (Verb::Cas(..), "cas")
-        | (Verb::Add(_), "add")
-        | (Verb::Enqueue(_), "enqueue") => says_nothing || verb(entry)? == *asked,
-        _ => false,
-    })
+/// Builds the error for a completion that doesn't belong to its process's pending invocation.
+pub(super) fn mismatch(call: &Entry<'_>, completion: &Entry<'_>) -> HistoryError {
+    let message = tr!(
+        "this completion doesn't match the operation that process {process} invoked on line {line}",
+        process = call.process,
+        line = call.line
+    );
+    HistoryError::invalid(completion.line, message)
 }

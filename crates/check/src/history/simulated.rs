@@ -1,93 +1,96 @@
-//! From the operations of a run in the simulator.
+//! Converts the client operations of a simulated run into a history.
+
+use faultline_i18n::tr;
 
 use super::error::{HistoryError, Trouble, shorten};
 use super::{History, MAX_OPERATIONS, Operation, Outcome};
 use crate::spec::{Call, Ret, Verb};
 
-/// What protocols answer when there is no value, nothing was done, or nobody knows. As values they could
-/// not be told from that.
+/// Responses that protocols use for a missing value, a definite failure and an unknown outcome. Clients can't
+/// write these as values.
 const NO_VALUE: [&str; 2] = ["nil", "nothing"];
-const NOT_DONE: [&str; 3] = ["refused", "not leader", "unavailable"];
-const NOT_KNOWN: [&str; 3] = ["unknown", "timeout", "timed out"];
+const FAILED: [&str; 3] = ["refused", "not leader", "unavailable"];
+const INDETERMINATE: [&str; 3] = ["unknown", "timeout", "timed out"];
 
-/// The history of a run.
-pub(super) fn history(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
-    let wrong = |trouble| HistoryError { line: None, trouble };
+pub(super) fn build_history(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
     if operations.is_empty() {
-        return Err(wrong(Trouble::Empty));
+        return Err(Trouble::Empty.into());
     }
     if operations.len() > MAX_OPERATIONS {
-        return Err(wrong(Trouble::TooMany(MAX_OPERATIONS)));
+        return Err(HistoryError::too_long(None));
     }
-    let mut judged = vec![];
-    // Time, the number of the event, returns after invocations, and the operation's place.
+    let mut converted = vec![];
+    // Sorted by time, then simulator event, with invocations before returns.
     let mut events = vec![];
-    for (place, operation) in operations.iter().enumerate() {
-        let call = call(&operation.call).map_err(wrong)?;
-        let outcome = operation.result.as_deref().map_or(Outcome::Unknown, |text| outcome(&call, text));
-        events.push((operation.invoked, operation.invoked_event, false, place));
+    for (index, operation) in operations.iter().enumerate() {
+        let call = parse_call(&operation.call)?;
+        let outcome = operation.result.as_deref().map_or(Outcome::Unknown, |text| parse_outcome(&call, text));
+        events.push((operation.invoked, operation.invoked_event, false, index));
         if outcome != Outcome::Unknown {
-            let at = operation.returned.unwrap_or(operation.invoked);
-            events.push((at, operation.returned_event.unwrap_or(operation.invoked_event), true, place));
+            let time = operation.returned.unwrap_or(operation.invoked);
+            events.push((time, operation.returned_event.unwrap_or(operation.invoked_event), true, index));
         }
         let process = operation.process.as_str().into();
-        judged.push(Operation { process, call, outcome, invoked: 0, returned: None });
+        converted.push(Operation { process, call, outcome, invoked: 0, returned: None });
     }
     events.sort_unstable();
     let mut order = vec![];
-    for (event, &(_, _, is_return, place)) in (1u32..).zip(&events) {
+    for (event, &(_, _, is_return, index)) in (1u32..).zip(&events) {
         if is_return {
-            judged[place].returned = Some(event);
+            converted[index].returned = Some(event);
         } else {
-            judged[place].invoked = event;
-            order.push(place);
+            converted[index].invoked = event;
+            order.push(index);
         }
     }
-    debug_assert!(order.is_sorted(), "a run lists its operations as they were invoked");
-    Ok(History { operations: judged, events: events.len() as u32, ..History::default() })
+    debug_assert!(order.is_sorted(), "a run lists operations in invocation order");
+    Ok(History { operations: converted, events: events.len() as u32, ..History::default() })
 }
 
-fn call(text: &str) -> Result<Call, Trouble> {
-    let stranger = || Trouble::Call(shorten(text));
+fn parse_call(text: &str) -> Result<Call, Trouble> {
+    let unsupported = || {
+        let found = shorten(text);
+        Trouble::Invalid(tr!("expected `read x`, `write x=1`, `cas x 1 2` or `delete x`, found `{found}`"))
+    };
     let words: Vec<&str> = text.split_whitespace().take(5).collect();
     let (key, verb) = match words[..] {
         ["read" | "get", key] => (key, Verb::Read),
         ["delete", key] => (key, Verb::Delete),
         ["write" | "put", assignment] => {
-            let (key, value) = assignment.split_once('=').ok_or_else(stranger)?;
+            let (key, value) = assignment.split_once('=').ok_or_else(unsupported)?;
             (key, Verb::Write(value.into()))
         }
         ["append", assignment] => {
-            let (key, value) = assignment.split_once('=').ok_or_else(stranger)?;
+            let (key, value) = assignment.split_once('=').ok_or_else(unsupported)?;
             (key, Verb::Append(value.into()))
         }
         ["cas", key, old, new] => {
             let old = (!NO_VALUE.contains(&old)).then(|| old.into());
             (key, Verb::Cas(old, new.into()))
         }
-        _ => return Err(stranger()),
+        _ => return Err(unsupported()),
     };
     if let Verb::Write(value) | Verb::Append(value) | Verb::Cas(_, value) = &verb {
         let value = value.as_ref();
-        if [&NO_VALUE[..], &NOT_DONE, &NOT_KNOWN].into_iter().flatten().any(|reserved| *reserved == value) {
+        if [&NO_VALUE[..], &FAILED, &INDETERMINATE].into_iter().flatten().any(|reserved| *reserved == value) {
             return Err(Trouble::Reserved(value.to_owned()));
         }
     }
     Ok(Call { key: key.into(), verb })
 }
 
-fn outcome(call: &Call, text: &str) -> Outcome {
-    if NOT_DONE.contains(&text) {
+fn parse_outcome(call: &Call, text: &str) -> Outcome {
+    if FAILED.contains(&text) {
         return Outcome::Failed;
     }
-    if NOT_KNOWN.contains(&text) {
+    if INDETERMINATE.contains(&text) {
         return Outcome::Unknown;
     }
     match &call.verb {
         Verb::Read => Outcome::Returned(Ret::Value((!NO_VALUE.contains(&text)).then(|| text.into()))),
         Verb::Cas(..) if text == "failed" => Outcome::Returned(Ret::Mismatch),
         _ if text == "ok" => Outcome::Returned(Ret::Done),
-        // An answer that says neither that it was done nor that it was not.
+        // Any other response doesn't show whether the operation took effect.
         _ => Outcome::Unknown,
     }
 }

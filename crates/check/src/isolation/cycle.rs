@@ -1,136 +1,150 @@
-//! A cycle in what depends on what, of the worst kind that there is.
+//! Finds a short cycle in the dependency graph and names the anomaly.
 
 use std::collections::VecDeque;
 
-use super::infer::Edges;
-use super::{Anomaly, Objects, Outcome, Transactions};
+use faultline_i18n::tr;
+
+use super::infer::{Edge, Edges};
+use super::{Anomaly, Isolation, Outcome, Transactions};
 use crate::transactions::Dependency;
 
-/// The number of steps after which a shorter cycle is no longer looked for, and the one at hand is taken.
+/// The step budget for shortening a cycle once one has been found.
 const MAX_STEPS: usize = 3_000_000;
 
-/// Transactions and, for real time, events: what ended before an event leads to it, it leads to the next and to
-/// what begins there.
+/// The dependency graph. Real-time order adds a chain of event nodes, which needs only O(n) edges: a
+/// transaction points to its commit event, and an event points to the next event and to the transaction it
+/// invokes.
 struct Graph<'e> {
     edges: &'e Edges,
-    /// For each event the transaction that begins with it; empty where real time does not count.
-    begins: Vec<Option<usize>>,
-    ended: Vec<Option<usize>>,
+    /// The transaction invoked at each event. Empty if real time is ignored.
+    invoked_at: Vec<Option<usize>>,
+    commit_event: Vec<Option<usize>>,
 }
 
-/// Which dependencies count.
-type Counts = fn(Dependency) -> bool;
+/// Selects the kinds of edges to follow.
+type EdgeFilter = fn(Dependency) -> bool;
 
 impl Graph<'_> {
     fn len(&self) -> usize {
-        self.edges.len() + self.begins.len()
+        self.edges.len() + self.invoked_at.len()
     }
 
-    fn next(&self, node: usize, counts: Counts, mut visit: impl FnMut(usize)) {
+    fn for_each_successor(&self, node: usize, filter: EdgeFilter, mut visit: impl FnMut(usize)) {
         let transactions = self.edges.len();
         let event = |event: usize| transactions + event;
         let Some(edges) = self.edges.get(node) else {
-            let now = node - transactions;
-            self.begins[now].into_iter().for_each(&mut visit);
-            return if now + 1 < self.begins.len() {
-                visit(event(now + 1))
+            let event_index = node - transactions;
+            self.invoked_at[event_index].into_iter().for_each(&mut visit);
+            return if event_index + 1 < self.invoked_at.len() {
+                visit(event(event_index + 1))
             };
         };
-        edges.iter().filter(|edge| counts(edge.kind)).for_each(|edge| visit(edge.to));
-        if !self.begins.is_empty() {
-            self.ended[node].map(event).into_iter().for_each(visit);
+        edges.iter().filter(|edge| filter(edge.kind)).for_each(|edge| visit(edge.to));
+        if !self.invoked_at.is_empty() {
+            self.commit_event[node].map(event).into_iter().for_each(visit);
         }
     }
 
-    /// A transaction on a cycle, and the nodes that may be on one. Those from which nothing leads on are on none and
-    /// are taken away, until there are none; among the others every way goes round.
-    fn on_cycle(&self, counts: Counts, walk: &mut Walk) -> Option<(usize, Vec<usize>)> {
-        let mut before: Vec<Vec<u32>> = vec![vec![]; self.len()];
-        let mut after = vec![0u32; self.len()];
-        for (node, after) in after.iter_mut().enumerate() {
-            self.next(node, counts, |next| {
-                before[next].push(node as u32);
-                *after += 1;
+    /// Returns a transaction on a cycle, and all transactions that may be on one. Repeatedly removes sinks;
+    /// every path through the remaining nodes leads to a cycle.
+    fn find_cyclic_nodes(&self, filter: EdgeFilter, scratch: &mut Scratch) -> Option<(usize, Vec<usize>)> {
+        let mut predecessors: Vec<Vec<u32>> = vec![vec![]; self.len()];
+        let mut out_degree = vec![0u32; self.len()];
+        for (node, out_degree) in out_degree.iter_mut().enumerate() {
+            self.for_each_successor(node, filter, |next| {
+                predecessors[next].push(node as u32);
+                *out_degree += 1;
             });
         }
-        let mut open: Vec<usize> = (0..self.len()).filter(|&node| after[node] == 0).collect();
-        while let Some(node) = open.pop() {
-            for &previous in &before[node] {
-                after[previous as usize] -= 1;
-                if after[previous as usize] == 0 {
-                    open.push(previous as usize);
+        let mut queue: Vec<usize> = (0..self.len()).filter(|&node| out_degree[node] == 0).collect();
+        while let Some(node) = queue.pop() {
+            for &previous in &predecessors[node] {
+                out_degree[previous as usize] -= 1;
+                if out_degree[previous as usize] == 0 {
+                    queue.push(previous as usize);
                 }
             }
         }
-        let mut at = after.iter().position(|&left| left > 0)?;
-        let mut seen = vec![false; self.len()];
-        while !seen[at] {
-            seen[at] = true;
-            let mut onward = None;
-            self.next(at, counts, |next| onward = onward.or(Some(next).filter(|&next| after[next] > 0)));
-            at = onward?;
+        let mut current = out_degree.iter().position(|&degree| degree > 0)?;
+        let mut visited = vec![false; self.len()];
+        while !visited[current] {
+            visited[current] = true;
+            let mut successor = None;
+            self.for_each_successor(current, filter, |next| {
+                successor = successor.or(Some(next).filter(|&next| out_degree[next] > 0))
+            });
+            current = successor?;
         }
-        // Events lead only forward, so there is a transaction on every cycle.
-        let start =
-            self.path(at, at, counts, usize::MAX, walk)?.into_iter().find(|&node| node < self.edges.len())?;
-        Some((start, (0..self.edges.len()).filter(|&node| after[node] > 0).collect()))
+        // The event chain is acyclic, so every cycle contains a transaction.
+        let start = self
+            .shortest_path(current, current, filter, usize::MAX, scratch)?
+            .into_iter()
+            .find(|&node| node < self.edges.len())?;
+        Some((start, (0..self.edges.len()).filter(|&node| out_degree[node] > 0).collect()))
     }
 
-    /// A shortest way of at least one edge and at most `most`, both ends included.
-    fn path(
+    /// Returns a shortest path of 1 to `max_length` edges, including both endpoints.
+    fn shortest_path(
         &self,
         from: usize,
         to: usize,
-        counts: Counts,
-        most: usize,
-        walk: &mut Walk,
+        filter: EdgeFilter,
+        max_length: usize,
+        scratch: &mut Scratch,
     ) -> Option<Vec<usize>> {
-        walk.round += 1;
-        let mut open = VecDeque::from([(from, 0)]);
-        while let Some((node, length)) = open.pop_front() {
-            if length == most || walk.before(to).is_some() {
+        scratch.generation += 1;
+        let mut queue = VecDeque::from([(from, 0)]);
+        while let Some((node, length)) = queue.pop_front() {
+            if length == max_length || scratch.parent(to).is_some() {
                 break;
             }
-            self.next(node, counts, |next| {
-                walk.steps += 1;
-                if walk.before(next).is_none() {
-                    walk.came_from[next] = (walk.round, node);
-                    open.push_back((next, length + 1));
+            self.for_each_successor(node, filter, |next| {
+                scratch.steps += 1;
+                if scratch.parent(next).is_none() {
+                    scratch.parents[next] = (scratch.generation, node);
+                    queue.push_back((next, length + 1));
                 }
             });
         }
         let mut path = vec![to];
         loop {
-            let before = walk.before(*path.last()?)?;
-            path.push(before);
-            if before == from {
+            let parent = scratch.parent(*path.last()?)?;
+            path.push(parent);
+            if parent == from {
                 path.reverse();
                 return Some(path);
             }
         }
     }
 
-    /// The shortest cycle with one read that was overtaken, if there is one; else the shortest.
-    fn cycle(&self, counts: Counts) -> Option<Vec<usize>> {
-        let mut walk = Walk { came_from: vec![(0, 0); self.len()], round: 0, steps: 0 };
-        let (start, others) = self.on_cycle(counts, &mut walk)?;
-        let mut best = self.path(start, start, counts, usize::MAX, &mut walk)?;
-        // Those on the cycle at hand first: in a long history time may end before all have been looked at.
-        let mut all: Vec<usize> = best[1..].iter().copied().filter(|&node| node < self.edges.len()).collect();
-        all.extend(others);
-        if counts(Dependency::ReadWrite) {
+    /// Returns the shortest cycle with exactly one anti-dependency (G-single), or else the shortest cycle.
+    fn cycle(&self, filter: EdgeFilter) -> Option<Vec<usize>> {
+        let mut scratch = Scratch { parents: vec![(0, 0); self.len()], generation: 0, steps: 0 };
+        let (start, cyclic) = self.find_cyclic_nodes(filter, &mut scratch)?;
+        let mut best = self.shortest_path(start, start, filter, usize::MAX, &mut scratch)?;
+        // Try the known cycle's nodes first, in case the step budget runs out.
+        let mut candidates: Vec<usize> =
+            best[1..].iter().copied().filter(|&node| node < self.edges.len()).collect();
+        candidates.extend(cyclic);
+        if filter(Dependency::ReadWrite) {
             let mut single: Option<Vec<usize>> = None;
-            let overtaken = all.iter().flat_map(|&from| {
-                let overtaken = self.edges[from].iter().filter(|edge| edge.kind == Dependency::ReadWrite);
-                overtaken.map(move |edge| (from, edge.to))
+            let anti_dependencies = candidates.iter().flat_map(|&from| {
+                let anti_dependencies =
+                    self.edges[from].iter().filter(|edge| edge.kind == Dependency::ReadWrite);
+                anti_dependencies.map(move |edge| (from, edge.to))
             });
-            for (from, to) in overtaken {
-                let most = single.as_ref().map_or(usize::MAX, |single| single.len() - 3);
-                if most == 0 || walk.steps > MAX_STEPS {
+            for (from, to) in anti_dependencies {
+                let max_length = single.as_ref().map_or(usize::MAX, |single| single.len() - 3);
+                if max_length == 0 || scratch.steps > MAX_STEPS {
                     break;
                 }
-                if let Some(path) = self.path(to, from, |kind| kind != Dependency::ReadWrite, most, &mut walk)
-                {
+                if let Some(path) = self.shortest_path(
+                    to,
+                    from,
+                    |kind| kind != Dependency::ReadWrite,
+                    max_length,
+                    &mut scratch,
+                ) {
                     single = Some([from].into_iter().chain(path).collect());
                 }
             }
@@ -138,92 +152,91 @@ impl Graph<'_> {
                 return single;
             }
         }
-        for node in all {
-            if best.len() <= 3 || walk.steps > MAX_STEPS {
+        for node in candidates {
+            if best.len() <= 3 || scratch.steps > MAX_STEPS {
                 break;
             }
-            best = self.path(node, node, counts, best.len() - 2, &mut walk).unwrap_or(best);
+            best = self.shortest_path(node, node, filter, best.len() - 2, &mut scratch).unwrap_or(best);
         }
         Some(best)
     }
 }
 
-/// What one search after the other notes down, so that none has to begin with a blank sheet.
-struct Walk {
-    /// For each node the search that came there last, and from where.
-    came_from: Vec<(u32, usize)>,
-    /// The number of the search that is on.
-    round: u32,
-    /// How many steps all of them have taken.
+/// Breadth-first search state, reused across searches to avoid clearing it.
+struct Scratch {
+    /// For each node, the generation that last visited it and its parent in that search.
+    parents: Vec<(u32, usize)>,
+    /// The number of the current search.
+    generation: u32,
+    /// The total steps taken by all searches.
     steps: usize,
 }
 
-impl Walk {
-    fn before(&self, node: usize) -> Option<usize> {
-        let (round, before) = self.came_from[node];
-        (round == self.round).then_some(before)
+impl Scratch {
+    fn parent(&self, node: usize) -> Option<usize> {
+        let (generation, parent) = self.parents[node];
+        (generation == self.generation).then_some(parent)
     }
 }
 
-const KINDS: [Counts; 3] =
+/// Edge filters in order of severity: G0, G1c and G2 cycles.
+const FILTERS: [EdgeFilter; 3] =
     [|kind| kind == Dependency::WriteWrite, |kind| kind != Dependency::ReadWrite, |_| true];
 
-pub(super) fn find(all: &Transactions, edges: &Edges, strict: bool) -> Option<Anomaly> {
-    let mut graph = Graph { edges, begins: vec![], ended: vec![] };
-    if let Some(cycle) = KINDS.into_iter().find_map(|counts| graph.cycle(counts)) {
-        return Some(explain(all, edges, &cycle));
-    }
-    if !strict {
-        return None;
-    }
-    graph.begins = vec![None; all.events];
-    for (place, transaction) in all.all.iter().enumerate() {
-        // What failed, or was never seen, has no place in the order.
-        if transaction.outcome != Outcome::Aborted {
-            graph.begins[transaction.invoked] = Some(place);
+/// Finds a cycle that `level` forbids, assuming that all weaker levels hold.
+pub(super) fn find(txns: &Transactions, edges: &Edges, level: Isolation) -> Option<Anomaly> {
+    let mut graph = Graph { edges, invoked_at: vec![], commit_event: vec![] };
+    let filters = match level {
+        Isolation::ReadUncommitted => &FILTERS[..1],
+        Isolation::ReadCommitted => &FILTERS[1..2],
+        Isolation::Serializable => &FILTERS[2..],
+        Isolation::StrictSerializable => {
+            graph.invoked_at = vec![None; txns.events];
+            for (index, transaction) in txns.list.iter().enumerate() {
+                if transaction.outcome != Outcome::Aborted {
+                    graph.invoked_at[transaction.invoked] = Some(index);
+                }
+                graph.commit_event.push(transaction.committed);
+            }
+            &FILTERS[..]
         }
-        graph.ended.push(transaction.ended);
-    }
-    KINDS.into_iter().find_map(|counts| graph.cycle(counts)).map(|cycle| explain(all, edges, &cycle))
+    };
+    filters.iter().find_map(|&filter| graph.cycle(filter)).map(|cycle| explain(txns, edges, &cycle, level))
 }
 
-fn explain(all: &Transactions, edges: &Edges, cycle: &[usize]) -> Anomaly {
-    let places: Vec<usize> = cycle[1..].iter().copied().filter(|&node| node < edges.len()).collect();
-    // The cycle may begin with an event; its transactions are the same from any of them on.
-    let verb = if all.objects == Objects::ListAppend { "appended" } else { "wrote" };
-    let (mut kinds, mut because) = (vec![], vec![]);
-    for (nth, &from) in places.iter().enumerate() {
-        let to = places[(nth + 1) % places.len()];
-        let (a, b) = (nth + 1, (nth + 1) % places.len() + 1);
-        let edge = edges[from].iter().filter(|edge| edge.to == to).min_by_key(|edge| edge.kind);
+fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation) -> Anomaly {
+    let indices: Vec<usize> = cycle[1..].iter().copied().filter(|&node| node < edges.len()).collect();
+    let (mut kinds, mut reasons) = (vec![], vec![]);
+    for (position, &from) in indices.iter().enumerate() {
+        let successor = (position + 1) % indices.len();
+        let (a, b) = (format!("T{}", position + 1), format!("T{}", successor + 1));
+        let edge =
+            edges[from].iter().filter(|edge| edge.to == indices[successor]).min_by_key(|edge| edge.kind);
         kinds.push(edge.map_or(Dependency::RealTime, |edge| edge.kind));
-        let why = edge.map_or_else(
-            || format!("T{a} had ended before T{b} began"),
-            |edge| match edge.kind {
-                Dependency::WriteWrite => {
-                    format!("T{b} {verb} {} to {} after what T{a} {verb}", edge.value, edge.key)
-                }
-                Dependency::WriteRead => {
-                    format!("T{b} read {} of {}, which T{a} {verb}", edge.value, edge.key)
-                }
-                _ => format!("T{a} read {} without the {} that T{b} {verb}", edge.key, edge.value),
-            },
-        );
-        because.push(format!("T{a} comes before T{b}: {why}"));
+        reasons.push(match edge {
+            None => tr!("{a} precedes {b}: {a} committed before {b} began"),
+            Some(Edge { kind: Dependency::WriteWrite, key, value, .. }) => {
+                tr!("{a} precedes {b}: {b} wrote {value} to {key} after {a}'s write")
+            }
+            Some(Edge { kind: Dependency::WriteRead, key, value, .. }) => {
+                tr!("{a} precedes {b}: {b} observed {a}'s write of {value} to {key}")
+            }
+            Some(Edge { key, value, .. }) => {
+                tr!("{a} precedes {b}: {a} didn't observe {b}'s write of {value} to {key}")
+            }
+        });
     }
-    let overtaken = kinds.iter().filter(|kind| **kind == Dependency::ReadWrite).count();
-    let (name, meaning) = match overtaken {
-        0 if kinds.contains(&Dependency::WriteRead) => ("G1c", "information flows in a circle"),
-        0 => ("G0", "writes in a circle"),
-        1 => ("G-single", "a read that misses what must have come before"),
-        _ => ("G2-item", "reads that miss each other's writes"),
+    let (name, meaning) = match kinds.iter().filter(|kind| **kind == Dependency::ReadWrite).count() {
+        0 if kinds.contains(&Dependency::WriteRead) => ("G1c", tr!("circular information flow")),
+        0 => ("G0", tr!("a cycle of writes")),
+        1 => ("G-single", tr!("a read missed a write that must precede it")),
+        _ => ("G2-item", tr!("transactions missed each other's writes")),
     };
-    let only_in_real_time = kinds.contains(&Dependency::RealTime);
     Anomaly {
-        name: format!("{name}{}", if only_in_real_time { "-realtime" } else { "" }),
+        name: format!("{name}{}", if level == Isolation::StrictSerializable { "-realtime" } else { "" }),
         meaning,
-        only_in_real_time,
-        transactions: places.iter().map(|&place| all.describe(place)).collect(),
-        because,
+        violates: level,
+        transactions: indices.iter().map(|&index| txns.describe(index)).collect(),
+        reasons,
     }
 }

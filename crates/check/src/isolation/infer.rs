@@ -1,235 +1,269 @@
-//! What depends on what, as far as the values that clients saw show it (Elle, §4).
+//! Infers dependencies between transactions from the values they observed (Elle, §4).
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Anomaly, Objects, Outcome, Step, Transactions};
-use crate::history::{HistoryError, Trouble};
+use faultline_i18n::tr;
+
+use super::{Anomaly, DataType, Isolation, MicroOp, Outcome, Transactions};
+use crate::history::HistoryError;
 use crate::spec::Word;
 use crate::transactions::Dependency;
 
-/// Of writes that nobody saw, how many are taken into account for each read of what was there before.
-const MAX_UNSEEN: usize = 64;
+/// The maximum number of anti-dependency edges per read. Omitting edges can hide an anomaly but never invents
+/// one.
+const MAX_FAN_OUT: usize = 64;
 
-/// One transaction comes before another.
+/// A dependency: the source transaction must precede `to`.
 #[derive(Clone, Debug)]
 pub(super) struct Edge {
     pub to: usize,
     pub kind: Dependency,
-    /// The key, and the value written last.
+    /// The key and value that explain the dependency.
     pub key: Word,
     pub value: Word,
 }
 
-/// For each transaction those that come after it.
+/// The outgoing edges of each transaction.
 pub(super) type Edges = Vec<Vec<Edge>>;
 
-/// Who wrote a value, and whether it wrote no later one to that key.
+/// The transaction that wrote a value, and whether this was its final write to the key.
 #[derive(Clone, Copy)]
 struct Write {
-    by: usize,
-    last: bool,
+    writer: usize,
+    is_final: bool,
 }
 
-/// What is known of one key.
+/// The writes and reads of one key.
 #[derive(Default)]
-struct Key {
+struct KeyHistory {
     writes: BTreeMap<Word, Write>,
-    /// The longest list that was read: the order of its versions.
+    /// The longest list that was read, which gives the version order.
     order: Vec<Word>,
-    /// What transactions read that they had not written themselves, and whether they then replaced it.
+    /// The transaction that read `order`.
+    longest_reader: usize,
+    /// The external reads: the reader, the values written by others, and whether the reader then wrote the
+    /// key.
     reads: Vec<(usize, Vec<Word>, bool)>,
 }
 
-type Keys = BTreeMap<Word, Key>;
+type Keys = BTreeMap<Word, KeyHistory>;
 
-/// The dependencies, or what is wrong already without them.
-pub(super) fn edges(all: &Transactions) -> Result<Result<Edges, Anomaly>, HistoryError> {
-    let mut keys = writes(all)?;
-    for place in 0..all.all.len() {
-        if let Err(anomaly) = note_reads(all, place, &mut keys) {
+/// Infers the dependency graph, or returns a non-cycle anomaly that `level` forbids.
+pub(super) fn dependencies(
+    txns: &Transactions,
+    level: Isolation,
+) -> Result<Result<Edges, Anomaly>, HistoryError> {
+    let mut keys = index_writes(txns)?;
+    for index in 0..txns.list.len() {
+        // Weaker levels allow non-repeatable reads.
+        if let Some(anomaly) =
+            index_reads(txns, index, &mut keys).filter(|_| level >= Isolation::Serializable)
+        {
             return Ok(Err(anomaly));
         }
     }
-    let mut edges: Edges = vec![vec![]; all.all.len()];
+    let mut edges: Edges = vec![vec![]; txns.list.len()];
     for (name, key) in &keys {
-        if let Err(anomaly) = key.check(all, name) {
+        if let Some(anomaly) = key
+            .reads
+            .iter()
+            .find_map(|(reader, values, _)| key.check_read(txns, name, *reader, values, level))
+        {
             return Ok(Err(anomaly));
         }
-        match all.objects {
-            Objects::ListAppend => key.order_lists(all, name, &mut edges),
-            Objects::RwRegister => key.order_registers(all, name, &mut edges),
+        let mut add = |from: usize, value: &Word, to: usize, kind| {
+            // Aborted writes can be observed at read uncommitted, but they aren't part of any order.
+            if from != to && [from, to].iter().all(|&index| txns.list[index].outcome != Outcome::Aborted) {
+                edges[from].push(Edge { to, kind, key: name.clone(), value: value.clone() });
+            }
+        };
+        match txns.data_type {
+            // Read uncommitted allows reads to disagree, and then there is no version order to use.
+            DataType::ListAppend if key.reads.iter().any(|(_, values, _)| !key.order.starts_with(values)) => {
+            }
+            DataType::ListAppend => key.add_list_edges(txns, &mut add),
+            DataType::RwRegister => key.add_register_edges(txns, level, &mut add),
         }
     }
     Ok(Ok(edges))
 }
 
 fn anomaly(
-    all: &Transactions,
+    txns: &Transactions,
     name: &str,
     meaning: &'static str,
-    places: &[usize],
-    because: String,
+    indices: &[usize],
+    reason: String,
 ) -> Anomaly {
     Anomaly {
         name: name.to_owned(),
         meaning,
-        only_in_real_time: false,
-        transactions: places.iter().map(|&place| all.describe(place)).collect(),
-        because: vec![because],
+        violates: Isolation::ReadUncommitted,
+        transactions: indices.iter().map(|&index| txns.describe(index)).collect(),
+        reasons: vec![reason],
     }
 }
 
-fn writes(all: &Transactions) -> Result<Keys, HistoryError> {
+fn index_writes(txns: &Transactions) -> Result<Keys, HistoryError> {
     let mut keys = Keys::new();
-    for (by, transaction) in all.all.iter().enumerate() {
+    for (writer, transaction) in txns.list.iter().enumerate() {
         let mut last: BTreeMap<&Word, &Word> = BTreeMap::new();
-        for step in &transaction.steps {
-            let Step::Write(key, value) = step else { continue };
+        for op in &transaction.ops {
+            let MicroOp::Write(key, value) = op else { continue };
             let writes = &mut keys.entry(key.clone()).or_default().writes;
-            if let Some(first) = writes.insert(value.clone(), Write { by, last: true }) {
-                let (key, value, since) = (key.to_string(), value.to_string(), all.all[first.by].line);
-                let trouble = Trouble::WrittenTwice { key, value, since };
-                return Err(HistoryError { line: Some(transaction.line), trouble });
+            if let Some(first) = writes.insert(value.clone(), Write { writer, is_final: true }) {
+                let line = txns.list[first.writer].line;
+                let message =
+                    tr!("{value} was already written to {key} on line {line}; written values must be unique");
+                return Err(HistoryError::invalid(transaction.line, message));
             }
-            if let Some(write) = last.insert(key, value).and_then(|before| writes.get_mut(before)) {
-                write.last = false;
+            if let Some(write) = last.insert(key, value).and_then(|previous| writes.get_mut(previous)) {
+                write.is_final = false;
             }
         }
     }
     Ok(keys)
 }
 
-/// Notes what a transaction read of others, after a look at whether it agrees with itself.
-fn note_reads(all: &Transactions, place: usize, keys: &mut Keys) -> Result<(), Anomaly> {
-    let transaction = &all.all[place];
+/// Records a transaction's external reads. Returns an anomaly if it's internally inconsistent.
+fn index_reads(txns: &Transactions, index: usize, keys: &mut Keys) -> Option<Anomaly> {
+    let transaction = &txns.list[index];
     if transaction.outcome != Outcome::Committed {
-        return Ok(());
+        return None;
     }
-    let lists = all.objects == Objects::ListAppend;
-    // What it has written to a key so far, and what it knows to be there.
-    let mut own: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
-    let mut known: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
-    for (at, step) in transaction.steps.iter().enumerate() {
-        let (name, values) = match step {
-            Step::Write(key, value) => {
-                let own = own.entry(key).or_default();
-                if !lists {
-                    own.clear();
-                    known.insert(key, vec![]);
+    let mut internal = None;
+    let is_list = txns.data_type == DataType::ListAppend;
+    // The transaction's own writes to each key so far, and the value that its next read should return.
+    let mut own_writes: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
+    let mut expected: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
+    for (position, op) in transaction.ops.iter().enumerate() {
+        let (name, values) = match op {
+            MicroOp::Write(key, value) => {
+                let own_writes = own_writes.entry(key).or_default();
+                if !is_list {
+                    own_writes.clear();
+                    expected.insert(key, vec![]);
                 }
-                own.push(value.clone());
-                known.entry(key).and_modify(|known| known.push(value.clone()));
+                own_writes.push(value.clone());
+                expected.entry(key).and_modify(|expected| expected.push(value.clone()));
                 continue;
             }
-            Step::Read(_, None) => continue,
-            Step::Read(key, Some(values)) => (key, values),
+            MicroOp::Read(_, None) => continue,
+            MicroOp::Read(key, Some(values)) => (key, values),
         };
-        let own = own.get(name).map(Vec::as_slice).unwrap_or_default();
-        if known.get(name).is_some_and(|known| known != values) || !values.ends_with(own) {
-            let because = format!("its `{}` does not fit what it read or wrote before", all.step(step));
-            return Err(anomaly(all, "internal", "a transaction contradicts itself", &[place], because));
+        let own_writes = own_writes.get(name).map(Vec::as_slice).unwrap_or_default();
+        if expected.get(name).is_some_and(|expected| expected != values) || !values.ends_with(own_writes) {
+            let reason =
+                tr!("`{read}` contradicts T1's earlier reads or writes", read = txns.describe_op(op));
+            let meaning = tr!("a transaction is inconsistent with itself");
+            internal.get_or_insert_with(|| anomaly(txns, "internal", meaning, &[index], reason));
+            if !values.ends_with(own_writes) {
+                continue;
+            }
         }
-        let of_others = &values[..values.len() - own.len()];
-        let later =
-            transaction.steps[at..].iter().any(|step| matches!(step, Step::Write(key, _) if key == name));
+        let external = &values[..values.len() - own_writes.len()];
+        let then_writes =
+            transaction.ops[position..].iter().any(|op| matches!(op, MicroOp::Write(key, _) if key == name));
         let key = keys.entry(name.clone()).or_default();
-        if lists || own.is_empty() {
-            key.reads.push((place, of_others.to_vec(), later));
+        if is_list || own_writes.is_empty() {
+            key.reads.push((index, external.to_vec(), then_writes));
         }
-        if lists && values.len() > key.order.len() {
+        if is_list && values.len() > key.order.len() {
             key.order.clone_from(values);
+            key.longest_reader = index;
         }
-        known.insert(name, values.clone());
+        expected.insert(name, values.clone());
     }
-    Ok(())
+    internal
 }
 
-impl Key {
-    /// Whether all that was read was written, for good, and can have been there in one order.
-    fn check(&self, all: &Transactions, name: &Word) -> Result<(), Anomaly> {
-        for (reader, values, _) in &self.reads {
-            if all.objects == Objects::ListAppend && !self.order.starts_with(values) {
-                let longest = |(_, other, _): &&(usize, Vec<Word>, bool)| {
-                    self.order.starts_with(other) && other.len() >= values.len()
-                };
-                let other = self.reads.iter().find(longest).map_or(*reader, |(other, ..)| *other);
-                let because = format!("they read {name} in orders of which none continues the other");
-                return Err(anomaly(
-                    all,
-                    "incompatible-order",
-                    "a list has two orders",
-                    &[other, *reader],
-                    because,
-                ));
+/// Adds an edge, given its source, the value that explains it, its target and its kind.
+type AddEdge<'a> = &'a mut dyn FnMut(usize, &Word, usize, Dependency);
+
+impl KeyHistory {
+    /// Checks that a read returned only committed values, in an order consistent with all other reads.
+    fn check_read(
+        &self,
+        txns: &Transactions,
+        key: &Word,
+        reader: usize,
+        values: &[Word],
+        level: Isolation,
+    ) -> Option<Anomaly> {
+        let report =
+            |name, meaning, indices: &[usize], reason| Some(anomaly(txns, name, meaning, indices, reason));
+        let forbids_dirty_reads = level >= Isolation::ReadCommitted;
+        let mut distinct = BTreeSet::new();
+        for value in values {
+            let Some(write) = self.writes.get(value) else {
+                let reason = tr!("T1 read {value} from {key}, but no transaction wrote it");
+                return report(
+                    "garbage-read",
+                    tr!("a read of a value that was never written"),
+                    &[reader],
+                    reason,
+                );
+            };
+            if !distinct.insert(value) {
+                let reason = tr!("T1 read {value} from {key} twice, but it was appended only once");
+                return report(
+                    "duplicate-elements",
+                    tr!("an append that took effect twice"),
+                    &[reader],
+                    reason,
+                );
             }
-            let read = |value: &Word| format!("it read {value} of {name}");
-            for value in values {
-                let Some(write) = self.writes.get(value) else {
-                    let because = format!("{}, which nobody wrote", read(value));
-                    return Err(anomaly(
-                        all,
-                        "garbage-read",
-                        "a value came from nowhere",
-                        &[*reader],
-                        because,
-                    ));
-                };
-                if all.all[write.by].outcome == Outcome::Aborted {
-                    let because =
-                        format!("{}, although the transaction that wrote it had failed", read(value));
-                    return Err(anomaly(
-                        all,
-                        "G1a",
-                        "a read of what was aborted",
-                        &[*reader, write.by],
-                        because,
-                    ));
-                }
+            if forbids_dirty_reads && txns.list[write.writer].outcome == Outcome::Aborted {
+                let reason = tr!("T1 read {value} from {key}, but its writer T2 aborted");
+                return report("G1a", tr!("aborted read"), &[reader, write.writer], reason);
             }
-            if let Some((value, write)) =
-                values.last().and_then(|value| Some((value, self.writes.get(value)?)))
-                && !write.last
-                && write.by != *reader
-            {
-                let because = format!("{}, which its writer replaced before it had ended", read(value));
-                return Err(anomaly(
-                    all,
-                    "G1b",
-                    "a read of half a transaction",
-                    &[*reader, write.by],
-                    because,
-                ));
+            if forbids_dirty_reads && write.writer == reader {
+                let reason = tr!("T1 read {value} from {key} before writing it");
+                return report(
+                    "future-read",
+                    tr!("a read of the transaction's own later write"),
+                    &[reader],
+                    reason,
+                );
             }
         }
-        Ok(())
+        if forbids_dirty_reads && txns.data_type == DataType::ListAppend && !self.order.starts_with(values) {
+            let reason = tr!("neither read of {key} is a prefix of the other");
+            let meaning = tr!("reads disagree about the order of a list");
+            return report("incompatible-order", meaning, &[self.longest_reader, reader], reason);
+        }
+        let value = values.last()?;
+        let write = self.writes[value];
+        if forbids_dirty_reads && !write.is_final {
+            let reason = tr!("T1 read {value} from {key}, which wasn't T2's final write to that key");
+            return report("G1b", tr!("intermediate read"), &[reader, write.writer], reason);
+        }
+        None
     }
 
     fn writer(&self, value: &Word) -> usize {
-        self.writes[value].by
+        self.writes[value].writer
     }
 
-    /// Values of committed transactions that nobody read.
-    fn unseen<'k>(&'k self, all: &'k Transactions) -> impl Iterator<Item = (&'k Word, usize)> + 'k {
-        let seen: std::collections::BTreeSet<&Word> = self.order.iter().collect();
-        let committed = |write: &Write| all.all[write.by].outcome == Outcome::Committed;
-        let unseen =
-            self.writes.iter().filter(move |(value, write)| !seen.contains(value) && committed(write));
-        unseen.map(|(value, write)| (value, write.by)).take(MAX_UNSEEN)
+    /// Returns the committed writes that don't appear in `order`.
+    fn unobserved<'k>(&'k self, txns: &'k Transactions) -> impl Iterator<Item = (&'k Word, usize)> + 'k {
+        let observed: BTreeSet<&Word> = self.order.iter().collect();
+        let committed = |write: &Write| txns.list[write.writer].outcome == Outcome::Committed;
+        let unobserved =
+            self.writes.iter().filter(move |(value, write)| !observed.contains(value) && committed(write));
+        unobserved.map(|(value, write)| (value, write.writer)).take(MAX_FAN_OUT)
     }
 
-    /// A list shows the order of its versions; what nobody read came after them.
-    fn order_lists(&self, all: &Transactions, name: &Word, edges: &mut Edges) {
-        let mut add = |from: usize, value: &Word, to: usize, kind| {
-            if from != to {
-                edges[from].push(Edge { to, kind, key: name.clone(), value: value.clone() });
-            }
-        };
-        let unseen: Vec<(&Word, usize)> = self.unseen(all).collect();
+    /// Adds the edges implied by a list's version order. Unobserved appends come after all observed ones.
+    fn add_list_edges(&self, txns: &Transactions, add: AddEdge<'_>) {
+        let unobserved: Vec<(&Word, usize)> = self.unobserved(txns).collect();
         for pair in self.order.windows(2) {
             add(self.writer(&pair[0]), &pair[1], self.writer(&pair[1]), Dependency::WriteWrite);
         }
         if let Some(last) = self.order.last() {
-            unseen.iter().for_each(|&(value, by)| add(self.writer(last), value, by, Dependency::WriteWrite));
+            unobserved
+                .iter()
+                .for_each(|&(value, writer)| add(self.writer(last), value, writer, Dependency::WriteWrite));
         }
         for (reader, values, _) in &self.reads {
             if let Some(value) = values.last() {
@@ -237,25 +271,23 @@ impl Key {
             }
             match self.order[values.len()..].iter().find(|value| self.writer(value) != *reader) {
                 Some(next) => add(*reader, next, self.writer(next), Dependency::ReadWrite),
-                None => unseen.iter().for_each(|&(value, by)| add(*reader, value, by, Dependency::ReadWrite)),
+                None => unobserved
+                    .iter()
+                    .for_each(|&(value, writer)| add(*reader, value, writer, Dependency::ReadWrite)),
             }
         }
     }
 
-    /// Of a register it is known that nothing was there first, and that who writes after a read replaces what it
-    /// read: in a serial order nobody comes between.
-    fn order_registers(&self, all: &Transactions, name: &Word, edges: &mut Edges) {
-        let mut add = |from: usize, value: &Word, to: usize, kind| {
-            if from != to {
-                edges[from].push(Edge { to, kind, key: name.clone(), value: value.clone() });
-            }
-        };
-        let mut replaced: BTreeMap<Option<&Word>, Vec<(&Word, usize)>> = BTreeMap::new();
-        let first: Vec<(&Word, usize)> = self.unseen(all).collect();
+    /// Adds the edges implied by a register: the empty state precedes every write, and a transaction that
+    /// reads and then writes a key installs the next version.
+    fn add_register_edges(&self, txns: &Transactions, level: Isolation, add: AddEdge<'_>) {
+        let mut successors: BTreeMap<Option<&Word>, Vec<(&Word, usize)>> = BTreeMap::new();
+        let first: Vec<(&Word, usize)> = self.unobserved(txns).collect();
         for (reader, values, then_writes) in &self.reads {
-            let mut own = self.writes.iter().filter(|(_, write)| write.by == *reader && write.last);
-            if let Some((value, write)) = own.next().filter(|_| *then_writes) {
-                replaced.entry(values.last()).or_default().push((value, write.by));
+            let mut own_writes =
+                self.writes.iter().filter(|(_, write)| write.writer == *reader && write.is_final);
+            if let Some((value, write)) = own_writes.next().filter(|_| *then_writes) {
+                successors.entry(values.last()).or_default().push((value, write.writer));
             }
         }
         for (reader, values, _) in &self.reads {
@@ -263,9 +295,37 @@ impl Key {
             if let Some(value) = read {
                 add(self.writer(value), value, *reader, Dependency::WriteRead);
             }
-            let later = replaced.get(&read).into_iter().flatten().take(MAX_UNSEEN);
+            let later = successors.get(&read).into_iter().flatten().take(MAX_FAN_OUT);
             let later = later.chain(first.iter().filter(|_| read.is_none()));
-            later.for_each(|&(value, by)| add(*reader, value, by, Dependency::ReadWrite));
+            later.for_each(|&(value, writer)| add(*reader, value, writer, Dependency::ReadWrite));
+        }
+        if level == Isolation::StrictSerializable {
+            self.add_real_time_edges(txns, add);
+        }
+    }
+
+    /// Adds the anti-dependencies that real time implies: a write that begins after another has committed
+    /// installs a later version. The one that commits first is enough to expose a stale read.
+    fn add_real_time_edges(&self, txns: &Transactions, add: AddEdge<'_>) {
+        let final_writes = self.writes.iter().filter(|(_, write)| write.is_final);
+        let mut writes: Vec<_> = final_writes
+            .filter_map(|(value, write)| {
+                Some((txns.list[write.writer].invoked, (txns.list[write.writer].committed?, value)))
+            })
+            .collect();
+        writes.sort_unstable();
+        // Turn each entry into the earliest commit among the writes invoked from then on.
+        for index in (1..writes.len()).rev() {
+            writes[index - 1].1 = writes[index - 1].1.min(writes[index].1);
+        }
+        for (reader, values, _) in &self.reads {
+            let Some(commit) = values.last().and_then(|value| txns.list[self.writer(value)].committed) else {
+                continue;
+            };
+            if let Some((_, (_, next))) = writes.get(writes.partition_point(|(invoked, _)| *invoked < commit))
+            {
+                add(*reader, next, self.writer(next), Dependency::ReadWrite);
+            }
         }
     }
 }

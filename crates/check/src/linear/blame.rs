@@ -1,24 +1,28 @@
-//! What is wrong with an answer that no order explains, as a person would say it.
+//! Explains a linearizability violation in terms of the operation that caused it.
+
+use faultline_i18n::tr;
 
 use crate::history::{History, Operation, Outcome};
 use crate::spec::{Ret, Verb, Word};
 
-/// What speaks against an operation: places in [`History::operations`].
-enum Charge<'a> {
-    /// It saw what nobody had written.
+/// The reason that an operation can't be linearized. Indices refer to [`History::operations`].
+enum Cause<'a> {
+    /// The observed value was never written.
     Unwritten(&'a Word),
-    /// It saw what a failed write would have written.
+    /// The observed value matches a written one except for its type.
+    WrongType { expected: &'a Word, actual: &'a Word },
+    /// The only write of the observed value failed.
     Failed(usize),
-    /// It saw what was written only after it had ended.
-    Later(usize),
-    /// It saw what had been overwritten before it began.
+    /// The observed value was written only after the operation returned.
+    FutureWrite(usize),
+    /// The observed value was overwritten before the operation began.
     Overwritten(usize),
-    /// Nothing that can be said in a few words.
-    Unordered,
+    /// There is no short explanation.
+    Other,
 }
 
-/// The value that an operation saw; `None` if it saw none.
-fn seen(operation: &Operation) -> Option<Option<&Word>> {
+/// Returns the register state that an operation observed, if any.
+fn observed_value(operation: &Operation) -> Option<Option<&Word>> {
     match (&operation.call.verb, &operation.outcome) {
         (Verb::Read, Outcome::Returned(Ret::Value(value))) => Some(value.as_ref()),
         (Verb::Cas(old, _), Outcome::Returned(Ret::Done)) => Some(old.as_ref()),
@@ -26,75 +30,115 @@ fn seen(operation: &Operation) -> Option<Option<&Word>> {
     }
 }
 
-fn written(operation: &Operation) -> Option<&Word> {
+fn written_value(operation: &Operation) -> Option<&Word> {
     match &operation.call.verb {
         Verb::Write(value) | Verb::Cas(_, value) => Some(value),
         _ => None,
     }
 }
 
-fn charge(history: &History, blamed: usize) -> Charge<'_> {
-    let all = history.operations();
-    let guilty = &all[blamed];
+fn diagnose(history: &History, blamed: usize) -> Cause<'_> {
+    let operations = history.operations();
+    let culprit = &operations[blamed];
     let others = || {
-        let of_key = move |other: &&Operation| other.call.key == guilty.call.key;
-        all.iter().filter(of_key).filter(move |other| !std::ptr::eq(*other, guilty))
+        let same_key = move |other: &&Operation| other.call.key == culprit.call.key;
+        operations.iter().filter(same_key).filter(move |other| !std::ptr::eq(*other, culprit))
     };
-    let place = |found: &Operation| all.iter().position(|other| std::ptr::eq(other, found)).unwrap_or(blamed);
-    let texts = |other: &Operation| !matches!(other.call.verb, Verb::Read | Verb::Write(_) | Verb::Cas(..));
-    let Some(seen) = seen(guilty).filter(|_| !others().any(texts)) else { return Charge::Unordered };
-    let writes = move |other: &&Operation| {
-        seen.is_some() && written(other) == seen && other.outcome != Outcome::Failed
+    let index_of =
+        |found: &Operation| operations.iter().position(|other| std::ptr::eq(other, found)).unwrap_or(blamed);
+    let is_non_register =
+        |other: &Operation| !matches!(other.call.verb, Verb::Read | Verb::Write(_) | Verb::Cas(..));
+    let Some(observed) = observed_value(culprit).filter(|_| !others().any(is_non_register)) else {
+        return Cause::Other;
     };
-    let writers = || others().filter(writes);
-    if let Some(value) = seen.filter(|&value| history.initial() != Some(value)) {
+    // A key-value store returns the empty string for a missing key.
+    let observed =
+        observed.filter(|value| !value.is_empty() || others().any(|other| written_value(other) == observed));
+    let writes_observed = move |other: &&Operation| {
+        observed.is_some() && written_value(other) == observed && other.outcome != Outcome::Failed
+    };
+    let writers = || others().filter(writes_observed);
+    if let Some(value) = observed.filter(|&value| history.initial() != Some(value)) {
         let Some(first) = writers().next() else {
-            let failed = others().find(|other| written(other) == Some(value));
-            return failed.map_or(Charge::Unwritten(value), |failed| Charge::Failed(place(failed)));
+            let failed = others().find(|other| written_value(other) == Some(value));
+            let similar = others().filter_map(written_value).find(|other| untyped(other) == untyped(value));
+            return match (failed, similar) {
+                (Some(failed), _) => Cause::Failed(index_of(failed)),
+                (None, Some(expected)) => Cause::WrongType { expected, actual: value },
+                (None, None) => Cause::Unwritten(value),
+            };
         };
-        if guilty.precedes(first) {
-            return Charge::Later(place(first));
+        if culprit.precedes(first) {
+            return Cause::FutureWrite(index_of(first));
         }
     }
-    let replaces = |other: &&Operation| {
-        written(other).is_some_and(|value| Some(value) != seen)
-            && other.precedes(guilty)
+    let overwrites = |other: &&Operation| {
+        written_value(other).is_some_and(|value| Some(value) != observed)
+            && other.precedes(culprit)
             && other.outcome != Outcome::Failed
             && writers().all(|writer| writer.precedes(other))
     };
-    others().rfind(replaces).map_or(Charge::Unordered, |other| Charge::Overwritten(place(other)))
+    others().rfind(overwrites).map_or(Cause::Other, |other| Cause::Overwritten(index_of(other)))
 }
 
-/// What an operation saw although nobody had written it, unless something else had been written before.
-pub(super) fn unwritten(history: &History, blamed: usize) -> Option<Word> {
-    let Charge::Unwritten(value) = charge(history, blamed) else { return None };
-    let all = history.operations();
-    let guilty = &all[blamed];
-    let before = |other: &Operation| {
-        other.call.key == guilty.call.key && written(other).is_some() && other.precedes(guilty)
+/// Returns the value that an operation observed if it was never written and could be the initial value.
+pub(super) fn possible_initial_value(history: &History, blamed: usize) -> Option<Word> {
+    let Cause::Unwritten(value) = diagnose(history, blamed) else { return None };
+    let operations = history.operations();
+    let culprit = &operations[blamed];
+    let is_earlier_write = |other: &Operation| {
+        other.call.key == culprit.call.key
+            && written_value(other).is_some()
+            && other.result().is_some()
+            && other.precedes(culprit)
     };
-    (!all.iter().any(before)).then(|| value.clone())
+    (!operations.iter().any(is_earlier_write)).then(|| value.clone())
 }
 
-/// Why an operation is to blame.
-pub(super) fn sentence(history: &History, blamed: usize) -> String {
-    let all = history.operations();
-    let named = |place: usize| match history.line(all[place].invoked) {
-        Some(line) => format!("`{}`, of line {line},", all[place].describe()),
-        None => format!("`{}`", all[place].describe()),
-    };
-    let guilty = format!("`{}`", all[blamed].describe());
-    match charge(history, blamed) {
-        Charge::Unwritten(value) => format!("{guilty} saw {value}, which nobody had written"),
-        Charge::Failed(write) => format!("{guilty} saw what was never written: {} failed", named(write)),
-        Charge::Later(write) => format!("{guilty} had ended before {} began", named(write)),
-        Charge::Overwritten(write) => {
-            format!("{guilty} came too late for what it saw: {} had ended before it began", named(write))
+/// Strips the syntax that distinguishes `7`, `7.0`, `"7"` and `:7`.
+fn untyped(value: &str) -> &str {
+    value.trim_matches(['"', ':']).trim_end_matches(".0")
+}
+
+fn describe_typed(value: &str) -> String {
+    match value.as_bytes() {
+        [b'"', ..] => tr!("the string {value}"),
+        [b':', ..] => tr!("the keyword {value}"),
+        [b'0'..=b'9' | b'-', ..] => tr!("the number {value}"),
+        b"true" | b"false" | [b'[' | b'{' | b'#', ..] => value.to_owned(),
+        _ => tr!("the string {value}", value = format!("{value:?}")),
+    }
+}
+
+/// Explains why the operation at index `blamed` can't be linearized.
+pub(super) fn explain(history: &History, blamed: usize) -> String {
+    let operations = history.operations();
+    let cite = |index: usize| {
+        let operation = operations[index].describe();
+        match history.line(operations[index].invoked) {
+            Some(line) => tr!("`{operation}` on line {line}"),
+            None => format!("`{operation}`"),
         }
-        Charge::Unordered => match all[blamed].call.verb {
-            Verb::Acquire => format!("{guilty} got a lock that was held"),
-            Verb::Release => format!("{guilty} gave back a lock that nobody held"),
-            _ => format!("no order of the operations explains {guilty}"),
+    };
+    let operation = operations[blamed].describe();
+    match diagnose(history, blamed) {
+        Cause::Unwritten(value) => tr!("`{operation}` saw {value}, which was never written"),
+        Cause::WrongType { expected, actual } => tr!(
+            "`{operation}` saw the wrong type: {expected} was written, but {actual} was read",
+            expected = describe_typed(expected),
+            actual = describe_typed(actual)
+        ),
+        Cause::Failed(index) => {
+            tr!("`{operation}` saw the value of a failed write, {write}", write = cite(index))
+        }
+        Cause::FutureWrite(index) => tr!("`{operation}` returned before {write} began", write = cite(index)),
+        Cause::Overwritten(index) => {
+            tr!("`{operation}` saw a stale value: {write} completed before it began", write = cite(index))
+        }
+        Cause::Other => match operations[blamed].call.verb {
+            Verb::Acquire => tr!("`{operation}` acquired a lock that was already held"),
+            Verb::Release => tr!("`{operation}` released a lock that wasn't held"),
+            _ => tr!("no order of the operations explains `{operation}`"),
         },
     }
 }

@@ -1,10 +1,9 @@
-//! The checkers agree with checkers too simple to be wrong, on every small history.
+//! Compares the linearizability checker with brute force on every small history.
 //!
-//! Whether a history is linearizable depends only on what is asked and answered and on which operations
-//! end before which begin. So histories are made up to that, and every one of them once: with any number
-//! of processes, and any interleaving. The number of ways in which n operations can overlap is the n-th
-//! Fishburn number (1, 2, 5, 15, 53, 217), by which the making itself is tested.
-#![expect(clippy::disallowed_types, reason = "these tests say how long they took")]
+//! Linearizability depends only on the operations, their results and their interval order, so each history is
+//! generated once up to that equivalence. The number of interval orders on n operations is the nth Fishburn
+//! number (1, 2, 5, 15, 53, 217), which tests the generator itself.
+#![expect(clippy::disallowed_types, reason = "these tests print their running time")]
 
 use std::time::Instant;
 
@@ -14,11 +13,11 @@ use faultline_check::spec::{Call, Model, Ret, Verb, Word};
 
 /// An operation on a register with the values 0 and 1; `None` is the empty register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-enum Asked {
+enum RegisterOp {
     Read(Option<u8>),
     Write(u8),
     Cas(u8, u8),
-    /// A compare-and-set that found something else.
+    /// A compare-and-set that found a different value.
     Mismatch(u8),
     WriteUnknown(u8),
     CasUnknown(u8, u8),
@@ -26,15 +25,15 @@ enum Asked {
     WriteFailed(u8),
 }
 
-use Asked::{Cas, CasUnknown, Mismatch, Read, Write, WriteFailed, WriteUnknown};
+use RegisterOp::{Cas, CasUnknown, Mismatch, Read, Write, WriteFailed, WriteUnknown};
 
-impl Asked {
-    fn known(self) -> bool {
+impl RegisterOp {
+    fn is_determinate(self) -> bool {
         !matches!(self, WriteUnknown(_) | CasUnknown(..))
     }
 
-    /// The state after it, if it can have happened in `state`.
-    fn after(self, state: Option<u8>) -> Option<Option<u8>> {
+    /// Returns the next state, or `None` if the operation is impossible in `state`.
+    fn step(self, state: Option<u8>) -> Option<Option<u8>> {
         match self {
             Read(value) => (value == state).then_some(state),
             Write(value) | WriteUnknown(value) => Some(Some(value)),
@@ -46,15 +45,15 @@ impl Asked {
     }
 
     fn operation(self, process: &str, invoked: u32, returned: Option<u32>) -> Operation {
-        let word = |value: u8| Word::from(value.to_string());
+        let atom = |value: u8| Word::from(value.to_string());
         let (verb, outcome) = match self {
-            Read(value) => (Verb::Read, Outcome::Returned(Ret::Value(value.map(word)))),
-            Write(value) => (Verb::Write(word(value)), Outcome::Returned(Ret::Done)),
-            Cas(old, new) => (Verb::Cas(Some(word(old)), word(new)), Outcome::Returned(Ret::Done)),
-            Mismatch(old) => (Verb::Cas(Some(word(old)), word(1 - old)), Outcome::Returned(Ret::Mismatch)),
-            WriteUnknown(value) => (Verb::Write(word(value)), Outcome::Unknown),
-            CasUnknown(old, new) => (Verb::Cas(Some(word(old)), word(new)), Outcome::Unknown),
-            WriteFailed(value) => (Verb::Write(word(value)), Outcome::Failed),
+            Read(value) => (Verb::Read, Outcome::Returned(Ret::Value(value.map(atom)))),
+            Write(value) => (Verb::Write(atom(value)), Outcome::Returned(Ret::Done)),
+            Cas(old, new) => (Verb::Cas(Some(atom(old)), atom(new)), Outcome::Returned(Ret::Done)),
+            Mismatch(old) => (Verb::Cas(Some(atom(old)), atom(1 - old)), Outcome::Returned(Ret::Mismatch)),
+            WriteUnknown(value) => (Verb::Write(atom(value)), Outcome::Unknown),
+            CasUnknown(old, new) => (Verb::Cas(Some(atom(old)), atom(new)), Outcome::Unknown),
+            WriteFailed(value) => (Verb::Write(atom(value)), Outcome::Failed),
         };
         Operation {
             process: process.into(),
@@ -66,10 +65,10 @@ impl Asked {
     }
 }
 
-const PLAIN: &[Asked] = &[Read(None), Read(Some(0)), Read(Some(1)), Write(0), Write(1)];
-const UNKNOWN: &[Asked] =
+const READS_AND_WRITES: &[RegisterOp] = &[Read(None), Read(Some(0)), Read(Some(1)), Write(0), Write(1)];
+const UNKNOWN: &[RegisterOp] =
     &[Read(None), Read(Some(0)), Read(Some(1)), Write(0), Write(1), WriteUnknown(0), WriteUnknown(1)];
-const EVERYTHING: &[Asked] = &[
+const ALL_OPS: &[RegisterOp] = &[
     Read(None),
     Read(Some(0)),
     Read(Some(1)),
@@ -86,111 +85,113 @@ const EVERYTHING: &[Asked] = &[
     WriteFailed(1),
 ];
 
-/// An operation and its events.
+/// An operation with its event numbers.
 #[derive(Clone, Copy, Debug)]
 struct Interval {
-    asked: Asked,
+    op: RegisterOp,
     invoked: u32,
     returned: Option<u32>,
 }
 
-/// Whether there is an order, by trying all.
-fn can_be_ordered(left: &[Interval], state: Option<u8>) -> bool {
-    let must = |interval: &Interval| interval.returned.is_some();
-    if !left.iter().any(must) {
+/// Decides linearizability by trying every order.
+fn is_linearizable(remaining: &[Interval], state: Option<u8>) -> bool {
+    let is_required = |interval: &Interval| interval.returned.is_some();
+    if !remaining.iter().any(is_required) {
         return true;
     }
-    (0..left.len()).any(|i| {
-        let first = left.iter().all(|other| other.returned.is_none_or(|returned| returned > left[i].invoked));
-        let Some(next) = left[i].asked.after(state).filter(|_| first) else {
+    (0..remaining.len()).any(|i| {
+        let is_minimal = remaining
+            .iter()
+            .all(|other| other.returned.is_none_or(|returned| returned > remaining[i].invoked));
+        let Some(next) = remaining[i].op.step(state).filter(|_| is_minimal) else {
             return false;
         };
-        let mut rest = left.to_vec();
+        let mut rest = remaining.to_vec();
         rest.remove(i);
-        can_be_ordered(&rest, next)
+        is_linearizable(&rest, next)
     })
 }
 
-/// The history up to an event, with what has not ended as unknown.
+/// Returns the history up to event `end`. Pending operations become indeterminate.
 fn prefix(intervals: &[Interval], end: u32) -> Vec<Interval> {
-    let begun = intervals.iter().filter(|interval| interval.invoked <= end);
+    let started = intervals.iter().filter(|interval| interval.invoked <= end);
     let cut = |interval: &Interval| {
         if interval.returned.is_some_and(|returned| returned <= end) {
             return Some(*interval);
         }
-        let asked = match interval.asked {
+        let op = match interval.op {
             Read(_) => return None,
             Write(value) | WriteFailed(value) => WriteUnknown(value),
             Cas(old, new) => CasUnknown(old, new),
             Mismatch(old) => CasUnknown(old, 1 - old),
             unknown => unknown,
         };
-        Some(Interval { asked, returned: None, ..*interval })
+        Some(Interval { op, returned: None, ..*interval })
     };
-    begun.filter_map(cut).collect()
+    started.filter_map(cut).collect()
 }
 
-/// Every history of `count` operations from `alphabet`, up to what does not matter, to `judge`.
+/// Visits every distinct history of `count` operations from `alphabet`.
 ///
-/// Invocations and returns come in turns: a group of invocations, a group of returns, and so on. An
-/// operation is the pair of its groups; one without a return may also begin behind all of them.
-fn every_history(count: usize, alphabet: &[Asked], judge: &mut impl FnMut(&[Interval])) {
+/// Events alternate between groups of invocations and groups of returns, so an operation is identified by its
+/// two groups. An operation that never returns may also start after the last group.
+fn for_each_history(count: usize, alphabet: &[RegisterOp], visit: &mut impl FnMut(&[Interval])) {
     for groups in 0..=count as u32 {
         let mut shapes = vec![];
         for invoked in 0..=groups {
-            for &asked in alphabet {
-                if !asked.known() {
-                    shapes.push(Interval { asked, invoked, returned: None });
+            for &op in alphabet {
+                if !op.is_determinate() {
+                    shapes.push(Interval { op, invoked, returned: None });
                 } else {
                     let ends = invoked..groups;
-                    shapes.extend(ends.map(|end| Interval { asked, invoked, returned: Some(end) }));
+                    shapes.extend(ends.map(|end| Interval { op, invoked, returned: Some(end) }));
                 }
             }
         }
-        choose(count, groups, &shapes, &mut vec![], judge);
+        choose(count, groups, &shapes, &mut vec![], visit);
     }
 }
 
 fn choose(
-    left: usize,
+    remaining: usize,
     groups: u32,
     shapes: &[Interval],
     chosen: &mut Vec<Interval>,
-    judge: &mut impl FnMut(&[Interval]),
+    visit: &mut impl FnMut(&[Interval]),
 ) {
-    // Shapes stand in the order of their invocations: a group that was passed over stays empty.
-    let begun = chosen.iter().map(|shape| shape.invoked + 1).max().unwrap_or(0);
-    let mut there = vec![false; groups as usize];
-    chosen.iter().filter_map(|shape| shape.returned).for_each(|group| there[group as usize] = true);
-    let empty = there.iter().filter(|there| !**there).count();
-    if empty.max(groups.saturating_sub(begun) as usize) > left {
+    // Shapes are sorted by invocation, so a skipped group would stay empty.
+    let started = chosen.iter().map(|shape| shape.invoked + 1).max().unwrap_or(0);
+    let mut is_used = vec![false; groups as usize];
+    chosen.iter().filter_map(|shape| shape.returned).for_each(|group| is_used[group as usize] = true);
+    let empty = is_used.iter().filter(|is_used| !**is_used).count();
+    if empty.max(groups.saturating_sub(started) as usize) > remaining {
         return;
     }
-    if left == 0 {
-        judge(&numbered(chosen));
+    if remaining == 0 {
+        visit(&assign_events(chosen));
         return;
     }
-    for (place, shape) in shapes.iter().enumerate().take_while(|(_, shape)| shape.invoked <= begun) {
+    for (index, shape) in shapes.iter().enumerate().take_while(|(_, shape)| shape.invoked <= started) {
         chosen.push(*shape);
-        choose(left - 1, groups, &shapes[place..], chosen, judge);
+        choose(remaining - 1, groups, &shapes[index..], chosen, visit);
         chosen.pop();
     }
 }
 
-/// With events in place of groups.
-fn numbered(groups: &[Interval]) -> Vec<Interval> {
+/// Replaces group numbers with unique event numbers.
+fn assign_events(groups: &[Interval]) -> Vec<Interval> {
     let mut events: Vec<(u32, bool, usize)> = vec![];
-    for (place, interval) in groups.iter().enumerate() {
-        events.push((interval.invoked, false, place));
-        events.extend(interval.returned.map(|group| (group, true, place)));
+    for (index, interval) in groups.iter().enumerate() {
+        events.push((interval.invoked, false, index));
+        events.extend(interval.returned.map(|group| (group, true, index)));
     }
     events.sort_unstable();
     let mut intervals = groups.to_vec();
-    for (event, (_, is_return, place)) in (1u32..).zip(events) {
+    for (event, (_, is_return, index)) in (1u32..).zip(events) {
         if is_return {
-            intervals[place].returned = Some(event);
+            intervals[index].returned = Some(event);
         } else {
-            intervals[place].invoked = event;
+            intervals[index].invoked = event;
         }
     }
     intervals.sort_by_key(|interval| interval.invoked);
@@ -199,38 +200,41 @@ fn numbered(groups: &[Interval]) -> Vec<Interval> {
 
 fn history(intervals: &[Interval]) -> History {
     let operation = |(i, interval): (usize, &Interval)| {
-        interval.asked.operation(&i.to_string(), interval.invoked, interval.returned)
+        interval.op.operation(&i.to_string(), interval.invoked, interval.returned)
     };
     History::new(intervals.iter().enumerate().map(operation).collect()).unwrap()
 }
 
-/// What the checker says, compared with trying everything; whether there is an order.
+/// Asserts that the checker agrees with brute force. Returns whether the history is linearizable.
 fn compare(intervals: &[Interval]) -> bool {
     let mut check =
         Check::new(history(intervals), Model::CasRegister, Order::Linearizable, Check::BYTES).unwrap();
     match check.finish() {
         OrderVerdict::Holds { order } => {
-            assert!(can_be_ordered(intervals, None), "there is no order: {intervals:?}");
-            explains(intervals, order);
+            assert!(is_linearizable(intervals, None), "accepted a non-linearizable history: {intervals:?}");
+            assert_valid_order(intervals, order);
             true
         }
-        OrderVerdict::Broken(disorder) => {
-            let end = disorder.prefix.unwrap();
-            assert!(disorder.shortest);
-            assert!(!can_be_ordered(&prefix(intervals, end), None), "its prefix has an order: {intervals:?}");
+        OrderVerdict::Broken(violation) => {
+            let end = violation.prefix.unwrap();
+            assert!(violation.shortest);
             assert!(
-                can_be_ordered(&prefix(intervals, end - 1), None),
-                "a shorter one has none: {intervals:?}"
+                !is_linearizable(&prefix(intervals, end), None),
+                "the reported prefix is linearizable: {intervals:?}"
             );
-            assert_eq!(intervals[disorder.last.unwrap()].returned, Some(end));
-            explains(&prefix_in_place(intervals, end - 1), &disorder.order);
+            assert!(
+                is_linearizable(&prefix(intervals, end - 1), None),
+                "a shorter prefix also fails: {intervals:?}"
+            );
+            assert_eq!(intervals[violation.last.unwrap()].returned, Some(end));
+            assert_valid_order(&prefix_in_place(intervals, end - 1), &violation.order);
             false
         }
-        OrderVerdict::Undecided { .. } => panic!("{intervals:?} is small"),
+        OrderVerdict::Undecided { .. } => panic!("ran out of memory on {intervals:?}"),
     }
 }
 
-/// The history up to an event, its operations still at their places: those left out must not be ordered.
+/// Like [`prefix`], but preserves indices by keeping omitted operations as optional.
 fn prefix_in_place(intervals: &[Interval], end: u32) -> Vec<Interval> {
     let cut = prefix(intervals, end);
     let find = |interval: &Interval| cut.iter().find(|cut| cut.invoked == interval.invoked).copied();
@@ -238,66 +242,67 @@ fn prefix_in_place(intervals: &[Interval], end: u32) -> Vec<Interval> {
     intervals.iter().map(|interval| find(interval).unwrap_or(absent(interval))).collect()
 }
 
-/// An order must hold every operation that took effect, keep to real time and explain the answers.
-fn explains(intervals: &[Interval], order: &[usize]) {
-    let without_effect = |interval: &Interval| matches!(interval.asked, WriteFailed(_));
-    for (place, interval) in intervals.iter().enumerate() {
-        let times = order.iter().filter(|&&other| other == place).count();
-        let must = interval.returned.is_some() && !without_effect(interval);
-        assert!(times == 1 || times == 0 && !must, "{order:?} of {intervals:?}");
+/// Asserts that `order` contains every completed operation, respects real time and yields every result.
+fn assert_valid_order(intervals: &[Interval], order: &[usize]) {
+    let has_failed = |interval: &Interval| matches!(interval.op, WriteFailed(_));
+    for (index, interval) in intervals.iter().enumerate() {
+        let times = order.iter().filter(|&&other| other == index).count();
+        let is_required = interval.returned.is_some() && !has_failed(interval);
+        assert!(times == 1 || times == 0 && !is_required, "{order:?} of {intervals:?}");
     }
     let mut state = None;
-    for (nth, &place) in order.iter().enumerate() {
+    for (position, &index) in order.iter().enumerate() {
         let ends_before = |other: &usize| {
-            intervals[*other].returned.is_some_and(|returned| returned < intervals[place].invoked)
+            intervals[*other].returned.is_some_and(|returned| returned < intervals[index].invoked)
         };
-        assert!(!order[nth + 1..].iter().any(ends_before), "{order:?} of {intervals:?}");
-        state = intervals[place].asked.after(state).unwrap_or_else(|| panic!("{order:?} of {intervals:?}"));
+        assert!(!order[position + 1..].iter().any(ends_before), "{order:?} of {intervals:?}");
+        state = intervals[index].op.step(state).unwrap_or_else(|| panic!("{order:?} of {intervals:?}"));
     }
 }
 
-fn compare_all(longest: usize, alphabet: &[Asked]) {
+fn compare_all(max_operations: usize, alphabet: &[RegisterOp]) {
     let start = Instant::now();
     let (mut histories, mut linearizable) = (0u64, 0u64);
-    for count in 1..=longest {
-        every_history(count, alphabet, &mut |intervals| {
+    for count in 1..=max_operations {
+        for_each_history(count, alphabet, &mut |intervals| {
             histories += 1;
             linearizable += u64::from(compare(intervals));
         });
     }
-    let share =
-        format!("{linearizable} of {histories} histories of 1 to {longest} operations are linearizable");
-    println!("{share}, and both say so, in {:?}", start.elapsed());
+    let summary = format!(
+        "{linearizable} of {histories} histories of 1 to {max_operations} operations are linearizable"
+    );
+    println!("{summary} ({:?})", start.elapsed());
     assert!(0 < linearizable && linearizable < histories);
 }
 
 #[test]
-fn operations_overlap_in_as_many_ways_as_there_should_be() {
+fn enumerates_every_interval_order() {
     for (count, fishburn) in [(1, 1), (2, 2), (3, 5), (4, 15), (5, 53), (6, 217)] {
         let mut ways = 0;
-        every_history(count, &[Write(0)], &mut |_| ways += 1);
+        for_each_history(count, &[Write(0)], &mut |_| ways += 1);
         assert_eq!(ways, fishburn);
     }
 }
 
 #[test]
-fn every_history_with_compare_and_set_and_every_outcome() {
-    compare_all(3, EVERYTHING);
+fn matches_brute_force_with_cas() {
+    compare_all(3, ALL_OPS);
 }
 
 #[test]
-fn every_history_with_unknown_outcomes() {
+fn matches_brute_force_with_unknown_outcomes() {
     compare_all(4, UNKNOWN);
 }
 
 #[test]
-fn every_history_of_reads_and_writes() {
-    compare_all(5, PLAIN);
+fn matches_brute_force_with_reads_and_writes() {
+    compare_all(5, READS_AND_WRITES);
 }
 
 #[test]
-#[ignore = "millions of histories: run it with --release"]
-fn every_history_of_six_operations() {
+#[ignore = "checks millions of histories; run with --release"]
+fn matches_brute_force_with_six_operations() {
     compare_all(6, UNKNOWN);
-    compare_all(5, EVERYTHING);
+    compare_all(5, ALL_OPS);
 }

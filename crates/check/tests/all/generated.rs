@@ -1,5 +1,4 @@
-//! Histories of a store that does work, with any overlap, are never called broken, and the order that is
-//! found explains them; one wrong answer in them is found where it stands.
+//! Randomly generated histories of a correct store always pass, and injected violations are found.
 
 use std::collections::BTreeMap;
 
@@ -8,82 +7,89 @@ use faultline_check::linear::{Check, Order, OrderVerdict};
 use faultline_check::spec::{Call, Model, Ret, Spec, Verb, Word};
 use proptest::prelude::*;
 
-/// What a process does next: invoke, take effect, return or be cut off.
+/// One step by a process: it invokes an operation, applies it, returns or times out.
 #[derive(Clone, Copy, Debug)]
 struct Turn {
     process: usize,
     key: usize,
     verb: u8,
     value: u8,
-    cut_off: bool,
+    times_out: bool,
 }
 
-/// Runs processes against a store of three keys; each operation takes effect at one moment between its
-/// invocation and its return, or, if it is cut off, at any later one or never.
-fn run(turns: &[Turn]) -> Vec<Operation> {
+/// Runs processes against a correct store with three keys. Each operation takes effect at one point between
+/// its invocation and its return. One that times out may or may not have taken effect.
+fn simulate(turns: &[Turn]) -> Vec<Operation> {
     let mut store: BTreeMap<Word, Option<Word>> = BTreeMap::new();
-    let mut open: BTreeMap<usize, (usize, Option<Ret>)> = BTreeMap::new();
+    let mut pending: BTreeMap<usize, (usize, Option<Ret>)> = BTreeMap::new();
     let mut operations: Vec<Operation> = vec![];
-    let mut names: BTreeMap<usize, usize> = BTreeMap::new();
+    let mut incarnations: BTreeMap<usize, usize> = BTreeMap::new();
     for (event, turn) in (1u32..).zip(turns) {
-        let Some((place, answer)) = open.get_mut(&turn.process) else {
-            let word = |value: u8| Word::from(value.to_string());
+        let Some((index, response)) = pending.get_mut(&turn.process) else {
+            let atom = |value: u8| Word::from(value.to_string());
             let verb = match turn.verb {
-                0 => Verb::Write(word(turn.value)),
-                1 => Verb::Append(word(turn.value)),
-                2 => Verb::Cas(Some(word(turn.value)), word(turn.value + 1)),
+                0 => Verb::Write(atom(turn.value)),
+                1 => Verb::Append(atom(turn.value)),
+                2 => Verb::Cas(Some(atom(turn.value)), atom(turn.value + 1)),
                 3 => Verb::Delete,
                 _ => Verb::Read,
             };
-            let process = format!("{}.{}", turn.process, names.entry(turn.process).or_default());
+            let process = format!("{}.{}", turn.process, incarnations.entry(turn.process).or_default());
             let call = Call { key: ["a", "b", "c"][turn.key].into(), verb };
-            open.insert(turn.process, (operations.len(), None));
+            pending.insert(turn.process, (operations.len(), None));
             let (process, outcome) = (process.as_str().into(), Outcome::Unknown);
             operations.push(Operation { process, call, outcome, invoked: event, returned: None });
             continue;
         };
-        let operation = &mut operations[*place];
-        if turn.cut_off && operation.call.verb != Verb::Read {
-            // Its process goes on under another name.
-            open.remove(&turn.process);
-            *names.entry(turn.process).or_default() += 1;
-        } else if let Some(ret) = answer.take() {
-            operation.outcome = Outcome::Returned(ret);
+        let operation = &mut operations[*index];
+        if turn.times_out && operation.call.verb != Verb::Read {
+            // As in Jepsen, the process continues under a new name.
+            pending.remove(&turn.process);
+            *incarnations.entry(turn.process).or_default() += 1;
+        } else if let Some(output) = response.take() {
+            operation.outcome = Outcome::Returned(output);
             operation.returned = Some(event);
-            open.remove(&turn.process);
+            pending.remove(&turn.process);
         } else {
             let state = store.entry(operation.call.key.clone()).or_default();
-            let (next, ret) = Model::Kv.apply(state, &operation.call.verb);
+            let (next, output) = Model::Kv.apply(state, &operation.call.verb);
             *state = next;
-            *answer = Some(ret);
+            *response = Some(output);
         }
     }
     operations
 }
 
-fn explains(operations: &[Operation], order: &[usize], by_time: bool) {
+fn assert_valid_order(operations: &[Operation], order: &[usize], real_time: bool) {
     let mut store: BTreeMap<&Word, Option<Word>> = BTreeMap::new();
-    let mut placed = vec![false; operations.len()];
-    for (nth, &place) in order.iter().enumerate() {
-        let operation = &operations[place];
-        assert!(!std::mem::replace(&mut placed[place], true), "twice: {order:?}");
-        let late = |&other: &usize| {
+    let mut is_ordered = vec![false; operations.len()];
+    for (position, &index) in order.iter().enumerate() {
+        let operation = &operations[index];
+        assert!(!std::mem::replace(&mut is_ordered[index], true), "duplicate operation: {order:?}");
+        let must_precede = |&other: &usize| {
             let other = &operations[other];
-            other.precedes(operation) && (by_time || other.process == operation.process)
+            other.precedes(operation) && (real_time || other.process == operation.process)
         };
-        assert!(!order[nth + 1..].iter().any(late), "not in time: {order:?} of {operations:?}");
+        assert!(
+            !order[position + 1..].iter().any(must_precede),
+            "violates precedence: {order:?} of {operations:?}"
+        );
         let state = store.entry(&operation.call.key).or_default();
-        let after = Model::Kv.after(state, &operation.call.verb, operation.result());
-        *state = after.unwrap_or_else(|| panic!("{order:?} does not explain {operations:?}"));
+        let next = Model::Kv.after(state, &operation.call.verb, operation.result());
+        *state = next.unwrap_or_else(|| panic!("{order:?} does not explain {operations:?}"));
     }
-    let must = |(operation, placed): (&Operation, &bool)| *placed || operation.returned.is_none();
-    assert!(operations.iter().zip(&placed).all(must), "left out: {order:?} of {operations:?}");
+    let is_accounted_for =
+        |(operation, is_ordered): (&Operation, &bool)| *is_ordered || operation.returned.is_none();
+    assert!(
+        operations.iter().zip(&is_ordered).all(is_accounted_for),
+        "omits an operation: {order:?} of {operations:?}"
+    );
 }
 
 fn turns() -> impl Strategy<Value = Vec<Turn>> {
     let turn = (0usize..5, 0usize..3, 0u8..8, 0u8..3, prop::bool::weighted(0.04));
     let turn =
-        turn.prop_map(|(process, key, verb, value, cut_off)| Turn { process, key, verb, value, cut_off });
+        turn.prop_map(|(process, key, verb, value, times_out)| Turn { process, key, verb, value, times_out });
     prop::collection::vec(turn, 2..300)
 }
 
@@ -91,31 +97,31 @@ proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(300) })]
 
     #[test]
-    fn what_a_working_store_does_can_be_ordered(turns in turns()) {
-        let operations = run(&turns);
+    fn correct_store_is_linearizable(turns in turns()) {
+        let operations = simulate(&turns);
         let history = History::new(operations.clone()).unwrap();
         let mut check = Check::new(history, Model::Kv, Order::Linearizable, Check::BYTES).unwrap();
         match check.finish() {
-            OrderVerdict::Holds { order } => explains(&operations, order, true),
+            OrderVerdict::Holds { order } => assert_valid_order(&operations, order, true),
             other => panic!("{other:?} of {operations:?}"),
         }
     }
 
     #[test]
-    fn it_is_sequential_too(turns in turns()) {
-        let operations = run(&turns[..turns.len().min(60)]);
+    fn correct_store_is_sequentially_consistent(turns in turns()) {
+        let operations = simulate(&turns[..turns.len().min(60)]);
         let history = History::new(operations.clone()).unwrap();
         let mut check = Check::new(history, Model::Kv, Order::Sequential, 64 << 20).unwrap();
         match check.finish() {
-            OrderVerdict::Holds { order } => explains(&operations, order, false),
+            OrderVerdict::Holds { order } => assert_valid_order(&operations, order, false),
             OrderVerdict::Undecided { .. } => {}
             other => panic!("{other:?} of {operations:?}"),
         }
     }
 
     #[test]
-    fn of_several_wrong_answers_the_first_is_named(turns in turns(), keys in prop::collection::vec(any::<bool>(), 3)) {
-        let mut operations = run(&turns);
+    fn reports_the_earliest_of_several_violations(turns in turns(), keys in prop::collection::vec(any::<bool>(), 3)) {
+        let mut operations = simulate(&turns);
         let mut ends = vec![];
         for operation in &mut operations {
             let wrong = operation.call.is_read() && keys[usize::from(operation.call.key.as_bytes()[0] - b'a')];
@@ -127,27 +133,122 @@ proptest! {
         prop_assume!(!ends.is_empty());
         let mut check =
             Check::new(History::new(operations).unwrap(), Model::Kv, Order::Linearizable, Check::BYTES).unwrap();
-        let OrderVerdict::Broken(disorder) = check.finish() else { panic!("{:?}", check.history()) };
-        prop_assert_eq!(disorder.prefix, ends.into_iter().min());
+        let OrderVerdict::Broken(violation) = check.finish() else { panic!("{:?}", check.history()) };
+        prop_assert_eq!(violation.prefix, ends.into_iter().min());
     }
 
     #[test]
-    fn one_wrong_answer_is_found_where_it_stands(turns in turns(), which in any::<prop::sample::Index>()) {
-        let mut operations = run(&turns);
+    fn locates_a_single_violation(turns in turns(), choice in any::<prop::sample::Index>()) {
+        let mut operations = simulate(&turns);
         let reads: Vec<usize> = (0..operations.len())
-            .filter(|&at| operations[at].call.is_read() && operations[at].returned.is_some())
+            .filter(|&index| operations[index].call.is_read() && operations[index].returned.is_some())
             .collect();
         prop_assume!(!reads.is_empty());
-        let wrong = reads[which.index(reads.len())];
+        let wrong = reads[choice.index(reads.len())];
         operations[wrong].outcome = Outcome::Returned(Ret::Value(Some("never written".into())));
         let history = History::new(operations.clone()).unwrap();
         let mut check = Check::new(history, Model::Kv, Order::Linearizable, Check::BYTES).unwrap();
         match check.finish() {
-            OrderVerdict::Broken(disorder) => {
-                prop_assert_eq!((disorder.last, disorder.prefix), (Some(wrong), operations[wrong].returned));
-                prop_assert!(disorder.shortest && disorder.concerned.contains(&wrong));
+            OrderVerdict::Broken(violation) => {
+                prop_assert_eq!((violation.last, violation.prefix), (Some(wrong), operations[wrong].returned));
+                prop_assert!(violation.shortest && violation.concerned.contains(&wrong));
             }
             other => panic!("{other:?} of {operations:?}"),
         }
     }
+}
+
+/// Generates the history of a correct store with 50 clients, 10 keys and 2,000 operations, mostly gets and
+/// appends, like those of Porcupine's key-value benchmark.
+fn busy_store(mut seed: u64) -> Vec<Operation> {
+    let mut random = |bound: u64| {
+        seed = seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1_442_695_040_888_963_407);
+        (seed >> 33) % bound
+    };
+    let mut store: BTreeMap<Word, Option<Word>> = BTreeMap::new();
+    let mut pending: BTreeMap<u64, usize> = BTreeMap::new();
+    let mut operations: Vec<Operation> = vec![];
+    let mut event = 0;
+    while operations.len() < 2_000 || !pending.is_empty() {
+        let client = random(50);
+        event += 1;
+        match pending.get(&client).map(|&index| &mut operations[index]) {
+            Some(operation) if operation.outcome == Outcome::Unknown => {
+                let state = store.entry(operation.call.key.clone()).or_default();
+                let (next, output) = Model::Kv.apply(state, &operation.call.verb);
+                (*state, operation.outcome) = (next, Outcome::Returned(output));
+            }
+            Some(operation) => {
+                operation.returned = Some(event);
+                pending.remove(&client);
+            }
+            None => {
+                if operations.len() < 2_000 {
+                    let value = Word::from(format!("x {client} {event} y"));
+                    let command = match random(10) {
+                        0 => Verb::Write(value),
+                        1..5 => Verb::Append(value),
+                        _ => Verb::Read,
+                    };
+                    let call = Call { key: random(10).to_string().into(), verb: command };
+                    let process = client.to_string().into();
+                    pending.insert(client, operations.len());
+                    operations.push(Operation {
+                        process,
+                        call,
+                        outcome: Outcome::Unknown,
+                        invoked: event,
+                        returned: None,
+                    });
+                }
+            }
+        }
+    }
+    operations
+}
+
+/// Runs a check within a step budget and a memory limit far below what an exponential search needs.
+fn check_within(steps: u32, operations: Vec<Operation>) -> OrderVerdict {
+    let mut check =
+        Check::new(History::new(operations).unwrap(), Model::Kv, Order::Linearizable, 32 << 20).unwrap();
+    let verdict = check.run_for(steps).cloned().expect("exceeded the step budget");
+    println!("{} steps", check.steps());
+    verdict
+}
+
+#[test]
+fn fifty_clients_are_checked_within_a_step_budget() {
+    for seed in 0..5 {
+        let mut operations = busy_store(seed);
+        assert!(matches!(check_within(2_000_000, operations.clone()), OrderVerdict::Holds { .. }));
+        // Make a late read return an early value of its key.
+        let is_read = |operation: &Operation| operation.call.is_read() && &*operation.call.key == "9";
+        let stale = operations.iter().rposition(is_read).unwrap();
+        operations[stale].outcome =
+            operations.iter().find(|operation| is_read(operation)).unwrap().outcome.clone();
+        let OrderVerdict::Broken(violation) = check_within(2_000_000, operations) else {
+            panic!("seed {seed}")
+        };
+        assert_eq!((violation.blamed, violation.shortest), (Some(stale), true));
+    }
+}
+
+#[test]
+fn intractable_key_does_not_delay_a_failing_key() {
+    let operation = |key: &str, command, output, invoked: u32, returned| Operation {
+        process: invoked.to_string().into(),
+        call: Call { key: key.into(), verb: command },
+        outcome: Outcome::Returned(output),
+        invoked,
+        returned: Some(returned),
+    };
+    let bad_read =
+        |key, event| operation(key, Verb::Read, Ret::Value(Some("never written".into())), event, event + 1);
+    // Refuting key "a" takes 2^50 steps, and key "b" takes one.
+    let writes = (1..=50).map(|n| operation("a", Verb::Write(n.to_string().into()), Ret::Done, n, n + 50));
+    let operations = writes.chain([bad_read("a", 101), bad_read("b", 103)]).collect();
+    let OrderVerdict::Broken(violation) = check_within(600_000, operations) else {
+        panic!("expected a violation")
+    };
+    assert_eq!((violation.key.as_deref(), violation.shortest), (Some("b"), false));
 }

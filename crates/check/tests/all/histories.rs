@@ -1,142 +1,305 @@
-//! Histories recorded from real systems are judged as they are known to be: twelve of etcd's and four of
-//! a key-value store, the test data of the checker Porcupine.
+//! Recorded histories get their known verdicts, in every supported syntax and workload.
 //!
-//! Beside them are small ones in the forms that runs of Jepsen and Maelstrom leave behind.
-//!
-//! They are not part of the project. Where they are missing the tests say so and pass, but not in CI.
-//! `FAULTLINE_HISTORIES` names another folder.
-#![expect(clippy::disallowed_types, reason = "these tests say how long each history took")]
-#![expect(clippy::disallowed_methods, reason = "whether a machine is CI's stands in its environment")]
+//! The `corpus_*` tests read third-party data from the directory in `FAULTLINE_CORPUS`; see CONTRIBUTING.md.
 
 use std::fs;
-use std::path::PathBuf;
-use std::time::Instant;
+use std::path::{Path, PathBuf};
 
-use faultline_check::history::History;
-use faultline_check::linear::{Check, Order, OrderVerdict};
+use faultline_check::history::{Analysis, Options, Report, Trouble, Verdict, Workload};
+use faultline_check::isolation::{DataType, Isolation};
 use faultline_check::spec::Model;
 
-const JEPSEN: [(&str, bool); 12] = [
-    ("jepsen/etcd_000.log", false),
-    ("jepsen/etcd_001.log", false),
-    ("jepsen/etcd_002.log", true),
-    ("jepsen/etcd_003.log", false),
-    ("jepsen/etcd_005.log", true),
-    ("jepsen/etcd_007.log", true),
-    ("jepsen/etcd_018.log", true),
-    ("jepsen/etcd_020.log", false),
-    ("jepsen/etcd_025.log", true),
-    ("jepsen/etcd_031.log", true),
-    ("jepsen/etcd_038.log", true),
-    ("jepsen/etcd_040.log", false),
-];
+use Verdict::{Invalid, Unknown, Valid};
 
-const KV: [(&str, bool); 4] =
-    [("kv/c01-bad.txt", false), ("kv/c01-ok.txt", true), ("kv/c10-bad.txt", false), ("kv/c10-ok.txt", true)];
-
-/// The text of a recorded history; `None` where there are none.
-pub fn recorded(name: &str) -> Option<String> {
-    let usual = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../shared/data/histories");
-    let folder = PathBuf::from(std::env::var("FAULTLINE_HISTORIES").unwrap_or_else(|_| usual.to_owned()));
-    match fs::read_to_string(folder.join(name)) {
-        Ok(text) => Some(text),
-        Err(error) if std::env::var("CI").is_ok() => panic!("{name} must be there in CI: {error}"),
-        Err(error) => {
-            println!("skipped: {name} is not there ({error})");
-            None
-        }
-    }
+pub fn fixture_dir() -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures")
 }
 
-fn judge(histories: &[(&str, bool)], model: Model) {
-    let mut wrong = vec![];
-    for &(name, linearizable) in histories {
-        let Some(text) = recorded(name) else { continue };
-        let start = Instant::now();
-        let mut check =
-            Check::new(History::parse(&text).unwrap(), model, Order::Linearizable, Check::BYTES).unwrap();
-        let verdict = check.finish().clone();
-        println!("{name}: {:?}: {}", start.elapsed(), check.sentence().unwrap());
-        if matches!(verdict, OrderVerdict::Holds { .. }) != linearizable {
-            wrong.push(name);
-        }
-    }
-    assert_eq!(wrong, Vec::<&str>::new(), "these are judged otherwise than they are known to be");
+fn fixture(name: &str) -> String {
+    fs::read_to_string(fixture_dir().join(name)).expect(name)
 }
 
-#[test]
-fn etcd_as_jepsen_recorded_it() {
-    judge(&JEPSEN, Model::CasRegister);
+fn analyze_with(text: &str, options: &Options) -> Report {
+    Analysis::new(text, options).unwrap_or_else(|error| panic!("{error}\n{text}")).finish()
 }
 
-#[test]
-fn a_key_value_store() {
-    judge(&KV, Model::Kv);
+fn analyze(text: &str) -> Report {
+    analyze_with(text, &Options::default())
 }
 
-/// The line of the operation that is blamed, and what is said of it; `None` if the history is linearizable.
-fn blamed(name: &str, model: Model, initial: Option<&str>) -> Option<(u32, String)> {
-    let history = History::parse(&recorded(name)?).expect(name).starting_with(initial.map(Into::into));
-    let mut check = Check::new(history, model, Order::Linearizable, Check::BYTES).expect(name);
-    match check.finish().clone() {
-        OrderVerdict::Holds { .. } => None,
-        OrderVerdict::Broken(disorder) => {
-            let ended = check.history().operations()[disorder.blamed?].returned?;
-            Some((check.history().line(ended)?, check.sentence()?))
-        }
-        OrderVerdict::Undecided { .. } => panic!("{name} is undecided"),
-    }
+fn verdict(text: &str) -> Verdict {
+    analyze(text).findings.verdict
 }
 
-#[test]
-fn sets_and_queues_are_judged_as_a_whole() {
-    let judge = |model: Model, text: &str| {
-        let mut check =
-            Check::new(History::parse(text).unwrap(), model, Order::Linearizable, Check::BYTES).unwrap();
-        matches!(check.finish(), OrderVerdict::Holds { .. })
+/// Builds a sequential EDN history from `process f input type output` operations separated by semicolons.
+/// The `f` of a final read is `read!`, and `_` stands for a space within a value.
+fn edn(operations: &str) -> String {
+    let entries = operations.split(';').map(|operation| {
+        let fields: Vec<String> = operation.split_whitespace().map(|field| field.replace('_', " ")).collect();
+        let [process, f, input, kind, output] = &fields[..] else { panic!("{operation}") };
+        let f = f.replace('!', ", :final? true");
+        format!(
+            "{{:type :invoke, :process {process}, :f :{f}, :value {input}}}\n\
+             {{:type :{kind}, :process {process}, :f :{f}, :value {output}}}\n"
+        )
+    });
+    entries.collect()
+}
+
+/// Converts the output of [`edn`] to the format of `history.txt`, which has no `:final?` marks.
+fn to_log(edn: &str) -> String {
+    let line = |line: &str| {
+        let fields: Vec<&str> =
+            line[1..line.len() - 1].split(", ").filter_map(|f| Some(f.split_once(' ')?.1)).collect();
+        format!("{}\t{}\t{}\t{}\n", fields[1], fields[0], fields[2], fields[fields.len() - 1])
     };
-    // Thirty additions of which nobody heard: the one that was seen took effect.
-    let mut added: String = (0..30).map(|i| format!("{i} :invoke :add {i}\n{i} :info :add {i}\n")).collect();
-    added += "99 :invoke :add 7000\n99 :ok :add 7000\n98 :invoke :read nil\n98 :ok :read ";
-    assert!(judge(Model::Set, &format!("{added}[7000 3]")));
-    assert!(judge(Model::Set, &format!("{added}#{{3 7000}}")));
-    assert!(!judge(Model::Set, &format!("{added}#{{3}}")), "an acknowledged addition is lost");
-    assert!(!judge(Model::Set, &format!("{added}#{{7000 31}}")), "nobody added it");
-    let queue = "0 :invoke :enqueue 1\n0 :ok :enqueue 1\n0 :invoke :enqueue 2\n0 :ok :enqueue 2\n1 :invoke :dequeue nil\n";
-    assert!(judge(Model::Queue, &format!("{queue}1 :ok :dequeue 1")));
-    assert!(!judge(Model::Queue, &format!("{queue}1 :ok :dequeue 2")));
+    edn.lines().map(line).collect()
 }
 
 #[test]
-fn what_a_run_leaves_on_a_disk_is_read_in_every_form() {
-    let forms =
-        ["nemesis-with-sets.edn", "history.txt", "worker-lines.log", "print-lines.log", "whole-run.log"];
-    for form in forms {
-        assert_eq!(blamed(&format!("forms/{form}"), Model::CasRegister, None), None, "{form}");
-    }
-}
-
-#[test]
-fn the_operation_is_blamed_that_a_person_would_blame() {
+fn fixtures_get_their_known_verdicts() {
+    let register = Workload::Linearizable(Model::Register);
     let cases = [
-        ("keyed.edn", Model::CasRegister, 10, "`process 2: read 1 = nil` came too late for what it saw"),
-        ("two-holders.edn", Model::Mutex, 4, "`process 1: acquire` got a lock that was held"),
+        ("nemesis-with-sets.edn", register, Valid, None, "found a valid order"),
+        ("history.txt", register, Valid, None, "found a valid order"),
+        ("worker-lines.log", register, Valid, None, "found a valid order"),
+        ("print-lines.log", register, Valid, None, "found a valid order"),
+        ("whole-run.log", register, Valid, None, "found a valid order"),
+        ("nothing-succeeded.edn", register, Valid, None, "found a valid order"),
+        (
+            "keyed.edn",
+            Workload::Linearizable(Model::CasRegister),
+            Invalid,
+            Some(10),
+            "`process 2: read 1 = nil` saw a stale",
+        ),
+        (
+            "two-holders.edn",
+            Workload::Linearizable(Model::Mutex),
+            Invalid,
+            Some(4),
+            "`process 1: acquire` acquired a lock",
+        ),
         (
             "read-of-a-failed-write.edn",
-            Model::Register,
-            5,
-            "`process 1: read = 2` saw what was never written: `process 0: write 2, which had no effect`, of line 3, failed",
+            register,
+            Invalid,
+            Some(5),
+            "a failed write, `process 0: write 2 (failed)` on line 3",
         ),
-        ("starts-at-zero.edn", Model::Register, 2, "`process 0: read = 0` saw 0, which nobody had written"),
+        ("starts-at-zero.edn", register, Invalid, Some(2), "saw 0, which was never written"),
+        (
+            "text-for-number.edn",
+            register,
+            Invalid,
+            Some(4),
+            "the number 7 was written, but the string \"7\" was read",
+        ),
+        ("register-stale-read.json", register, Invalid, Some(1), "`process 1: read = nil` saw a stale value"),
+        ("counter-valid.edn", Workload::Counter, Valid, None, "equals the sum of the adds, 5"),
+        ("counter-lost-add.edn", Workload::Counter, Invalid, Some(8), "process 1's final read is 3, not 5"),
+        (
+            "broadcast-valid.edn",
+            Workload::Broadcast,
+            Valid,
+            None,
+            "every final read has all 2 acknowledged values",
+        ),
     ];
-    for (form, model, line, sentence) in cases {
-        let name = format!("forms/{form}");
-        if recorded(&name).is_none() {
-            continue;
-        }
-        let (blamed, said) = blamed(&name, model, None).expect(form);
-        assert_eq!(blamed, line, "{form}: {said}");
-        assert!(said.starts_with(sentence), "{form}: {said}");
+    for (name, workload, verdict, line, summary) in cases {
+        let Report { workload: recognized, findings, .. } = analyze(&fixture(name));
+        assert_eq!((recognized, findings.verdict, findings.line), (workload, verdict, line), "{name}");
+        assert!(findings.summary.contains(summary), "{name}: {}", findings.summary);
     }
-    assert_eq!(blamed("forms/starts-at-zero.edn", Model::Register, Some("0")), None);
+}
+
+#[test]
+fn suggests_an_initial_value_only_when_plausible() {
+    let text = fixture("starts-at-zero.edn");
+    let initial = analyze(&text).suggested_initial().cloned();
+    assert_eq!(initial.as_deref(), Some("0"));
+    assert_eq!(analyze_with(&text, &Options { initial, ..Options::default() }).findings.verdict, Valid);
+    assert_eq!(analyze(&edn(r#"0 write 7 info 7; 1 read nil ok "7""#)).suggested_initial(), None);
+}
+
+#[test]
+fn warns_when_operations_never_succeed() {
+    let warnings = |text: &str| analyze(text).findings.warnings.join("\n");
+    assert!(warnings(&fixture("nothing-succeeded.edn")).starts_with("no operation succeeded"));
+    assert!(warnings(&edn("0 generate nil info nil")).starts_with("no operation succeeded"));
+    assert!(
+        warnings(&edn("0 write 1 ok 1; 0 cas [1_2] fail [1_2]")).starts_with("no `cas` operation succeeded")
+    );
+    assert_eq!(warnings(&edn("0 write 1 ok 1; 0 read nil ok 1")), "");
+}
+
+#[test]
+fn counters_are_judged_by_their_final_reads() {
+    let cases = [
+        ("0 add 2 ok 2; 1 add -5 ok -5; 1 read nil ok 0; 1 read! nil ok -3", Valid),
+        // An indeterminate add counts fully or not at all, and a failed one never counts.
+        ("0 add 2 ok 2; 1 add 4 info 4; 0 read! nil ok 2; 2 read! nil ok 6", Valid),
+        ("0 add 2 ok 2; 1 add 4 info 4; 0 read! nil ok 4", Invalid),
+        ("0 add 2 ok 2; 1 add 4 fail 4; 0 read! nil ok 6", Invalid),
+        ("0 add 2 ok 2; 0 read! nil ok 4", Invalid),
+        ("0 add 2 ok 2; 0 read! nil ok 2; 1 read! nil info nil", Valid),
+        // Without final reads, a stale read proves nothing.
+        ("0 add 2 ok 2; 1 read nil ok 0", Unknown),
+        ("0 add 2 ok 2; 1 read nil ok 0; 1 read! nil info nil", Unknown),
+        ("0 add 2 ok 2; 1 read nil ok 2; 0 add 1 ok 1", Valid),
+        (
+            "0 add [:a_2] ok [:a_2]; 0 add [:b_3] ok [:b_3]; 0 read! [:a_nil] ok [:a_2]; 0 read! [:b_nil] ok [:b_3]",
+            Valid,
+        ),
+    ];
+    for (operations, expected) in cases {
+        assert_eq!(verdict(&edn(operations)), expected, "{operations}");
+    }
+}
+
+#[test]
+fn sets_and_broadcasts_are_judged_by_their_final_reads() {
+    let cases = [
+        ("0 add 1 ok 1; 1 read nil ok []; 0 read! nil ok [1]; 1 read! nil ok #{1}", Valid),
+        ("0 add 1 ok 1; 0 read! nil ok []; 1 read! nil ok [1]", Invalid),
+        ("0 add 1 ok 1; 1 add 2 info 2; 0 read! nil ok [1]; 2 read! nil ok [2_1]", Valid),
+        ("0 add 1 ok 1; 1 add 2 fail 2; 0 read! nil ok [1]", Valid),
+        ("0 add 1 ok 1; 0 read! nil ok [1_9]", Invalid),
+        (r#"0 add 1 ok 1; 0 read! nil ok ["1"]"#, Invalid),
+        ("0 add 1 ok 1; 0 add 2 ok 2; 0 read! nil ok [1_1]", Invalid),
+        ("0 add 1 ok 1; 1 read nil ok []; 0 read nil ok [1]", Valid),
+        ("0 add 1 ok 1; 1 read nil ok []; 0 add 2 ok 2", Unknown),
+    ];
+    for (operations, expected) in cases {
+        for name in ["add", "broadcast"] {
+            assert_eq!(verdict(&edn(&operations.replace("add", name))), expected, "{name}: {operations}");
+        }
+    }
+    assert_eq!(
+        verdict(&edn("0 add 1 ok 1; 1 read nil ok []")),
+        Invalid,
+        "Jepsen's sets don't mark final reads"
+    );
+    assert_eq!(verdict(&edn("0 broadcast 1 ok 1; 1 read nil ok []")), Unknown, "the run was cut short");
+}
+
+#[test]
+fn infers_unmarked_final_reads() {
+    let lost = edn("0 add 2 ok 2; 0 read nil ok 0; 1 read nil ok 2");
+    assert_eq!(verdict(&lost), Unknown);
+    assert_eq!(verdict(&to_log(&lost)), Invalid, "every process ends with a read");
+    let timed =
+        lost.replace(":f :add", ":time 1, :f :add").replace(":f :read", ":time 10000000000, :f :read");
+    assert_eq!(verdict(&timed), Invalid, "the reads follow a quiet period");
+    assert_eq!(verdict(&to_log(&edn("0 add 2 ok 2; 1 read nil ok 0"))), Unknown);
+}
+
+#[test]
+fn checks_unique_ids_and_echo() {
+    let ids = |a: &str, b: &str| verdict(&edn(&format!("0 generate nil ok {a}; 1 generate nil ok {b}")));
+    assert_eq!(ids("18446744073709551615N", "18446744073709551614N"), Valid);
+    assert_eq!(ids("1", "\"1\""), Valid);
+    assert_eq!(ids(r#"["n1"_1]"#, r#"["n1"_2]"#), Valid);
+    assert_eq!(ids(r#"["n1"_1]"#, r#"["n1"_1]"#), Invalid);
+    assert_eq!(verdict(&edn(r#"0 echo "a" ok {:echo_"a"_:id_1}"#)), Valid);
+    assert_eq!(verdict(&edn(r#"0 echo "a" ok {:echo_"b"_:id_1}"#)), Invalid);
+}
+
+#[test]
+fn unknown_workloads_get_no_verdict() {
+    let cases = [
+        "0 send [[:send_1_2]] ok [[:send_1_[0_2]]]; 0 poll [[:poll]] ok [[:poll_{}]]",
+        "0 transfer {:from_0_:to_1} ok {:from_0_:to_1}; 0 read nil ok {0_5_1_5}",
+        "0 read nil ok {0_5_1_5}",
+        "0 write 1 ok 1; 0 write 2 ok 2; 0 read nil ok #{1_2}",
+        "0 write [[:w_0_1]] ok [[:w_0_1]]; 0 read [[:r_0_nil]] ok [[:r_0_1]]",
+        "0 append 1 ok 1; 0 read nil ok [1]",
+        "0 enqueue 1 ok 1; 0 drain nil ok [1]",
+        "0 add 1 ok 1",
+        "0 write [0_1] ok [0_1]; 0 write [1_2] ok [1_2]; 0 read nil ok [0_1]",
+        "0 txn [[:inc_1_1]] ok [[:inc_1_1]]",
+    ];
+    for operations in cases {
+        let error = Analysis::new(&edn(operations), &Options::default()).err().expect(operations);
+        assert!(matches!(error.trouble, Trouble::UnknownWorkload(_)), "{operations}: {error}");
+    }
+}
+
+#[test]
+fn rejects_a_model_that_does_not_fit() {
+    let counter = fixture("counter-valid.edn");
+    for workload in Workload::ALL {
+        assert_eq!(Workload::from_name(workload.name()), Some(workload));
+        let analysis = Analysis::new(&counter, &Options { workload: Some(workload), ..Options::default() });
+        assert_eq!(analysis.is_ok(), workload == Workload::Counter, "{workload:?}");
+    }
+}
+
+#[test]
+fn values_and_keys_keep_their_types() {
+    assert_eq!(verdict(&edn(r#"0 write :a ok :a; 1 read nil ok "a""#)), Invalid);
+    assert_eq!(verdict(&edn(r#"0 put 7 ok 7; 1 get nil ok "7""#)), Invalid);
+    assert_eq!(verdict(&edn(r#"0 write [1_5] ok [1_5]; 0 read ["1"_nil] ok ["1"_nil]"#)), Valid);
+    assert_eq!(verdict(&edn(r#"0 get nil ok ""; 0 put "a" ok "a"; 0 get nil ok "a""#)), Valid);
+    assert_eq!(verdict(&edn(r#"0 append "1" ok "1"; 0 append "2" ok "2"; 0 get nil ok "12""#)), Valid);
+}
+
+#[test]
+fn reads_json_arrays_and_json_lines() {
+    let entries = [
+        r#"{"type":"invoke","process":0,"value":[["append",1,1]]}"#,
+        r#"{"type":"info","process":"nemesis","f":"start","value":{"n1":["n2"]}}"#,
+        r#"{"type":"ok","process":0,"value":[["append",1,1]]}"#,
+        r#"{"type":"invoke","process":1,"value":[["r",1,null]]}"#,
+        r#"{"type":"ok","process":1,"value":[["r",1,[]]]}"#,
+    ];
+    for text in [entries.join("\r\n"), format!("[\n{}\n]", entries.join(",\n"))] {
+        let report = analyze(&text);
+        assert_eq!(report.workload, Workload::Transactions(DataType::ListAppend));
+        assert_eq!(report.headline(), "not strictly serializable");
+    }
+}
+
+#[test]
+fn checks_transactions_at_the_requested_level() {
+    let write_skew = edn(
+        "0 txn [[:r_1_nil]_[:w_2_1]] ok [[:r_1_nil]_[:w_2_1]]; 1 txn [[:r_2_nil]_[:w_1_1]] ok [[:r_2_nil]_[:w_1_1]]",
+    );
+    assert_eq!(analyze(&write_skew).headline(), "not serializable");
+    let options = Options { isolation: Some(Isolation::ReadCommitted), ..Options::default() };
+    assert_eq!(analyze_with(&write_skew, &options).headline(), "read committed");
+    let log = format!("lein run test --consistency-models read-uncommitted\n{}", to_log(&write_skew));
+    assert_eq!(analyze(&log).headline(), "read uncommitted");
+    let completions_only = "{:type :ok, :value [[:append 1 1]]} {:type :ok, :value [[:r 1 []]]}";
+    assert_eq!(analyze(completions_only).headline(), "serializable");
+}
+
+#[test]
+fn linearizable_sets_and_queues_require_a_total_order() {
+    let options = Options { workload: Some(Workload::Linearizable(Model::Set)), ..Options::default() };
+    let indeterminate: String = (0..30).map(|i| format!("{i} add {i} info {i};")).collect();
+    for (read, expected) in
+        [("[7000_3]", Valid), ("#{3_7000}", Valid), ("#{3}", Invalid), ("#{7000_31}", Invalid)]
+    {
+        let text = edn(&format!("{indeterminate} 99 add 7000 ok 7000; 98 read nil ok {read}"));
+        assert_eq!(analyze_with(&text, &options).findings.verdict, expected, "{read}");
+    }
+    assert_eq!(verdict(&edn("0 enqueue 1 ok 1; 0 enqueue 2 ok 2; 1 dequeue nil ok 1")), Valid);
+    assert_eq!(verdict(&edn("0 enqueue 1 ok 1; 0 enqueue 2 ok 2; 1 dequeue nil ok 2")), Invalid);
+}
+
+#[test]
+#[ignore = "needs the third-party corpus; set FAULTLINE_CORPUS"]
+#[expect(clippy::disallowed_methods, reason = "the corpus location doesn't affect any simulation")]
+fn corpus_histories_get_porcupines_verdicts() {
+    let corpus =
+        PathBuf::from(std::env::var("FAULTLINE_CORPUS").expect("FAULTLINE_CORPUS")).join("histories");
+    let etcd = |numbers: [u32; 5]| numbers.map(|number| format!("jepsen/etcd_{number:03}.log"));
+    let others = ["jepsen/etcd_031.log", "jepsen/etcd_038.log", "kv/c01-ok.txt", "kv/c10-ok.txt"];
+    let valid = etcd([2, 5, 7, 18, 25]).into_iter().chain(others.map(String::from));
+    let invalid =
+        etcd([0, 1, 3, 20, 40]).into_iter().chain(["kv/c01-bad.txt", "kv/c10-bad.txt"].map(String::from));
+    for (name, expected) in valid.map(|name| (name, Valid)).chain(invalid.map(|name| (name, Invalid))) {
+        assert_eq!(verdict(&fs::read_to_string(corpus.join(&name)).expect(&name)), expected, "{name}");
+    }
 }

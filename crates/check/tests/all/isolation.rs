@@ -1,28 +1,35 @@
-//! Transactions are judged as Elle judges them: small histories with one anomaly each.
+//! Small transaction histories with one anomaly each, named as in Elle.
 
-use faultline_check::isolation::{Anomaly, Objects, Transactions};
+use faultline_check::isolation::{Anomaly, DataType, Isolation, Transactions};
 
-/// A history in which each of these transactions ends before the next begins, unless `together`.
-fn judge(objects: Objects, transactions: &[&str], together: bool, strict: bool) -> Option<Anomaly> {
+use Isolation::{ReadCommitted, ReadUncommitted, Serializable, StrictSerializable};
+
+/// Checks transactions that run either serially or all concurrently. A leading `!` marks one as aborted.
+fn find_anomaly(
+    data_type: DataType,
+    transactions: &[&str],
+    concurrent: bool,
+    level: Isolation,
+) -> Option<Anomaly> {
     let entry = |kind: &str, process: usize, text: &str| {
         format!("{{:type :{kind}, :f :txn, :process {process}, :value [{text}]}}\n")
     };
     let kind = |text: &str| if text.starts_with('!') { "fail" } else { "ok" };
-    let all = transactions
+    let entries = transactions
         .iter()
         .enumerate()
         .map(|(process, text)| (process, kind(text), text.trim_start_matches('!')));
     let mut history = String::new();
-    for (process, kind, text) in all.clone() {
+    for (process, kind, text) in entries.clone() {
         history += &entry("invoke", process, text);
-        if !together {
+        if !concurrent {
             history += &entry(kind, process, text);
         }
     }
-    if together {
-        all.for_each(|(process, kind, text)| history += &entry(kind, process, text));
+    if concurrent {
+        entries.for_each(|(process, kind, text)| history += &entry(kind, process, text));
     }
-    Transactions::parse(&history, objects).expect("transactions").judge(strict).expect("unique values")
+    Transactions::parse(&history, data_type).expect("transactions").check(level).expect("unique values")
 }
 
 fn name(anomaly: Option<Anomaly>) -> Option<String> {
@@ -30,17 +37,17 @@ fn name(anomaly: Option<Anomaly>) -> Option<String> {
 }
 
 fn lists(transactions: &[&str]) -> Option<String> {
-    name(judge(Objects::ListAppend, transactions, true, true))
+    name(find_anomaly(DataType::ListAppend, transactions, true, StrictSerializable))
 }
 
 fn registers(transactions: &[&str]) -> Option<String> {
-    name(judge(Objects::RwRegister, transactions, true, true))
+    name(find_anomaly(DataType::RwRegister, transactions, true, StrictSerializable))
 }
 
 #[test]
-fn each_anomaly_of_lists_has_its_name() {
+fn names_list_anomalies() {
     assert_eq!(lists(&["[:append x 1]", "[:append x 2] [:r x [1 2]]", "[:r x [1]]"]), None);
-    let cases: [(&[&str], &str); 9] = [
+    let cases: [(&[&str], &str); 11] = [
         (&["[:append x 1] [:append y 1]", "[:append x 2] [:append y 2]", "[:r x [1 2]] [:r y [2 1]]"], "G0"),
         (&["[:append x 1] [:r y [1]]", "[:append x 2] [:append y 1]", "[:r x [1 2]]"], "G1c"),
         (&["[:r x [1]] [:r y nil]", "[:append x 1] [:append y 1]", "[:r y [1]]"], "G-single"),
@@ -50,6 +57,8 @@ fn each_anomaly_of_lists_has_its_name() {
         (&["[:append x 1] [:r x nil]"], "internal"),
         (&["[:append x 1]", "[:append x 2]", "[:r x [1 2]]", "[:r x [2 1]]"], "incompatible-order"),
         (&["[:r x [7]]"], "garbage-read"),
+        (&["[:append x 1]", "[:r x [1 1]]"], "duplicate-elements"),
+        (&["[:r x [1]] [:append x 1]"], "future-read"),
     ];
     for (transactions, expected) in cases {
         assert_eq!(lists(transactions).as_deref(), Some(expected), "{transactions:?}");
@@ -57,7 +66,7 @@ fn each_anomaly_of_lists_has_its_name() {
 }
 
 #[test]
-fn each_anomaly_of_registers_has_its_name() {
+fn names_register_anomalies() {
     assert_eq!(registers(&["[:w x 1]", "[:r x 1] [:w x 2]", "[:r x 2]"]), None);
     assert_eq!(registers(&["[:r x nil] [:w x 1] [:w x 2] [:r x 2]"]), None);
     let cases: [(&[&str], &str); 6] = [
@@ -75,19 +84,46 @@ fn each_anomaly_of_registers_has_its_name() {
 }
 
 #[test]
-fn a_stale_read_breaks_only_an_order_that_keeps_to_real_time() {
+fn stale_read_violates_only_strict_serializability() {
     let stale = ["[:append x 1]", "[:r x nil]"];
-    let anomaly = judge(Objects::ListAppend, &stale, false, true).expect("it is stale");
-    assert_eq!((anomaly.name.as_str(), anomaly.only_in_real_time), ("G-single-realtime", true));
-    let because = anomaly.because.join("; ");
-    assert!(because.contains("had ended before") && because.contains("without the 1 that"), "{because}");
-    assert_eq!(judge(Objects::ListAppend, &stale, false, false), None);
-    assert_eq!(judge(Objects::ListAppend, &stale, true, true), None);
+    let anomaly =
+        find_anomaly(DataType::ListAppend, &stale, false, StrictSerializable).expect("a stale read");
+    assert_eq!((anomaly.name.as_str(), anomaly.violates), ("G-single-realtime", StrictSerializable));
+    let reasons = anomaly.reasons.join("; ");
+    assert!(reasons.contains("committed before") && reasons.contains("didn't observe T"), "{reasons}");
+    assert_eq!(find_anomaly(DataType::ListAppend, &stale, false, Serializable), None);
+    assert_eq!(find_anomaly(DataType::ListAppend, &stale, true, StrictSerializable), None);
 }
 
-/// The example with which Elle's paper begins, as its authors' test data has it: no process, no :f.
 #[test]
-fn the_cycle_of_elles_paper_is_explained() {
+fn detects_stale_register_reads_from_real_time() {
+    let stale = ["[:w x 1]", "[:w x 2]", "[:r x 1]"];
+    let found = name(find_anomaly(DataType::RwRegister, &stale, false, StrictSerializable));
+    assert_eq!(found.as_deref(), Some("G-single-realtime"));
+    assert_eq!(find_anomaly(DataType::RwRegister, &stale, false, Serializable), None);
+    assert_eq!(find_anomaly(DataType::RwRegister, &stale, true, StrictSerializable), None);
+    assert_eq!(
+        find_anomaly(DataType::RwRegister, &["[:w x 1]", "[:r x 1]", "[:w x 2]"], false, StrictSerializable),
+        None
+    );
+}
+
+#[test]
+fn weaker_levels_allow_more_anomalies() {
+    let holds = |transactions: &[&str], level| {
+        find_anomaly(DataType::ListAppend, transactions, true, level).is_none()
+    };
+    let aborted_read = ["![:append x 1]", "[:r x [1]]"];
+    assert!(holds(&aborted_read, ReadUncommitted) && !holds(&aborted_read, ReadCommitted));
+    let rolled_back = ["![:append x 1]", "[:append x 2]", "[:r x [1]]", "[:r x [2]]"];
+    assert!(holds(&rolled_back, ReadUncommitted));
+    let non_repeatable_read = ["[:append x 1]", "[:r x nil] [:r x [1]]"];
+    assert!(holds(&non_repeatable_read, ReadCommitted) && !holds(&non_repeatable_read, Serializable));
+}
+
+/// The opening example of the Elle paper, whose entries have neither `:process` nor `:f`.
+#[test]
+fn explains_the_elle_paper_example() {
     let rounds = [
         "[:append 253 1] [:append 253 3] [:append 253 4] [:append 255 2] [:append 255 3] [:append 255 4] [:append 255 5] \
          [:append 256 1] [:append 256 2]",
@@ -97,24 +133,25 @@ fn the_cycle_of_elles_paper_is_explained() {
     ];
     let entries =
         rounds.map(|value| format!("{{:type :invoke :value [{value}]}}\n{{:type :ok :value [{value}]}}\n"));
-    let read = Transactions::parse(&entries.concat(), Objects::ListAppend).unwrap();
-    let anomaly = read.judge(false).unwrap().expect("it is not serializable");
+    let history = Transactions::parse(&entries.concat(), DataType::ListAppend).unwrap();
+    let anomaly = history.check(Serializable).unwrap().expect("a cycle");
     assert_eq!((anomaly.name.as_str(), anomaly.transactions.len()), ("G-single", 3));
-    assert!(anomaly.because.iter().any(|because| because.contains("without the 8 that")), "{anomaly:?}");
+    assert!(anomaly.reasons.iter().any(|reasons| reasons.contains("write of 8 to 255")), "{anomaly:?}");
 }
 
 #[test]
-fn a_value_that_is_written_twice_cannot_be_judged() {
+fn rejects_duplicate_writes() {
     let twice = "0 :invoke :txn [[:w x 1]]\n0 :ok :txn [[:w x 1]]\n0 :invoke :txn [[:w x 1]]\n0 :ok :txn [[:w x 1]]\n";
-    let error = Transactions::parse(twice, Objects::RwRegister).unwrap().judge(true).unwrap_err();
+    let error =
+        Transactions::parse(twice, DataType::RwRegister).unwrap().check(StrictSerializable).unwrap_err();
     assert_eq!(
         error.to_string(),
-        "line 4: 1 is written to x a second time, after line 2: each value must be written once only"
+        "line 4: 1 was already written to x on line 2; written values must be unique"
     );
 }
 
 #[test]
-fn a_long_history_is_judged_without_a_deep_stack() {
+fn long_history_does_not_overflow_the_stack() {
     let mut text = String::new();
     let mut values = vec![];
     for i in 0..20_000 {
@@ -125,25 +162,30 @@ fn a_long_history_is_judged_without_a_deep_stack() {
         let value = format!("[[:append {} {i}] [:r {} [{}]]]", i / 50, i / 50, values.join(" "));
         text += &format!("0 :invoke :txn {value}\n0 :ok :txn {value}\n");
     }
-    let read = Transactions::parse(&text, Objects::ListAppend).unwrap();
-    assert_eq!(read.judge(true), Ok(None));
+    let history = Transactions::parse(&text, DataType::ListAppend).unwrap();
+    assert_eq!(history.check(StrictSerializable), Ok(None));
     let stale = format!("{text}1 :invoke :txn [[:r 0 nil]]\n1 :ok :txn [[:r 0 [0]]]\n");
-    let anomaly = Transactions::parse(&stale, Objects::ListAppend).unwrap().judge(true).unwrap().unwrap();
+    let anomaly = Transactions::parse(&stale, DataType::ListAppend)
+        .unwrap()
+        .check(StrictSerializable)
+        .unwrap()
+        .unwrap();
     assert_eq!(anomaly.name, "G-single-realtime");
 }
 
-/// Thirty transactions read from each other in a circle, and two more do: the two say it sooner.
+/// The history has cycles of 30, 2 and 7 transactions.
 #[test]
-fn of_several_cycles_the_shortest_is_told() {
-    let circle = |name: &str, length: usize| -> String {
+fn reports_the_shortest_cycle() {
+    let cycle = |name: &str, length: usize| -> String {
         let entry = |i: usize| {
             let next = (i + 1) % length;
-            let steps = |seen: &str| format!("[[:w {name}{i} 1] [:r {name}{next} {seen}]]");
-            format!("{i} :invoke :txn {}\n{i} :ok :txn {}\n", steps("nil"), steps("1"))
+            let ops = |observed: &str| format!("[[:w {name}{i} 1] [:r {name}{next} {observed}]]");
+            format!("{i} :invoke :txn {}\n{i} :ok :txn {}\n", ops("nil"), ops("1"))
         };
         (0..length).map(entry).collect()
     };
-    let text = circle("a", 30) + &circle("b", 2) + &circle("c", 7);
-    let anomaly = Transactions::parse(&text, Objects::RwRegister).unwrap().judge(false).unwrap().unwrap();
+    let text = cycle("a", 30) + &cycle("b", 2) + &cycle("c", 7);
+    let anomaly =
+        Transactions::parse(&text, DataType::RwRegister).unwrap().check(Serializable).unwrap().unwrap();
     assert_eq!((anomaly.name.as_str(), anomaly.transactions.len()), ("G1c", 2), "{anomaly:?}");
 }

@@ -1,4 +1,4 @@
-//! Order: M21, replicas without a total order; and consensus that decides on too little.
+//! Model checks for state machine replication without a total order, and for Ben-Or consensus.
 
 use faultline_check::{Bounds, Search, SearchOutcome};
 use faultline_protocols::ben_or::Process;
@@ -14,9 +14,9 @@ fn two_commands(order: &str) -> (World<Replica>, Bounds) {
     (world, Bounds { timeouts: 0, requests, ..Bounds::default() })
 }
 
-/// M21: par 4.
+/// The shortest counterexample has four steps.
 #[test]
-fn without_a_total_order_the_balances_differ_for_good() {
+fn balances_diverge_without_total_order() {
     for order in ["none", "fifo", "causal"] {
         let (world, bounds) = two_commands(order);
         assert_eq!(found(&world, "convergence", bounds).steps, 4, "{order}");
@@ -24,17 +24,17 @@ fn without_a_total_order_the_balances_differ_for_good() {
 }
 
 #[test]
-fn with_a_sequencer_they_agree() {
+fn balances_converge_with_a_sequencer() {
     let (world, bounds) = two_commands("sequencer");
     assert_eq!(exhausted(&world, Some("convergence"), bounds), 43);
 }
 
-/// No order of messages makes two processes decide differently: as far as eight steps from inputs 0, 1, 0.
+/// Explores eight steps from the inputs 0, 1, 0.
 #[test]
-fn ben_or_keeps_agreement_whatever_arrives_first() {
+fn ben_or_preserves_agreement_under_any_delivery_order() {
     let world = world::<Process>(3, &[("coin", "none")]);
     let bounds = Bounds { timeouts: 0, depth: 8, ..Bounds::default() };
     let mut search = Search::new(&world, Some("agreement"), bounds).expect("a property");
     assert_eq!(*search.finish(), SearchOutcome::Exhausted);
-    assert!(search.cut_off(), "rounds go on for ever");
+    assert!(search.cut_off(), "the number of rounds is unbounded");
 }

@@ -1,229 +1,202 @@
-//! `faultline history`: whether recorded histories are linearizable, or serializable.
+//! `faultline history`: checks recorded histories against their workload's guarantee.
 
-mod transactions;
-
-use std::fmt::Write;
 use std::path::{Path, PathBuf};
-use std::str::FromStr;
 
-use faultline_check::history::{History, HistoryError};
-use faultline_check::isolation::Objects;
-use faultline_check::linear::{Check, Disorder, Order, OrderVerdict};
-use faultline_check::spec::{Model, Word};
+use faultline_check::history::{Analysis, Details, History, Options, Report, Trouble, Verdict, Workload};
+use faultline_check::isolation::Isolation;
+use faultline_check::linear::OrderVerdict;
+use faultline_trace::Format;
 use miette::{Result, miette};
-use serde::Serialize;
+use serde_json::{Value, json};
 
 use crate::input;
 use crate::outcome::{Outcome, print, print_json};
 
-/// What a check may hold, in bytes: more than in a browser.
-const BYTES: usize = 1 << 30;
+/// The search's memory limit in bytes, which can be higher here than in a browser.
+const MEMORY_LIMIT: usize = 1 << 30;
 
-/// What was asked, and so how it is judged.
-#[derive(Clone, Copy, Debug)]
-enum HistoryKind {
-    /// Single operations, judged for linearizability.
-    Of(Model),
-    /// Transactions, judged for serializability.
-    Transactions(Objects),
-}
-
-impl FromStr for HistoryKind {
-    type Err = String;
-
-    fn from_str(text: &str) -> Result<HistoryKind, String> {
-        match text {
-            "list-append" => Ok(HistoryKind::Transactions(Objects::ListAppend)),
-            "rw-register" => Ok(HistoryKind::Transactions(Objects::RwRegister)),
-            _ => text.parse().map(HistoryKind::Of).map_err(|_| {
-                "use cas-register, register, kv, mutex, set or queue, or for transactions list-append or rw-register"
-                    .to_owned()
-            }),
-        }
-    }
-}
-
-/// The arguments of `faultline history`.
+/// Arguments for `faultline history`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// What was asked: cas-register, register, kv for a key-value store, mutex for a lock, set,
-    /// queue; of transactions list-append or rw-register.
-    #[arg(long)]
-    model: HistoryKind,
-    /// What a register, or each of its keys, holds at first; nothing if this is not said.
+    /// The workload to check, if it shouldn't be recognized automatically: register, cas-register, kv, mutex,
+    /// queue, linearizable-set, list-append, rw-register, counter, set, broadcast, unique-ids or echo.
+    #[arg(long, value_parser = parse_workload)]
+    model: Option<Workload>,
+    /// The initial value of every register. By default, registers start empty.
     #[arg(long, value_name = "VALUE")]
     initial: Option<String>,
-    /// Accept transactions whose order does not keep to real time: serializable, but not strictly.
-    #[arg(long)]
+    /// The isolation level for transactions: read-uncommitted, read-committed, serializable or
+    /// strict-serializable. Defaults to the level named in the log, or else strict-serializable.
+    #[arg(long, value_name = "LEVEL", value_parser = parse_isolation)]
+    isolation: Option<Isolation>,
+    /// Ignore real-time order between transactions. Same as `--isolation serializable`.
+    #[arg(long, conflicts_with = "isolation")]
     any_order: bool,
-    /// Histories as runs of Jepsen or Maelstrom leave them: history.edn, history.txt, or a whole log; `-` is
-    /// standard input.
+    /// Histories in EDN, JSON or JSON Lines, or Jepsen's history.txt or jepsen.log. Use `-` for standard input.
     #[arg(required = true)]
     files: Vec<PathBuf>,
 }
 
-/// What is said of one file.
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Judged {
-    file: String,
-    model: Model,
-    /// `None` when the bound on memory was reached before an answer was found.
-    linearizable: Option<bool>,
-    operations: usize,
-    events: u32,
-    sentence: String,
-    /// The operation whose answer nothing explains.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    blamed: Option<Entry>,
-    /// What it saw although nobody had written it, if the object may have held that at first.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    unwritten: Option<String>,
-    /// The shortest prefix that cannot be ordered.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    prefix: Option<Prefix>,
-    /// An order that explains every answer, or all before the end of the prefix.
-    order: Vec<Entry>,
+fn parse_workload(name: &str) -> Result<Workload, String> {
+    Workload::from_name(name)
+        .ok_or_else(|| format!("expected one of {}", Workload::ALL.map(Workload::name).join(", ")))
 }
 
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Prefix {
-    events: u32,
-    /// Whether there is surely no shorter one.
-    shortest: bool,
-    /// The line with which it ends.
-    line: Option<u32>,
-    key: String,
-    /// The last change in the order, and the operations under way when the prefix ends.
-    concerned: Vec<Entry>,
+fn parse_isolation(name: &str) -> Result<Isolation, String> {
+    Isolation::from_name(name)
+        .ok_or_else(|| format!("expected one of {}", Isolation::ALL.map(Isolation::name).join(", ")))
 }
 
-#[derive(Debug, Serialize)]
-#[serde(rename_all = "camelCase")]
-struct Entry {
-    operation: String,
-    /// The lines on which it begins and ends.
-    invoked: Option<u32>,
-    returned: Option<u32>,
-}
-
-/// Judges each file.
+/// Checks each file. A violation in any file takes precedence over another file that has no verdict.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
-    match args.model {
-        HistoryKind::Of(model) => operations(args, model, json),
-        HistoryKind::Transactions(objects) => transactions::run(&args.files, objects, !args.any_order, json),
-    }
-}
-
-/// Reads a file, and says of a mistake where it is.
-fn parse<T>(path: &Path, parse: impl FnOnce(&str) -> Result<T, HistoryError>) -> Result<(String, T)> {
-    let file = path.display().to_string();
-    let text = input::read_history(path)?;
-    let parsed = parse(&text).map_err(|error| match error.line {
-        Some(line) => miette!("{file}:{line}: {}", error.trouble),
-        None => miette!("{file}: {error}"),
-    })?;
-    Ok((file, parsed))
-}
-
-fn operations(args: &Args, model: Model, json: bool) -> Result<Outcome> {
-    let initial: Option<Word> = args.initial.as_deref().filter(|value| *value != "nil").map(Into::into);
-    // All are read before the first is judged: a mistake in the last is said at once.
-    let check = |text: &str| {
-        let history = History::parse(text)?.starting_with(initial.clone());
-        Check::new(history, model, Order::Linearizable, BYTES)
+    let options = Options {
+        workload: args.model,
+        initial: args.initial.as_deref().filter(|value| *value != "nil").map(Into::into),
+        isolation: args.isolation.or(args.any_order.then_some(Isolation::Serializable)),
+        memory_limit: MEMORY_LIMIT,
     };
-    let checks = args.files.iter().map(|path| parse(path, check)).collect::<Result<Vec<_>>>()?;
-    let mut all = vec![];
-    for (file, mut check) in checks {
-        let verdict = check.finish().clone();
-        let judged = judged(file, model, &check, &verdict);
-        if !json {
-            print(&describe(&judged));
+    let (mut worst, mut documents, mut errors) = (Verdict::Valid, vec![], vec![]);
+    for path in &args.files {
+        let file = path.display().to_string();
+        let report = match check_file(path, &options) {
+            Ok(report) => report,
+            Err(error) => {
+                let message = error.chain().map(ToString::to_string).collect::<Vec<_>>().join(": ");
+                documents.push(json!({ "file": file, "valid": null, "error": message }));
+                errors.push(message);
+                continue;
+            }
+        };
+        worst = worst.max(report.findings.verdict);
+        if report.findings.verdict == Verdict::Unknown {
+            errors.push(format!("{file}: no verdict: {}", report.findings.summary));
         }
-        all.push(judged);
+        if json {
+            documents.push(to_json(&file, &report));
+        } else {
+            print(&to_text(&file, &report));
+        }
     }
     if json {
-        print_json(&all)?;
+        print_json(&documents)?;
     }
-    if all.iter().any(|judged| judged.linearizable == Some(false)) {
-        return Ok(Outcome::DoesNotHold);
+    if worst != Verdict::Invalid && !errors.is_empty() {
+        return Err(miette!("{}", errors.join("\n")));
     }
-    match all.iter().find(|judged| judged.linearizable.is_none()) {
-        Some(judged) => Err(miette!("{}: {}: cut it into shorter histories", judged.file, judged.sentence)),
-        None => Ok(Outcome::Holds),
-    }
+    errors.iter().for_each(|error| eprintln!("{error}"));
+    Ok(Outcome::of(worst == Verdict::Valid))
 }
 
-fn judged(file: String, model: Model, check: &Check, verdict: &OrderVerdict) -> Judged {
-    let history = check.history();
-    let entry = |&place: &usize| {
-        let operation = &history.operations()[place];
-        Entry {
-            operation: operation.describe(),
-            invoked: history.line(operation.invoked),
-            returned: operation.returned.and_then(|event| history.line(event)),
-        }
+fn check_file(path: &Path, options: &Options) -> Result<Report> {
+    let file = path.display();
+    let wrong_format = |format: Format| {
+        let hint = match format {
+            Format::Spans | Format::Log => " Open it on the site's /trace/ page.",
+            _ => "",
+        };
+        miette!("{file}: not a history. {}{hint}", format.describe())
     };
-    let (mut blamed, mut unwritten) = (None, None);
-    let (linearizable, order, prefix) = match verdict {
-        OrderVerdict::Holds { order } => (Some(true), order.as_slice(), None),
-        OrderVerdict::Undecided { .. } => (None, &[][..], None),
-        OrderVerdict::Broken(disorder) => {
-            let Disorder { key, prefix, shortest, concerned, order, .. } = disorder;
-            blamed = disorder.blamed.as_ref().map(entry);
-            unwritten = disorder.unwritten.as_deref().map(str::to_owned);
-            let prefix = prefix.map(|events| Prefix {
-                events,
-                shortest: *shortest,
-                line: history.line(events),
-                key: key.as_deref().unwrap_or_default().to_owned(),
-                concerned: concerned.iter().map(entry).collect(),
+    let text = faultline_trace::decode(input::read_history(path)?).map_err(wrong_format)?;
+    match Format::detect(&text) {
+        Format::History => {}
+        other => return Err(wrong_format(other)),
+    }
+    let analysis = Analysis::new(&text, options).map_err(|error| match (error.line, &error.trouble) {
+        (Some(line), kind) => miette!("{file}:{line}: {kind}"),
+        (None, Trouble::UnknownWorkload(_)) => {
+            miette!("{file}: {error}. If you know the workload, pass --model.")
+        }
+        (None, _) => miette!("{file}: {error}"),
+    })?;
+    Ok(analysis.finish())
+}
+
+fn to_text(file: &str, report: &Report) -> String {
+    let Report { workload, operations, succeeded, findings, details } = report;
+    let location = findings.line.map_or(String::new(), |line| format!("line {line}: "));
+    let mut lines = vec![
+        format!("{file}: {}", report.headline()),
+        format!("workload: {} ({succeeded} of {operations} operations succeeded)", workload.description()),
+        format!("{location}{}", findings.summary),
+    ];
+    lines.extend(findings.evidence.iter().map(|evidence| format!("  {evidence}")));
+    lines.extend(findings.warnings.iter().map(|warning| format!("warning: {warning}")));
+    if let Some(value) = report.suggested_initial() {
+        let quote = if value.chars().all(char::is_alphanumeric) { "" } else { "'" };
+        lines.push(format!("hint: if {value} is the initial value, pass --initial {quote}{value}{quote}"));
+    }
+    if let Details::Transactions { anomaly: Some(anomaly), .. } = details
+        && anomaly.violates != Isolation::ReadUncommitted
+    {
+        lines.push("hint: pass --isolation to check a weaker level".to_owned());
+    }
+    lines.join("\n    ") + "\n"
+}
+
+fn to_json(file: &str, report: &Report) -> Value {
+    let findings = &report.findings;
+    let valid = (findings.verdict != Verdict::Unknown).then_some(findings.verdict == Verdict::Valid);
+    let mut document = json!({
+        "file": file,
+        "model": report.workload.name(),
+        "valid": valid,
+        "verdict": report.headline(),
+        "operations": report.operations,
+        "succeeded": report.succeeded,
+        "sentence": findings.summary,
+        "line": findings.line,
+        "evidence": findings.evidence,
+        "warnings": findings.warnings,
+    });
+    match &report.details {
+        Details::None => {}
+        Details::Order { history, verdict } => {
+            document["linearizable"] = json!(valid);
+            add_order_fields(&mut document, history, verdict);
+        }
+        Details::Transactions { isolation, anomaly } => {
+            // A level above the one that was checked is unknown, unless an anomaly rules it out.
+            let satisfies = |level: Isolation| match anomaly {
+                Some(anomaly) => Some(level < anomaly.violates),
+                None => (level <= *isolation).then_some(true),
+            };
+            document["transactions"] = json!(report.operations);
+            document["isolation"] = json!(isolation);
+            document["serializable"] = json!(satisfies(Isolation::Serializable));
+            document["strictly"] = json!(satisfies(Isolation::StrictSerializable));
+            document["anomaly"] = json!(anomaly);
+        }
+    }
+    document
+}
+
+fn add_order_fields(document: &mut Value, history: &History, verdict: &OrderVerdict) {
+    let describe = |&index: &usize| {
+        let operation = &history.operations()[index];
+        json!({
+            "operation": operation.describe(),
+            "invoked": history.line(operation.invoked),
+            "returned": operation.returned.and_then(|event| history.line(event)),
+        })
+    };
+    let describe_all = |indices: &[usize]| indices.iter().map(describe).collect::<Value>();
+    document["events"] = json!(history.events());
+    document["order"] = match verdict {
+        OrderVerdict::Holds { order } => describe_all(order),
+        OrderVerdict::Undecided { .. } => json!([]),
+        OrderVerdict::Broken(violation) => {
+            let line = violation.prefix.and_then(|event| history.line(event));
+            let (involved, key) = (describe_all(&violation.concerned), violation.key.as_deref());
+            document["blamed"] = json!(violation.blamed.as_ref().map(describe));
+            document["unwritten"] = json!(violation.unwritten.as_deref());
+            document["prefix"] = json!({
+                "events": violation.prefix,
+                "shortest": violation.shortest,
+                "line": line,
+                "key": key,
+                "concerned": involved,
             });
-            (Some(false), order.as_slice(), prefix)
+            describe_all(&violation.order)
         }
     };
-    Judged {
-        file,
-        model,
-        linearizable,
-        operations: history.operations().len(),
-        events: history.events(),
-        sentence: check.sentence().unwrap_or_default(),
-        blamed,
-        unwritten,
-        prefix,
-        order: order.iter().map(entry).collect(),
-    }
-}
-
-fn describe(judged: &Judged) -> String {
-    let verdict = match judged.linearizable {
-        Some(true) => "linearizable",
-        Some(false) => "not linearizable",
-        None => "undecided",
-    };
-    let mut text = format!("{}: {verdict}\n", judged.file);
-    let Some(prefix) = &judged.prefix else { return text };
-    let line = judged.blamed.as_ref().and_then(|blamed| blamed.returned);
-    let line = line.map_or(String::new(), |line| format!("line {line}: "));
-    let _ = writeln!(text, "    {line}{}", judged.sentence);
-    if let Some(value) = &judged.unwritten {
-        let _ = writeln!(text, "    if {value} was there at first, say so: --initial {value}");
-    }
-    let lines = |entry: &Entry| match (entry.invoked, entry.returned) {
-        (Some(invoked), Some(returned)) => format!("lines {invoked} to {returned}"),
-        (Some(invoked), None) => format!("since line {invoked}"),
-        _ => String::new(),
-    };
-    for entry in &prefix.concerned {
-        let _ = writeln!(text, "    concerned: {} ({})", entry.operation, lines(entry));
-    }
-    if !prefix.shortest {
-        text.push_str(
-            "    there may be a shorter prefix: the bound on memory was reached while looking for it\n",
-        );
-    }
-    text
 }

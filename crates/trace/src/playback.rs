@@ -1,49 +1,50 @@
-//! A log as a run: every view of runs shows it. Nothing can be done to it; it only happens again.
+//! Presents a log as a read-only run, so that the app's existing views can display it.
 
 use std::rc::Rc;
 
+use faultline_i18n::tr;
 use faultline_model::{About, Cast, Clock, MsgId, NodeId, OpForm, Time};
 use faultline_sim::{
     Action, Alarm, AnnotationRecord, AnyWorld, Event, Load, Measure, NodeView, Operation, Refused, Scenario,
     Sentence, Timeline, Tree, VerdictView, What, WorldView,
 };
 
-use crate::log::{Log, Logged};
+use crate::log::{Log, LogEvent};
 
 const ABOUT: About = About {
     slug: "log",
-    name: "A log",
-    claim: "What happened, as those tell it to whom it happened.",
+    name: "Recorded log",
+    claim: "The events that a real system logged.",
     source: "",
     servers: 0,
     rules: &[],
 };
 
-/// What is written on the arrows.
+/// The label of every message arrow.
 const MESSAGE: &str = "message";
 
-/// A log, played back.
+/// A world that replays a log.
 #[derive(Clone)]
-struct Recorded {
+struct Playback {
     tape: Rc<Tape>,
-    /// How many events have happened.
-    at: u32,
+    /// The number of events replayed so far.
+    cursor: u32,
 }
 
 struct Tape {
     cast: Cast,
     events: Vec<Event>,
-    /// For each event its line and its text.
-    told: Vec<(u32, String)>,
+    /// The line number and text of each event.
+    entries: Vec<(u32, String)>,
 }
 
-/// The log as a run, with its cursor at the beginning.
-pub fn run(log: Log) -> Timeline {
-    let tape = Tape::of(log);
-    let all = tape.events.len();
+/// Converts a log into a timeline with its cursor at the start.
+pub fn to_timeline(log: Log) -> Timeline {
+    let tape = Tape::new(log);
+    let event_count = tape.events.len();
     let scenario = Scenario { protocol: ABOUT.slug.to_owned(), ..Scenario::default() };
-    let mut timeline = Timeline::new(scenario, Box::new(Recorded { tape: Rc::new(tape), at: 0 }));
-    for _ in 0..all {
+    let mut timeline = Timeline::new(scenario, Box::new(Playback { tape: Rc::new(tape), cursor: 0 }));
+    for _ in 0..event_count {
         timeline.step();
     }
     timeline.seek(0);
@@ -51,21 +52,22 @@ pub fn run(log: Log) -> Timeline {
 }
 
 impl Tape {
-    fn of(log: Log) -> Tape {
-        let Log { hosts, events: logged, .. } = log;
+    fn new(log: Log) -> Tape {
+        let Log { hosts, events: log_events, .. } = log;
         let cast = hosts.iter().fold(Cast::default(), |cast, host| cast.one(host, "host"));
-        let mut tape = Tape { cast, events: vec![], told: vec![] };
-        // Which event of the run each event of the log is.
-        let mut numbers = Vec::with_capacity(logged.len());
-        let whose: Vec<u16> = logged.iter().map(|event| event.host).collect();
-        for Logged { host, line, text, heard } in logged {
+        let mut tape = Tape { cast, events: vec![], entries: vec![] };
+        // The timeline's event number for each log event.
+        let mut numbers = Vec::with_capacity(log_events.len());
+        let event_hosts: Vec<u16> = log_events.iter().map(|event| event.host).collect();
+        for LogEvent { host, line, text, senders } in log_events {
             let node = NodeId(host);
-            // A receipt has one message. Where a log tells of more at once, the others arrived unlogged.
-            let (last, more) = heard.split_last().map_or((None, &[][..]), |(last, more)| (Some(last), more));
-            let sender = |from: u32| (NodeId(whose[from as usize]), numbers[from as usize]);
-            for &from in more {
+            // A timeline event delivers one message, so any additional senders get synthetic events.
+            let (last, earlier) =
+                senders.split_last().map_or((None, &[][..]), |(last, earlier)| (Some(last), earlier));
+            let sender = |from: u32| (NodeId(event_hosts[from as usize]), numbers[from as usize]);
+            for &from in earlier {
                 let (peer, cause) = sender(from);
-                let text = format!("hears from {}, which the log does not say", tape.cast.name(peer));
+                let text = tr!("receives an unlogged message from {peer}", peer = tape.cast.name(peer));
                 tape.push(node, Some((peer, cause)), line, text);
             }
             tape.push(node, last.map(|&from| sender(from)), line, text);
@@ -74,22 +76,22 @@ impl Tape {
         tape
     }
 
-    /// Adds an event; `heard` is whose message it received, and the event that sent it.
-    fn push(&mut self, node: NodeId, heard: Option<(NodeId, u32)>, line: u32, text: String) {
+    /// Appends an event. `received` is the sender and its send event, if this is a delivery.
+    fn push(&mut self, node: NodeId, received: Option<(NodeId, u32)>, line: u32, text: String) {
         let number = self.events.len() as u32 + 1;
         let event = Event::new(Time(u64::from(number)), What::Fired, node);
-        self.events.push(match heard {
+        self.events.push(match received {
             None => event,
             Some((peer, cause)) => {
                 let (peer, msg) = (Some(peer), Some(MsgId(number)));
                 Event { what: What::Delivered, peer, msg, cause, kind: MESSAGE, ..event }
             }
         });
-        self.told.push((line, text));
+        self.entries.push((line, text));
     }
 }
 
-impl AnyWorld for Recorded {
+impl AnyWorld for Playback {
     fn about(&self) -> &'static About {
         &ABOUT
     }
@@ -97,28 +99,28 @@ impl AnyWorld for Recorded {
         &self.tape.cast
     }
     fn now(&self) -> Time {
-        Time(u64::from(self.at))
+        Time(u64::from(self.cursor))
     }
     fn events(&self) -> u32 {
-        self.at
+        self.cursor
     }
     fn digest(&self) -> u64 {
         0
     }
     fn view(&self) -> WorldView {
-        WorldView { time: self.now(), event: self.at, ..WorldView::default() }
+        WorldView { time: self.now(), event: self.cursor, ..WorldView::default() }
     }
     fn step(&mut self) -> Option<Event> {
-        let event = self.tape.events.get(self.at as usize).copied()?;
-        self.at += 1;
+        let event = self.tape.events.get(self.cursor as usize).copied()?;
+        self.cursor += 1;
         Some(event)
     }
     fn next_due(&mut self) -> Option<Time> {
-        self.tape.events.get(self.at as usize).map(|event| event.at)
+        self.tape.events.get(self.cursor as usize).map(|event| event.at)
     }
     fn narrate(&self, event: &Event, _: Option<&Action>) -> Sentence {
-        let told = (event.at.0 as usize).checked_sub(1).and_then(|index| self.tape.told.get(index));
-        let Some((line, text)) = told else { return Sentence::default() };
+        let entries = (event.at.0 as usize).checked_sub(1).and_then(|index| self.tape.entries.get(index));
+        let Some((line, text)) = entries else { return Sentence::default() };
         let host = self.tape.cast.name(event.node);
         Sentence { text: format!("{host}: {text}"), source: format!("line {line}"), ..Sentence::default() }
     }
@@ -129,10 +131,10 @@ impl AnyWorld for Recorded {
         self.fork()
     }
     fn apply(&mut self, _: &Action) -> Result<Event, Refused> {
-        Err(Refused("what a log tells has happened, and cannot be changed".to_owned()))
+        Err(Refused(tr!("a recorded log can't be changed").to_owned()))
     }
 
-    // A log has no states, no clients' operations, no timers and nothing that must hold.
+    // A log has no node state, client operations, timers or properties.
     fn wait(&mut self, _: Time) {}
     fn node(&self, _: NodeId) -> Option<NodeView> {
         None
@@ -171,7 +173,7 @@ impl AnyWorld for Recorded {
         vec![]
     }
     fn fingerprint(&self) -> u64 {
-        u64::from(self.at)
+        u64::from(self.cursor)
     }
     fn broken(&self, _: Option<&str>) -> Option<&'static str> {
         None

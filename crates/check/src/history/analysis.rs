@@ -1,0 +1,376 @@
+//! The entry point for checking a history file, shared by the command line and the web page.
+
+use std::collections::BTreeMap;
+
+use faultline_i18n::{tr, trn};
+
+use super::entry::EntryType;
+use super::error::{HistoryError, shorten};
+use super::record::{Record, Recording};
+use super::workload::{Workload, recognize};
+use super::{History, eventual, operations};
+use crate::isolation::{Anomaly, DataType, Isolation, Transactions};
+use crate::linear::{Check, Order, OrderVerdict};
+use crate::spec::{Model, Word};
+
+/// The maximum number of violations listed after the first.
+const MAX_EVIDENCE: usize = 10;
+
+/// Settings for an [`Analysis`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Options {
+    /// The workload to check. By default it's recognized from the operations.
+    pub workload: Option<Workload>,
+    /// The initial value of every register. By default they start empty.
+    pub initial: Option<Word>,
+    /// The isolation level for transactions. Defaults to the one named in the log, if any, and otherwise to
+    /// strict serializability.
+    pub isolation: Option<Isolation>,
+    /// The memory limit of the linearizability search, in bytes.
+    pub memory_limit: usize,
+}
+
+impl Default for Options {
+    fn default() -> Options {
+        Options { workload: None, initial: None, isolation: None, memory_limit: Check::BYTES }
+    }
+}
+
+/// The overall result of checking a history, from best to worst.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord)]
+pub enum Verdict {
+    /// The workload's guarantee holds.
+    #[default]
+    Valid,
+    /// The history doesn't show whether the guarantee holds, or the search ran out of memory.
+    Unknown,
+    /// The workload's guarantee is violated.
+    Invalid,
+}
+
+/// A verdict with its explanation. All texts are lowercase clauses, with operations in backticks.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Findings {
+    pub verdict: Verdict,
+    /// The reason for the verdict.
+    pub summary: String,
+    /// The line of the operation that `summary` refers to.
+    pub line: Option<u32>,
+    /// Supporting details, one per line of output.
+    pub evidence: Vec<String>,
+    /// Caveats that make the verdict less meaningful than it appears.
+    pub warnings: Vec<String>,
+}
+
+impl Findings {
+    pub(super) fn warn(&mut self, warning: impl AsRef<str>) {
+        if !self.warnings.iter().any(|known| known == warning.as_ref()) {
+            self.warnings.push(warning.as_ref().to_owned());
+        }
+    }
+
+    /// Records a violation. The first becomes the summary, and later ones are evidence.
+    pub(super) fn violation(&mut self, record: &Record<'_>, message: String) {
+        let line = record.last_entry().line;
+        if self.verdict != Verdict::Invalid {
+            (self.verdict, self.summary, self.line) = (Verdict::Invalid, message, Some(line));
+        } else if self.evidence.len() < MAX_EVIDENCE {
+            self.evidence.push(tr!("line {line}: {error}", error = message));
+        }
+    }
+
+    /// Sets the summary, unless a violation was recorded.
+    pub(super) fn conclude(&mut self, summary: impl Into<String>) {
+        if self.verdict != Verdict::Invalid {
+            self.summary = summary.into();
+        }
+    }
+
+    /// Withholds the verdict, unless a violation was recorded.
+    pub(super) fn inconclusive(&mut self, reason: &str) {
+        self.conclude(reason);
+        self.verdict = self.verdict.max(Verdict::Unknown);
+    }
+}
+
+/// Checker-specific results.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum Details {
+    None,
+    /// The result of the linearizability search. Its indices refer to `history`.
+    Order {
+        history: History,
+        verdict: OrderVerdict,
+    },
+    /// The isolation level that was checked, and the anomaly that violates it.
+    Transactions {
+        isolation: Isolation,
+        anomaly: Option<Anomaly>,
+    },
+}
+
+/// The result of an [`Analysis`].
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct Report {
+    pub workload: Workload,
+    /// The number of client operations.
+    pub operations: usize,
+    /// The number of operations that completed successfully.
+    pub succeeded: usize,
+    pub findings: Findings,
+    pub details: Details,
+}
+
+impl Report {
+    /// Returns the verdict in the workload's own terms, such as "not linearizable".
+    pub fn headline(&self) -> &'static str {
+        match (self.findings.verdict, &self.details) {
+            (Verdict::Unknown, _) => tr!("no verdict"),
+            (Verdict::Valid, Details::Order { .. }) => tr!("linearizable"),
+            (Verdict::Invalid, Details::Order { .. }) => tr!("not linearizable"),
+            (Verdict::Valid, Details::Transactions { isolation, .. }) => isolation.description(),
+            (Verdict::Invalid, Details::Transactions { isolation, anomaly: Some(anomaly) }) => {
+                match (isolation, anomaly.violates) {
+                    (_, Isolation::StrictSerializable) => tr!("not strictly serializable"),
+                    (Isolation::ReadUncommitted, _) => tr!("violates read uncommitted"),
+                    (Isolation::ReadCommitted, _) => tr!("violates read committed"),
+                    _ => tr!("not serializable"),
+                }
+            }
+            (Verdict::Valid, _) => tr!("valid"),
+            (Verdict::Invalid, _) => tr!("invalid"),
+        }
+    }
+
+    /// Returns a value that was read before anything wrote it, and so may be the register's initial value.
+    pub fn suggested_initial(&self) -> Option<&Word> {
+        match &self.details {
+            Details::Order { verdict: OrderVerdict::Broken(violation), .. } => violation.unwritten.as_ref(),
+            _ => None,
+        }
+    }
+}
+
+/// A resumable check of a history file.
+pub struct Analysis {
+    report: Report,
+    /// The linearizability search, while it's running. The other checkers finish in [`Analysis::new`].
+    search: Option<Check>,
+}
+
+impl Analysis {
+    /// Parses a history in any supported syntax and selects its checker.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the text is malformed, the workload is unknown, or the operations don't belong to
+    /// [`Options::workload`].
+    pub fn new(text: &str, options: &Options) -> Result<Analysis, HistoryError> {
+        let mut recording = Recording::parse(text)?;
+        if !recording
+            .records
+            .iter()
+            .any(|record| matches!(record.function(), "txn" | "" | "echo" | "send" | "poll"))
+        {
+            recording.split_keys()?;
+        }
+        let workload = options.workload.map_or_else(|| recognize(&recording), Ok)?;
+        let (mut search, mut details) = (None, Details::None);
+        let syntax = recording.syntax;
+        let mut findings = match workload {
+            Workload::Linearizable(model) => {
+                let history = operations::build_history(&recording)?.starting_with(options.initial.clone());
+                search = Some(Check::new(history, model, Order::Linearizable, options.memory_limit)?);
+                Findings::default()
+            }
+            Workload::Transactions(data_type) => {
+                let isolation = options.isolation.or_else(|| logged_isolation(text));
+                check_transactions(&recording, data_type, isolation, &mut details)?
+            }
+            Workload::Counter => by_key(&recording, &["add"], |ops| eventual::check_counter(ops, syntax))?,
+            Workload::Set => by_key(&recording, &["add"], |ops| eventual::check_set(ops, syntax, true))?,
+            Workload::Broadcast => {
+                by_key(&recording, &["broadcast"], |ops| eventual::check_set(ops, syntax, false))?
+            }
+            Workload::UniqueIds => by_key(&recording, &["generate"], |ops| Ok(check_unique_ids(ops)))?,
+            Workload::Echo => by_key(&recording, &["echo"], |ops| Ok(check_echo(ops)))?,
+        };
+        let records = &recording.records;
+        let succeeded = records.iter().filter(|record| record.is_ok()).count();
+        warn_about_failures(records, succeeded, &mut findings);
+        let report = Report { workload, operations: records.len(), succeeded, findings, details };
+        Ok(Analysis { report, search })
+    }
+
+    /// Runs for at most `steps` search steps. Returns the report once it's complete.
+    pub fn run_for(&mut self, steps: u32) -> Option<&Report> {
+        if let Some(search) = &mut self.search {
+            let verdict = search.run_for(steps)?.clone();
+            record_order_verdict(&mut self.report, search, verdict);
+            self.search = None;
+        }
+        Some(&self.report)
+    }
+
+    /// Runs to completion.
+    pub fn finish(mut self) -> Report {
+        while self.run_for(u32::MAX).is_none() {}
+        self.report
+    }
+}
+
+fn record_order_verdict(report: &mut Report, search: &Check, verdict: OrderVerdict) {
+    let (history, findings) = (search.history(), &mut report.findings);
+    findings.summary = search.sentence().unwrap_or_default();
+    match &verdict {
+        OrderVerdict::Holds { .. } => {}
+        OrderVerdict::Undecided { .. } => findings.verdict = Verdict::Unknown,
+        OrderVerdict::Broken(violation) => {
+            let operations = history.operations();
+            findings.verdict = Verdict::Invalid;
+            findings.line = violation.blamed.and_then(|index| history.line(operations[index].returned?));
+            let involved = violation.concerned.iter().filter(|index| Some(**index) != violation.blamed);
+            let indices = violation.blamed.iter().chain(involved);
+            findings.evidence =
+                indices.map(|&index| history.describe_with_lines(&operations[index])).collect();
+            if !violation.shortest {
+                findings.warn(tr!(
+                    "this may not be the earliest violation, because that search reached its limit"
+                ));
+            }
+            if report.workload == Workload::Linearizable(Model::Queue) {
+                findings.warn(tr!("this verdict assumes strict FIFO order, which many queues don't promise"));
+            }
+        }
+    }
+    report.details = Details::Order { history: history.clone(), verdict };
+}
+
+/// Warns when a kind of operation never succeeded. Any safety property holds for a system that does nothing.
+fn warn_about_failures(records: &[Record<'_>], succeeded: usize, findings: &mut Findings) {
+    if succeeded == 0 {
+        let warning =
+            tr!("no operation succeeded, so this history says nothing about the system's correctness");
+        findings.warnings.insert(0, warning.to_owned());
+        return;
+    }
+    let mut has_succeeded: BTreeMap<&str, bool> = BTreeMap::new();
+    for record in records.iter().filter(|record| !record.function().is_empty()) {
+        *has_succeeded.entry(record.function()).or_default() |= record.is_ok();
+    }
+    for (name, _) in has_succeeded.into_iter().filter(|(_, succeeded)| !succeeded) {
+        findings.warn(tr!("no `{name}` operation succeeded; Maelstrom fails such runs"));
+    }
+}
+
+/// Checks each key separately and returns the worst result. `updates` lists the operations allowed besides
+/// reads.
+fn by_key(
+    recording: &Recording<'_>,
+    updates: &[&str],
+    check: impl Fn(&[&Record<'_>]) -> Result<Findings, HistoryError>,
+) -> Result<Findings, HistoryError> {
+    let mut keys: BTreeMap<Option<&Word>, Vec<&Record<'_>>> = BTreeMap::new();
+    let allows_reads = !matches!(updates, ["generate" | "echo"]);
+    for record in &recording.records {
+        if !(updates.contains(&record.function()) || allows_reads && record.is_read()) {
+            let message = tr!("this model has no operation `{name}`", name = shorten(record.function()));
+            return Err(HistoryError::invalid(record.call.line, message));
+        }
+        keys.entry(record.call.key.as_ref()).or_default().push(record);
+    }
+    let mut worst: Option<Findings> = None;
+    for (key, records) in keys {
+        let mut findings = check(&records)?;
+        if let Some(key) = key {
+            findings.summary = tr!("for key {key}, {summary}", summary = findings.summary);
+        }
+        worst = worst.filter(|worst| worst.verdict >= findings.verdict).or(Some(findings));
+    }
+    Ok(worst.unwrap_or_default())
+}
+
+fn check_unique_ids(records: &[&Record<'_>]) -> Findings {
+    let mut findings = Findings::default();
+    let mut first_lines = BTreeMap::new();
+    for (record, id) in records.iter().filter_map(|record| Some((record, record.output()?))) {
+        if let Some(line) = first_lines.get(&id.canonical()) {
+            let (process, id) = (&record.call.process, shorten(&id.to_string()));
+            findings.violation(
+                record,
+                tr!("process {process} got the duplicate ID {id}, also returned on line {line}"),
+            );
+        } else {
+            first_lines.insert(id.canonical(), record.last_entry().line);
+        }
+    }
+    findings.conclude(trn!(
+        "no duplicates in {n} generated ID",
+        "no duplicates in {n} generated IDs",
+        first_lines.len()
+    ));
+    findings
+}
+
+fn check_echo(records: &[&Record<'_>]) -> Findings {
+    let mut findings = Findings::default();
+    for (record, reply) in records.iter().filter_map(|record| Some((record, record.output()?))) {
+        // Maelstrom records the whole message body.
+        let (sent, received) = (&record.call.value, reply.get("echo").unwrap_or(reply));
+        if sent.canonical() != received.canonical() && sent.canonical() != reply.canonical() {
+            let message = tr!(
+                "process {process} sent {sent} but received {received}",
+                process = record.call.process,
+                sent = shorten(&sent.to_string()),
+                received = shorten(&received.to_string())
+            );
+            findings.violation(record, message);
+        }
+    }
+    if records.iter().any(|record| record.status() != EntryType::Ok) {
+        findings.warn(tr!("some requests got no reply; Maelstrom fails such runs"));
+    }
+    findings.conclude(tr!("every reply matches its request"));
+    findings
+}
+
+/// Finds the `--consistency-models` setting in the command line or test map at the top of `jepsen.log`.
+fn logged_isolation(text: &str) -> Option<Isolation> {
+    let (_, rest) = text.split_once("consistency-models")?;
+    let mut words =
+        rest.split(|c: char| !c.is_ascii_alphabetic() && c != '-').filter(|word| !word.is_empty());
+    Isolation::from_name(words.next()?)
+}
+
+fn check_transactions(
+    recording: &Recording<'_>,
+    data_type: DataType,
+    requested: Option<Isolation>,
+    details: &mut Details,
+) -> Result<Findings, HistoryError> {
+    let mut findings = Findings::default();
+    let mut isolation = requested.unwrap_or(Isolation::StrictSerializable);
+    if !recording.has_invocations && isolation == Isolation::StrictSerializable {
+        isolation = Isolation::Serializable;
+        findings.warn(tr!("the history has no invocations, so real-time order wasn't checked"));
+    }
+    let transactions = Transactions::from_recording(recording, data_type)?;
+    let anomaly = transactions.check(isolation)?;
+    let count = recording.records.len();
+    findings.summary =
+        trn!("found no anomalies in {n} transaction", "found no anomalies in {n} transactions", count);
+    if let Some(anomaly) = &anomaly {
+        findings.verdict = Verdict::Invalid;
+        findings.summary = format!("{}: {}", anomaly.name, anomaly.meaning);
+        let numbered = (1..).zip(&anomaly.transactions).map(|(number, text)| format!("T{number}: {text}"));
+        findings.evidence = numbered.chain(anomaly.reasons.iter().cloned()).collect();
+        if let Some(weaker) = Isolation::ALL.into_iter().rfind(|level| *level < anomaly.violates) {
+            findings.warn(tr!(
+                "no anomalies were found at the {isolation} level, so this is a bug only if the system promises more",
+                isolation = weaker.name()
+            ));
+        }
+    }
+    *details = Details::Transactions { isolation, anomaly };
+    Ok(findings)
+}

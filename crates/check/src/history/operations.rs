@@ -1,0 +1,119 @@
+//! Interprets recorded operations as calls on a sequential object, for the linearizability checker.
+
+use faultline_i18n::tr;
+
+use super::edn::Edn;
+use super::entry::{Entry, EntryType};
+use super::error::{HistoryError, shorten};
+use super::record::{Record, Recording, mismatch};
+use super::{History, Operation, Outcome};
+use crate::spec::{Call, Ret, Verb, Word};
+
+/// The way that a history's values are turned into atoms.
+#[derive(Clone, Copy, PartialEq, Eq)]
+enum Encoding {
+    /// Values keep their types.
+    Typed,
+    /// Values are strings that appends concatenate, so they are never quoted.
+    Text,
+    /// Values are elements of a set or queue, whose state is a space-separated list.
+    Element,
+}
+
+impl Encoding {
+    fn encode(self, value: &Edn<'_>) -> Option<Word> {
+        match (self, value) {
+            (Encoding::Text, Edn::String(text)) => Some(Word::from(&**text)),
+            (Encoding::Element, _) => value.to_atom().map(|atom| atom.replace(' ', "\u{a0}").into()),
+            _ => value.to_atom(),
+        }
+    }
+}
+
+/// Builds a history from a recording whose keys have been split off.
+pub(super) fn build_history(recording: &Recording<'_>) -> Result<History, HistoryError> {
+    let encoding = recording.records.iter().find_map(|record| match record.function() {
+        "append" => Some(Encoding::Text),
+        "add" | "enqueue" => Some(Encoding::Element),
+        _ => None,
+    });
+    let encoding = encoding.unwrap_or(Encoding::Typed);
+    let operations = recording.records.iter().map(|record| operation(record, encoding));
+    Ok(History {
+        operations: operations.collect::<Result<_, _>>()?,
+        events: recording.lines.len() as u32,
+        lines: recording.lines.clone(),
+        initial: None,
+    })
+}
+
+fn operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation, HistoryError> {
+    let Record { call, invoked, last_event, .. } = record;
+    if call.process.is_empty() {
+        return Err(HistoryError::invalid(call.line, tr!("the entry needs a process field")));
+    }
+    let command = parse_command(call, &call.value, encoding)?;
+    let completion = record.last_entry();
+    let value = &completion.value;
+    if completion.key.is_some() && completion.key != call.key {
+        return Err(mismatch(call, completion));
+    }
+    let outcome = match (record.status(), &command) {
+        (EntryType::Fail, _) => Outcome::Failed,
+        (EntryType::Info | EntryType::Invoke, _) => Outcome::Unknown,
+        (_, Verb::Read) if encoding == Encoding::Element => {
+            Outcome::Returned(Ret::Value(set_state(completion)?))
+        }
+        (_, Verb::Read | Verb::Dequeue) => Outcome::Returned(Ret::Value(encoding.encode(value))),
+        _ if *value == Edn::Nil || parse_command(call, value, encoding).as_ref() == Ok(&command) => {
+            Outcome::Returned(Ret::Done)
+        }
+        _ => return Err(mismatch(call, completion)),
+    };
+    Ok(Operation {
+        process: call.process.clone(),
+        call: Call { key: call.key.clone().unwrap_or_default(), verb: command },
+        invoked: *invoked,
+        returned: (outcome != Outcome::Unknown).then_some(*last_event),
+        outcome,
+    })
+}
+
+/// Encodes the result of reading a set as a state of [`crate::spec::Model::Set`].
+fn set_state(read: &Entry<'_>) -> Result<Option<Word>, HistoryError> {
+    let mut elements: Vec<Word> =
+        read_elements(read)?.iter().filter_map(|element| Encoding::Element.encode(element)).collect();
+    elements.sort_unstable();
+    elements.dedup();
+    Ok((!elements.is_empty()).then(|| elements.join(" ").into()))
+}
+
+/// Returns the elements that a read of a set returned. Nil is the empty set.
+pub(super) fn read_elements<'e, 'a>(read: &'e Entry<'a>) -> Result<&'e [Edn<'a>], HistoryError> {
+    read.value.elements().or((read.value == Edn::Nil).then_some(&[])).ok_or_else(|| {
+        let found = shorten(&read.value.to_string());
+        HistoryError::invalid(read.line, tr!("expected the read to return a collection, found `{found}`"))
+    })
+}
+
+fn parse_command(call: &Entry<'_>, argument: &Edn<'_>, encoding: Encoding) -> Result<Verb, HistoryError> {
+    let error = |message: &str| HistoryError::invalid(call.line, message);
+    let encode = |value| encoding.encode(value).ok_or_else(|| error(tr!("the operation needs a value")));
+    Ok(match call.function.as_str() {
+        "read" | "get" | "final-read" => Verb::Read,
+        "write" | "put" => Verb::Write(encode(argument)?),
+        "append" => Verb::Append(encode(argument)?),
+        "delete" => Verb::Delete,
+        "add" => Verb::Add(encode(argument)?),
+        "enqueue" => Verb::Enqueue(encode(argument)?),
+        "dequeue" => Verb::Dequeue,
+        "acquire" | "lock" => Verb::Acquire,
+        "release" | "unlock" => Verb::Release,
+        "cas" => match argument.as_list() {
+            Some([old, new]) => Verb::Cas(encoding.encode(old), encode(new)?),
+            _ => return Err(error(tr!("a cas needs the old and new values, such as [1 2]"))),
+        },
+        "" => return Err(error(tr!("the entry needs an f field that names the operation"))),
+        name => return Err(error(&tr!("this model has no operation `{name}`", name = shorten(name)))),
+    })
+}
