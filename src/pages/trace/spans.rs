@@ -131,7 +131,7 @@ fn waterfall(trace: &Trace) -> View {
 fn row(trace: &Trace, index: usize, hue: &'static str, selection: Selection) -> View {
     let Span { service, name, start, duration, depth, failed, .. } = &trace.spans[index];
     let source = if *failed { tr!("{service} (failed)") } else { service.clone() };
-    let label = tr!(
+    let tooltip = tr!(
         "{name}, {source}, starts at {start}, takes {duration}",
         start = format_duration(*start),
         duration = format_duration(*duration)
@@ -143,15 +143,15 @@ fn row(trace: &Trace, index: usize, hue: &'static str, selection: Selection) -> 
     view! {
         <li
             role="treeitem" class="span" class:lost=*failed data-hue=hue
-            aria-level=depth + 1 aria-label=label.clone() title=label
+            aria-level=depth + 1 title=tooltip
             aria-selected=move || (selection.open.get() == Some(index)).to_string()
             tabindex=move || if selection.focused.get() == index { "0" } else { "-1" }
             on:click=open
         >
             <span class="span-title" style:padding-left=format!("{}px", depth.min(&12) * 12)>{name.clone()}</span>
             <span class="span-way"><i class="span-bar" style:left=percent(*start, trace) style:width=percent(*duration, trace)></i></span>
-            <span class="span-took" aria-hidden="true">{format_duration(*duration)}</span>
-            <span class="span-end" aria-hidden="true">{source}</span>
+            <span class="span-took">{format_duration(*duration)}</span>
+            <span class="span-end">{source}</span>
         </li>
     }
 }
