@@ -1,11 +1,10 @@
-//! Chunks: parts of the program that a visitor's browser fetches when they are first needed.
+//! Code splitting for the WebAssembly module.
 //!
-//! [`chunk!`] marks a function as the way into a chunk. What only that function reaches is cut out of
-//! the program after it has been linked and becomes a file of its own (`xtask/src/split.rs`); calling
-//! the function fetches the file first, so it is `async` outside and may fail. Without the feature
-//! `split`, in development and in tests, and natively with it, nothing is cut and the call is ready at once.
+//! [`chunk!`] marks a function as the entry point of a chunk. After linking, `cargo xtask build --release`
+//! moves all code that is reachable only from that function into a separate file. The first call fetches the
+//! file, so calls are asynchronous and can fail.
 //!
-//! This crate must never know what is in a chunk.
+//! Native builds and builds without the `split` feature are not split, and their calls complete immediately.
 
 use std::fmt;
 use std::future::Future;
@@ -16,43 +15,45 @@ use std::task::{Context, Poll, Waker};
 #[doc(hidden)]
 pub use wasm_split_helpers as helpers;
 
-/// A chunk could not be fetched: the network does not answer, or the site has been replaced meanwhile.
+/// An error from fetching a chunk, typically because the network is down or the site was redeployed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Unfetched;
+pub struct FetchError;
 
-impl fmt::Display for Unfetched {
+impl fmt::Display for FetchError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a part of the program could not be fetched")
+        f.write_str("failed to load part of the app")
     }
 }
 
-impl std::error::Error for Unfetched {}
+impl std::error::Error for FetchError {}
 
 #[cfg(all(feature = "split", target_family = "wasm"))]
-impl From<helpers::SplitLoaderError> for Unfetched {
-    fn from(_: helpers::SplitLoaderError) -> Unfetched {
-        Unfetched
+impl From<helpers::SplitLoaderError> for FetchError {
+    fn from(_: helpers::SplitLoaderError) -> FetchError {
+        FetchError
     }
 }
 
-/// What a chunk gives, on its way.
-pub type Fetching<T> = Pin<Box<dyn Future<Output = Result<T, Unfetched>>>>;
+/// The future returned by a chunk's entry point.
+pub type ChunkFuture<T> = Pin<Box<dyn Future<Output = Result<T, FetchError>>>>;
 
-/// What `call` gives if it need not wait for a file, which is so wherever the program is in one piece.
-pub fn at_once<T>(call: impl Future<Output = T>) -> Option<T> {
+/// Polls `future` once and returns its output if it is ready. Always returns `None` in a split build.
+pub fn now_or_never<T>(future: impl Future<Output = T>) -> Option<T> {
     if cfg!(all(feature = "split", target_family = "wasm")) {
         return None;
     }
-    match pin!(call).poll(&mut Context::from_waker(Waker::noop())) {
+    match pin!(future).poll(&mut Context::from_waker(Waker::noop())) {
         Poll::Ready(value) => Some(value),
         Poll::Pending => None,
     }
 }
 
-/// Declares the way into a chunk: `chunk! { name: fn way_in(word: String) -> u32 { … } }` makes a function
-/// that gives a [`Fetching<u32>`](Fetching), and `way_in::fetch()`, which only fetches what the call would.
-/// The function takes and gives plain types of this program, without generics, borrows or `impl`.
-/// Functions of one chunk's name share one file; the name is written `like_this`.
+/// Declares an entry point of a chunk.
+///
+/// `chunk! { parser: fn parse(text: String) -> u32 { … } }` defines `parse`, which returns a
+/// [`ChunkFuture<u32>`](ChunkFuture), and `parse::fetch()`, which preloads the chunk without calling the
+/// function. The signature must not use generics, references or `impl Trait`. Entry points with the same
+/// `snake_case` chunk name share one file.
 #[cfg(all(feature = "split", target_family = "wasm"))]
 #[macro_export]
 macro_rules! chunk {
@@ -62,8 +63,8 @@ macro_rules! chunk {
     ) => {
         #[doc(hidden)]
         $vis mod $name {
-            // The linker is told of the cut by the names of symbols, which Rust counts as unsafe: two
-            // functions might bear the same. These end in a digest of where they stand.
+            // Split points are passed to the linker as exported symbol names, which Rust considers unsafe
+            // because they could collide. Each name ends in a hash of its source location, so it is unique.
             #![allow(unsafe_code, missing_docs, dead_code, unused_braces, unused_imports, clippy::all)]
             use super::*;
 
@@ -73,11 +74,11 @@ macro_rules! chunk {
                 wasm_split_path = $crate::helpers,
                 preload(#[doc(hidden)] fetch)
             )]
-            pub fn $name($($arg: $type),*) -> Result<$crate::result!($($result)?), $crate::Unfetched> {
+            pub fn $name($($arg: $type),*) -> Result<$crate::result!($($result)?), $crate::FetchError> {
                 Ok($body)
             }
 
-            pub fn call($($arg: $type),*) -> $crate::Fetching<$crate::result!($($result)?)> {
+            pub fn call($($arg: $type),*) -> $crate::ChunkFuture<$crate::result!($($result)?)> {
                 Box::pin($name($($arg),*))
             }
         }
@@ -99,11 +100,11 @@ macro_rules! chunk {
             #![allow(missing_docs, dead_code, unused_braces, unused_imports, clippy::all)]
             use super::*;
 
-            pub async fn fetch() -> Result<(), $crate::Unfetched> {
+            pub async fn fetch() -> Result<(), $crate::FetchError> {
                 Ok(())
             }
 
-            pub fn call($($arg: $type),*) -> $crate::Fetching<$crate::result!($($result)?)> {
+            pub fn call($($arg: $type),*) -> $crate::ChunkFuture<$crate::result!($($result)?)> {
                 let value: $crate::result!($($result)?) = $body;
                 Box::pin(::core::future::ready(Ok(value)))
             }
@@ -113,7 +114,7 @@ macro_rules! chunk {
     };
 }
 
-/// The type after an arrow, or `()`.
+/// Expands to the given return type, or to `()` if it is omitted.
 #[doc(hidden)]
 #[macro_export]
 macro_rules! result {
@@ -129,14 +130,14 @@ macro_rules! result {
 mod tests {
     use super::*;
 
-    chunk! { sums: fn sum(of: Vec<u32>) -> u32 { of.iter().sum() } }
+    chunk! { math: fn sum(values: Vec<u32>) -> u32 { values.iter().sum() } }
 
-    chunk! { sums: fn nothing() {} }
+    chunk! { math: fn noop() {} }
 
     #[test]
-    fn a_program_in_one_piece_need_not_wait() {
-        assert_eq!(at_once(sum(vec![1, 2, 3])), Some(Ok(6)));
-        assert_eq!(at_once(nothing()), Some(Ok(())));
-        assert_eq!(at_once(std::future::pending::<()>()), None);
+    fn unsplit_calls_complete_immediately() {
+        assert_eq!(now_or_never(sum(vec![1, 2, 3])), Some(Ok(6)));
+        assert_eq!(now_or_never(noop()), Some(Ok(())));
+        assert_eq!(now_or_never(std::future::pending::<()>()), None);
     }
 }

@@ -17,6 +17,7 @@
 //! Translated text is for display only. It must never reach protocol state, a digest or a script, and
 //! code must never branch on it.
 
+use std::cell::Cell;
 use std::fmt::{Display, Write};
 use std::sync::OnceLock;
 
@@ -77,11 +78,28 @@ impl Catalog {
 
 static INSTALLED: OnceLock<Catalog> = OnceLock::new();
 
+thread_local! {
+    /// Whether this thread is inside [`untranslated`].
+    static SUSPENDED: Cell<bool> = const { Cell::new(false) };
+}
+
+fn active_catalog() -> Option<&'static Catalog> {
+    INSTALLED.get().filter(|_| !SUSPENDED.get())
+}
+
+/// Runs `f` with translation turned off, for messages that are stored or hashed rather than displayed.
+pub fn untranslated<R>(f: impl FnOnce() -> R) -> R {
+    let previous = SUSPENDED.replace(true);
+    let result = f();
+    SUSPENDED.set(previous);
+    result
+}
+
 /// Returns the translation of `message`, or `message` itself if there is none.
 ///
 /// Use this for text that was marked with [`msg!`] or declared by a protocol, and [`tr!`] for literals.
 pub fn translate(message: &str) -> &str {
-    INSTALLED.get().and_then(|catalog| catalog.get(message)).unwrap_or(message)
+    active_catalog().and_then(|catalog| catalog.get(message)).unwrap_or(message)
 }
 
 /// Implements [`tr!`]. `values` follow the order in which the placeholders first appear in `message`.
@@ -93,7 +111,7 @@ pub fn format(message: &str, values: &[&dyn Display]) -> String {
 /// Implements [`trn!`] for languages with two plural forms.
 #[doc(hidden)]
 pub fn format_plural(singular: &str, plural: &str, is_one: bool, values: &[&dyn Display]) -> String {
-    let translated = INSTALLED.get().and_then(|catalog| catalog.get(singular)?.split_once('\0'));
+    let translated = active_catalog().and_then(|catalog| catalog.get(singular)?.split_once('\0'));
     let (one, other) = translated.unwrap_or((singular, plural));
     interpolate(if is_one { one } else { other }, plural, values)
 }

@@ -1,6 +1,6 @@
 //! Lookups against an installed catalog.
 
-use faultline_i18n::{Catalog, tr, translate, trn};
+use faultline_i18n::{Catalog, tr, translate, trn, untranslated};
 
 /// Encodes sorted `(message, translation)` pairs as a `.mo` file.
 fn encode(entries: &[(&str, &str)]) -> &'static [u8] {
@@ -32,6 +32,14 @@ fn translations_can_reorder_placeholders() {
     install_spanish();
     let node = "S1";
     assert_eq!(tr!("{node}'s {timer} timer fires", timer = "ping"), "vence el temporizador ping de S1");
+    assert_eq!(tr!("Play"), "Reproducir");
+}
+
+#[test]
+fn untranslated_suspends_the_catalog() {
+    install_spanish();
+    assert_eq!(untranslated(|| tr!("Play")), "Play");
+    assert_eq!(untranslated(|| trn!("{n} server", "{n} servers", 2)), "2 servers");
     assert_eq!(tr!("Play"), "Reproducir");
 }
 

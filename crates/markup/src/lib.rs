@@ -1,6 +1,6 @@
-//! The macro `view!`: Leptos's markup, turned into calls of the web app's `ui` module, which says why.
+//! The `view!` macro, which expands Leptos-style markup into calls to the web app's `ui` module.
 //!
-//! It must never know what a page shows.
+//! See that module for why the app doesn't use Leptos's own macro.
 
 use proc_macro2::{Ident, TokenStream};
 use quote::{ToTokens, quote, quote_spanned};
@@ -10,66 +10,71 @@ use syn::{Error, Result};
 
 type Element = NodeElement<Infallible>;
 
-/// Elements that only SVG has. What stands within one of them is SVG, too.
-const SVG: &str =
+/// Elements that exist only in SVG. Their descendants are also created in the SVG namespace.
+const SVG_ELEMENTS: &str =
     "circle clipPath defs ellipse g line marker path pattern polygon polyline rect svg text tspan use";
 
-/// Markup as a `View`. Text stands in quotes, Rust in braces; a closure is followed as its signals change.
+/// Builds a `View` from markup.
 ///
-/// An element takes `name=value`, `class:name=bool`, `style:name=value`, `prop:name=value`, `on:event[:capture]=handler` and
-/// `node_ref`. A name with a capital letter is a component: it takes its properties, and what stands within it as the
-/// closure `children`, whose parameters `let(…)` names.
+/// Text goes in quotes and Rust expressions go in braces. Closures are reactive and rerun when their signals
+/// change.
+///
+/// Elements accept `name=value`, `class:name=bool`, `style:name=value`, `prop:name=value`,
+/// `on:event[:capture]=handler` and `node_ref`. A capitalized tag is a component. Its attributes become
+/// props, and its content becomes the `children` closure, whose parameters are declared with `let(…)`.
 #[proc_macro]
 pub fn view(markup: proc_macro::TokenStream) -> proc_macro::TokenStream {
     expand(markup.into()).unwrap_or_else(Error::into_compile_error).into()
 }
 
 fn expand(markup: TokenStream) -> Result<TokenStream> {
-    siblings(&rstml::parse2(markup)?, false)
+    expand_fragment(&rstml::parse2(markup)?, false)
 }
 
-fn siblings(nodes: &[Node], in_svg: bool) -> Result<TokenStream> {
-    Ok(match &each(nodes, in_svg)?[..] {
-        [only] => quote!(crate::ui::IntoView::into_view(#only)),
-        all => quote!(crate::ui::IntoView::into_view(vec![#(crate::ui::IntoView::into_view(#all)),*])),
+fn expand_fragment(nodes: &[Node], in_svg: bool) -> Result<TokenStream> {
+    Ok(match &expand_nodes(nodes, in_svg)?[..] {
+        [child] => quote!(crate::ui::IntoView::into_view(#child)),
+        children => {
+            quote!(crate::ui::IntoView::into_view(vec![#(crate::ui::IntoView::into_view(#children)),*]))
+        }
     })
 }
 
-fn each(nodes: &[Node], in_svg: bool) -> Result<Vec<TokenStream>> {
-    let one = |node: &Node| match node {
+fn expand_nodes(nodes: &[Node], in_svg: bool) -> Result<Vec<TokenStream>> {
+    let expand_node = |node: &Node| match node {
         Node::Text(text) => Ok(text.to_token_stream()),
         Node::Block(block) => Ok(quote!(#[allow(unused_braces)] #block)),
-        Node::Element(tag) if is_component(&tag.name().to_string()) => component(tag, in_svg),
-        Node::Element(tag) => element(tag, in_svg),
-        other => Err(Error::new(other.span(), "expected an element, \"text\" in quotes or Rust in {braces}")),
+        Node::Element(tag) if is_component(&tag.name().to_string()) => expand_component(tag, in_svg),
+        Node::Element(tag) => expand_element(tag, in_svg),
+        other => Err(Error::new(other.span(), "expected an element, a quoted string or a {block}")),
     };
-    nodes.iter().map(one).collect()
+    nodes.iter().map(expand_node).collect()
 }
 
 fn is_component(path: &str) -> bool {
     path.rsplit("::").next().is_some_and(|name| name.starts_with(char::is_uppercase))
 }
 
-fn attributes(tag: &Element) -> Result<Vec<&KeyedAttribute>> {
-    let all = tag.attributes().iter().map(|attribute| match attribute {
-        NodeAttribute::Attribute(named) => Ok(named),
+fn keyed_attributes(tag: &Element) -> Result<Vec<&KeyedAttribute>> {
+    let attributes = tag.attributes().iter().map(|attribute| match attribute {
+        NodeAttribute::Attribute(keyed) => Ok(keyed),
         NodeAttribute::Block(block) => Err(Error::new(block.span(), "expected name=value")),
     });
-    all.collect()
+    attributes.collect()
 }
 
-fn element(tag: &Element, in_svg: bool) -> Result<TokenStream> {
+fn expand_element(tag: &Element, in_svg: bool) -> Result<TokenStream> {
     let name = tag.name().to_string();
-    let in_svg = in_svg || SVG.split(' ').any(|known| known == name);
-    let mut attributes = attributes(tag)?;
-    // These two would wipe out what `class:…` and `style:…` have set.
+    let in_svg = in_svg || SVG_ELEMENTS.split(' ').any(|svg_name| svg_name == name);
+    let mut attributes = keyed_attributes(tag)?;
+    // Set `class` and `style` first, or they would overwrite the `class:…` and `style:…` directives.
     attributes.sort_by_key(|attribute| !matches!(&*attribute.key.to_string(), "class" | "style"));
-    let attributes = attributes.into_iter().map(attribute).collect::<Result<Vec<_>>>()?;
-    let children = each(&tag.children, in_svg)?;
+    let attributes = attributes.into_iter().map(expand_attribute).collect::<Result<Vec<_>>>()?;
+    let children = expand_nodes(&tag.children, in_svg)?;
     Ok(quote!(crate::ui::Tag::new(#name, #in_svg) #(#attributes)* #(.child(#children))*))
 }
 
-fn attribute(attribute: &KeyedAttribute) -> Result<TokenStream> {
+fn expand_attribute(attribute: &KeyedAttribute) -> Result<TokenStream> {
     let (key, span) = (attribute.key.to_string(), attribute.key.span());
     let value = attribute.value().map_or(quote!(true), |value| match value {
         syn::Expr::Block(_) | syn::Expr::Paren(_) => quote!(#[allow(unused_braces, unused_parens)] #value),
@@ -81,7 +86,8 @@ fn attribute(attribute: &KeyedAttribute) -> Result<TokenStream> {
         Some(("on", event)) => {
             let (event, captures) =
                 event.strip_suffix(":capture").map_or((event, false), |event| (event, true));
-            let event: Ident = syn::parse_str(event).map_err(|_| Error::new(span, "expected an event"))?;
+            let event: Ident =
+                syn::parse_str(event).map_err(|_| Error::new(span, "expected an event name"))?;
             quote!(.on(::leptos::ev::#event, #captures, #value))
         }
         Some((kind @ ("class" | "style" | "prop"), name)) => {
@@ -92,9 +98,9 @@ fn attribute(attribute: &KeyedAttribute) -> Result<TokenStream> {
     })
 }
 
-fn component(tag: &Element, in_svg: bool) -> Result<TokenStream> {
+fn expand_component(tag: &Element, in_svg: bool) -> Result<TokenStream> {
     let (name, mut properties, mut parameters) = (tag.name(), vec![], quote!());
-    for attribute in attributes(tag)? {
+    for attribute in keyed_attributes(tag)? {
         let key = &attribute.key;
         match (&attribute.possible_value, attribute.value()) {
             (KeyedAttributeValue::Binding(binding), _) => parameters = binding.inputs.to_token_stream(),
@@ -103,7 +109,7 @@ fn component(tag: &Element, in_svg: bool) -> Result<TokenStream> {
         }
     }
     if !tag.children.is_empty() {
-        let children = siblings(&tag.children, in_svg)?;
+        let children = expand_fragment(&tag.children, in_svg)?;
         properties.push(quote!(.children(move |#parameters| #children)));
     }
     let properties = quote!(::leptos::component::component_props_builder(&#name) #(#properties)*.build());
@@ -114,25 +120,25 @@ fn component(tag: &Element, in_svg: bool) -> Result<TokenStream> {
 mod tests {
     use super::*;
 
-    fn calls(markup: TokenStream) -> String {
-        expand(markup).map_or_else(|error| error.to_string(), |calls| calls.to_string().replace(' ', ""))
+    fn expand_to_string(markup: TokenStream) -> String {
+        expand(markup).map_or_else(|error| error.to_string(), |tokens| tokens.to_string().replace(' ', ""))
     }
 
     #[test]
-    fn a_class_is_set_before_its_parts() {
-        let calls = calls(quote!(<p class:lit=lit class="note" hidden/>));
-        assert!(calls.contains(r#".attribute("class","note").class("lit",lit).attribute("hidden",true)"#));
+    fn sets_class_attribute_before_class_directives() {
+        let code = expand_to_string(quote!(<p class:lit=lit class="note" hidden/>));
+        assert!(code.contains(r#".attribute("class","note").class("lit",lit).attribute("hidden",true)"#));
     }
 
     #[test]
-    fn a_name_that_both_languages_have_follows_its_parent() {
-        assert!(calls(quote!(<g><a/></g>)).contains(r#"new("a",true)"#));
-        assert!(calls(quote!(<p><a/></p>)).contains(r#"new("a",false)"#));
+    fn ambiguous_element_inherits_parent_namespace() {
+        assert!(expand_to_string(quote!(<g><a/></g>)).contains(r#"new("a",true)"#));
+        assert!(expand_to_string(quote!(<p><a/></p>)).contains(r#"new("a",false)"#));
     }
 
     #[test]
-    fn what_is_not_understood_is_refused() {
-        assert!(calls(quote!(<input bind:value=text/>)).starts_with("expected class:"));
-        assert!(calls(quote!(<p>hello</p>)).starts_with("expected an element"));
+    fn rejects_unsupported_syntax() {
+        assert!(expand_to_string(quote!(<input bind:value=text/>)).starts_with("expected class:"));
+        assert!(expand_to_string(quote!(<p>hello</p>)).starts_with("expected an element"));
     }
 }

@@ -1,47 +1,46 @@
-//! What handlers annotate for the judges of whole runs: when something happened, and where.
+//! Annotations that handlers record for whole-run checkers.
 //!
-//! A property sees one moment. Whether a suspicion was right, an operation took effect twice, or
-//! transactions depend on each other in a circle is a matter of the whole run, and the same matter in every
-//! protocol that has suspicions, effects or transactions. A handler says so with [`crate::Cx::annotate`]; no
-//! node can read it, and it changes nothing that could happen.
+//! A property examines a single state. Some questions need the whole run: whether a suspicion was accurate,
+//! whether an operation took effect twice, or whether transactions form a dependency cycle. Handlers record
+//! the relevant events with [`crate::Cx::annotate`], so the same checkers work for every protocol.
+//! Annotations are invisible to nodes and never affect execution.
 
 use std::sync::Arc;
 
-use crate::{NodeId, OpId, Span};
+use crate::{Duration, NodeId, OpId};
 
-/// Something that has just come about at the node whose handler says so.
+/// A fact about the current event, recorded by the node that handles it.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Annotation {
-    /// The node watches another one, and intends to suspect it no later than this span after its crash.
-    /// Annotated once for each pair of watcher and watched, when the watcher boots.
-    Watches(NodeId, Span),
-    /// The node begins to suspect another one of having crashed.
+    /// The node monitors the given peer and aims to suspect it within this duration of a crash.
+    /// Recorded once per peer, when the monitoring node boots.
+    Monitors(NodeId, Duration),
+    /// The node starts suspecting that the given peer has crashed.
     Suspects(NodeId),
-    /// The node no longer suspects that one.
+    /// The node stops suspecting the given peer.
     Trusts(NodeId),
-    /// A client's operation takes effect, and the whole system has it from here.
+    /// A client operation takes effect for the system as a whole.
     TakesEffect(OpId),
-    /// A client's operation takes effect on this node's replica, one of several. A replica in memory is lost
-    /// in a crash.
+    /// A client operation is applied to this node's replica. An in-memory replica loses it in a crash.
     Applies(OpId),
-    /// A transaction reads a version of a key; 0 is what was there before the first write.
+    /// A transaction reads the given version of a key. Version 0 is the initial value.
     Reads(OpId, Arc<str>, u32),
-    /// A transaction makes a version of a key: one more than the last. It counts if the transaction commits.
+    /// A transaction writes the next version of a key. The write counts only if the transaction commits.
     Writes(OpId, Arc<str>, u32),
     /// A transaction commits.
     Commits(OpId),
-    /// Something that a property may later give as evidence: what, and a number that tells it from others of
-    /// its kind ("leads", the term). See [`crate::Protocol::marks`].
-    Did(&'static str, u64),
+    /// An event that a property can cite as evidence, identified by a label and a number, such as "leads"
+    /// and a term. See [`crate::Property::milestones`].
+    Milestone(&'static str, u64),
 }
 
-/// One piece of evidence: it names an [`Annotation::Did`], and so the moment at which that was annotated.
+/// A reference to an [`Annotation::Milestone`], used to find the event that recorded it.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Mark {
-    /// The node that annotated it.
+pub struct MilestoneRef {
+    /// The node that recorded the milestone.
     pub node: NodeId,
-    /// Its word: "leads".
-    pub did: &'static str,
-    /// Its number, such as a term.
+    /// The milestone's label, such as "leads".
+    pub label: &'static str,
+    /// The milestone's number, such as a term.
     pub number: u64,
 }

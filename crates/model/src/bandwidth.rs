@@ -1,17 +1,17 @@
-//! How much a link carries.
+//! Link bandwidth.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{KnobKind, ParamField, Span};
+use crate::{Duration, KnobKind, ParamField};
 
-/// How many bytes a second a directed link takes from its sender.
+/// The capacity of a directed link, in bytes per second.
 ///
-/// A message keeps the link busy for its size over this; what is sent meanwhile queues behind it. While it
-/// travels, for the link's latency, it delays no other message.
+/// A message occupies the link for its size divided by the bandwidth, and messages sent in the meantime
+/// queue behind it. Propagation delay (the link's latency) does not hold up other messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct Bandwidth(pub u64);
 
-/// Units of a text, the largest first: bytes a second with their decimal prefixes, then bits.
+/// Unit suffixes and their size in bits per second: byte units first, each group from largest to smallest.
 const UNITS: [(&str, u64); 8] = [
     ("GB/s", 8_000_000_000),
     ("MB/s", 8_000_000),
@@ -24,63 +24,63 @@ const UNITS: [(&str, u64); 8] = [
 ];
 
 impl Bandwidth {
-    /// No limit: a message keeps the link busy for no time at all.
+    /// Infinite bandwidth, so transmission takes no time.
     pub const UNLIMITED: Bandwidth = Bandwidth(u64::MAX);
 
-    /// The widest limit that can be set: a terabyte a second.
+    /// The largest finite bandwidth, 1 TB/s.
     pub const MAX: Bandwidth = Bandwidth(1_000_000_000_000);
 
-    /// Whether there is a limit.
+    /// Returns `true` if the bandwidth is finite.
     pub fn is_limited(self) -> bool {
         self != Bandwidth::UNLIMITED
     }
 
-    /// Whether it can be set: no limit, or one from 1 byte to 1 TB a second.
-    pub fn is_sound(self) -> bool {
+    /// Returns `true` if the bandwidth is unlimited or between 1 B/s and [`Bandwidth::MAX`].
+    pub fn is_valid(self) -> bool {
         !self.is_limited() || (1..=Bandwidth::MAX.0).contains(&self.0)
     }
 
-    /// How long a message of `bytes` bytes keeps the link busy, rounded up.
-    pub fn time_for(self, bytes: u32) -> Span {
+    /// Returns the time needed to transmit `bytes` bytes, rounded up to a whole microsecond.
+    pub fn transmission_time(self, bytes: u32) -> Duration {
         if self.is_limited() {
-            Span((u64::from(bytes) * 1_000_000).div_ceil(self.0.max(1)))
+            Duration((u64::from(bytes) * 1_000_000).div_ceil(self.0.max(1)))
         } else {
-            Span::ZERO
+            Duration::ZERO
         }
     }
 }
 
 impl ParamField for Bandwidth {
-    fn read(text: &str, _: &KnobKind) -> Result<Bandwidth, String> {
-        let wrong = || "write bytes or bits a second, such as 100KB/s or 10Mbit/s, or unlimited".to_owned();
+    fn parse(text: &str, _: &KnobKind) -> Result<Bandwidth, String> {
+        let invalid = || "expected a bandwidth such as 100KB/s, 10Mbit/s or unlimited".to_owned();
         let text = text.trim();
         if text == "unlimited" {
             return Ok(Bandwidth::UNLIMITED);
         }
-        let split = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(wrong)?;
-        let (number, unit) = text.split_at(split);
-        let same = |name: &str| name.eq_ignore_ascii_case(unit.trim());
-        let (_, bits) = UNITS.into_iter().find(|(name, _)| same(name)).ok_or_else(wrong)?;
-        let (whole, part) = number.split_once('.').unwrap_or((number, ""));
-        if whole.is_empty() || whole.len() > 13 || part.len() > 9 {
-            return Err(wrong());
+        let unit_start = text.find(|c: char| !c.is_ascii_digit() && c != '.').ok_or_else(invalid)?;
+        let (number, unit) = text.split_at(unit_start);
+        let matches_unit = |name: &str| name.eq_ignore_ascii_case(unit.trim());
+        let (_, unit_bits) = UNITS.into_iter().find(|(name, _)| matches_unit(name)).ok_or_else(invalid)?;
+        let (whole, fraction) = number.split_once('.').unwrap_or((number, ""));
+        if whole.is_empty() || whole.len() > 13 || fraction.len() > 9 {
+            return Err(invalid());
         }
-        let whole: u128 = whole.parse().map_err(|_| wrong())?;
-        let scale = 10u128.pow(part.len() as u32);
-        let part: u128 = if part.is_empty() { 0 } else { part.parse().map_err(|_| wrong())? };
-        let bytes = (whole * scale + part) * u128::from(bits) / (scale * 8);
+        let whole: u128 = whole.parse().map_err(|_| invalid())?;
+        let scale = 10u128.pow(fraction.len() as u32);
+        let fraction: u128 = if fraction.is_empty() { 0 } else { fraction.parse().map_err(|_| invalid())? };
+        let bytes = (whole * scale + fraction) * u128::from(unit_bits) / (scale * 8);
         match u64::try_from(bytes).map(Bandwidth) {
             Ok(bandwidth) if (1..=Bandwidth::MAX.0).contains(&bandwidth.0) => Ok(bandwidth),
-            _ => Err("it lies between 1B/s and 1000GB/s, or is unlimited".to_owned()),
+            _ => Err("must be between 1B/s and 1000GB/s, or unlimited".to_owned()),
         }
     }
 
-    fn write(&self) -> String {
+    fn format(&self) -> String {
         if !self.is_limited() {
             return "unlimited".to_owned();
         }
-        let fits = |(_, bits): &&(&str, u64)| self.0.is_multiple_of(bits / 8);
-        match UNITS[..3].iter().find(fits) {
+        let divides_evenly = |(_, bits): &&(&str, u64)| self.0.is_multiple_of(bits / 8);
+        match UNITS[..3].iter().find(divides_evenly) {
             Some((unit, bits)) if self.0 > 0 => format!("{}{unit}", self.0 / (bits / 8)),
             _ => format!("{}B/s", self.0),
         }
@@ -91,26 +91,26 @@ impl ParamField for Bandwidth {
 mod tests {
     use super::*;
 
-    fn read(text: &str) -> Result<Bandwidth, String> {
-        Bandwidth::read(text, &KnobKind::Bandwidth)
+    fn parse(text: &str) -> Result<Bandwidth, String> {
+        Bandwidth::parse(text, &KnobKind::Bandwidth)
     }
 
     #[test]
-    fn bandwidths_are_written_so_that_they_read_back() {
+    fn format_and_parse_round_trip() {
         for text in ["unlimited", "1B/s", "1500B/s", "64KB/s", "10MB/s", "1GB/s", "1000GB/s"] {
-            assert_eq!(read(text).unwrap().write(), text);
+            assert_eq!(parse(text).unwrap().format(), text);
         }
-        assert_eq!(read("10Mbit/s"), Ok(Bandwidth(1_250_000)));
-        assert_eq!(read("1.5 KB/s"), Ok(Bandwidth(1_500)));
+        assert_eq!(parse("10Mbit/s"), Ok(Bandwidth(1_250_000)));
+        assert_eq!(parse("1.5 KB/s"), Ok(Bandwidth(1_500)));
         for text in ["", "fast", "10", "0B/s", "7bit/s", "1001GB/s", "-1KB/s", "KB/s", "1e9B/s", "1..2KB/s"] {
-            assert!(read(text).is_err(), "{text}");
+            assert!(parse(text).is_err(), "{text}");
         }
     }
 
     #[test]
-    fn a_message_takes_its_size_over_the_bandwidth() {
-        assert_eq!(Bandwidth(1_000).time_for(500), Span::millis(500));
-        assert_eq!(Bandwidth(3).time_for(1), Span(333_334));
-        assert_eq!(Bandwidth::UNLIMITED.time_for(u32::MAX), Span::ZERO);
+    fn transmission_time_is_size_over_bandwidth() {
+        assert_eq!(Bandwidth(1_000).transmission_time(500), Duration::millis(500));
+        assert_eq!(Bandwidth(3).transmission_time(1), Duration(333_334));
+        assert_eq!(Bandwidth::UNLIMITED.transmission_time(u32::MAX), Duration::ZERO);
     }
 }

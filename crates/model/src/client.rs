@@ -1,130 +1,134 @@
-//! The ordinary client: it asks, waits, asks again, and gives up.
+//! Shared client logic: sending requests, retrying on timeout and giving up.
 
 use std::fmt::Display;
 
 use serde::Serialize;
 
-use crate::{Cx, Hue, NodeSummary, OpId, Protocol, RuleId, Shape, Span};
+use crate::{Cx, Duration, Hue, NodeSummary, OpId, Protocol, RuleId, Shape};
 
-/// How the clients of a protocol ask. The rest is [`Calls`], and the first line of [`crate::rules!`], which
-/// declares the rules that they name.
+/// Timeout and retry settings for [`PendingRequests`].
+///
+/// A protocol that uses these types must start its [`crate::rules!`] block with a `clients` line, which
+/// declares the client rules.
 #[derive(Clone, Debug)]
-pub struct Asking<P: Protocol> {
-    /// The result of an operation that the client gives up on: usually [`crate::Answer::Unknown`].
-    pub unknown: P::Ret,
-    /// The timer that ends its patience with an operation.
+pub struct ClientConfig<P: Protocol> {
+    /// The result reported when the client gives up, usually [`crate::Response::Unknown`].
+    pub timeout_result: P::Ret,
+    /// Creates the timeout timer for an operation.
     pub timer: fn(OpId) -> P::Timer,
-    /// How long it waits for an answer, and how many times it asks.
-    pub patience: fn(&P::Params) -> (Span, u64),
+    /// Returns the timeout per attempt and the maximum number of attempts.
+    pub retry_policy: fn(&P::Params) -> (Duration, u64),
 }
 
-const ASK: RuleId = RuleId(0);
-const ANSWERED: RuleId = RuleId(1);
+// These ids must match the order in which `rules!` declares the client rules.
+const CLIENT_REQUEST: RuleId = RuleId(0);
+const CLIENT_RESPONSE: RuleId = RuleId(1);
 const GIVE_UP: RuleId = RuleId(2);
-const LATE_ANSWER: RuleId = RuleId(3);
-const ASK_AGAIN: RuleId = RuleId(4);
+const LATE_RESPONSE: RuleId = RuleId(3);
+const CLIENT_RETRY: RuleId = RuleId(4);
 
-/// An operation that has no answer yet.
+/// A request that is waiting for a response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Call<Op> {
+pub struct PendingRequest<Op> {
     /// The operation's id in the client history.
     pub id: OpId,
-    /// The operation itself.
+    /// The requested operation.
     pub op: Op,
-    /// How many times it was asked.
-    pub tries: u64,
+    /// The number of times the request has been sent.
+    pub attempts: u64,
 }
 
-/// A client's operations that have no answer yet, oldest first.
+/// A client's outstanding requests, oldest first.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Calls<Op>(pub Vec<Call<Op>>);
+pub struct PendingRequests<Op>(pub Vec<PendingRequest<Op>>);
 
-impl<Op> Default for Calls<Op> {
-    fn default() -> Calls<Op> {
-        Calls(vec![])
+impl<Op> Default for PendingRequests<Op> {
+    fn default() -> PendingRequests<Op> {
+        PendingRequests(vec![])
     }
 }
 
-impl<Op: Display> Calls<Op> {
-    /// A client as it is usually drawn: with what it waits for.
+impl<Op: Display> PendingRequests<Op> {
+    /// Returns the default client summary, which shows the oldest outstanding request.
     pub fn summary(&self) -> NodeSummary {
         match self.0.first() {
-            None => NodeSummary::new("client", Shape::Square, Hue::Grey),
-            Some(call) => NodeSummary::new("waiting", Shape::Square, Hue::Grey).cell("asks", &call.op),
+            None => NodeSummary::new(faultline_i18n::msg!("client"), Shape::Square, Hue::Gray),
+            Some(request) => NodeSummary::new(faultline_i18n::msg!("waiting"), Shape::Square, Hue::Gray)
+                .cell(faultline_i18n::msg!("asks"), &request.op),
         }
     }
 }
 
-impl<Op> Calls<Op> {
-    /// Whether that operation has neither been answered nor given up.
-    pub fn awaits(&self, id: OpId) -> bool {
-        self.0.iter().any(|call| call.id == id)
+impl<Op> PendingRequests<Op> {
+    /// Returns `true` if the operation has neither completed nor been abandoned.
+    pub fn is_pending(&self, id: OpId) -> bool {
+        self.0.iter().any(|request| request.id == id)
     }
 
-    /// The client is given an operation and asks the system to do it: `send` chooses the receiver and the
+    /// Starts a new request and sets its timeout. The `send` callback picks the recipient and sends the
     /// message.
-    pub fn ask<P: Protocol<Op = Op>>(
+    pub fn start<P: Protocol<Op = Op>>(
         &mut self,
         (id, op): (OpId, Op),
-        how: &Asking<P>,
+        config: &ClientConfig<P>,
         cx: &mut Cx<'_, P>,
-        send: impl FnOnce(&Call<Op>, &mut Cx<'_, P>),
+        send: impl FnOnce(&PendingRequest<Op>, &mut Cx<'_, P>),
     ) {
-        cx.because(ASK);
-        self.0.push(Call { id, op, tries: 0 });
-        self.send(self.0.len() - 1, how, cx, send);
+        cx.because(CLIENT_REQUEST);
+        self.0.push(PendingRequest { id, op, attempts: 0 });
+        self.send_attempt(self.0.len() - 1, config, cx, send);
     }
 
-    fn send<P: Protocol<Op = Op>>(
+    fn send_attempt<P: Protocol<Op = Op>>(
         &mut self,
-        place: usize,
-        how: &Asking<P>,
+        index: usize,
+        config: &ClientConfig<P>,
         cx: &mut Cx<'_, P>,
-        send: impl FnOnce(&Call<Op>, &mut Cx<'_, P>),
+        send: impl FnOnce(&PendingRequest<Op>, &mut Cx<'_, P>),
     ) {
-        let call = &mut self.0[place];
-        call.tries += 1;
-        send(call, cx);
-        cx.arm((how.timer)(call.id), (how.patience)(cx.params()).0);
+        let request = &mut self.0[index];
+        request.attempts += 1;
+        send(request, cx);
+        cx.set_timer((config.timer)(request.id), (config.retry_policy)(cx.params()).0);
     }
 
-    /// Its patience with an operation has ended: it asks again, or gives up.
-    pub fn impatient<P: Protocol<Op = Op>>(
+    /// Handles a timeout by retrying the request, or by giving up if no attempts remain.
+    pub fn on_timeout<P: Protocol<Op = Op>>(
         &mut self,
         id: OpId,
-        how: &Asking<P>,
+        config: &ClientConfig<P>,
         cx: &mut Cx<'_, P>,
-        send: impl FnOnce(&Call<Op>, &mut Cx<'_, P>),
+        send: impl FnOnce(&PendingRequest<Op>, &mut Cx<'_, P>),
     ) {
-        match self.0.iter().position(|call| call.id == id) {
-            None => cx.because(LATE_ANSWER),
-            Some(place) if self.0[place].tries < (how.patience)(cx.params()).1 => {
-                cx.because(ASK_AGAIN);
-                self.send(place, how, cx, send);
+        match self.0.iter().position(|request| request.id == id) {
+            None => cx.because(LATE_RESPONSE),
+            Some(index) if self.0[index].attempts < (config.retry_policy)(cx.params()).1 => {
+                cx.because(CLIENT_RETRY);
+                self.send_attempt(index, config, cx, send);
             }
-            Some(place) => {
+            Some(index) => {
                 cx.because(GIVE_UP);
-                self.0.remove(place);
-                cx.reply(id, how.unknown.clone());
+                self.0.remove(index);
+                cx.reply(id, config.timeout_result.clone());
             }
         }
     }
 
-    /// An answer arrives; the first one counts.
-    pub fn answered<P: Protocol<Op = Op>>(
+    /// Completes a request with the given result. Duplicate and late responses are ignored.
+    pub fn on_response<P: Protocol<Op = Op>>(
         &mut self,
         id: OpId,
-        ret: impl Into<P::Ret>,
-        how: &Asking<P>,
+        result: impl Into<P::Ret>,
+        config: &ClientConfig<P>,
         cx: &mut Cx<'_, P>,
     ) {
-        let Some(place) = self.0.iter().position(|call| call.id == id) else {
-            return cx.because(LATE_ANSWER);
+        let Some(index) = self.0.iter().position(|request| request.id == id) else {
+            return cx.because(LATE_RESPONSE);
         };
-        cx.because(ANSWERED);
-        self.0.remove(place);
-        cx.disarm((how.timer)(id));
-        cx.reply(id, ret.into());
+        cx.because(CLIENT_RESPONSE);
+        self.0.remove(index);
+        cx.cancel_timer((config.timer)(id));
+        cx.reply(id, result.into());
     }
 }

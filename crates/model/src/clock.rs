@@ -1,196 +1,199 @@
-//! A node's own clock: an offset from true time and a rate that drifts.
+//! Per-node clocks with offset, drift and slewing.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Span, Time};
+use crate::{Duration, Time};
 
 const MILLION: i64 = 1_000_000;
 
-/// A clock that is `offset` away from true time and gains `drift` microseconds a second.
+/// A node's local clock, which may be offset from true time and run at a different rate.
 ///
-/// The offset moves what the node reads; only the rate (drift, and a slew while it lasts) changes how
-/// long its timers take, as on machines whose timers run on a monotonic clock.
+/// The offset affects only the reading. Timers depend only on the rate (drift plus any active slew), just
+/// as real timers run on a monotonic clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Clock {
-    /// True time at which offset or rate last changed.
+    /// The true time at which the offset or rate last changed.
     since: Time,
-    /// Local reading at `since`, in microseconds; may be negative.
+    /// The local reading at `since`, in microseconds. May be negative.
     reading: i64,
-    /// Parts per million: +100 gains 100 µs a second.
+    /// The rate error in parts per million. At +100, the clock gains 100 µs per second.
     drift: i32,
-    /// How much faster it runs until `slewed`, parts per million.
+    /// The additional rate applied until `slew_end`, in parts per million.
     slew: i32,
-    /// True time at which a slew ends; in the past when there is none.
-    slewed: Time,
+    /// The true time at which the current slew ends. In the past if no slew is active.
+    #[serde(rename = "slewed")]
+    slew_end: Time,
 }
 
-/// How a clock is corrected once its error has been measured.
+/// A method of correcting a clock's measured error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Correction {
-    /// At once: it may jump backwards.
+    /// Sets the clock immediately, which may move it backward.
     Step,
-    /// By running faster or slower, [`Clock::SLEW_RATE`], until it is there.
+    /// Speeds up or slows down the clock by [`Clock::SLEW_RATE_PPM`] until the error is corrected.
     Slew,
 }
 
 impl Default for Clock {
     fn default() -> Clock {
-        Clock { since: Time::ZERO, reading: 0, drift: 0, slew: 0, slewed: Time::ZERO }
+        Clock { since: Time::ZERO, reading: 0, drift: 0, slew: 0, slew_end: Time::ZERO }
     }
 }
 
-/// The true length of what a clock at that rate measures as `span`, rounded up.
+/// Converts a local duration to true time for a clock with the given rate error, rounding up.
 #[inline]
-fn to_true(span: Span, rate: i32) -> Span {
-    if rate == 0 {
-        return span;
+fn to_true(duration: Duration, rate_ppm: i32) -> Duration {
+    if rate_ppm == 0 {
+        return duration;
     }
-    let rate = i128::from(MILLION + i64::from(rate));
-    Span(((i128::from(span.0) * i128::from(MILLION) + rate - 1) / rate) as u64)
+    let rate = i128::from(MILLION + i64::from(rate_ppm));
+    Duration(((i128::from(duration.0) * i128::from(MILLION) + rate - 1) / rate) as u64)
 }
 
-/// How far a clock at that rate advances during a true `span`, its gain or loss rounded towards zero.
+/// Returns the microseconds a clock advances over a true duration. The gain or loss is rounded toward zero.
 #[inline]
-fn progress(span: Span, rate: i32) -> i64 {
-    if rate == 0 {
-        return span.0 as i64;
+fn elapsed_micros(duration: Duration, rate_ppm: i32) -> i64 {
+    if rate_ppm == 0 {
+        return duration.0 as i64;
     }
-    (span.0 as i64).saturating_add((i128::from(span.0) * i128::from(rate) / i128::from(MILLION)) as i64)
+    (duration.0 as i64)
+        .saturating_add((i128::from(duration.0) * i128::from(rate_ppm) / i128::from(MILLION)) as i64)
 }
 
-/// What a clock at that rate measures of a true `span`, rounded down.
+/// Converts a true duration to local time for a clock with the given rate error, rounding down.
 #[inline]
-fn to_local(span: Span, rate: i32) -> Span {
-    if rate == 0 {
-        return span;
+fn to_local(duration: Duration, rate_ppm: i32) -> Duration {
+    if rate_ppm == 0 {
+        return duration;
     }
-    // i128: a year of microseconds times two million does not fit 64 bits.
-    Span((i128::from(span.0) * i128::from(MILLION + i64::from(rate)) / i128::from(MILLION)) as u64)
+    // Use i128 because a year in microseconds times two million overflows 64 bits.
+    Duration(
+        (i128::from(duration.0) * i128::from(MILLION + i64::from(rate_ppm)) / i128::from(MILLION)) as u64,
+    )
 }
 
 impl Clock {
-    /// The widest drift that can be set, in parts per million: a clock at 0.1 to 1.9 times true speed.
-    pub const MAX_DRIFT: i32 = 900_000;
+    /// The largest supported drift, in parts per million. Clocks run at 0.1 to 1.9 times true speed.
+    pub const MAX_DRIFT_PPM: i32 = 900_000;
 
-    /// How fast a slew corrects, in parts per million of the rate: a twelfth, chrony's default for the
-    /// directive `maxslewrate`. The clock goes on forwards all the time.
-    pub const SLEW_RATE: i32 = 83_333;
+    /// The slew rate in parts per million. One twelfth is the default of chrony's `maxslewrate`, and is
+    /// small enough that the clock never runs backward.
+    pub const SLEW_RATE_PPM: i32 = 83_333;
 
-    /// Microseconds by which the clock is ahead of true time at `now`; negative when it is behind.
+    /// Returns the clock's offset from true time at `now`, in microseconds. Positive means ahead.
     #[inline]
     pub fn offset(&self, now: Time) -> i64 {
         self.reading(now) - now.0 as i64
     }
 
-    /// The drift in parts per million.
+    /// Returns the drift in parts per million.
     pub fn drift(&self) -> i32 {
         self.drift
     }
 
-    /// Until when, in true time, it runs faster or slower to correct itself; `None` when it does not.
-    pub fn slewing(&self, now: Time) -> Option<Time> {
-        (self.slew != 0 && self.slewed > now).then_some(self.slewed)
+    /// Returns the true time at which the active slew ends, or `None` if the clock is not slewing.
+    pub fn slewing_until(&self, now: Time) -> Option<Time> {
+        (self.slew != 0 && self.slew_end > now).then_some(self.slew_end)
     }
 
-    /// How much of a true `span` from `now` on belongs to a slew, the rate meanwhile, and the rest.
+    /// Splits a true duration starting at `now` into (time spent slewing, rate while slewing, remainder).
     #[inline]
-    fn parts(&self, now: Time, span: Span) -> (Span, i32, Span) {
+    fn split_at_slew_end(&self, now: Time, duration: Duration) -> (Duration, i32, Duration) {
         if self.slew == 0 {
-            return (Span::ZERO, self.drift, span);
+            return (Duration::ZERO, self.drift, duration);
         }
-        let slewing = self.slewed.since(now).min(span);
-        (slewing, self.drift + self.slew, span - slewing)
+        let slewing = self.slew_end.since(now).min(duration);
+        (slewing, self.drift + self.slew, duration - slewing)
     }
 
-    /// What it reads at true time `now`, in microseconds; negative before its zero.
+    /// Returns the reading at true time `now`, in microseconds. May be negative.
     #[inline]
     pub fn reading(&self, now: Time) -> i64 {
-        let (slewing, rate, rest) = self.parts(self.since, now.since(self.since));
-        let passed = progress(slewing, rate).saturating_add(progress(rest, self.drift));
-        self.reading.saturating_add(passed)
+        let (slewing, rate, rest) = self.split_at_slew_end(self.since, now.since(self.since));
+        let elapsed = elapsed_micros(slewing, rate).saturating_add(elapsed_micros(rest, self.drift));
+        self.reading.saturating_add(elapsed)
     }
 
-    /// What the node reads at true time `now`; a clock behind the start of the run reads zero.
+    /// Returns the local time at true time `now`. Negative readings are clamped to zero.
     #[inline]
     pub fn local(&self, now: Time) -> Time {
         Time(self.reading(now).max(0) as u64)
     }
 
-    /// The true length of what this clock measures as `span` from true time `now` on, rounded up.
+    /// Converts a local duration starting at true time `now` to a true duration, rounding up.
     #[inline]
-    pub fn true_span(&self, now: Time, span: Span) -> Span {
+    pub fn true_duration(&self, now: Time, duration: Duration) -> Duration {
         if self.slew == 0 {
-            return to_true(span, self.drift);
+            return to_true(duration, self.drift);
         }
-        let slewing = self.slewed.since(now);
-        let measured = to_local(slewing, self.drift + self.slew);
-        if span <= measured {
-            to_true(span, self.drift + self.slew)
+        let slewing = self.slew_end.since(now);
+        let local_slewing = to_local(slewing, self.drift + self.slew);
+        if duration <= local_slewing {
+            to_true(duration, self.drift + self.slew)
         } else {
-            slewing + to_true(span - measured, self.drift)
+            slewing + to_true(duration - local_slewing, self.drift)
         }
     }
 
-    /// What this clock measures of a true `span` from true time `now` on, rounded down.
+    /// Converts a true duration starting at `now` to a local duration, rounding down.
     #[inline]
-    pub fn local_span(&self, now: Time, span: Span) -> Span {
-        let (slewing, rate, rest) = self.parts(now, span);
+    pub fn local_duration(&self, now: Time, duration: Duration) -> Duration {
+        let (slewing, rate, rest) = self.split_at_slew_end(now, duration);
         to_local(slewing, rate) + to_local(rest, self.drift)
     }
 
-    /// Whether it runs like `other` from `now` on, wherever the two stand: timers take as long on both.
-    pub fn runs_like(&self, other: &Clock, now: Time) -> bool {
-        let pace = |clock: &Clock| (clock.drift, clock.slewing(now).map(|until| (until, clock.slew)));
-        pace(self) == pace(other)
+    /// Returns `true` if both clocks run at the same rate from `now` on, regardless of their offsets.
+    pub fn has_same_rate(&self, other: &Clock, now: Time) -> bool {
+        let rate = |clock: &Clock| (clock.drift, clock.slewing_until(now).map(|until| (until, clock.slew)));
+        rate(self) == rate(other)
     }
 
-    /// Sets the clock so that it is `offset` microseconds ahead of true time; a slew ends.
+    /// Sets the clock to `offset` microseconds ahead of true time and cancels any slew.
     pub fn set_offset(&mut self, now: Time, offset: i64) {
         self.reading = (now.0 as i64).saturating_add(offset);
         self.since = now;
         self.end_slew();
     }
 
-    /// Moves the reading by `by` microseconds; the rate stays.
-    pub fn jump(&mut self, now: Time, by: i64) {
-        self.reading = self.reading(now).saturating_add(by);
+    /// Shifts the reading by `delta` microseconds without changing the rate.
+    pub fn jump(&mut self, now: Time, delta: i64) {
+        self.reading = self.reading(now).saturating_add(delta);
         self.since = now;
     }
 
-    /// Changes the rate from `now` on; beyond [`Clock::MAX_DRIFT`] it is clamped. A slew goes on.
+    /// Sets the drift from `now` on, clamped to [`Clock::MAX_DRIFT_PPM`]. An active slew continues.
     pub fn set_drift(&mut self, now: Time, drift: i32) {
         self.reading = self.reading(now);
         self.since = now;
-        self.drift = drift.clamp(-Self::MAX_DRIFT, Self::MAX_DRIFT);
+        self.drift = drift.clamp(-Self::MAX_DRIFT_PPM, Self::MAX_DRIFT_PPM);
     }
 
-    /// Runs faster or slower by [`Clock::SLEW_RATE`] from `now` on until the reading has been moved by `by`
-    /// microseconds, to within two: the reading never goes backwards. It replaces a slew that is still going
-    /// on.
-    pub fn slew(&mut self, now: Time, by: i64) {
+    /// Gradually shifts the reading by `delta` microseconds (±2 µs), adjusting the rate by
+    /// [`Clock::SLEW_RATE_PPM`] so that the reading never decreases. Replaces any active slew.
+    pub fn slew(&mut self, now: Time, delta: i64) {
         self.reading = self.reading(now);
         self.since = now;
         self.end_slew();
-        if by != 0 {
-            let rate = u128::from(Self::SLEW_RATE.unsigned_abs());
-            let length = (u128::from(by.unsigned_abs()) * MILLION as u128).div_ceil(rate);
-            self.slew = if by > 0 { Self::SLEW_RATE } else { -Self::SLEW_RATE };
-            self.slewed = now + Span(u64::try_from(length).unwrap_or(u64::MAX));
+        if delta != 0 {
+            let rate = u128::from(Self::SLEW_RATE_PPM.unsigned_abs());
+            let length = (u128::from(delta.unsigned_abs()) * MILLION as u128).div_ceil(rate);
+            self.slew = if delta > 0 { Self::SLEW_RATE_PPM } else { -Self::SLEW_RATE_PPM };
+            self.slew_end = now + Duration(u64::try_from(length).unwrap_or(u64::MAX));
         }
     }
 
-    /// Moves the reading by `by` microseconds, at once or gradually.
-    pub fn correct(&mut self, now: Time, by: i64, how: Correction) {
-        match how {
-            Correction::Step => self.jump(now, by),
-            Correction::Slew => self.slew(now, by),
+    /// Shifts the reading by `delta` microseconds, either by stepping or by slewing.
+    pub fn correct(&mut self, now: Time, delta: i64, method: Correction) {
+        match method {
+            Correction::Step => self.jump(now, delta),
+            Correction::Slew => self.slew(now, delta),
         }
     }
 
     fn end_slew(&mut self) {
         self.slew = 0;
-        self.slewed = Time::ZERO;
+        self.slew_end = Time::ZERO;
     }
 }
 
@@ -199,18 +202,18 @@ mod tests {
     use super::*;
 
     #[test]
-    fn offset_moves_the_reading_and_not_the_timers() {
+    fn offset_does_not_affect_timers() {
         let mut clock = Clock::default();
         clock.set_offset(Time(1_000), 5_000_000);
         assert_eq!(clock.local(Time(1_000)), Time(5_001_000));
-        assert_eq!(clock.true_span(Time::ZERO, Span::millis(150)), Span::millis(150));
+        assert_eq!(clock.true_duration(Time::ZERO, Duration::millis(150)), Duration::millis(150));
     }
 
     #[test]
-    fn a_fast_clock_fires_early() {
+    fn fast_clock_fires_timers_early() {
         let mut clock = Clock::default();
         clock.set_drift(Time::ZERO, 500_000);
-        assert_eq!(clock.true_span(Time::ZERO, Span::millis(150)), Span::millis(100));
+        assert_eq!(clock.true_duration(Time::ZERO, Duration::millis(150)), Duration::millis(100));
         assert_eq!(clock.local(Time(100_000)), Time(150_000));
         clock.set_drift(Time(100_000), 0);
         assert_eq!(clock.local(Time(100_000)), Time(150_000));
@@ -218,49 +221,54 @@ mod tests {
     }
 
     #[test]
-    fn a_slew_moves_the_reading_by_what_was_asked_and_never_backwards() {
-        for (drift, by) in
+    fn slew_is_accurate_and_monotonic() {
+        for (drift, delta) in
             [(0, 250_000), (0, -250_000), (900_000, -9_999), (-900_000, -77_777), (-900_000, 5)]
         {
             let mut clock = Clock::default();
             clock.set_drift(Time::ZERO, drift);
             let mut slewed = clock;
-            slewed.slew(Time(1_000), by);
-            let until = slewed.slewing(Time(1_000)).expect("it corrects itself");
+            slewed.slew(Time(1_000), delta);
+            let until = slewed.slewing_until(Time(1_000)).expect("a slew should be active");
             let moved = slewed.reading(until) - clock.reading(until);
-            assert!((moved - by).abs() <= 2, "{moved} instead of {by}");
-            let later = until + Span::secs(5);
-            assert!((slewed.reading(later) - clock.reading(later) - by).abs() <= 2);
-            assert_eq!(slewed.slewing(later), None);
-            let around = (0..4_000).map(|i| Time((until.0 + i).saturating_sub(2_000).max(1_000)));
-            assert!(around.map(|now| slewed.reading(now)).is_sorted(), "drift {drift}, by {by}");
+            assert!((moved - delta).abs() <= 2, "expected a shift of {delta}, got {moved}");
+            let later = until + Duration::secs(5);
+            assert!((slewed.reading(later) - clock.reading(later) - delta).abs() <= 2);
+            assert_eq!(slewed.slewing_until(later), None);
+            let near_slew_end = (0..4_000).map(|i| Time((until.0 + i).saturating_sub(2_000).max(1_000)));
+            assert!(near_slew_end.map(|now| slewed.reading(now)).is_sorted(), "drift {drift}, delta {delta}");
         }
     }
 
     #[test]
-    fn what_a_clock_measures_of_a_true_span_is_that_span_again() {
+    fn duration_conversions_round_trip() {
         let mut clock = Clock::default();
         clock.set_drift(Time::ZERO, -123_456);
         clock.slew(Time(500), 40_000);
         for start in [500, 1_000, 300_000, 480_000, 481_000, 900_000] {
-            for span in [0, 1, 7, 1_000, 100_000, 500_000, 3_000_000] {
-                let truly = clock.true_span(Time(start), Span(span));
-                let measured = clock.local_span(Time(start), truly);
-                assert!(measured.0.abs_diff(span) <= 2, "{span} at {start}: {truly}, measured {measured}");
-                assert!(clock.reading(Time(start) + truly) - clock.reading(Time(start)) + 2 >= span as i64);
+            for micros in [0, 1, 7, 1_000, 100_000, 500_000, 3_000_000] {
+                let actual = clock.true_duration(Time(start), Duration(micros));
+                let measured = clock.local_duration(Time(start), actual);
+                assert!(
+                    measured.0.abs_diff(micros) <= 2,
+                    "{micros} at {start}: {actual}, measured {measured}"
+                );
+                assert!(
+                    clock.reading(Time(start) + actual) - clock.reading(Time(start)) + 2 >= micros as i64
+                );
             }
         }
     }
 
     #[test]
-    fn a_jump_moves_the_reading_only() {
+    fn jump_preserves_rate() {
         let mut clock = Clock::default();
         clock.set_drift(Time::ZERO, 500_000);
         let before = clock;
         clock.jump(Time(1_000_000), -2_000_000);
         assert_eq!(clock.reading(Time(1_000_000)), -500_000);
         assert_eq!(clock.local(Time(1_000_000)), Time::ZERO);
-        assert!(clock.runs_like(&before, Time(1_000_000)));
+        assert!(clock.has_same_rate(&before, Time(1_000_000)));
         assert_eq!(clock.reading(Time(2_000_000)), 1_000_000);
     }
 }

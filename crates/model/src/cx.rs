@@ -1,268 +1,273 @@
-//! The only way in which a rule can touch the world.
+//! The handler context, through which a node performs all side effects.
 
 use crate::{
-    Annotation, Cast, Clock, Correction, Draw, Kind, NodeId, OpId, Protocol, Purpose, Queueing, RuleId, Span,
-    Time,
+    Annotation, Cast, Clock, Correction, Duration, Kind, NodeId, OpId, Protocol, Purpose, QueueStats, Rng,
+    RuleId, Time,
 };
 
-/// What leaves a node, in the order in which the handler said it.
+/// An output of a handler. Effects are applied in the order they were emitted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Effect<P: Protocol> {
-    /// A message goes out.
+    /// Sends a message.
     Send {
-        /// The receiver.
+        /// The recipient.
         to: NodeId,
-        /// The message itself.
+        /// The message to send.
         msg: P::Msg,
     },
-    /// A client's operation is answered.
+    /// Completes a client operation.
     Reply {
-        /// The operation that is answered.
+        /// The completed operation.
         op: OpId,
-        /// Its result.
+        /// The operation's result.
         ret: P::Ret,
     },
-    /// The durable state goes to disk; what stands behind this leaves only when it is there.
+    /// Writes the durable state to disk. Later effects wait for the write to complete.
     Persist(P::Durable),
-    /// What stands behind this leaves only when every earlier write is on disk.
+    /// Delays later effects until all earlier writes have completed.
     Flush,
-    /// The node works for that long; what stands behind this leaves only when it has done so.
-    Work(Span),
+    /// Occupies a worker for the given duration. Later effects wait for the work to finish.
+    Work(Duration),
 }
 
 /// A change to a node's timers.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum TimerChange<T> {
-    /// Fires after that span of the node's own clock; replaces the same timer if it runs.
-    Arm(T, Span),
-    /// No longer fires.
-    Disarm(T),
+    /// Sets the timer to fire after the given duration on the local clock, replacing any earlier deadline.
+    Set(T, Duration),
+    /// Cancels the timer.
+    Cancel(T),
 }
 
-/// What one handler did; the simulator empties it after each event.
+/// The outputs of one handler call. The simulator drains it after each event.
 #[derive(Clone, Debug)]
 pub struct Outbox<P: Protocol> {
-    /// Messages, replies and writes, in order.
+    /// Messages, replies, disk writes and work, in order.
     pub effects: Vec<Effect<P>>,
-    /// Changes to timers, in order.
+    /// Timer changes, in order.
     pub timers: Vec<TimerChange<P::Timer>>,
-    /// The rule that was applied last.
+    /// The last rule passed to [`Cx::because`].
     pub rule: Option<RuleId>,
-    /// By how many microseconds it corrects its own clock, and how.
+    /// A requested clock correction: the shift in microseconds and the method.
     pub correction: Option<(i64, Correction)>,
-    /// Values measured: series name and value.
-    pub measures: Vec<(&'static str, i64)>,
-    /// Annotations for the judges of whole runs.
-    pub facts: Vec<Annotation>,
+    /// Chart samples, as (series name, value) pairs.
+    pub measurements: Vec<(&'static str, i64)>,
+    /// Annotations for whole-run checkers.
+    pub annotations: Vec<Annotation>,
 }
 
 impl<P: Protocol> Default for Outbox<P> {
     fn default() -> Self {
-        let (measures, facts) = (vec![], vec![]);
+        let (measurements, annotations) = (vec![], vec![]);
         let (rule, correction) = (None, None);
-        Outbox { effects: vec![], timers: vec![], rule, correction, measures, facts }
+        Outbox { effects: vec![], timers: vec![], rule, correction, measurements, annotations }
     }
 }
 
-/// What surrounds the node while a handler runs.
+/// The environment of a node during one handler call.
 #[derive(Debug)]
-pub struct Surroundings<'a> {
-    /// The node whose handler runs.
+pub struct NodeEnv<'a> {
+    /// The node whose handler is running.
     pub me: NodeId,
-    /// True time; the node never sees it, only its clock's reading.
+    /// The true time. Handlers can see only the local clock's reading.
     pub true_now: Time,
     /// The node's clock.
     pub clock: &'a Clock,
-    /// All nodes.
+    /// All nodes in the run.
     pub cast: &'a Cast,
     /// The seed of the run.
     pub seed: u64,
-    /// How many random values this node has drawn so far.
-    pub picks: &'a mut u64,
-    /// The node's queue.
-    pub queueing: Queueing,
+    /// The number of random values this node has drawn so far.
+    pub draw_count: &'a mut u64,
+    /// The state of the node's inbox.
+    pub queue: QueueStats,
 }
 
-/// The context of one handler call: everything a node may see and do.
+/// The context passed to every handler. It is a node's only interface to the outside world.
 #[derive(Debug)]
 pub struct Cx<'a, P: Protocol> {
-    around: Surroundings<'a>,
+    env: NodeEnv<'a>,
     params: &'a P::Params,
-    out: &'a mut Outbox<P>,
+    outbox: &'a mut Outbox<P>,
 }
 
 impl<'a, P: Protocol> Cx<'a, P> {
-    /// A context; called by whoever drives the protocol.
+    /// Creates a context that records a handler's outputs in `outbox`.
     #[inline]
-    pub fn new(around: Surroundings<'a>, params: &'a P::Params, out: &'a mut Outbox<P>) -> Self {
-        Cx { around, params, out }
+    pub fn new(env: NodeEnv<'a>, params: &'a P::Params, outbox: &'a mut Outbox<P>) -> Self {
+        Cx { env, params, outbox }
     }
 
-    /// The id of this node.
+    /// Returns this node's id.
     #[inline]
     pub fn me(&self) -> NodeId {
-        self.around.me
+        self.env.me
     }
 
-    /// The part that this node plays.
+    /// Returns whether this node is a server or a client.
     #[inline]
     pub fn kind(&self) -> Kind {
-        self.around.cast.kind(self.around.me)
+        self.env.cast.kind(self.env.me)
     }
 
-    /// What this node is for: "acceptor".
+    /// Returns this node's role, such as "acceptor".
     #[inline]
     pub fn role(&self) -> &'static str {
-        self.around.cast.role(self.around.me)
+        self.env.cast.role(self.env.me)
     }
 
-    /// The time on this node's own clock, right or wrong.
+    /// Returns the time on this node's local clock, which may differ from true time.
     #[inline]
     pub fn now(&self) -> Time {
-        self.around.clock.local(self.around.true_now)
+        self.env.clock.local(self.env.true_now)
     }
 
-    /// The knobs.
+    /// Returns the protocol's parameters.
     #[inline]
     pub fn params(&self) -> &'a P::Params {
         self.params
     }
 
-    /// All nodes of the run.
+    /// Returns all nodes in the run.
     pub fn cast(&self) -> &'a Cast {
-        self.around.cast
+        self.env.cast
     }
 
-    /// How many servers there are, this node included if it is one.
-    pub fn servers(&self) -> usize {
-        self.around.cast.of_kind(Kind::Server).count()
+    /// Returns the number of servers, including this node if it is a server.
+    pub fn server_count(&self) -> usize {
+        self.env.cast.of_kind(Kind::Server).count()
     }
 
-    /// More than half of the servers.
+    /// Returns the size of the smallest majority of servers.
     pub fn majority(&self) -> usize {
-        self.around.cast.majority()
+        self.env.cast.majority()
     }
 
-    /// All servers but this node, ascending.
+    /// Returns the ids of all other servers, in ascending order.
     pub fn peers(&self) -> impl Iterator<Item = NodeId> + use<'a, P> {
-        let me = self.around.me;
-        self.around.cast.of_kind(Kind::Server).filter(move |&id| id != me)
+        let me = self.env.me;
+        self.env.cast.of_kind(Kind::Server).filter(move |&id| id != me)
     }
 
-    /// Sends a message. To itself it arrives at once, as an event of its own.
+    /// Sends a message. A message that a node sends to itself arrives without delay, as a separate event.
     #[inline]
     pub fn send(&mut self, to: NodeId, msg: P::Msg) {
-        self.out.effects.push(Effect::Send { to, msg });
+        self.outbox.effects.push(Effect::Send { to, msg });
     }
 
-    /// Applies a rule that consists of sending one message.
+    /// Shorthand for [`Cx::because`] followed by [`Cx::send`].
     #[inline]
-    pub fn send_by(&mut self, rule: RuleId, to: NodeId, msg: P::Msg) {
+    pub fn send_because(&mut self, rule: RuleId, to: NodeId, msg: P::Msg) {
         self.because(rule);
         self.send(to, msg);
     }
 
-    /// Sends the same message to every other server.
+    /// Sends a message to every other server.
     pub fn broadcast(&mut self, msg: &P::Msg) {
         for to in self.peers() {
             self.send(to, msg.clone());
         }
     }
 
-    /// Sends the same message to everybody else, clients included.
-    pub fn tell_everybody(&mut self, msg: &P::Msg) {
+    /// Sends a message to every other node, including clients.
+    pub fn broadcast_all(&mut self, msg: &P::Msg) {
         let me = self.me();
-        for (to, _) in self.around.cast.iter().filter(|&(to, member)| to != me && !member.left) {
+        for (to, _) in self.env.cast.iter().filter(|&(to, member)| to != me && !member.has_left) {
             self.send(to, msg.clone());
         }
     }
 
-    /// Starts a timer, or restarts it: it fires after `after` on this node's own clock.
+    /// Sets `timer` to fire after `delay` on the local clock, restarting it if it is already set.
     #[inline]
-    pub fn arm(&mut self, timer: P::Timer, after: Span) {
-        self.out.timers.push(TimerChange::Arm(timer, after));
+    pub fn set_timer(&mut self, timer: P::Timer, delay: Duration) {
+        self.outbox.timers.push(TimerChange::Set(timer, delay));
     }
 
-    /// Stops a timer; nothing happens when it does not run.
+    /// Cancels `timer`. Does nothing if the timer is not set.
     #[inline]
-    pub fn disarm(&mut self, timer: P::Timer) {
-        self.out.timers.push(TimerChange::Disarm(timer));
+    pub fn cancel_timer(&mut self, timer: P::Timer) {
+        self.outbox.timers.push(TimerChange::Cancel(timer));
     }
 
-    /// Writes the durable state to disk. Messages and replies that come after this in the handler
-    /// leave only when the write is on disk; a crash before that loses the write and them.
+    /// Writes the durable state to disk.
+    ///
+    /// Messages and replies that the handler emits after this call are held until the write completes. If the
+    /// node crashes first, both the write and the held messages are lost.
     #[inline]
     pub fn persist(&mut self, durable: P::Durable) {
-        self.out.effects.push(Effect::Persist(durable));
+        self.outbox.effects.push(Effect::Persist(durable));
     }
 
-    /// Holds what comes after this in the handler until every earlier write is on disk: for an answer
-    /// that rests on state which an earlier handler persisted.
+    /// Holds the handler's subsequent effects until all earlier writes have completed.
+    ///
+    /// Call this before sending a response that depends on state persisted by an earlier handler.
     #[inline]
     pub fn flush(&mut self) {
-        self.out.effects.push(Effect::Flush);
+        self.outbox.effects.push(Effect::Flush);
     }
 
-    /// Answers a client's operation and closes it in the history. The node must be the one that the
-    /// operation was handed to.
-    pub fn reply(&mut self, op: OpId, ret: P::Ret) {
-        self.out.effects.push(Effect::Reply { op, ret });
+    /// Completes a client operation and records its result in the history. Only the node on which the
+    /// operation was invoked may call this.
+    pub fn reply(&mut self, op: OpId, result: P::Ret) {
+        self.outbox.effects.push(Effect::Reply { op, ret: result });
     }
 
-    /// Names the rule that this handler applies; the last one named counts.
+    /// Records the rule that this handler is applying. If called more than once, the last call wins.
     #[inline]
     pub fn because(&mut self, rule: RuleId) {
-        self.out.rule = Some(rule);
+        self.outbox.rule = Some(rule);
     }
 
-    /// Adds a value to a series that the charts show.
+    /// Adds a sample to a chart series.
     pub fn measure(&mut self, series: &'static str, value: i64) {
-        self.out.measures.push((series, value));
+        self.outbox.measurements.push((series, value));
     }
 
-    /// Tells the judges of whole runs what has just happened here.
+    /// Records an annotation for whole-run checkers.
     #[inline]
-    pub fn annotate(&mut self, fact: Annotation) {
-        self.out.facts.push(fact);
+    pub fn annotate(&mut self, annotation: Annotation) {
+        self.outbox.annotations.push(annotation);
     }
 
-    /// Corrects this node's own clock by `by` microseconds, as the daemon of a time service does. It takes
-    /// effect when the handler ends; the last correction that it asks for counts.
-    pub fn correct_clock(&mut self, by: i64, how: Correction) {
-        self.out.correction = Some((by, how));
+    /// Corrects the local clock by `delta` microseconds, as an NTP daemon would.
+    ///
+    /// The correction is applied when the handler returns. If called more than once, the last call wins.
+    pub fn correct_clock(&mut self, delta: i64, method: Correction) {
+        self.outbox.correction = Some((delta, method));
     }
 
-    /// Works for `span`, which keeps one of the node's workers busy: what arrives meanwhile waits in its
-    /// inbox, see [`crate::Inbox`]. Messages, replies and writes that come after this in the handler leave
-    /// when the work is done; a crash before that loses them.
-    pub fn work(&mut self, span: Span) {
-        if span > Span::ZERO {
-            self.out.effects.push(Effect::Work(span));
+    /// Occupies one of the node's workers for `duration`.
+    ///
+    /// While all workers are busy, new inputs wait in the node's inbox. Effects that the handler emits
+    /// after this call are held until the work finishes, and are lost if the node crashes first.
+    pub fn work(&mut self, duration: Duration) {
+        if duration > Duration::ZERO {
+            self.outbox.effects.push(Effect::Work(duration));
         }
     }
 
-    /// How many inputs wait in this node's inbox.
-    pub fn waiting(&self) -> usize {
-        self.around.queueing.waiting
+    /// Returns the number of inputs waiting in this node's inbox.
+    pub fn queue_len(&self) -> usize {
+        self.env.queue.len
     }
 
-    /// How long this input has waited there.
-    pub fn waited(&self) -> Span {
-        self.around.queueing.waited
+    /// Returns the time that the current input spent in the inbox.
+    pub fn queue_delay(&self) -> Duration {
+        self.env.queue.delay
     }
 
-    /// Randomness for something that has a number of its own, such as a request: whatever else is drawn here, or is
-    /// not, leaves it alone.
+    /// Returns a random number generator keyed by this node, `purpose` and `key` (a request id, for
+    /// example). Its output is independent of any other random values the node draws.
     #[inline]
-    pub fn draw(&self, purpose: Purpose, number: u64) -> Draw {
-        Draw::new(self.around.seed, purpose, u64::from(self.around.me.0), number)
+    pub fn rng(&self, purpose: Purpose, key: u64) -> Rng {
+        Rng::new(self.env.seed, purpose, u64::from(self.env.me.0), key)
     }
 
-    /// A random whole number from `low` to `high`, both included.
+    /// Returns a random integer in `low..=high`.
     #[inline]
-    pub fn pick(&mut self, purpose: Purpose, low: u64, high: u64) -> u64 {
-        let ordinal = *self.around.picks;
-        *self.around.picks += 1;
-        Draw::new(self.around.seed, purpose, u64::from(self.around.me.0), ordinal).between(low, high)
+    pub fn random_between(&mut self, purpose: Purpose, low: u64, high: u64) -> u64 {
+        let ordinal = *self.env.draw_count;
+        *self.env.draw_count += 1;
+        Rng::new(self.env.seed, purpose, u64::from(self.env.me.0), ordinal).between(low, high)
     }
 }

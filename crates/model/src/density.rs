@@ -1,104 +1,113 @@
-//! How likely each latency is, for drawing.
+//! Probability density curves for plotting latency distributions.
 
-use crate::{Latency, Span};
+use crate::{Duration, Latency};
 
-/// The shape of a distribution of latencies: how likely each is, compared with the likeliest.
+/// A sampled probability density, normalized so that its peak is 1.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Density {
-    /// The longest latency that the curve reaches; it begins at zero. Heavy tails go on beyond it.
-    pub end: Span,
-    /// Heights from 0 to 1 at equal distances, from zero to [`Density::end`]. A constant latency is a
-    /// single one among zeros.
+    /// The upper end of the plotted range, which starts at zero. Heavy tails extend past it.
+    pub end: Duration,
+    /// Evenly spaced samples in `0.0..=1.0`, from zero to [`Density::end`]. A constant latency produces a
+    /// single spike.
     pub heights: Vec<f64>,
 }
 
 impl Latency {
-    /// Its density at `count` places (at least two). Only for pictures: no run depends on it.
+    /// Samples the density at `count` points (at least two). For display only, so it never affects a run.
     pub fn density(&self, count: usize) -> Density {
         let last = count.max(2) - 1;
-        let end = self.reach();
+        let end = self.plot_limit();
         let step = end.0 as f64 / last as f64;
-        // The share of messages around each place; what is drawn below zero becomes zero.
-        let within = |places: f64| self.share_within(libm::ceil(places * step) - 1.0);
+        // Each height is the probability mass of one bucket. Negative latencies are clamped to zero.
+        let mass_below = |position: f64| self.cdf(libm::ceil(position * step) - 1.0);
         let mut heights: Vec<f64> =
-            (0..=last).map(|i| (within(i as f64 + 0.5) - within(i as f64 - 0.5)).max(0.0)).collect();
-        let most = heights.iter().copied().fold(0.0, f64::max);
-        if most > 0.0 {
-            heights.iter_mut().for_each(|height| *height /= most);
+            (0..=last).map(|i| (mass_below(i as f64 + 0.5) - mass_below(i as f64 - 0.5)).max(0.0)).collect();
+        let peak = heights.iter().copied().fold(0.0, f64::max);
+        if peak > 0.0 {
+            heights.iter_mut().for_each(|height| *height /= peak);
         }
         Density { end, heights }
     }
 
-    /// Up to where it is worth drawing: all of it, or all but its far tail.
-    fn reach(&self) -> Span {
-        let reach = match *self {
-            Latency::Constant(span) => span.0.saturating_mul(2),
+    /// Returns an upper bound for the plot that covers everything but the far tail.
+    fn plot_limit(&self) -> Duration {
+        let limit = match *self {
+            Latency::Constant(delay) => delay.0.saturating_mul(2),
             Latency::Uniform(_, high) => high.0.saturating_add(high.0 / 4),
-            Latency::Normal(mean, deviation) => mean.0.saturating_add(deviation.0.saturating_mul(4)),
+            Latency::Normal(mean, std_dev) => mean.0.saturating_add(std_dev.0.saturating_mul(4)),
             Latency::Exponential(mean) => mean.0.saturating_mul(5),
             Latency::Pareto(scale, _) => scale.0.saturating_mul(5),
-            Latency::Mixture(_, one, other) => one.latency().reach().0.max(other.latency().reach().0),
+            Latency::Mixture(_, first, second) => {
+                first.to_latency().plot_limit().0.max(second.to_latency().plot_limit().0)
+            }
         };
-        Span(reach.max(2))
+        Duration(limit.max(2))
     }
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{Chance, Draw, Part, Purpose};
+    use crate::{MixtureComponent, Probability, Purpose, Rng};
 
-    const ALL: [Latency; 6] = [
-        Latency::Constant(Span::millis(40)),
-        Latency::Uniform(Span::millis(20), Span::millis(60)),
-        Latency::Normal(Span::millis(40), Span::millis(10)),
-        Latency::Exponential(Span::millis(40)),
-        Latency::Pareto(Span::millis(20), 2_500),
-        Latency::Mixture(Chance(700_000), Part::Normal(20_000, 4_000), Part::Exponential(60_000)),
+    const DISTRIBUTIONS: [Latency; 6] = [
+        Latency::Constant(Duration::millis(40)),
+        Latency::Uniform(Duration::millis(20), Duration::millis(60)),
+        Latency::Normal(Duration::millis(40), Duration::millis(10)),
+        Latency::Exponential(Duration::millis(40)),
+        Latency::Pareto(Duration::millis(20), 2_500),
+        Latency::Mixture(
+            Probability(700_000),
+            MixtureComponent::Normal(20_000, 4_000),
+            MixtureComponent::Exponential(60_000),
+        ),
     ];
 
     #[test]
-    fn the_curve_is_where_the_draws_are() {
-        for latency in ALL {
+    fn density_matches_sample_histogram() {
+        for latency in DISTRIBUTIONS {
             let Density { end, heights } = latency.density(41);
             let width = end.0 as f64 / 40.0;
             let mut counts = [0u32; 41];
             for ordinal in 0..20_000 {
-                let drawn = latency.draw(&mut Draw::new(7, Purpose::new("density test"), 0, ordinal));
-                let place = (drawn.0 as f64 / width + 0.5) as usize;
-                if place < counts.len() {
-                    counts[place] += 1;
+                let sample = latency.sample(&mut Rng::new(7, Purpose::new("density test"), 0, ordinal));
+                let bucket = (sample.0 as f64 / width + 0.5) as usize;
+                if bucket < counts.len() {
+                    counts[bucket] += 1;
                 }
             }
-            // Where many are drawn the curve is high, where none is it is at most low. What is drawn below
-            // zero becomes zero, and the ends of a step fall on either side: those places say nothing.
-            let most = f64::from(counts.iter().skip(1).copied().max().unwrap());
+            // Skip the first bucket, which absorbs negative samples, and buckets at a discontinuity, where
+            // samples may fall on either side.
+            let peak = f64::from(counts.iter().skip(1).copied().max().unwrap());
             for i in 1..40 {
-                let step = (heights[i - 1] - heights[i + 1]).abs() > 0.4;
-                let (share, height) = (f64::from(counts[i]) / most, heights[i]);
-                assert!(step || (share - height).abs() < 0.2, "{latency:?} at {i}: {share} and {height}");
+                let is_discontinuity = (heights[i - 1] - heights[i + 1]).abs() > 0.4;
+                let (observed, height) = (f64::from(counts[i]) / peak, heights[i]);
+                assert!(
+                    is_discontinuity || (observed - height).abs() < 0.2,
+                    "{latency:?} at {i}: {observed} vs. {height}"
+                );
             }
         }
     }
 
     #[test]
-    fn extremes_are_drawn_too() {
-        let none = Span::ZERO;
-        let much = Span(u64::MAX);
+    fn handles_extreme_parameters() {
+        let zero = Duration::ZERO;
+        let max = Duration(u64::MAX);
         for latency in [
-            Latency::Constant(none),
-            Latency::Uniform(none, none),
-            Latency::Normal(none, none),
-            Latency::Exponential(none),
-            Latency::Pareto(none, 100),
-            Latency::Constant(much),
-            Latency::Uniform(none, much),
-            Latency::Normal(much, much),
-            Latency::Exponential(much),
-            Latency::Pareto(much, 100_000),
+            Latency::Constant(zero),
+            Latency::Uniform(zero, zero),
+            Latency::Normal(zero, zero),
+            Latency::Exponential(zero),
+            Latency::Pareto(zero, 100),
+            Latency::Constant(max),
+            Latency::Uniform(zero, max),
+            Latency::Normal(max, max),
+            Latency::Exponential(max),
+            Latency::Pareto(max, 100_000),
         ] {
             let Density { end, heights } = latency.density(0);
-            assert!(end > none && heights.len() == 2, "{latency:?}");
+            assert!(end > zero && heights.len() == 2, "{latency:?}");
             assert!(heights.iter().all(|height| (0.0..=1.0).contains(height)), "{latency:?}: {heights:?}");
         }
     }

@@ -1,21 +1,21 @@
-//! The surroundings a protocol runs in: links, disks, and what they do by default.
+//! Network and disk settings.
 
-use crate::{Bandwidth, Chance, KnobKind, Latency, Span};
+use crate::{Bandwidth, Duration, KnobKind, Latency, Probability};
 
 crate::params! {
-    /// The knobs of the surroundings, the same for every protocol.
+    /// The network and disk knobs shared by all protocols.
     pub struct Environment {
-        /// How long a message takes from one node to another.
-        "latency" latency: Latency = Latency::Uniform(Span::millis(8), Span::millis(12)), KnobKind::Latency;
-        /// How many messages the network loses.
-        "loss" loss: Chance = Chance(0), KnobKind::Chance;
-        /// How many messages arrive twice.
-        "duplication" duplication: Chance = Chance(0), KnobKind::Chance;
-        /// Whether messages on one link arrive in the order in which they were sent.
+        /// One-way message latency.
+        "latency" latency: Latency = Latency::Uniform(Duration::millis(8), Duration::millis(12)), KnobKind::Latency;
+        /// Probability that a message is lost.
+        "loss" loss: Probability = Probability(0), KnobKind::Probability;
+        /// Probability that a message is delivered twice.
+        "duplication" duplication: Probability = Probability(0), KnobKind::Probability;
+        /// Whether each link delivers messages in the order they were sent.
         "fifo" fifo: bool = false, KnobKind::Flag;
-        /// How much each directed link carries; what does not fit through at once queues.
+        /// Capacity of each directed link. Excess traffic is queued.
         "bandwidth" bandwidth: Bandwidth = Bandwidth::UNLIMITED, KnobKind::Bandwidth;
-        /// How long a write takes to be safe on disk.
-        "disk" disk: Span = Span::ZERO, KnobKind::Span { min: Span::ZERO, max: Span::secs(60) };
+        /// Time for a disk write to become durable.
+        "disk" disk: Duration = Duration::ZERO, KnobKind::Duration { min: Duration::ZERO, max: Duration::secs(60) };
     }
 }

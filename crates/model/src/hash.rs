@@ -1,12 +1,13 @@
-//! A hasher whose results are the same on every platform.
+//! A hasher that produces the same output on every platform.
 
 use std::hash::Hasher;
 
-/// The algorithm "faultline-fold-1": every value is fed as 64-bit little-endian words, each folded in
-/// by xor, multiplication with an odd constant and a right-shift xor; the finalizer is MurmurHash3's.
+/// A fast, portable, non-cryptographic hasher ("faultline-fold-1").
 ///
-/// `usize`, lengths and enum discriminants are widened to 64 bits, so that 32-bit WebAssembly and a
-/// 64-bit native build agree. It is neither cryptographic nor meant to be.
+/// Input is consumed as 64-bit little-endian words. Each word is mixed in with an XOR, a multiplication by
+/// an odd constant and an xorshift, and the result goes through the MurmurHash3 finalizer. `usize` values,
+/// lengths and enum discriminants are widened to 64 bits so that 32-bit WebAssembly and 64-bit native builds
+/// agree.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct StableHasher(u64);
 
@@ -17,27 +18,28 @@ impl Default for StableHasher {
 }
 
 impl StableHasher {
-    /// The name and version of the algorithm, as printed beside digests.
+    /// The algorithm's name and version, printed next to digests.
     pub const NAME: &'static str = "faultline-fold-1";
 
-    /// An empty hasher.
+    /// Creates a hasher in its initial state.
     pub const fn new() -> StableHasher {
+        // The ASCII bytes of "faultlin".
         StableHasher(0x6661_756c_746c_696e)
     }
 
-    /// Goes on from an earlier [`StableHasher::state`].
+    /// Restores a hasher from a value returned by [`StableHasher::state`].
     pub const fn resume(state: u64) -> StableHasher {
         StableHasher(state)
     }
 
-    /// What [`StableHasher::resume`] goes on from.
+    /// Returns the internal state, which can be passed to [`StableHasher::resume`].
     pub const fn state(self) -> u64 {
         self.0
     }
 
-    /// Folds one word in.
+    /// Mixes in one 64-bit word.
     #[inline]
-    pub fn word(&mut self, word: u64) {
+    pub fn write_word(&mut self, word: u64) {
         let folded = (self.0 ^ word).wrapping_mul(0x9e37_79b9_7f4a_7c15);
         self.0 = folded ^ (folded >> 29);
     }
@@ -47,53 +49,53 @@ impl Hasher for StableHasher {
     fn write(&mut self, bytes: &[u8]) {
         let mut chunks = bytes.chunks_exact(8);
         for chunk in &mut chunks {
-            self.word(u64::from_le_bytes(chunk.try_into().expect("chunks of eight")));
+            self.write_word(u64::from_le_bytes(chunk.try_into().expect("chunk should be 8 bytes")));
         }
         let rest = chunks.remainder();
         let mut last = [0; 8];
         last[..rest.len()].copy_from_slice(rest);
-        // The length keeps "ab" + "c" apart from "a" + "bc".
-        self.word(u64::from_le_bytes(last) ^ ((bytes.len() as u64) << 56));
+        // Including the length distinguishes "ab" + "c" from "a" + "bc".
+        self.write_word(u64::from_le_bytes(last) ^ ((bytes.len() as u64) << 56));
     }
     #[inline]
     fn write_u8(&mut self, i: u8) {
-        self.word(i.into());
+        self.write_word(i.into());
     }
     #[inline]
     fn write_u16(&mut self, i: u16) {
-        self.word(i.into());
+        self.write_word(i.into());
     }
     #[inline]
     fn write_u32(&mut self, i: u32) {
-        self.word(i.into());
+        self.write_word(i.into());
     }
     #[inline]
     fn write_u64(&mut self, i: u64) {
-        self.word(i);
+        self.write_word(i);
     }
     #[inline]
     fn write_usize(&mut self, i: usize) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn write_i8(&mut self, i: i8) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn write_i16(&mut self, i: i16) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn write_i32(&mut self, i: i32) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn write_i64(&mut self, i: i64) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn write_isize(&mut self, i: isize) {
-        self.word(i as u64);
+        self.write_word(i as u64);
     }
     #[inline]
     fn finish(&self) -> u64 {
@@ -117,12 +119,12 @@ mod tests {
     }
 
     #[test]
-    fn the_algorithm_is_pinned() {
+    fn output_is_stable() {
         assert_eq!(hash(&(1u16, "S2", Some(3usize), vec![-1i64])), 5_696_791_144_365_346_488);
     }
 
     #[test]
-    fn single_bits_spread() {
+    fn single_bit_changes_avalanche() {
         let base = hash(&0u64);
         for bit in 0..64 {
             let changed = (base ^ hash(&(1u64 << bit))).count_ones();

@@ -1,65 +1,65 @@
-//! The client operations of a run: a list that grows at its end and is shared by many moments.
+//! The history of client operations, stored as a copy-on-write list.
 
 use std::fmt;
 use std::rc::Rc;
 
 use crate::{OpRecord, Protocol};
 
-/// How many records a block has. A moment that differs from another in a few records shares all other blocks
-/// with it.
-const BLOCK: usize = 64;
+/// The number of records per block. Snapshots share every block that neither has modified.
+const BLOCK_LEN: usize = 64;
 
-/// Client operations in the order of invocation. Copying it costs nothing; a later change copies the block
-/// that it touches.
+/// Client operations in invocation order.
+///
+/// Cloning is O(1). Modifying a clone copies the list of blocks and the one affected block.
 pub struct History<P: Protocol> {
     blocks: Rc<Vec<Rc<Vec<OpRecord<P>>>>>,
     len: usize,
 }
 
 impl<P: Protocol> History<P> {
-    /// How many operations there are.
+    /// Returns the number of operations.
     pub fn len(&self) -> usize {
         self.len
     }
 
-    /// Whether neither has been changed since one was copied from the other. It does not compare record by
-    /// record.
-    pub fn is_same(&self, other: &History<P>) -> bool {
+    /// Returns `true` if both histories share the same storage, meaning that one is an unmodified clone of
+    /// the other. Records are not compared.
+    pub fn ptr_eq(&self, other: &History<P>) -> bool {
         Rc::ptr_eq(&self.blocks, &other.blocks)
     }
 
-    /// Whether there are none.
+    /// Returns `true` if the history contains no operations.
     pub fn is_empty(&self) -> bool {
         self.len == 0
     }
 
-    /// The operation at a place, counted from 0; its [`crate::OpId`] is one more.
-    pub fn get(&self, place: usize) -> Option<&OpRecord<P>> {
-        self.blocks.get(place / BLOCK)?.get(place % BLOCK)
+    /// Returns the operation at `index`. Its [`crate::OpId`] is `index + 1`.
+    pub fn get(&self, index: usize) -> Option<&OpRecord<P>> {
+        self.blocks.get(index / BLOCK_LEN)?.get(index % BLOCK_LEN)
     }
 
-    /// All operations, in the order of invocation.
+    /// Returns an iterator over the operations in invocation order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = &OpRecord<P>> {
         self.blocks.iter().flat_map(|block| block.iter())
     }
 
-    /// One more operation.
+    /// Appends an operation.
     pub fn push(&mut self, record: OpRecord<P>) {
         let blocks = Rc::make_mut(&mut self.blocks);
         match blocks.last_mut() {
-            Some(block) if block.len() < BLOCK => Rc::make_mut(block).push(record),
+            Some(block) if block.len() < BLOCK_LEN => Rc::make_mut(block).push(record),
             _ => blocks.push(Rc::new(vec![record])),
         }
         self.len += 1;
     }
 
-    /// The operation at a place, to be changed.
-    pub fn get_mut(&mut self, place: usize) -> Option<&mut OpRecord<P>> {
-        if place >= self.len {
+    /// Returns a mutable reference to the operation at `index`.
+    pub fn get_mut(&mut self, index: usize) -> Option<&mut OpRecord<P>> {
+        if index >= self.len {
             return None;
         }
-        let block = Rc::make_mut(&mut self.blocks).get_mut(place / BLOCK)?;
-        Rc::make_mut(block).get_mut(place % BLOCK)
+        let block = Rc::make_mut(&mut self.blocks).get_mut(index / BLOCK_LEN)?;
+        Rc::make_mut(block).get_mut(index % BLOCK_LEN)
     }
 }
 

@@ -1,263 +1,269 @@
-//! Identities: nodes, messages in flight, client operations, and the cast that names the nodes.
+//! Identifiers for nodes, messages and client operations, and the cast of nodes in a run.
 
 use serde::{Deserialize, Serialize};
 
-use crate::Inbox;
+use crate::InboxConfig;
 
-/// A node's index in the [`Cast`]; its name ("S2") is looked up there.
+/// A node's index in the [`Cast`], which maps it to a name such as "S2".
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct NodeId(pub u16);
 
 impl NodeId {
-    /// The index into per-node tables.
+    /// Returns the index for use in per-node tables.
     #[inline]
     pub fn index(self) -> usize {
         usize::from(self.0)
     }
 }
 
-/// One message in flight, numbered from 1 in the order in which messages left in this run.
+/// The id of an in-flight message. Messages are numbered from 1 in the order they are sent.
 ///
-/// Scripts never rely on it: they match messages by content. Within one run it is as stable as the run.
+/// Ids are meaningful only within one run, so scripts match messages by content instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct MsgId(pub u32);
 
-/// One client operation ("write x=1"), numbered from 1 in the order of invocation.
+/// The id of a client operation. Operations are numbered from 1 in invocation order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct OpId(pub u32);
 
-/// What part a node plays, fixed for the whole run.
+/// The kind of a node: server or client. It never changes during a run.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub enum Kind {
-    /// A member of the system itself: replica, server, acceptor.
+    /// A node that is part of the system, such as a replica or an acceptor.
     Server,
-    /// A client of it: issues operations, times out, retries.
+    /// A node that submits operations to the system.
     Client,
 }
 
-/// The role of a member of the system that has no other name: [`Cast::servers`] are servers.
+/// The default role for servers.
 pub const SERVER: &str = "server";
-/// The role of ordinary clients.
+/// The default role for clients.
 pub const CLIENT: &str = "client";
 
-/// One node of the cast.
+/// A node's entry in the [`Cast`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Member {
-    /// What people and scripts call it: "S2", "C1", "Oslo". Unique, starts with a letter.
+    /// The name used in the UI and in scripts, such as "S2" or "Oslo". Unique, and starts with a letter.
     pub name: String,
-    /// What its protocol calls it, if somebody has given it another name: see [`Cast::rename`].
-    own_name: Option<String>,
-    /// What it is for, in the paper's word: "acceptor", "coordinator". Fixed for the whole run.
+    /// The name assigned by the protocol, if [`Cast::rename`] has since replaced it.
+    original_name: Option<String>,
+    /// The node's role as named in the paper, such as "acceptor". It never changes during a run.
     pub role: &'static str,
-    /// Whether it belongs to the system or asks it.
+    /// Whether the node is a server or a client.
     pub kind: Kind,
-    /// Its workers and the queue in front of them.
-    pub inbox: Inbox,
-    /// Whether it has left for good. It keeps its place and its name.
-    pub left: bool,
+    /// The node's worker pool and queue settings.
+    pub inbox: InboxConfig,
+    /// Whether the node has permanently left the system. It keeps its id and name.
+    pub has_left: bool,
 }
 
 impl Member {
-    /// A member of the system.
+    /// Creates a server.
     pub fn new(name: impl Into<String>, role: &'static str) -> Member {
         Member {
             name: name.into(),
-            own_name: None,
+            original_name: None,
             role,
             kind: Kind::Server,
-            inbox: Inbox::USUAL,
-            left: false,
+            inbox: InboxConfig::DEFAULT,
+            has_left: false,
         }
     }
 
-    /// A client of the system.
+    /// Creates a client.
     pub fn client(name: impl Into<String>, role: &'static str) -> Member {
         Member { kind: Kind::Client, ..Member::new(name, role) }
     }
 }
 
-/// All nodes of a run, in the order of their ids.
+/// All nodes in a run, ordered by id.
 ///
 /// ```
 /// use faultline_model::Cast;
-/// let cast = Cast::default().one("M", "monitor").many("S", 3, "server").clients("C", 2);
+/// let cast = Cast::default().with_node("M", "monitor").with_nodes("S", 3, "server").with_clients("C", 2);
 /// let names: Vec<&str> = cast.iter().map(|(id, _)| cast.name(id)).collect();
 /// assert_eq!(names, ["M", "S1", "S2", "S3", "C1", "C2"]);
-/// assert_eq!((cast.of_role("server").count(), cast.name(cast.the("monitor"))), (3, "M"));
+/// assert_eq!(cast.of_role("server").count(), 3);
+/// assert_eq!(cast.name(cast.node_with_role("monitor")), "M");
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Cast {
     members: Vec<Member>,
-    /// How many of its kind stand before each member.
+    /// Each member's index among the members of its kind.
     ranks: Vec<usize>,
 }
 
 impl Cast {
-    /// Servers `S1..Sn` and clients `C1..Cm`: the usual cast.
+    /// Creates a cast with servers `S1..Sn` and clients `C1..Cm`.
     pub fn servers_and_clients(servers: usize, clients: usize) -> Cast {
-        Cast::default().many("S", servers, SERVER).clients("C", clients)
+        Cast::default().with_nodes("S", servers, SERVER).with_clients("C", clients)
     }
 
-    /// The cast with one more node, which has that role.
+    /// Adds one server with the given name and role.
     #[must_use]
-    pub fn one(mut self, name: &str, role: &'static str) -> Cast {
+    pub fn with_node(mut self, name: &str, role: &'static str) -> Cast {
         self.join(Member::new(name, role));
         self
     }
 
-    /// The cast with more nodes of that role: `S1..Sn` if `prefix` is "S".
+    /// Adds `count` servers with the given role. With the prefix "S", they are named `S1..Sn`.
     #[must_use]
-    pub fn many(mut self, prefix: &str, count: usize, role: &'static str) -> Cast {
+    pub fn with_nodes(mut self, prefix: &str, count: usize, role: &'static str) -> Cast {
         for number in 1..=count {
             self.join(Member::new(format!("{prefix}{number}"), role));
         }
         self
     }
 
-    /// The cast with more clients: `C1..Cn` if `prefix` is "C".
+    /// Adds `count` clients. With the prefix "C", they are named `C1..Cn`.
     #[must_use]
-    pub fn clients(self, prefix: &str, count: usize) -> Cast {
-        self.clients_as(prefix, count, CLIENT)
+    pub fn with_clients(self, prefix: &str, count: usize) -> Cast {
+        self.with_clients_as(prefix, count, CLIENT)
     }
 
-    /// The same, in a role that has a name of its own, as Paxos's proposers.
+    /// Adds `count` clients with a custom role, such as proposers in Paxos.
     #[must_use]
-    pub fn clients_as(mut self, prefix: &str, count: usize, role: &'static str) -> Cast {
+    pub fn with_clients_as(mut self, prefix: &str, count: usize, role: &'static str) -> Cast {
         for number in 1..=count {
             self.join(Member::client(format!("{prefix}{number}"), role));
         }
         self
     }
 
-    /// How many nodes there are.
+    /// Returns the number of nodes, including those that have left.
     pub fn len(&self) -> usize {
         self.members.len()
     }
 
-    /// Whether there are no nodes at all.
+    /// Returns `true` if the cast has no nodes.
     pub fn is_empty(&self) -> bool {
         self.members.is_empty()
     }
 
-    /// All members with their ids.
+    /// Returns an iterator over all members and their ids.
     pub fn iter(&self) -> impl Iterator<Item = (NodeId, &Member)> {
         self.members.iter().enumerate().map(|(i, member)| (NodeId(i as u16), member))
     }
 
-    /// The ids of one kind, ascending, without those that have left.
+    /// Returns the ids of the given kind in ascending order, excluding nodes that have left.
     pub fn of_kind(&self, kind: Kind) -> impl Iterator<Item = NodeId> {
-        self.iter().filter(move |(_, member)| member.kind == kind && !member.left).map(|(id, _)| id)
+        self.iter().filter(move |(_, member)| member.kind == kind && !member.has_left).map(|(id, _)| id)
     }
 
-    /// Gives a node another name, under which scripts, menus and sentences then know it: "Oslo" for "S1". Its
-    /// old name still finds it. The error says why it cannot be called that.
+    /// Renames a node in scripts, menus and narration, for example from "S1" to "Oslo". [`Cast::find`]
+    /// still accepts the original name.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the node does not exist, or if the new name is invalid or already taken.
     pub fn rename(&mut self, node: &str, name: &str) -> Result<(), String> {
         const MAX_CHARS: usize = 16;
         let Some(id) = self.find(node) else {
             let known: Vec<&str> = self.members.iter().map(|member| member.name.as_str()).collect();
-            return Err(format!("there is no node {node}; the nodes are: {}", known.join(", ")));
+            return Err(format!("unknown node {node}; expected one of: {}", known.join(", ")));
         };
-        let fits = name.starts_with(char::is_alphabetic) && name.chars().all(char::is_alphanumeric);
-        if !fits || name.chars().count() > MAX_CHARS {
-            return Err(format!("a name is one word of at most {MAX_CHARS} letters and digits"));
+        let is_valid = name.starts_with(char::is_alphabetic) && name.chars().all(char::is_alphanumeric);
+        if !is_valid || name.chars().count() > MAX_CHARS {
+            return Err(format!("a node name must be one word of at most {MAX_CHARS} letters and digits"));
         }
         if self.find(name).is_some_and(|other| other != id) {
-            return Err(format!("there is already a node {name}"));
+            return Err(format!("node {name} already exists"));
         }
         let member = &mut self.members[id.index()];
-        let before = std::mem::replace(&mut member.name, name.to_owned());
-        member.own_name.get_or_insert(before);
+        let previous = std::mem::replace(&mut member.name, name.to_owned());
+        member.original_name.get_or_insert(previous);
         Ok(())
     }
 
-    /// Replaces a protocol's own names of nodes in a text by the names that the nodes have here.
-    pub fn with_names(&self, text: &str) -> String {
-        let name = |word: &str| {
-            let named = |member: &&Member| member.own_name.as_deref() == Some(word);
-            self.members.iter().find(named).map_or(word, |member| &member.name).to_owned()
+    /// Replaces the original names of renamed nodes in `text` with their current names.
+    pub fn substitute_names(&self, text: &str) -> String {
+        let substitute = |word: &str| {
+            let is_match = |member: &&Member| member.original_name.as_deref() == Some(word);
+            self.members.iter().find(is_match).map_or(word, |member| &member.name).to_owned()
         };
-        text.split(' ').map(name).collect::<Vec<_>>().join(" ")
+        text.split(' ').map(substitute).collect::<Vec<_>>().join(" ")
     }
 
-    /// Panics when the id is not of this cast.
+    /// Returns a mutable reference to a member. Panics if `id` is out of range.
     pub(crate) fn member_mut(&mut self, id: NodeId) -> &mut Member {
         &mut self.members[id.index()]
     }
 
-    /// A node's workers and queue. Panics when the id is not of this cast.
-    pub fn inbox_of(&self, id: NodeId) -> Inbox {
+    /// Returns a node's inbox settings. Panics if `id` is out of range.
+    pub fn inbox_config(&self, id: NodeId) -> InboxConfig {
         self.members[id.index()].inbox
     }
 
-    /// The ids of one role, ascending, without those that have left.
+    /// Returns the ids with the given role in ascending order, excluding nodes that have left.
     pub fn of_role(&self, role: &str) -> impl Iterator<Item = NodeId> {
-        self.iter().filter(move |(_, member)| member.role == role && !member.left).map(|(id, _)| id)
+        self.iter().filter(move |(_, member)| member.role == role && !member.has_left).map(|(id, _)| id)
     }
 
-    /// The only node of that role, or the first. Panics when there is none.
-    pub fn the(&self, role: &str) -> NodeId {
-        self.of_role(role).next().unwrap_or_else(|| panic!("nobody is the {role}"))
+    /// Returns the first node with the given role. Panics if no node has that role.
+    pub fn node_with_role(&self, role: &str) -> NodeId {
+        self.of_role(role).next().unwrap_or_else(|| panic!("no node has the role `{role}`"))
     }
 
-    /// What a node is for. Panics when the id is not of this cast.
+    /// Returns a node's role. Panics if `id` is out of range.
     #[inline]
     pub fn role(&self, id: NodeId) -> &'static str {
         self.members[id.index()].role
     }
 
-    /// More than half of the servers.
+    /// Returns the size of the smallest majority of servers.
     pub fn majority(&self) -> usize {
         self.of_kind(Kind::Server).count() / 2 + 1
     }
 
-    /// The names of these nodes, with a space between them; "nobody" for none.
-    pub fn names(&self, nodes: &[NodeId]) -> String {
+    /// Joins the names of `nodes` with spaces. Returns "nobody" if the slice is empty.
+    pub fn format_names(&self, nodes: &[NodeId]) -> String {
         let names: Vec<&str> = nodes.iter().map(|&node| self.name(node)).collect();
         if names.is_empty() { "nobody".to_owned() } else { names.join(" ") }
     }
 
-    /// How many of a node's kind stand before it, those that have left included: it never changes. Panics
-    /// when the id is not of this cast.
+    /// Returns a node's index among the nodes of its kind. Nodes that have left still count, so the rank
+    /// never changes. Panics if `id` is out of range.
     pub fn rank(&self, id: NodeId) -> usize {
         self.ranks[id.index()]
     }
 
-    /// Whether a node has left for good.
+    /// Returns `true` if the node has permanently left the system.
     pub fn has_left(&self, id: NodeId) -> bool {
-        self.members.get(id.index()).is_some_and(|member| member.left)
+        self.members.get(id.index()).is_some_and(|member| member.has_left)
     }
 
-    /// Adds a member, which gets the next id.
+    /// Adds a member and returns its id.
     pub fn join(&mut self, member: Member) -> NodeId {
-        let of_its_kind = |other: &&Member| other.kind == member.kind;
-        let before = self.members.iter().zip(&self.ranks).rev().find(|(other, _)| of_its_kind(other));
-        self.ranks.push(before.map_or(0, |(_, rank)| rank + 1));
+        let is_same_kind = |other: &&Member| other.kind == member.kind;
+        let previous = self.members.iter().zip(&self.ranks).rev().find(|(other, _)| is_same_kind(other));
+        self.ranks.push(previous.map_or(0, |(_, rank)| rank + 1));
         self.members.push(member);
         NodeId((self.members.len() - 1) as u16)
     }
 
-    /// A member leaves for good. Panics when the id is not of this cast.
+    /// Marks a member as having permanently left. Panics if `id` is out of range.
     pub fn leave(&mut self, id: NodeId) {
-        self.members[id.index()].left = true;
+        self.members[id.index()].has_left = true;
     }
 
-    /// The part that a node plays. Panics when the id is not of this cast.
+    /// Returns whether a node is a server or a client. Panics if `id` is out of range.
     #[inline]
     pub fn kind(&self, id: NodeId) -> Kind {
         self.members[id.index()].kind
     }
 
-    /// A node's name; "?" for an id that is not of this cast.
+    /// Returns a node's name, or "?" if `id` is out of range.
     pub fn name(&self, id: NodeId) -> &str {
         self.members.get(id.index()).map_or("?", |member| &member.name)
     }
 
-    /// The node of that name, upper or lower case.
+    /// Looks up a node by its current or original name, ignoring ASCII case.
     pub fn find(&self, name: &str) -> Option<NodeId> {
-        let is_called = |own: &str| own.eq_ignore_ascii_case(name);
-        let by_name = self.iter().find(|(_, member)| is_called(&member.name));
-        let by_own = || self.iter().find(|(_, member)| member.own_name.as_deref().is_some_and(is_called));
-        by_name.or_else(by_own).map(|(id, _)| id)
+        let is_match = |candidate: &str| candidate.eq_ignore_ascii_case(name);
+        let by_name = self.iter().find(|(_, member)| is_match(&member.name));
+        let by_original_name =
+            || self.iter().find(|(_, member)| member.original_name.as_deref().is_some_and(is_match));
+        by_name.or_else(by_original_name).map(|(id, _)| id)
     }
 }
 
@@ -276,7 +282,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_node_can_have_another_name_and_is_still_found_by_its_own() {
+    fn rename_keeps_original_name_as_alias() {
         let mut cast = Cast::servers_and_clients(2, 1);
         cast.rename("S1", "Oslo").unwrap();
         cast.rename("s2", "Rome").unwrap();
@@ -284,21 +290,21 @@ mod tests {
             (cast.find("oslo"), cast.find("S1"), cast.name(NodeId(1))),
             (Some(NodeId(0)), Some(NodeId(0)), "Rome")
         );
-        assert_eq!(cast.with_names("add milk at S1"), "add milk at Oslo");
-        for (node, name, why) in [
-            ("S3", "Bern", "the nodes are: Oslo, Rome, C1"),
-            ("C1", "rome", "already a node rome"),
-            ("C1", "S2", "already a node S2"),
+        assert_eq!(cast.substitute_names("add milk at S1"), "add milk at Oslo");
+        for (node, name, expected) in [
+            ("S3", "Bern", "expected one of: Oslo, Rome, C1"),
+            ("C1", "rome", "node rome already exists"),
+            ("C1", "S2", "node S2 already exists"),
             ("C1", "New York", "one word"),
             ("C1", "1", "one word"),
         ] {
-            assert!(cast.rename(node, name).unwrap_err().contains(why), "{name}");
+            assert!(cast.rename(node, name).unwrap_err().contains(expected), "{name}");
         }
     }
 
     #[test]
-    fn who_joins_comes_last_and_who_leaves_keeps_his_place() {
-        let mut cast = Cast::default().one("A", SERVER).one("B", SERVER).clients("C", 2);
+    fn join_and_leave_preserve_ids_and_ranks() {
+        let mut cast = Cast::default().with_node("A", SERVER).with_node("B", SERVER).with_clients("C", 2);
         let joined = cast.join(Member::new("C", SERVER));
         assert_eq!((joined, cast.find("c")), (NodeId(4), Some(NodeId(4))));
         cast.leave(NodeId(0));

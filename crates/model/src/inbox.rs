@@ -1,55 +1,57 @@
-//! How a node handles what arrives: workers, and a queue in front of them.
+//! Per-node worker pools and input queues.
 
 use crate::NodeId;
 
-/// How a node handles what arrives while it works, see [`crate::Cx::work`]. A node whose handlers never work
-/// handles everything at once, whatever is set here.
+/// The worker pool and queue settings of a node.
+///
+/// These settings matter only if the node's handlers call [`crate::Cx::work`]. Otherwise every input is
+/// handled immediately.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub struct Inbox {
-    /// How many inputs it works on at the same time.
+pub struct InboxConfig {
+    /// The number of inputs that the node can process concurrently.
     pub workers: u16,
-    /// How many messages may wait; one that finds no room is lost. `None` is no limit.
+    /// The maximum queue length, or `None` if unbounded. Messages that arrive at a full queue are dropped.
     pub limit: Option<u32>,
-    /// Which waiting input is taken next.
+    /// The order in which queued inputs are processed.
     pub order: QueueOrder,
 }
 
-/// Which waiting input a free worker takes next.
+/// A queueing discipline.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub enum QueueOrder {
     /// First in, first out.
     #[default]
     Fifo,
-    /// Last in, first out: under overload the newest still have somebody who waits for them.
+    /// Last in, first out. Under overload, this favors requests whose clients are still waiting.
     Lifo,
-    /// Earliest deadline first, see [`crate::Protocol::deadline`]; inputs without a deadline come last.
+    /// Earliest [`crate::Protocol::deadline`] first. Inputs without a deadline go last.
     Deadline,
 }
 
-impl Inbox {
-    /// One worker, and a queue without limit.
-    pub const USUAL: Inbox = Inbox { workers: 1, limit: None, order: QueueOrder::Fifo };
+impl InboxConfig {
+    /// One worker with an unbounded FIFO queue.
+    pub const DEFAULT: InboxConfig = InboxConfig { workers: 1, limit: None, order: QueueOrder::Fifo };
 }
 
-impl Default for Inbox {
-    fn default() -> Inbox {
-        Inbox::USUAL
+impl Default for InboxConfig {
+    fn default() -> InboxConfig {
+        InboxConfig::DEFAULT
     }
 }
 
-/// What a handler can know of its node's queue.
+/// The queue statistics available to a handler.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Queueing {
-    /// How many inputs wait.
-    pub waiting: usize,
-    /// How long the input that is handled has waited.
-    pub waited: crate::Span,
+pub struct QueueStats {
+    /// The number of queued inputs.
+    pub len: usize,
+    /// The time that the current input spent in the queue.
+    pub delay: crate::Duration,
 }
 
 impl crate::Cast {
-    /// The cast with this inbox for all nodes of a role.
+    /// Sets the inbox of every node with the given role.
     #[must_use]
-    pub fn inbox(mut self, role: &str, inbox: Inbox) -> crate::Cast {
+    pub fn with_inbox(mut self, role: &str, inbox: InboxConfig) -> crate::Cast {
         let nodes: Vec<NodeId> = self.of_role(role).collect();
         nodes.into_iter().for_each(|node| self.member_mut(node).inbox = inbox);
         self

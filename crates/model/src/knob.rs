@@ -1,173 +1,177 @@
-//! Knobs: what can be set before a run, with real units, ranges and a source.
+//! Knobs: the typed, range-checked parameters that configure a run.
 
 use std::fmt::Debug;
 
 use serde::Serialize;
 
-use crate::Span;
+use crate::Duration;
 
-/// What values a knob takes.
+/// The type and valid range of a knob.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case", tag = "kind")]
 pub enum KnobKind {
     /// On or off.
     Flag,
-    /// A rule of the paper, on unless the learner switches it off; `rule` is its id.
+    /// A switch that lets the learner disable one of the protocol's rules.
     Rule {
-        /// The [`crate::Rule::id`] that is switched.
+        /// The [`crate::Rule::id`] of the rule to switch.
         rule: &'static str,
     },
-    /// A length of time.
-    Span {
-        /// Shortest.
-        min: Span,
-        /// Longest.
-        max: Span,
+    /// A duration.
+    #[serde(rename = "span")]
+    Duration {
+        /// The minimum, inclusive.
+        min: Duration,
+        /// The maximum, inclusive.
+        max: Duration,
     },
-    /// A whole number.
+    /// An integer.
     Count {
-        /// Smallest.
+        /// The minimum, inclusive.
         min: u64,
-        /// Largest.
+        /// The maximum, inclusive.
         max: u64,
     },
-    /// A probability, in parts per million inside, in per cent for people.
-    Chance,
-    /// One of a few words.
+    /// A probability, stored in parts per million and displayed as a percentage.
+    #[serde(rename = "chance")]
+    Probability,
+    /// One of a fixed set of options.
     Choice {
-        /// The words.
+        /// The names of the options.
         options: &'static [&'static str],
     },
-    /// A distribution of latencies: `constant 5ms`, `uniform 3ms 7ms`, `normal 5ms 2ms`,
+    /// A latency distribution: `constant 5ms`, `uniform 3ms 7ms`, `normal 5ms 2ms`,
     /// `exponential 5ms`, `pareto 5ms 2.5`.
     Latency,
-    /// Bytes or bits a second: `100KB/s`, `10Mbit/s`, or `unlimited`.
+    /// A bandwidth: `100KB/s`, `10Mbit/s` or `unlimited`.
     Bandwidth,
-    /// Texts with `|` between them.
-    Texts,
+    /// A list of strings separated by `|`.
+    #[serde(rename = "texts")]
+    StringList,
 }
 
 impl KnobKind {
-    /// A length of time between these two.
-    pub const fn span(min: Span, max: Span) -> KnobKind {
-        KnobKind::Span { min, max }
+    /// Returns the kind for a duration in `min..=max`.
+    pub const fn duration(min: Duration, max: Duration) -> KnobKind {
+        KnobKind::Duration { min, max }
     }
 
-    /// A whole number between these two.
+    /// Returns the kind for an integer in `min..=max`.
     pub const fn count(min: u64, max: u64) -> KnobKind {
         KnobKind::Count { min, max }
     }
 
-    /// A switch for the rule with this id.
+    /// Returns the kind for a switch that controls the rule with the given id.
     pub const fn rule(rule: &'static str) -> KnobKind {
         KnobKind::Rule { rule }
     }
 }
 
-/// One knob of a protocol or of its surroundings.
+/// A configurable parameter of a protocol or its environment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 pub struct Knob {
-    /// Its name in scripts, links and `--set`: `kebab-case`.
+    /// The `kebab-case` name used in scripts, links and `--set`.
     pub name: &'static str,
-    /// What it changes, one sentence.
-    pub about: &'static str,
-    /// What it and those after it are about, where they stand in groups: "Cache". Empty for all but the first of a group.
+    /// A one-sentence description.
+    #[serde(rename = "about")]
+    pub description: &'static str,
+    /// The heading of the group that starts with this knob, such as "Cache". Empty for all other knobs.
     #[serde(skip_serializing_if = "str::is_empty")]
     pub group: &'static str,
-    /// What values it takes.
+    /// The knob's type and valid range.
     #[serde(flatten)]
     pub kind: KnobKind,
 }
 
-/// Why a knob could not be set.
+/// An error from setting a knob.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum KnobError {
-    /// There is no knob of that name.
-    #[error("there is no knob `{name}`; the knobs are: {known}")]
+    /// No knob has the given name.
+    #[error("unknown knob `{name}`; expected one of: {known}")]
     Unknown {
-        /// The name asked for.
+        /// The requested name.
         name: String,
-        /// Those that exist.
+        /// The valid names, separated by commas.
         known: String,
     },
-    /// The text is no value of it.
-    #[error("`{text}` is no value for `{name}`: {expected}")]
-    Value {
-        /// The knob.
+    /// The value is malformed or out of range.
+    #[error("invalid value `{text}` for `{name}`: {expected}")]
+    InvalidValue {
+        /// The knob's name.
         name: String,
-        /// What was given.
+        /// The rejected input.
         text: String,
-        /// What would be right.
+        /// A description of the valid values.
         expected: String,
     },
 }
 
-/// The typed parameters of a protocol. Write them with [`crate::params!`].
+/// A protocol's typed parameters. Implement this trait with [`crate::params!`].
 pub trait Params: Clone + Debug + Default + PartialEq + Serialize + 'static {
-    /// All knobs, in the order in which they are shown.
+    /// Returns all knobs in display order.
     fn knobs() -> &'static [Knob];
 
-    /// The value of a knob, written as [`Params::set`] reads it.
+    /// Returns a knob's value in the format that [`Params::set`] accepts, or `None` for an unknown name.
     fn get(&self, name: &str) -> Option<String>;
 
-    /// Sets a knob from text; the range of its kind is checked.
+    /// Parses `text` and assigns it to a knob. Fails if the name is unknown or the value is invalid.
     fn set(&mut self, name: &str, text: &str) -> Result<(), KnobError>;
 
-    /// The error for a name that is no knob of these.
-    fn unknown(name: &str) -> KnobError {
+    /// Returns the error for an unknown knob name.
+    fn unknown_knob(name: &str) -> KnobError {
         let known: Vec<_> = Self::knobs().iter().map(|knob| knob.name).collect();
         KnobError::Unknown { name: name.to_owned(), known: known.join(", ") }
     }
 }
 
-/// A type that a knob can have.
+/// A type that can be used as a knob's value.
 pub trait ParamField: Sized {
-    /// Reads a value within `kind`'s range; the error says what would be right.
-    fn read(text: &str, kind: &KnobKind) -> Result<Self, String>;
-    /// Writes it so that `read` gives it back.
-    fn write(&self) -> String;
+    /// Parses a value and checks it against the range of `kind`. The error describes the valid values.
+    fn parse(text: &str, kind: &KnobKind) -> Result<Self, String>;
+    /// Formats the value so that [`ParamField::parse`] accepts it.
+    fn format(&self) -> String;
 }
 
 impl ParamField for bool {
-    fn read(text: &str, _: &KnobKind) -> Result<bool, String> {
+    fn parse(text: &str, _: &KnobKind) -> Result<bool, String> {
         match text {
             "on" | "true" | "yes" | "1" => Ok(true),
             "off" | "false" | "no" | "0" => Ok(false),
-            _ => Err("write on or off".to_owned()),
+            _ => Err("expected on or off".to_owned()),
         }
     }
-    fn write(&self) -> String {
+    fn format(&self) -> String {
         (if *self { "on" } else { "off" }).to_owned()
     }
 }
 
-impl ParamField for Span {
-    fn read(text: &str, kind: &KnobKind) -> Result<Span, String> {
-        let span: Span = text.parse().map_err(|e: crate::ParseTimeError| e.to_string())?;
+impl ParamField for Duration {
+    fn parse(text: &str, kind: &KnobKind) -> Result<Duration, String> {
+        let duration: Duration = text.parse().map_err(|e: crate::ParseTimeError| e.to_string())?;
         match kind {
-            KnobKind::Span { min, max } if span < *min || span > *max => {
-                Err(format!("it lies between {min} and {max}"))
+            KnobKind::Duration { min, max } if duration < *min || duration > *max => {
+                Err(format!("must be between {min} and {max}"))
             }
-            _ => Ok(span),
+            _ => Ok(duration),
         }
     }
-    fn write(&self) -> String {
+    fn format(&self) -> String {
         self.to_string()
     }
 }
 
 impl ParamField for u64 {
-    fn read(text: &str, kind: &KnobKind) -> Result<u64, String> {
+    fn parse(text: &str, kind: &KnobKind) -> Result<u64, String> {
         match kind {
             KnobKind::Count { min, max } => text
                 .parse()
                 .ok()
                 .filter(|n| (*min..=*max).contains(n))
-                .ok_or_else(|| format!("write a whole number from {min} to {max}")),
-            _ => text.parse().map_err(|_| "write a whole number".to_owned()),
+                .ok_or_else(|| format!("expected an integer from {min} to {max}")),
+            _ => text.parse().map_err(|_| "expected an integer".to_owned()),
         }
     }
-    fn write(&self) -> String {
+    fn format(&self) -> String {
         self.to_string()
     }
 }
@@ -176,27 +180,28 @@ impl ParamField for u64 {
 #[derive(
     Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, serde::Deserialize,
 )]
-pub struct Chance(pub u32);
+pub struct Probability(pub u32);
 
-impl ParamField for Chance {
-    fn read(text: &str, _: &KnobKind) -> Result<Chance, String> {
-        let wrong = || "write per cent from 0% to 100%, such as 2.5%".to_owned();
-        let number = crate::decimal(text.trim().trim_end_matches('%').trim_end()).ok_or_else(wrong)?;
-        if !(0.0..=100.0).contains(&number) {
-            return Err(wrong());
+impl ParamField for Probability {
+    fn parse(text: &str, _: &KnobKind) -> Result<Probability, String> {
+        let invalid = || "expected a percentage from 0% to 100%, such as 2.5%".to_owned();
+        let percent =
+            crate::parse_decimal(text.trim().trim_end_matches('%').trim_end()).ok_or_else(invalid)?;
+        if !(0.0..=100.0).contains(&percent) {
+            return Err(invalid());
         }
-        Ok(Chance((number * 10_000.0 + 0.5) as u32))
+        Ok(Probability((percent * 10_000.0 + 0.5) as u32))
     }
-    fn write(&self) -> String {
-        let (whole, rest) = (self.0 / 10_000, self.0 % 10_000);
-        if rest == 0 {
+    fn format(&self) -> String {
+        let (whole, fraction) = (self.0 / 10_000, self.0 % 10_000);
+        if fraction == 0 {
             return format!("{whole}%");
         }
-        format!("{whole}.{}%", format!("{rest:04}").trim_end_matches('0'))
+        format!("{whole}.{}%", format!("{fraction:04}").trim_end_matches('0'))
     }
 }
 
-/// For a protocol without knobs.
+/// The parameters of a protocol that has no knobs.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 pub struct NoParams {}
 
@@ -208,41 +213,44 @@ impl Params for NoParams {
         None
     }
     fn set(&mut self, name: &str, _: &str) -> Result<(), KnobError> {
-        Err(Self::unknown(name))
+        Err(Self::unknown_knob(name))
     }
 }
 
-/// Declares typed parameters with their knobs. Where there are many, `["Cache"]` before one begins a group.
+/// Declares a parameter struct and implements [`Params`] for it.
+///
+/// Each field's one-line doc comment becomes the knob's description. A heading such as `["Cache"]` before a
+/// field starts a new group.
 ///
 /// ```
-/// use faultline_model::{params, KnobKind, Params, Span};
+/// use faultline_model::{Duration, KnobKind, Params, params};
 /// params! {
-///     /// The knobs of a toy.
-///     pub struct Toy {
-///         /// How long it waits for an answer.
-///         "timeout" timeout: Span = Span::millis(100),
-///             KnobKind::Span { min: Span::millis(1), max: Span::secs(10) };
-///         /// Whether it tries again.
+///     /// Example parameters.
+///     pub struct Knobs {
+///         /// Time to wait for a response.
+///         "timeout" timeout: Duration = Duration::millis(100),
+///             KnobKind::duration(Duration::millis(1), Duration::secs(10));
+///         /// Whether to retry after a timeout.
 ///         "retry" retry: bool = true, KnobKind::Flag;
 ///     }
 /// }
-/// let mut toy = Toy::default();
-/// toy.set("timeout", "250ms").unwrap();
-/// assert_eq!(toy.timeout, Span::millis(250));
-/// assert!(toy.set("timeout", "1min").unwrap_err().to_string().contains("between 1ms and 10s"));
+/// let mut knobs = Knobs::default();
+/// knobs.set("timeout", "250ms").unwrap();
+/// assert_eq!(knobs.timeout, Duration::millis(250));
+/// assert!(knobs.set("timeout", "1min").unwrap_err().to_string().contains("between 1ms and 10s"));
 /// ```
 #[macro_export]
 macro_rules! params {
     ($(#[$meta:meta])* $vis:vis struct $name:ident {
         $(
             $([$group:literal])?
-            #[doc = $about:literal] $knob:literal $field:ident: $type:ty = $default:expr, $kind:expr;
+            #[doc = $description:literal] $knob:literal $field:ident: $type:ty = $default:expr, $kind:expr;
         )+
     }) => {
         $(#[$meta])*
         #[derive(Clone, Debug, PartialEq, ::serde::Serialize)]
         $vis struct $name {
-            $(#[doc = $about] pub $field: $type,)+
+            $(#[doc = $description] pub $field: $type,)+
         }
         impl Default for $name {
             fn default() -> Self {
@@ -254,7 +262,7 @@ macro_rules! params {
                 const KNOBS: &[$crate::Knob] = &[
                     $($crate::Knob {
                         name: $knob,
-                        about: $about.trim_ascii(),
+                        description: $description.trim_ascii(),
                         group: concat!($($group)?),
                         kind: $kind,
                     },)+
@@ -263,15 +271,15 @@ macro_rules! params {
             }
             fn get(&self, name: &str) -> Option<String> {
                 match name {
-                    $($knob => Some($crate::ParamField::write(&self.$field)),)+
+                    $($knob => Some($crate::ParamField::format(&self.$field)),)+
                     _ => None,
                 }
             }
             fn set(&mut self, name: &str, text: &str) -> Result<(), $crate::KnobError> {
                 match name {
                     $($knob => {
-                        self.$field = $crate::ParamField::read(text, &$kind).map_err(|expected| {
-                            $crate::KnobError::Value {
+                        self.$field = $crate::ParamField::parse(text, &$kind).map_err(|expected| {
+                            $crate::KnobError::InvalidValue {
                                 name: name.to_owned(),
                                 text: text.to_owned(),
                                 expected,
@@ -279,26 +287,26 @@ macro_rules! params {
                         })?;
                         Ok(())
                     })+
-                    _ => Err(<Self as $crate::Params>::unknown(name)),
+                    _ => Err(<Self as $crate::Params>::unknown_knob(name)),
                 }
             }
         }
     };
 }
 
-/// Declares an enum that a [`KnobKind::Choice`] knob can have, with the words for its values.
+/// Declares an enum for use as a [`KnobKind::Choice`] knob, with a name for each variant.
 ///
 /// ```
 /// faultline_model::choice! {
-///     /// How a tie is broken.
-///     pub enum Tie {
-///         /// The one that is there stays.
+///     /// The policy for resolving ties.
+///     pub enum TieBreak {
+///         /// Keep the existing value.
 ///         Keep = "keep",
-///         /// The one that comes wins.
+///         /// Take the incoming value.
 ///         Incoming = "incoming",
 ///     }
 /// }
-/// assert_eq!(Tie::WORDS, ["keep", "incoming"]);
+/// assert_eq!(TieBreak::OPTIONS, ["keep", "incoming"]);
 /// ```
 #[macro_export]
 macro_rules! choice {
@@ -310,17 +318,17 @@ macro_rules! choice {
         #[allow(missing_docs)]
         $vis enum $name { $($(#[$doc])* $value,)+ }
         impl $name {
-            /// The words for its values, in order.
-            pub const WORDS: &'static [&'static str] = &[$($word,)+];
+            /// The names of the variants, in declaration order.
+            pub const OPTIONS: &'static [&'static str] = &[$($word,)+];
         }
         impl $crate::ParamField for $name {
-            fn read(text: &str, _: &$crate::KnobKind) -> Result<Self, String> {
+            fn parse(text: &str, _: &$crate::KnobKind) -> Result<Self, String> {
                 match text {
                     $($word => Ok($name::$value),)+
-                    _ => Err(format!("write one of: {}", Self::WORDS.join(", "))),
+                    _ => Err(format!("expected one of: {}", Self::OPTIONS.join(", "))),
                 }
             }
-            fn write(&self) -> String {
+            fn format(&self) -> String {
                 match self { $($name::$value => $word.to_owned(),)+ }
             }
         }

@@ -1,32 +1,34 @@
-//! How a protocol is written.
+//! The types and traits used to define a distributed protocol.
 //!
-//! This crate owns the vocabulary in which a distributed protocol is stated: [`Protocol`] (the state
-//! of one node and the rules that change it), [`Cx`] (the only way a rule can touch the world), time
-//! and clocks, keyed randomness, [`Knob`]s, [`Rule`]s, what the stage draws ([`NodeSummary`],
-//! [`MessageLabel`]) and what must always hold ([`Property`]).
+//! A [`Protocol`] is the state of one node plus the handlers that update it. Handlers perform all side
+//! effects through [`Cx`]. This crate also defines virtual time and clocks, keyed randomness, configuration
+//! ([`Knob`]), the rules that explain each transition ([`Rule`]), display data for the stage
+//! ([`NodeSummary`], [`MessageLabel`]) and correctness conditions ([`Property`]).
 //!
-//! It must never know of a simulator, a browser, a file or a wall clock. Nothing here runs anything.
+//! The crate contains definitions only. It does not depend on the simulator, the browser, the file system
+//! or the wall clock.
 
 mod annotation;
 mod bandwidth;
+mod checker;
 mod client;
 mod clock;
 mod cx;
 mod decimal;
 mod density;
 mod environment;
-mod extras;
+mod extensions;
 mod hash;
 mod history;
 mod id;
 mod inbox;
-mod keyed;
 mod knob;
 mod latency;
 mod operation;
 mod property;
 mod protocol;
 mod reply;
+mod rng;
 mod rule;
 mod sort;
 mod sorted;
@@ -35,44 +37,48 @@ mod symmetry;
 mod time;
 mod zipf;
 
-pub use annotation::{Annotation, Mark};
+pub use annotation::{Annotation, MilestoneRef};
 pub use bandwidth::Bandwidth;
-pub use client::{Asking, Call, Calls};
+pub use checker::Checker;
+pub use client::{ClientConfig, PendingRequest, PendingRequests};
 pub use clock::{Clock, Correction};
-pub use cx::{Cx, Effect, Outbox, Surroundings, TimerChange};
-pub use decimal::decimal;
+pub use cx::{Cx, Effect, NodeEnv, Outbox, TimerChange};
+pub use decimal::parse_decimal;
 pub use density::Density;
 pub use environment::Environment;
-pub use extras::{Lie, Membership, SearchHints};
+pub use extensions::{ByzantineBehavior, Membership, SearchHints};
 pub use hash::StableHasher;
 pub use history::History;
 pub use id::{CLIENT, Cast, Kind, Member, MsgId, NodeId, OpId, SERVER};
-pub use inbox::{Inbox, QueueOrder, Queueing};
-pub use keyed::{Draw, Purpose};
-pub use knob::{Chance, Knob, KnobError, KnobKind, NoParams, ParamField, Params};
-pub use latency::{Latency, Part};
-pub use operation::{Argument, OpForm, Operation, Word};
+pub use inbox::{InboxConfig, QueueOrder, QueueStats};
+pub use knob::{Knob, KnobError, KnobKind, NoParams, ParamField, Params, Probability};
+pub use latency::{Latency, MixtureComponent};
+pub use operation::{Argument, OpForm, Operation, Symbol};
 #[doc(hidden)]
-pub use operation::{argument, no_operation, slots, write_operation};
-pub use property::{Evidence, GlobalState, OpRecord, Property, Scope, Verdict, broken, nothing_older};
+pub use operation::{invalid_operation_message, match_syntax, parse_argument, write_operation};
+pub use property::{
+    Evidence, GlobalState, OpRecord, Property, Scope, Verdict, check_monotonic_versions, violation,
+};
 pub use protocol::{Data, Protocol};
-pub use reply::{Answer, Never, Reply, Version};
-pub use rule::{About, Rule, RuleId};
+pub use reply::{Never, Reply, Response, Version};
+pub use rng::{Purpose, Rng};
+pub use rule::{Metadata, Rule, RuleId};
 pub use sort::{sort, sort_by, sort_by_key};
 pub use sorted::{SortedMap, SortedSet};
-pub use summary::{Card, Cell, Drawing, Hue, MessageLabel, NodeSummary, Shape, Tie, Tint};
-pub use symmetry::{Piece, Renamed, Renaming, Unordered};
-pub use time::{Offset, ParseTimeError, Span, Time, time_of_day};
+pub use summary::{Card, Cell, Drawing, Edge, Hue, MessageLabel, NodeSummary, Shape, Tint};
+pub use symmetry::{ProtocolValue, Renamed, Renaming, Unordered};
+pub use time::{Duration, Offset, ParseTimeError, Time, format_time_of_day};
 pub use zipf::Zipf;
 
-/// Everything with which a protocol is written.
+/// Common imports for protocol implementations.
 pub mod prelude {
+    pub use faultline_i18n::{msg, tr, trn};
     pub use serde::Serialize;
 
     pub use crate::{
-        About, Answer, Asking, Call, Calls, Card, Cast, Cell, Cx, Environment, GlobalState, Hue, Kind, Knob,
-        KnobKind, Latency, MessageLabel, Never, NodeId, NodeSummary, OpId, Property, Protocol, SearchHints,
-        Shape, SortedMap, SortedSet, Span, Time, Verdict, Version, Word, broken, choice, nothing_older,
-        operations, params, rules,
+        Card, Cast, Cell, Checker, ClientConfig, Cx, Duration, Environment, GlobalState, Hue, Kind, Knob,
+        KnobKind, Latency, MessageLabel, Metadata, Never, NodeId, NodeSummary, OpId, PendingRequest,
+        PendingRequests, Property, Protocol, Response, SearchHints, Shape, SortedMap, SortedSet, Symbol,
+        Time, Verdict, Version, check_monotonic_versions, choice, operations, params, rules, violation,
     };
 }

@@ -1,4 +1,4 @@
-//! What can be asked of a node, as text: each operation is declared once, with [`operations!`].
+//! Client operations and their text syntax, declared with [`operations!`].
 
 use std::borrow::Borrow;
 use std::fmt::{self, Display};
@@ -8,45 +8,46 @@ use std::sync::Arc;
 
 use serde::Serialize;
 
-use crate::{Data, Span};
+use crate::{Data, Duration};
 
-/// The operations that the nodes of a protocol take. Declare them with [`operations!`].
+/// The operations that a protocol's nodes accept. Implement this trait with [`operations!`].
 pub trait Operation: Data + Display + FromStr<Err = String> {
-    /// What a node of that role takes; empty when it takes none.
+    /// Returns the operations that nodes with the given role accept.
     fn forms(role: &str) -> Vec<OpForm>;
 }
 
-/// An operation that can be asked of a node, for menus and workloads.
+/// A description of one kind of operation, used by menus and workloads.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct OpForm {
-    /// For people: "Write".
+    /// The display name, such as "Write".
     pub name: &'static str,
-    /// A complete operation as [`FromStr`] reads it, used as the default: "write x=1".
+    /// A complete operation that serves as the default input, such as "write x=1".
     pub example: String,
-    /// The same with slots, from which a workload makes its operations: "write {key}={value}". `{key}`
-    /// becomes a key ("k3"), `{value}` a whole number that no other operation of the run's workloads has,
-    /// `{old}` the value of an earlier operation. Without slots all operations of the form are alike.
+    /// The template that workloads generate operations from, such as "write {key}={value}".
+    ///
+    /// `{key}` expands to a key such as "k3", `{value}` to an integer that is unique within the run, and
+    /// `{old}` to the value of an earlier operation.
     pub template: String,
 }
 
 impl OpForm {
-    /// A form with its example and the template that a workload fills in.
+    /// Creates a form from an example and a workload template.
     pub fn new(name: &'static str, example: &str, template: &str) -> OpForm {
         OpForm { name, example: example.to_owned(), template: template.to_owned() }
     }
 
-    /// A form of operations that are all alike.
+    /// Creates a form whose template has no placeholders.
     pub fn fixed(name: &'static str, text: &str) -> OpForm {
         OpForm::new(name, text, text)
     }
 
-    /// A form as [`operations!`] declares it: slots that a workload does not know hold what the example has.
+    /// Creates a form for [`operations!`]. Placeholders that workloads cannot fill get the example's values.
     #[doc(hidden)]
-    pub fn declared(name: &'static str, syntax: &str, example: &str) -> OpForm {
-        let values = slots(syntax, example).unwrap_or_default();
-        debug_assert!(!values.is_empty() || !syntax.contains('{'), "`{example}` is no `{syntax}`");
+    pub fn from_syntax(name: &'static str, syntax: &str, example: &str) -> OpForm {
+        let values = match_syntax(syntax, example).unwrap_or_default();
+        debug_assert!(!values.is_empty() || !syntax.contains('{'), "`{example}` does not match `{syntax}`");
         let mut values = values.into_iter();
-        let template = fill(syntax, |slot| match (slot, values.next()) {
+        let template = fill_slots(syntax, |slot| match (slot, values.next()) {
             ("key" | "value" | "old", _) => format!("{{{slot}}}"),
             (_, value) => value.unwrap_or_default().to_owned(),
         });
@@ -54,163 +55,167 @@ impl OpForm {
     }
 }
 
-/// One word of an operation: a key, a value, a name. At most [`Word::MAX`] characters; copying it is cheap.
+/// A short, cheaply cloned string that holds a key, a value or a name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Word(Arc<str>);
+pub struct Symbol(Arc<str>);
 
-impl Word {
-    /// The longest word, in characters.
-    pub const MAX: usize = 32;
+impl Symbol {
+    /// The maximum length of a parsed symbol, in characters.
+    pub const MAX_CHARS: usize = 32;
 }
 
-impl Default for Word {
-    fn default() -> Word {
-        Word::from("")
+impl Default for Symbol {
+    fn default() -> Symbol {
+        Symbol::from("")
     }
 }
-impl Deref for Word {
+impl Deref for Symbol {
     type Target = str;
     fn deref(&self) -> &str {
         &self.0
     }
 }
-impl Display for Word {
+impl Display for Symbol {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(self)
     }
 }
-impl From<&str> for Word {
-    fn from(text: &str) -> Word {
-        Word(text.into())
+impl From<&str> for Symbol {
+    fn from(text: &str) -> Symbol {
+        Symbol(text.into())
     }
 }
-impl From<String> for Word {
-    fn from(text: String) -> Word {
-        Word(text.into())
+impl From<String> for Symbol {
+    fn from(text: String) -> Symbol {
+        Symbol(text.into())
     }
 }
-impl Borrow<str> for Word {
+impl Borrow<str> for Symbol {
     fn borrow(&self) -> &str {
         self
     }
 }
-impl PartialEq<str> for Word {
+impl PartialEq<str> for Symbol {
     fn eq(&self, other: &str) -> bool {
         **self == *other
     }
 }
-impl PartialEq<&str> for Word {
+impl PartialEq<&str> for Symbol {
     fn eq(&self, other: &&str) -> bool {
         **self == **other
     }
 }
 
-/// What can stand in a slot of an operation.
+/// A type that can be an argument of an operation.
 pub trait Argument: Display + PartialOrd + Sized {
-    /// Reads it; `None` when the text is none.
-    fn read(text: &str) -> Option<Self>;
-    /// What a text must be: "a whole number".
+    /// Parses an argument. Returns `None` if the text is invalid.
+    fn parse(text: &str) -> Option<Self>;
+    /// Describes the valid input for error messages, such as "an integer".
     fn expected() -> String;
 }
 
-impl Argument for Word {
-    fn read(text: &str) -> Option<Word> {
-        let fits = text.chars().count() <= Word::MAX && !text.chars().any(char::is_control);
-        fits.then(|| Word::from(text))
+impl Argument for Symbol {
+    fn parse(text: &str) -> Option<Symbol> {
+        let is_valid = text.chars().count() <= Symbol::MAX_CHARS && !text.chars().any(char::is_control);
+        is_valid.then(|| Symbol::from(text))
     }
     fn expected() -> String {
-        format!("one word of at most {} characters", Word::MAX)
+        format!("one word of at most {} characters", Symbol::MAX_CHARS)
     }
 }
 
-impl Argument for Span {
-    fn read(text: &str) -> Option<Span> {
+impl Argument for Duration {
+    fn parse(text: &str) -> Option<Duration> {
         text.parse().ok()
     }
     fn expected() -> String {
-        "a time such as 10ms or 2s".to_owned()
+        "a duration such as 10ms or 2s".to_owned()
     }
 }
 
-macro_rules! whole_numbers {
+macro_rules! impl_integer_argument {
     ($($type:ty),+) => {$(
         impl Argument for $type {
-            fn read(text: &str) -> Option<$type> {
+            fn parse(text: &str) -> Option<$type> {
                 text.parse().ok()
             }
             fn expected() -> String {
-                "a whole number".to_owned()
+                "an integer".to_owned()
             }
         }
     )+};
 }
-whole_numbers!(u32, u64, i64);
+impl_integer_argument!(u32, u64, i64);
 
-/// Reads what stands in a slot; the error says what would be right.
+/// Parses the argument in a slot and checks its range. The error describes the valid values.
 #[doc(hidden)]
-pub fn argument<T: Argument>(slot: &str, text: &str, range: Option<RangeInclusive<T>>) -> Result<T, String> {
+pub fn parse_argument<T: Argument>(
+    slot: &str,
+    text: &str,
+    range: Option<RangeInclusive<T>>,
+) -> Result<T, String> {
     let slot = slot.replace('_', " ");
-    let value = T::read(text).ok_or_else(|| format!("the {slot} is {}", T::expected()))?;
+    let value = T::parse(text).ok_or_else(|| format!("the {slot} must be {}", T::expected()))?;
     match range {
         Some(range) if !range.contains(&value) => {
-            Err(format!("the {slot} is {} from {} to {}", T::expected(), range.start(), range.end()))
+            Err(format!("the {slot} must be {} from {} to {}", T::expected(), range.start(), range.end()))
         }
         _ => Ok(value),
     }
 }
 
-/// What a text has in the slots of a syntax such as "write {key}={value}"; `None` if it is of another form.
+/// Matches `text` against a syntax such as "write {key}={value}" and returns the text in each `{slot}`.
 #[doc(hidden)]
-pub fn slots<'t>(syntax: &str, text: &'t str) -> Option<Vec<&'t str>> {
-    let (mut parts, mut words) = (syntax.split(' '), text.split_whitespace());
-    let mut found = vec![];
+pub fn match_syntax<'t>(syntax: &str, text: &'t str) -> Option<Vec<&'t str>> {
+    let (mut patterns, mut tokens) = (syntax.split(' '), text.split_whitespace());
+    let mut values = vec![];
     loop {
-        match (parts.next(), words.next()) {
-            (None, None) => return Some(found),
-            (Some(part), Some(word)) => slots_of_word(part, word, &mut found)?,
+        match (patterns.next(), tokens.next()) {
+            (None, None) => return Some(values),
+            (Some(pattern), Some(token)) => match_token(pattern, token, &mut values)?,
             _ => return None,
         }
     }
 }
 
-fn slots_of_word<'t>(mut part: &str, mut word: &'t str, found: &mut Vec<&'t str>) -> Option<()> {
-    while let Some((before, rest)) = part.split_once('{') {
-        word = word.strip_prefix(before)?;
-        part = rest.split_once('}')?.1;
-        let between = part.split('{').next().unwrap_or_default();
-        let end = if between.is_empty() { word.len() } else { word.find(between)? };
-        let (value, behind) = word.split_at(end);
-        found.push(Some(value).filter(|value| !value.is_empty())?);
-        word = behind;
+fn match_token<'t>(mut pattern: &str, mut token: &'t str, values: &mut Vec<&'t str>) -> Option<()> {
+    while let Some((prefix, rest)) = pattern.split_once('{') {
+        token = token.strip_prefix(prefix)?;
+        pattern = rest.split_once('}')?.1;
+        let separator = pattern.split('{').next().unwrap_or_default();
+        let end = if separator.is_empty() { token.len() } else { token.find(separator)? };
+        let (value, remainder) = token.split_at(end);
+        values.push(Some(value).filter(|value| !value.is_empty())?);
+        token = remainder;
     }
-    word.eq_ignore_ascii_case(part).then_some(())
+    token.eq_ignore_ascii_case(pattern).then_some(())
 }
 
-/// The syntax with `value` of each slot's name in its place.
-fn fill(syntax: &str, mut value: impl FnMut(&str) -> String) -> String {
+/// Replaces each slot in `syntax` with the result of calling `value_for` on the slot's name.
+fn fill_slots(syntax: &str, mut value_for: impl FnMut(&str) -> String) -> String {
     let mut parts = syntax.split('{');
     let mut text = parts.next().unwrap_or_default().to_owned();
     for part in parts {
         let (slot, rest) = part.split_once('}').unwrap_or((part, ""));
-        text.push_str(&value(slot));
+        text.push_str(&value_for(slot));
         text.push_str(rest);
     }
     text
 }
 
-/// Writes an operation so that it reads back.
+/// Formats an operation in the syntax that its parser accepts.
 #[doc(hidden)]
 pub fn write_operation(f: &mut fmt::Formatter<'_>, syntax: &str, values: &[&dyn Display]) -> fmt::Result {
     let mut values = values.iter();
-    f.write_str(&fill(syntax, |_| values.next().map(ToString::to_string).unwrap_or_default()))
+    f.write_str(&fill_slots(syntax, |_| values.next().map(ToString::to_string).unwrap_or_default()))
 }
 
-/// The error for a text that is not an operation: what is wrong with the operation that it resembles, and
-/// examples.
+/// Builds the error for an invalid operation. It lists the examples, followed by the argument error if the
+/// input matched an operation's syntax.
 #[doc(hidden)]
-pub fn no_operation(examples: &[&str], wrong: Option<String>) -> String {
-    let mut text = String::from("write ");
+pub fn invalid_operation_message(examples: &[&str], argument_error: Option<String>) -> String {
+    let mut text = String::from("expected ");
     for (i, example) in examples.iter().enumerate() {
         text.push_str(if i == 0 {
             "`"
@@ -222,21 +227,26 @@ pub fn no_operation(examples: &[&str], wrong: Option<String>) -> String {
         text.push_str(example);
         text.push('`');
     }
-    wrong.map_or(text.clone(), |wrong| format!("{text}; {wrong}"))
+    argument_error.map_or(text.clone(), |error| format!("{text}; {error}"))
 }
 
-/// Declares what can be asked, each operation once: its variant with its slots, how it is written, and an
-/// example. Behind `for` stand the roles of the nodes that take it. A range in
-/// brackets bounds a slot; a third text names the operation in menus, where the variant's name would not do, and
-/// behind `workload` stands what workloads make their operations from, where that would not do.
+/// Declares an enum of operations and implements [`Operation`], `Display` and `FromStr` for it.
+///
+/// The roles after the enum's `for` accept every operation by default. Each variant lists its arguments, its
+/// syntax and an example, and may also have:
+///
+/// - a range in brackets that bounds an argument;
+/// - a third string that replaces the variant's name in menus;
+/// - `for "role"` to override the default roles;
+/// - `workload "template"` to override the [`OpForm::template`].
 ///
 /// ```
-/// use faultline_model::{Operation, Word, operations};
+/// use faultline_model::{Operation, Symbol, operations};
 /// operations! {
-///     /// What can be asked of a store.
+///     /// The operations of a key-value store.
 ///     pub enum Op for "client" {
-///         Write(key: Word, value: Word) = "write {key}={value}", "write x=1";
-///         Credit(amount: u64[1..=100]) = "credit {amount}", "credit 5", "Pay in";
+///         Write(key: Symbol, value: Symbol) = "write {key}={value}", "write x=1";
+///         Credit(amount: u64[1..=100]) = "credit {amount}", "credit 5", "Deposit";
 ///         Reboot = "reboot", "reboot" for "server" | "monitor";
 ///     }
 /// }
@@ -244,9 +254,12 @@ pub fn no_operation(examples: &[&str], wrong: Option<String>) -> String {
 /// assert_eq!(write, Op::Write("x".into(), "red".into()));
 /// assert_eq!(write.to_string(), "write x=red");
 /// let error = "credit 500".parse::<Op>().unwrap_err();
-/// assert_eq!(error, "write `write x=1`, `credit 5` or `reboot`; the amount is a whole number from 1 to 100");
+/// assert_eq!(
+///     error,
+///     "expected `write x=1`, `credit 5` or `reboot`; the amount must be an integer from 1 to 100"
+/// );
 /// let names: Vec<&str> = Op::forms("client").into_iter().map(|form| form.name).collect();
-/// assert_eq!(names, ["Write", "Pay in"]);
+/// assert_eq!(names, ["Write", "Deposit"]);
 /// ```
 #[macro_export]
 macro_rules! operations {
@@ -273,34 +286,34 @@ macro_rules! operations {
             type Err = String;
 
             fn from_str(text: &str) -> Result<Self, String> {
-                let mut wrong = None;
-                $(if let Some(slots) = $crate::slots($syntax, text) {
-                    let mut slots = slots.into_iter();
-                    let mut read = || -> Result<Self, String> {
-                        $($(let $slot = $crate::argument::<$type>(
+                let mut argument_error = None;
+                $(if let Some(values) = $crate::match_syntax($syntax, text) {
+                    let mut values = values.into_iter();
+                    let mut parse = || -> Result<Self, String> {
+                        $($(let $slot = $crate::parse_argument::<$type>(
                             stringify!($slot),
-                            slots.next().unwrap_or_default(),
+                            values.next().unwrap_or_default(),
                             None $(.or(Some($range)))?,
                         )?;)+)?
-                        let _ = &mut slots;
+                        let _ = &mut values;
                         Ok(Self::$variant $(($($slot),+))?)
                     };
-                    match read() {
+                    match parse() {
                         Ok(operation) => return Ok(operation),
-                        Err(why) => wrong = Some(why),
+                        Err(error) => argument_error = Some(error),
                     }
                 })+
-                Err($crate::no_operation(&[$($example),+], wrong))
+                Err($crate::invalid_operation_message(&[$($example),+], argument_error))
             }
         }
 
         impl $crate::Operation for $name {
             fn forms(role: &str) -> Vec<$crate::OpForm> {
-                let usual: &[&str] = &[$($role),+];
+                let default_roles: &[&str] = &[$($role),+];
                 let mut forms = vec![];
-                $(if None::<&[&str]> $(.or(Some(&[$($by),+])))? .unwrap_or(usual).contains(&role) {
+                $(if None::<&[&str]> $(.or(Some(&[$($by),+])))? .unwrap_or(default_roles).contains(&role) {
                     let name = None::<&'static str> $(.or(Some($title)))?;
-                    let form = $crate::OpForm::declared(name.unwrap_or(stringify!($variant)), $syntax, $example);
+                    let form = $crate::OpForm::from_syntax(name.unwrap_or(stringify!($variant)), $syntax, $example);
                     $(let form = $crate::OpForm { template: $template.to_owned(), ..form };)?
                     forms.push(form);
                 })+
@@ -316,29 +329,29 @@ mod tests {
 
     crate::operations! {
         enum Op for "client" | "proposer" {
-            Add(value: Word, at: Word) = "add {value} at {at}", "add milk at Sx";
-            Swap(key: Word, old: Word, value: Word) = "cas {key} {old} {value}", "cas x 1 2", "Compare and set";
-            Set(key: Word, value: Word) = "set {key}={value}", "set x=1";
-            Wait(time: Span[Span::millis(1)..=Span::secs(1)]) = "wait {time}", "wait 10ms" for "server" | "disk"
+            Add(value: Symbol, at: Symbol) = "add {value} at {at}", "add milk at Sx";
+            Swap(key: Symbol, old: Symbol, value: Symbol) = "cas {key} {old} {value}", "cas x 1 2", "Compare and set";
+            Set(key: Symbol, value: Symbol) = "set {key}={value}", "set x=1";
+            Wait(time: Duration[Duration::millis(1)..=Duration::secs(1)]) = "wait {time}", "wait 10ms" for "server" | "disk"
                 workload "wait 1ms";
         }
     }
 
     #[test]
-    fn operations_are_written_so_that_they_read_back() {
+    fn format_and_parse_round_trip() {
         for text in ["add milk at Sx", "cas x 1 2", "set x=a=b", "wait 10ms"] {
             assert_eq!(text.parse::<Op>().unwrap().to_string(), text);
         }
-        let long = format!("set x={}", "y".repeat(33));
+        let too_long = format!("set x={}", "y".repeat(33));
         for text in
-            ["", "add", "add milk to Sx", "set x", "set =1", "set x=", "cas x 1 2 3", "wait 2s", &long]
+            ["", "add", "add milk to Sx", "set x", "set =1", "set x=", "cas x 1 2 3", "wait 2s", &too_long]
         {
-            assert!(text.parse::<Op>().unwrap_err().starts_with("write `add milk at Sx`, "), "{text}");
+            assert!(text.parse::<Op>().unwrap_err().starts_with("expected `add milk at Sx`, "), "{text}");
         }
     }
 
     #[test]
-    fn a_workload_fills_keys_and_values_and_takes_the_rest_from_the_example() {
+    fn forms_have_expected_templates_and_roles() {
         let forms = Op::forms("client");
         let templates: Vec<&str> = forms.iter().map(|form| form.template.as_str()).collect();
         assert_eq!(templates, ["add {value} at Sx", "cas {key} {old} {value}", "set {key}={value}"]);

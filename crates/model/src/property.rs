@@ -1,71 +1,74 @@
-//! What must always hold, what must come true, and what may be seen.
+//! Safety, liveness and reachability properties.
 
 use std::fmt;
 
+use faultline_i18n::{msg, tr};
+
 use crate::{
-    Answer, Cast, Clock, History, Mark, NodeId, OpId, Protocol, SortedMap, Time, Version, sort_by_key,
+    Cast, Checker, Clock, History, MilestoneRef, NodeId, OpId, Protocol, Response, SortedMap, Time, Version,
+    sort_by_key,
 };
 
-/// When a property counts as broken.
+/// The temporal scope of a property, which determines when it counts as violated.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Scope {
-    /// Broken as soon as it does not hold.
+    /// A safety property, violated by any state in which it does not hold.
     Always,
-    /// Must come true in every run that is fair and long enough; shown, never "broken" in a prefix.
+    /// A liveness property, which must become true in every fair run. A finite prefix never violates it.
     Eventually,
-    /// Worth reaching; not reaching it is no error.
+    /// A reachability goal. Failing to reach it is not a violation.
     Sometimes,
 }
 
-/// Why a property has its verdict: a sentence, and the nodes to highlight on the stage.
+/// An explanation of why a property does not hold.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Evidence {
-    /// One sentence, with node names.
-    pub why: String,
-    /// The nodes that it speaks of.
+    /// A one-sentence explanation that refers to nodes by name.
+    pub reason: String,
+    /// The nodes to highlight on the stage.
     pub nodes: Vec<NodeId>,
 }
 
-/// `Ok` when the property holds (or has been reached), else the evidence.
+/// The result of evaluating a property: `Ok` if it holds, or the evidence against it.
 pub type Verdict = Result<(), Evidence>;
 
-/// One client operation, open or closed.
+/// A pending or completed client operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct OpRecord<P: Protocol> {
     /// The operation's id.
     pub id: OpId,
-    /// The node that it was handed to.
+    /// The node on which the operation was invoked.
     pub client: NodeId,
-    /// The operation itself.
+    /// The requested operation.
     pub op: P::Op,
-    /// True time of the call.
+    /// The true time of the invocation.
     pub invoked: Time,
-    /// The number of the event that was the call: it orders what happens at the same time.
+    /// The event number of the invocation, which orders events that have the same timestamp.
     pub invoked_event: u32,
-    /// Answer and true time of the answer, once there is one.
+    /// The result and the true time of the response, or `None` while the operation is pending.
     pub returned: Option<(P::Ret, Time)>,
-    /// The number of the event that gave the answer.
+    /// The event number of the response.
     pub returned_event: Option<u32>,
 }
 
-/// What an all-seeing observer sees at one moment.
+/// A read-only view of the entire system at one instant.
 pub struct GlobalState<'a, P: Protocol> {
-    /// The knobs.
+    /// The protocol's parameters.
     pub params: &'a P::Params,
-    /// All nodes.
+    /// All nodes in the run.
     pub cast: &'a Cast,
-    /// The state of a node, also of one that is down (as it was), and whether it is up.
+    /// Returns a node's state and whether it is up. A crashed node has its last state before the crash.
     pub node: &'a dyn Fn(NodeId) -> (&'a P, bool),
-    /// What has been witnessed over the whole run.
-    pub witness: &'a P::Witness,
+    /// The ghost state accumulated over the run.
+    pub ghost: &'a P::Ghost,
     /// The client operations so far.
     pub history: &'a History<P>,
-    /// True time, which no node can see.
+    /// The true time, which nodes cannot observe.
     pub now: Time,
-    /// A node's own clock.
+    /// Returns a node's local clock.
     pub clock: &'a dyn Fn(NodeId) -> Clock,
-    /// Whether nothing is in flight, no write is pending and no link is cut.
-    pub quiet: bool,
+    /// Whether the system is quiescent, with no in-flight messages, pending writes or cut links.
+    pub is_quiescent: bool,
 }
 
 impl<P: Protocol> fmt::Debug for GlobalState<'_, P> {
@@ -75,85 +78,90 @@ impl<P: Protocol> fmt::Debug for GlobalState<'_, P> {
 }
 
 impl<'a, P: Protocol> GlobalState<'a, P> {
-    /// All nodes, with their states and whether they are up; one that is down is as it was.
-    pub fn all(&self) -> impl Iterator<Item = (NodeId, &'a P, bool)> + '_ {
+    /// Returns each node's id, its state and whether it is up. Crashed nodes have their last state.
+    pub fn nodes(&self) -> impl Iterator<Item = (NodeId, &'a P, bool)> + '_ {
         self.cast.iter().map(|(id, _)| {
-            let (state, up) = (self.node)(id);
-            (id, state, up)
+            let (state, is_up) = (self.node)(id);
+            (id, state, is_up)
         })
     }
 
-    /// All nodes that are up, with their states.
-    pub fn up(&self) -> impl Iterator<Item = (NodeId, &'a P)> + '_ {
-        self.all().filter_map(|(id, state, up)| up.then_some((id, state)))
+    /// Returns the id and state of each node that is up.
+    pub fn live_nodes(&self) -> impl Iterator<Item = (NodeId, &'a P)> + '_ {
+        self.nodes().filter_map(|(id, state, is_up)| is_up.then_some((id, state)))
     }
 
-    /// A node's name, for evidence.
+    /// Returns a node's name.
     pub fn name(&self, id: NodeId) -> &'a str {
         self.cast.name(id)
     }
 }
 
-/// A property that is broken, and why: a sentence with node names, and the nodes that it speaks of.
-pub fn broken(why: impl Into<String>, nodes: &[NodeId]) -> Verdict {
-    Err(Evidence { why: why.into(), nodes: nodes.to_vec() })
+/// Returns a failing verdict with an explanation and the nodes involved.
+pub fn violation(reason: impl Into<String>, nodes: &[NodeId]) -> Verdict {
+    Err(Evidence { reason: reason.into(), nodes: nodes.to_vec() })
 }
 
-/// Whether no client gets an older version than somebody had got before it asked: with versions numbered in
-/// the order in which they count, that is linearizability (Herlihy and Wing 1990 §2). `key` says what an
-/// operation is about.
-pub fn nothing_older<P: Protocol<Ret = Answer<Version>>, K: Ord>(
+/// Checks that no operation returns an older version than one returned before it was invoked.
+///
+/// If version numbers follow the order in which writes take effect, this is equivalent to linearizability
+/// (Herlihy and Wing 1990, §2). `key` returns the key that an operation accesses.
+pub fn check_monotonic_versions<P: Protocol<Ret = Response<Version>>, K: Ord>(
     global: &GlobalState<'_, P>,
     key: impl Fn(&P::Op) -> K,
 ) -> Verdict {
-    let version = |record: &OpRecord<P>| match &record.returned {
-        Some((Answer::Done(version), _)) => Some(version.clone()),
+    let returned_version = |record: &OpRecord<P>| match &record.returned {
+        Some((Response::Done(version), _)) => Some(version.clone()),
         _ => None,
     };
-    let ended = global.history.iter().filter_map(|record| Some((record.returned_event?, record)));
-    let mut ended: Vec<(u32, &OpRecord<P>)> = ended.collect();
-    sort_by_key(&mut ended, |(event, _)| *event);
-    let mut ended = ended.into_iter().peekable();
+    let completed = global.history.iter().filter_map(|record| Some((record.returned_event?, record)));
+    let mut completed: Vec<(u32, &OpRecord<P>)> = completed.collect();
+    sort_by_key(&mut completed, |(event, _)| *event);
+    let mut completed = completed.into_iter().peekable();
     let mut newest: SortedMap<K, Version> = SortedMap::new();
     for record in global.history.iter() {
-        while let Some((_, before)) = ended.next_if(|(event, _)| *event < record.invoked_event) {
-            let version = version(before).unwrap_or_else(Version::none);
-            let known = newest.entry(key(&before.op)).or_insert_with(Version::none);
-            if version.number > known.number {
-                *known = version;
+        while let Some((_, earlier)) = completed.next_if(|(event, _)| *event < record.invoked_event) {
+            let version = returned_version(earlier).unwrap_or_else(Version::initial);
+            let latest = newest.entry(key(&earlier.op)).or_insert_with(Version::initial);
+            if version.number > latest.number {
+                *latest = version;
             }
         }
-        if let (Some(found), Some(known)) = (version(record), newest.get(&key(&record.op)))
-            && found.number < known.number
+        if let (Some(returned), Some(latest)) = (returned_version(record), newest.get(&key(&record.op)))
+            && returned.number < latest.number
         {
             let client = global.name(record.client);
-            let why =
-                format!("{client} got “{found}” for {}, and a newer version was known before", record.op);
-            return broken(why, &[record.client]);
+            let reason = tr!(
+                "{client} got “{value}” for {operation}, but a newer version had already been returned",
+                client = client,
+                value = returned,
+                operation = record.op
+            );
+            return violation(reason, &[record.client]);
         }
     }
     Ok(())
 }
 
-/// Judges one moment.
-type Judge<P> = fn(&GlobalState<'_, P>) -> Verdict;
+/// A function that evaluates a property in one state.
+type CheckFn<P> = fn(&GlobalState<'_, P>) -> Verdict;
 
-/// A property of a protocol.
+/// A correctness condition of a protocol.
 pub struct Property<P: Protocol> {
-    /// Stable short name, `kebab-case`: "election-safety".
+    /// A stable `kebab-case` identifier, such as "election-safety".
     pub id: &'static str,
-    /// One sentence in the field's words: "At most one leader in a term".
+    /// A one-sentence statement, such as "At most one leader is elected per term".
     pub sentence: &'static str,
-    /// Paper and section.
+    /// The paper and section that state the property.
     pub source: &'static str,
-    /// When it counts as broken.
+    /// Whether this is a safety, liveness or reachability property.
     pub scope: Scope,
-    /// Judges one moment.
-    pub check: Judge<P>,
-    /// The short name of the checker that it is an instance of: "K6". See `faultline_check::registry`.
-    pub checker: Option<&'static str>,
-    /// What nodes did to break it ([`crate::Annotation::Did`]), and so when.
-    pub marks: fn(&GlobalState<'_, P>) -> Vec<Mark>,
+    /// Evaluates the property in one state.
+    pub check: CheckFn<P>,
+    /// The standard correctness condition that this property is an instance of, if any.
+    pub checker: Option<Checker>,
+    /// Returns the [`crate::Annotation::Milestone`] events that led to a violation.
+    pub milestones: fn(&GlobalState<'_, P>) -> Vec<MilestoneRef>,
 }
 
 impl<P: Protocol> Property<P> {
@@ -162,52 +170,52 @@ impl<P: Protocol> Property<P> {
         id: &'static str,
         sentence: &'static str,
         source: &'static str,
-        check: Judge<P>,
+        check: CheckFn<P>,
     ) -> Self {
-        Property { id, sentence, source, scope, check, checker: None, marks: |_| vec![] }
+        Property { id, sentence, source, scope, check, checker: None, milestones: |_| vec![] }
     }
 
-    /// What must hold at every moment.
-    pub fn always(id: &'static str, sentence: &'static str, source: &'static str, check: Judge<P>) -> Self {
+    /// Creates a safety property, which must hold in every state.
+    pub fn always(id: &'static str, sentence: &'static str, source: &'static str, check: CheckFn<P>) -> Self {
         Property::new(Scope::Always, id, sentence, source, check)
     }
 
-    /// That reads and writes look as if there were one copy; `check` is mostly [`nothing_older`].
+    /// Creates the standard linearizability property. `check` usually calls [`check_monotonic_versions`].
     pub fn linearizable(source: &'static str, check: fn(&GlobalState<'_, P>) -> Verdict) -> Property<P> {
-        let sentence = "A read returns nothing older than what somebody had before it began";
-        Property::always("linearizable", sentence, source, check).is("K1")
+        let sentence = msg!("A read never returns an older value than one returned before the read began");
+        Property::always("linearizable", sentence, source, check).checker(Checker::Linearizability)
     }
 
-    /// What must come true in every run that is fair and long enough.
+    /// Creates a liveness property, which must become true in every fair run.
     pub fn eventually(
         id: &'static str,
         sentence: &'static str,
         source: &'static str,
-        check: Judge<P>,
+        check: CheckFn<P>,
     ) -> Self {
         Property::new(Scope::Eventually, id, sentence, source, check)
     }
 
-    /// What is worth reaching.
+    /// Creates a reachability goal, which should hold in at least one state.
     pub fn sometimes(
         id: &'static str,
         sentence: &'static str,
         source: &'static str,
-        check: Judge<P>,
+        check: CheckFn<P>,
     ) -> Self {
         Property::new(Scope::Sometimes, id, sentence, source, check)
     }
 
-    /// Names the checker that the property is an instance of, such as "K6".
+    /// Marks this property as an instance of a standard correctness condition.
     #[must_use]
-    pub fn is(self, checker: &'static str) -> Self {
+    pub fn checker(self, checker: Checker) -> Self {
         Property { checker: Some(checker), ..self }
     }
 
-    /// When it is broken, this says what nodes did to break it.
+    /// Sets the function that finds the events behind a violation.
     #[must_use]
-    pub fn marked(self, marks: fn(&GlobalState<'_, P>) -> Vec<Mark>) -> Self {
-        Property { marks, ..self }
+    pub fn with_milestones(self, milestones: fn(&GlobalState<'_, P>) -> Vec<MilestoneRef>) -> Self {
+        Property { milestones, ..self }
     }
 }
 

@@ -1,4 +1,4 @@
-//! The trait that a protocol implements.
+//! The [`Protocol`] trait.
 
 use std::fmt::Debug;
 use std::hash::Hash;
@@ -7,170 +7,171 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use crate::{
-    About, Cast, Cx, Draw, Environment, Kind, Lie, Membership, MessageLabel, NodeId, NodeSummary, OpId,
-    Operation, Params, Property, Reply, SearchHints, Time,
+    ByzantineBehavior, Cast, Cx, Environment, Kind, Membership, MessageLabel, Metadata, NodeId, NodeSummary,
+    OpId, Operation, Params, Property, Reply, Rng, SearchHints, Time,
 };
 
-/// What messages, timers, operations and durable states have in common: plain data.
+/// The bounds shared by messages, timers, operations and durable state.
 pub trait Data: Clone + Debug + Eq + Hash + Serialize + 'static {}
 impl<T: Clone + Debug + Eq + Hash + Serialize + 'static> Data for T {}
 
-/// A protocol: the state of one node and the rules that change it.
+/// A distributed protocol, defined as the state of one node and the handlers that update it.
 ///
-/// Handlers are pure: they read and write `self` and speak only through [`Cx`]. A node may be an enum
-/// of roles (client and server, say); [`Cx::role`] tells at boot which one it plays.
+/// Handlers must be deterministic and perform all side effects through [`Cx`]. A protocol with several roles
+/// can use an enum with one variant per role, and pick the variant at boot with [`Cx::role`].
 ///
-/// State must not hold `usize`, floats, or maps whose iteration order is not fixed.
-///
-/// Everybody writes the first five functions. The others have defaults, and the constants at the end are for
-/// the few that need them.
+/// To keep digests identical across platforms, state must not contain `usize`, floats or maps with an
+/// unspecified iteration order.
 pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
-    /// What nodes say to each other. An enum; its variants' names are the kinds ("AppendEntries").
+    /// The messages that nodes exchange. Variant names, such as `AppendEntries`, are the message kinds.
     type Msg: Data;
-    /// What a node can wait for. An enum; its variants' names are the timers' names in scripts,
-    /// lower case ("election"). [`crate::Never`] where nobody waits.
+    /// The timers that a node can set, or [`crate::Never`] for none. Scripts refer to a timer by its
+    /// variant name in lowercase, such as "election".
     type Timer: Data;
-    /// What can be asked: see [`crate::operations!`]. [`crate::Never`] where nothing can.
+    /// The client operations, declared with [`crate::operations!`], or [`crate::Never`] for none.
     type Op: Operation;
-    /// What a client gets back; [`crate::Answer`] says the usual things.
+    /// The result of a client operation, usually a [`crate::Response`].
     type Ret: Reply;
-    /// What survives a crash, and only once it has been persisted.
+    /// The state that survives a crash once it has been written with [`Cx::persist`].
     type Durable: Data;
-    /// What an all-seeing observer notes over the whole run, for properties about history (a ghost
-    /// variable). No node can read it. `()` when nothing is needed.
-    type Witness: Clone + Debug + Default + Hash + Serialize + 'static;
-    /// The knobs: see [`crate::params!`].
+    /// Ghost state: history that is recorded for properties and is invisible to nodes. Use `()` for none.
+    type Ghost: Clone + Debug + Default + Hash + Serialize + 'static;
+    /// The protocol's knobs, declared with [`crate::params!`].
     type Params: Params;
 
-    /// What the protocol says of itself.
-    const ABOUT: About;
+    /// The protocol's name, source and rules.
+    const METADATA: Metadata;
 
-    /// The node starts: at the beginning of the run, or after a crash, with what its disk holds.
-    fn boot(saved: Option<Self::Durable>, cx: &mut Cx<'_, Self>) -> Self;
+    /// Creates a node at the start of the run or on restart. `durable` holds the contents of its disk.
+    fn boot(durable: Option<Self::Durable>, cx: &mut Cx<'_, Self>) -> Self;
 
-    /// A message arrives.
+    /// Handles an incoming message.
     fn on_message(&mut self, from: NodeId, msg: Self::Msg, cx: &mut Cx<'_, Self>);
 
-    /// What the stage draws of the node.
+    /// Returns the summary that the stage displays for this node.
     fn summary(&self, params: &Self::Params, cast: &Cast) -> NodeSummary;
 
-    /// What the stage writes at a message.
+    /// Returns the label that the stage displays for a message.
     fn label(msg: &Self::Msg, cast: &Cast) -> MessageLabel;
 
-    /// What must hold, come true, or may be seen.
+    /// Returns the protocol's safety, liveness and reachability properties.
     fn properties() -> Vec<Property<Self>>;
 
-    /// A timer fires; it is no longer armed.
+    /// Handles an expired timer. The default panics, so protocols with timers must override it.
     fn on_timer(&mut self, timer: Self::Timer, cx: &mut Cx<'_, Self>) {
         let _ = cx;
-        unreachable!("{timer:?} fires, and no rule says what follows");
+        unreachable!("timer {timer:?} fired, but the protocol does not implement `on_timer`");
     }
 
-    /// Somebody asks this node to do an operation.
+    /// Handles a client operation. The default panics, so protocols with operations must override it.
     fn on_request(&mut self, id: OpId, op: Self::Op, cx: &mut Cx<'_, Self>) {
         let _ = cx;
-        unreachable!("{op:?} is asked as {id:?}, and no rule says what follows");
+        unreachable!("{op:?} was invoked as {id:?}, but the protocol does not implement `on_request`");
     }
 
-    // Where it runs
+    // Topology
 
-    /// The nodes of a run with that many servers.
+    /// Returns the nodes of a run with the given number of servers.
     fn cast(params: &Self::Params, servers: usize) -> Cast {
         let _ = params;
         Cast::servers_and_clients(servers, 0)
     }
 
-    /// The links and disks that the protocol is usually shown on.
+    /// Returns the default network and disk settings for this protocol.
     fn environment() -> Environment {
         Environment::default()
     }
 
-    /// Whether a link from `from` to `to` exists. By default everyone reaches everyone, but clients do
-    /// not talk to each other.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Returns `true` if `from` has a link to `to`. By default, all pairs except two clients are linked.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         from != to && !(cast.kind(from) == Kind::Client && cast.kind(to) == Kind::Client)
     }
 
-    /// Whether two nodes are processes of one machine: what one says to the other arrives at once, in order,
-    /// and is not lost on the way.
-    fn same_machine(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Returns `true` if two nodes run on the same machine. Messages between them are delivered instantly,
+    /// reliably and in order.
+    fn is_colocated(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         let _ = (cast, from, to);
         false
     }
 
-    /// The role whose operations servers take from whoever runs them, beside those of clients; `None` for none.
-    /// Menus offer them, workloads do not.
-    fn administration(params: &Self::Params) -> Option<&'static str> {
+    /// Returns the role under which administrative operations are declared, if the protocol has any.
+    /// Servers accept these operations from menus, but workloads never generate them.
+    fn admin_role(params: &Self::Params) -> Option<&'static str> {
         let _ = params;
         None
     }
 
     // Disk
 
-    /// What is on a node's disk when the run begins.
+    /// Returns the contents of a node's disk at the start of the run.
     fn initial_disk(node: NodeId, cast: &Cast, params: &Self::Params) -> Option<Self::Durable> {
         let _ = (node, cast, params);
         None
     }
 
-    /// A write that [`Cx::persist`] asked for is on disk.
-    fn on_saved(&mut self, saved: &Self::Durable, cx: &mut Cx<'_, Self>) {
-        let _ = (saved, cx);
+    /// Handles the completion of a write started by [`Cx::persist`].
+    fn on_persisted(&mut self, durable: &Self::Durable, cx: &mut Cx<'_, Self>) {
+        let _ = (durable, cx);
     }
 
-    /// Damages one record of what is on a disk such that its checksum no longer fits, as bit rot or a
-    /// misdirected write does. The node finds out in [`Protocol::boot`], which gets what this leaves. The
-    /// error says why there is nothing to damage.
-    fn corrupt(durable: &mut Self::Durable, draw: &mut Draw) -> Result<(), &'static str> {
-        let _ = (durable, draw);
-        Err("this protocol does not say how it checks what it reads from its disk")
+    /// Corrupts one record on disk so that its checksum fails, simulating bit rot or a misdirected write.
+    /// The node sees the damaged state at its next [`Protocol::boot`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if the protocol does not model corruption or the disk has nothing to corrupt.
+    fn corrupt(durable: &mut Self::Durable, rng: &mut Rng) -> Result<(), &'static str> {
+        let _ = (durable, rng);
+        Err("this protocol does not model disk corruption")
     }
 
-    // The observer
+    // Ghost state
 
-    /// Notes what has just become true at `me`, after every event there. What is noted is shared until it
-    /// changes: compare first, then change it with [`Rc::make_mut`], or a search copies it at every step.
-    fn witness(&self, me: NodeId, seen: &mut Rc<Self::Witness>) {
-        let _ = (me, seen);
+    /// Updates the ghost state after each event at node `me`.
+    ///
+    /// The ghost state is copy-on-write. Call [`Rc::make_mut`] only when something has changed, or a search
+    /// will clone it at every step.
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Self::Ghost>) {
+        let _ = (me, ghost);
     }
 
     // Messages
 
-    /// The epoch (term, ballot, version) that a message speaks of, if the protocol has one.
+    /// Returns the message's epoch (term, ballot or version), if it has one.
     fn epoch(msg: &Self::Msg) -> Option<u64> {
         let _ = msg;
         None
     }
 
-    /// How many bytes a message takes on a link whose bandwidth is limited; `None` for what its content
-    /// comes to in a compact binary form, with the headers of Ethernet, IP and TCP.
+    /// Returns the message's size in bytes on a bandwidth-limited link. If `None`, the size is estimated
+    /// from a compact binary encoding plus Ethernet, IP and TCP headers.
     fn size(msg: &Self::Msg) -> Option<u32> {
         let _ = msg;
         None
     }
 
-    /// Until when a message is worth anything, by the clock of the node that gets it: the order in which it is
-    /// taken where [`crate::QueueOrder::Deadline`] rules. What comes too late is the handler's to refuse.
+    /// Returns the message's deadline on the recipient's clock, for [`crate::QueueOrder::Deadline`].
+    /// Expired messages are still delivered, so the handler must reject them itself.
     fn deadline(msg: &Self::Msg) -> Option<Time> {
         let _ = msg;
         None
     }
 
-    /// Whether what arrives at a busy node waits in its inbox for a worker. `None` is a timer that runs out, or an
-    /// operation. What needs none is handled at once, such as an answer that somebody waits for.
+    /// Returns `true` if an input must wait for a free worker. `msg` is `None` for timers and client
+    /// operations. Inputs that need no worker, such as responses, bypass the inbox.
     fn needs_worker(msg: Option<&Self::Msg>) -> bool {
         let _ = msg;
         true
     }
 
-    // What few have
+    // Optional features
 
-    /// What lets a search look at fewer states.
-    const SEARCH: SearchHints<Self> = SearchHints::NONE;
+    /// Hints that reduce the state space of a search.
+    const SEARCH_HINTS: SearchHints<Self> = SearchHints::NONE;
 
-    /// The ways in which nodes can be made to lie.
-    const LIES: &'static [Lie<Self>] = &[];
+    /// The Byzantine behaviors that can be injected into nodes.
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = &[];
 
-    /// The rule by which nodes join and leave.
+    /// Hooks for dynamic membership, or `None` if the set of nodes is fixed.
     const MEMBERSHIP: Option<Membership<Self>> = None;
 }

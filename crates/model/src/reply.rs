@@ -1,4 +1,4 @@
-//! Answers to clients' operations, and a type without values.
+//! Result types for client operations, and the uninhabited type [`Never`].
 
 use std::fmt::{self, Display};
 use std::hash::Hash;
@@ -6,88 +6,87 @@ use std::str::FromStr;
 
 use serde::Serialize;
 
-use crate::{Data, Hue, MessageLabel, OpForm, Operation, Renamed, Renaming, StableHasher, Word};
+use crate::{Data, Hue, MessageLabel, OpForm, Operation, Renamed, Renaming, StableHasher, Symbol};
 
-/// The answer to a client's operation.
+/// The result of a client operation.
 pub trait Reply: Data + Display {
-    /// Whether it says that the operation was not done, or that nobody knows whether it was: what charts
-    /// count as an error. An answer that is merely unwelcome, such as a comparison that did not hold, is none.
-    fn failed(&self) -> bool {
+    /// Returns `true` if the operation failed or its outcome is unknown. Charts count these results as
+    /// errors. A negative but valid result, such as a compare-and-set mismatch, is not a failure.
+    fn is_failure(&self) -> bool {
         false
     }
 }
 
-/// The usual answers.
+/// The standard result type for client operations.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Answer<T> {
-    /// It was done, with this result.
+pub enum Response<T> {
+    /// The operation succeeded with this result.
     Done(T),
-    /// No answer came in time: nobody knows whether it was done.
+    /// The request timed out, so the operation may or may not have taken effect.
     Unknown,
-    /// It was not done.
+    /// The operation was rejected and did not take effect.
     Refused,
 }
 
-impl<T> From<T> for Answer<T> {
-    fn from(result: T) -> Answer<T> {
-        Answer::Done(result)
+impl<T> From<T> for Response<T> {
+    fn from(result: T) -> Response<T> {
+        Response::Done(result)
     }
 }
 
-impl<T: Display> Display for Answer<T> {
+impl<T: Display> Display for Response<T> {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Answer::Done(result) => result.fmt(f),
-            Answer::Unknown => f.write_str("unknown"),
-            Answer::Refused => f.write_str("refused"),
+            Response::Done(result) => result.fmt(f),
+            Response::Unknown => f.write_str("unknown"),
+            Response::Refused => f.write_str("refused"),
         }
     }
 }
 
-impl<T: Data + Display> Reply for Answer<T> {
-    fn failed(&self) -> bool {
-        !matches!(self, Answer::Done(_))
+impl<T: Data + Display> Reply for Response<T> {
+    fn is_failure(&self) -> bool {
+        !matches!(self, Response::Done(_))
     }
 }
 
-/// A value with the number of its version, 0 before the first; it is shown as the value alone. To a write the
-/// answer is [`Version::written`].
+/// A versioned value, displayed without its version number. Writes return [`Version::write_ack`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
-    /// Versions count in the order of their numbers.
+    /// The version number. Later writes have higher numbers, and 0 is the initial version.
     pub number: u64,
-    /// The value.
-    pub value: Word,
+    /// The value stored in this version.
+    pub value: Symbol,
 }
 
 impl Version {
-    /// A value with its version number.
-    pub fn new(number: u64, value: Word) -> Version {
+    /// Creates a versioned value.
+    pub fn new(number: u64, value: Symbol) -> Version {
         Version { number, value }
     }
 
-    /// What was there before the first write.
-    pub fn none() -> Version {
+    /// Returns the version that a key has before its first write.
+    pub fn initial() -> Version {
         Version::new(0, "nothing".into())
     }
 
-    /// Says that a version has been written.
-    pub fn written(number: u64) -> Version {
+    /// Returns the acknowledgment for a write that created version `number`.
+    pub fn write_ack(number: u64) -> Version {
         Version::new(number, "ok".into())
     }
 
-    fn is_written(&self) -> bool {
+    fn is_write_ack(&self) -> bool {
         &*self.value == "ok"
     }
 
-    /// What its client hears: the value that was read, or "saved".
-    pub fn told(&self) -> Word {
-        if self.is_written() { "saved".into() } else { self.value.clone() }
+    /// Returns the result to display at the client: the value for a read, or "saved" for a write.
+    pub fn client_result(&self) -> Symbol {
+        if self.is_write_ack() { "saved".into() } else { self.value.clone() }
     }
 
-    /// What stands on the message that brings it to a client.
+    /// Returns the label for the message that carries this result to the client.
     pub fn label(&self) -> MessageLabel {
-        let (verb, text) = if self.is_written() { ("saved", "") } else { ("answer", &*self.value) };
+        let (verb, text) = if self.is_write_ack() { ("saved", "") } else { ("answer", &*self.value) };
         MessageLabel::new(verb, text, Hue::Green).reply()
     }
 }
@@ -98,7 +97,7 @@ impl Display for Version {
     }
 }
 
-/// A type without values: the timers of a protocol without timers, the operations of one that takes none.
+/// An uninhabited type, for protocols that have no timers or no operations.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub enum Never {}
 
@@ -110,7 +109,7 @@ impl Display for Never {
 impl FromStr for Never {
     type Err = String;
     fn from_str(_: &str) -> Result<Never, String> {
-        Err("nothing can be asked here".to_owned())
+        Err("this protocol has no client operations".to_owned())
     }
 }
 impl Operation for Never {
@@ -121,11 +120,11 @@ impl Operation for Never {
 impl Reply for Never {}
 crate::renamed!(nameless Version);
 
-impl<T: Renamed> Renamed for Answer<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
+impl<T: Renamed> Renamed for Response<T> {
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
         std::mem::discriminant(self).hash(state);
-        if let Answer::Done(result) = self {
-            result.hash_renamed(names, state);
+        if let Response::Done(result) = self {
+            result.hash_renamed(renaming, state);
         }
     }
 }

@@ -1,53 +1,53 @@
-//! The rules of a protocol, as its paper states them.
+//! Protocol metadata and the rules that explain each transition.
 
-/// Which rule of [`About::rules`] a handler applied.
+/// An index into [`Metadata::rules`].
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct RuleId(pub u8);
 
-/// One rule: a sentence that a learner can read, and where it stands in the source.
+/// One rule of a protocol, with a description for learners and a citation.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Rule {
-    /// Stable short name, `kebab-case`.
+    /// A stable `kebab-case` identifier.
     pub id: &'static str,
-    /// What happens, in the third person, without its subject: "grants its vote: …".
+    /// A description in the third person with no subject, such as "grants its vote".
     pub sentence: &'static str,
-    /// Paper and section, such as "Raft §5.2".
+    /// The paper and section that state the rule, such as "Raft §5.2".
     pub source: &'static str,
 }
 
-/// What a protocol says of itself.
+/// A static description of a protocol.
 #[derive(Clone, Copy, Debug)]
-pub struct About {
-    /// The name in addresses: "raft".
+pub struct Metadata {
+    /// The identifier used in URLs and on the command line, such as "raft".
     pub slug: &'static str,
-    /// The name for people: "Raft".
+    /// The display name, such as "Raft".
     pub name: &'static str,
-    /// One line: what it promises.
+    /// A one-line summary of the protocol's guarantee.
     pub claim: &'static str,
-    /// The primary source in full.
+    /// A full citation of the primary source.
     pub source: &'static str,
-    /// How many servers there are unless somebody says otherwise.
-    pub servers: usize,
-    /// All its rules; [`RuleId`] indexes them.
+    /// The default number of servers.
+    pub default_servers: usize,
+    /// The protocol's rules, indexed by [`RuleId`].
     pub rules: &'static [Rule],
 }
 
-impl About {
-    /// The rule of that id.
+impl Metadata {
+    /// Returns the rule with the given id.
     pub fn rule(&self, id: RuleId) -> Option<&'static Rule> {
         self.rules.get(usize::from(id.0))
     }
 }
 
-/// Declares a protocol's rules: one [`RuleId`] constant each, and `RULES` with all of them in order. The
-/// sentence is what a learner reads behind the node's name.
+/// Declares a protocol's rules as one [`RuleId`] constant each, plus a `RULES` slice that lists them all.
 ///
-/// `clients "Paper §2";` as the first line stands for the rules of ordinary clients, see [`crate::Asking`];
-/// `clients once "Paper §2";` for those of clients that do not ask again.
+/// Each entry has an id, a sentence that is shown after the node's name, and a citation. Start the block with
+/// `clients "Paper §2";` to include the rules that [`crate::PendingRequests`] applies, or with
+/// `clients once "Paper §2";` if clients never retry.
 ///
 /// ```
 /// faultline_model::rules! {
-///     GRANT_VOTE = "grant-vote", "grants its vote: first come, first served", "Raft §5.2";
+///     GRANT_VOTE = "grant-vote", "grants its vote to the first candidate that requests it", "Raft §5.2";
 /// }
 /// assert_eq!(RULES[GRANT_VOTE.0 as usize].source, "Raft §5.2");
 /// ```
@@ -55,23 +55,23 @@ impl About {
 macro_rules! rules {
     (clients once $source:literal; $($rules:tt)*) => {
         $crate::rules! {
-            ASK = "ask", "asks", $source;
-            ANSWERED = "answered", "has its answer", $source;
-            GIVE_UP = "give-up", "gives up: nobody knows whether it was done", $source;
-            LATE_ANSWER = "late-answer", "ignores an answer to what is over", $source;
+            CLIENT_REQUEST = "client-request", "sends the request", $source;
+            CLIENT_RESPONSE = "client-response", "completes the operation", $source;
+            GIVE_UP = "give-up", "gives up without knowing whether the operation took effect", $source;
+            LATE_RESPONSE = "late-response", "ignores it because the request is no longer pending", $source;
             $($rules)*
         }
     };
     (clients $source:literal; $($rules:tt)*) => {
         $crate::rules! {
             clients once $source;
-            ASK_AGAIN = "ask-again", "has heard nothing for too long, and asks again", $source;
+            CLIENT_RETRY = "client-retry", "times out and retries the request", $source;
             $($rules)*
         }
     };
     ($($name:ident = $id:literal, $sentence:literal, $source:literal;)+) => {
         $crate::rules!(@number 0u8; $($name $sentence;)+);
-        /// All rules of this protocol; a `RuleId` is an index into it.
+        /// The rules of this protocol, indexed by `RuleId`.
         pub const RULES: &[$crate::Rule] = &[
             $($crate::Rule { id: $id, sentence: $sentence, source: $source },)+
         ];

@@ -1,39 +1,38 @@
-//! One sort for all types.
+//! A stable sort optimized for code size.
 //!
-//! The standard library's sorts are compiled anew for each type that is sorted and for each way of
-//! comparing: several kilobytes a time, which a page downloads. Here only what compares two items and what
-//! swaps two is; the sort itself is compiled once and calls those two. That makes a comparison dearer, so a
-//! loop in which the sort is what takes the time does better with the standard library's.
+//! The standard library's sorts are monomorphized for every element type and comparator, and each copy adds
+//! several kilobytes to the WebAssembly module. This sort is compiled once and compares and swaps elements
+//! through dynamic dispatch. Comparisons are slower as a result, so prefer the standard library in hot loops.
 
 use std::cmp::Ordering;
 
-/// Sorts by an item's own order. Equal items stay in the order in which they are.
+/// Sorts a slice in ascending order. The sort is stable.
 pub fn sort<T: Ord>(items: &mut [T]) {
     sort_by(items, T::cmp);
 }
 
-/// Sorts by a key of each item. Items of equal keys stay in the order in which they are.
+/// Sorts a slice by a key. The sort is stable.
 pub fn sort_by_key<T, K: Ord>(items: &mut [T], key: impl Fn(&T) -> K) {
     sort_by(items, |a, b| key(a).cmp(&key(b)));
 }
 
-/// Sorts as `compare` says. Items that it calls equal stay in the order in which they are.
+/// Sorts a slice with a comparator. The sort is stable.
 pub fn sort_by<T>(items: &mut [T], compare: impl Fn(&T, &T) -> Ordering) {
-    sort_items(items.len(), &mut Slice { items, compare });
+    sort_dyn(items.len(), &mut SortableSlice { items, compare });
 }
 
-/// What the sort must be able to do with the items of a slice, by their places.
-trait Items {
+/// Type-erased access to the elements of a slice, by index.
+trait Sortable {
     fn compare(&self, a: usize, b: usize) -> Ordering;
     fn swap(&mut self, a: usize, b: usize);
 }
 
-struct Slice<'a, T, C> {
+struct SortableSlice<'a, T, C> {
     items: &'a mut [T],
     compare: C,
 }
 
-impl<T, C: Fn(&T, &T) -> Ordering> Items for Slice<'_, T, C> {
+impl<T, C: Fn(&T, &T) -> Ordering> Sortable for SortableSlice<'_, T, C> {
     fn compare(&self, a: usize, b: usize) -> Ordering {
         (self.compare)(&self.items[a], &self.items[b])
     }
@@ -43,38 +42,38 @@ impl<T, C: Fn(&T, &T) -> Ordering> Items for Slice<'_, T, C> {
     }
 }
 
-/// The longest slice that is sorted by insertion, which needs no memory.
-const SHORT: usize = 16;
+/// Slices up to this length use insertion sort, which does not allocate.
+const MAX_INSERTION_SORT_LEN: usize = 16;
 
 #[inline(never)]
-fn sort_items(count: usize, items: &mut dyn Items) {
-    if count > SHORT {
-        let order = order(count, items);
-        return arrange(order, items);
+fn sort_dyn(len: usize, items: &mut dyn Sortable) {
+    if len > MAX_INSERTION_SORT_LEN {
+        let order = sorted_indices(len, items);
+        return apply_permutation(order, items);
     }
-    for next in 1..count {
-        let mut place = next;
-        while place > 0 && items.compare(place - 1, place).is_gt() {
-            items.swap(place - 1, place);
-            place -= 1;
+    for next in 1..len {
+        let mut index = next;
+        while index > 0 && items.compare(index - 1, index).is_gt() {
+            items.swap(index - 1, index);
+            index -= 1;
         }
     }
 }
 
-/// By place in the sorted slice, where its item is now: runs are merged two by two until there is one. The
-/// standard library’s sort of these numbers would be eight kilobytes.
-fn order(count: usize, items: &dyn Items) -> Vec<u32> {
-    let above = |a: u32, b: u32| items.compare(a as usize, b as usize).is_gt();
-    let (mut order, mut merged): (Vec<u32>, Vec<u32>) = ((0..count as u32).collect(), vec![]);
-    let mut run = 1;
-    while run < count {
+/// Returns the indices of the elements in sorted order, using a bottom-up merge sort. Sorting the indices
+/// with the standard library would add 8 KB of code.
+fn sorted_indices(len: usize, items: &dyn Sortable) -> Vec<u32> {
+    let is_greater = |a: u32, b: u32| items.compare(a as usize, b as usize).is_gt();
+    let (mut order, mut merged): (Vec<u32>, Vec<u32>) = ((0..len as u32).collect(), vec![]);
+    let mut run_len = 1;
+    while run_len < len {
         merged.clear();
-        for two in order.chunks(2 * run) {
-            let (mut left, mut right) = two.split_at(run.min(two.len()));
-            // Most of what is sorted here is nearly in order.
-            let apart = matches!((left, right), ([.., a], [b, ..]) if !above(*a, *b));
-            while !apart && let ([a, rest_left @ ..], [b, rest_right @ ..]) = (left, right) {
-                if above(*a, *b) {
+        for pair in order.chunks(2 * run_len) {
+            let (mut left, mut right) = pair.split_at(run_len.min(pair.len()));
+            // Most inputs are nearly sorted, so skip the merge if the two runs are already in order.
+            let in_order = matches!((left, right), ([.., a], [b, ..]) if !is_greater(*a, *b));
+            while !in_order && let ([a, rest_left @ ..], [b, rest_right @ ..]) = (left, right) {
+                if is_greater(*a, *b) {
                     merged.push(*b);
                     right = rest_right;
                 } else {
@@ -86,22 +85,22 @@ fn order(count: usize, items: &dyn Items) -> Vec<u32> {
             merged.extend_from_slice(right);
         }
         std::mem::swap(&mut order, &mut merged);
-        run *= 2;
+        run_len *= 2;
     }
     order
 }
 
-/// Moves every item to its place, cycle by cycle.
-fn arrange(mut order: Vec<u32>, items: &mut dyn Items) {
+/// Applies the permutation `order` in place, one cycle at a time.
+fn apply_permutation(mut order: Vec<u32>, items: &mut dyn Sortable) {
     for start in 0..order.len() {
-        let mut place = start;
+        let mut index = start;
         loop {
-            let from = std::mem::replace(&mut order[place], place as u32) as usize;
+            let from = std::mem::replace(&mut order[index], index as u32) as usize;
             if from == start {
                 break;
             }
-            items.swap(place, from);
-            place = from;
+            items.swap(index, from);
+            index = from;
         }
     }
 }
@@ -114,26 +113,26 @@ mod tests {
 
     proptest! {
         #[test]
-        fn it_sorts_as_the_standard_library_does(
+        fn matches_std_sort(
             keys in prop::collection::vec(0_u8..24, 0..80),
-            falling in any::<bool>(),
+            descending in any::<bool>(),
         ) {
             let items: Vec<(u8, String)> =
-                keys.into_iter().enumerate().map(|(place, key)| (key, place.to_string())).collect();
-            let compare = |a: &(u8, String), b: &(u8, String)| match falling {
+                keys.into_iter().enumerate().map(|(index, key)| (key, index.to_string())).collect();
+            let compare = |a: &(u8, String), b: &(u8, String)| match descending {
                 true => b.0.cmp(&a.0),
                 false => a.0.cmp(&b.0),
             };
-            let (mut ours, mut theirs) = (items.clone(), items.clone());
-            sort_by(&mut ours, compare);
-            theirs.sort_by(compare);
-            prop_assert_eq!(&ours, &theirs);
-            sort_by_key(&mut ours, |item| item.0 / 2);
-            theirs.sort_by_key(|item| item.0 / 2);
-            prop_assert_eq!(&ours, &theirs);
-            sort(&mut ours);
-            theirs.sort();
-            prop_assert_eq!(ours, theirs);
+            let (mut actual, mut expected) = (items.clone(), items.clone());
+            sort_by(&mut actual, compare);
+            expected.sort_by(compare);
+            prop_assert_eq!(&actual, &expected);
+            sort_by_key(&mut actual, |item| item.0 / 2);
+            expected.sort_by_key(|item| item.0 / 2);
+            prop_assert_eq!(&actual, &expected);
+            sort(&mut actual);
+            expected.sort();
+            prop_assert_eq!(actual, expected);
         }
     }
 }

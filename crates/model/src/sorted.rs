@@ -1,10 +1,11 @@
-//! Maps and sets that are sorted vectors.
+//! Maps and sets backed by sorted vectors.
 //!
-//! A protocol's maps are small: votes by server, locks by transaction. A search copies them for every state,
-//! and a B-tree's node has room for eleven entries whatever it holds; each type of B-tree is also code that a
-//! page downloads. A sorted vector is one piece of memory of the right size. It hashes, prints and serialises
-//! as the B-tree of the same entries does. Inserting into a large one means moving what comes after, which
-//! for up to some thousand entries costs less than following a tree.
+//! Protocol state contains many small collections, such as votes by server, and a search clones them for
+//! every state. A `BTreeMap` always allocates room for eleven entries per node, and each instantiation adds
+//! code to the WebAssembly module. A sorted vector needs only one compact allocation. Insertion is O(n), but
+//! remains competitive up to a few thousand entries.
+//!
+//! Both types hash, print and serialize exactly like their B-tree equivalents.
 
 mod traits;
 
@@ -12,15 +13,15 @@ use std::borrow::Borrow;
 use std::ops::{Bound, RangeBounds};
 use std::slice;
 
-/// A map in the order of its keys.
+/// A map backed by a vector sorted by key.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct SortedMap<K, V>(Vec<(K, V)>);
 
-/// A set in the order of its members.
+/// A set backed by a sorted vector.
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
 pub struct SortedSet<T>(Vec<T>);
 
-/// A key of a map, which may have no value yet.
+/// A view of one map entry, which may be vacant. Returned by [`SortedMap::entry`].
 #[derive(Debug)]
 pub struct Entry<'a, K, V> {
     map: &'a mut SortedMap<K, V>,
@@ -28,22 +29,22 @@ pub struct Entry<'a, K, V> {
 }
 
 impl<'a, K: Ord, V> Entry<'a, K, V> {
-    /// The value of the key, which gets that of `make` if it has none.
-    pub fn or_insert_with(self, make: impl FnOnce() -> V) -> &'a mut V {
+    /// Inserts the result of `default` if the entry is vacant, and returns a reference to the value.
+    pub fn or_insert_with(self, default: impl FnOnce() -> V) -> &'a mut V {
         let Entry { map, key } = self;
-        let place = map.place(&key).unwrap_or_else(|place| {
-            map.0.insert(place, (key, make()));
-            place
+        let index = map.search(&key).unwrap_or_else(|index| {
+            map.0.insert(index, (key, default()));
+            index
         });
-        &mut map.0[place].1
+        &mut map.0[index].1
     }
 
-    /// The value of the key, which gets `value` if it has none.
+    /// Inserts `value` if the entry is vacant, and returns a reference to the value.
     pub fn or_insert(self, value: V) -> &'a mut V {
         self.or_insert_with(|| value)
     }
 
-    /// The value of the key, which gets the default if it has none.
+    /// Inserts the default value if the entry is vacant, and returns a reference to the value.
     pub fn or_default(self) -> &'a mut V
     where
         V: Default,
@@ -53,257 +54,257 @@ impl<'a, K: Ord, V> Entry<'a, K, V> {
 }
 
 impl<K, V> SortedMap<K, V> {
-    /// An empty map.
+    /// Creates an empty map.
     pub const fn new() -> SortedMap<K, V> {
         SortedMap(Vec::new())
     }
 
-    /// How many entries there are.
+    /// Returns the number of entries.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
+    /// Returns `true` if the map contains no entries.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Removes all entries; the memory stays.
+    /// Removes all entries, keeping the allocated memory.
     pub fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// The entries, by key.
+    /// Returns an iterator over the entries, sorted by key.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (&K, &V)> + ExactSizeIterator + Clone {
-        self.0.iter().map(pair)
+        self.0.iter().map(entry_refs)
     }
 
-    /// The entries, by key; their values may be changed.
+    /// Returns an iterator over the entries, sorted by key, with mutable references to the values.
     pub fn iter_mut(&mut self) -> impl DoubleEndedIterator<Item = (&K, &mut V)> {
         self.0.iter_mut().map(|(key, value)| (&*key, value))
     }
 
-    /// The keys, in order.
+    /// Returns an iterator over the keys, in ascending order.
     pub fn keys(&self) -> impl DoubleEndedIterator<Item = &K> + ExactSizeIterator + Clone {
         self.0.iter().map(|(key, _)| key)
     }
 
-    /// The values, in the order of their keys.
+    /// Returns an iterator over the values, in key order.
     pub fn values(&self) -> impl DoubleEndedIterator<Item = &V> + ExactSizeIterator + Clone {
         self.0.iter().map(|(_, value)| value)
     }
 
-    /// The values, in the order of their keys, to be changed.
+    /// Returns an iterator over mutable references to the values, in key order.
     pub fn values_mut(&mut self) -> impl DoubleEndedIterator<Item = &mut V> {
         self.0.iter_mut().map(|(_, value)| value)
     }
 
-    /// The values alone, in the order of their keys.
+    /// Consumes the map and returns its values, in key order.
     pub fn into_values(self) -> impl DoubleEndedIterator<Item = V> {
         self.0.into_iter().map(|(_, value)| value)
     }
 
-    /// The keys alone, in order.
+    /// Consumes the map and returns its keys, in ascending order.
     pub fn into_keys(self) -> impl DoubleEndedIterator<Item = K> {
         self.0.into_iter().map(|(key, _)| key)
     }
 
-    /// The entry with the least key.
+    /// Returns the entry with the smallest key.
     pub fn first_key_value(&self) -> Option<(&K, &V)> {
-        self.0.first().map(pair)
+        self.0.first().map(entry_refs)
     }
 
-    /// The entry with the greatest key.
+    /// Returns the entry with the largest key.
     pub fn last_key_value(&self) -> Option<(&K, &V)> {
-        self.0.last().map(pair)
+        self.0.last().map(entry_refs)
     }
 
-    /// Keeps the entries for which `holds` is true.
-    pub fn retain(&mut self, mut holds: impl FnMut(&K, &mut V) -> bool) {
-        self.0.retain_mut(|(key, value)| holds(key, value));
+    /// Retains only the entries for which `keep` returns `true`.
+    pub fn retain(&mut self, mut keep: impl FnMut(&K, &mut V) -> bool) {
+        self.0.retain_mut(|(key, value)| keep(key, value));
     }
 }
 
-fn pair<K, V>((key, value): &(K, V)) -> (&K, &V) {
+fn entry_refs<K, V>((key, value): &(K, V)) -> (&K, &V) {
     (key, value)
 }
 
 impl<K: Ord, V> SortedMap<K, V> {
-    /// Where a key is, or belongs.
-    fn place<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
+    /// Returns the index of `key`, or the index at which to insert it.
+    fn search<Q: Ord + ?Sized>(&self, key: &Q) -> Result<usize, usize>
     where
         K: Borrow<Q>,
     {
-        self.0.binary_search_by(|(known, _)| known.borrow().cmp(key))
+        self.0.binary_search_by(|(probe, _)| probe.borrow().cmp(key))
     }
 
-    /// The value of a key.
+    /// Returns a reference to the value for `key`.
     pub fn get<Q: Ord + ?Sized>(&self, key: &Q) -> Option<&V>
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| &self.0[place].1)
+        self.search(key).ok().map(|index| &self.0[index].1)
     }
 
-    /// The value of a key, to be changed.
+    /// Returns a mutable reference to the value for `key`.
     pub fn get_mut<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<&mut V>
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| &mut self.0[place].1)
+        self.search(key).ok().map(|index| &mut self.0[index].1)
     }
 
-    /// Whether a key has a value.
+    /// Returns `true` if the map contains `key`.
     pub fn contains_key<Q: Ord + ?Sized>(&self, key: &Q) -> bool
     where
         K: Borrow<Q>,
     {
-        self.place(key).is_ok()
+        self.search(key).is_ok()
     }
 
-    /// Gives a key a value; the one that it had.
+    /// Inserts an entry and returns the previous value for `key`, if any.
     pub fn insert(&mut self, key: K, value: V) -> Option<V> {
-        match self.place(&key) {
-            Ok(place) => Some(std::mem::replace(&mut self.0[place].1, value)),
-            Err(place) => {
-                self.0.insert(place, (key, value));
+        match self.search(&key) {
+            Ok(index) => Some(std::mem::replace(&mut self.0[index].1, value)),
+            Err(index) => {
+                self.0.insert(index, (key, value));
                 None
             }
         }
     }
 
-    /// Removes a key; the value that it had.
+    /// Removes `key` and returns its value, if any.
     pub fn remove<Q: Ord + ?Sized>(&mut self, key: &Q) -> Option<V>
     where
         K: Borrow<Q>,
     {
-        self.place(key).ok().map(|place| self.0.remove(place).1)
+        self.search(key).ok().map(|index| self.0.remove(index).1)
     }
 
-    /// Removes the entry with the least key.
+    /// Removes and returns the entry with the smallest key.
     pub fn pop_first(&mut self) -> Option<(K, V)> {
         (!self.0.is_empty()).then(|| self.0.remove(0))
     }
 
-    /// A key, to be given a value if it has none.
+    /// Returns the entry for `key`, for in-place insertion or modification.
     pub fn entry(&mut self, key: K) -> Entry<'_, K, V> {
         Entry { map: self, key }
     }
 
-    /// The entries with keys in a range.
-    pub fn range(&self, keys: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = (&K, &V)> {
-        let from = match keys.start_bound() {
-            Bound::Included(first) => self.0.partition_point(|(key, _)| key < first),
-            Bound::Excluded(before) => self.0.partition_point(|(key, _)| key <= before),
+    /// Returns an iterator over the entries whose keys are in `range`.
+    pub fn range(&self, range: impl RangeBounds<K>) -> impl DoubleEndedIterator<Item = (&K, &V)> {
+        let start = match range.start_bound() {
+            Bound::Included(bound) => self.0.partition_point(|(key, _)| key < bound),
+            Bound::Excluded(bound) => self.0.partition_point(|(key, _)| key <= bound),
             Bound::Unbounded => 0,
         };
-        let to = match keys.end_bound() {
-            Bound::Included(last) => self.0.partition_point(|(key, _)| key <= last),
-            Bound::Excluded(after) => self.0.partition_point(|(key, _)| key < after),
+        let end = match range.end_bound() {
+            Bound::Included(bound) => self.0.partition_point(|(key, _)| key <= bound),
+            Bound::Excluded(bound) => self.0.partition_point(|(key, _)| key < bound),
             Bound::Unbounded => self.0.len(),
         };
-        self.0.get(from..to).unwrap_or_default().iter().map(pair)
+        self.0.get(start..end).unwrap_or_default().iter().map(entry_refs)
     }
 }
 
 impl<T> SortedSet<T> {
-    /// An empty set.
+    /// Creates an empty set.
     pub const fn new() -> SortedSet<T> {
         SortedSet(Vec::new())
     }
 
-    /// How many members there are.
+    /// Returns the number of elements.
     pub fn len(&self) -> usize {
         self.0.len()
     }
 
-    /// Whether there are none.
+    /// Returns `true` if the set contains no elements.
     pub fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
 
-    /// Removes all members; the memory stays.
+    /// Removes all elements, keeping the allocated memory.
     pub fn clear(&mut self) {
         self.0.clear();
     }
 
-    /// The members, in order.
+    /// Returns an iterator over the elements, in ascending order.
     pub fn iter(&self) -> slice::Iter<'_, T> {
         self.0.iter()
     }
 
-    /// The least member.
+    /// Returns the smallest element.
     pub fn first(&self) -> Option<&T> {
         self.0.first()
     }
 
-    /// The greatest member.
+    /// Returns the largest element.
     pub fn last(&self) -> Option<&T> {
         self.0.last()
     }
 
-    /// Keeps the members for which `holds` is true.
-    pub fn retain(&mut self, holds: impl FnMut(&T) -> bool) {
-        self.0.retain(holds);
+    /// Retains only the elements for which `keep` returns `true`.
+    pub fn retain(&mut self, keep: impl FnMut(&T) -> bool) {
+        self.0.retain(keep);
     }
 }
 
 impl<T: Ord> SortedSet<T> {
-    /// Where a member is, or belongs.
-    fn place<Q: Ord + ?Sized>(&self, member: &Q) -> Result<usize, usize>
+    /// Returns the index of `value`, or the index at which to insert it.
+    fn search<Q: Ord + ?Sized>(&self, value: &Q) -> Result<usize, usize>
     where
         T: Borrow<Q>,
     {
-        self.0.binary_search_by(|known| known.borrow().cmp(member))
+        self.0.binary_search_by(|probe| probe.borrow().cmp(value))
     }
 
-    /// Whether that is a member.
-    pub fn contains<Q: Ord + ?Sized>(&self, member: &Q) -> bool
+    /// Returns `true` if the set contains `value`.
+    pub fn contains<Q: Ord + ?Sized>(&self, value: &Q) -> bool
     where
         T: Borrow<Q>,
     {
-        self.place(member).is_ok()
+        self.search(value).is_ok()
     }
 
-    /// Adds a member; false if it was one.
-    pub fn insert(&mut self, member: T) -> bool {
-        let place = self.place(&member);
-        if let Err(place) = place {
-            self.0.insert(place, member);
+    /// Adds a value. Returns `false` if it was already present.
+    pub fn insert(&mut self, value: T) -> bool {
+        let position = self.search(&value);
+        if let Err(index) = position {
+            self.0.insert(index, value);
         }
-        place.is_err()
+        position.is_err()
     }
 
-    /// Removes a member; false if it was none.
-    pub fn remove<Q: Ord + ?Sized>(&mut self, member: &Q) -> bool
+    /// Removes a value. Returns `false` if it was not present.
+    pub fn remove<Q: Ord + ?Sized>(&mut self, value: &Q) -> bool
     where
         T: Borrow<Q>,
     {
-        let place = self.place(member);
-        if let Ok(place) = place {
-            self.0.remove(place);
+        let position = self.search(value);
+        if let Ok(index) = position {
+            self.0.remove(index);
         }
-        place.is_ok()
+        position.is_ok()
     }
 
-    /// Removes the least member.
+    /// Removes and returns the smallest element.
     pub fn pop_first(&mut self) -> Option<T> {
         (!self.0.is_empty()).then(|| self.0.remove(0))
     }
 
-    /// Whether all its members are the other's too.
+    /// Returns `true` if every element of `self` is also in `other`.
     pub fn is_subset(&self, other: &SortedSet<T>) -> bool {
-        self.iter().all(|member| other.contains(member))
+        self.iter().all(|value| other.contains(value))
     }
 
-    /// The members that the other has not, in order.
+    /// Returns the elements that are in `self` but not in `other`, in ascending order.
     pub fn difference<'a>(&'a self, other: &'a SortedSet<T>) -> impl Iterator<Item = &'a T> {
-        self.iter().filter(|member| !other.contains(member))
+        self.iter().filter(|value| !other.contains(value))
     }
 
-    /// The members that the other has too, in order.
+    /// Returns the elements that are in both `self` and `other`, in ascending order.
     pub fn intersection<'a>(&'a self, other: &'a SortedSet<T>) -> impl Iterator<Item = &'a T> {
-        self.iter().filter(|member| other.contains(member))
+        self.iter().filter(|value| other.contains(value))
     }
 }
 
@@ -319,73 +320,73 @@ mod tests {
     use super::*;
     use crate::StableHasher;
 
-    fn hash(of: &impl Hash) -> u64 {
+    fn hash(value: &impl Hash) -> u64 {
         let mut hasher = StableHasher::new();
-        of.hash(&mut hasher);
+        value.hash(&mut hasher);
         hasher.finish()
     }
 
     proptest! {
         #[test]
-        fn a_map_is_what_the_b_tree_of_the_same_entries_is(
+        fn map_matches_btree_map(
             entries in prop::collection::vec((0_u8..12, any::<u16>(), 0_u8..4), 0..40),
             (low, high) in (0_u8..12, 0_u8..12),
         ) {
             let pairs = || entries.iter().map(|&(key, value, _)| (key, value));
-            let together: SortedMap<u8, u16> = pairs().collect();
-            prop_assert!(together.iter().eq(&pairs().collect::<BTreeMap<_, _>>()));
-            let read = SortedMap::deserialize(MapDeserializer::<_, value::Error>::new(pairs()));
-            prop_assert_eq!(read, Ok(together));
-            let (mut ours, mut theirs) = (SortedMap::new(), BTreeMap::new());
-            for (key, value, what) in entries {
-                match what {
-                    0 => prop_assert_eq!(ours.remove(&key), theirs.remove(&key)),
-                    1 => *ours.entry(key).or_default() ^= value,
-                    2 => prop_assert_eq!(ours.pop_first(), theirs.pop_first()),
-                    _ => prop_assert_eq!(ours.insert(key, value), theirs.insert(key, value)),
+            let collected: SortedMap<u8, u16> = pairs().collect();
+            prop_assert!(collected.iter().eq(&pairs().collect::<BTreeMap<_, _>>()));
+            let deserialized = SortedMap::deserialize(MapDeserializer::<_, value::Error>::new(pairs()));
+            prop_assert_eq!(deserialized, Ok(collected));
+            let (mut map, mut reference) = (SortedMap::new(), BTreeMap::new());
+            for (key, value, action) in entries {
+                match action {
+                    0 => prop_assert_eq!(map.remove(&key), reference.remove(&key)),
+                    1 => *map.entry(key).or_default() ^= value,
+                    2 => prop_assert_eq!(map.pop_first(), reference.pop_first()),
+                    _ => prop_assert_eq!(map.insert(key, value), reference.insert(key, value)),
                 }
-                if what == 1 {
-                    *theirs.entry(key).or_default() ^= value;
+                if action == 1 {
+                    *reference.entry(key).or_default() ^= value;
                 }
-                prop_assert_eq!(ours.get(&key), theirs.get(&key));
+                prop_assert_eq!(map.get(&key), reference.get(&key));
             }
-            prop_assert!(ours.iter().eq(&theirs));
-            prop_assert_eq!(hash(&ours), hash(&theirs));
-            prop_assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
-            prop_assert_eq!(ours.last_key_value(), theirs.last_key_value());
-            prop_assert!(ours.range(low..).eq(theirs.range(low..)));
-            prop_assert!(ours.range(..=high).eq(theirs.range(..=high)));
+            prop_assert!(map.iter().eq(&reference));
+            prop_assert_eq!(hash(&map), hash(&reference));
+            prop_assert_eq!(format!("{map:?}"), format!("{reference:?}"));
+            prop_assert_eq!(map.last_key_value(), reference.last_key_value());
+            prop_assert!(map.range(low..).eq(reference.range(low..)));
+            prop_assert!(map.range(..=high).eq(reference.range(..=high)));
             if low <= high {
-                prop_assert!(ours.range(low..high).eq(theirs.range(low..high)));
+                prop_assert!(map.range(low..high).eq(reference.range(low..high)));
             }
-            ours.retain(|key, value| u16::from(*key) < *value);
-            theirs.retain(|key, value| u16::from(*key) < *value);
-            prop_assert!(ours.into_iter().eq(theirs));
+            map.retain(|key, value| u16::from(*key) < *value);
+            reference.retain(|key, value| u16::from(*key) < *value);
+            prop_assert!(map.into_iter().eq(reference));
         }
 
         #[test]
-        fn a_set_is_what_the_b_tree_of_the_same_members_is(
-            members in prop::collection::vec((0_u64..12, any::<bool>()), 0..40),
-            others in prop::collection::btree_set(0_u64..12, 0..12),
+        fn set_matches_btree_set(
+            actions in prop::collection::vec((0_u64..12, any::<bool>()), 0..40),
+            other_reference in prop::collection::btree_set(0_u64..12, 0..12),
         ) {
-            let all = || members.iter().map(|&(member, _)| member);
-            prop_assert!(all().collect::<SortedSet<_>>().iter().eq(&all().collect::<BTreeSet<_>>()));
-            let (mut ours, mut theirs) = (SortedSet::new(), BTreeSet::new());
-            for (member, add) in members {
-                if add {
-                    prop_assert_eq!(ours.insert(member), theirs.insert(member));
+            let values = || actions.iter().map(|&(value, _)| value);
+            prop_assert!(values().collect::<SortedSet<_>>().iter().eq(&values().collect::<BTreeSet<_>>()));
+            let (mut set, mut reference) = (SortedSet::new(), BTreeSet::new());
+            for (value, is_insert) in actions {
+                if is_insert {
+                    prop_assert_eq!(set.insert(value), reference.insert(value));
                 } else {
-                    prop_assert_eq!(ours.remove(&member), theirs.remove(&member));
+                    prop_assert_eq!(set.remove(&value), reference.remove(&value));
                 }
-                prop_assert_eq!(ours.contains(&member), theirs.contains(&member));
+                prop_assert_eq!(set.contains(&value), reference.contains(&value));
             }
-            prop_assert_eq!(hash(&ours), hash(&theirs));
-            prop_assert_eq!(format!("{ours:?}"), format!("{theirs:?}"));
-            let ours_of_others: SortedSet<u64> = others.iter().copied().collect();
-            prop_assert_eq!(ours.is_subset(&ours_of_others), theirs.is_subset(&others));
-            prop_assert!(ours.difference(&ours_of_others).eq(theirs.difference(&others)));
-            prop_assert!(ours.intersection(&ours_of_others).eq(theirs.intersection(&others)));
-            prop_assert!(ours.iter().eq(&theirs) && ours.first() == theirs.first());
+            prop_assert_eq!(hash(&set), hash(&reference));
+            prop_assert_eq!(format!("{set:?}"), format!("{reference:?}"));
+            let other_set: SortedSet<u64> = other_reference.iter().copied().collect();
+            prop_assert_eq!(set.is_subset(&other_set), reference.is_subset(&other_reference));
+            prop_assert!(set.difference(&other_set).eq(reference.difference(&other_reference)));
+            prop_assert!(set.intersection(&other_set).eq(reference.intersection(&other_reference)));
+            prop_assert!(set.iter().eq(&reference) && set.first() == reference.first());
         }
     }
 }

@@ -1,101 +1,101 @@
-//! What the stage draws of a node and of a message, without knowing the protocol.
+//! Protocol-independent display data for nodes and messages.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{NodeId, Time};
 
-/// The outline that marks a role.
+/// The outline of a node, which indicates its role.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Shape {
     /// An ordinary server.
     #[default]
     Circle,
-    /// One that leads or coordinates: a circle with a second ring.
+    /// A leader or coordinator, drawn as a circle with an outer ring.
     Ringed,
-    /// One that stands for something, such as a candidate.
+    /// A node in a transitional role, such as a candidate.
     Hexagon,
     /// A client.
     Square,
-    /// A storage or a shared resource.
+    /// A data store or shared resource.
     Cylinder,
 }
 
-/// One of eight hues from Okabe and Ito's palette; the style sheet says which colour it is.
+/// One of eight hues based on the Okabe–Ito palette. The style sheet defines the actual colors.
 ///
-/// Hues never carry meaning alone: a role has its word and shape, a message its verb.
+/// Color is never the only cue. Roles also have a name and a shape, and messages have a label.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Hue {
-    /// Sky blue: the ordinary role.
+    /// Sky blue, for ordinary nodes.
     #[default]
     Sky,
-    /// Orange: the one that leads.
+    /// Orange, for leaders.
     Amber,
-    /// Pink: the one that stands for election.
+    /// Pink, for candidates.
     Rose,
-    /// Violet: votes and ballots.
+    /// Violet, for votes and ballots.
     Violet,
-    /// Teal: data being copied.
+    /// Teal, for replication.
     Teal,
-    /// Green: success, decided.
+    /// Green, for successes and decisions.
     Green,
-    /// Red: failure, refusal.
+    /// Red, for failures and rejections.
     Red,
-    /// Grey: nothing special.
-    Grey,
+    /// Gray, for anything neutral.
+    #[serde(rename = "gray")]
+    Gray,
 }
 
-/// A short labelled value under a node: `votes 2/3`.
+/// A short labeled value displayed under a node, such as `votes 2/3`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Cell {
-    /// What it is, one word.
+    /// A one-word label.
     pub label: String,
-    /// Its value, short. Where something is drawn instead, this says the same in words.
+    /// The value as text. Also serves as the text alternative for `drawing`.
     pub text: String,
-    /// What is drawn in place of the text where there is room.
+    /// A graphic that replaces the text when space allows.
     #[serde(default, skip_serializing_if = "Drawing::is_none")]
     pub drawing: Drawing,
 }
 
-/// What a cell is drawn as.
+/// The graphical form of a cell.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Drawing {
-    /// Nothing: the text says it.
+    /// Text only.
     #[default]
     None,
-    /// A row of cards: a value, a log, chunks, tasks.
+    /// A row of cards, such as log entries, chunks or tasks.
     Cards(Vec<Card>),
-    /// How full something is: a queue, a cache, a balance.
+    /// A gauge, such as the occupancy of a cache or an account balance.
     Level {
-        /// How much there is.
+        /// The current amount.
         value: u64,
-        /// How much there can be.
+        /// The maximum amount.
         limit: u64,
     },
-    /// Somewhere between two points, such as the time that a clock stands for, in microseconds from now.
+    /// A time interval, such as a clock's uncertainty, in microseconds relative to the current time.
     Interval {
-        /// The least that it can be.
+        /// The lower bound.
         from: i64,
-        /// The most that it can be.
+        /// The upper bound.
         to: i64,
     },
-    /// What is left of a stretch of time by the node's own clock, such as its patience with another node. It grows
-    /// shorter before one's eyes.
+    /// An animated countdown on the node's local clock, such as a failure timeout.
     TimeLeft {
-        /// When it began.
+        /// The start of the countdown.
         since: Time,
-        /// When it will have run out.
+        /// The end of the countdown.
         until: Time,
     },
-    /// The messages in the node's inbox, the next one first: how much of the time in which each is worth anything is
-    /// over, in per cent; `None` where that has no end. See [`Cell::queue`] and [`crate::Protocol::deadline`].
+    /// The messages in the node's inbox, in arrival order. Each entry is the percentage of time elapsed
+    /// toward its [`crate::Protocol::deadline`], or `None` if it has none. See [`Cell::queue`].
     Queue(Vec<Option<u8>>),
 }
 
 impl Drawing {
-    /// The cards of a row; none where something else is drawn.
+    /// Returns the cards, or an empty slice if this is not a row of cards.
     pub fn cards(&self) -> &[Card] {
         if let Drawing::Cards(cards) = self { cards } else { &[] }
     }
@@ -105,110 +105,110 @@ impl Drawing {
     }
 }
 
-/// One card of a row: a value, an entry of a log, a chunk, a task.
+/// One item in a row of cards, such as a value, a log entry or a task.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Card {
-    /// What stands on it, short.
+    /// The short text on the card.
     pub text: String,
-    /// What stands at it in small letters, such as its time; often empty.
+    /// A small caption, such as a timestamp. May be empty.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub tag: String,
-    /// What it stands for where its text is only a sign of it, such as the command of an entry; often empty.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub full: String,
-    /// What its colour stands for.
+    /// The full content that `text` abbreviates, such as a log entry's command. May be empty.
+    #[serde(rename = "full", default, skip_serializing_if = "String::is_empty")]
+    pub detail: String,
+    /// The card's color.
     #[serde(default)]
     pub tint: Tint,
-    /// Whether it is final, such as committed: a filled card.
-    #[serde(default)]
-    pub firm: bool,
-    /// Whether it counts no more, such as overwritten: it is struck out.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub struck: bool,
+    /// Whether the card is filled, which marks a final value such as a committed entry.
+    #[serde(rename = "firm", default)]
+    pub solid: bool,
+    /// Whether the card is struck out, which marks a superseded value.
+    #[serde(rename = "struck", default, skip_serializing_if = "std::ops::Not::not")]
+    pub struck_out: bool,
 }
 
-/// The colour of a card.
+/// The color of a card.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Tint {
-    /// No colour of its own.
+    /// The default color.
     #[default]
     Plain,
-    /// One of the eight hues.
+    /// A fixed hue.
     Hue(Hue),
-    /// The colour of an epoch, such as a term or a ballot.
+    /// The color assigned to an epoch, such as a term or a ballot.
     Epoch(u64),
 }
 
 impl Card {
-    /// A card with that text.
+    /// Creates a plain card with the given text.
     pub fn new(text: impl ToString) -> Card {
         Card { text: text.to_string(), ..Card::default() }
     }
 
-    /// A final card whose hue follows from the value on it, so that old and new are told apart at a glance.
+    /// Creates a solid card whose hue is derived from `value`, so that different values are easy to spot.
     pub fn value(value: &str) -> Card {
         const HUES: [Hue; 5] = [Hue::Sky, Hue::Amber, Hue::Teal, Hue::Rose, Hue::Violet];
         let hue = match value {
-            "nothing" => Hue::Grey,
+            "nothing" => Hue::Gray,
             "saved" | "green" => Hue::Green,
             "red" => Hue::Red,
             "blue" => Hue::Sky,
             _ => HUES[value.bytes().map(usize::from).sum::<usize>() % HUES.len()],
         };
-        Card::new(value).hue(hue).firm(true)
+        Card::new(value).hue(hue).solid(true)
     }
 
-    /// Struck out, or else final.
+    /// Makes the card struck out if `struck_out` is `true`, and solid otherwise.
     #[must_use]
-    pub fn struck(self, struck: bool) -> Card {
-        Card { struck, firm: !struck, ..self }
+    pub fn struck_out(self, struck_out: bool) -> Card {
+        Card { struck_out, solid: !struck_out, ..self }
     }
 
-    /// The same card in one of the eight hues.
+    /// Colors the card with a fixed hue.
     #[must_use]
     pub fn hue(self, hue: Hue) -> Card {
         Card { tint: Tint::Hue(hue), ..self }
     }
 
-    /// The same card in the colour of an epoch.
+    /// Colors the card by epoch.
     #[must_use]
     pub fn epoch(self, epoch: u64) -> Card {
         Card { tint: Tint::Epoch(epoch), ..self }
     }
 
-    /// With a small text at it, such as its time.
+    /// Sets the caption.
     #[must_use]
     pub fn tag(self, tag: impl ToString) -> Card {
         Card { tag: tag.to_string(), ..self }
     }
 
-    /// With what its text is only a sign of.
+    /// Sets the full content that the card's text abbreviates.
     #[must_use]
-    pub fn full(self, full: impl ToString) -> Card {
-        Card { full: full.to_string(), ..self }
+    pub fn detail(self, detail: impl ToString) -> Card {
+        Card { detail: detail.to_string(), ..self }
     }
 
-    /// Final, or not yet.
+    /// Sets whether the card is filled.
     #[must_use]
-    pub fn firm(self, firm: bool) -> Card {
-        Card { firm, ..self }
+    pub fn solid(self, solid: bool) -> Card {
+        Card { solid, ..self }
     }
 }
 
 impl Cell {
-    /// A cell that shows a text.
+    /// Creates a text cell.
     pub fn new(label: &str, text: impl ToString) -> Cell {
         Cell { label: label.to_owned(), text: text.to_string(), drawing: Drawing::None }
     }
 
-    /// A cell that is drawn as a row of cards; the text says the same in words.
+    /// Creates a row of cards with `text` as its text alternative.
     pub fn cards(label: &str, text: impl ToString, cards: Vec<Card>) -> Cell {
         Cell { drawing: Drawing::Cards(cards), ..Cell::new(label, text) }
     }
 
-    /// A cell that is drawn as a row of cards, and read as what stands on them.
+    /// Creates a row of cards whose text alternative is the cards' text, joined by spaces.
     pub fn row(label: &str, cards: impl IntoIterator<Item = Card>) -> Cell {
         let cards: Vec<Card> = cards.into_iter().collect();
         let texts: Vec<&str> = cards.iter().map(|card| card.text.as_str()).collect();
@@ -216,39 +216,38 @@ impl Cell {
         Cell::cards(label, text, cards)
     }
 
-    /// A cell that is drawn as a level, `value` of `limit`.
+    /// Creates a gauge that shows `value` out of `limit`.
     pub fn level(label: &str, value: u64, limit: u64) -> Cell {
         Cell { drawing: Drawing::Level { value, limit }, ..Cell::new(label, format!("{value}/{limit}")) }
     }
 
-    /// A cell that is drawn as what is left of the time from `since` to `until` by the node's own clock; the text
-    /// stands beside it.
+    /// Creates a countdown from `since` to `until` on the node's local clock, with `text` next to it.
     pub fn time_left(label: &str, text: impl ToString, since: Time, until: Time) -> Cell {
         Cell { drawing: Drawing::TimeLeft { since, until }, ..Cell::new(label, text) }
     }
 
-    /// A cell that is drawn as the node's queue: a dot for each message in its inbox. Only the world knows the inbox,
-    /// so it is the world that fills this in.
+    /// Creates a cell that shows one dot per message in the node's inbox. Nodes cannot inspect their inbox,
+    /// so the simulator fills in the contents.
     pub fn queue(label: &str) -> Cell {
         Cell { drawing: Drawing::Queue(vec![]), ..Cell::new(label, 0) }
     }
 
-    /// A cell that is drawn as an interval, in microseconds from now; the text says the same in words.
+    /// Creates an interval, in microseconds from the current time, with `text` as its text alternative.
     pub fn interval(label: &str, text: impl ToString, from: i64, to: i64) -> Cell {
         Cell { drawing: Drawing::Interval { from, to }, ..Cell::new(label, text) }
     }
 }
 
-/// A line from a node to another one: to its successor, to a finger, to the node that it is a replica of.
+/// A line drawn from one node to another, such as a successor or finger pointer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Tie {
-    /// The other node.
+pub struct Edge {
+    /// The target node.
     pub to: NodeId,
-    /// What the other node is to this one, in a word: "successor".
+    /// A one-word name for the relationship, such as "successor".
     pub label: &'static str,
 }
 
-/// What is to be seen of a node at a glance.
+/// The part of a node's state that the stage displays.
 ///
 /// ```
 /// use faultline_model::{Hue, NodeSummary, Shape};
@@ -257,105 +256,108 @@ pub struct Tie {
 /// ```
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct NodeSummary {
-    /// What it is or does now, in one word of the field: "leader".
+    /// The node's current role or status in one word, such as "leader".
     pub role: String,
-    /// The shape of that role.
+    /// The node's outline.
     pub shape: Shape,
-    /// The hue of that role.
+    /// The node's color.
     pub hue: Hue,
-    /// Term, ballot, view or version, where the protocol has one: drawn as a colour and a number.
+    /// The node's term, ballot, view or version, if any. Drawn as a colored number.
     pub epoch: Option<u64>,
-    /// What the epoch is called: "term". Empty when there is none.
+    /// The protocol's name for an epoch, such as "term". Empty if `epoch` is `None`.
     pub epoch_name: &'static str,
-    /// Short values under the node; the stage shows as many as fit, the first ones first.
+    /// The values displayed under the node, most important first. The stage shows as many as fit.
     pub cells: Vec<Cell>,
-    /// The timer that the arc round the node shows, by its kind name; none draws no arc.
-    pub arc: Option<&'static str>,
+    /// The kind of timer to draw as an arc around the node, if any.
+    #[serde(rename = "arc")]
+    pub timer_arc: Option<&'static str>,
     /// Lines to other nodes.
-    pub ties: Vec<Tie>,
-    /// Its place on a ring, in parts of 2³² of the way round from the top.
-    pub turn: Option<u32>,
-    /// The nodes that it suspects of having failed, rightly or wrongly.
+    #[serde(rename = "ties")]
+    pub edges: Vec<Edge>,
+    /// The node's position on a ring, measured from the top in units of 2⁻³² of a full turn.
+    #[serde(rename = "turn")]
+    pub ring_position: Option<u32>,
+    /// The nodes that this node suspects of having failed.
     pub suspects: Vec<NodeId>,
 }
 
 impl NodeSummary {
-    /// A node of that role.
+    /// Creates a summary with no epoch or cells.
     pub fn new(role: impl ToString, shape: Shape, hue: Hue) -> NodeSummary {
         NodeSummary { role: role.to_string(), shape, hue, ..NodeSummary::default() }
     }
 
-    /// With its term, ballot, view or version, and what that is called.
+    /// Sets the epoch and the protocol's name for it, such as "term".
     #[must_use]
     pub fn epoch(self, name: &'static str, epoch: u64) -> NodeSummary {
         NodeSummary { epoch: Some(epoch), epoch_name: name, ..self }
     }
 
-    /// With a short value under it.
+    /// Adds a text cell.
     #[must_use]
     pub fn cell(self, label: &str, text: impl ToString) -> NodeSummary {
         self.cells([Cell::new(label, text)])
     }
 
-    /// With a short value under it where there is something to say.
+    /// Adds a text cell if `condition` is `true`.
     #[must_use]
-    pub fn cell_if(self, when: bool, label: &str, text: impl ToString) -> NodeSummary {
-        if when { self.cell(label, text) } else { self }
+    pub fn cell_if(self, condition: bool, label: &str, text: impl ToString) -> NodeSummary {
+        if condition { self.cell(label, text) } else { self }
     }
 
-    /// With these cells under it.
+    /// Adds several cells.
     #[must_use]
     pub fn cells(mut self, cells: impl IntoIterator<Item = Cell>) -> NodeSummary {
         self.cells.extend(cells);
         self
     }
 
-    /// With an arc for the timer of that kind.
+    /// Shows the timer of the given kind as an arc around the node.
     #[must_use]
-    pub fn arc(self, timer: &'static str) -> NodeSummary {
-        NodeSummary { arc: Some(timer), ..self }
+    pub fn timer_arc(self, timer: &'static str) -> NodeSummary {
+        NodeSummary { timer_arc: Some(timer), ..self }
     }
 
-    /// With a line to another node, if there is one.
+    /// Adds an edge to another node. Does nothing if `to` is `None`.
     #[must_use]
-    pub fn tie(mut self, label: &'static str, to: impl Into<Option<NodeId>>) -> NodeSummary {
-        self.ties.extend(to.into().map(|to| Tie { to, label }));
+    pub fn edge(mut self, label: &'static str, to: impl Into<Option<NodeId>>) -> NodeSummary {
+        self.edges.extend(to.into().map(|to| Edge { to, label }));
         self
     }
 
-    /// With a place on a ring, in parts of 2³² of the way round from the top.
+    /// Sets the node's position on a ring, in units of 2⁻³² of a full turn from the top.
     #[must_use]
-    pub fn turn(self, turn: u32) -> NodeSummary {
-        NodeSummary { turn: Some(turn), ..self }
+    pub fn ring_position(self, position: u32) -> NodeSummary {
+        NodeSummary { ring_position: Some(position), ..self }
     }
 
-    /// With the nodes that it suspects of having failed.
+    /// Sets the nodes that this node suspects of having failed.
     #[must_use]
     pub fn suspects(self, suspects: Vec<NodeId>) -> NodeSummary {
         NodeSummary { suspects, ..self }
     }
 }
 
-/// What is written at a message.
+/// The label that the stage displays on a message.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct MessageLabel {
-    /// What it does, in a word or two: "grant vote". Together with `text` it is the label on stage.
+    /// The action in a word or two, such as "grant vote".
     pub verb: String,
-    /// What it carries, short: "x=7".
+    /// A short form of the payload, such as "x=7". Displayed after `verb`.
     pub text: String,
-    /// Hue of this kind of message.
+    /// The color for this kind of message.
     pub hue: Hue,
-    /// Whether it answers another message: answers are drawn hollow.
+    /// Whether the message is a reply. Replies are drawn hollow.
     pub reply: bool,
 }
 
 impl MessageLabel {
-    /// What a message does and what it carries, in the hue of its kind.
+    /// Creates the label for a message that is not a reply.
     pub fn new(verb: &str, text: impl ToString, hue: Hue) -> MessageLabel {
         MessageLabel { verb: verb.to_owned(), text: text.to_string(), hue, reply: false }
     }
 
-    /// It answers another message.
+    /// Marks the message as a reply.
     #[must_use]
     pub fn reply(self) -> MessageLabel {
         MessageLabel { reply: true, ..self }

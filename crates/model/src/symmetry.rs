@@ -1,80 +1,82 @@
-//! Nodes that are interchangeable: the same system, but for their names.
+//! Symmetry reduction for interchangeable nodes.
 //!
-//! Of the states that differ only in which of such nodes is which, a search needs to look at one (Ip and
-//! Dill, *Better Verification Through Symmetry*, 1996). To recognise them, it hashes a state as if nodes had
-//! other names. Only a protocol knows where in its values nodes are named, so it says so with [`renamed!`].
+//! If several states differ only by a permutation of interchangeable nodes, a search needs to explore just
+//! one of them (Ip and Dill, *Better Verification Through Symmetry*, 1996). It detects such states by hashing
+//! them with their node ids permuted. A protocol uses [`renamed!`] to declare where its types hold node ids.
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 use std::sync::Arc;
 
-use crate::{NodeId, OpId, Protocol, SortedMap, SortedSet, Span, StableHasher, Time, Word};
+use crate::{Duration, NodeId, OpId, Protocol, SortedMap, SortedSet, StableHasher, Symbol, Time};
 
-/// Another name for each node.
+/// A mapping from old node ids to new ones.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Renaming(Vec<NodeId>);
 
 impl Renaming {
-    /// The renaming under which each of `nodes` nodes keeps its name.
-    pub fn none(nodes: usize) -> Renaming {
-        Renaming((0..nodes as u16).map(NodeId).collect())
+    /// Returns the identity mapping on `node_count` nodes.
+    pub fn identity(node_count: usize) -> Renaming {
+        Renaming((0..node_count as u16).map(NodeId).collect())
     }
 
-    /// The name of a node.
+    /// Returns the new id of `node`. Ids outside the mapping are unchanged.
     #[inline]
-    pub fn of(&self, node: NodeId) -> NodeId {
+    pub fn apply(&self, node: NodeId) -> NodeId {
         self.0.get(node.index()).copied().unwrap_or(node)
     }
 
-    /// Gives a node another name. The node must be one of those that this renaming was made for.
-    pub fn set(&mut self, node: NodeId, name: NodeId) {
-        self.0[node.index()] = name;
+    /// Maps `node` to `new_id`. Panics if `node` is outside the mapping.
+    pub fn set(&mut self, node: NodeId, new_id: NodeId) {
+        self.0[node.index()] = new_id;
     }
 }
 
-/// A value that can be hashed as if the nodes in it had other names. Values that are equal then, but for
-/// the order of sets and maps, have the same hash; with no node renamed, only equal ones have.
+/// A value that can be hashed with its node ids renamed.
+///
+/// Values that are equal after renaming must have the same hash, regardless of the order of elements in sets
+/// and maps. Under the identity mapping, unequal values should have different hashes.
 pub trait Renamed {
-    /// Hashes it under those names.
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher);
+    /// Hashes the value as if `renaming` had been applied to every node id in it.
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher);
 }
 
-/// A value of a protocol, wherever in the system it stands.
+/// A reference to a value of any of a protocol's associated types.
 #[derive(Debug)]
-pub enum Piece<'a, P: Protocol> {
+pub enum ProtocolValue<'a, P: Protocol> {
     /// The state of a node.
     State(&'a P),
     /// A message.
     Msg(&'a P::Msg),
     /// A timer.
     Timer(&'a P::Timer),
-    /// What a client asks.
+    /// A client operation.
     Op(&'a P::Op),
-    /// What a client gets back.
+    /// The result of a client operation.
     Ret(&'a P::Ret),
-    /// What is on a disk, or on its way there.
+    /// Durable state, either on disk or in a pending write.
     Durable(&'a P::Durable),
-    /// What has been witnessed.
-    Witness(&'a P::Witness),
+    /// The ghost state.
+    Ghost(&'a P::Ghost),
 }
 
-impl<P: Protocol> Piece<'_, P> {
-    /// Hashes it with the names that the nodes have.
-    pub fn plain(&self, state: &mut StableHasher) {
+impl<P: Protocol> ProtocolValue<'_, P> {
+    /// Hashes the value without renaming any nodes.
+    pub fn hash_plain(&self, state: &mut StableHasher) {
         match self {
-            Piece::State(value) => value.hash(state),
-            Piece::Msg(value) => value.hash(state),
-            Piece::Timer(value) => value.hash(state),
-            Piece::Op(value) => value.hash(state),
-            Piece::Ret(value) => value.hash(state),
-            Piece::Durable(value) => value.hash(state),
-            Piece::Witness(value) => value.hash(state),
+            ProtocolValue::State(value) => value.hash(state),
+            ProtocolValue::Msg(value) => value.hash(state),
+            ProtocolValue::Timer(value) => value.hash(state),
+            ProtocolValue::Op(value) => value.hash(state),
+            ProtocolValue::Ret(value) => value.hash(state),
+            ProtocolValue::Durable(value) => value.hash(state),
+            ProtocolValue::Ghost(value) => value.hash(state),
         }
     }
 
-    /// Hashes it under other names: what [`Protocol::hash_renamed`] does if everything says how.
-    pub fn renamed(&self, names: &Renaming, state: &mut StableHasher)
+    /// Hashes the value with its node ids renamed. Suitable for [`crate::SearchHints::hash_renamed`].
+    pub fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher)
     where
         P: Renamed,
         P::Msg: Renamed,
@@ -82,32 +84,33 @@ impl<P: Protocol> Piece<'_, P> {
         P::Op: Renamed,
         P::Ret: Renamed,
         P::Durable: Renamed,
-        P::Witness: Renamed,
+        P::Ghost: Renamed,
     {
         match self {
-            Piece::State(value) => value.hash_renamed(names, state),
-            Piece::Msg(value) => value.hash_renamed(names, state),
-            Piece::Timer(value) => value.hash_renamed(names, state),
-            Piece::Op(value) => value.hash_renamed(names, state),
-            Piece::Ret(value) => value.hash_renamed(names, state),
-            Piece::Durable(value) => value.hash_renamed(names, state),
-            Piece::Witness(value) => value.hash_renamed(names, state),
+            ProtocolValue::State(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Msg(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Timer(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Op(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Ret(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Durable(value) => value.hash_renamed(renaming, state),
+            ProtocolValue::Ghost(value) => value.hash_renamed(renaming, state),
         }
     }
 }
 
-/// Says where in a value nodes are named: in nothing of it (`nameless`), in fields of a structure, or in
-/// variants of an enum. Every field must be given, so that none is forgotten.
+/// Implements [`Renamed`] for a struct, an enum, or a type that contains no node ids (`nameless`).
+///
+/// Every field and variant must be listed, so forgetting one is a compile error.
 ///
 /// ```
 /// use faultline_model::{NodeId, renamed};
 /// #[derive(Hash)]
-/// struct Plain(u64);
-/// struct Vote { term: u64, by: NodeId }
-/// enum Msg { Ask(Plain), Tell { vote: Vote }, Stop }
-/// renamed!(nameless Plain);
-/// renamed!(struct Vote { term, by });
-/// renamed!(enum Msg { Ask(plain), Tell { vote }, Stop });
+/// struct Term(u64);
+/// struct Vote { term: Term, candidate: NodeId }
+/// enum Msg { Request(Term), Reply { vote: Vote }, Stop }
+/// renamed!(nameless Term);
+/// renamed!(struct Vote { term, candidate });
+/// renamed!(enum Msg { Request(term), Reply { vote }, Stop });
 /// ```
 #[macro_export]
 macro_rules! renamed {
@@ -121,135 +124,135 @@ macro_rules! renamed {
     )+ };
     (struct $type:ty { $($field:ident),+ $(,)? }) => {
         impl $crate::Renamed for $type {
-            fn hash_renamed(&self, names: &$crate::Renaming, state: &mut $crate::StableHasher) {
+            fn hash_renamed(&self, renaming: &$crate::Renaming, state: &mut $crate::StableHasher) {
                 let Self { $($field),+ } = self;
-                $($crate::Renamed::hash_renamed($field, names, state);)+
+                $($crate::Renamed::hash_renamed($field, renaming, state);)+
             }
         }
     };
     (enum $type:ty { $($variant:ident $(($item:ident))? $({ $($field:ident),+ $(,)? })?),+ $(,)? }) => {
         impl $crate::Renamed for $type {
-            fn hash_renamed(&self, names: &$crate::Renaming, state: &mut $crate::StableHasher) {
+            fn hash_renamed(&self, renaming: &$crate::Renaming, state: &mut $crate::StableHasher) {
                 ::std::hash::Hash::hash(&::std::mem::discriminant(self), state);
                 match self {
                     $(Self::$variant $(($item))? $({ $($field),+ })? => {
-                        $($crate::Renamed::hash_renamed($item, names, state);)?
-                        $($($crate::Renamed::hash_renamed($field, names, state);)+)?
+                        $($crate::Renamed::hash_renamed($item, renaming, state);)?
+                        $($($crate::Renamed::hash_renamed($field, renaming, state);)+)?
                     })+
                 }
-                let _ = names;
+                let _ = renaming;
             }
         }
     };
 }
 
-renamed!(nameless(), bool, u8, u16, u32, u64, i64, String, str, Word, OpId, Time, Span);
+renamed!(nameless(), bool, u8, u16, u32, u64, i64, String, str, Symbol, OpId, Time, Duration);
 
 impl Renamed for NodeId {
     #[inline]
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        names.of(*self).hash(state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        renaming.apply(*self).hash(state);
     }
 }
 
-fn alone(value: &(impl Renamed + ?Sized), names: &Renaming) -> u64 {
+fn hash_one(value: &(impl Renamed + ?Sized), renaming: &Renaming) -> u64 {
     let mut state = StableHasher::new();
-    value.hash_renamed(names, &mut state);
+    value.hash_renamed(renaming, &mut state);
     state.finish()
 }
 
-/// Each by itself and then their sum: the order may depend on names.
-fn hash_set<'a, T: Renamed + 'a>(
-    all: impl ExactSizeIterator<Item = &'a T>,
-    names: &Renaming,
+/// Sums the hashes of the items, so that the result is independent of their order, which renaming can change.
+fn hash_unordered<'a, T: Renamed + 'a>(
+    items: impl ExactSizeIterator<Item = &'a T>,
+    renaming: &Renaming,
     state: &mut StableHasher,
 ) {
-    state.write_usize(all.len());
-    state.word(all.map(|each| alone(each, names)).fold(0, u64::wrapping_add));
+    state.write_usize(items.len());
+    state.write_word(items.map(|item| hash_one(item, renaming)).fold(0, u64::wrapping_add));
 }
 
-/// One after the other.
-fn hash_list<'a, T: Renamed + 'a>(
-    all: impl ExactSizeIterator<Item = &'a T>,
-    names: &Renaming,
+/// Hashes the items in order.
+fn hash_ordered<'a, T: Renamed + 'a>(
+    items: impl ExactSizeIterator<Item = &'a T>,
+    renaming: &Renaming,
     state: &mut StableHasher,
 ) {
-    state.write_usize(all.len());
-    all.for_each(|each| each.hash_renamed(names, state));
+    state.write_usize(items.len());
+    items.for_each(|item| item.hash_renamed(renaming, state));
 }
 
-/// A list whose order makes no difference.
+/// A wrapper that hashes a slice as an unordered collection.
 #[derive(Debug)]
 pub struct Unordered<'a, T>(pub &'a [T]);
 
 impl<T: Renamed> Renamed for Unordered<'_, T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        hash_set(self.0.iter(), names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        hash_unordered(self.0.iter(), renaming, state);
     }
 }
 
 impl<T: Renamed> Renamed for SortedSet<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        hash_set(self.iter(), names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        hash_unordered(self.iter(), renaming, state);
     }
 }
 
 impl<K: Renamed, V: Renamed> Renamed for SortedMap<K, V> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
         state.write_usize(self.len());
-        let pair = |(key, value): (&K, &V)| {
+        let hash_entry = |(key, value): (&K, &V)| {
             let mut state = StableHasher::new();
-            key.hash_renamed(names, &mut state);
-            value.hash_renamed(names, &mut state);
+            key.hash_renamed(renaming, &mut state);
+            value.hash_renamed(renaming, &mut state);
             state.finish()
         };
-        state.word(self.iter().map(pair).fold(0, u64::wrapping_add));
+        state.write_word(self.iter().map(hash_entry).fold(0, u64::wrapping_add));
     }
 }
 
 impl<T: Renamed> Renamed for Vec<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        hash_list(self.iter(), names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        hash_ordered(self.iter(), renaming, state);
     }
 }
 
 impl<T: Renamed> Renamed for VecDeque<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        hash_list(self.iter(), names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        hash_ordered(self.iter(), renaming, state);
     }
 }
 
 impl<T: Renamed> Renamed for Option<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        state.word(self.is_some().into());
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        state.write_word(self.is_some().into());
         if let Some(value) = self {
-            value.hash_renamed(names, state);
+            value.hash_renamed(renaming, state);
         }
     }
 }
 
 impl<A: Renamed, B: Renamed> Renamed for (A, B) {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        self.0.hash_renamed(names, state);
-        self.1.hash_renamed(names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        self.0.hash_renamed(renaming, state);
+        self.1.hash_renamed(renaming, state);
     }
 }
 
 impl<T: Renamed + ?Sized> Renamed for Rc<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        (**self).hash_renamed(names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        (**self).hash_renamed(renaming, state);
     }
 }
 
 impl<T: Renamed + ?Sized> Renamed for Arc<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        (**self).hash_renamed(names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        (**self).hash_renamed(renaming, state);
     }
 }
 
 impl<T: Renamed + ?Sized> Renamed for Box<T> {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        (**self).hash_renamed(names, state);
+    fn hash_renamed(&self, renaming: &Renaming, state: &mut StableHasher) {
+        (**self).hash_renamed(renaming, state);
     }
 }
 
@@ -257,36 +260,45 @@ impl<T: Renamed + ?Sized> Renamed for Box<T> {
 mod tests {
     use super::*;
 
-    fn swapped() -> Renaming {
-        let mut names = Renaming::none(3);
-        names.set(NodeId(0), NodeId(2));
-        names.set(NodeId(2), NodeId(0));
-        names
+    fn swap_first_and_last() -> Renaming {
+        let mut renaming = Renaming::identity(3);
+        renaming.set(NodeId(0), NodeId(2));
+        renaming.set(NodeId(2), NodeId(0));
+        renaming
     }
 
     #[test]
-    fn a_set_has_the_same_hash_whatever_its_order_under_other_names() {
+    fn set_and_map_hashes_ignore_order() {
         let set = |nodes: &[u16]| -> SortedSet<NodeId> { nodes.iter().copied().map(NodeId).collect() };
-        assert_eq!(alone(&set(&[0, 1]), &swapped()), alone(&set(&[1, 2]), &Renaming::none(3)));
-        assert_ne!(alone(&set(&[0, 1]), &swapped()), alone(&set(&[0, 1]), &Renaming::none(3)));
+        assert_eq!(
+            hash_one(&set(&[0, 1]), &swap_first_and_last()),
+            hash_one(&set(&[1, 2]), &Renaming::identity(3))
+        );
+        assert_ne!(
+            hash_one(&set(&[0, 1]), &swap_first_and_last()),
+            hash_one(&set(&[0, 1]), &Renaming::identity(3))
+        );
         let map = |pairs: &[(u16, u64)]| -> SortedMap<NodeId, u64> {
             pairs.iter().map(|&(node, value)| (NodeId(node), value)).collect()
         };
         assert_eq!(
-            alone(&map(&[(0, 7), (2, 8)]), &swapped()),
-            alone(&map(&[(0, 8), (2, 7)]), &Renaming::none(3))
+            hash_one(&map(&[(0, 7), (2, 8)]), &swap_first_and_last()),
+            hash_one(&map(&[(0, 8), (2, 7)]), &Renaming::identity(3))
         );
         assert_ne!(
-            alone(&map(&[(0, 7), (2, 8)]), &swapped()),
-            alone(&map(&[(0, 7), (2, 8)]), &Renaming::none(3))
+            hash_one(&map(&[(0, 7), (2, 8)]), &swap_first_and_last()),
+            hash_one(&map(&[(0, 7), (2, 8)]), &Renaming::identity(3))
         );
     }
 
     #[test]
-    fn a_list_keeps_its_order() {
+    fn list_hash_depends_on_order() {
         let list = vec![NodeId(0), NodeId(1)];
-        let turned = vec![NodeId(1), NodeId(2)];
-        assert_ne!(alone(&list, &swapped()), alone(&turned, &Renaming::none(3)));
-        assert_eq!(alone(&list, &swapped()), alone(&vec![NodeId(2), NodeId(1)], &Renaming::none(3)));
+        let reordered = vec![NodeId(1), NodeId(2)];
+        assert_ne!(hash_one(&list, &swap_first_and_last()), hash_one(&reordered, &Renaming::identity(3)));
+        assert_eq!(
+            hash_one(&list, &swap_first_and_last()),
+            hash_one(&vec![NodeId(2), NodeId(1)], &Renaming::identity(3))
+        );
     }
 }

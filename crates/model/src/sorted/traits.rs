@@ -1,4 +1,4 @@
-//! What sorted maps and sets have in common with the standard library's.
+//! Standard trait implementations for [`SortedMap`] and [`SortedSet`].
 
 use std::borrow::Borrow;
 use std::fmt;
@@ -13,7 +13,7 @@ use serde::de::{MapAccess, Visitor};
 use serde::ser::SerializeMap;
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::{SortedMap, SortedSet, pair};
+use super::{SortedMap, SortedSet, entry_refs};
 use crate::{sort, sort_by};
 
 impl<K: Clone, V: Clone> Clone for SortedMap<K, V> {
@@ -21,7 +21,7 @@ impl<K: Clone, V: Clone> Clone for SortedMap<K, V> {
         SortedMap(self.0.clone())
     }
 
-    /// Keeps the memory that it has.
+    /// Reuses the existing allocation.
     fn clone_from(&mut self, source: &SortedMap<K, V>) {
         self.0.clone_from(&source.0);
     }
@@ -32,7 +32,7 @@ impl<T: Clone> Clone for SortedSet<T> {
         SortedSet(self.0.clone())
     }
 
-    /// Keeps the memory that it has.
+    /// Reuses the existing allocation.
     fn clone_from(&mut self, source: &SortedSet<T>) {
         self.0.clone_from(&source.0);
     }
@@ -50,7 +50,7 @@ impl<T> Default for SortedSet<T> {
     }
 }
 
-/// As a B-tree hashes: how many there are, then one after the other.
+/// Hashes the length followed by each entry, like `BTreeMap`.
 impl<K: Hash, V: Hash> Hash for SortedMap<K, V> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_usize(self.len());
@@ -61,7 +61,7 @@ impl<K: Hash, V: Hash> Hash for SortedMap<K, V> {
 impl<T: Hash> Hash for SortedSet<T> {
     fn hash<H: Hasher>(&self, state: &mut H) {
         state.write_usize(self.len());
-        self.0.iter().for_each(|member| member.hash(state));
+        self.0.iter().for_each(|value| value.hash(state));
     }
 }
 
@@ -95,27 +95,27 @@ impl<T: Serialize> Serialize for SortedSet<T> {
 
 impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Deserialize<'de> for SortedMap<K, V> {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<SortedMap<K, V>, D::Error> {
-        deserializer.deserialize_map(Reading(PhantomData))
+        deserializer.deserialize_map(MapVisitor(PhantomData))
     }
 }
 
-/// Reads a map, whose entries may come in any order.
-struct Reading<K, V>(PhantomData<(K, V)>);
+/// Deserializes a map whose entries may be in any order.
+struct MapVisitor<K, V>(PhantomData<(K, V)>);
 
-impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for Reading<K, V> {
+impl<'de, K: Deserialize<'de> + Ord, V: Deserialize<'de>> Visitor<'de> for MapVisitor<K, V> {
     type Value = SortedMap<K, V>;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str("a map")
     }
 
-    fn visit_map<A: MapAccess<'de>>(self, mut entries: A) -> Result<SortedMap<K, V>, A::Error> {
-        // Sorted once: to insert each, in the worst order that somebody can think of, costs the square.
-        let mut all = vec![];
-        while let Some(entry) = entries.next_entry()? {
-            all.push(entry);
+    fn visit_map<A: MapAccess<'de>>(self, mut access: A) -> Result<SortedMap<K, V>, A::Error> {
+        // Collect first and sort once. Inserting one at a time would be quadratic on adversarial input.
+        let mut entries = vec![];
+        while let Some(entry) = access.next_entry()? {
+            entries.push(entry);
         }
-        Ok(all.into_iter().collect())
+        Ok(entries.into_iter().collect())
     }
 }
 
@@ -128,9 +128,9 @@ impl<K: Ord, V> Extend<(K, V)> for SortedMap<K, V> {
 }
 
 impl<T: Ord> Extend<T> for SortedSet<T> {
-    fn extend<I: IntoIterator<Item = T>>(&mut self, members: I) {
-        for member in members {
-            self.insert(member);
+    fn extend<I: IntoIterator<Item = T>>(&mut self, values: I) {
+        for value in values {
+            self.insert(value);
         }
     }
 }
@@ -139,24 +139,24 @@ impl<K: Ord, V> FromIterator<(K, V)> for SortedMap<K, V> {
     fn from_iter<I: IntoIterator<Item = (K, V)>>(entries: I) -> SortedMap<K, V> {
         let mut entries: Vec<(K, V)> = entries.into_iter().collect();
         sort_by(&mut entries, |(a, _), (b, _)| a.cmp(b));
-        // Of several entries with the same key, the last counts.
-        entries.dedup_by(|next, kept| {
-            let again = next.0 == kept.0;
-            if again {
-                mem::swap(next, kept);
+        // For duplicate keys, keep the last entry.
+        entries.dedup_by(|next, previous| {
+            let is_duplicate = next.0 == previous.0;
+            if is_duplicate {
+                mem::swap(next, previous);
             }
-            again
+            is_duplicate
         });
         SortedMap(entries)
     }
 }
 
 impl<T: Ord> FromIterator<T> for SortedSet<T> {
-    fn from_iter<I: IntoIterator<Item = T>>(members: I) -> SortedSet<T> {
-        let mut members: Vec<T> = members.into_iter().collect();
-        sort(&mut members);
-        members.dedup();
-        SortedSet(members)
+    fn from_iter<I: IntoIterator<Item = T>>(values: I) -> SortedSet<T> {
+        let mut values: Vec<T> = values.into_iter().collect();
+        sort(&mut values);
+        values.dedup();
+        SortedSet(values)
     }
 }
 
@@ -167,8 +167,8 @@ impl<K: Ord, V, const N: usize> From<[(K, V); N]> for SortedMap<K, V> {
 }
 
 impl<T: Ord, const N: usize> From<[T; N]> for SortedSet<T> {
-    fn from(members: [T; N]) -> SortedSet<T> {
-        members.into_iter().collect()
+    fn from(values: [T; N]) -> SortedSet<T> {
+        values.into_iter().collect()
     }
 }
 
@@ -188,14 +188,14 @@ impl<T> IntoIterator for SortedSet<T> {
     }
 }
 
-/// The entries of a map, by key.
-type Entries<'a, K, V> = std::iter::Map<slice::Iter<'a, (K, V)>, fn(&'a (K, V)) -> (&'a K, &'a V)>;
+/// An iterator over a map's entries, sorted by key.
+type Iter<'a, K, V> = std::iter::Map<slice::Iter<'a, (K, V)>, fn(&'a (K, V)) -> (&'a K, &'a V)>;
 
 impl<'a, K, V> IntoIterator for &'a SortedMap<K, V> {
     type Item = (&'a K, &'a V);
-    type IntoIter = Entries<'a, K, V>;
-    fn into_iter(self) -> Entries<'a, K, V> {
-        self.0.iter().map(pair)
+    type IntoIter = Iter<'a, K, V>;
+    fn into_iter(self) -> Iter<'a, K, V> {
+        self.0.iter().map(entry_refs)
     }
 }
 
@@ -210,6 +210,6 @@ impl<'a, T> IntoIterator for &'a SortedSet<T> {
 impl<K: Ord + Borrow<Q>, V, Q: Ord + ?Sized> Index<&Q> for SortedMap<K, V> {
     type Output = V;
     fn index(&self, key: &Q) -> &V {
-        self.get(key).expect("a key of the map")
+        self.get(key).expect("no entry found for key")
     }
 }

@@ -1,0 +1,167 @@
+//! The protocol catalog, which looks up protocols by slug and builds worlds for them.
+//!
+//! This is the only crate that instantiates the simulator for each protocol (with the `worlds` feature), so
+//! changes to downstream crates don't trigger that expensive compilation. In the web app, each protocol is a
+//! separate, lazily loaded chunk.
+//!
+//! The crate does not depend on lessons, the browser or the file system.
+
+// Self-explanatory items are left undocumented.
+#![allow(missing_docs)]
+
+#[cfg(feature = "worlds")]
+pub mod digest;
+mod info;
+
+use std::sync::OnceLock;
+
+use faultline_chunk::{ChunkFuture, chunk, now_or_never};
+use faultline_model::{Cast, KnobError, Metadata, Protocol};
+#[cfg(feature = "worlds")]
+use faultline_sim::{AnyWorld, World};
+use faultline_sim::{Scenario, Setup};
+
+pub use info::{KnobInfo, OperationInfo, PropertyInfo, ProtocolInfo, RuleInfo};
+
+/// Defines `PROTOCOLS` and one chunk per protocol. Each chunk is named after the protocol's module.
+macro_rules! catalog {
+    ($($module:ident $protocol:ident $slug:literal;)+) => {
+        static PROTOCOLS: [Entry; [$($slug),+].len()] =
+            [$(entry::<faultline_protocols::$module::$protocol>($module)),+];
+
+        $(chunk! {
+            $module: fn $module() -> &'static ProtocolFns {
+                const { &functions::<faultline_protocols::$module::$protocol>() }
+            }
+        })+
+    };
+}
+
+faultline_protocols::every_protocol!(catalog);
+
+/// The maximum number of servers in a run.
+pub const MAX_NODES: u16 = 1_000;
+
+type FetchFn = fn() -> ChunkFuture<&'static ProtocolFns>;
+
+/// A protocol in the catalog.
+#[derive(Debug)]
+pub struct Entry {
+    /// The identifier used in URLs and on the command line, such as "raft".
+    pub slug: &'static str,
+    /// The display name, such as "Raft". All other metadata is in the protocol's chunk; see [`describe`].
+    pub name: &'static str,
+    fetch: FetchFn,
+    fetched: OnceLock<&'static ProtocolFns>,
+}
+
+/// The type-erased entry points of a protocol.
+#[derive(Debug)]
+struct ProtocolFns {
+    metadata: &'static Metadata,
+    cast: fn(&Scenario) -> Result<Cast, KnobError>,
+    #[cfg(feature = "worlds")]
+    build: fn(&Scenario) -> Result<Box<dyn AnyWorld>, KnobError>,
+    describe: fn() -> ProtocolInfo,
+}
+
+impl Entry {
+    /// Returns the protocol's entry points. In a split build, this fails until [`fetch`] has succeeded.
+    fn functions(&self) -> Result<&'static ProtocolFns, ScenarioError> {
+        if let Some(functions) = self.fetched.get() {
+            return Ok(functions);
+        }
+        let loaded = now_or_never((self.fetch)()).and_then(Result::ok);
+        loaded.ok_or(ScenarioError::NotLoaded(self.slug))
+    }
+}
+
+/// An error from loading a protocol or building a scenario.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum ScenarioError {
+    /// No protocol has the given slug.
+    #[error("unknown protocol `{name}`; expected one of: {known}")]
+    UnknownProtocol {
+        name: String,
+        /// The valid slugs, separated by commas.
+        known: String,
+    },
+    /// The number of servers exceeds [`MAX_NODES`].
+    #[error("cannot simulate {0} servers; expected a number from 1 to {MAX_NODES}")]
+    TooManyNodes(u16),
+    /// The protocol's chunk is not loaded, because [`fetch`] failed or was never called.
+    #[error("failed to load the protocol `{0}`; check your connection and try again")]
+    NotLoaded(&'static str),
+    /// A knob's name or value is invalid.
+    #[error(transparent)]
+    Knob(#[from] KnobError),
+}
+
+/// Returns all protocols, in the order that the course introduces them.
+pub fn protocols() -> &'static [Entry] {
+    &PROTOCOLS
+}
+
+/// Looks up a protocol by its slug.
+pub fn find(slug: &str) -> Result<&'static Entry, ScenarioError> {
+    PROTOCOLS.iter().find(|entry| entry.slug == slug).ok_or_else(|| {
+        let known: Vec<_> = PROTOCOLS.iter().map(|entry| entry.slug).collect();
+        // The slug may come from an untrusted URL, so truncate it for display.
+        ScenarioError::UnknownProtocol { name: slug.chars().take(60).collect(), known: known.join(", ") }
+    })
+}
+
+/// Loads a protocol's chunk. In a split build, only the protocol's slug and name are available until this
+/// succeeds.
+pub async fn fetch(slug: &str) -> Result<(), ScenarioError> {
+    let entry = find(slug)?;
+    if entry.fetched.get().is_none() {
+        let functions = (entry.fetch)().await.map_err(|_| ScenarioError::NotLoaded(entry.slug))?;
+        entry.fetched.get_or_init(|| functions);
+    }
+    Ok(())
+}
+
+/// Builds the initial world of a scenario. A server count of 0 selects the protocol's default.
+#[cfg(feature = "worlds")]
+pub fn build(scenario: &Scenario) -> Result<Box<dyn AnyWorld>, ScenarioError> {
+    Ok((functions_for(scenario)?.build)(scenario)?)
+}
+
+/// Returns the initial nodes of a scenario. Fails under the same conditions as building its world.
+pub fn cast(scenario: &Scenario) -> Result<Cast, ScenarioError> {
+    Ok((functions_for(scenario)?.cast)(scenario)?)
+}
+
+fn functions_for(scenario: &Scenario) -> Result<&'static ProtocolFns, ScenarioError> {
+    let functions = find(&scenario.protocol)?.functions()?;
+    if scenario.nodes > MAX_NODES { Err(ScenarioError::TooManyNodes(scenario.nodes)) } else { Ok(functions) }
+}
+
+/// Returns a protocol's static metadata, including its rules.
+pub fn metadata(slug: &str) -> Result<&'static Metadata, ScenarioError> {
+    Ok(find(slug)?.functions()?.metadata)
+}
+
+/// Returns a full description of a protocol, including its knobs, properties and operations.
+pub fn describe(slug: &str) -> Result<ProtocolInfo, ScenarioError> {
+    Ok((find(slug)?.functions()?.describe)())
+}
+
+const fn entry<P: Protocol>(fetch: FetchFn) -> Entry {
+    Entry { slug: P::METADATA.slug, name: P::METADATA.name, fetch, fetched: OnceLock::new() }
+}
+
+const fn functions<P: Protocol>() -> ProtocolFns {
+    ProtocolFns {
+        metadata: &P::METADATA,
+        cast: |scenario| Ok(setup::<P>(scenario)?.cast),
+        #[cfg(feature = "worlds")]
+        build: |scenario| Ok(Box::new(World::new(setup::<P>(scenario)?))),
+        describe: info::describe::<P>,
+    }
+}
+
+fn setup<P: Protocol>(scenario: &Scenario) -> Result<Setup<P>, KnobError> {
+    Setup::new(scenario.nodes.into(), scenario.seed, &scenario.overrides)
+}
