@@ -1,262 +1,288 @@
-//! Everything that can happen next, as plain data.
+//! Actions: plain-data descriptions of every state transition.
 //!
-//! A new act is a variant of [`Act`], its line in [`Act::rename`] and its line in the table of verbs, all in
-//! this file. `act.rs` does it, `event.rs` and `narrate.rs` say what has happened, and `script/` reads and
-//! prints it, unless it takes a node and nothing else.
+//! To add an action, add a variant to [`Act`], an arm to [`Act::map_ids`] and a row to the verb table, all
+//! in this file. Then implement it in `apply.rs`, describe its event in `event.rs` and `narrate.rs`, and,
+//! unless its only argument is a node, add its syntax in `script/`.
 
-use faultline_model::{Bandwidth, Cast, Chance, Correction, Latency, MsgId, NodeId, Span};
+use faultline_i18n::translate;
+use faultline_model::{Bandwidth, Cast, Correction, Duration, Latency, MsgId, NodeId, Probability};
 use serde::{Deserialize, Serialize};
 
 use crate::Workload;
 use crate::script::{MessageRef, Peer, TimerRef};
 
-/// An act as the engine does it: what it is done to is named by id.
+/// An [`Act`] whose nodes, messages and timers have been resolved to ids.
 ///
-/// There is no other way to change a world than [`crate::AnyWorld::apply`] with one of these.
+/// Passing one to [`crate::AnyWorld::apply`] is the only way to intervene in a world.
 pub type Action = Act<NodeId, NodeId, MsgId, u32>;
 
-/// One thing that can be done to the world: by the schedule, by the learner, or by a search.
+/// A state transition, triggered by the scheduler, the user or a search.
 ///
-/// `N` names a node, `P` the far end of a link, `M` a message in flight, and `T` one of a node's timers: by
-/// what they are, as scripts do, unless something else is said. [`Action`] names them by id.
+/// `N` identifies a node, `P` the far end of a link, `M` an in-flight message and `T` a timer. The defaults
+/// are the symbolic references that scripts use; [`Action`] uses ids instead.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Act<N = String, P = Peer, M = MessageRef, T = TimerRef> {
-    /// A message arrives now, whatever its latency would have been.
+    /// Delivers a message now, regardless of its latency.
     Deliver(M),
-    /// A timer fires now; its id is [`crate::TimerView::arming`].
+    /// Fires a timer now. The timer's id is [`crate::TimerView::id`].
     Fire(N, T),
-    /// The writes that the disk is busy with complete now.
+    /// Completes the node's oldest batch of pending disk writes now.
     Sync(N),
-    /// A node that was busy or paused takes the next input from its inbox.
-    Take(N),
+    /// Makes the node finish its current job or process the next input in its inbox.
+    #[serde(rename = "take")]
+    ProcessNext(N),
 
-    /// A client operation is handed to a node, as its text ("write x=1").
+    /// Submits a client operation, given as text such as "write x=1", to a node.
     Invoke(N, String),
 
-    /// A message is lost.
+    /// Drops a message.
     Drop(M),
-    /// A message arrives that much later.
-    Delay(M, Span),
-    /// A second copy of a message is put in flight.
+    /// Postpones the arrival of a message by the given duration.
+    Delay(M, Duration),
+    /// Puts a second copy of a message in flight.
     Duplicate(M),
 
-    /// Nothing sent on that directed link arrives any more, and what is on it is lost.
+    /// Cuts a directed link. Messages sent on it, or arriving while it is cut, are lost.
     Cut(N, P),
-    /// The directed link carries messages again.
+    /// Restores a directed link that was cut.
     Heal(N, P),
-    /// Cuts every link between different groups, both ways, and heals those within a group. Nodes that
-    /// are in no group keep their links.
+    /// Cuts all links between groups in both directions and heals the links within each group. Nodes
+    /// outside every group are unaffected.
     Partition(Vec<Vec<N>>),
     /// Heals every link.
     HealAll,
-    /// How many of the messages sent on a directed link from now on are lost.
-    Lose(N, P, Chance),
-    /// How long messages sent on a directed link from now on take; `None` is the environment's latency.
+    /// Sets the probability that a message sent on a directed link is lost.
+    #[serde(rename = "lose")]
+    SetLoss(N, P, Probability),
+    /// Sets the latency of a directed link. `None` restores the environment's default.
     Latency(N, P, Option<Latency>),
 
-    /// The node stops; memory and unfinished writes are gone, the disk stays.
+    /// Crashes a node. It loses its memory and pending writes but keeps its disk.
     Crash(N),
-    /// A crashed node starts with what its disk holds, or with an empty disk.
+    /// Restarts a crashed node, with either its old disk or an empty one.
     Restart(N, Disk),
-    /// The node stands still and does not know it; what arrives waits in its inbox.
+    /// Suspends a node without its knowledge. Incoming inputs queue in its inbox.
     Pause(N),
-    /// A paused node goes on.
+    /// Resumes a paused node.
     Resume(N),
 
-    /// Sets the node's clock this many microseconds ahead of true time (negative: behind).
+    /// Sets the node's clock offset from true time, in microseconds. Positive means ahead.
     Skew(N, i64),
-    /// Makes the node's clock gain this many microseconds a second.
+    /// Sets the node's clock drift, in parts per million.
     Drift(N, i32),
-    /// The node needs `percent` of its usual time for work (200: half as fast).
+    /// Sets the node's processing time as a percentage of normal, so 200 is half speed.
     Slow(N, u32),
 
-    // Links hold actions by number: what is new comes last.
-    /// How many of the messages sent on a directed link from now on arrive twice.
-    Repeat(N, P, Chance),
-    /// Whether messages sent on a directed link from now on arrive in the order in which they were sent.
-    Order(N, P, bool),
+    // Shareable links encode variants by index, so new variants must go at the end.
+    /// Sets the probability that a message sent on a directed link is duplicated.
+    #[serde(rename = "repeat")]
+    SetDuplication(N, P, Probability),
+    /// Sets whether a directed link delivers messages in FIFO order.
+    #[serde(rename = "order")]
+    SetFifo(N, P, bool),
 
-    /// Clients begin to ask by themselves; a workload that runs ends with it.
+    /// Starts a workload, replacing the current one.
     Workload(Box<Workload<N>>),
-    /// No further operation of the workload comes.
+    /// Stops the current workload.
     EndWorkload,
-    /// The workload's next operation comes now; the number is its session's, see [`crate::NextView`].
-    Arrive(u32),
-    /// A node joins, where the protocol has a rule for it.
-    Add,
-    /// A node leaves for good, where the protocol has a rule for it.
+    /// Issues the next operation of the given workload session now. See [`crate::NextView`].
+    #[serde(rename = "arrive")]
+    IssueNextRequest(u32),
+    /// Adds a node, if the protocol supports membership changes.
+    #[serde(rename = "add")]
+    AddNode,
+    /// Removes a node permanently, if the protocol supports membership changes.
     Remove(N),
-    /// The node tells a lie of the protocol's, by its name, from now on.
-    Lie(N, String),
-    /// The node no longer lies.
-    Honest(N),
-    /// Nothing: something planned could not be done, and this says what and why.
+    /// Enables one of the protocol's Byzantine behaviors on a node, by id.
+    #[serde(rename = "lie")]
+    MakeByzantine(N, String),
+    /// Disables the node's Byzantine behavior.
+    #[serde(rename = "honest")]
+    MakeHonest(N),
+    /// Does nothing. Records a planned action that could not be performed, and the reason.
     Skip(String),
 
-    /// "Drop all like this": messages of one kind on a directed link are lost, those in flight now and all
-    /// that are sent from now on, until they are let through. The kind in upper or lower case.
+    /// Drops all current and future messages of one kind on a directed link, until
+    /// [`Act::StopDropping`]. The kind is case-insensitive.
     DropAll(N, P, String),
-    /// Messages of one kind are no longer dropped on a directed link; what was lost stays lost.
-    LetThrough(N, P, String),
-    /// "Hold all on this link": nothing on a directed link arrives, now in flight or sent from now on,
-    /// until the link is released. By hand a held message can be delivered, dropped and delayed.
+    /// Stops dropping messages of one kind on a directed link.
+    #[serde(rename = "let-through")]
+    StopDropping(N, P, String),
+    /// Holds all current and future messages on a directed link until [`Act::Release`]. A held message
+    /// can still be delivered, dropped or delayed manually.
     Hold(N, P),
-    /// A held link goes on: messages whose time has come meanwhile arrive at once, in the order of
-    /// sending, the others when they would have.
+    /// Releases a held link. Overdue messages arrive immediately in the order they were sent, and the
+    /// rest arrive on schedule.
     Release(N, P),
-    /// How many bytes a second a directed link takes of what is sent from now on; `None` is the environment's.
+    /// Sets the bandwidth of a directed link. `None` restores the environment's default.
     Bandwidth(N, P, Option<Bandwidth>),
 
-    /// The process stops and its memory is gone, but what it has handed to the operating system still
-    /// reaches the disk: writes under way are kept, what stands behind them is not sent.
+    /// Kills the node's process. Unlike after a crash, writes already handed to the operating system
+    /// still reach the disk, but messages waiting on those writes are never sent.
     Kill(N),
 
-    /// Moves the node's clock by this many microseconds, forwards or backwards; no timer notices.
-    Jump(N, i64),
-    /// The first node's clock is corrected by the second's: one exchange of messages (Cristian 1989),
-    /// which leaves an error of at most half the round trip.
+    /// Moves the node's clock forward or backward by this many microseconds. Timers are unaffected.
+    #[serde(rename = "jump")]
+    JumpClock(N, i64),
+    /// Synchronizes the first node's clock with the second's in one message exchange (Cristian 1989).
+    /// The remaining error is at most half the round-trip time.
     SyncClock(N, N, Correction),
 
-    /// How long a write on the node's disk takes from now on; `None` is the environment's.
-    DiskLatency(N, Option<Span>),
-    /// The node's disk needs `percent` of its usual time for a write (300: a third as fast).
+    /// Sets the node's disk write latency. `None` restores the environment's default.
+    DiskLatency(N, Option<Duration>),
+    /// Sets the node's disk write time as a percentage of normal, so 300 is three times slower.
     DiskSlow(N, u32),
-    /// The node's disk has no room: writes asked for from now on, and what stands behind them, wait until
-    /// it has room again (`false`).
+    /// Marks the node's disk as full (`true`) or frees space (`false`). While it is full, new writes and
+    /// the effects that follow them are blocked.
     DiskFull(N, bool),
-    /// One record on the node's disk, picked at random, no longer fits its checksum; the node finds out
-    /// when it next reads its disk, at a restart.
+    /// Corrupts a random record on the node's disk. The node detects the bad checksum at its next restart.
     Corrupt(N),
 }
 
-/// The ends of a link, named otherwise.
-type Ends<N, P, E> = Result<(N, P), E>;
+/// The result of mapping both endpoints of a link.
+type Endpoints<N, P, E> = Result<(N, P), E>;
 
 impl<N, P, M, T> Act<N, P, M, T> {
-    /// The same act, with what it is done to named otherwise: its nodes, the ends of its link, its message,
-    /// its timer and that timer's node. The error is the first that one of these gives.
-    pub fn rename<N2, P2, M2, T2, E>(
+    /// Converts the action's node, link, message and timer references with the given functions.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first error from any of the functions.
+    pub fn map_ids<N2, P2, M2, T2, E>(
         &self,
-        node: &dyn Fn(&N) -> Result<N2, E>,
-        link: &dyn Fn(&N, &P) -> Ends<N2, P2, E>,
-        message: &dyn Fn(&M) -> Result<M2, E>,
-        timer: &dyn Fn(&N, &T) -> Result<T2, E>,
+        map_node: &dyn Fn(&N) -> Result<N2, E>,
+        map_link: &dyn Fn(&N, &P) -> Endpoints<N2, P2, E>,
+        map_message: &dyn Fn(&M) -> Result<M2, E>,
+        map_timer: &dyn Fn(&N, &T) -> Result<T2, E>,
     ) -> Result<Act<N2, P2, M2, T2>, E> {
         Ok(match self {
-            Act::Deliver(msg) => Act::Deliver(message(msg)?),
-            Act::Fire(at, which) => Act::Fire(node(at)?, timer(at, which)?),
-            Act::Sync(at) => Act::Sync(node(at)?),
-            Act::Take(at) => Act::Take(node(at)?),
-            Act::Invoke(at, text) => Act::Invoke(node(at)?, text.clone()),
-            Act::Drop(msg) => Act::Drop(message(msg)?),
-            Act::Delay(msg, by) => Act::Delay(message(msg)?, *by),
-            Act::Duplicate(msg) => Act::Duplicate(message(msg)?),
-            Act::Cut(from, to) => link(from, to).map(|(from, to)| Act::Cut(from, to))?,
-            Act::Heal(from, to) => link(from, to).map(|(from, to)| Act::Heal(from, to))?,
+            Act::Deliver(msg_id) => Act::Deliver(map_message(msg_id)?),
+            Act::Fire(node, timer) => Act::Fire(map_node(node)?, map_timer(node, timer)?),
+            Act::Sync(node) => Act::Sync(map_node(node)?),
+            Act::ProcessNext(node) => Act::ProcessNext(map_node(node)?),
+            Act::Invoke(node, text) => Act::Invoke(map_node(node)?, text.clone()),
+            Act::Drop(msg_id) => Act::Drop(map_message(msg_id)?),
+            Act::Delay(msg_id, delay) => Act::Delay(map_message(msg_id)?, *delay),
+            Act::Duplicate(msg_id) => Act::Duplicate(map_message(msg_id)?),
+            Act::Cut(from, to) => map_link(from, to).map(|(from, to)| Act::Cut(from, to))?,
+            Act::Heal(from, to) => map_link(from, to).map(|(from, to)| Act::Heal(from, to))?,
             Act::Partition(groups) => {
-                let group = |group: &Vec<N>| group.iter().map(node).collect();
-                Act::Partition(groups.iter().map(group).collect::<Result<_, E>>()?)
+                let map_group = |group: &Vec<N>| group.iter().map(map_node).collect();
+                Act::Partition(groups.iter().map(map_group).collect::<Result<_, E>>()?)
             }
             Act::HealAll => Act::HealAll,
-            Act::Lose(from, to, share) => link(from, to).map(|(from, to)| Act::Lose(from, to, *share))?,
-            Act::Latency(from, to, is) => link(from, to).map(|(from, to)| Act::Latency(from, to, *is))?,
-            Act::Crash(at) => Act::Crash(node(at)?),
-            Act::Restart(at, disk) => Act::Restart(node(at)?, *disk),
-            Act::Pause(at) => Act::Pause(node(at)?),
-            Act::Resume(at) => Act::Resume(node(at)?),
-            Act::Skew(at, micros) => Act::Skew(node(at)?, *micros),
-            Act::Drift(at, ppm) => Act::Drift(node(at)?, *ppm),
-            Act::Slow(at, percent) => Act::Slow(node(at)?, *percent),
-            Act::Repeat(from, to, share) => link(from, to).map(|(from, to)| Act::Repeat(from, to, *share))?,
-            Act::Order(from, to, kept) => link(from, to).map(|(from, to)| Act::Order(from, to, *kept))?,
-            Act::Workload(spec) => Act::Workload(Box::new(spec.rename(node)?)),
+            Act::SetLoss(from, to, rate) => {
+                map_link(from, to).map(|(from, to)| Act::SetLoss(from, to, *rate))?
+            }
+            Act::Latency(from, to, latency) => {
+                map_link(from, to).map(|(from, to)| Act::Latency(from, to, *latency))?
+            }
+            Act::Crash(node) => Act::Crash(map_node(node)?),
+            Act::Restart(node, disk) => Act::Restart(map_node(node)?, *disk),
+            Act::Pause(node) => Act::Pause(map_node(node)?),
+            Act::Resume(node) => Act::Resume(map_node(node)?),
+            Act::Skew(node, micros) => Act::Skew(map_node(node)?, *micros),
+            Act::Drift(node, ppm) => Act::Drift(map_node(node)?, *ppm),
+            Act::Slow(node, percent) => Act::Slow(map_node(node)?, *percent),
+            Act::SetDuplication(from, to, rate) => {
+                map_link(from, to).map(|(from, to)| Act::SetDuplication(from, to, *rate))?
+            }
+            Act::SetFifo(from, to, fifo) => {
+                map_link(from, to).map(|(from, to)| Act::SetFifo(from, to, *fifo))?
+            }
+            Act::Workload(spec) => Act::Workload(Box::new(spec.map_clients(map_node)?)),
             Act::EndWorkload => Act::EndWorkload,
-            Act::Arrive(session) => Act::Arrive(*session),
-            Act::Add => Act::Add,
-            Act::Remove(at) => Act::Remove(node(at)?),
-            Act::Lie(at, lie) => Act::Lie(node(at)?, lie.clone()),
-            Act::Honest(at) => Act::Honest(node(at)?),
-            Act::Skip(why) => Act::Skip(why.clone()),
+            Act::IssueNextRequest(session) => Act::IssueNextRequest(*session),
+            Act::AddNode => Act::AddNode,
+            Act::Remove(node) => Act::Remove(map_node(node)?),
+            Act::MakeByzantine(node, behavior) => Act::MakeByzantine(map_node(node)?, behavior.clone()),
+            Act::MakeHonest(node) => Act::MakeHonest(map_node(node)?),
+            Act::Skip(reason) => Act::Skip(reason.clone()),
             Act::DropAll(from, to, kind) => {
-                link(from, to).map(|(from, to)| Act::DropAll(from, to, kind.clone()))?
+                map_link(from, to).map(|(from, to)| Act::DropAll(from, to, kind.clone()))?
             }
-            Act::LetThrough(from, to, kind) => {
-                link(from, to).map(|(from, to)| Act::LetThrough(from, to, kind.clone()))?
+            Act::StopDropping(from, to, kind) => {
+                map_link(from, to).map(|(from, to)| Act::StopDropping(from, to, kind.clone()))?
             }
-            Act::Hold(from, to) => link(from, to).map(|(from, to)| Act::Hold(from, to))?,
-            Act::Release(from, to) => link(from, to).map(|(from, to)| Act::Release(from, to))?,
-            Act::Bandwidth(from, to, is) => link(from, to).map(|(from, to)| Act::Bandwidth(from, to, *is))?,
-            Act::Kill(at) => Act::Kill(node(at)?),
-            Act::Jump(at, by) => Act::Jump(node(at)?, *by),
-            Act::SyncClock(at, with, how) => Act::SyncClock(node(at)?, node(with)?, *how),
-            Act::DiskLatency(at, span) => Act::DiskLatency(node(at)?, *span),
-            Act::DiskSlow(at, percent) => Act::DiskSlow(node(at)?, *percent),
-            Act::DiskFull(at, full) => Act::DiskFull(node(at)?, *full),
-            Act::Corrupt(at) => Act::Corrupt(node(at)?),
+            Act::Hold(from, to) => map_link(from, to).map(|(from, to)| Act::Hold(from, to))?,
+            Act::Release(from, to) => map_link(from, to).map(|(from, to)| Act::Release(from, to))?,
+            Act::Bandwidth(from, to, bandwidth) => {
+                map_link(from, to).map(|(from, to)| Act::Bandwidth(from, to, *bandwidth))?
+            }
+            Act::Kill(node) => Act::Kill(map_node(node)?),
+            Act::JumpClock(node, micros) => Act::JumpClock(map_node(node)?, *micros),
+            Act::SyncClock(node, reference, correction) => {
+                Act::SyncClock(map_node(node)?, map_node(reference)?, *correction)
+            }
+            Act::DiskLatency(node, latency) => Act::DiskLatency(map_node(node)?, *latency),
+            Act::DiskSlow(node, percent) => Act::DiskSlow(map_node(node)?, *percent),
+            Act::DiskFull(node, full) => Act::DiskFull(map_node(node)?, *full),
+            Act::Corrupt(node) => Act::Corrupt(map_node(node)?),
         })
     }
 }
 
-/// What is said of acts, a line for each verb: whether it is a fault (it makes the system's life harder) or
-/// something else (a client asks, something is repaired, the schedule would have done it anyway); the verb,
-/// in scripts as one word or two; the acts, `[…]` the one that takes a node and nothing else; and, if lessons
-/// can offer it, its name in their palettes with what authors read about it.
+/// Generates [`VERBS`], [`Verb`] and the verb-related methods of [`Act`] from a table. Each row lists:
+///
+/// 1. `fault`, or `other` for client requests, repairs and scheduler actions.
+/// 2. The verb's keyword.
+/// 3. Its variants. A variant in brackets takes a node as its only argument.
+/// 4. If lessons can offer the verb, `=` followed by its [`Verb`] variant and description.
 macro_rules! verbs {
-    ($($sort:ident $verb:literal $([$plain:ident])? $($act:ident)* $(= $tool:ident $text:literal)?;)+) => {
-        /// The verbs of all acts, as goals write them.
+    ($($kind:ident $verb:literal $([$unary:ident])? $($act:ident)* $(= $variant:ident $text:literal)?;)+) => {
+        /// The verbs of all actions, as spelled in lesson goals.
         pub const VERBS: &[&str] = &[$($verb),+];
 
-        /// A fault that a learner can cause; with it comes what takes it back (heal, resume).
+        /// An intervention that a lesson can offer. Each implies its inverse, such as heal or resume.
         #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
         #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
         #[serde(rename_all = "kebab-case")]
         pub enum Verb {
-            $($(#[doc = $text] $tool,)?)+
+            $($(#[doc = $text] $variant,)?)+
         }
 
         impl Verb {
-            /// All faults that lessons can offer.
-            pub const ALL: &[Verb] = &[$($(Verb::$tool,)?)+];
+            /// All interventions that lessons can offer.
+            pub const ALL: &[Verb] = &[$($(Verb::$variant,)?)+];
 
-            /// The one that an act takes; `None` for what no lesson offers.
-            pub fn of(action: &Action) -> Option<Verb> {
+            /// Returns the verb of `action`, or `None` if lessons cannot offer it.
+            pub fn from_action(action: &Action) -> Option<Verb> {
                 match action.verb() {
-                    $($($verb => Some(Verb::$tool),)?)+
+                    $($($verb => Some(Verb::$variant),)?)+
                     _ => None,
                 }
             }
         }
 
         impl<N, P, M, T> Act<N, P, M, T> {
-            /// What is done, in one word: the first word of its line in a script, or its first two with a
-            /// hyphen between them ("drop-all").
+            /// Returns the action's script keyword. Two-word keywords are hyphenated, as in "drop-all".
             pub fn verb(&self) -> &'static str {
                 match self {
-                    $($(Act::$plain(_) => $verb,)? $(Act::$act { .. } => $verb,)*)+
+                    $($(Act::$unary(_) => $verb,)? $(Act::$act { .. } => $verb,)*)+
                 }
             }
 
-            /// Whether it is a fault, see the table.
+            /// Returns `true` if the action injects a fault.
             pub fn is_fault(&self) -> bool {
                 match self {
                     Act::Restart(_, Disk::Kept) | Act::DiskFull(_, false) => false,
-                    $($(Act::$plain(_) => verbs!($sort),)? $(Act::$act { .. } => verbs!($sort),)*)+
+                    $($(Act::$unary(_) => verbs!($kind),)? $(Act::$act { .. } => verbs!($kind),)*)+
                 }
             }
 
-            /// What makes the act of a verb that needs nothing but a node: "pause S2".
-            pub fn on_node(verb: &str) -> Option<fn(N) -> Self> {
+            /// Returns the constructor for a verb whose only argument is a node, as in "pause S2".
+            pub fn node_constructor(verb: &str) -> Option<fn(N) -> Self> {
                 match verb {
-                    $($($verb => Some(Act::$plain),)?)+
+                    $($($verb => Some(Act::$unary),)?)+
                     _ => None,
                 }
             }
 
-            /// The node of an act that takes nothing else.
+            /// Returns the action's node if that is its only argument.
             pub(crate) fn only_node(&self) -> Option<&N> {
                 match self {
-                    $($(Act::$plain(node) => Some(node),)?)+
+                    $($(Act::$unary(node) => Some(node),)?)+
                     _ => None,
                 }
             }
@@ -270,91 +296,98 @@ verbs! {
     other "deliver" Deliver;
     other "fire" Fire;
     other "sync" [Sync];
-    other "take" [Take];
+    other "take" [ProcessNext];
     other "invoke" Invoke;
-    fault "drop" Drop = Drop "A message is lost.";
-    fault "delay" Delay = Delay "A message arrives later.";
-    fault "duplicate" Duplicate = Duplicate "A message arrives twice.";
-    fault "lose" Lose = Loss "A link loses a share of its messages.";
-    fault "repeat" Repeat;
-    fault "order" Order;
-    fault "latency" Latency = Latency "A link has another latency.";
-    fault "cut" Cut = Cut "A directed link carries nothing.";
-    fault "partition" Partition = Partition "Groups of nodes do not reach each other.";
+    fault "drop" Drop = Drop "Drop a message.";
+    fault "delay" Delay = Delay "Delay a message.";
+    fault "duplicate" Duplicate = Duplicate "Duplicate a message.";
+    fault "lose" SetLoss = Loss "Set a link's packet loss rate.";
+    fault "repeat" SetDuplication;
+    fault "order" SetFifo;
+    fault "latency" Latency = Latency "Set a link's latency.";
+    fault "cut" Cut = Cut "Cut a directed link.";
+    fault "partition" Partition = Partition "Partition the network into groups.";
     other "heal" Heal HealAll;
-    fault "crash" [Crash] Kill = Crash "A node stops and forgets its memory.";
-    fault "restart" Restart = Restart "A crashed node starts again.";
-    fault "pause" [Pause] = Pause "A node stands still without knowing it.";
+    fault "crash" [Crash] Kill = Crash "Crash a node, erasing its memory.";
+    fault "restart" Restart = Restart "Restart a crashed node.";
+    fault "pause" [Pause] = Pause "Pause a node without its knowledge.";
     other "resume" [Resume];
-    fault "skew" Skew = Skew "A node's clock is set wrong.";
-    fault "drift" Drift = Drift "A node's clock runs fast or slow.";
-    fault "slow" Slow = Slow "A node works slowly.";
-    fault "drop-all" DropAll = DropAll "Every message of one kind on a directed link is lost.";
-    other "let-through" LetThrough;
-    fault "hold" Hold = Hold "Nothing on a directed link arrives until it is released.";
+    fault "skew" Skew = Skew "Offset a node's clock from true time.";
+    fault "drift" Drift = Drift "Make a node's clock run fast or slow.";
+    fault "slow" Slow = Slow "Slow a node down.";
+    fault "drop-all" DropAll = DropAll "Drop every message of one kind on a directed link.";
+    other "let-through" StopDropping;
+    fault "hold" Hold = Hold "Hold all messages on a directed link until it is released.";
     other "release" Release;
-    fault "bandwidth" Bandwidth = Bandwidth "A directed link carries so much a second.";
-    fault "jump" Jump = Jump "A node's clock jumps.";
-    other "sync-clock" SyncClock = SyncClock "A node's clock is corrected by another's.";
-    fault "disk" DiskLatency DiskSlow DiskFull = Disk "A node's disk is slow, or full.";
-    fault "corrupt" [Corrupt] = Corrupt "A record on a node's disk is damaged.";
-    other "add" Add = Add "A node joins.";
-    fault "remove" [Remove] = Remove "A node leaves for good.";
-    fault "lie" Lie = Lie "A node lies.";
-    other "honest" [Honest];
-    other "workload" Workload EndWorkload = Workload "Clients ask by themselves.";
-    other "arrive" Arrive;
+    fault "bandwidth" Bandwidth = Bandwidth "Limit the bandwidth of a directed link.";
+    fault "jump" JumpClock = Jump "Make a node's clock jump.";
+    other "sync-clock" SyncClock = SyncClock "Synchronize a node's clock with another node's.";
+    fault "disk" DiskLatency DiskSlow DiskFull = Disk "Make a node's disk slow or full.";
+    fault "corrupt" [Corrupt] = Corrupt "Corrupt a record on a node's disk.";
+    other "add" AddNode = Add "Add a node.";
+    fault "remove" [Remove] = Remove "Remove a node permanently.";
+    fault "lie" MakeByzantine = Lie "Make a node Byzantine.";
+    other "honest" [MakeHonest];
+    other "workload" Workload EndWorkload = Workload "Start or stop a client workload.";
+    other "arrive" IssueNextRequest;
     other "skip" Skip;
 }
 
-/// What a crashed node finds when it restarts.
+/// The state of a node's disk after a restart.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Disk {
-    /// Everything that had reached the disk.
+    /// The disk retains all completed writes.
     Kept,
-    /// An empty disk.
+    /// The disk is wiped.
     Empty,
 }
 
 impl Action {
-    /// Whether the schedule itself takes this action in the course of time; the others are
-    /// interventions.
-    pub fn is_natural(&self) -> bool {
+    /// Returns `true` if the scheduler performs this kind of action on its own as time advances.
+    pub fn is_scheduled(&self) -> bool {
         matches!(
             self,
-            Action::Deliver(_) | Action::Fire(..) | Action::Sync(_) | Action::Take(_) | Action::Arrive(_)
+            Action::Deliver(_)
+                | Action::Fire(..)
+                | Action::Sync(_)
+                | Action::ProcessNext(_)
+                | Action::IssueNextRequest(_)
         )
     }
 }
 
-/// Why an action cannot be done now.
+/// The error returned when an action is not possible in the current state.
+///
+/// The message is translated, so it is for display only.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Refused(pub String);
+pub struct ActionError(pub String);
 
-impl Refused {
-    pub(crate) fn because<T>(reason: impl Into<String>) -> Result<T, Refused> {
-        Err(Refused(reason.into()))
+impl ActionError {
+    pub(crate) fn err<T>(reason: impl Into<String>) -> Result<T, ActionError> {
+        Err(ActionError(reason.into()))
     }
 
-    /// What cannot be done to a node, as the rest of a sentence that begins with its name.
-    pub(crate) fn of(cast: &Cast, node: NodeId, why: &str) -> Refused {
-        Refused(format!("{} {why}", cast.name(node)))
+    /// Creates an error from a `msg!` template with a `{node}` placeholder.
+    ///
+    /// Filling in the template here keeps the formatting code out of every protocol's instantiation.
+    pub(crate) fn for_node(cast: &Cast, node: NodeId, template: &str) -> ActionError {
+        ActionError(translate(template).replace("{node}", cast.name(node)))
     }
 
-    /// What cannot be done to a link, likewise.
-    pub(crate) fn of_link(cast: &Cast, from: NodeId, to: NodeId, why: &str) -> Refused {
-        Refused(format!("the link {}→{} {why}", cast.name(from), cast.name(to)))
+    /// Creates an error from a `msg!` template with a `{link}` placeholder.
+    pub(crate) fn for_link(cast: &Cast, from: NodeId, to: NodeId, template: &str) -> ActionError {
+        ActionError(translate(template).replace("{link}", &format!("{}→{}", cast.name(from), cast.name(to))))
     }
 }
 
 #[cfg(all(test, feature = "schema"))]
 #[test]
-fn authors_read_what_each_verb_does() {
+fn schema_describes_every_verb() {
     let schema = serde_json::to_value(schemars::schema_for!(Verb)).unwrap();
     let verbs = schema["oneOf"].as_array().unwrap();
     assert_eq!(verbs.len(), Verb::ALL.len());
     assert_eq!(verbs[3]["const"], "loss");
-    assert_eq!(verbs[3]["description"], "A link loses a share of its messages.");
+    assert_eq!(verbs[3]["description"], "Set a link's packet loss rate.");
 }

@@ -1,84 +1,82 @@
-//! Which event can have influenced which: Lamport's happened-before relation over a recorded run.
+//! Lamport's happened-before relation over a recorded run.
 //!
-//! An event happened before another when a chain leads from it to the other, each link of which is
-//! either the order of events at one process or the way of one message (L. Lamport, "Time, Clocks,
-//! and the Ordering of Events in a Distributed System", 1978). Everything here follows from the
-//! recorded [`Event`]s, whatever the protocol. Events are named by their numbers, counted from 1; 0
-//! stands for "none" and for the start of the run.
+//! Event `a` happened before event `b` if a chain of process-order and message edges leads from `a` to `b`
+//! (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", 1978). The relation is
+//! derived from the recorded [`Event`]s alone. Events are identified by their 1-based number, and 0 means
+//! either "none" or the start of the run.
 //!
-//! What happens to the network and not to a process (a link is cut, a message is lost, delayed or
-//! waits in an inbox) belongs to no process: what a node does next was not influenced by it, unless a
-//! message tells. Such an event follows from the sending of its message and, if the message arrives
-//! after all, comes before its handling.
+//! Network events, such as a link being cut or a message being lost, delayed or queued, belong to no
+//! process because no node observes them directly. One that involves a message is ordered after the
+//! message's send and before its delivery, if any.
 
 use std::collections::{BTreeMap, VecDeque};
 
 use faultline_model::NodeId;
 
-use crate::{Event, What};
+use crate::{Event, EventKind};
 
-/// An event's place in the order.
+/// An event's vertex in the causal graph.
 #[derive(Clone, Copy, Debug, Default)]
-struct Place {
-    /// The event before it at its process.
-    before: u32,
-    /// What sent its message, armed its timer, asked for its write, or last happened to its message.
+struct Vertex {
+    /// The previous event in the same process.
+    previous: u32,
+    /// The event that armed the timer, requested the write, or last affected the message.
     cause: u32,
-    /// The length of the longest chain that ends with it.
+    /// The length of the longest chain that ends at this event.
     rank: u32,
-    /// How many events its process has had, it included; 0 when it is at no process.
+    /// The event's 1-based position in its process, or 0 for a network event.
     ordinal: u32,
     node: u16,
 }
 
-impl Place {
+impl Vertex {
     fn parents(self) -> impl Iterator<Item = u32> {
-        [self.before, self.cause].into_iter().filter(|&event| event != 0)
+        [self.previous, self.cause].into_iter().filter(|&event| event != 0)
     }
 }
 
-/// The happened-before relation over a run. It grows with the run at constant cost an event.
+/// The happened-before relation of a run. It can be extended incrementally as the run grows.
 #[derive(Clone, Debug, Default)]
 pub struct Causality {
-    places: Vec<Place>,
-    /// The first and the last event of each process.
-    firsts: Vec<u32>,
-    lasts: Vec<u32>,
-    /// By message: the last event that concerned it.
-    told: Vec<u32>,
-    /// Timers and requests that wait in an inbox, oldest first, by node, arming event and kind.
+    vertices: Vec<Vertex>,
+    /// The first event of each process.
+    first_events: Vec<u32>,
+    /// The last event of each process.
+    last_events: Vec<u32>,
+    /// The last event that involved each message, indexed by message id.
+    last_by_message: Vec<u32>,
+    /// Queued timers and requests, oldest first, keyed by node, arming event and variant name.
     waiting: BTreeMap<(NodeId, u32, &'static str), VecDeque<u32>>,
     /// The highest rank so far.
-    highest: u32,
+    max_rank: u32,
 }
 
-/// How many events a scan looks at together: one bit each.
-const AT_ONCE: usize = 64;
+/// The number of events processed per backward scan, one per bit of a `u64`.
+const BATCH_SIZE: usize = 64;
 
 impl Causality {
-    /// The relation over a run's events, from its start.
-    pub fn of(events: &[Event]) -> Causality {
+    /// Builds the relation from all of a run's events.
+    pub fn new(events: &[Event]) -> Causality {
         let mut causality = Causality::default();
         causality.extend(events);
         causality
     }
 
-    /// How many events it covers.
+    /// Returns the number of events covered.
     pub fn len(&self) -> u32 {
-        self.places.len() as u32
+        self.vertices.len() as u32
     }
 
-    /// Whether it covers none.
+    /// Returns `true` if no events are covered.
     pub fn is_empty(&self) -> bool {
-        self.places.is_empty()
+        self.vertices.is_empty()
     }
 
-    /// Takes in those of the run's events that it does not cover yet. `events` must be the same run,
-    /// from its start.
+    /// Adds the events that are not covered yet. `events` must be the same run, from its first event.
     pub fn extend(&mut self, events: &[Event]) {
-        let new = events.get(self.places.len()..).unwrap_or_default();
-        self.places.reserve(new.len());
-        for event in new {
+        let added = events.get(self.vertices.len()..).unwrap_or_default();
+        self.vertices.reserve(added.len());
+        for event in added {
             self.push(event, events);
         }
     }
@@ -86,120 +84,120 @@ impl Causality {
     fn push(&mut self, event: &Event, events: &[Event]) {
         let number = self.len() + 1;
         let node = event.node.index();
-        if self.lasts.len() <= node {
-            self.firsts.resize(node + 1, 0);
-            self.lasts.resize(node + 1, 0);
+        if self.last_events.len() <= node {
+            self.first_events.resize(node + 1, 0);
+            self.last_events.resize(node + 1, 0);
         }
-        let mut place = Place { cause: self.cause_of(number, event, events), ..Place::default() };
-        place.node = event.node.0;
-        if event.what.is_of_process() {
-            place.before = std::mem::replace(&mut self.lasts[node], number);
-            place.ordinal = self.place(place.before).map_or(0, |before| before.ordinal) + 1;
-            if place.before == 0 {
-                self.firsts[node] = number;
+        let mut vertex = Vertex { cause: self.cause_of(number, event, events), ..Vertex::default() };
+        vertex.node = event.node.0;
+        if event.kind.is_process_event() {
+            vertex.previous = std::mem::replace(&mut self.last_events[node], number);
+            vertex.ordinal = self.vertex(vertex.previous).map_or(0, |previous| previous.ordinal) + 1;
+            if vertex.previous == 0 {
+                self.first_events[node] = number;
             }
         }
-        if matches!(event.what, What::Crashed | What::Killed | What::Left) {
+        if matches!(event.kind, EventKind::Crashed | EventKind::Killed | EventKind::Left) {
             self.waiting.retain(|(node, ..), _| *node != event.node);
         }
-        let above = place.parents().filter_map(|parent| self.place(parent)).map(|parent| parent.rank).max();
-        // What concerns only the network follows from nothing: it stands where the run is.
-        let outside = place.ordinal == 0 && above.is_none();
-        place.rank = if outside { self.highest.max(1) } else { above.unwrap_or(0) + 1 };
-        self.highest = self.highest.max(place.rank);
-        self.places.push(place);
+        let parent_rank =
+            vertex.parents().filter_map(|parent| self.vertex(parent)).map(|parent| parent.rank).max();
+        // A network event with no parents takes the current maximum rank.
+        let is_isolated = vertex.ordinal == 0 && parent_rank.is_none();
+        vertex.rank = if is_isolated { self.max_rank.max(1) } else { parent_rank.unwrap_or(0) + 1 };
+        self.max_rank = self.max_rank.max(vertex.rank);
+        self.vertices.push(vertex);
     }
 
-    fn place(&self, event: u32) -> Option<&Place> {
-        self.places.get((event as usize).checked_sub(1)?)
+    fn vertex(&self, event: u32) -> Option<&Vertex> {
+        self.vertices.get((event as usize).checked_sub(1)?)
     }
 
-    /// The event, other than the one before it at its process, that this one follows from.
+    /// Returns the event's parent other than its predecessor in process order.
     fn cause_of(&mut self, number: u32, event: &Event, events: &[Event]) -> u32 {
-        let recorded = |at: NodeId| {
+        let cause_on = |node: NodeId| {
             let index = (event.cause as usize).checked_sub(1)?;
             let cause = events.get(index).filter(|_| event.cause < number)?;
-            (cause.node == at).then_some(event.cause)
+            (cause.node == node).then_some(event.cause)
         };
-        if let Some(msg) = event.msg {
-            let msg = msg.0 as usize;
-            if self.told.len() <= msg {
-                self.told.resize(msg + 1, 0);
+        if let Some(msg_id) = event.msg_id {
+            let index = msg_id.0 as usize;
+            if self.last_by_message.len() <= index {
+                self.last_by_message.resize(index + 1, 0);
             }
-            let before = std::mem::replace(&mut self.told[msg], number);
-            let arrives = matches!(event.what, What::Delivered | What::Queued);
+            let previous = std::mem::replace(&mut self.last_by_message[index], number);
+            let arrives = matches!(event.kind, EventKind::Delivered | EventKind::Queued);
             let sender = if arrives { event.peer.unwrap_or(event.node) } else { event.node };
-            return if before != 0 { before } else { recorded(sender).unwrap_or(0) };
+            return if previous != 0 { previous } else { cause_on(sender).unwrap_or(0) };
         }
-        let key = (event.node, event.cause, event.kind);
-        match event.what {
-            What::FireQueued | What::InvokeQueued => {
+        let key = (event.node, event.cause, event.variant);
+        match event.kind {
+            EventKind::FireQueued | EventKind::InvokeQueued => {
                 self.waiting.entry(key).or_default().push_back(number);
-                recorded(event.node).unwrap_or(0)
+                cause_on(event.node).unwrap_or(0)
             }
-            What::Fired | What::Invoked => {
-                let waited = self.waiting.get_mut(&key).and_then(VecDeque::pop_front);
-                waited.or_else(|| recorded(event.node)).unwrap_or(0)
+            EventKind::Fired | EventKind::Invoked => {
+                let queued = self.waiting.get_mut(&key).and_then(VecDeque::pop_front);
+                queued.or_else(|| cause_on(event.node)).unwrap_or(0)
             }
-            What::Synced | What::Worked => recorded(event.node).unwrap_or(0),
+            EventKind::Synced | EventKind::JobFinished => cause_on(event.node).unwrap_or(0),
             _ => 0,
         }
     }
 
-    /// The event before this one at the same process.
-    pub fn before(&self, event: u32) -> Option<u32> {
-        self.place(event).map(|place| place.before).filter(|&before| before != 0)
+    /// Returns the previous event in the same process.
+    pub fn previous(&self, event: u32) -> Option<u32> {
+        self.vertex(event).map(|vertex| vertex.previous).filter(|&previous| previous != 0)
     }
 
-    /// The other event that this one follows from: what sent its message, armed its timer or asked for its
-    /// write. For what waited in an inbox or was delayed by hand, that.
+    /// Returns the event that sent this event's message, armed its timer or requested its write. If the
+    /// input was queued or delayed since then, returns the latest such event instead.
     pub fn cause(&self, event: u32) -> Option<u32> {
-        self.place(event).map(|place| place.cause).filter(|&cause| cause != 0)
+        self.vertex(event).map(|vertex| vertex.cause).filter(|&cause| cause != 0)
     }
 
-    /// The events from this one back along [`Causality::cause`], this one first: message by message, write
-    /// by write and timer by timer to the client's request or the start of the node from which it comes.
+    /// Follows [`Causality::cause`] from `event` back to a client request or a node's boot. The result
+    /// starts with `event`.
     pub fn chain(&self, event: u32) -> Vec<u32> {
-        let start = self.place(event).map(|_| event);
+        let start = self.vertex(event).map(|_| event);
         std::iter::successors(start, |&event| self.cause(event)).collect()
     }
 
-    /// The event's logical time: the length of the longest chain of events that ends with it, as
-    /// Lamport's clock counts it. What concerns links only has that of the latest before it.
-    pub fn rank(&self, event: u32) -> u32 {
-        self.place(event).map_or(0, |place| place.rank)
+    /// Returns the event's Lamport timestamp: the length of the longest chain that ends at it. An event
+    /// that involves only links takes the highest timestamp that precedes it.
+    pub fn lamport_timestamp(&self, event: u32) -> u32 {
+        self.vertex(event).map_or(0, |vertex| vertex.rank)
     }
 
-    /// At which process it happened; `None` for what happened to the network, see above.
+    /// Returns the process in which the event occurred, or `None` for a network event.
     pub fn process(&self, event: u32) -> Option<NodeId> {
-        self.place(event).filter(|place| place.ordinal != 0).map(|place| NodeId(place.node))
+        self.vertex(event).filter(|vertex| vertex.ordinal != 0).map(|vertex| NodeId(vertex.node))
     }
 
-    /// Whether `first` happened before `second`.
+    /// Returns `true` if `first` happened before `second`.
     pub fn happened_before(&self, first: u32, second: u32) -> bool {
         first != 0 && first < second && self.path(first, second).is_some()
     }
 
-    /// A shortest way of influence from one event to another, both included: of all chains of
-    /// happened-before one with the fewest messages, and of those the fewest events. `None` when the
-    /// first did not happen before the second.
+    /// Returns a shortest causal path from `first` to `second`, inclusive, or `None` if there is none. The
+    /// path minimizes the number of messages, then the number of events.
     pub fn path(&self, first: u32, second: u32) -> Option<Vec<u32>> {
         if first == 0 || first > second || second > self.len() {
             return None;
         }
         let index = |event: u32| (event - first) as usize;
-        // Parents come before their children, so one pass backwards meets every event after all that
-        // it leads to.
+        // Parents precede their children, so a single backward pass visits events in reverse topological
+        // order.
         let mut best = vec![(u64::MAX, 0u32); index(second) + 1];
         best[index(second)].0 = 0;
         for event in (first..=second).rev() {
             let (cost, _) = best[index(event)];
-            let place = self.places[event as usize - 1];
-            for parent in place.parents().filter(|&parent| cost != u64::MAX && parent >= first) {
-                let travels = self.places[parent as usize - 1].node != place.node;
-                let through = cost + 1 + (u64::from(travels) << 32);
-                if through < best[index(parent)].0 {
-                    best[index(parent)] = (through, event);
+            let vertex = self.vertices[event as usize - 1];
+            for parent in vertex.parents().filter(|&parent| cost != u64::MAX && parent >= first) {
+                let crosses_nodes = self.vertices[parent as usize - 1].node != vertex.node;
+                let total_cost = cost + 1 + (u64::from(crosses_nodes) << 32);
+                if total_cost < best[index(parent)].0 {
+                    best[index(parent)] = (total_cost, event);
                 }
             }
         }
@@ -215,105 +213,107 @@ impl Causality {
         Some(path)
     }
 
-    /// The past of an event: for each node the last event of its process that happened before this
-    /// one or is it; 0 where there is none.
+    /// Returns the frontier of the event's causal past: for each node, the last event that happened before
+    /// or equals `event`, or 0 if there is none.
     pub fn past(&self, event: u32) -> Vec<u32> {
-        self.pasts(&[event]).pop().unwrap_or_default()
+        self.past_frontiers(&[event]).pop().unwrap_or_default()
     }
 
-    /// The future of an event: for each node the first event of its process that this one happened
-    /// before or that is it; 0 where there is none. All later ones of the process follow.
+    /// Returns the frontier of the event's causal future: for each node, the first event that happened
+    /// after or equals `event`, or 0 if there is none.
     pub fn future(&self, event: u32) -> Vec<u32> {
-        let mut firsts = vec![0; self.lasts.len()];
+        let mut frontier = vec![0; self.last_events.len()];
         if event == 0 || event > self.len() {
-            return firsts;
+            return frontier;
         }
-        let mut follows = vec![false; (self.len() - event) as usize + 1];
-        let mut unknown = self.lasts.iter().filter(|&&last| last >= event).count();
+        let mut reachable = vec![false; (self.len() - event) as usize + 1];
+        let mut unresolved = self.last_events.iter().filter(|&&last| last >= event).count();
         for number in event..=self.len() {
-            if unknown == 0 {
+            if unresolved == 0 {
                 break;
             }
-            let place = self.places[number as usize - 1];
-            let after = |parent: u32| parent >= event && follows[(parent - event) as usize];
-            let does = number == event || place.parents().any(after);
-            follows[(number - event) as usize] = does;
-            let first = &mut firsts[usize::from(place.node)];
-            if does && place.ordinal != 0 && *first == 0 {
+            let vertex = self.vertices[number as usize - 1];
+            let is_reachable = |parent: u32| parent >= event && reachable[(parent - event) as usize];
+            let in_future = number == event || vertex.parents().any(is_reachable);
+            reachable[(number - event) as usize] = in_future;
+            let first = &mut frontier[usize::from(vertex.node)];
+            if in_future && vertex.ordinal != 0 && *first == 0 {
                 *first = number;
-                unknown -= 1;
+                unresolved -= 1;
             }
         }
-        firsts
+        frontier
     }
 
-    /// Of the events of processes: how many happened before this one, how many after it, and how many
-    /// there are.
-    pub fn extent(&self, event: u32) -> (u32, u32, u32) {
-        let ordinal = |event: u32| self.place(event).map_or(0, |place| place.ordinal);
-        let own = u32::from(ordinal(event) != 0);
+    /// Returns the number of process events in the event's causal past, in its causal future, and in total.
+    pub fn cone_sizes(&self, event: u32) -> (u32, u32, u32) {
+        let ordinal = |event: u32| self.vertex(event).map_or(0, |vertex| vertex.ordinal);
+        let self_count = u32::from(ordinal(event) != 0);
         let before: u32 = self.past(event).into_iter().map(ordinal).sum();
-        let rest =
+        let remaining =
             |(first, last): (u32, &u32)| if first == 0 { 0 } else { ordinal(*last) - ordinal(first) + 1 };
-        let after: u32 = self.future(event).into_iter().zip(&self.lasts).map(rest).sum();
-        let all = self.lasts.iter().map(|last| ordinal(*last)).sum();
-        (before - own, after - own, all)
+        let after: u32 = self.future(event).into_iter().zip(&self.last_events).map(remaining).sum();
+        let total = self.last_events.iter().map(|last| ordinal(*last)).sum();
+        (before - self_count, after - self_count, total)
     }
 
-    /// The vector timestamp of an event: for each node how many events of its process happened before
-    /// this one or are it (C. Fidge 1988, F. Mattern 1989). One event happened before another exactly
-    /// when no entry of its vector is greater and the vectors differ; this holds among events of
-    /// processes.
-    pub fn vector(&self, event: u32) -> Vec<u32> {
-        self.vectors(&[event]).pop().unwrap_or_default()
+    /// Returns the event's vector timestamp (Fidge 1988, Mattern 1989): for each node, the number of its
+    /// events that happened before or equal `event`.
+    ///
+    /// One process event happened before another exactly when its vector is strictly smaller.
+    pub fn vector_timestamp(&self, event: u32) -> Vec<u32> {
+        self.vector_timestamps(&[event]).pop().unwrap_or_default()
     }
 
-    /// The vector timestamps of several events, at about the cost of one for each 64.
-    pub fn vectors(&self, events: &[u32]) -> Vec<Vec<u32>> {
-        let count = |last: u32| self.place(last).map_or(0, |place| place.ordinal);
-        let mut vectors = self.pasts(events);
+    /// Returns the vector timestamps of several events. Each batch of 64 costs about as much as one event.
+    pub fn vector_timestamps(&self, events: &[u32]) -> Vec<Vec<u32>> {
+        let count = |last: u32| self.vertex(last).map_or(0, |vertex| vertex.ordinal);
+        let mut vectors = self.past_frontiers(events);
         vectors.iter_mut().flatten().for_each(|last| *last = count(*last));
         vectors
     }
 
-    /// [`Causality::past`] of several events.
-    fn pasts(&self, events: &[u32]) -> Vec<Vec<u32>> {
-        events.chunks(AT_ONCE).flat_map(|some| self.pasts_of_few(some)).collect()
+    /// Returns [`Causality::past`] for several events.
+    fn past_frontiers(&self, events: &[u32]) -> Vec<Vec<u32>> {
+        events.chunks(BATCH_SIZE).flat_map(|batch| self.past_frontiers_of_batch(batch)).collect()
     }
 
-    /// One pass backwards, one bit an event. It ends when every process is known for every event.
-    fn pasts_of_few(&self, events: &[u32]) -> Vec<Vec<u32>> {
-        let nodes = self.lasts.len();
-        let mut lasts = vec![vec![0; nodes]; events.len()];
-        let top = events.iter().copied().filter(|&event| event <= self.len()).max().unwrap_or(0);
-        let mut marks = vec![0u64; top as usize + 1];
+    /// Computes up to 64 causal pasts in one backward pass, tracking each event with one bit.
+    fn past_frontiers_of_batch(&self, events: &[u32]) -> Vec<Vec<u32>> {
+        let node_count = self.last_events.len();
+        let mut frontiers = vec![vec![0; node_count]; events.len()];
+        let latest = events.iter().copied().filter(|&event| event <= self.len()).max().unwrap_or(0);
+        let mut masks = vec![0u64; latest as usize + 1];
         for (bit, &event) in events.iter().enumerate() {
-            if let Some(mark) = marks.get_mut(event as usize) {
-                *mark |= 1 << bit;
+            if let Some(mask) = masks.get_mut(event as usize) {
+                *mask |= 1 << bit;
             }
         }
-        // For each process, the events (one bit each) whose last predecessor there is already known.
-        let mut known = vec![0u64; nodes];
-        let begun = |event: &u32| self.firsts.iter().filter(|&first| (1..=*event).contains(first)).count();
-        let mut unknown: usize = events.iter().filter(|&&event| event <= top).map(begun).sum();
-        for event in (1..=top).rev() {
-            if unknown == 0 {
+        // For each process, a bit mask of the events whose frontier on that process has been found.
+        let mut resolved = vec![0u64; node_count];
+        let started_processes =
+            |event: &u32| self.first_events.iter().filter(|&first| (1..=*event).contains(first)).count();
+        let mut unresolved: usize =
+            events.iter().filter(|&&event| event <= latest).map(started_processes).sum();
+        for event in (1..=latest).rev() {
+            if unresolved == 0 {
                 break;
             }
-            let (mark, place) = (marks[event as usize], self.places[event as usize - 1]);
-            if mark == 0 {
+            let (mask, vertex) = (masks[event as usize], self.vertices[event as usize - 1]);
+            if mask == 0 {
                 continue;
             }
-            place.parents().for_each(|parent| marks[parent as usize] |= mark);
-            let new = if place.ordinal == 0 { 0 } else { mark & !known[usize::from(place.node)] };
-            known[usize::from(place.node)] |= new;
-            unknown -= new.count_ones() as usize;
-            for (bit, lasts) in lasts.iter_mut().enumerate() {
-                if new & (1 << bit) != 0 {
-                    lasts[usize::from(place.node)] = event;
+            vertex.parents().for_each(|parent| masks[parent as usize] |= mask);
+            let newly_resolved =
+                if vertex.ordinal == 0 { 0 } else { mask & !resolved[usize::from(vertex.node)] };
+            resolved[usize::from(vertex.node)] |= newly_resolved;
+            unresolved -= newly_resolved.count_ones() as usize;
+            for (bit, frontier) in frontiers.iter_mut().enumerate() {
+                if newly_resolved & (1 << bit) != 0 {
+                    frontier[usize::from(vertex.node)] = event;
                 }
             }
         }
-        lasts
+        frontiers
     }
 }

@@ -1,110 +1,110 @@
-//! Random faults within a budget: a pure function from a seed to a plan.
+//! Random fault injection, as a pure function from a seed to a plan.
 //!
-//! Faults come at random times with a given rate, each of a random kind at a random place, and each is undone
-//! again: what is crashed restarts, what is cut heals. The budget says how many servers may be down at the
-//! same time; there is never more than one partition, and when the chaos ends everything is as it was. So a
-//! system can be held to what it promises under such faults.
+//! Faults arrive as a Poisson process, each with a random kind and target, and every fault is eventually
+//! repaired. A budget limits how many servers are down at once, and at most one partition exists at a time.
+//! This makes it possible to test a protocol against the faults it claims to tolerate.
 
 mod faults;
 mod text;
 
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 
 use crate::Run;
 
-/// A kind of fault that chaos causes and undoes.
+/// A kind of fault that [`Chaos`] injects and later repairs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-pub enum Trouble {
-    /// A server crashes, and restarts with its disk.
+pub enum FaultKind {
+    /// Crashes a server, then restarts it with its disk.
     Crash,
-    /// A server stands still, and goes on.
+    /// Pauses a server, then resumes it.
     Pause,
-    /// The network splits into two groups, and heals.
+    /// Partitions the network into two groups, then heals it.
     Partition,
-    /// One direction of a link is cut, and heals.
+    /// Cuts one direction of a link, then heals it.
     Cut,
-    /// One direction of a link becomes ten to a hundred times slower, and as fast as it was.
+    /// Temporarily sets the latency of one direction of a link to between 100 ms and 1 s.
     Delay,
-    /// A server's work takes two to ten times as long, and as long as it did.
+    /// Temporarily makes a server two to ten times slower.
     Slow,
-    /// A server's clock is set up to ten seconds wrong, and right.
+    /// Temporarily offsets a server's clock by up to ten seconds.
     Skew,
 }
 
-/// Random faults, as data.
+/// The configuration of a random fault schedule.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Chaos {
-    /// The seed of every choice.
+    /// The seed for all random choices.
     pub seed: u64,
-    /// How many faults there are a minute, on average, in thousandths.
+    /// The mean rate, in thousandths of a fault per minute.
     pub rate: u32,
-    /// Which kinds; each is equally likely.
-    pub kinds: Vec<Trouble>,
+    /// The kinds of fault to inject, each equally likely.
+    pub kinds: Vec<FaultKind>,
     /// The maximum number of servers that are crashed or paused at once.
-    pub down: u16,
-    /// The longest time until a fault is undone.
-    pub within: Span,
-    /// True time before which nothing happens.
+    pub max_down: u16,
+    /// The maximum duration of a fault.
+    pub max_duration: Duration,
+    /// The true time at which fault injection starts.
     pub from: Time,
-    /// True time at which all is undone.
+    /// The true time by which all faults are repaired.
     pub until: Time,
 }
 
-impl Trouble {
-    /// All kinds, in the order in which forms list them, with the word that a script has for each.
-    pub const ALL: [(Trouble, &'static str); 7] = [
-        (Trouble::Crash, "crash"),
-        (Trouble::Pause, "pause"),
-        (Trouble::Partition, "partition"),
-        (Trouble::Cut, "cut"),
-        (Trouble::Delay, "delay"),
-        (Trouble::Slow, "slow"),
-        (Trouble::Skew, "skew"),
+impl FaultKind {
+    /// All kinds with their script keywords, in display order.
+    pub const ALL: [(FaultKind, &'static str); 7] = [
+        (FaultKind::Crash, "crash"),
+        (FaultKind::Pause, "pause"),
+        (FaultKind::Partition, "partition"),
+        (FaultKind::Cut, "cut"),
+        (FaultKind::Delay, "delay"),
+        (FaultKind::Slow, "slow"),
+        (FaultKind::Skew, "skew"),
     ];
 
-    /// The word that a script has for it.
-    pub fn word(self) -> &'static str {
-        Trouble::ALL.iter().find(|(kind, _)| *kind == self).map_or("", |(_, word)| word)
+    /// Returns the kind's script keyword.
+    pub fn keyword(self) -> &'static str {
+        FaultKind::ALL.iter().find(|(kind, _)| *kind == self).map_or("", |(_, keyword)| keyword)
     }
 }
 
 impl Chaos {
-    /// The highest rate, in thousandths of a fault a minute.
+    /// The maximum rate, in thousandths of a fault per minute.
     pub const MAX_RATE: u32 = 6_000_000;
-    /// The longest that a fault may last.
-    pub const MAX_WITHIN: Span = Span::secs(3_600);
-    /// The longest chaos. At most [`Chaos::MAX`] faults of it are planned.
+    /// The upper limit for `max_duration`.
+    pub const MAX_DURATION: Duration = Duration::secs(3_600);
+    /// The upper limit for `until`.
     pub const MAX_TIME: Time = Time(Run::MAX_MICROS);
-    /// The most faults: each takes two entries of a plan.
-    pub const MAX: usize = crate::Plan::MAX / 2;
+    /// The maximum number of faults generated. Each uses two plan entries.
+    pub const MAX_FAULTS: usize = crate::Plan::MAX_ENTRIES / 2;
 
-    /// Ten faults a minute of the kinds that every system must bear, at most one server down, for one
-    /// minute from `from` on.
-    pub fn usual(seed: u64, from: Time) -> Chaos {
+    /// Returns the default configuration: ten crashes, pauses or partitions per minute, with at most one
+    /// server down, for one minute starting at `from`.
+    pub fn with_defaults(seed: u64, from: Time) -> Chaos {
         Chaos {
             seed,
             rate: 10_000,
-            kinds: vec![Trouble::Crash, Trouble::Pause, Trouble::Partition],
-            down: 1,
-            within: Span::secs(5),
+            kinds: vec![FaultKind::Crash, FaultKind::Pause, FaultKind::Partition],
+            max_down: 1,
+            max_duration: Duration::secs(5),
             from,
-            until: from + Span::secs(60),
+            until: from + Duration::secs(60),
         }
     }
 
-    /// Whether it can be planned; the error begins with a verb: "has no kinds".
-    pub fn check(&self) -> Result<(), String> {
+    /// Validates the configuration. The error has no subject, as in "has no fault kinds", so the caller
+    /// can prefix one.
+    pub fn validate(&self) -> Result<(), String> {
         if self.rate > Self::MAX_RATE {
-            return Err(format!("has more than {} faults a minute", Self::MAX_RATE / 1_000));
+            return Err(format!("has more than {} faults per minute", Self::MAX_RATE / 1_000));
         }
         if self.kinds.is_empty() {
-            return Err("has no kind of fault".to_owned());
+            return Err("has no fault kinds".to_owned());
         }
-        if self.within == Span::ZERO || self.within > Self::MAX_WITHIN {
-            return Err(format!("undoes faults after no time, or after more than {}", Self::MAX_WITHIN));
+        if self.max_duration == Duration::ZERO || self.max_duration > Self::MAX_DURATION {
+            return Err(format!("needs a fault duration above zero and at most {}", Self::MAX_DURATION));
         }
         if self.until > Self::MAX_TIME || self.from >= self.until {
-            return Err("ends before it begins, or after more than ten years".to_owned());
+            return Err("must end after it starts and within ten years".to_owned());
         }
         Ok(())
     }

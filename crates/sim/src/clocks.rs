@@ -1,115 +1,119 @@
-//! What can be done to a node's clock: set, made to drift, moved, and corrected by another's.
+//! Clock faults and clock synchronization.
 
-use faultline_model::{Clock, Draw, NodeId, Protocol, Purpose, Span, Time};
+use faultline_i18n::msg;
+use faultline_model::{Clock, Duration, NodeId, Protocol, Purpose, Rng, Time};
 
-use crate::event::What;
-use crate::queue::{Class, Due, Pending, tie_of_node};
-use crate::slot::{Health, Synced};
-use crate::{Correction, Event, Measure, Refused, System};
+use crate::event::EventKind;
+use crate::queue::{Pending, Priority, QueueEntry, node_tiebreak};
+use crate::slot::{ClockSync, Health};
+use crate::{ActionError, Correction, Event, Measurement, System};
 
-/// The way to the reference, and back.
-const ASKING: Purpose = Purpose::new("clock synchronisation, asking");
-const ANSWER: Purpose = Purpose::new("clock synchronisation, answer");
+// These strings seed the latency draws, so changing them would change recorded runs.
+const REQUEST_LATENCY: Purpose = Purpose::new("clock synchronisation, asking");
+const REPLY_LATENCY: Purpose = Purpose::new("clock synchronisation, answer");
 
 impl<P: Protocol> System<P> {
-    /// Changes a clock from outside.
+    /// Changes a node's clock and records the event.
     pub(crate) fn set_clock(
         &mut self,
         node: NodeId,
-        what: What,
-        change: &mut dyn FnMut(&mut Clock, Time),
+        kind: EventKind,
+        update: &mut dyn FnMut(&mut Clock, Time),
     ) -> Event {
-        self.change_clock(node, change);
-        self.happened(what, node)
+        self.update_clock(node, update);
+        self.record_at(kind, node)
     }
 
-    /// Changes a clock; running timers keep what is left of them on that clock.
-    pub(crate) fn change_clock(&mut self, node: NodeId, change: &mut dyn FnMut(&mut Clock, Time)) {
-        self.moved_clock = true;
+    /// Changes a node's clock. Running timers keep their remaining time as measured by that clock.
+    pub(crate) fn update_clock(&mut self, node: NodeId, update: &mut dyn FnMut(&mut Clock, Time)) {
+        self.clock_changed = true;
         let now = self.now;
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots[node.index()].make_mut();
         let before = slot.clock;
-        change(&mut slot.clock, now);
-        if !slot.clock.runs_like(&before, now) {
+        update(&mut slot.clock, now);
+        if !slot.clock.has_same_rate(&before, now) {
             for timer in &mut slot.timers {
-                let left = before.local_span(now, timer.due.since(now));
-                timer.due = now + slot.clock.true_span(now, left);
-                let tie = tie_of_node(node, Class::Timer, timer.arming);
-                let pending = Pending::Timer { node, arming: timer.arming };
-                if !self.by_hand {
-                    self.queue.push(Due { at: timer.due, tie, pending });
+                let remaining = before.local_duration(now, timer.due.since(now));
+                timer.due = now + slot.clock.true_duration(now, remaining);
+                let tiebreak = node_tiebreak(node, Priority::Timer, timer.id);
+                let pending = Pending::Timer { node, timer_id: timer.id };
+                if !self.search_mode {
+                    self.queue.push(QueueEntry { at: timer.due, tiebreak, pending });
                 }
             }
         }
     }
 
-    /// Cristian's method: the node asks the reference for its time and takes the answer to be half the
-    /// round trip old (Cristian, Probabilistic clock synchronization, 1989). Both ways take what the links
-    /// take, so the error is half their difference, at most half the round trip. The exchange is the one
-    /// whose answer arrives now; it is not otherwise part of the run. Chance losses are not drawn: a client
-    /// would ask again.
+    /// Synchronizes a clock using Cristian's algorithm ("Probabilistic Clock Synchronization", 1989).
+    ///
+    /// The node requests the reference's time and assumes that the reply is half a round trip old. The
+    /// error is therefore half the difference between the two link latencies. The exchange is modeled as
+    /// completing now and puts no messages in flight. Random loss is ignored, since a client would retry.
     pub(crate) fn sync_clock(
         &mut self,
         node: NodeId,
         reference: NodeId,
         correction: Correction,
-    ) -> Result<Event, Refused> {
+    ) -> Result<Event, ActionError> {
         self.check_exchange(node, reference)?;
         let now = self.now;
         let slot = &self.slots[node.index()];
-        let ordinal = u64::from(slot.synced.map_or(0, |synced| synced.count));
-        let takes = |from: NodeId, to: NodeId, purpose| {
-            let place = u64::from(from.0) << 16 | u64::from(to.0);
+        let ordinal = u64::from(slot.last_sync.map_or(0, |sync| sync.count));
+        let latency = |from: NodeId, to: NodeId, purpose| {
+            let link_key = u64::from(from.0) << 16 | u64::from(to.0);
             let latency = self.links.get(from, to).latency.unwrap_or(self.setup.environment.latency);
-            latency.draw(&mut Draw::new(self.setup.seed, purpose, place, ordinal))
+            latency.sample(&mut Rng::new(self.setup.seed, purpose, link_key, ordinal))
         };
-        let (there, back) = (takes(node, reference, ASKING), takes(reference, node, ANSWER));
-        // What the reference said when it answered, and what the node measures of the round trip.
-        let theirs = &self.slots[reference.index()].clock;
-        let said = theirs.reading(now) - theirs.local_span(now, back).0 as i64;
-        let round_trip = slot.clock.local_span(now, there + back);
-        let by = said + (round_trip.0 / 2) as i64 - slot.clock.reading(now);
+        let (outbound, inbound) =
+            (latency(node, reference, REQUEST_LATENCY), latency(reference, node, REPLY_LATENCY));
+        // The reference read its clock when it sent the reply.
+        let reference_clock = &self.slots[reference.index()].clock;
+        let reported = reference_clock.reading(now) - reference_clock.local_duration(now, inbound).0 as i64;
+        let round_trip = slot.clock.local_duration(now, outbound + inbound);
+        let offset = reported + (round_trip.0 / 2) as i64 - slot.clock.reading(now);
 
-        let event =
-            self.set_clock(node, What::ClockSynced, &mut |clock, now| clock.correct(now, by, correction));
+        let event = self.set_clock(node, EventKind::ClockSynced, &mut |clock, now| {
+            clock.correct(now, offset, correction)
+        });
         let count = ordinal as u32 + 1;
-        self.slots[node.index()].change().synced = Some(Synced { with: reference, round_trip, by, count });
-        let measured = [("clock correction", by), ("round trip to the reference clock", round_trip.0 as i64)];
-        self.measures = measured
-            .map(|(series, value)| Measure { event: self.events, series, node, at: now, value })
+        self.slots[node.index()].make_mut().last_sync =
+            Some(ClockSync { reference, round_trip, correction_micros: offset, count });
+        let samples =
+            [("clock correction", offset), ("round trip to the reference clock", round_trip.0 as i64)];
+        self.measurements = samples
+            .map(|(series, value)| Measurement { event: self.event_count, series, node, at: now, value })
             .to_vec();
         Ok(event)
     }
 
-    /// Whether question and answer could be exchanged at this moment.
-    fn check_exchange(&self, node: NodeId, reference: NodeId) -> Result<(), Refused> {
+    /// Checks that the two nodes could exchange a request and a reply right now.
+    fn check_exchange(&self, node: NodeId, reference: NodeId) -> Result<(), ActionError> {
         if node == reference {
-            return self.refuse(node, "cannot be its own reference");
+            return self.node_error(node, msg!("{node} cannot be its own reference clock"));
         }
         for (from, to) in [(node, reference), (reference, node)] {
             match self.slots[from.index()].health {
-                Health::Down => return self.refuse(from, "is down"),
-                Health::Left => return self.refuse(from, "has left"),
-                Health::Paused => return self.refuse(from, "is paused"),
+                Health::Down => return self.node_error(from, msg!("{node} is down")),
+                Health::Left => return self.node_error(from, msg!("{node} has left the cluster")),
+                Health::Paused => return self.node_error(from, msg!("{node} is paused")),
                 Health::Up => {}
             }
             self.check_link(from, to)?;
             let link = self.links.get(from, to);
             if link.cut {
-                return self.refuse_link(from, to, "is cut");
+                return self.link_error(from, to, msg!("the link {link} is cut"));
             }
             if link.held {
-                return self.refuse_link(from, to, "is held");
+                return self.link_error(from, to, msg!("the link {link} is on hold"));
             }
         }
         Ok(())
     }
 }
 
-/// How a clock was last corrected, as its node knows it.
-impl Synced {
-    /// The most that the clock can have been off by afterwards.
-    pub fn error(&self) -> Span {
-        Span(self.round_trip.0.div_ceil(2))
+impl ClockSync {
+    /// Returns the upper bound on the clock's error right after synchronization.
+    pub fn max_error(&self) -> Duration {
+        Duration(self.round_trip.0.div_ceil(2))
     }
 }

@@ -1,98 +1,92 @@
-//! Two runs from one start: where they part, and the sentence that says so.
+//! Finds and describes the point where two branches diverge.
 
+use faultline_i18n::tr;
 use faultline_model::Time;
 
 use crate::run::Intervention;
-use crate::{Action, Event, Timeline};
+use crate::{Action, Event, Narration, Timeline};
 
-/// How two runs compare.
+/// The result of comparing two branches, A and B.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Comparison {
-    /// How many events both have, alike, from the start.
-    pub common: u32,
-    /// The time of the last of them; zero when there is none.
-    pub until: Time,
-    /// The first event that differs, on either side; `None` where that run has ended. Both are `None`
-    /// when the runs are the same.
-    pub first: Option<u32>,
-    /// Whether each run goes on after what they have in common: A, then B.
-    pub goes_on: [bool; 2],
-    /// The whole of it in one sentence.
-    pub sentence: String,
+    /// The length of the common prefix, in events.
+    pub prefix_len: u32,
+    /// The time of the last common event, or zero if there is none.
+    pub diverged_at: Time,
+    /// The number of the first event that differs, or `None` if the branches are identical.
+    pub first_difference: Option<u32>,
+    /// Whether A and B, respectively, continue past the common prefix.
+    pub continues: [bool; 2],
+    /// A description of the difference, for display.
+    pub summary: String,
 }
 
 impl Timeline {
-    /// Compares two branches of this run, which the sentence calls A and B.
+    /// Compares two branches, which the summary calls A and B.
     pub fn compare(&self, a: usize, b: usize) -> Comparison {
         let sides = [a, b].map(|index| (self.events_of(index), self.interventions_of(index)));
-        let [(a_events, a_done), (b_events, b_done)] = &sides;
-        let common = common((a_events, a_done), (b_events, b_done));
-        let until = (common as usize).checked_sub(1).map_or(Time::ZERO, |last| a_events[last].at);
-        let goes_on = sides.each_ref().map(|(events, _)| events.len() > common as usize);
-        let first = (goes_on[0] || goes_on[1]).then_some(common + 1);
-        let next = sides.each_ref().map(|(events, done)| {
-            let event = events.get(common as usize)?;
-            let narrate = |event: &Event| {
-                let text = self.world().narrate(event, action_at(done, common)).text;
-                text.trim_end_matches('.').to_owned()
-            };
-            // What happened comes first; the rule behind it only where nothing else tells the two apart.
-            Some(Next { what: narrate(&Event { rule: None, ..*event }), whole: narrate(event), at: event.at })
+        let [(a_events, a_interventions), (b_events, b_interventions)] = &sides;
+        let prefix_len = common_prefix_len((a_events, a_interventions), (b_events, b_interventions));
+        let diverged_at = (prefix_len as usize).checked_sub(1).map_or(Time::ZERO, |last| a_events[last].at);
+        let continues = sides.each_ref().map(|(events, _)| events.len() > prefix_len as usize);
+        let first_difference = (continues[0] || continues[1]).then_some(prefix_len + 1);
+        let next = sides.each_ref().map(|(events, interventions)| {
+            let event = events.get(prefix_len as usize)?;
+            Some((self.world().narrate(event, action_at(interventions, prefix_len)), event.at))
         });
-        let sentence = sentence(common, until, next);
-        Comparison { common, until, first, goes_on, sentence }
+        let summary = summarize(prefix_len, diverged_at, next);
+        Comparison { prefix_len, diverged_at, first_difference, continues, summary }
     }
 }
 
-/// How many events two runs from the same start have in common: those before the first that differs in
-/// what happened, or in what somebody did.
-pub fn common(a: (&[Event], &[Intervention]), b: (&[Event], &[Intervention])) -> u32 {
+/// Returns the length of the longest prefix on which two runs agree in both events and interventions.
+pub fn common_prefix_len(a: (&[Event], &[Intervention]), b: (&[Event], &[Intervention])) -> u32 {
     let shorter = a.0.len().min(b.0.len());
-    let alike = a.0.iter().zip(b.0).take_while(|(a, b)| a == b).count();
+    let same_events = a.0.iter().zip(b.0).take_while(|(a, b)| a == b).count();
     let pairs = a.1.iter().map(Some).chain(std::iter::repeat(None));
     let mut pairs = pairs.zip(b.1.iter().map(Some).chain(std::iter::repeat(None)));
-    let apart = pairs.find(|(a, b)| a != b || a.is_none());
-    let done_alike = match apart {
+    let mismatch = pairs.find(|(a, b)| a != b || a.is_none());
+    let same_interventions = match mismatch {
         Some((Some(a), Some(b))) => a.after.min(b.after) as usize,
-        Some((Some(one), None) | (None, Some(one))) => one.after as usize,
+        Some((Some(extra), None) | (None, Some(extra))) => extra.after as usize,
         _ => shorter,
     };
-    alike.min(done_alike).min(shorter) as u32
+    same_events.min(same_interventions).min(shorter) as u32
 }
 
-fn action_at(done: &[Intervention], after: u32) -> Option<&Action> {
-    let found = done.binary_search_by_key(&after, |intervention| intervention.after).ok()?;
-    Some(&done[found].action)
+fn action_at(interventions: &[Intervention], after: u32) -> Option<&Action> {
+    let index = interventions.binary_search_by_key(&after, |intervention| intervention.after).ok()?;
+    Some(&interventions[index].action)
 }
 
-/// The first event that a run does not share.
-struct Next {
-    what: String,
-    whole: String,
-    at: Time,
-}
-
-fn sentence(common: u32, until: Time, next: [Option<Next>; 2]) -> String {
-    let place = format!("event {common} at {}", clock(until));
-    let start = match common {
-        0 => "The runs differ from the start:".to_owned(),
-        _ => format!("The runs are the same up to {place}; then"),
-    };
-    match next {
-        [Some(a), Some(b)] if a.what != b.what => format!("{start} in A {}, in B {}.", a.what, b.what),
-        [Some(a), Some(b)] if a.at != b.at => {
-            format!("{start} {} at {} in A, at {} in B.", a.what, clock(a.at), clock(b.at))
+/// `next` holds the description and time of each branch's first event after the common prefix.
+fn summarize(prefix_len: u32, diverged_at: Time, next: [Option<(Narration, Time)>; 2]) -> String {
+    let (event, time) = (prefix_len, format_time(diverged_at));
+    let difference = match next {
+        [None, None] if prefix_len == 0 => return tr!("Nothing has happened in either run yet.").to_owned(),
+        [None, None] => return tr!("The runs are the same up to event {event} at {time}, where both end."),
+        [Some((a, _)), None] => tr!("B ends there. Next in A: {a}.", a = a.headline),
+        [None, Some((b, _))] => tr!("A ends there. Next in B: {b}.", b = b.headline),
+        [Some((a, _)), Some((b, _))] if a.headline != b.headline => {
+            tr!("Next in A: {a}. Next in B: {b}.", a = a.headline, b = b.headline)
         }
-        [Some(a), Some(b)] => format!("{start} in A {}; in B {}.", a.whole, b.whole),
-        [Some(a), None] => format!("{start} B ends, while in A {}.", a.what),
-        [None, Some(b)] => format!("{start} A ends, while in B {}.", b.what),
-        [None, None] if common == 0 => "Nothing has happened in either run yet.".to_owned(),
-        [None, None] => format!("The runs are the same up to {place}, where both end."),
+        [Some((a, time_a)), Some((_, time_b))] if time_a != time_b => tr!(
+            "{event} at {time_a} in A, but at {time_b} in B.",
+            event = a.headline,
+            time_a = format_time(time_a),
+            time_b = format_time(time_b)
+        ),
+        // Mention the rules only when nothing else distinguishes the two events.
+        [Some((a, _)), Some((b, _))] => tr!("Next in A: {a} Next in B: {b}", a = a.text, b = b.text),
+    };
+    match prefix_len {
+        0 => tr!("The runs differ from the start. {difference}"),
+        _ => tr!("The runs are the same up to event {event} at {time}. {difference}"),
     }
 }
 
-/// A point in time to the millisecond, "0.812 s".
-fn clock(at: Time) -> String {
-    let millis = (at.0 + 500) / 1_000;
+/// Formats a time to the nearest millisecond, as in "0.812 s".
+fn format_time(time: Time) -> String {
+    let millis = (time.0 + 500) / 1_000;
     format!("{}.{:03} s", millis / 1_000, millis % 1_000)
 }

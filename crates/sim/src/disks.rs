@@ -1,136 +1,149 @@
-//! What can be done to a node's disk, and what a process that stops leaves on it.
+//! Disk faults, and the effect of killing a process on its pending writes.
 
 use std::rc::Rc;
 
-use faultline_model::{Draw, NodeId, Protocol, Purpose, Span};
+use faultline_i18n::{msg, tr};
+use faultline_model::{Duration, NodeId, Protocol, Purpose, Rng};
 
-use crate::event::What;
-use crate::{Event, Refused, Run, System};
+use crate::event::EventKind;
+use crate::{ActionError, Event, Run, System};
 
-/// Which record is damaged, and how.
-const DAMAGE: Purpose = Purpose::new("damaged record");
+/// Selects which record is corrupted, and how.
+const CORRUPTION: Purpose = Purpose::new("damaged record");
 
-/// How a disk differs from the usual one.
+/// The faults injected into one disk.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub(crate) struct DiskState {
-    /// How long a write takes; `None` is the environment's.
-    pub latency: Option<Span>,
-    /// How long it really takes, in per cent of that time.
-    pub slow: u32,
-    /// Whether it has no room.
+    /// The write latency. `None` uses the environment's default.
+    pub latency: Option<Duration>,
+    /// The write time as a percentage of `latency`.
+    pub slowdown_percent: u32,
+    /// Whether the disk is full.
     pub full: bool,
 }
 
 impl Default for DiskState {
     fn default() -> DiskState {
-        DiskState { latency: None, slow: 100, full: false }
+        DiskState { latency: None, slowdown_percent: 100, full: false }
     }
 }
 
 impl DiskState {
-    /// How long a write takes; `usual` is the environment's.
+    /// Returns the effective write latency.
     #[inline]
-    pub fn takes(&self, usual: Span) -> Span {
-        let latency = self.latency.unwrap_or(usual);
-        if self.slow == 100 { latency } else { Span(latency.0.saturating_mul(self.slow.into()) / 100) }
+    pub fn write_latency(&self, default_latency: Duration) -> Duration {
+        let latency = self.latency.unwrap_or(default_latency);
+        if self.slowdown_percent == 100 {
+            latency
+        } else {
+            Duration(latency.0.saturating_mul(self.slowdown_percent.into()) / 100)
+        }
     }
 }
 
 impl<P: Protocol> System<P> {
-    fn set_disk(&mut self, node: NodeId, change: &mut dyn FnMut(&mut DiskState)) -> Event {
-        change(&mut self.slots[node.index()].change().disk_state);
-        self.happened(What::DiskSet, node)
+    fn update_disk(&mut self, node: NodeId, update: &mut dyn FnMut(&mut DiskState)) -> Event {
+        update(&mut self.slots[node.index()].make_mut().disk_state);
+        self.record_at(EventKind::DiskSet, node)
     }
 
-    pub(crate) fn set_disk_latency(&mut self, node: NodeId, latency: Option<Span>) -> Result<Event, Refused> {
+    pub(crate) fn set_disk_latency(
+        &mut self,
+        node: NodeId,
+        latency: Option<Duration>,
+    ) -> Result<Event, ActionError> {
         if latency.is_some_and(|latency| latency > Run::MAX_WRITE_TIME) {
-            return Refused::because("a write takes at most an hour");
+            return ActionError::err(tr!("disk latency can be at most one hour"));
         }
-        Ok(self.set_disk(node, &mut |disk| disk.latency = latency))
+        Ok(self.update_disk(node, &mut |disk| disk.latency = latency))
     }
 
-    pub(crate) fn slow_disk(&mut self, node: NodeId, percent: u32) -> Result<Event, Refused> {
+    pub(crate) fn set_disk_slowdown(&mut self, node: NodeId, percent: u32) -> Result<Event, ActionError> {
         if !(1..=100_000).contains(&percent) {
-            return Refused::because("a speed lies between 1% and 100000% of the usual time");
+            return ActionError::err(tr!("the slowdown must be between 1% and 100000%"));
         }
         let latency = self.slots[node.index()].disk_state.latency.unwrap_or(self.setup.environment.disk);
-        if latency == Span::ZERO {
-            let name = self.name(node);
-            let why =
-                format!("{name}’s disk writes in no time, however slow: first set how long a write takes");
-            return Refused::because(why);
+        if latency == Duration::ZERO {
+            return self
+                .node_error(node, msg!("{node}’s disk has zero latency; set a latency before slowing it"));
         }
-        Ok(self.set_disk(node, &mut |disk| disk.slow = percent))
+        Ok(self.update_disk(node, &mut |disk| disk.slowdown_percent = percent))
     }
 
-    /// On a full disk a write is not refused for good: the process waits for room, as one whose write
-    /// answered ENOSPC and is tried again, and lets nothing out that stands behind the write.
-    pub(crate) fn fill_disk(&mut self, node: NodeId, full: bool) -> Result<Event, Refused> {
+    /// Fills or frees a node's disk. A write to a full disk blocks instead of failing, as if the process
+    /// retried on `ENOSPC`, and the effects that follow the write are blocked with it.
+    pub(crate) fn set_disk_full(&mut self, node: NodeId, full: bool) -> Result<Event, ActionError> {
         let slot = &self.slots[node.index()];
         if slot.disk_state.full == full {
-            let state = if full { "is already full" } else { "has room" };
-            return Refused::because(format!("{}’s disk {state}", self.name(node)));
+            let template = if full {
+                msg!("{node}’s disk is already full")
+            } else {
+                msg!("{node}’s disk is not full")
+            };
+            return self.node_error(node, template);
         }
-        let event = self.set_disk(node, &mut |disk| disk.full = full);
+        let event = self.update_disk(node, &mut |disk| disk.full = full);
         if !full {
-            let (now, usual) = (self.now, self.setup.environment.disk);
-            let slot = self.slots[node.index()].change();
-            let due = slot.when_written(now, usual);
-            slot.writing.iter_mut().filter(|write| write.due.is_none()).for_each(|write| write.due = due);
-            self.plan_sync(node);
+            let (now, default_latency) = (self.now, self.setup.environment.disk);
+            let slot = self.slots[node.index()].make_mut();
+            let due = slot.write_completion_time(now, default_latency);
+            slot.pending_writes
+                .iter_mut()
+                .filter(|write| write.due.is_none())
+                .for_each(|write| write.due = due);
+            self.schedule_sync(node);
         }
         Ok(event)
     }
 
-    /// The process is gone, the operating system is not: what it was given to write it writes.
-    pub(crate) fn kill(&mut self, node: NodeId) -> Result<Event, Refused> {
+    /// Kills the node's process. The operating system survives and completes the writes it has accepted.
+    pub(crate) fn kill(&mut self, node: NodeId) -> Result<Event, ActionError> {
         if !self.is_up(node) {
-            return self.refuse(node, "is already down");
+            return self.node_error(node, msg!("{node} is already down"));
         }
-        let slot = self.slots[node.index()].change();
-        // A write holds the whole durable state, so the last that was accepted says it all.
-        if let Some(last) = slot.writing.iter().rfind(|write| write.due.is_some()) {
+        let slot = self.slots[node.index()].make_mut();
+        // Each write contains the entire durable state, so only the last accepted one matters.
+        if let Some(last) = slot.pending_writes.iter().rfind(|write| write.due.is_some()) {
             slot.disk = Some(Rc::new(last.durable.clone()));
         }
         slot.crash();
-        Ok(self.happened(What::Killed, node))
+        Ok(self.record_at(EventKind::Killed, node))
     }
 
-    pub(crate) fn corrupt(&mut self, node: NodeId) -> Result<Event, Refused> {
+    pub(crate) fn corrupt(&mut self, node: NodeId) -> Result<Event, ActionError> {
         let slot = &self.slots[node.index()];
-        let name = self.name(node);
         let Some(disk) = slot.disk.as_deref() else {
-            return Refused::because(format!("there is nothing on {name}’s disk"));
+            return self.node_error(node, msg!("{node}’s disk is empty"));
         };
-        let ordinal = slot.damages;
-        if let Err(why) = P::corrupt(&mut disk.clone(), &mut self.damage(node, ordinal)) {
-            return Refused::because(format!("no record of {name} can be damaged: {why}"));
+        let ordinal = slot.corruption_count;
+        if let Err(reason) = P::corrupt(&mut disk.clone(), &mut self.corruption_rng(node, ordinal)) {
+            return ActionError::err(tr!("cannot corrupt {node}’s disk: {reason}", node = self.name(node)));
         }
-        let slot = self.slots[node.index()].change();
-        slot.damages += 1;
-        slot.damaged.push(ordinal);
-        Ok(self.happened(What::Corrupted, node))
+        let slot = self.slots[node.index()].make_mut();
+        slot.corruption_count += 1;
+        slot.pending_corruptions.push(ordinal);
+        Ok(self.record_at(EventKind::Corrupted, node))
     }
 
-    fn damage(&self, node: NodeId, ordinal: u32) -> Draw {
-        Draw::new(self.setup.seed, DAMAGE, u64::from(node.0), u64::from(ordinal))
+    fn corruption_rng(&self, node: NodeId, ordinal: u32) -> Rng {
+        Rng::new(self.setup.seed, CORRUPTION, u64::from(node.0), u64::from(ordinal))
     }
 
-    /// What a node finds on its disk when it starts: damage shows now, and stays until it is written over.
+    /// Reads a node's disk at boot. Pending corruptions take effect now and persist until overwritten.
     pub(crate) fn read_disk(&mut self, node: NodeId) -> Option<P::Durable> {
         let slot = &self.slots[node.index()];
-        let mut saved = slot.disk.as_deref().cloned();
-        if !slot.damaged.is_empty() {
-            for &ordinal in &slot.damaged {
-                // An error says that what could be damaged then is gone: then so is the damage.
-                if let Some(saved) = &mut saved {
-                    let _ = P::corrupt(saved, &mut self.damage(node, ordinal));
+        let mut durable = slot.disk.as_deref().cloned();
+        if !slot.pending_corruptions.is_empty() {
+            for &ordinal in &slot.pending_corruptions {
+                // An error means that the affected record no longer exists, so there is nothing to corrupt.
+                if let Some(durable) = &mut durable {
+                    let _ = P::corrupt(durable, &mut self.corruption_rng(node, ordinal));
                 }
             }
-            let slot = self.slots[node.index()].change();
-            slot.damaged.clear();
-            slot.disk = saved.clone().map(Rc::new);
+            let slot = self.slots[node.index()].make_mut();
+            slot.pending_corruptions.clear();
+            slot.disk = durable.clone().map(Rc::new);
         }
-        saved
+        durable
     }
 }

@@ -1,112 +1,112 @@
-//! What has happened: one compact record an event, without payloads.
+//! Compact, payload-free records of the events in a run.
 
 use faultline_model::{MsgId, NodeId, RuleId, Time};
 use serde::Serialize;
 
-/// One event of a run. Plain, small and the same for every protocol: a million of them are kept.
+/// One event of a run. The type is small and protocol-independent because a run may keep millions.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Event {
-    /// True time.
+    /// The true time of the event.
     pub at: Time,
-    /// What happened.
-    pub what: What,
-    /// Where it happened; for what concerns a link, its sender's end.
+    /// The kind of event.
+    pub kind: EventKind,
+    /// The node where the event occurred, or the sending end for events on a link.
     pub node: NodeId,
-    /// The other end: the sender of a delivered message, the receiver of a dropped one.
+    /// The other endpoint: the sender of a delivered message, or the receiver of a lost one.
     pub peer: Option<NodeId>,
-    /// The message that it concerns.
-    pub msg: Option<MsgId>,
-    /// The number of the event that sent that message, armed that timer or asked for that write; 0 is the
-    /// start of the run.
+    /// The message involved, if any.
+    pub msg_id: Option<MsgId>,
+    /// The number of the event that sent the message, armed the timer or requested the write. 0 means
+    /// the start of the run.
     pub cause: u32,
-    /// The kind of message or timer, the name of its variant; empty when there is neither.
-    pub kind: &'static str,
-    /// The rule that the handler named.
+    /// The variant name of the message or timer, or the name of a workload operation. Otherwise empty.
+    pub variant: &'static str,
+    /// The rule that the handler cited.
     pub rule: Option<RuleId>,
     /// The epoch (term, ballot) of the message, if it has one.
     pub epoch: Option<u32>,
-    /// Whether the message is a lie: its sender was made to lie.
-    pub lie: bool,
-    /// Whether the node's clock was changed by it: by hand, or by the node itself.
-    pub clock: bool,
+    /// Whether the message was forged by a Byzantine sender.
+    pub forged: bool,
+    /// Whether the event changed the node's clock, through an intervention or the node's own correction.
+    pub clock_changed: bool,
 }
 
 impl Event {
-    /// An event with nothing but when, what and where.
-    pub fn new(at: Time, what: What, node: NodeId) -> Event {
+    /// Creates an event with all optional fields unset.
+    pub fn new(at: Time, kind: EventKind, node: NodeId) -> Event {
         Event {
             at,
-            what,
+            kind,
             node,
             peer: None,
-            msg: None,
+            msg_id: None,
             cause: 0,
-            kind: "",
+            variant: "",
             rule: None,
             epoch: None,
-            lie: false,
-            clock: false,
+            forged: false,
+            clock_changed: false,
         }
     }
 }
 
-/// Why a message was lost.
+/// The reason a message was lost.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Loss {
-    /// The learner dropped it.
+    /// The user dropped it.
     Dropped,
-    /// The network lost it by chance.
-    Chance,
+    /// The network dropped it at random.
+    #[serde(rename = "chance")]
+    Random,
     /// The link was cut.
     Cut,
-    /// The receiver is down.
+    /// The receiver was down.
     Down,
-    /// All messages of its kind are dropped on that link.
-    Alike,
-    /// The receiver's inbox is full.
+    /// The link drops all messages of this kind.
+    #[serde(rename = "alike")]
+    Filtered,
+    /// The receiver's inbox was full.
     Full,
 }
 
-/// Where an event happens.
+/// The part of the system in which an event occurs.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
-    /// At a node, as a step: what the paths of lessons are measured in.
+enum Location {
+    /// In a node's process, and counted as a step when measuring the length of a lesson's solution.
     Step,
-    /// At a node, whose process may notice it.
+    /// In a node's process, but not counted as a step.
     Process,
-    /// In the inbox of a node, which does not know of it yet.
+    /// In a node's inbox, not yet visible to its process.
     Inbox,
-    /// To links, messages on their way, or what is planned and asked from outside; the event only stands
-    /// under a node's number.
-    Outside,
+    /// In the network, the plan or the workload. The event's node is only nominal.
+    External,
 }
 
-/// The kinds of event, each with its number in the digest, which stays the same from version to version,
-/// and its place.
+/// Defines [`EventKind`] from a table of variants, digest codes and locations. The codes must never change.
 macro_rules! kinds {
-    ($($(#[$doc:meta])+ $kind:ident = $code:literal, $place:ident;)+) => {
-        /// The kinds of event.
+    ($($(#[$attribute:meta])+ $kind:ident = $code:literal, $location:ident;)+) => {
+        /// The kind of an [`Event`].
         #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
         #[serde(rename_all = "kebab-case")]
-        pub enum What {
-            /// A message was lost, see [`Loss`].
+        pub enum EventKind {
+            /// A message was lost.
             Lost(Loss),
-            $($(#[$doc])+ $kind,)+
+            $($(#[$attribute])+ $kind,)+
         }
 
-        impl What {
+        impl EventKind {
             pub(crate) fn code(self) -> u64 {
                 match self {
-                    What::Lost(loss) => 64 + loss as u64,
-                    $(What::$kind => $code,)+
+                    EventKind::Lost(loss) => 64 + loss as u64,
+                    $(EventKind::$kind => $code,)+
                 }
             }
 
-            fn place(self) -> Place {
+            fn location(self) -> Location {
                 match self {
-                    What::Lost(_) => Place::Outside,
-                    $(What::$kind => Place::$place,)+
+                    EventKind::Lost(_) => Location::External,
+                    $(EventKind::$kind => Location::$location,)+
                 }
             }
         }
@@ -116,34 +116,35 @@ macro_rules! kinds {
 kinds! {
     /// A message arrived and its handler ran.
     Delivered = 1, Step;
-    /// A message arrived at a node that is busy or paused and waits in its inbox.
+    /// A message arrived at a busy or paused node and was queued in its inbox.
     Queued = 2, Inbox;
     /// A timer fired and its handler ran.
     Fired = 3, Step;
-    /// A timer ran out at a node that is busy or paused; it waits in the inbox.
+    /// A timer expired on a busy or paused node and was queued in its inbox.
     FireQueued = 4, Inbox;
     /// A write reached the disk.
     Synced = 5, Process;
-    /// A node has done its work on an input, and what was to follow leaves it.
-    Worked = 30, Process;
-    /// A client operation was handed to a node.
+    /// A node finished processing an input and released the effects that were waiting on it.
+    #[serde(rename = "worked")]
+    JobFinished = 30, Process;
+    /// A node began handling a client operation.
     Invoked = 6, Step;
-    /// A client operation was handed to a node that is busy or paused; it waits in the inbox.
+    /// A client operation arrived at a busy or paused node and was queued in its inbox.
     InvokeQueued = 7, Inbox;
-    /// The learner delayed a message.
-    Delayed = 8, Outside;
-    /// The learner duplicated a message.
-    Duplicated = 9, Outside;
+    /// The user delayed a message.
+    Delayed = 8, External;
+    /// The user duplicated a message.
+    Duplicated = 9, External;
     /// A directed link was cut.
-    Cut = 10, Outside;
+    Cut = 10, External;
     /// A directed link was healed.
-    Healed = 11, Outside;
+    Healed = 11, External;
     /// The network was partitioned.
-    Partitioned = 12, Outside;
+    Partitioned = 12, External;
     /// Every link was healed.
-    HealedAll = 13, Outside;
-    /// A link's loss or latency was set.
-    LinkSet = 14, Outside;
+    HealedAll = 13, External;
+    /// A link's loss, duplication, ordering, latency or bandwidth was changed.
+    LinkSet = 14, External;
     /// A node crashed.
     Crashed = 15, Step;
     /// A node restarted with its disk.
@@ -158,71 +159,74 @@ kinds! {
     ClockSet = 20, Step;
     /// A node's speed was changed.
     SpeedSet = 21, Step;
-    /// Clients began to ask by themselves.
-    WorkloadBegun = 40, Outside;
-    /// They stopped.
-    WorkloadEnded = 41, Outside;
-    /// An operation of the workload found its client down.
-    Missed = 42, Outside;
+    /// A workload started.
+    #[serde(rename = "workload-begun")]
+    WorkloadStarted = 40, External;
+    /// A workload was stopped.
+    WorkloadEnded = 41, External;
+    /// A workload operation was skipped because its client was down.
+    #[serde(rename = "missed")]
+    OperationSkipped = 42, External;
     /// A node joined.
     Joined = 43, Step;
-    /// A node left for good.
+    /// A node left permanently.
     Left = 44, Step;
-    /// A node began to lie.
-    Lies = 45, Process;
-    /// A node stopped lying.
-    Honest = 46, Process;
-    /// Something planned could not be done.
-    Skipped = 47, Outside;
-    /// From now on, messages of one kind on a directed link are dropped.
-    DroppedAll = 22, Outside;
-    /// They are no longer dropped.
-    LetThrough = 23, Outside;
-    /// A directed link was held: nothing on it arrives.
-    Held = 24, Outside;
-    /// A held link goes on.
-    Released = 25, Outside;
-    /// A node's process stopped; writes under way reached the disk.
+    /// A node became Byzantine.
+    #[serde(rename = "lies")]
+    BecameByzantine = 45, Process;
+    /// A node stopped being Byzantine.
+    #[serde(rename = "honest")]
+    BecameHonest = 46, Process;
+    /// A planned action could not be performed.
+    Skipped = 47, External;
+    /// A directed link started dropping all messages of one kind.
+    DroppedAll = 22, External;
+    /// A directed link stopped dropping messages of one kind.
+    LetThrough = 23, External;
+    /// A directed link started holding its messages.
+    Held = 24, External;
+    /// A held link was released.
+    Released = 25, External;
+    /// A node's process was killed, but its pending writes reached the disk.
     Killed = 26, Step;
-    /// A node's clock was corrected by another's.
+    /// A node's clock was synchronized with another node's.
     ClockSynced = 27, Step;
-    /// A node's disk was made slow, fast, full, or given room.
+    /// A node's disk latency, speed or free space was changed.
     DiskSet = 28, Process;
-    /// A record on a node's disk was damaged.
+    /// A record on a node's disk was corrupted.
     Corrupted = 29, Process;
 }
 
-impl What {
-    /// Whether it happened at the node that the event names, and not to links, messages on their way, or
-    /// what is planned and asked from outside.
-    pub fn is_at_its_node(self) -> bool {
-        self.place() != Place::Outside
+impl EventKind {
+    /// Returns `true` if the event occurs at a node, rather than in the network, the plan or the workload.
+    pub fn is_at_node(self) -> bool {
+        self.location() != Location::External
     }
 
-    /// Whether it is an event of its node's process. Anything that a process may notice is: so are its
-    /// crashes and what is done to its clock, which come between what it did before and does after.
-    pub fn is_of_process(self) -> bool {
-        matches!(self.place(), Place::Process | Place::Step)
+    /// Returns `true` if the event is part of its node's process order. This includes crashes and clock
+    /// changes, because they are ordered relative to the node's other events.
+    pub fn is_process_event(self) -> bool {
+        matches!(self.location(), Location::Process | Location::Step)
     }
 
-    /// Whether it counts as a step: a delivery, a timer, an operation, a crash, a restart or a local
-    /// setting. Losing a message costs none: it is only never delivered.
+    /// Returns `true` if the event counts as a step: a delivery, timer, operation, crash, restart or
+    /// change to a node's settings. A lost message is not a step, since it is simply never delivered.
     pub fn is_step(self) -> bool {
-        self.place() == Place::Step
+        self.location() == Location::Step
     }
 
-    /// Whether this is something a learner or a fault plan did, not the protocol.
+    /// Returns `true` if the event originates outside the protocol, such as from the user or a plan.
     pub fn is_intervention(self) -> bool {
         !matches!(
             self,
-            What::Delivered
-                | What::Queued
-                | What::Lost(Loss::Chance | Loss::Cut | Loss::Down | Loss::Alike | Loss::Full)
-                | What::Fired
-                | What::FireQueued
-                | What::Synced
-                | What::Worked
-                | What::Missed
+            EventKind::Delivered
+                | EventKind::Queued
+                | EventKind::Lost(Loss::Random | Loss::Cut | Loss::Down | Loss::Filtered | Loss::Full)
+                | EventKind::Fired
+                | EventKind::FireQueued
+                | EventKind::Synced
+                | EventKind::JobFinished
+                | EventKind::OperationSkipped
         )
     }
 }
@@ -232,13 +236,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_is_done_to_links_or_planned_happens_at_no_node() {
-        for what in [What::Held, What::DroppedAll, What::LinkSet, What::WorkloadBegun, What::Skipped] {
-            assert!(!what.is_at_its_node(), "{what:?}");
+    fn link_and_plan_events_are_not_at_a_node() {
+        for kind in [
+            EventKind::Held,
+            EventKind::DroppedAll,
+            EventKind::LinkSet,
+            EventKind::WorkloadStarted,
+            EventKind::Skipped,
+        ] {
+            assert!(!kind.is_at_node(), "{kind:?}");
         }
-        for what in [What::Delivered, What::Queued, What::Crashed, What::DiskSet, What::Joined] {
-            assert!(what.is_at_its_node(), "{what:?}");
-            assert_eq!(what.is_of_process(), what != What::Queued, "{what:?}");
+        for kind in [
+            EventKind::Delivered,
+            EventKind::Queued,
+            EventKind::Crashed,
+            EventKind::DiskSet,
+            EventKind::Joined,
+        ] {
+            assert!(kind.is_at_node(), "{kind:?}");
+            assert_eq!(kind.is_process_event(), kind != EventKind::Queued, "{kind:?}");
         }
     }
 }

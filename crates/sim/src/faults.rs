@@ -1,210 +1,222 @@
-//! What a learner can do to the system, and what follows from it.
+//! Message, link and node faults.
 
-use faultline_model::{Chance, Cx, NodeId, Outbox, Protocol, Queueing, Span, Surroundings, sort};
+use faultline_i18n::{msg, tr};
+use faultline_model::{Cx, Duration, NodeEnv, NodeId, Outbox, Probability, Protocol, QueueStats, sort};
 
-use crate::event::What;
+use crate::event::EventKind;
 use crate::network::LinkState;
-use crate::queue::{Due, Pending, tie_of_link};
+use crate::queue::{Pending, QueueEntry, link_tiebreak};
 use crate::slot::Health;
-use crate::{Disk, Event, Refused, System};
+use crate::{ActionError, Disk, Event, System};
 
 impl<P: Protocol> System<P> {
-    pub(crate) fn delay(&mut self, slot: u32, by: Span) -> Event {
+    pub(crate) fn delay(&mut self, slot: u32, delay: Duration) -> Event {
         let now = self.now;
-        let flight = self.flights.header_mut(slot);
-        // One that is held has perhaps missed its time.
-        flight.due = flight.due.max(now) + by;
-        let flight = *flight;
-        let pending = Pending::Arrival { slot, msg: flight.msg.0 };
-        let tie = tie_of_link(flight.from, flight.to, flight.ordinal);
-        self.plan(Due { at: flight.due, tie, pending });
-        let event = self.event_at_message(slot, What::Delayed);
+        let header = self.in_flight.header_mut(slot);
+        // A held message may already be overdue.
+        header.due = header.due.max(now) + delay;
+        let header = *header;
+        let pending = Pending::Arrival { slot, msg_id: header.msg_id.0 };
+        let tiebreak = link_tiebreak(header.from, header.to, header.ordinal);
+        self.schedule(QueueEntry { at: header.due, tiebreak, pending });
+        let event = self.message_event(slot, EventKind::Delayed);
         self.record(event)
     }
 
     pub(crate) fn duplicate(&mut self, slot: u32) -> Event {
-        let event = self.event_at_message(slot, What::Duplicated);
-        let flight = *self.flights.header_mut(slot);
-        let payload = self.flights.payload(slot).expect("found in flight").clone();
-        // The copy is a little later, so that the two can be told apart and taken in either order.
-        let due = flight.due + Span::millis(1);
-        let before = self.sent;
-        self.put_in_flight((flight.from, flight.to), flight.ordinal, due, None, payload);
-        if flight.lie {
-            self.flights.mark_lies(before);
+        let event = self.message_event(slot, EventKind::Duplicated);
+        let header = *self.in_flight.header_mut(slot);
+        let payload = self.in_flight.payload(slot).expect("the slot is occupied").clone();
+        // Offset the duplicate slightly so that the two copies are distinguishable on the stage.
+        let due = header.due + Duration::millis(1);
+        let last_id = self.sent_count;
+        self.put_in_flight((header.from, header.to), header.ordinal, due, None, payload);
+        if header.forged {
+            self.in_flight.mark_forged(last_id);
         }
         self.record(event)
     }
 
-    fn event_at_message(&self, slot: u32, what: What) -> Event {
-        let flight = self.flights.occupied(slot).expect("found in flight");
-        let payload = self.flights.payload(slot).expect("found in flight");
+    fn message_event(&self, slot: u32, kind: EventKind) -> Event {
+        let header = self.in_flight.header(slot).expect("the slot is occupied");
+        let payload = self.in_flight.payload(slot).expect("the slot is occupied");
         Event {
-            peer: Some(flight.to),
-            msg: Some(flight.msg),
-            cause: flight.cause,
-            kind: crate::kind::variant_name(payload),
+            peer: Some(header.to),
+            msg_id: Some(header.msg_id),
+            cause: header.cause,
+            variant: crate::variant::variant_name(payload),
             epoch: P::epoch(payload).map(|epoch| epoch as u32),
-            ..self.blank(what, flight.from)
+            ..self.new_event(kind, header.from)
         }
     }
 
-    pub(crate) fn cut(&mut self, from: NodeId, to: NodeId, cut: bool) -> Result<Event, Refused> {
+    pub(crate) fn set_cut(&mut self, from: NodeId, to: NodeId, cut: bool) -> Result<Event, ActionError> {
         self.check_link(from, to)?;
         if self.links.is_cut(from, to) == cut {
-            return self.refuse_link(from, to, if cut { "is already cut" } else { "is not cut" });
+            let template =
+                if cut { msg!("the link {link} is already cut") } else { msg!("the link {link} is not cut") };
+            return self.link_error(from, to, template);
         }
-        self.links.change(from, to, &mut |link| link.cut = cut);
-        let what = if cut { What::Cut } else { What::Healed };
-        Ok(self.happened_between(what, from, to))
+        self.links.update(from, to, &mut |link| link.cut = cut);
+        let kind = if cut { EventKind::Cut } else { EventKind::Healed };
+        Ok(self.record_on_link(kind, from, to))
     }
 
-    pub(crate) fn check_link(&self, from: NodeId, to: NodeId) -> Result<(), Refused> {
-        if P::linked(&self.setup.cast, from, to) {
+    pub(crate) fn check_link(&self, from: NodeId, to: NodeId) -> Result<(), ActionError> {
+        if P::is_linked(&self.setup.cast, from, to) {
             return Ok(());
         }
-        Refused::because(format!("there is no link {}→{}", self.name(from), self.name(to)))
+        self.link_error(from, to, msg!("the link {link} does not exist"))
     }
 
-    pub(crate) fn partition(&mut self, groups: &[Vec<NodeId>]) -> Result<Event, Refused> {
+    pub(crate) fn partition(&mut self, groups: &[Vec<NodeId>]) -> Result<Event, ActionError> {
         if groups.len() < 2 || groups.iter().any(Vec::is_empty) {
-            return Refused::because("a partition has at least two groups, and none of them is empty");
+            return ActionError::err(tr!("a partition needs at least two nonempty groups"));
         }
-        let placed: Vec<(NodeId, usize)> = groups
+        let assignments: Vec<(NodeId, usize)> = groups
             .iter()
             .enumerate()
             .flat_map(|(group, nodes)| nodes.iter().map(move |&node| (node, group)))
             .collect();
-        let mut nodes: Vec<NodeId> = placed.iter().map(|&(node, _)| node).collect();
+        let mut nodes: Vec<NodeId> = assignments.iter().map(|&(node, _)| node).collect();
         sort(&mut nodes);
-        if let Some(twice) = nodes.windows(2).find(|pair| pair[0] == pair[1]) {
-            return self.refuse(twice[0], "stands in two groups");
+        if let Some(duplicate) = nodes.windows(2).find(|pair| pair[0] == pair[1]) {
+            return self.node_error(duplicate[0], msg!("{node} appears in more than one group"));
         }
-        for &(from, here) in &placed {
-            for &(to, there) in &placed {
-                if P::linked(&self.setup.cast, from, to) && self.links.is_cut(from, to) != (here != there) {
-                    self.links.change(from, to, &mut |link| link.cut = here != there);
+        for &(from, from_group) in &assignments {
+            for &(to, to_group) in &assignments {
+                if P::is_linked(&self.setup.cast, from, to)
+                    && self.links.is_cut(from, to) != (from_group != to_group)
+                {
+                    self.links.update(from, to, &mut |link| link.cut = from_group != to_group);
                 }
             }
         }
-        Ok(self.happened(What::Partitioned, placed[0].0))
+        Ok(self.record_at(EventKind::Partitioned, assignments[0].0))
     }
 
     pub(crate) fn set_link(
         &mut self,
         from: NodeId,
         to: NodeId,
-        change: &mut dyn FnMut(&mut LinkState),
-    ) -> Result<Event, Refused> {
+        update: &mut dyn FnMut(&mut LinkState),
+    ) -> Result<Event, ActionError> {
         self.check_link(from, to)?;
-        self.links.change(from, to, change);
-        Ok(self.happened_between(What::LinkSet, from, to))
+        self.links.update(from, to, update);
+        Ok(self.record_on_link(EventKind::LinkSet, from, to))
     }
 
-    pub(crate) fn set_loss(&mut self, from: NodeId, to: NodeId, chance: Chance) -> Result<Event, Refused> {
-        let usual = self.setup.environment.loss;
-        self.set_link(from, to, &mut |link| link.loss = (chance != usual).then_some(chance))
+    pub(crate) fn set_loss(
+        &mut self,
+        from: NodeId,
+        to: NodeId,
+        probability: Probability,
+    ) -> Result<Event, ActionError> {
+        let default = self.setup.environment.loss;
+        self.set_link(from, to, &mut |link| link.loss = (probability != default).then_some(probability))
     }
 
     pub(crate) fn set_duplication(
         &mut self,
         from: NodeId,
         to: NodeId,
-        chance: Chance,
-    ) -> Result<Event, Refused> {
-        let usual = self.setup.environment.duplication;
-        self.set_link(from, to, &mut |link| link.duplication = (chance != usual).then_some(chance))
+        probability: Probability,
+    ) -> Result<Event, ActionError> {
+        let default = self.setup.environment.duplication;
+        self.set_link(from, to, &mut |link| {
+            link.duplication = (probability != default).then_some(probability)
+        })
     }
 
-    pub(crate) fn set_order(&mut self, from: NodeId, to: NodeId, fifo: bool) -> Result<Event, Refused> {
-        let usual = self.setup.environment.fifo;
-        self.set_link(from, to, &mut |link| link.fifo = (fifo != usual).then_some(fifo))
+    pub(crate) fn set_fifo(&mut self, from: NodeId, to: NodeId, fifo: bool) -> Result<Event, ActionError> {
+        let default = self.setup.environment.fifo;
+        self.set_link(from, to, &mut |link| link.fifo = (fifo != default).then_some(fifo))
     }
 
-    pub(crate) fn heal_all(&mut self) -> Result<Event, Refused> {
+    pub(crate) fn heal_all(&mut self) -> Result<Event, ActionError> {
         if !self.links.any_cut() {
-            return Refused::because("no link is cut");
+            return ActionError::err(tr!("no link is cut"));
         }
         self.links.heal_all();
-        Ok(self.happened(What::HealedAll, NodeId(0)))
+        Ok(self.record_at(EventKind::HealedAll, NodeId(0)))
     }
 
-    pub(crate) fn crash(&mut self, node: NodeId) -> Result<Event, Refused> {
+    pub(crate) fn crash(&mut self, node: NodeId) -> Result<Event, ActionError> {
         if !self.is_up(node) {
-            return self.refuse(node, "is already down");
+            return self.node_error(node, msg!("{node} is already down"));
         }
-        self.slots[node.index()].change().crash();
-        Ok(self.happened(What::Crashed, node))
+        self.slots[node.index()].make_mut().crash();
+        Ok(self.record_at(EventKind::Crashed, node))
     }
 
-    pub(crate) fn restart(&mut self, node: NodeId, disk: Disk) -> Result<Event, Refused> {
+    pub(crate) fn restart(&mut self, node: NodeId, disk: Disk) -> Result<Event, ActionError> {
         if self.is_up(node) {
-            return self.refuse(node, "is not down");
+            return self.node_error(node, msg!("{node} is not down"));
         }
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots[node.index()].make_mut();
         if disk == Disk::Empty {
-            // A new disk: empty, sound, and with room.
+            // A replacement disk is empty, uncorrupted and has free space.
             slot.disk = None;
-            slot.damaged.clear();
+            slot.pending_corruptions.clear();
             slot.disk_state.full = false;
         }
         slot.health = Health::Up;
-        let saved = self.read_disk(node);
-        let slot = self.slots[node.index()].change();
+        let durable = self.read_disk(node);
+        let slot = self.slots[node.index()].make_mut();
         let mut outbox = Outbox::default();
-        let around = Surroundings {
+        let env = NodeEnv {
             me: node,
             true_now: self.now,
             clock: &slot.clock,
             cast: &self.setup.cast,
             seed: self.setup.seed,
-            picks: &mut slot.picks,
-            queueing: Queueing::default(),
+            draw_count: &mut slot.draw_count,
+            queue: QueueStats::default(),
         };
-        slot.state = P::boot(saved, &mut Cx::new(around, &self.setup.params, &mut outbox));
+        slot.state = P::boot(durable, &mut Cx::new(env, &self.setup.params, &mut outbox));
         let rule = outbox.rule.take();
-        self.emit(node, &mut outbox);
-        self.note(node);
-        let what = if disk == Disk::Empty { What::RestartedEmpty } else { What::Restarted };
-        Ok(self.record(Event { rule, ..self.blank(what, node) }))
+        self.flush_outbox(node, &mut outbox);
+        self.update_ghost(node);
+        let kind = if disk == Disk::Empty { EventKind::RestartedEmpty } else { EventKind::Restarted };
+        Ok(self.record(Event { rule, ..self.new_event(kind, node) }))
     }
 
-    pub(crate) fn pause(&mut self, node: NodeId) -> Result<Event, Refused> {
+    pub(crate) fn pause(&mut self, node: NodeId) -> Result<Event, ActionError> {
         match self.slots[node.index()].health {
             Health::Down | Health::Left => {
-                return self.refuse(node, "is down");
+                return self.node_error(node, msg!("{node} is down"));
             }
             Health::Paused => {
-                return self.refuse(node, "is already paused");
+                return self.node_error(node, msg!("{node} is already paused"));
             }
             Health::Up => {}
         }
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots[node.index()].make_mut();
         slot.health = Health::Paused;
-        slot.take_due = None;
-        Ok(self.happened(What::Paused, node))
+        slot.process_due = None;
+        Ok(self.record_at(EventKind::Paused, node))
     }
 
-    pub(crate) fn resume(&mut self, node: NodeId) -> Result<Event, Refused> {
+    pub(crate) fn resume(&mut self, node: NodeId) -> Result<Event, ActionError> {
         if self.slots[node.index()].health != Health::Paused {
-            return self.refuse(node, "is not paused");
+            return self.node_error(node, msg!("{node} is not paused"));
         }
-        let slot = self.slots[node.index()].change();
+        let slot = self.slots[node.index()].make_mut();
         slot.health = Health::Up;
-        // A write that reached the disk meanwhile is noticed only now.
-        for write in &mut slot.writing {
+        // Writes that completed during the pause are observed only now.
+        for write in &mut slot.pending_writes {
             write.due = write.due.map(|due| due.max(self.now));
         }
-        self.plan_sync(node);
-        self.plan_take(node);
-        Ok(self.happened(What::Resumed, node))
+        self.schedule_sync(node);
+        self.schedule_processing(node);
+        Ok(self.record_at(EventKind::Resumed, node))
     }
 
-    pub(crate) fn slow(&mut self, node: NodeId, percent: u32) -> Result<Event, Refused> {
+    pub(crate) fn set_slowdown(&mut self, node: NodeId, percent: u32) -> Result<Event, ActionError> {
         if !(1..=100_000).contains(&percent) {
-            return Refused::because("a speed lies between 1% and 100000% of the usual time");
+            return ActionError::err(tr!("the slowdown must be between 1% and 100000%"));
         }
-        self.slots[node.index()].change().slow = percent;
-        Ok(self.happened(What::SpeedSet, node))
+        self.slots[node.index()].make_mut().slowdown_percent = percent;
+        Ok(self.record_at(EventKind::SpeedSet, node))
     }
 }

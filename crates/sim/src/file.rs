@@ -1,133 +1,140 @@
-//! A run as a file: the run itself, what made it, and marks of its trace by which another version finds
-//! out where it plays otherwise.
+//! The run file format: a run, the version that produced it, and sampled trace digests that let another
+//! version find where its replay diverges.
 
+use faultline_i18n::tr;
 use serde::{Deserialize, Serialize};
 
 use crate::run::{Run, RunError};
-use crate::{Action, AnyWorld, Timeline, Walk};
+use crate::{Action, AnyWorld, Replayer, Timeline};
 
-/// What stands in a file.
+/// The contents of a run file.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct RunFile {
-    /// [`RunFile::FORMAT`]: by this a reader knows what it has before it.
+    /// The format identifier, [`RunFile::FORMAT`].
     pub format: String,
-    /// The version of this file format, [`RunFile::VERSION`].
+    /// The file format version. See [`RunFile::VERSION`].
     pub version: u16,
-    /// The version of the program that wrote it.
+    /// The version of the app that wrote the file.
     #[serde(default)]
     pub app: String,
-    /// What the protocol did in that program, see [`behaviour`].
+    /// The protocol's [`behavior_digest`] in the app that wrote the file.
     #[serde(default)]
     pub protocol_version: String,
-    /// What happened, in short.
+    /// A summary of the run's trace.
     #[serde(default)]
-    pub trace: Trace,
+    pub trace: TraceSummary,
     /// The run.
     pub run: Run,
 }
 
-/// Marks of a trace. Digests run on from event to event, so the first mark that differs shows where.
+/// Sampled digests of a trace. Digests are cumulative, so the first mismatch locates a divergence.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
-pub struct Trace {
-    /// The algorithm of the digests.
+pub struct TraceSummary {
+    /// The name of the digest algorithm.
     pub algorithm: String,
-    /// The digest at the cursor, sixteen hexadecimal digits.
+    /// The digest at the cursor, as 16 hex digits.
     pub digest: String,
-    /// The digest at the end.
+    /// The digest at the end of the run.
     pub end: String,
-    /// How many events lie between one mark and the next; 0 means that there are no marks.
-    pub every: u32,
-    /// The first six hexadecimal digits of the digest at each mark, one after the other.
+    /// The number of events between marks, or 0 if the file has no marks.
+    #[serde(rename = "every")]
+    pub mark_interval: u32,
+    /// The concatenated marks. Each is the first six hex digits of the digest at that event.
     pub marks: String,
 }
 
-/// The most marks in a file.
+/// The maximum number of marks in a file.
 const MAX_MARKS: u32 = 4_096;
-/// Digits of a mark: two traces that differ agree in one by chance once in 16 million.
-const MARK: usize = 6;
+/// The number of hex digits per mark. The chance of a collision is about 1 in 16 million.
+const MARK_DIGITS: usize = 6;
 
 impl RunFile {
-    /// What [`RunFile::format`] says.
+    /// The expected value of [`RunFile::format`].
     pub const FORMAT: &'static str = "faultline run";
-    /// The file format that this program writes, and the newest that it reads.
+    /// The format version that this build writes, and the newest that it can read.
     pub const VERSION: u16 = 1;
 
-    /// Whether this program reads the file and everything in its run is within bounds.
-    pub fn check(&self) -> Result<(), RunError> {
+    /// Validates the file.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the format version is too new or the run is invalid.
+    pub fn validate(&self) -> Result<(), RunError> {
         if self.version > RunFile::VERSION {
             return Err(RunError::Newer { found: self.version });
         }
-        self.run.check()
+        self.run.validate()
     }
 }
 
-/// What a protocol does in this program, as eight hexadecimal digits: the digest of a fixed run in which
-/// every node is asked everything that it takes. It changes when the protocol, or the engine below it,
-/// comes to act otherwise in that run; nobody has to remember to count a version up.
-pub fn behaviour(mut world: Box<dyn AnyWorld>) -> String {
-    /// Enough for elections, retries and a few rounds of everything else.
+/// Returns an eight-digit hex fingerprint of a protocol's behavior in this build.
+///
+/// The fingerprint is the digest of a fixed run that invokes every node's example operations. It changes
+/// whenever the protocol or the engine behaves differently in that run, so no manual versioning is needed.
+pub fn behavior_digest(mut world: Box<dyn AnyWorld>) -> String {
+    /// Enough events to cover elections, retries and a few rounds of normal operation.
     const EVENTS: u32 = 256;
     let nodes = world.view().nodes;
     for node in &nodes {
         for operation in &node.operations {
-            // A node that does not take it now is part of how it behaves.
+            // A rejected operation is also part of the protocol's behavior.
             let _ = world.apply(&Action::Invoke(node.node, operation.clone()));
         }
     }
-    while world.events() < EVENTS && world.step().is_some() {}
+    while world.event_count() < EVENTS && world.step().is_some() {}
     let digits = format!("{:016x}", world.digest());
     digits[..8].to_owned()
 }
 
-/// A file that is being written, a piece at a time: its marks take a walk along the run.
-pub struct Writing {
-    walk: Walk,
+/// An incremental builder for a [`RunFile`]. Computing the marks requires replaying the run.
+pub struct RunFileWriter {
+    replayer: Replayer,
     run: Run,
-    trace: Trace,
+    trace: TraceSummary,
 }
 
-impl Writing {
-    /// Begins to write down the current branch.
-    pub fn of(timeline: &Timeline) -> Writing {
-        let run = timeline.run();
-        let every = run.length.div_ceil(MAX_MARKS).max(1);
+impl RunFileWriter {
+    /// Creates a writer for the timeline's current branch.
+    pub fn new(timeline: &Timeline) -> RunFileWriter {
+        let run = timeline.to_run();
+        let mark_interval = run.length.div_ceil(MAX_MARKS).max(1);
         let algorithm = Timeline::DIGEST.to_owned();
-        let digest = timeline.digest_text();
-        let trace = Trace { algorithm, digest, every, ..Trace::default() };
-        Writing { walk: Walk::along(timeline), run, trace }
+        let digest = timeline.digest_hex();
+        let trace = TraceSummary { algorithm, digest, mark_interval, ..TraceSummary::default() };
+        RunFileWriter { replayer: Replayer::new(timeline), run, trace }
     }
 
-    /// Goes on by at most `most` events; true when it has come to the end. False for ever when the
-    /// timeline has become another one meanwhile.
-    pub fn go(&mut self, timeline: &Timeline, most: u32) -> bool {
-        for _ in 0..most {
-            let gone = self.walk.world().events();
-            if gone > 0 && gone.is_multiple_of(self.trace.every) {
-                let place = (gone / self.trace.every) as usize * MARK;
-                if self.trace.marks.len() < place {
-                    self.trace.marks.push_str(&digest(self.walk.world())[..MARK]);
+    /// Replays up to `max_events` events and returns `true` on reaching the end of the run. Never returns
+    /// `true` if the timeline has since diverged from the run being written.
+    pub fn advance(&mut self, timeline: &Timeline, max_events: u32) -> bool {
+        for _ in 0..max_events {
+            let position = self.replayer.world().event_count();
+            if position > 0 && position.is_multiple_of(self.trace.mark_interval) {
+                let marks_end = (position / self.trace.mark_interval) as usize * MARK_DIGITS;
+                if self.trace.marks.len() < marks_end {
+                    self.trace.marks.push_str(&digest_hex(self.replayer.world())[..MARK_DIGITS]);
                 }
             }
-            if gone == self.run.length {
-                self.trace.end = digest(self.walk.world());
+            if position == self.run.length {
+                self.trace.end = digest_hex(self.replayer.world());
                 return true;
             }
-            if !self.walk.follows(timeline) || self.walk.step(timeline).is_none() {
+            if !self.replayer.is_prefix_of(timeline) || self.replayer.step(timeline).is_none() {
                 return false;
             }
         }
         false
     }
 
-    /// How many events it has gone through, and of how many.
+    /// Returns the number of events replayed and the total number of events.
     pub fn progress(&self) -> (u32, u32) {
-        (self.walk.world().events(), self.run.length)
+        (self.replayer.world().event_count(), self.run.length)
     }
 
-    /// The finished file: `app` is the version of the program that writes it, `protocol_version` what
-    /// [`behaviour`] says there.
+    /// Returns the finished file. `app` is the app's version, and `protocol_version` is the protocol's
+    /// [`behavior_digest`].
     pub fn finish(self, app: &str, protocol_version: String) -> RunFile {
         RunFile {
             format: RunFile::FORMAT.to_owned(),
@@ -140,106 +147,113 @@ impl Writing {
     }
 }
 
-fn digest(world: &dyn AnyWorld) -> String {
+fn digest_hex(world: &dyn AnyWorld) -> String {
     format!("{:016x}", world.digest())
 }
 
-/// How a run that was opened differs from what its file says.
+/// A mismatch between a run file and this build.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Difference {
-    /// Another version of the program wrote it.
+    /// The file was written by a different app version.
     App {
-        /// The version that wrote it.
+        /// The version that wrote the file.
         file: String,
-        /// The version of this program.
-        here: String,
+        /// The version of this build.
+        current: String,
     },
-    /// The protocol behaved differently in the program that wrote the file.
+    /// The protocol behaved differently in the version that wrote the file.
     Protocol {
         /// The protocol's slug.
         slug: String,
-        /// [`behaviour`] in the program that wrote the file.
+        /// The [`behavior_digest`] recorded in the file.
         file: String,
-        /// [`behaviour`] in this program.
-        here: String,
+        /// The [`behavior_digest`] in this build.
+        current: String,
     },
-    /// The file's digests are of another kind, so the traces cannot be compared.
+    /// The file uses a different digest algorithm, so the traces can't be compared.
     Algorithm {
-        /// The algorithm of the file's digests.
+        /// The file's digest algorithm.
         file: String,
     },
-    /// The events are others from somewhere behind `after` up to `by` on.
+    /// The replay diverges at an event in the range `after + 1..=by`.
     Trace {
-        /// How many events are known to be the same.
+        /// The number of events known to match.
         after: u32,
-        /// This event, or one between, is the first that differs.
+        /// The event at which the mismatch was detected.
         by: u32,
     },
 }
 
 impl std::fmt::Display for Difference {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        match self {
-            Difference::App { file, here } => {
-                write!(f, "it was made by Faultline {file}, and this is {here}")
+        let text = match self {
+            Difference::App { file, current } => {
+                tr!("it was made by Faultline {old}, but this is version {new}", old = file, new = current)
             }
-            Difference::Protocol { slug, file, here } => {
-                write!(f, "the protocol {slug} was version {file} there and is {here} here")
-            }
+            Difference::Protocol { slug, file, current } => tr!(
+                "the {protocol} protocol has changed from version {old} to {new}",
+                protocol = slug,
+                old = file,
+                new = current
+            ),
             Difference::Algorithm { file } => {
-                write!(f, "its digests are of the kind “{file}”, which cannot be compared")
+                tr!("it uses the unsupported digest algorithm “{algorithm}”", algorithm = file)
             }
             Difference::Trace { after, by } if *by == after + 1 => {
-                write!(f, "event {by} is the first that is another one")
+                tr!("the replay diverges at event {event}", event = by)
             }
             Difference::Trace { after, by } => {
-                write!(f, "the events are others from somewhere between {} and {by} on", after + 1)
+                tr!("the replay diverges between events {first} and {last}", first = after + 1, last = by)
             }
-        }
+        };
+        f.write_str(&text)
     }
 }
 
-/// A run that was opened, being compared with its file, a piece at a time.
-pub struct Comparing<'f> {
+/// An incremental comparison of a restored run with the digests in its file.
+pub struct TraceComparer<'f> {
     file: &'f RunFile,
-    walk: Walk,
-    /// Digests agree up to this event.
-    same: u32,
+    replayer: Replayer,
+    /// The last event at which the digests are known to match.
+    last_match: u32,
 }
 
-impl<'f> Comparing<'f> {
-    /// Begins to compare `timeline`, which was restored from the file.
-    pub fn new(file: &'f RunFile, timeline: &Timeline) -> Comparing<'f> {
-        Comparing { file, walk: Walk::along(timeline), same: 0 }
+impl<'f> TraceComparer<'f> {
+    /// Creates a comparer for `timeline`, which must have been restored from `file`.
+    pub fn new(file: &'f RunFile, timeline: &Timeline) -> TraceComparer<'f> {
+        TraceComparer { file, replayer: Replayer::new(timeline), last_match: 0 }
     }
 
-    /// How many events it has gone through, and of how many.
+    /// Returns the number of events compared and the total number of events.
     pub fn progress(&self) -> (u32, u32) {
-        (self.walk.world().events(), self.file.run.length)
+        (self.replayer.world().event_count(), self.file.run.length)
     }
 
-    /// Goes on by at most `most` events. `None` while there is more to do, then the difference, if any.
-    pub fn go(&mut self, timeline: &Timeline, most: u32) -> Option<Option<Difference>> {
+    /// Compares up to `max_events` events. Returns `None` until done, then the difference, if any.
+    pub fn advance(&mut self, timeline: &Timeline, max_events: u32) -> Option<Option<Difference>> {
         let trace = &self.file.trace;
         if trace.algorithm != Timeline::DIGEST {
             let file: String = trace.algorithm.chars().take(40).collect();
             return Some((!trace.algorithm.is_empty()).then_some(Difference::Algorithm { file }));
         }
-        for _ in 0..most {
-            if self.walk.step(timeline).is_none() {
-                let (gone, end) = (self.walk.world().events(), digest(self.walk.world()));
-                let whole = gone == self.file.run.length && !trace.end.is_empty();
-                let differs = whole && trace.end != end;
-                return Some(differs.then_some(Difference::Trace { after: self.same, by: gone }));
+        for _ in 0..max_events {
+            if self.replayer.step(timeline).is_none() {
+                let (position, end) =
+                    (self.replayer.world().event_count(), digest_hex(self.replayer.world()));
+                let is_complete = position == self.file.run.length && !trace.end.is_empty();
+                let differs = is_complete && trace.end != end;
+                return Some(differs.then_some(Difference::Trace { after: self.last_match, by: position }));
             }
-            let gone = self.walk.world().events();
-            if !gone.is_multiple_of(trace.every.max(1)) || trace.every == 0 {
+            let position = self.replayer.world().event_count();
+            if !position.is_multiple_of(trace.mark_interval.max(1)) || trace.mark_interval == 0 {
                 continue;
             }
-            let place = (gone / trace.every) as usize * MARK;
-            match trace.marks.get(place - MARK..place) {
-                Some(mark) if mark == &digest(self.walk.world())[..MARK] => self.same = gone,
-                Some(_) => return Some(Some(Difference::Trace { after: self.same, by: gone })),
+            let mark_end = (position / trace.mark_interval) as usize * MARK_DIGITS;
+            match trace.marks.get(mark_end - MARK_DIGITS..mark_end) {
+                Some(mark) if mark == &digest_hex(self.replayer.world())[..MARK_DIGITS] => {
+                    self.last_match = position
+                }
+                Some(_) => return Some(Some(Difference::Trace { after: self.last_match, by: position })),
                 None => {}
             }
         }
@@ -248,18 +262,18 @@ impl<'f> Comparing<'f> {
 }
 
 impl RunFile {
-    /// What is known to differ before the run is played: who wrote it.
-    pub fn other_version(&self, app: &str, protocol_version: &str) -> Vec<Difference> {
-        let short = |text: &str| text.chars().take(40).collect::<String>();
-        let mut all = vec![];
+    /// Returns the app and protocol version differences, which don't require a replay.
+    pub fn version_differences(&self, app: &str, protocol_version: &str) -> Vec<Difference> {
+        let truncate = |text: &str| text.chars().take(40).collect::<String>();
+        let mut differences = vec![];
         if !self.app.is_empty() && self.app != app {
-            all.push(Difference::App { file: short(&self.app), here: app.to_owned() });
+            differences.push(Difference::App { file: truncate(&self.app), current: app.to_owned() });
         }
         if !self.protocol_version.is_empty() && self.protocol_version != protocol_version {
-            let slug = short(&self.run.scenario.protocol);
-            let (file, here) = (short(&self.protocol_version), protocol_version.to_owned());
-            all.push(Difference::Protocol { slug, file, here });
+            let slug = truncate(&self.run.scenario.protocol);
+            let (file, current) = (truncate(&self.protocol_version), protocol_version.to_owned());
+            differences.push(Difference::Protocol { slug, file, current });
         }
-        all
+        differences
     }
 }

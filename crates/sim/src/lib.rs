@@ -1,81 +1,83 @@
-//! The simulator: one transition relation, and everything that drives it without knowing the protocol.
+//! A deterministic discrete-event simulator for distributed protocols.
 //!
-//! [`System`] is the whole system at one moment; [`System::apply`] and [`System::step`] are the only
-//! ways to change it. [`World`] puts it behind [`AnyWorld`], the one erasure boundary. [`Timeline`]
-//! makes time travel, branches and links out of a list of interventions. [`Script`] is the language
-//! in which runs are written down.
+//! [`System`] holds the complete state of a simulation and changes only through [`System::apply`] and
+//! [`System::step`]. [`World`] erases its protocol type behind [`AnyWorld`]. [`Timeline`] records a run as a
+//! list of interventions, which provides time travel, branching and shareable links. [`Script`] is the
+//! text format for runs.
 //!
-//! This crate must never know a particular protocol, a browser, a file or a wall clock.
+//! This crate must not depend on any specific protocol, the browser, the file system or the wall clock.
 
-mod act;
 mod action;
-mod alike;
-mod blocked;
+mod action_counts;
+mod apply;
+mod byzantine;
 mod causality;
 mod causes;
 mod chaos;
-mod clients;
 mod clocks;
 mod compare;
 mod disks;
 mod event;
-mod facts;
+mod exploration;
 mod faults;
 pub mod file;
-mod hand;
 mod handler;
-mod journal;
-mod kind;
-mod lies;
-mod life;
+mod lifecycle;
 pub mod link;
-mod members;
+mod link_filters;
+mod membership;
+mod merged_log;
 mod narrate;
 mod network;
-mod origins;
 mod plan;
 mod predicate;
+mod provenance;
 mod queue;
+mod request_trace;
 mod run;
 pub mod script;
 mod slot;
-mod spans;
-mod standing;
+pub mod stats;
+mod symmetry;
 mod system;
-pub mod tally;
 mod timeline;
 mod tree;
+mod variant;
+mod verdict_history;
 mod view;
 mod workload;
+mod workload_driver;
 mod world;
 
-pub use action::{Act, Action, Disk, Refused, VERBS, Verb};
+pub use action::{Act, Action, ActionError, Disk, VERBS, Verb};
+pub use action_counts::ActionCounts;
 pub use causality::Causality;
-pub use causes::{Cause, Tie, cause, chain, effects};
-pub use chaos::{Chaos, Trouble};
-pub use compare::{Comparison, common};
-pub use event::{Event, Loss, What};
-pub use facts::ActionCounts;
+pub use causes::{Cause, CauseKind, cause, cause_chain, effects};
+pub use chaos::{Chaos, FaultKind};
+pub use compare::{Comparison, common_prefix_len};
+pub use event::{Event, EventKind, Loss};
+pub use exploration::PendingTimer;
 pub use file::RunFile;
-pub use hand::Alarm;
-pub use journal::{Journal, Line, journal};
-pub use kind::variant_name;
-pub use life::{Fate, Life, copied_from, life};
-pub use origins::{Origin, Since};
-pub use plan::{Plan, PlanEntry, PlanError, PlanLine, PlanState, PlanView, Replaced};
-pub use predicate::{Amount, Compare, Moment, Predicate, PredicateError, Progress, Truth};
+pub use lifecycle::{Lifecycle, MessageStatus, copied_from, lifecycle};
+pub use merged_log::{LogLine, MergedLog, merge_logs};
+pub use plan::{Plan, PlanChange, PlanEntry, PlanError, PlanLine, PlanState, PlanView};
+pub use predicate::{CompareOp, CountRange, Evaluation, Moment, Predicate, PredicateError, Progress};
+pub use provenance::{FieldOrigin, LastChange};
+pub use request_trace::{SpanKind, TraceRoot, TraceSpan, is_logged, trace};
 pub use run::{Intervention, Run, RunError, Scenario};
 pub use script::{Player, Script, ScriptError, ScriptFailure, describe_action, export, perform};
-pub use spans::{Root, SpanOf, TraceSpan, in_a_log, trace};
-pub use standing::standing;
 pub use system::{Setup, System};
-pub use timeline::{Ahead, BranchView, MAX_EVENTS, MAX_NAME_LENGTH, RestoreError, Restoring, Timeline, Walk};
-pub use tree::{Absent, Piece, Row, Tree, TreeJson, rows};
-pub use view::{
-    AnnotationRecord, FlightView, LieView, LinkView, Load, Measure, Named, NextView, NodeView, Operation,
-    Sentence, Status, SyncView, TieView, TimerView, VerdictView, WorldView,
+pub use timeline::{
+    BranchView, Lookahead, MAX_EVENTS, MAX_NAME_LENGTH, Replayer, RestoreError, Restorer, Timeline,
 };
-pub use workload::{Pace, Workload, WorkloadView, form_word};
+pub use tree::{PathError, Row, TextRun, Tree, TreeJson, rows};
+pub use variant::variant_name;
+pub use verdict_history::verdict_changes;
+pub use view::{
+    AnnotationRecord, BehaviorView, ClockSyncView, EdgeView, InFlightMessage, LinkView, Load, Measurement,
+    NamedNode, Narration, NextView, NodeView, Operation, Status, TimerView, VerdictView, WorldView,
+};
+pub use workload::{Pace, Workload, WorkloadView, form_keyword};
 pub use world::{AnyWorld, World, run_to};
 
 pub use faultline_model::Correction;

@@ -1,9 +1,9 @@
-//! A whole run in the fragment of an address, `#s=…`.
+//! Shareable links, which encode a whole run in the URL fragment `#s=…`.
 //!
-//! The text is base64url without padding. The first byte is the version of this encoding, the next
-//! three are a checksum of the rest, and the rest is a deflated postcard record. The interventions are
-//! stored as three columns, and events, times and message numbers as differences, because that deflates
-//! best. A new [`Action`] is added at the end of its enum: postcard writes variants by number.
+//! The text is unpadded base64url. It decodes to a version byte, a three-byte checksum of the body, and the
+//! body, a deflated postcard record. Interventions are stored in three columns, with event numbers, times
+//! and message IDs delta-encoded for better compression. New [`Action`] variants must be added at the end
+//! of the enum because postcard encodes variants by index.
 
 use std::cell::Cell;
 use std::convert::Infallible;
@@ -11,6 +11,7 @@ use std::hash::Hasher;
 
 use base64::Engine;
 use base64::engine::general_purpose::URL_SAFE_NO_PAD;
+use faultline_i18n::tr;
 use faultline_model::{MsgId, StableHasher, Time};
 use miniz_oxide::deflate::core::{
     CompressionStrategy, CompressorOxide, TDEFLFlush, TDEFLStatus, compress,
@@ -24,170 +25,185 @@ use serde::{Deserialize, Serialize};
 use crate::plan::PlanLine;
 use crate::{Action, Intervention, Run, RunError, Scenario};
 
-/// The version of the encoding.
-const ENCODING: u8 = 1;
-/// Version and checksum.
-const HEADER: usize = 4;
-/// The longest link that is read, bytes.
-pub const MAX_LINK: usize = 64 * 1024;
-/// The most that a link may unfold to, bytes.
-const MAX_INFLATED: usize = 1024 * 1024;
-/// What deflate is asked for: the smallest result.
-const LEVEL: i32 = 10;
+const ENCODING_VERSION: u8 = 1;
+/// The size of the version byte plus the checksum.
+const HEADER_BYTES: usize = 4;
+/// The maximum length of a link, in bytes.
+pub const MAX_LINK_BYTES: usize = 64 * 1024;
+/// The maximum size of a decompressed link.
+const MAX_INFLATED_BYTES: usize = 1024 * 1024;
+/// The highest level that miniz_oxide supports.
+const COMPRESSION_LEVEL: i32 = 10;
 
-/// Why a text is no link to a run.
+/// An error returned by [`decode`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum LinkError {
-    /// There is nothing in it.
-    #[error("this link holds no run: it ends before one begins")]
+    /// The link is empty or ends within its header.
+    #[error("{}", tr!("this link doesn't contain a run"))]
     Empty,
-    /// It is longer than any link that is written here.
-    #[error("this link is too long: {0} characters, and at most {MAX_LINK} are read")]
+    /// The link exceeds [`MAX_LINK_BYTES`].
+    #[error("{}", tr!("this link is too long ({length} characters; the limit is {max})", length = _0, max = MAX_LINK_BYTES))]
     TooLong(usize),
-    /// It has a character that does not occur in links.
-    #[error("this link is damaged: {character:?} at position {position} does not belong in it")]
-    Character {
-        /// The character.
+    /// The link contains a character outside the base64url alphabet.
+    #[error("{}", tr!(
+        "this link is damaged: unexpected character {character} at position {position}",
+        character = format!("{:?}", character),
+        position = position
+    ))]
+    InvalidCharacter {
+        /// The invalid character.
         character: char,
-        /// Where it stands, counted from 1.
+        /// The character's 1-based position.
         position: usize,
     },
-    /// Something is missing or changed.
-    #[error("this link is damaged: {0}; ask for it again, or check that it was copied whole")]
+    /// The link was truncated or modified.
+    #[error("{}", tr!("this link is damaged: {reason}; check that it was copied in full", reason = _0))]
     Damaged(&'static str),
-    /// A newer program wrote it.
-    #[error("this link was made by a newer Faultline: reload the page to get the current one")]
+    /// The link uses a newer encoding version.
+    #[error("{}", tr!("this link was made by a newer Faultline; reload the page to update"))]
     Newer,
-    /// It is intact, but no run can be like this.
-    #[error("this link holds a run that cannot be: {0}")]
+    /// The link is intact, but its run fails validation.
+    #[error("{}", tr!("this link contains an invalid run: {error}", error = _0))]
     Run(#[from] RunError),
 }
 
-/// What is written: a run in columns.
+/// The wire format of a run, with its interventions stored by column.
 #[derive(Serialize, Deserialize)]
 struct Columns {
     version: u16,
-    // Not the scenario itself, whose serde form leaves fields out.
+    // The scenario is flattened because its serde form skips fields, which postcard doesn't support.
     protocol: String,
     lesson: Option<String>,
     nodes: u16,
     seed: u64,
-    set: Vec<(String, String)>,
+    overrides: Vec<(String, String)>,
     cursor: u32,
-    /// How many events lie behind the cursor.
-    rest: u32,
-    /// Events between one intervention and the one before it.
-    after: Vec<u32>,
-    /// Microseconds between one intervention and the one before it.
-    at: Vec<u64>,
+    /// The number of events after the cursor.
+    events_after_cursor: u32,
+    /// For each intervention, the number of events since the previous one.
+    event_deltas: Vec<u32>,
+    /// For each intervention, the microseconds since the previous one.
+    time_deltas: Vec<u64>,
     actions: Vec<Action>,
 }
 
-/// An entry of a plan. Not [`PlanLine`] itself, whose serde form leaves a field out.
-type Planned = (Time, String, Option<u32>);
+/// The wire format of a plan entry. [`PlanLine`] can't be used because its serde form skips a field.
+type PlanRecord = (Time, String, Option<u32>);
 
-fn planned(run: &Run) -> Vec<Planned> {
-    run.plan.iter().map(|line| (line.at, line.act.clone(), line.done)).collect()
+fn plan_records(run: &Run) -> Vec<PlanRecord> {
+    run.plan.iter().map(|line| (line.at, line.act.clone(), line.performed_after)).collect()
 }
 
-/// The text of a link to `run`, without the `#s=`.
+/// Encodes `run` as link text, without the `#s=` prefix.
 pub fn encode(run: &Run) -> String {
-    let (mut after, mut at, msg) = (0u32, 0u64, Cell::new(0));
+    let (mut previous_event, mut previous_micros, previous_msg_id) = (0u32, 0u64, Cell::new(0));
     let columns = Columns {
         version: run.version,
         protocol: run.scenario.protocol.clone(),
         lesson: run.scenario.lesson.clone(),
         nodes: run.scenario.nodes,
         seed: run.scenario.seed,
-        set: run.scenario.set.clone(),
+        overrides: run.scenario.overrides.clone(),
         cursor: run.cursor,
-        rest: run.length.wrapping_sub(run.cursor),
-        after: run
+        events_after_cursor: run.length.wrapping_sub(run.cursor),
+        event_deltas: run
             .interventions
             .iter()
-            .map(|each| each.after.wrapping_sub(std::mem::replace(&mut after, each.after)))
+            .map(|intervention| {
+                intervention.after.wrapping_sub(std::mem::replace(&mut previous_event, intervention.after))
+            })
             .collect(),
-        at: run
+        time_deltas: run
             .interventions
             .iter()
-            .map(|each| each.at.0.wrapping_sub(std::mem::replace(&mut at, each.at.0)))
+            .map(|intervention| {
+                intervention.at.0.wrapping_sub(std::mem::replace(&mut previous_micros, intervention.at.0))
+            })
             .collect(),
         actions: run
             .interventions
             .iter()
-            .map(|each| renumber(&each.action, &|id| to_difference(id, &msg)))
+            .map(|intervention| renumber(&intervention.action, &|id| encode_delta(id, &previous_msg_id)))
             .collect(),
     };
-    let mut plain = postcard::to_allocvec(&columns).expect("plain data always has a postcard form");
-    // Behind the rest, and only where there is one: links without a plan stay as they were.
+    let mut payload = postcard::to_allocvec(&columns).expect("serializing to a Vec can't fail");
+    // The plan is an optional trailer, so links without one keep their original format.
     if !run.plan.is_empty() {
-        plain.extend(postcard::to_allocvec(&planned(run)).expect("plain data always has a postcard form"));
+        payload.extend(postcard::to_allocvec(&plan_records(run)).expect("serializing to a Vec can't fail"));
     }
-    let body = deflate(&plain);
-    let mut bytes = vec![ENCODING];
+    let body = deflate(&payload);
+    let mut bytes = vec![ENCODING_VERSION];
     bytes.extend(checksum(&body));
     bytes.extend(body);
     URL_SAFE_NO_PAD.encode(bytes)
 }
 
-/// The run that a link's text holds. Safe on any text: bounded in time and memory, never a panic.
+/// Decodes link text into a run.
+///
+/// Safe on untrusted input: time and memory are bounded, and the function never panics.
+///
+/// # Errors
+///
+/// Fails if the link is malformed, too large or from a newer version, or if its run is invalid.
 pub fn decode(text: &str) -> Result<Run, LinkError> {
-    if text.len() > MAX_LINK {
+    if text.len() > MAX_LINK_BYTES {
         return Err(LinkError::TooLong(text.len()));
     }
-    let known = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
-    if let Some((i, character)) = text.chars().enumerate().find(|&(_, c)| !known(c)) {
-        return Err(LinkError::Character { character, position: i + 1 });
+    let is_base64url = |c: char| c.is_ascii_alphanumeric() || c == '-' || c == '_';
+    if let Some((i, character)) = text.chars().enumerate().find(|&(_, c)| !is_base64url(c)) {
+        return Err(LinkError::InvalidCharacter { character, position: i + 1 });
     }
-    let bytes =
-        URL_SAFE_NO_PAD.decode(text).map_err(|_| LinkError::Damaged("its last characters are missing"))?;
+    let bytes = URL_SAFE_NO_PAD.decode(text).map_err(|_| LinkError::Damaged(tr!("it is truncated")))?;
     match bytes.first() {
         None => return Err(LinkError::Empty),
-        Some(&version) if version > ENCODING => return Err(LinkError::Newer),
-        Some(&version) if version < ENCODING => {
-            return Err(LinkError::Damaged("it has no known version"));
+        Some(&version) if version > ENCODING_VERSION => return Err(LinkError::Newer),
+        Some(&version) if version < ENCODING_VERSION => {
+            return Err(LinkError::Damaged(tr!("its version is unknown")));
         }
         Some(_) => {}
     }
-    let (header, body) = bytes.split_at_checked(HEADER).ok_or(LinkError::Empty)?;
+    let (header, body) = bytes.split_at_checked(HEADER_BYTES).ok_or(LinkError::Empty)?;
     if header[1..] != checksum(body) {
-        return Err(LinkError::Damaged("its checksum does not match"));
+        return Err(LinkError::Damaged(tr!("its checksum does not match")));
     }
     decode_body(body)
 }
 
 fn decode_body(body: &[u8]) -> Result<Run, LinkError> {
-    let plain = inflate(body)?;
-    let (columns, rest) = postcard::take_from_bytes::<Columns>(&plain)
-        .map_err(|_| LinkError::Damaged("what it holds is no run"))?;
-    let mut run = columns.into_run().ok_or(LinkError::Damaged("its interventions do not add up"))?;
+    let payload = inflate(body)?;
+    let (columns, rest) = postcard::take_from_bytes::<Columns>(&payload)
+        .map_err(|_| LinkError::Damaged(tr!("its contents are malformed")))?;
+    let mut run = columns.into_run().ok_or(LinkError::Damaged(tr!("its interventions are inconsistent")))?;
     if !rest.is_empty() {
-        let (plan, rest) = postcard::take_from_bytes::<Vec<Planned>>(rest)
-            .map_err(|_| LinkError::Damaged("there is something behind the run"))?;
+        let (plan, rest) = postcard::take_from_bytes::<Vec<PlanRecord>>(rest)
+            .map_err(|_| LinkError::Damaged(tr!("it has trailing data")))?;
         if !rest.is_empty() || plan.is_empty() {
-            return Err(LinkError::Damaged("there is something behind the run"));
+            return Err(LinkError::Damaged(tr!("it has trailing data")));
         }
-        run.plan = plan.into_iter().map(|(at, act, done)| PlanLine { at, act, done }).collect();
+        run.plan = plan
+            .into_iter()
+            .map(|(at, act, performed_after)| PlanLine { at, act, performed_after })
+            .collect();
     }
-    run.check()?;
+    run.validate()?;
     Ok(run)
 }
 
 impl Columns {
     fn into_run(self) -> Option<Run> {
-        if self.after.len() != self.actions.len() || self.at.len() != self.actions.len() {
+        if self.event_deltas.len() != self.actions.len() || self.time_deltas.len() != self.actions.len() {
             return None;
         }
-        let (mut after, mut at, msg) = (0u32, 0u64, Cell::new(0));
+        let (mut after, mut at, previous_msg_id) = (0u32, 0u64, Cell::new(0));
         let interventions = self
-            .after
+            .event_deltas
             .into_iter()
-            .zip(self.at)
+            .zip(self.time_deltas)
             .zip(self.actions)
             .map(|((events, micros), action)| {
                 after = after.checked_add(events)?;
                 at = at.checked_add(micros)?;
-                let action = renumber(&action, &|difference| from_difference(difference, &msg));
+                let action = renumber(&action, &|delta| decode_delta(delta, &previous_msg_id));
                 Some(Intervention { after, at: Time(at), action })
             })
             .collect::<Option<Vec<_>>>()?;
@@ -196,35 +212,35 @@ impl Columns {
             lesson: self.lesson,
             nodes: self.nodes,
             seed: self.seed,
-            set: self.set,
+            overrides: self.overrides,
         };
-        let length = self.cursor.checked_add(self.rest)?;
+        let length = self.cursor.checked_add(self.events_after_cursor)?;
         let (version, cursor) = (self.version, self.cursor);
         Some(Run { version, scenario, interventions, cursor, length, plan: vec![] })
     }
 }
 
-/// The action with another number for the message that it speaks of.
-fn renumber(action: &Action, change: &dyn Fn(u32) -> u32) -> Action {
-    let Ok(action) = action.rename(
+/// Returns a copy of `action` with `map_id` applied to its message ID, if it has one.
+fn renumber(action: &Action, map_id: &dyn Fn(u32) -> u32) -> Action {
+    let Ok(action) = action.map_ids(
         &|&node| Ok::<_, Infallible>(node),
         &|&from, &to| Ok((from, to)),
-        &|msg| Ok(MsgId(change(msg.0))),
-        &|_, &arming| Ok(arming),
+        &|msg_id| Ok(MsgId(map_id(msg_id.0))),
+        &|_, &timer_id| Ok(timer_id),
     );
     action
 }
 
-/// The difference to the number before, small differences of either sign as small numbers (zigzag).
-fn to_difference(id: u32, before: &Cell<u32>) -> u32 {
-    let difference = id.wrapping_sub(before.replace(id)) as i32;
-    ((difference << 1) ^ (difference >> 31)) as u32
+/// Returns the zigzag-encoded delta from the previous ID, so that small deltas of either sign stay small.
+fn encode_delta(id: u32, previous: &Cell<u32>) -> u32 {
+    let delta = id.wrapping_sub(previous.replace(id)) as i32;
+    ((delta << 1) ^ (delta >> 31)) as u32
 }
 
-fn from_difference(difference: u32, before: &Cell<u32>) -> u32 {
-    let signed = (difference >> 1) as i32 ^ -((difference & 1) as i32);
-    before.set(before.get().wrapping_add(signed as u32));
-    before.get()
+fn decode_delta(delta: u32, previous: &Cell<u32>) -> u32 {
+    let signed = (delta >> 1) as i32 ^ -((delta & 1) as i32);
+    previous.set(previous.get().wrapping_add(signed as u32));
+    previous.get()
 }
 
 fn checksum(body: &[u8]) -> [u8; 3] {
@@ -234,28 +250,28 @@ fn checksum(body: &[u8]) -> [u8; 3] {
     [first, second, third]
 }
 
-/// The shorter of two deflate streams: a link is so short that the fixed Huffman code of RFC 1951,
-/// §3.2.6, mostly beats one of its own, whose table has to be sent along.
-fn deflate(plain: &[u8]) -> Vec<u8> {
-    let fixed = deflate_with(plain, CompressionStrategy::Fixed);
-    let dynamic = deflate_with(plain, CompressionStrategy::Default);
+/// Compresses with both fixed and dynamic Huffman codes and returns the shorter result. Links are so short
+/// that the fixed code (RFC 1951, §3.2.6) usually wins, since a dynamic code must include its table.
+fn deflate(payload: &[u8]) -> Vec<u8> {
+    let fixed = deflate_with(payload, CompressionStrategy::Fixed);
+    let dynamic = deflate_with(payload, CompressionStrategy::Default);
     if fixed.len() <= dynamic.len() { fixed } else { dynamic }
 }
 
-fn deflate_with(mut plain: &[u8], strategy: CompressionStrategy) -> Vec<u8> {
-    let flags = create_comp_flags_from_zip_params(LEVEL, 0, strategy as i32);
+fn deflate_with(mut payload: &[u8], strategy: CompressionStrategy) -> Vec<u8> {
+    let flags = create_comp_flags_from_zip_params(COMPRESSION_LEVEL, 0, strategy as i32);
     let mut state = CompressorOxide::new(flags);
-    let mut out = vec![0; plain.len() + 64];
+    let mut out = vec![0; payload.len() + 64];
     let mut written = 0;
     loop {
-        let (status, read, more) = compress(&mut state, plain, &mut out[written..], TDEFLFlush::Finish);
-        plain = &plain[read..];
-        written += more;
+        let (status, read, produced) = compress(&mut state, payload, &mut out[written..], TDEFLFlush::Finish);
+        payload = &payload[read..];
+        written += produced;
         match status {
             TDEFLStatus::Okay => out.resize(out.len() * 2, 0),
             TDEFLStatus::Done => break,
             TDEFLStatus::BadParam | TDEFLStatus::PutBufFailed => {
-                unreachable!("the buffers are sound, and nothing is written but to them")
+                unreachable!("the parameters are valid and no output callback is used")
             }
         }
     }
@@ -263,11 +279,11 @@ fn deflate_with(mut plain: &[u8], strategy: CompressionStrategy) -> Vec<u8> {
     out
 }
 
-/// Inflates up to [`MAX_INFLATED`] bytes. miniz_oxide's own `decompress_to_vec_with_limit` does not say
-/// whether input is left over, which is why this drives its core.
+/// Decompresses up to [`MAX_INFLATED_BYTES`]. Uses miniz_oxide's core API because
+/// `decompress_to_vec_with_limit` doesn't report trailing input.
 fn inflate(body: &[u8]) -> Result<Vec<u8>, LinkError> {
     let mut state = Box::<DecompressorOxide>::default();
-    let mut out = vec![0; body.len().saturating_mul(4).clamp(256, MAX_INFLATED)];
+    let mut out = vec![0; body.len().saturating_mul(4).clamp(256, MAX_INFLATED_BYTES)];
     let (mut read, mut written) = (0, 0);
     loop {
         let flags = TINFL_FLAG_USING_NON_WRAPPING_OUTPUT_BUF;
@@ -276,19 +292,19 @@ fn inflate(body: &[u8]) -> Result<Vec<u8>, LinkError> {
         written += produced;
         match status {
             TINFLStatus::Done if read < body.len() => {
-                return Err(LinkError::Damaged("there is something behind the run"));
+                return Err(LinkError::Damaged(tr!("it has trailing data")));
             }
             TINFLStatus::Done => {
                 out.truncate(written);
                 return Ok(out);
             }
-            TINFLStatus::HasMoreOutput if out.len() < MAX_INFLATED => {
-                out.resize(out.len().saturating_mul(2).min(MAX_INFLATED), 0);
+            TINFLStatus::HasMoreOutput if out.len() < MAX_INFLATED_BYTES => {
+                out.resize(out.len().saturating_mul(2).min(MAX_INFLATED_BYTES), 0);
             }
             TINFLStatus::HasMoreOutput => {
-                return Err(LinkError::Damaged("it unfolds to more than a run can hold"));
+                return Err(LinkError::Damaged(tr!("its decompressed size exceeds the limit")));
             }
-            _ => return Err(LinkError::Damaged("it cannot be unpacked")),
+            _ => return Err(LinkError::Damaged(tr!("it can't be decompressed"))),
         }
     }
 }

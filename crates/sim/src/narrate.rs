@@ -1,184 +1,253 @@
-//! Events as sentences. Compiled once for all protocols.
+//! Describes events in natural language. Not generic, so it is compiled once for all protocols.
 
-use faultline_model::{About, Cast, ParamField, Span};
+use faultline_i18n::{tr, translate};
+use faultline_model::{Cast, Duration, Metadata, NodeId, ParamField};
 
-use crate::event::{Event, Loss, What};
-use crate::{Action, Correction, Sentence};
+use crate::event::{Event, EventKind, Loss};
+use crate::{Action, Correction, Narration};
 
-/// What happened and why. `action` is the intervention behind the event, where there was one: it knows
-/// more (which groups, by how much).
+/// Describes an event and the rule that its handler cited.
+///
+/// `action` is the intervention that caused the event, if any. It supplies details that the event omits,
+/// such as the groups of a partition or the length of a delay.
 pub(crate) fn narrate(
-    about: &About,
+    metadata: &Metadata,
     cast: &Cast,
     epoch_name: &str,
     event: &Event,
     action: Option<&Action>,
-) -> Sentence {
-    let rule = event.rule.and_then(|rule| about.rule(rule));
-    let mut text = what_happened(cast, epoch_name, event, action);
-    if let Some(rule) = rule {
-        text.push_str(": ");
-        text.push_str(rule.sentence);
-    }
-    text.push('.');
-    Sentence {
-        text,
-        source: rule.map(|rule| rule.source.to_owned()).unwrap_or_default(),
-        rule: rule.map(|rule| rule.id.to_owned()).unwrap_or_default(),
-    }
-}
-
-fn why_lost(loss: Loss, node: &str, peer: &str) -> String {
-    match loss {
-        Loss::Dropped => "dropped by hand".to_owned(),
-        Loss::Chance => "the network lost it".to_owned(),
-        Loss::Cut => format!("the link {node}→{peer} is cut"),
-        Loss::Down => format!("{peer} is down"),
-        Loss::Full => format!("{peer}’s inbox is full"),
-        Loss::Alike => format!("all like it are dropped on the link {node}→{peer}"),
+) -> Narration {
+    let headline = describe_event(cast, epoch_name, event, action);
+    let Some(rule) = event.rule.and_then(|rule| metadata.rule(rule)) else {
+        return Narration { text: format!("{headline}."), headline, ..Narration::default() };
+    };
+    let reason = translate(rule.sentence);
+    Narration {
+        text: format!("{headline}: {reason}."),
+        source: rule.source.to_owned(),
+        rule: rule.id.to_owned(),
+        headline,
+        reason: Some(format!("{}.", capitalize(reason))),
     }
 }
 
-fn what_happened(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&Action>) -> String {
+/// Describes a pending event on `node`.
+pub(crate) fn describe_upcoming(node: &str, upcoming: Upcoming<'_>) -> String {
+    match upcoming {
+        Upcoming::Delivery { message, sender } => tr!("{node} receives {message} from {sender}"),
+        Upcoming::Timer(timer) => tr!("{node}’s {timer} timer fires", timer = timer.to_ascii_lowercase()),
+        Upcoming::Write => tr!("{node}’s write reaches the disk"),
+        Upcoming::Input => tr!("{node} processes its next input"),
+        Upcoming::Operation(operation) => tr!("{node} is asked to {operation}"),
+    }
+}
+
+/// The details of a scheduled action that its description needs.
+#[derive(Clone, Copy)]
+pub(crate) enum Upcoming<'a> {
+    Delivery { message: &'a str, sender: &'a str },
+    Timer(&'a str),
+    Write,
+    Input,
+    Operation(&'a str),
+}
+
+fn capitalize(text: &str) -> String {
+    let mut chars = text.chars();
+    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+}
+
+/// Returns one sentence without a final period.
+fn describe_event(cast: &Cast, epoch_name: &str, event: &Event, action: Option<&Action>) -> String {
     let node = cast.name(event.node);
     let peer = event.peer.map_or("?", |peer| cast.name(peer));
+    let link = format!("{node}→{peer}");
     let epoch = match event.epoch {
-        Some(epoch) if !epoch_name.is_empty() => format!(" ({epoch_name} {epoch})"),
+        Some(epoch) if !epoch_name.is_empty() => format!(" ({} {epoch})", translate(epoch_name)),
         Some(epoch) => format!(" ({epoch})"),
         None => String::new(),
     };
-    let kind = event.kind;
-    let lie = if event.lie { ", a lie" } else { "" };
-    let timer = kind.to_ascii_lowercase();
-    match event.what {
-        What::Delivered => format!("{node} gets {kind} from {peer}{epoch}{lie}"),
-        What::Queued => format!("{kind} from {peer}{epoch} waits in {node}’s inbox"),
-        What::Lost(loss) => {
-            format!("{kind} from {node} to {peer}{epoch} is lost: {}", why_lost(loss, node, peer))
+    // Depending on the kind of event, the variant names a message, a timer or an operation.
+    let message = event.variant;
+    let timer = event.variant.to_ascii_lowercase();
+    let operation = &timer;
+    if let Some(text) = action.and_then(|action| describe_setting(cast, node, &link, action)) {
+        return text;
+    }
+    match (event.kind, action) {
+        (EventKind::Delivered, _) if event.forged => {
+            tr!("{node} receives a forged {message} from {peer}{epoch}")
         }
-        What::Fired => format!("{node}’s {timer} timer fires"),
-        What::FireQueued => format!("{node}’s {timer} timer runs out and waits in its inbox"),
-        What::Synced => format!("{node}’s write is on disk"),
-        What::Worked => format!("{node} has done its work"),
-        What::Invoked => match action {
-            Some(Action::Invoke(_, text)) => format!("{node} is asked to {text}"),
-            _ if !kind.is_empty() => format!("{node} is asked to {} (workload)", kind.to_ascii_lowercase()),
-            _ => format!("{node} takes a client’s operation"),
-        },
-        What::InvokeQueued => format!("an operation waits in {node}’s inbox"),
-        What::Delayed => format!("{kind} from {node} to {peer}{epoch} is delayed{}", amount(action)),
-        What::Duplicated => format!("{kind} from {node} to {peer}{epoch} is duplicated"),
-        What::Cut => format!("the link {node}→{peer} is cut"),
-        What::Healed => format!("the link {node}→{peer} is healed"),
-        What::Partitioned => format!("the network splits{}", groups(cast, action)),
-        What::HealedAll => "every link is healed".to_owned(),
-        What::LinkSet => format!("the link {node}→{peer} changes{}", amount(action)),
-        What::Crashed => format!("{node} crashes: its memory is lost, its disk stays"),
-        What::Restarted => format!("{node} restarts with what its disk holds"),
-        What::RestartedEmpty => format!("{node} restarts with an empty disk"),
-        What::Paused => format!("{node} is paused and does not know it"),
-        What::Resumed => format!("{node} goes on"),
-        What::ClockSet => format!("{node}’s clock changes{}", amount(action)),
-        What::SpeedSet => format!("{node}’s speed changes{}", amount(action)),
-        What::WorkloadBegun => format!("clients begin to ask by themselves{}", workload(cast, action)),
-        What::WorkloadEnded => "clients no longer ask by themselves".to_owned(),
-        What::Missed => format!("an operation ({}) finds {node} down", kind.to_ascii_lowercase()),
-        What::Joined => format!("{node} joins"),
-        What::Left => format!("{node} leaves for good"),
-        What::Lies => format!("{node} begins to lie{}", which_lie(action)),
-        What::Honest => format!("{node} no longer lies"),
-        What::Skipped => match action {
-            Some(Action::Skip(why)) => format!("a step of the plan is skipped: {why}"),
-            _ => "a step of the plan is skipped".to_owned(),
-        },
-        What::DroppedAll => format!("from now on {} on the link {node}→{peer} is lost", alike(action)),
-        What::LetThrough => format!("{} on the link {node}→{peer} is let through again", alike(action)),
-        What::Held => format!("the link {node}→{peer} is held: nothing on it arrives"),
-        What::Released => format!("the link {node}→{peer} is released: what it held goes on"),
-        What::Killed => {
-            format!("{node}’s process stops: its memory is lost, its writes still reach the disk")
+        (EventKind::Delivered, _) => tr!("{node} receives {message} from {peer}{epoch}"),
+        (EventKind::Queued, _) => tr!("{message} from {peer}{epoch} is queued in {node}’s inbox"),
+        (EventKind::Lost(loss), _) => describe_loss(loss, message, node, peer, &epoch),
+        (EventKind::Fired, _) => tr!("{node}’s {timer} timer fires"),
+        (EventKind::FireQueued, _) => tr!("{node}’s {timer} timer expires and is queued in its inbox"),
+        (EventKind::Synced, _) => tr!("{node}’s write reaches the disk"),
+        (EventKind::JobFinished, _) => tr!("{node} finishes processing an input"),
+        (EventKind::Invoked, Some(Action::Invoke(_, operation))) => tr!("{node} is asked to {operation}"),
+        (EventKind::Invoked, _) if !operation.is_empty() => tr!("{node} is asked to {operation} (workload)"),
+        (EventKind::Invoked, _) => tr!("{node} starts a client operation"),
+        (EventKind::InvokeQueued, _) => tr!("A client operation is queued in {node}’s inbox"),
+        (EventKind::Delayed, Some(Action::Delay(_, delay))) => {
+            tr!("{message} from {node} to {peer}{epoch} is delayed by {delay}")
         }
-        What::ClockSynced => corrected(cast, node, action),
-        What::DiskSet => format!("{node}’s disk changes{}", amount(action)),
-        What::Corrupted => format!("a record on {node}’s disk no longer fits its checksum"),
-    }
-}
-
-fn amount(action: Option<&Action>) -> String {
-    match action {
-        Some(Action::Delay(_, by)) => format!(" by {by}"),
-        Some(Action::Lose(_, _, chance)) => format!(": it loses {}", chance.write()),
-        Some(Action::Repeat(_, _, chance)) => format!(": {} of its messages arrive twice", chance.write()),
-        Some(Action::Order(_, _, true)) => ": it keeps the order of messages".to_owned(),
-        Some(Action::Order(_, _, false)) => ": messages may overtake each other on it".to_owned(),
-        Some(Action::Latency(_, _, Some(latency))) => {
-            format!(": its latency is {}", latency.write())
+        (EventKind::Delayed, _) => tr!("{message} from {node} to {peer}{epoch} is delayed"),
+        (EventKind::Duplicated, _) => tr!("{message} from {node} to {peer}{epoch} is duplicated"),
+        (EventKind::Cut, _) => tr!("The link {link} is cut"),
+        (EventKind::Healed, _) => tr!("The link {link} is healed"),
+        (EventKind::Partitioned, Some(Action::Partition(groups))) => describe_partition(cast, groups),
+        (EventKind::Partitioned, _) => tr!("The network splits").to_owned(),
+        (EventKind::HealedAll, _) => tr!("All links are healed").to_owned(),
+        (EventKind::LinkSet, _) => tr!("The link {link} is reconfigured"),
+        (EventKind::Crashed, _) => tr!("{node} crashes, losing its memory but keeping its disk"),
+        (EventKind::Restarted, _) => tr!("{node} restarts from the state on its disk"),
+        (EventKind::RestartedEmpty, _) => tr!("{node} restarts with an empty disk"),
+        (EventKind::Paused, _) => tr!("{node} is paused without knowing it"),
+        (EventKind::Resumed, _) => tr!("{node} resumes"),
+        (EventKind::ClockSet, _) => tr!("{node}’s clock changes"),
+        (EventKind::SpeedSet, _) => tr!("{node}’s speed changes"),
+        (EventKind::WorkloadStarted, Some(Action::Workload(spec))) => {
+            let Ok(workload) = spec.map_clients(|&node| Ok::<_, std::convert::Infallible>(cast.name(node)));
+            tr!("A workload starts ({workload})")
         }
-        Some(Action::Latency(_, _, None)) => ": its latency is the usual one".to_owned(),
-        Some(Action::Skew(_, offset)) => format!(": it is now {} true time", ahead(*offset)),
-        Some(Action::Drift(_, drift)) => format!(": it gains {drift} µs a second"),
-        Some(Action::Slow(_, percent)) => format!(": work takes {percent} % of the usual time"),
-        Some(Action::Jump(_, by)) if *by < 0 => format!(": it jumps back by {}", Span(by.unsigned_abs())),
-        Some(Action::Jump(_, by)) => format!(": it jumps ahead by {}", Span(by.unsigned_abs())),
-        Some(Action::Bandwidth(_, _, None)) => ": its bandwidth is the usual one".to_owned(),
-        Some(Action::Bandwidth(_, _, Some(bandwidth))) => format!(": its bandwidth is {}", bandwidth.write()),
-        Some(Action::DiskLatency(_, None)) => ": a write takes the usual time".to_owned(),
-        Some(Action::DiskLatency(_, Some(span))) => format!(": a write takes {span}"),
-        Some(Action::DiskSlow(_, percent)) => format!(": a write takes {percent} % of its time"),
-        Some(Action::DiskFull(_, true)) => ": it is full, and writes wait for room".to_owned(),
-        Some(Action::DiskFull(_, false)) => ": it has room again".to_owned(),
-        _ => String::new(),
+        (EventKind::WorkloadStarted, _) => tr!("A workload starts").to_owned(),
+        (EventKind::WorkloadEnded, _) => tr!("The workload stops").to_owned(),
+        (EventKind::OperationSkipped, _) => {
+            tr!("A workload operation ({operation}) is skipped because {node} is down")
+        }
+        (EventKind::Joined, _) => tr!("{node} joins the cluster"),
+        (EventKind::Left, _) => tr!("{node} leaves the cluster"),
+        (EventKind::BecameByzantine, Some(Action::MakeByzantine(_, behavior))) => {
+            tr!("{node} becomes Byzantine ({behavior})")
+        }
+        (EventKind::BecameByzantine, _) => tr!("{node} becomes Byzantine"),
+        (EventKind::BecameHonest, _) => tr!("{node} follows the protocol again"),
+        (EventKind::Skipped, Some(Action::Skip(reason))) => tr!("A planned action is skipped ({reason})"),
+        (EventKind::Skipped, _) => tr!("A planned action is skipped").to_owned(),
+        (EventKind::DroppedAll, Some(Action::DropAll(_, _, message))) => {
+            tr!("The link {link} now drops every {message}")
+        }
+        (EventKind::DroppedAll, _) => tr!("The link {link} now drops every message of one kind"),
+        (EventKind::LetThrough, Some(Action::StopDropping(_, _, message))) => {
+            tr!("The link {link} stops dropping {message}")
+        }
+        (EventKind::LetThrough, _) => tr!("The link {link} stops dropping messages of one kind"),
+        (EventKind::Held, _) => tr!("The link {link} now holds all messages"),
+        (EventKind::Released, _) => tr!("The link {link} releases its held messages"),
+        (EventKind::Killed, _) => {
+            tr!("{node}’s process is killed, but its pending writes still reach the disk")
+        }
+        (EventKind::ClockSynced, _) => tr!("{node}’s clock is synchronized with another node’s"),
+        (EventKind::DiskSet, _) => tr!("{node}’s disk is reconfigured"),
+        (EventKind::Corrupted, _) => tr!("A record on {node}’s disk is corrupted"),
     }
 }
 
-/// The messages that a standing rule is about.
-fn alike(action: Option<&Action>) -> String {
-    match action {
-        Some(Action::DropAll(_, _, kind) | Action::LetThrough(_, _, kind)) => format!("every {kind}"),
-        _ => "every message of one kind".to_owned(),
+fn describe_loss(loss: Loss, message: &str, node: &str, peer: &str, epoch: &str) -> String {
+    match loss {
+        Loss::Dropped => tr!("{message} from {node} to {peer}{epoch} is dropped"),
+        Loss::Random => tr!("{message} from {node} to {peer}{epoch} is lost in the network"),
+        Loss::Cut => tr!("{message} from {node} to {peer}{epoch} is lost because the link is cut"),
+        Loss::Down => tr!("{message} from {node} to {peer}{epoch} is lost because {peer} is down"),
+        Loss::Full => tr!("{message} from {node} to {peer}{epoch} is lost because {peer}’s inbox is full"),
+        Loss::Filtered => {
+            tr!("{message} from {node} to {peer}{epoch} is lost because the link drops every {message}")
+        }
     }
 }
 
-fn corrected(cast: &Cast, node: &str, action: Option<&Action>) -> String {
-    let Some(Action::SyncClock(_, reference, correction)) = action else {
-        return format!("{node}’s clock is corrected by another’s");
+fn describe_partition(cast: &Cast, groups: &[Vec<NodeId>]) -> String {
+    let format_group = |nodes: &Vec<NodeId>| {
+        let names: Vec<&str> = nodes.iter().map(|&node| cast.name(node)).collect();
+        format!("{{{}}}", names.join(" "))
     };
-    let how = match correction {
-        Correction::Step => "set",
-        Correction::Slew => "slewed",
-    };
-    format!("{node}’s clock is {how} by {}’s, as well as half a round trip tells", cast.name(*reference))
+    let mut groups: Vec<String> = groups.iter().map(format_group).collect();
+    let last = groups.pop().unwrap_or_default();
+    tr!("The network splits into {groups} and {last}", groups = groups.join(", "))
 }
 
-fn ahead(offset: i64) -> String {
-    let size = Span(offset.unsigned_abs());
-    match offset {
-        0 => "at".to_owned(),
-        1.. => format!("{size} ahead of"),
-        _ => format!("{size} behind"),
+/// Describes an action that changes a link, clock, disk or speed setting. Returns `None` for any other.
+fn describe_setting(cast: &Cast, node: &str, link: &str, action: &Action) -> Option<String> {
+    let magnitude = |micros: &i64| Duration(micros.unsigned_abs());
+    Some(match action {
+        Action::SetLoss(_, _, rate) => {
+            tr!("The link {link} now loses {rate} of its messages", rate = rate.format())
+        }
+        Action::SetDuplication(_, _, rate) => {
+            tr!("The link {link} now duplicates {rate} of its messages", rate = rate.format())
+        }
+        Action::SetFifo(_, _, true) => tr!("The link {link} now delivers messages in order"),
+        Action::SetFifo(_, _, false) => tr!("The link {link} can now reorder messages"),
+        Action::Latency(_, _, Some(latency)) => {
+            tr!("The latency of the link {link} is set to {latency}", latency = latency.format())
+        }
+        Action::Latency(_, _, None) => tr!("The latency of the link {link} is reset to the default"),
+        Action::Bandwidth(_, _, Some(bandwidth)) => {
+            tr!("The bandwidth of the link {link} is set to {bandwidth}", bandwidth = bandwidth.format())
+        }
+        Action::Bandwidth(_, _, None) => tr!("The bandwidth of the link {link} is reset to the default"),
+        Action::Skew(_, 0) => tr!("{node}’s clock is set to true time"),
+        Action::Skew(_, micros @ 1..) => {
+            tr!("{node}’s clock is set {offset} ahead of true time", offset = magnitude(micros))
+        }
+        Action::Skew(_, micros) => {
+            tr!("{node}’s clock is set {offset} behind true time", offset = magnitude(micros))
+        }
+        Action::Drift(_, ppm @ 0..) => tr!("{node}’s clock now gains {ppm} µs per second"),
+        Action::Drift(_, ppm) => {
+            tr!("{node}’s clock now loses {ppm} µs per second", ppm = ppm.unsigned_abs())
+        }
+        Action::JumpClock(_, micros @ 0..) => {
+            tr!("{node}’s clock jumps ahead by {offset}", offset = magnitude(micros))
+        }
+        Action::JumpClock(_, micros) => {
+            tr!("{node}’s clock jumps back by {offset}", offset = magnitude(micros))
+        }
+        Action::SyncClock(_, reference, correction) => {
+            let peer = cast.name(*reference);
+            match correction {
+                Correction::Step => {
+                    tr!("{node} sets its clock to match {peer}’s, to within half a round trip")
+                }
+                Correction::Slew => {
+                    tr!("{node} slews its clock toward {peer}’s, to within half a round trip")
+                }
+            }
+        }
+        Action::Slow(_, percent) => tr!("{node}’s processing time is set to {percent}% of normal"),
+        Action::DiskLatency(_, Some(latency)) => tr!("{node}’s disk latency is set to {latency}"),
+        Action::DiskLatency(_, None) => tr!("{node}’s disk latency is reset to the default"),
+        Action::DiskSlow(_, percent) => tr!("{node}’s disk write time is set to {percent}% of normal"),
+        Action::DiskFull(_, true) => tr!("{node}’s disk fills up, blocking new writes"),
+        Action::DiskFull(_, false) => tr!("{node}’s disk has free space again"),
+        _ => return None,
+    })
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_model::Time;
+
+    use super::*;
+
+    fn describe(kind: EventKind, action: &Action) -> String {
+        let event = Event::new(Time::ZERO, kind, NodeId(0));
+        describe_event(&Cast::servers_and_clients(3, 0), "term", &event, Some(action))
     }
-}
 
-fn workload(cast: &Cast, action: Option<&Action>) -> String {
-    let Some(Action::Workload(spec)) = action else {
-        return String::new();
-    };
-    let named = spec.rename(|&node| Ok::<_, ()>(cast.name(node).to_owned()));
-    named.map(|named| format!(": {named}")).unwrap_or_default()
-}
-
-fn which_lie(action: Option<&Action>) -> String {
-    match action {
-        Some(Action::Lie(_, lie)) => format!(" ({lie})"),
-        _ => String::new(),
+    #[test]
+    fn clock_changes_state_their_direction() {
+        let clock = |action| describe(EventKind::ClockSet, &action);
+        assert_eq!(clock(Action::Skew(NodeId(0), 0)), "S1’s clock is set to true time");
+        assert_eq!(clock(Action::Skew(NodeId(0), -5_000)), "S1’s clock is set 5ms behind true time");
+        assert_eq!(clock(Action::Drift(NodeId(0), 20)), "S1’s clock now gains 20 µs per second");
+        assert_eq!(clock(Action::Drift(NodeId(0), -20)), "S1’s clock now loses 20 µs per second");
     }
-}
 
-fn groups(cast: &Cast, action: Option<&Action>) -> String {
-    let Some(Action::Partition(groups)) = action else {
-        return String::new();
-    };
-    let group = |nodes: &Vec<_>| nodes.iter().map(|&node| cast.name(node)).collect::<Vec<_>>().join(" ");
-    let sides: Vec<String> = groups.iter().map(|nodes| format!("{{{}}}", group(nodes))).collect();
-    format!(" into {}", sides.join(" and "))
+    #[test]
+    fn partition_lists_every_group() {
+        let action = Action::Partition((0..3).map(|node| vec![NodeId(node)]).collect());
+        assert_eq!(describe(EventKind::Partitioned, &action), "The network splits into {S1}, {S2} and {S3}");
+    }
 }

@@ -1,4 +1,6 @@
-//! Links and the messages on them. What becomes of a message is compiled once; payloads are per protocol.
+//! The simulated network: link state and in-flight messages.
+//!
+//! Only payload storage is generic, so the delivery logic is compiled once for all protocols.
 
 mod hashes;
 
@@ -7,7 +9,7 @@ use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use faultline_model::{
-    Bandwidth, Chance, Draw, Environment, Latency, MsgId, NodeId, Protocol, Purpose, Span, Time, sort,
+    Bandwidth, Duration, Environment, Latency, MsgId, NodeId, Probability, Protocol, Purpose, Rng, Time, sort,
 };
 
 use crate::Tree;
@@ -16,25 +18,25 @@ use crate::event::Loss;
 const LATENCY: Purpose = Purpose::new("latency");
 const LOSS: Purpose = Purpose::new("loss");
 const DUPLICATION: Purpose = Purpose::new("duplication");
-const SECOND_LATENCY: Purpose = Purpose::new("latency of a duplicate");
+const DUPLICATE_LATENCY: Purpose = Purpose::new("latency of a duplicate");
 
-/// What a learner has changed about one directed link.
+/// The overrides on one directed link. `None` fields use the environment's default.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct LinkState {
     pub cut: bool,
-    pub loss: Option<Chance>,
-    pub duplication: Option<Chance>,
+    pub loss: Option<Probability>,
+    pub duplication: Option<Probability>,
     pub fifo: Option<bool>,
     pub latency: Option<Latency>,
     pub bandwidth: Option<Bandwidth>,
-    /// Nothing on it arrives.
+    /// Whether deliveries are on hold.
     pub held: bool,
-    /// The kinds of messages that are dropped on it, in the order of the alphabet.
-    pub dropped: Vec<String>,
+    /// The message kinds that the link drops, sorted.
+    pub dropped_kinds: Vec<String>,
 }
 
-/// A link that nobody has changed.
-static UNCHANGED: LinkState = LinkState {
+/// A link with no overrides.
+static DEFAULT_LINK: LinkState = LinkState {
     cut: false,
     loss: None,
     duplication: None,
@@ -42,98 +44,99 @@ static UNCHANGED: LinkState = LinkState {
     latency: None,
     bandwidth: None,
     held: false,
-    dropped: vec![],
+    dropped_kinds: vec![],
 };
 
 impl LinkState {
-    /// Whether messages of that kind are dropped on it.
+    /// Returns `true` if the link drops messages of this kind, ignoring case.
     pub fn drops(&self, kind: &str) -> bool {
-        self.dropped.iter().any(|dropped| dropped.eq_ignore_ascii_case(kind))
+        self.dropped_kinds.iter().any(|dropped| dropped.eq_ignore_ascii_case(kind))
     }
 }
 
-/// What the network asks about a message that is sent, as far as it makes a difference on that link.
+/// The attributes of a message that affect its delivery.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Cargo {
-    /// Its size; asked only where the bandwidth is limited.
+pub(crate) struct MessageAttributes {
+    /// The size on the wire, or 0 if the link's bandwidth is unlimited.
     pub bytes: u32,
-    /// Whether its kind is dropped on the link.
-    pub dropped: bool,
+    /// Whether the link drops messages of this kind.
+    pub is_filtered: bool,
 }
 
-/// Ethernet II 14, IPv4 20 (RFC 791) and TCP with timestamps 32 (RFC 9293, RFC 7323), bytes.
-const HEADERS: u32 = 66;
+/// Per-message overhead: Ethernet II (14 bytes), IPv4 (20; RFC 791) and TCP with timestamps (32; RFC 9293
+/// and RFC 7323).
+const HEADER_BYTES: u32 = 66;
 
-/// How many bytes a message takes on the wire.
-pub(crate) fn bytes_of<P: Protocol>(msg: &P::Msg) -> u32 {
-    P::size(msg).unwrap_or_else(|| Tree::of(msg).bytes().saturating_add(HEADERS))
+/// Returns the size of a message on the wire, in bytes.
+pub(crate) fn wire_size<P: Protocol>(msg: &P::Msg) -> u32 {
+    P::size(msg).unwrap_or_else(|| Tree::from_value(msg).encoded_len().saturating_add(HEADER_BYTES))
 }
 
-/// What a directed link has carried so far; kept by its sender.
+/// Traffic counters for a directed link, stored with its sender.
 #[derive(Clone, Copy, Debug, Default)]
-pub(crate) struct Carried {
-    /// How many messages were sent on it: the ordinal of the next draw.
+pub(crate) struct LinkStats {
+    /// The number of messages sent, which is also the next message's ordinal.
     pub count: u32,
-    /// When the last of them is due, for links that keep order.
+    /// The latest arrival time so far, used to keep FIFO links in order.
     pub last_due: Time,
-    /// When the last bit of them has left the sender, for links of limited bandwidth.
+    /// The time at which a bandwidth-limited link finishes transmitting its backlog.
     pub free_at: Time,
 }
 
-/// A message in flight, without its payload.
+/// The header of an in-flight message.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Flight {
-    pub msg: MsgId,
+pub(crate) struct MessageHeader {
+    pub msg_id: MsgId,
     pub from: NodeId,
     pub to: NodeId,
-    /// Which message of its link it is.
+    /// The message's sequence number on its link.
     pub ordinal: u32,
     pub sent_at: Time,
     pub due: Time,
     /// The number of the event that sent it.
     pub cause: u32,
-    /// How long it queued, or will queue, behind others before it leaves its sender, microseconds.
-    pub queued: u32,
-    /// Decided when it was sent: it dies on the way.
-    pub doomed: Option<Loss>,
-    /// Whether its sender lied.
-    pub lie: bool,
+    /// The time spent waiting for bandwidth at the sender, in microseconds.
+    pub queueing_micros: u32,
+    /// The reason the message will be lost, if that has already been decided.
+    pub loss: Option<Loss>,
+    /// Whether a Byzantine sender forged the message.
+    pub forged: bool,
 }
 
-impl Flight {
-    /// Until when it queues behind others at its sender, if it had to.
+impl MessageHeader {
+    /// Returns the time at which transmission starts, if the message had to wait for bandwidth.
     pub fn queued_until(&self) -> Option<Time> {
-        (self.queued > 0).then(|| self.sent_at + Span(self.queued.into()))
+        (self.queueing_micros > 0).then(|| self.sent_at + Duration(self.queueing_micros.into()))
     }
 }
 
-/// What becomes of one message at the moment it is sent.
+/// The outcome of sending a message, decided at send time.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Fate {
+pub(crate) struct Delivery {
     pub due: Time,
-    pub doomed: Option<Loss>,
-    /// How long it waits behind others until the link takes it.
-    pub queued: Span,
-    /// A second copy arrives then.
-    pub twin: Option<Time>,
+    pub loss: Option<Loss>,
+    /// The time spent waiting for bandwidth.
+    pub queueing_delay: Duration,
+    /// The arrival time of a duplicate, if the network creates one.
+    pub duplicate_due: Option<Time>,
 }
 
-/// All links.
+/// The state of all directed links.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Links {
-    /// Only links that somebody has changed.
-    changed: Rc<BTreeMap<(NodeId, NodeId), LinkState>>,
+    /// Holds only the links that differ from the default.
+    overrides: Rc<BTreeMap<(NodeId, NodeId), LinkState>>,
 }
 
 impl Links {
     #[inline(always)]
     pub fn get(&self, from: NodeId, to: NodeId) -> &LinkState {
-        if self.changed.is_empty() { &UNCHANGED } else { self.look_up(from, to) }
+        if self.overrides.is_empty() { &DEFAULT_LINK } else { self.lookup(from, to) }
     }
 
     #[inline(never)]
-    fn look_up(&self, from: NodeId, to: NodeId) -> &LinkState {
-        self.changed.get(&(from, to)).unwrap_or(&UNCHANGED)
+    fn lookup(&self, from: NodeId, to: NodeId) -> &LinkState {
+        self.overrides.get(&(from, to)).unwrap_or(&DEFAULT_LINK)
     }
 
     #[inline(always)]
@@ -141,253 +144,260 @@ impl Links {
         self.get(from, to).cut
     }
 
-    /// Whether nothing has been changed since these were copied from the others. It does not compare link by
-    /// link.
-    pub fn same(&self, other: &Links) -> bool {
-        Rc::ptr_eq(&self.changed, &other.changed)
+    /// Returns `true` if both values share storage, meaning neither has changed since one was cloned.
+    pub fn ptr_eq(&self, other: &Links) -> bool {
+        Rc::ptr_eq(&self.overrides, &other.overrides)
     }
 
     pub fn any_cut(&self) -> bool {
-        self.changed.values().any(|link| link.cut)
+        self.overrides.values().any(|link| link.cut)
     }
 
-    /// Whether something keeps messages from arriving on any link: it is cut, held, or drops some.
+    /// Returns `true` if any link is cut, held or filtered.
     pub fn any_blocked(&self) -> bool {
-        self.changed.values().any(|link| link.cut || link.held || !link.dropped.is_empty())
+        self.overrides.values().any(|link| link.cut || link.held || !link.dropped_kinds.is_empty())
     }
 
-    pub fn changed(&self) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
-        self.changed.keys().copied()
+    pub fn overridden(&self) -> impl Iterator<Item = (NodeId, NodeId)> + '_ {
+        self.overrides.keys().copied()
     }
 
-    pub fn change(&mut self, from: NodeId, to: NodeId, change: &mut dyn FnMut(&mut LinkState)) {
-        let links = Rc::make_mut(&mut self.changed);
-        let link = links.entry((from, to)).or_insert_with(|| UNCHANGED.clone());
+    pub fn update(&mut self, from: NodeId, to: NodeId, change: &mut dyn FnMut(&mut LinkState)) {
+        let links = Rc::make_mut(&mut self.overrides);
+        let link = links.entry((from, to)).or_insert_with(|| DEFAULT_LINK.clone());
         change(link);
-        if *link == UNCHANGED {
+        if *link == DEFAULT_LINK {
             links.remove(&(from, to));
         }
     }
 
     pub fn heal_all(&mut self) {
-        let links = Rc::make_mut(&mut self.changed);
+        let links = Rc::make_mut(&mut self.overrides);
         links.values_mut().for_each(|link| link.cut = false);
-        links.retain(|_, link| *link != UNCHANGED);
+        links.retain(|_, link| *link != DEFAULT_LINK);
     }
 
-    /// Decides a message's fate. Every draw is keyed by the link and the message's ordinal on it.
+    /// Decides when and whether a message arrives. Random draws are keyed by link and ordinal.
     #[inline]
-    pub fn fate(
+    pub fn plan_delivery(
         &self,
         (from, to): (NodeId, NodeId),
-        cargo: Cargo,
+        attributes: MessageAttributes,
         environment: &Environment,
         seed: u64,
         now: Time,
-        carried: &mut Carried,
-    ) -> Fate {
-        let ordinal = u64::from(carried.count);
-        carried.count += 1;
+        stats: &mut LinkStats,
+    ) -> Delivery {
+        let ordinal = u64::from(stats.count);
+        stats.count += 1;
         let link = self.get(from, to);
-        let place = u64::from(from.0) << 16 | u64::from(to.0);
-        let draw = |purpose| Draw::new(seed, purpose, place, ordinal);
-        let latency = link.latency.unwrap_or(environment.latency).draw(&mut draw(LATENCY));
-        let loss = link.loss.unwrap_or(environment.loss);
-        let lost = loss.0 > 0 && draw(LOSS).chance(loss.0);
-        // What is sent queues for the link's bandwidth, whatever becomes of it then.
+        let link_key = u64::from(from.0) << 16 | u64::from(to.0);
+        let rng = |purpose| Rng::new(seed, purpose, link_key, ordinal);
+        let latency = link.latency.unwrap_or(environment.latency).sample(&mut rng(LATENCY));
+        let loss_rate = link.loss.unwrap_or(environment.loss);
+        let lost = loss_rate.0 > 0 && rng(LOSS).bernoulli(loss_rate.0);
+        // A message consumes bandwidth even if it is later lost.
         let bandwidth = link.bandwidth.unwrap_or(environment.bandwidth);
-        let queued = carried.free_at.since(now);
-        let now = now + queued + bandwidth.time_for(cargo.bytes);
-        carried.free_at = if bandwidth.is_limited() { now } else { carried.free_at };
-        let doomed = if link.cut {
+        let queueing_delay = stats.free_at.since(now);
+        let now = now + queueing_delay + bandwidth.transmission_time(attributes.bytes);
+        stats.free_at = if bandwidth.is_limited() { now } else { stats.free_at };
+        let loss = if link.cut {
             Some(Loss::Cut)
-        } else if cargo.dropped {
-            Some(Loss::Alike)
+        } else if attributes.is_filtered {
+            Some(Loss::Filtered)
         } else if lost {
-            Some(Loss::Chance)
+            Some(Loss::Random)
         } else {
             None
         };
-        if doomed.is_some() {
-            // It dies midway, where the stage can show it.
-            return Fate { due: now + Span(latency.0 / 2), doomed, queued, twin: None };
+        if loss.is_some() {
+            // Lose the message halfway along the link, where the stage can show it.
+            return Delivery {
+                due: now + Duration(latency.0 / 2),
+                loss,
+                queueing_delay,
+                duplicate_due: None,
+            };
         }
         let mut due = now + latency;
         let fifo = link.fifo.unwrap_or(environment.fifo);
         if fifo {
-            due = due.max(carried.last_due);
-            carried.last_due = due;
+            due = due.max(stats.last_due);
+            stats.last_due = due;
         }
         let duplication = link.duplication.unwrap_or(environment.duplication);
-        let twice = duplication.0 > 0 && draw(DUPLICATION).chance(duplication.0);
-        let twin = twice.then(|| {
-            let latency = link.latency.unwrap_or(environment.latency).draw(&mut draw(SECOND_LATENCY));
+        let duplicated = duplication.0 > 0 && rng(DUPLICATION).bernoulli(duplication.0);
+        let duplicate_due = duplicated.then(|| {
+            let latency = link.latency.unwrap_or(environment.latency).sample(&mut rng(DUPLICATE_LATENCY));
             if !fifo {
                 return now + latency;
             }
-            // On a link that keeps order the copy overtakes nothing, and nothing overtakes it.
-            carried.last_due = due.max(now + latency);
-            carried.last_due
+            // On a FIFO link, the duplicate must stay in order too.
+            stats.last_due = due.max(now + latency);
+            stats.last_due
         });
-        Fate { due, doomed, queued, twin }
+        Delivery { due, loss, queueing_delay, duplicate_due }
     }
 }
 
-/// Messages in flight in a slab of reusable slots; a free one is `None`.
+/// A slab of in-flight messages.
 ///
-/// A message is shared between forks until it changes: a search keeps thousands of them, and most of what
-/// is in flight in one is in flight in the next.
+/// Messages are copied on write, because a search keeps thousands of forks that share most of them.
 #[derive(Debug)]
-pub(crate) struct Flights<M> {
-    slots: Vec<Option<Rc<Carriage<M>>>>,
+pub(crate) struct MessageSlab<M> {
+    slots: Vec<Option<Rc<Entry<M>>>>,
     free: Vec<u32>,
 }
 
-/// A message in flight, and what a search remembers of it.
+/// An in-flight message with its cached hashes.
 #[derive(Clone, Debug)]
-struct Carriage<M> {
-    header: Flight,
+struct Entry<M> {
+    header: MessageHeader,
     payload: M,
-    /// Under which names the message was last hashed, and its hash; the names are 0 as long as nobody has
-    /// asked for it.
+    /// The key of the renaming last used to hash the message, and the resulting hash. Key 0 means unset.
     hash: Cell<(u64, u64)>,
-    /// Its hash among messages of interchangeable nodes, 0 as long as nobody has asked for it.
-    look: Cell<u64>,
+    /// The message's signature for symmetry reduction. 0 means unset.
+    signature: Cell<u64>,
 }
 
-impl<M> Carriage<M> {
-    fn new(header: Flight, payload: M) -> Carriage<M> {
-        Carriage { header, payload, hash: Cell::new((0, 0)), look: Cell::new(0) }
+impl<M> Entry<M> {
+    fn new(header: MessageHeader, payload: M) -> Entry<M> {
+        Entry { header, payload, hash: Cell::new((0, 0)), signature: Cell::new(0) }
     }
 }
 
-impl<M> Clone for Flights<M> {
-    fn clone(&self) -> Flights<M> {
-        Flights { slots: self.slots.clone(), free: self.free.clone() }
+impl<M> Clone for MessageSlab<M> {
+    fn clone(&self) -> MessageSlab<M> {
+        MessageSlab { slots: self.slots.clone(), free: self.free.clone() }
     }
 
-    fn clone_from(&mut self, source: &Flights<M>) {
+    fn clone_from(&mut self, source: &MessageSlab<M>) {
         self.slots.resize(source.slots.len(), None);
-        for (own, other) in self.slots.iter_mut().zip(&source.slots) {
-            if own.as_ref().map(Rc::as_ptr) != other.as_ref().map(Rc::as_ptr) {
-                own.clone_from(other);
+        for (target, source) in self.slots.iter_mut().zip(&source.slots) {
+            if target.as_ref().map(Rc::as_ptr) != source.as_ref().map(Rc::as_ptr) {
+                target.clone_from(source);
             }
         }
         self.free.clone_from(&source.free);
     }
 }
 
-impl<M> Default for Flights<M> {
+impl<M> Default for MessageSlab<M> {
     fn default() -> Self {
-        Flights { slots: vec![], free: vec![] }
+        MessageSlab { slots: vec![], free: vec![] }
     }
 }
 
-impl<M: Clone> Flights<M> {
+impl<M: Clone> MessageSlab<M> {
     #[inline]
-    pub fn insert(&mut self, header: Flight, payload: M) -> u32 {
-        let carriage = Rc::new(Carriage::new(header, payload));
+    pub fn insert(&mut self, header: MessageHeader, payload: M) -> u32 {
+        let entry = Rc::new(Entry::new(header, payload));
         match self.free.pop() {
             Some(slot) => {
-                self.slots.as_mut_slice()[slot as usize] = Some(carriage);
+                self.slots.as_mut_slice()[slot as usize] = Some(entry);
                 slot
             }
             None => {
-                self.slots.push(Some(carriage));
+                self.slots.push(Some(entry));
                 (self.slots.len() - 1) as u32
             }
         }
     }
 
-    /// Takes a message out of flight. The slot must be occupied.
+    /// Removes and returns the message in `slot`, which must be occupied.
     #[inline(always)]
-    pub fn take(&mut self, slot: u32) -> (Flight, M) {
-        let carriage = self.slots.as_mut_slice()[slot as usize].take().expect("an occupied slot");
+    pub fn take(&mut self, slot: u32) -> (MessageHeader, M) {
+        let entry = self.slots.as_mut_slice()[slot as usize].take().expect("the slot is occupied");
         self.free.push(slot);
-        let Carriage { header, payload, .. } = Rc::unwrap_or_clone(carriage);
+        let Entry { header, payload, .. } = Rc::unwrap_or_clone(entry);
         (header, payload)
     }
 
-    pub fn header_mut(&mut self, slot: u32) -> &mut Flight {
-        &mut Rc::make_mut(self.slots[slot as usize].as_mut().expect("an occupied slot")).header
+    pub fn header_mut(&mut self, slot: u32) -> &mut MessageHeader {
+        &mut Rc::make_mut(self.slots[slot as usize].as_mut().expect("the slot is occupied")).header
     }
 
-    /// Changes the headers of the messages for which `holds` is true.
-    pub fn change_if(&mut self, holds: impl Fn(&Flight, &M) -> bool, change: impl Fn(&mut Flight)) {
-        let wanted = |carriage: &&mut Rc<Carriage<M>>| holds(&carriage.header, &carriage.payload);
+    /// Updates the header of every message that satisfies `predicate`.
+    pub fn update_if(
+        &mut self,
+        predicate: impl Fn(&MessageHeader, &M) -> bool,
+        update: impl Fn(&mut MessageHeader),
+    ) {
+        let is_match = |entry: &&mut Rc<Entry<M>>| predicate(&entry.header, &entry.payload);
         self.slots
             .iter_mut()
             .flatten()
-            .filter(wanted)
-            .for_each(|carriage| change(&mut Rc::make_mut(carriage).header));
+            .filter(is_match)
+            .for_each(|entry| update(&mut Rc::make_mut(entry).header));
     }
 
-    /// The messages sent after that one were lies.
-    pub fn mark_lies(&mut self, after: u32) {
-        self.change_if(|header, _| header.msg.0 > after, |header| header.lie = true);
+    /// Marks every message with an id greater than `after` as forged.
+    pub fn mark_forged(&mut self, after: u32) {
+        self.update_if(|header, _| header.msg_id.0 > after, |header| header.forged = true);
     }
 }
 
-impl<M> Flights<M> {
-    fn carriages(&self) -> impl Iterator<Item = &Carriage<M>> {
-        self.slots.iter().flatten().map(|carriage| &**carriage)
+impl<M> MessageSlab<M> {
+    fn entries(&self) -> impl Iterator<Item = &Entry<M>> {
+        self.slots.iter().flatten().map(|entry| &**entry)
     }
 
-    fn get(&self, slot: u32) -> Option<&Carriage<M>> {
+    fn get(&self, slot: u32) -> Option<&Entry<M>> {
         self.slots.get(slot as usize)?.as_deref()
     }
 
     #[inline]
-    pub fn occupied(&self, slot: u32) -> Option<&Flight> {
-        self.get(slot).map(|carriage| &carriage.header)
+    pub fn header(&self, slot: u32) -> Option<&MessageHeader> {
+        self.get(slot).map(|entry| &entry.header)
     }
 
-    pub fn find(&self, msg: MsgId) -> Option<u32> {
-        let is_it = |slot: &Option<Rc<Carriage<M>>>| slot.as_ref().is_some_and(|it| it.header.msg == msg);
-        self.slots.iter().position(is_it).map(|slot| slot as u32)
+    pub fn find(&self, msg_id: MsgId) -> Option<u32> {
+        let is_match =
+            |slot: &Option<Rc<Entry<M>>>| slot.as_ref().is_some_and(|entry| entry.header.msg_id == msg_id);
+        self.slots.iter().position(is_match).map(|slot| slot as u32)
     }
 
-    /// All messages in flight with their slots, in no particular order.
-    pub fn places(&self, mut visit: impl FnMut(u32, &Flight)) {
-        for (slot, carriage) in (0..).zip(&self.slots) {
-            if let Some(carriage) = carriage {
-                visit(slot, &carriage.header);
+    /// Calls `visit` with the slot and header of every message, in arbitrary order.
+    pub fn for_each_slot(&self, mut visit: impl FnMut(u32, &MessageHeader)) {
+        for (slot, entry) in (0..).zip(&self.slots) {
+            if let Some(entry) = entry {
+                visit(slot, &entry.header);
             }
         }
     }
 
     pub fn payload(&self, slot: u32) -> Option<&M> {
-        self.get(slot).map(|carriage| &carriage.payload)
+        self.get(slot).map(|entry| &entry.payload)
     }
 
-    /// All messages in flight, in no particular order.
-    pub fn unordered(&self) -> impl Iterator<Item = (&Flight, &M)> {
-        self.carriages().map(|carriage| (&carriage.header, &carriage.payload))
+    /// Iterates over all messages in arbitrary order.
+    pub fn unordered(&self) -> impl Iterator<Item = (&MessageHeader, &M)> {
+        self.entries().map(|entry| (&entry.header, &entry.payload))
     }
 
-    /// Takes away the messages for which `holds` is true.
-    pub fn remove_if(&mut self, holds: impl Fn(&Flight, &M) -> bool) {
-        for (slot, place) in (0..).zip(&mut self.slots) {
-            if place.as_ref().is_some_and(|carriage| holds(&carriage.header, &carriage.payload)) {
-                *place = None;
+    /// Removes every message that satisfies `predicate`.
+    pub fn remove_if(&mut self, predicate: impl Fn(&MessageHeader, &M) -> bool) {
+        for (slot, entry) in (0..).zip(&mut self.slots) {
+            if entry.as_ref().is_some_and(|entry| predicate(&entry.header, &entry.payload)) {
+                *entry = None;
                 self.free.push(slot);
             }
         }
     }
 
-    /// All messages in flight with their slots, in the order in which they were sent. Of whatever
-    /// protocol they are, they are sorted by the same code.
-    pub fn in_order(&self) -> Vec<(MsgId, u32)> {
-        let mut all = vec![];
-        self.places(|slot, header| all.push((header.msg, slot)));
-        sort(&mut all);
-        all
+    /// Returns the id and slot of every message in send order. Sorting ids rather than messages keeps the
+    /// sort from being instantiated for each protocol.
+    pub fn sorted_slots(&self) -> Vec<(MsgId, u32)> {
+        let mut slots = vec![];
+        self.for_each_slot(|slot, header| slots.push((header.msg_id, slot)));
+        sort(&mut slots);
+        slots
     }
 
-    /// All messages in flight, in the order in which they were sent.
-    pub fn iter(&self) -> impl Iterator<Item = (&Flight, &M)> {
-        let in_order = self.in_order().into_iter().filter_map(|(_, slot)| self.get(slot));
-        in_order.map(|carriage| (&carriage.header, &carriage.payload))
+    /// Iterates over all messages in send order.
+    pub fn iter(&self) -> impl Iterator<Item = (&MessageHeader, &M)> {
+        let entries = self.sorted_slots().into_iter().filter_map(|(_, slot)| self.get(slot));
+        entries.map(|entry| (&entry.header, &entry.payload))
     }
 
     pub fn is_empty(&self) -> bool {

@@ -1,262 +1,273 @@
-//! Plans: faults and other acts set down on the timeline before their time has come.
+//! Plans: actions scheduled in advance for a specific time.
 //!
-//! A [`Plan`] belongs to one branch of a [`crate::Timeline`]. When time reaches an entry, the timeline
-//! performs it: it becomes an ordinary intervention, so the log, links and scripts need to know nothing
-//! of plans to replay it. What cannot be done then becomes an event, too, that says so and why
-//! ([`crate::Action::Skip`]). At the time of an entry, what the schedule has due at that very microsecond
-//! happens first, as with `at 1.2s crash S2` in a script.
+//! A [`Plan`] belongs to one branch of a [`crate::Timeline`]. When an entry comes due, the timeline performs
+//! it as an ordinary intervention, so logs, links and scripts can replay it without knowing about plans. An
+//! entry that is not possible at that point is recorded as an [`crate::Action::Skip`] with the reason.
+//! Scheduled events at the same microsecond run first, as they do for `at 1.2s crash S2` in a script.
 //!
-//! Changing a plan at a time that the run has already passed means going back: the timeline starts a branch
-//! there, and the old future stays.
+//! Editing the part of a plan that lies in the past starts a new branch.
 
+use faultline_i18n::{tr, untranslated};
 use faultline_model::Time;
 use serde::{Deserialize, Serialize};
 
 use crate::script::{Command, Script};
-use crate::{Act, Action, Event, Refused, Run};
+use crate::{Act, Action, ActionError, AnyWorld, Event, Run};
 
-/// One act that is planned for a time.
+/// An action scheduled for a specific time.
 #[derive(Clone, Debug, PartialEq)]
 pub struct PlanEntry {
-    /// Its number in its plan, from 1; it stays when the entry is moved.
+    /// The entry's id, starting at 1. Moving an entry does not change its id.
     pub id: u32,
-    /// When it is to happen, in true time.
+    /// The true time at which to perform the action.
     pub at: Time,
-    /// What is to happen.
+    /// The action to perform.
     pub act: Act,
 }
 
-/// The acts that are planned, soonest first.
+/// A list of scheduled actions in time order.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Plan {
     entries: Vec<PlanEntry>,
-    /// The highest number that an entry has had.
-    numbered: u32,
-    /// How much text all entries have together.
+    /// The highest id assigned so far.
+    last_id: u32,
+    /// The total length of all entries as script text.
     bytes: usize,
 }
 
-/// Why something cannot be planned.
+/// An error from editing or loading a plan.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PlanError {
-    /// It cannot be read.
+    /// The script line could not be parsed.
     #[error(transparent)]
-    Unreadable(#[from] crate::ScriptError),
-    /// It is no act.
-    #[error("`{0}` cannot be planned: write something that is done at a time, such as crash S2")]
-    NoAct(String),
-    /// There is too much already.
-    #[error("a plan has at most {} entries and {} bytes of text", Plan::MAX, Plan::MAX_BYTES)]
+    Parse(#[from] crate::ScriptError),
+    /// The script line is not a single action.
+    #[error("{}", tr!("`{line}` cannot be planned; expected an action such as `crash S2`", line = .0))]
+    NotAnAction(String),
+    /// The plan has reached its size limit.
+    #[error("{}", tr!(
+        "a plan can have at most {entries} entries and {bytes} bytes of text",
+        entries = Plan::MAX_ENTRIES,
+        bytes = Plan::MAX_BYTES
+    ))]
     Full,
-    /// It is too late.
-    #[error("{0} is more than ten years after the start")]
+    /// The time exceeds [`Run::MAX_MICROS`].
+    #[error("{}", tr!("{time} is more than ten years after the start", time = .0))]
     TooLate(Time),
-    /// There is no such entry.
-    #[error("the plan has no entry number {0}")]
-    Unknown(u32),
-    /// What a run says has been done of its plan does not fit what was done in it.
-    #[error("entry {0} of the plan does not fit the run")]
-    Misplaced(usize),
+    /// No entry has this id.
+    #[error("{}", tr!("the plan has no entry number {id}", id = .0))]
+    UnknownEntry(u32),
+    /// A loaded entry is out of order or contradicts the run's interventions.
+    #[error("{}", tr!("plan entry {number} is inconsistent with the run", number = .0))]
+    Inconsistent(usize),
 }
 
-/// What a change of the plan did.
+/// The outcome of editing a plan.
 #[derive(Clone, Debug, PartialEq)]
-pub struct Replaced {
-    /// The plan as it was: [`crate::Timeline::set_plan`] takes the change back.
-    pub before: Plan,
-    /// The branch that was left because the change concerns what had happened already; its future is still
-    /// there. `None` when the change concerns only what is to come.
-    pub left: Option<usize>,
-    /// The entries that were added or moved.
+pub struct PlanChange {
+    /// The plan before the edit. Pass it to [`crate::Timeline::set_plan`] to undo.
+    pub previous_plan: Plan,
+    /// The previously current branch, if the edit affected recorded history and so started a new one.
+    pub previous_branch: Option<usize>,
+    /// The ids of the entries that were added or moved.
     pub entries: Vec<u32>,
 }
 
-/// What has become of an entry.
+/// The state of a plan entry.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum PlanState {
-    /// Its time has not come on this branch.
+    /// Not yet reached on this branch.
     Pending,
-    /// It was done.
+    /// Performed successfully.
     Done,
-    /// It could not be done; the event says why.
+    /// Not possible when it came due. The corresponding event gives the reason.
     Skipped,
 }
 
-/// An entry as people see it.
+/// A plan entry, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct PlanView {
-    /// Its number, which stays when it is moved.
+    /// The entry's id.
     pub id: u32,
-    /// When it is to happen, in true time.
+    /// The true time at which the action is due.
     pub at: Time,
-    /// What, as a script says it: "crash S2".
+    /// The action in script syntax, such as "crash S2".
     pub text: String,
-    /// The first word of that: "crash"; for icons.
+    /// The first word of `text`, used to pick an icon.
     pub verb: String,
-    /// What has become of it on this branch, whether before or beyond the cursor.
+    /// The entry's state on this branch, regardless of the cursor position.
     pub state: PlanState,
-    /// The number of the event that it became.
+    /// The number of the resulting event, once the entry has been performed or skipped.
     pub event: Option<u32>,
 }
 
-/// An entry in a link or file.
+/// The serialized form of a plan entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct PlanLine {
-    /// True time, microseconds.
+    /// The true time, in microseconds.
     pub at: Time,
-    /// What, as a script says it.
+    /// The action in script syntax.
     pub act: String,
-    /// How many events had happened when it was done; `None` while it is to come.
+    /// The number of events before the entry was performed, or `None` if it is pending.
+    #[serde(rename = "done")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub done: Option<u32>,
+    pub performed_after: Option<u32>,
 }
 
 impl Plan {
-    /// The most entries.
-    pub const MAX: usize = 1_000;
-    /// The most text of all entries together, bytes, so that the run still fits a link or a script.
+    /// The maximum number of entries.
+    pub const MAX_ENTRIES: usize = 1_000;
+    /// The maximum total length of all entries, which keeps the run small enough for a link or script.
     pub const MAX_BYTES: usize = 128 * 1_024;
 
-    /// Its entries, soonest first.
+    /// Returns the entries in time order.
     pub fn entries(&self) -> &[PlanEntry] {
         &self.entries
     }
 
-    /// Whether nothing is planned.
+    /// Returns `true` if the plan has no entries.
     pub fn is_empty(&self) -> bool {
         self.entries.is_empty()
     }
 
-    /// Adds an act at a time. What concerns both directions of a link becomes two entries: an entry is one
-    /// event. Returns the entries' numbers.
+    /// Schedules an action and returns the new entry ids. Each entry is a single event, so an action on
+    /// both directions of a link produces two.
     pub fn add(&mut self, at: Time, act: Act) -> Result<Vec<u32>, PlanError> {
         if at.0 > Run::MAX_MICROS {
             return Err(PlanError::TooLate(at));
         }
         if matches!(act, Act::Skip(_)) {
-            return Err(PlanError::NoAct(act.to_string()));
+            return Err(PlanError::NotAnAction(act.to_string()));
         }
-        let acts = act.one_way();
+        let acts = act.split_directions();
         let bytes: usize = acts.iter().map(|act| act.to_string().len()).sum();
-        if self.entries.len() + acts.len() > Plan::MAX || self.bytes + bytes > Plan::MAX_BYTES {
+        if self.entries.len() + acts.len() > Plan::MAX_ENTRIES || self.bytes + bytes > Plan::MAX_BYTES {
             return Err(PlanError::Full);
         }
         let mut ids = vec![];
         for act in acts {
-            self.numbered += 1;
-            self.put(PlanEntry { id: self.numbered, at, act });
-            ids.push(self.numbered);
+            self.last_id += 1;
+            self.insert(PlanEntry { id: self.last_id, at, act });
+            ids.push(self.last_id);
         }
         Ok(ids)
     }
 
-    /// Adds a line of a script, such as "crash S2" or "at 1.2s crash S2"; `at` counts where the line says
-    /// no time.
+    /// Schedules a script line such as "crash S2" or "at 1.2s crash S2". A time in the line overrides `at`.
     pub fn add_line(&mut self, at: Time, line: &str) -> Result<Vec<u32>, PlanError> {
-        let (time, act) = read(line)?;
+        let (time, act) = parse_line(line)?;
         self.add(time.unwrap_or(at), act)
     }
 
     /// Moves an entry to another time.
-    pub fn shift(&mut self, id: u32, to: Time) -> Result<(), PlanError> {
+    pub fn reschedule(&mut self, id: u32, to: Time) -> Result<(), PlanError> {
         if to.0 > Run::MAX_MICROS {
             return Err(PlanError::TooLate(to));
         }
         let mut entry = self.remove(id)?;
         entry.at = to;
-        self.put(entry);
+        self.insert(entry);
         Ok(())
     }
 
-    /// Takes an entry out.
+    /// Removes and returns an entry.
     pub fn remove(&mut self, id: u32) -> Result<PlanEntry, PlanError> {
-        let place = self.entries.iter().position(|entry| entry.id == id).ok_or(PlanError::Unknown(id))?;
-        let entry = self.entries.remove(place);
+        let index =
+            self.entries.iter().position(|entry| entry.id == id).ok_or(PlanError::UnknownEntry(id))?;
+        let entry = self.entries.remove(index);
         self.bytes -= entry.act.to_string().len();
         Ok(entry)
     }
 
-    /// Takes every entry out. Numbers go on behind those that there were.
+    /// Removes all entries. Their ids are not reused.
     pub fn clear(&mut self) {
         self.entries.clear();
         self.bytes = 0;
     }
 
-    /// The plan that a run holds, and how many events had happened before each entry that was performed.
-    /// What stands in the run is checked: what was performed comes first, and was an intervention then.
-    pub(crate) fn restored(run: &Run) -> Result<(Plan, Vec<u32>), PlanError> {
-        let (mut plan, mut done) = (Plan::default(), vec![]);
+    /// Loads a run's plan, along with the number of events before each performed entry. Checks that the
+    /// performed entries come first and that each matches an intervention.
+    pub(crate) fn from_run(run: &Run) -> Result<(Plan, Vec<u32>), PlanError> {
+        let (mut plan, mut performed) = (Plan::default(), vec![]);
         for (i, line) in run.plan.iter().enumerate() {
-            let misplaced = Err(PlanError::Misplaced(i + 1));
+            let inconsistent = Err(PlanError::Inconsistent(i + 1));
             let ids = plan.add_line(line.at, &line.act)?;
-            // One entry a line, soonest first.
+            // Each line must produce exactly one entry, in time order.
             if ids.len() != 1
                 || plan.entries.get(i).map(|entry| (entry.id, entry.at)) != Some((ids[0], line.at))
             {
-                return misplaced;
+                return inconsistent;
             }
-            let Some(after) = line.done else { continue };
-            let all = &run.interventions;
-            let was_done =
-                all.binary_search_by_key(&after, |each| each.after).is_ok_and(|k| all[k].at == line.at);
-            if done.len() != i || done.last().is_some_and(|&before| before >= after) || !was_done {
-                return misplaced;
+            let Some(after) = line.performed_after else { continue };
+            let interventions = &run.interventions;
+            let was_performed = interventions
+                .binary_search_by_key(&after, |intervention| intervention.after)
+                .is_ok_and(|index| interventions[index].at == line.at);
+            if performed.len() != i
+                || performed.last().is_some_and(|&previous| previous >= after)
+                || !was_performed
+            {
+                return inconsistent;
             }
-            done.push(after);
+            performed.push(after);
         }
-        Ok((plan, done))
+        Ok((plan, performed))
     }
 
-    /// Puts an entry where it belongs: by time, and of the same time by number.
-    fn put(&mut self, entry: PlanEntry) {
-        let place = self.entries.partition_point(|other| (other.at, other.id) < (entry.at, entry.id));
+    /// Inserts an entry, keeping the list sorted by time and then id.
+    fn insert(&mut self, entry: PlanEntry) {
+        let index = self.entries.partition_point(|other| (other.at, other.id) < (entry.at, entry.id));
         self.bytes += entry.act.to_string().len();
-        self.entries.insert(place, entry);
+        self.entries.insert(index, entry);
     }
 }
 
-/// The act that a line of a script says, and its time if it says one.
-fn read(line: &str) -> Result<(Option<Time>, Act), PlanError> {
-    let no_act = || PlanError::NoAct(line.chars().take(60).collect());
+/// Parses a script line into an optional time and an action.
+fn parse_line(line: &str) -> Result<(Option<Time>, Act), PlanError> {
+    let not_an_action = || PlanError::NotAnAction(line.chars().take(60).collect());
     let script = Script::parse(line)?;
     let mut steps = script.steps();
     match (steps.next(), steps.next(), script.lines.len()) {
         (Some((_, step)), None, 1) if step.after.is_none() => match &step.command {
             Command::Act(act) => Ok((step.at, act.clone())),
-            _ => Err(no_act()),
+            _ => Err(not_an_action()),
         },
-        _ => Err(no_act()),
+        _ => Err(not_an_action()),
     }
 }
 
 impl PlanEntry {
-    /// What performs it when its time has come: the action, or why it cannot be done.
-    pub(crate) fn action(&self, world: &dyn crate::AnyWorld) -> Result<Action, String> {
+    /// Resolves the entry's action in the `target`'s world and passes it to `apply`. If either step fails,
+    /// applies an [`Action::Skip`] with the reason instead.
+    pub(crate) fn perform<T>(
+        &self,
+        target: &mut T,
+        world: impl Fn(&T) -> &dyn AnyWorld,
+        apply: impl Fn(&mut T, Action) -> Result<Event, ActionError>,
+    ) -> Option<Event> {
+        // The reason becomes part of the run and its digest, so it must not depend on the language.
+        let result = untranslated(|| {
+            let action = self.resolve(world(target))?;
+            apply(target, action).map_err(|error| error.to_string())
+        });
+        result.or_else(|reason| apply(target, self.skip(&reason))).ok()
+    }
+
+    fn resolve(&self, world: &dyn AnyWorld) -> Result<Action, String> {
         match self.act.resolve(world)?.as_slice() {
             [action] => Ok(action.clone()),
-            _ => Err("it is not one act".to_owned()),
+            _ => Err("expected a single action".to_owned()),
         }
     }
 
-    /// Performs that action with `act`, or has it say why the entry cannot be done.
-    pub(crate) fn perform(
-        &self,
-        action: Result<Action, String>,
-        mut act: impl FnMut(Action) -> Result<Event, Refused>,
-    ) -> Option<Event> {
-        let done = action.and_then(|action| act(action).map_err(|refused| refused.to_string()));
-        done.or_else(|why| act(self.skip(&why))).ok()
+    /// Returns the action that records why this entry was skipped.
+    fn skip(&self, reason: &str) -> Action {
+        Action::Skip(format!("{}: {reason}", self.act).chars().take(Self::MAX_SKIP_CHARS).collect())
     }
 
-    /// The event that says that it could not be done.
-    pub(crate) fn skip(&self, why: &str) -> Action {
-        // Long enough for every reason of the engine, short enough for every log.
-        Action::Skip(format!("{}: {why}", self.act).chars().take(Self::MAX_SKIP).collect())
-    }
-
-    /// The longest text of a skipped entry, in characters.
-    pub(crate) const MAX_SKIP: usize = 240;
+    /// The maximum length of a skip message. At four bytes per character, it still fits a run's text limit.
+    const MAX_SKIP_CHARS: usize = 240;
 }

@@ -1,6 +1,6 @@
-//! Goals: what must become true, as typed data that can be judged, put into words and taken apart.
+//! Predicates over a run, represented as data so that they can be evaluated, described and inspected.
 //!
-//! In a lesson a goal is written as YAML or JSON, one key saying what it is about:
+//! Lessons write their goals as predicates in YAML or JSON. Each map has one key that selects its kind:
 //!
 //! ```yaml
 //! all:
@@ -8,7 +8,7 @@
 //!   - field: { node: A, path: decided, is: attack }       # is-not, at-least, at-most, less-than, more-than
 //!   - { violated: election-safety }                       # or holds
 //!   - operation: { process: C1, call: "write x=1", result: ok }
-//!   - { fault: crash, at-most: 1 }                        # a verb of the script language, or any
+//!   - { fault: crash, at-most: 1 }                        # a script verb, or any
 //!   - in-flight: { from: S1, to: S3, kind: RequestVote }
 //!   - { quiet: true }
 //!   - { before: 2s }                                      # or after
@@ -16,13 +16,13 @@
 //!   - then: [ { role: leader }, { role: leader, count: 0 } ]
 //! ```
 //!
-//! and `any`, `not`. It is not a language: what these words cannot say, a protocol can offer as a
-//! property by name.
+//! Predicates can also be combined with `any` and `not`. The format is deliberately limited. For anything
+//! more complex, a protocol can define a named property.
 
+mod describe;
 mod error;
-mod judge;
-mod plain;
-mod words;
+mod eval;
+mod raw;
 
 use faultline_model::Time;
 use serde::{Deserialize, Serialize};
@@ -30,143 +30,143 @@ use serde::{Deserialize, Serialize};
 use crate::AnyWorld;
 
 pub use error::PredicateError;
-pub use judge::{Moment, Progress, Truth};
+pub use eval::{Evaluation, Moment, Progress};
 
-/// Something that is true or false of a run at one moment.
+/// A condition that is true or false at a given moment of a run.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[serde(try_from = "plain::Plain", into = "plain::Plain")]
+#[serde(try_from = "raw::RawPredicate", into = "raw::RawPredicate")]
 pub enum Predicate {
-    /// A number of nodes that are not down have this role, the word that the stage shows.
+    /// The number of nodes that have a role (as shown on the stage) and aren't down is within a range.
     Role {
-        /// The role, in any case.
+        /// The role, matched case-insensitively.
         role: String,
-        /// The range that their number must lie in.
-        amount: Amount,
+        /// The allowed number of nodes.
+        amount: CountRange,
     },
-    /// A part of a node's state compares to a value.
+    /// A field of a node's state satisfies a comparison.
     Field {
         /// The node's name.
         node: String,
-        /// A path as [`crate::Tree::get`] reads it, or `role`, `status` (up, busy, paused, down) or
-        /// `operation` (the result of the node's last operation; `open`; `none`).
+        /// A path accepted by [`crate::Tree::get`], or one of `role`, `status` (up, busy, paused, down or
+        /// left) and `operation` (the result of the node's last operation, `open` or `none`).
         path: String,
-        /// How it compares.
-        compare: Compare,
-        /// What it is compared to: a rendered value, a number or a time.
+        /// The comparison operator.
+        compare: CompareOp,
+        /// The right-hand side: a rendered value, a number or a time.
         value: String,
     },
-    /// A property that must always hold does not.
+    /// An invariant is violated.
     Violated(String),
-    /// A property holds, or has been reached.
+    /// An invariant holds, or a reachability property has been satisfied.
     Holds(String),
-    /// A number of client operations match.
+    /// The number of matching client operations is within a range.
     Operation {
-        /// Who asked.
+        /// The invoking client, or `None` for any.
         process: Option<String>,
-        /// What was asked.
+        /// The operation text, or `None` for any.
         call: Option<String>,
-        /// What came back; `open` matches an operation without an answer.
+        /// The result, or `None` for any. `open` matches an operation that hasn't returned.
         result: Option<String>,
-        /// The range that their number must lie in.
-        amount: Amount,
+        /// The allowed number of operations.
+        amount: CountRange,
     },
-    /// Something was done by hand a number of times.
+    /// The number of interventions of some kind is within a range.
     Fault {
-        /// One of [`crate::VERBS`], or `any` for all faults together.
+        /// One of [`crate::VERBS`], or `any` to count all faults.
         verb: String,
-        /// The range that the number of times must lie in.
-        amount: Amount,
+        /// The allowed number of interventions.
+        amount: CountRange,
     },
-    /// A message is in flight.
+    /// A matching message is in flight.
     InFlight {
-        /// Its sender, or any.
+        /// The sender, or `None` for any.
         from: Option<String>,
-        /// Its receiver, or any.
+        /// The receiver, or `None` for any.
         to: Option<String>,
-        /// Its kind, or any.
+        /// The message kind, or `None` for any.
         kind: Option<String>,
     },
-    /// Nothing is in flight, no input waits and no write is pending. Timers may run.
+    /// No messages are in flight, no inputs are queued and no writes are pending. Timers are ignored.
     Quiet,
-    /// It is earlier than this.
+    /// The current time is before the given time.
     Before(Time),
-    /// It is this time, or later.
+    /// The current time is at or after the given time.
     After(Time),
-    /// The run has cost no more than this.
+    /// The run is within a budget.
     Within {
-        /// The most events.
+        /// The maximum number of events.
         events: Option<u32>,
-        /// The most faults.
+        /// The maximum number of faults.
         faults: Option<u32>,
     },
-    /// All of these.
+    /// All of the predicates hold.
     All(Vec<Predicate>),
-    /// At least one of these.
+    /// At least one of the predicates holds.
     Any(Vec<Predicate>),
-    /// Not this.
+    /// The predicate doesn't hold.
     Not(Box<Predicate>),
-    /// Each of these was true at some event, each at a later event than the one before it. Once
-    /// reached it stays true. Needs a [`Progress`].
+    /// The predicates held in order, each at a later event than the previous one. Once satisfied, the
+    /// sequence stays satisfied. Its state is tracked in a [`Progress`].
     Then(Vec<Predicate>),
 }
 
-/// A range of counts.
+/// An inclusive range of counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Amount {
-    /// The smallest count in the range.
-    pub least: u32,
-    /// The largest count in the range; `None` is no limit.
-    pub most: Option<u32>,
+pub struct CountRange {
+    /// The lower bound.
+    pub min: u32,
+    /// The upper bound, or `None` if unbounded.
+    pub max: Option<u32>,
 }
 
-impl Amount {
+impl CountRange {
     /// One or more.
-    pub const SOME: Amount = Amount { least: 1, most: None };
+    pub const AT_LEAST_ONE: CountRange = CountRange { min: 1, max: None };
 
-    /// Exactly `count`.
-    pub const fn exactly(count: u32) -> Amount {
-        Amount { least: count, most: Some(count) }
+    /// Returns the range that contains only `count`.
+    pub const fn exactly(count: u32) -> CountRange {
+        CountRange { min: count, max: Some(count) }
     }
 
-    /// Whether `count` lies in it.
-    pub fn holds(self, count: u32) -> bool {
-        count >= self.least && self.most.is_none_or(|most| count <= most)
+    /// Returns `true` if `count` is in the range.
+    pub fn contains(self, count: u32) -> bool {
+        count >= self.min && self.max.is_none_or(|max| count <= max)
     }
 }
 
-/// How a value compares to another.
+/// A comparison operator.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Compare {
-    /// The same, in any case.
-    Is,
-    /// Not the same.
-    IsNot,
-    /// Smaller.
+pub enum CompareOp {
+    /// Equal, ignoring ASCII case.
+    Equal,
+    /// Not equal, ignoring ASCII case.
+    NotEqual,
+    /// Less than.
     Less,
-    /// Smaller or the same.
+    /// Less than or equal.
     AtMost,
-    /// Greater.
-    More,
-    /// Greater or the same.
+    /// Greater than.
+    Greater,
+    /// Greater than or equal.
     AtLeast,
 }
 
 impl Predicate {
-    /// How deep goals may be nested.
+    /// The maximum nesting depth.
     pub const MAX_DEPTH: usize = 12;
-    /// How many parts a goal may have.
+    /// The maximum total number of subpredicates, including the root.
     pub const MAX_PARTS: usize = 200;
 
-    /// The property that it asks to be violated, alone or among other things.
-    pub fn violated(&self) -> Option<&str> {
+    /// Returns the property that this predicate requires to be violated, either directly or within an `all`.
+    pub fn violated_property(&self) -> Option<&str> {
         match self {
             Predicate::Violated(property) => Some(property),
-            Predicate::All(parts) => parts.iter().find_map(Predicate::violated),
+            Predicate::All(parts) => parts.iter().find_map(Predicate::violated_property),
             _ => None,
         }
     }
 
-    /// The parts that it is combined of; none for a simple statement.
+    /// Returns the operands of a combinator, or an empty slice for an atomic predicate.
     pub fn parts(&self) -> &[Predicate] {
         match self {
             Predicate::All(parts) | Predicate::Any(parts) | Predicate::Then(parts) => parts,
@@ -175,16 +175,20 @@ impl Predicate {
         }
     }
 
-    /// Whether the nodes and properties that it names exist in `world`.
-    pub fn check(&self, world: &dyn AnyWorld) -> Result<(), PredicateError> {
+    /// Checks that the referenced nodes and properties exist in `world`.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error for the first unknown node or property.
+    pub fn validate(&self, world: &dyn AnyWorld) -> Result<(), PredicateError> {
         let verdicts = world.verdicts();
         self.check_names(world, &verdicts.iter().map(|verdict| verdict.property.as_str()).collect::<Vec<_>>())
     }
 
     fn check_names(&self, world: &dyn AnyWorld, properties: &[&str]) -> Result<(), PredicateError> {
-        let node = |name: &String| match world.cast().find(name) {
+        let check_node = |name: &String| match world.cast().find(name) {
             Some(_) => Ok(()),
-            None => Err(PredicateError::NoSuchNode {
+            None => Err(PredicateError::UnknownNode {
                 name: name.clone(),
                 known: world
                     .cast()
@@ -195,11 +199,11 @@ impl Predicate {
             }),
         };
         match self {
-            Predicate::Field { node: name, .. } => node(name),
-            Predicate::Operation { process, .. } => process.iter().try_for_each(node),
-            Predicate::InFlight { from, to, .. } => from.iter().chain(to).try_for_each(node),
+            Predicate::Field { node: name, .. } => check_node(name),
+            Predicate::Operation { process, .. } => process.iter().try_for_each(check_node),
+            Predicate::InFlight { from, to, .. } => from.iter().chain(to).try_for_each(check_node),
             Predicate::Violated(id) | Predicate::Holds(id) if !properties.contains(&id.as_str()) => {
-                Err(PredicateError::NoSuchProperty { name: id.clone(), known: properties.join(", ") })
+                Err(PredicateError::UnknownProperty { name: id.clone(), known: properties.join(", ") })
             }
             _ => self.parts().iter().try_for_each(|part| part.check_names(world, properties)),
         }
@@ -213,10 +217,10 @@ impl Predicate {
         1 + self.parts().iter().map(Predicate::size).sum::<usize>()
     }
 
-    /// How many sequences it contains, itself included.
-    fn sequences(&self) -> usize {
+    /// Returns the number of `then` sequences in this predicate, including itself.
+    fn sequence_count(&self) -> usize {
         usize::from(matches!(self, Predicate::Then(_)))
-            + self.parts().iter().map(Predicate::sequences).sum::<usize>()
+            + self.parts().iter().map(Predicate::sequence_count).sum::<usize>()
     }
 }
 

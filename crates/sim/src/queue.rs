@@ -1,73 +1,76 @@
-//! The schedule: what is due, soonest first, ties by a stable order.
+//! The event queue, ordered by virtual time with deterministic tiebreaking.
 
 use faultline_model::{NodeId, Time};
 
-/// Something that happens by itself at a known time, unless somebody intervenes.
+/// A scheduled event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Pending {
-    /// The message in that slot of the network arrives.
-    Arrival { slot: u32, msg: u32 },
-    /// That arming of a timer runs out.
-    Timer { node: NodeId, arming: u32 },
-    /// The disk finishes what it is writing.
+    /// The message in this network slot arrives.
+    Arrival { slot: u32, msg_id: u32 },
+    /// A timer expires.
+    Timer { node: NodeId, timer_id: u32 },
+    /// A disk write completes.
     Disk { node: NodeId },
-    /// The node takes the next input from its inbox.
-    Take { node: NodeId },
-    /// The next operation of a session of that workload comes.
+    /// A node finishes a job or processes the next input in its inbox.
+    Process { node: NodeId },
+    /// A workload session issues its next operation.
     Issue { workload: u32, session: u32 },
 }
 
-/// An entry of the queue. Entries are never removed when they are overtaken by events: whoever pops
-/// one checks whether it is still true.
+/// A queue entry. Canceled entries stay in the queue and are discarded when popped.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Due {
+pub(crate) struct QueueEntry {
     pub at: Time,
-    /// Orders what is due at the same time, see [`tie_of_link`] and [`tie_of_node`].
-    pub tie: u64,
+    /// Orders entries with the same time. See [`link_tiebreak`] and [`node_tiebreak`].
+    pub tiebreak: u64,
     pub pending: Pending,
 }
 
-/// The order of arrivals among each other: by sender, receiver, and how many messages the link had
-/// carried before. It depends on nothing that an intervention elsewhere could shift.
-pub(crate) fn tie_of_link(from: NodeId, to: NodeId, ordinal: u32) -> u64 {
+/// Orders simultaneous arrivals by sender, receiver and per-link sequence number, so that interventions
+/// on other links cannot affect the order.
+pub(crate) fn link_tiebreak(from: NodeId, to: NodeId, ordinal: u32) -> u64 {
     u64::from(from.0) << 46 | u64::from(to.0) << 32 | u64::from(ordinal)
 }
 
-/// The order of what happens within nodes; it comes after arrivals at the same microsecond.
-pub(crate) fn tie_of_node(node: NodeId, class: Class, ordinal: u32) -> u64 {
-    (1 << 63) | (class as u64) << 60 | u64::from(node.0) << 32 | u64::from(ordinal)
+/// Orders simultaneous node-local events. They all sort after arrivals.
+pub(crate) fn node_tiebreak(node: NodeId, priority: Priority, ordinal: u32) -> u64 {
+    (1 << 63) | (priority as u64) << 60 | u64::from(node.0) << 32 | u64::from(ordinal)
 }
 
-/// Disk before inbox before timers: an acknowledged write is seen before a timeout at the same time.
+/// The order of simultaneous node-local events. Disk comes first so that a write beats its timeout.
 #[derive(Clone, Copy)]
-pub(crate) enum Class {
+pub(crate) enum Priority {
     Disk = 0,
-    Take = 1,
+    Process = 1,
     Timer = 2,
-    /// Clients ask last of all that happens at the same microsecond.
+    /// Workload operations are issued last.
     Issue = 6,
 }
 
-impl Due {
-    /// Orders the copies of one message, which share all else: the one that was made first comes first.
-    fn copy(&self) -> u32 {
+impl QueueEntry {
+    /// Returns the final tiebreaker, which orders duplicates of a message by when they were created.
+    fn message_id(&self) -> u32 {
         match self.pending {
-            Pending::Arrival { msg, .. } => msg,
+            Pending::Arrival { msg_id, .. } => msg_id,
             _ => 0,
         }
     }
 
     #[inline(always)]
-    fn is_before(&self, other: &Due) -> bool {
+    fn is_before(&self, other: &QueueEntry) -> bool {
         if self.at.0 != other.at.0 {
             return self.at.0 < other.at.0;
         }
-        if self.tie == other.tie { self.copy() < other.copy() } else { self.tie < other.tie }
+        if self.tiebreak == other.tiebreak {
+            self.message_id() < other.message_id()
+        } else {
+            self.tiebreak < other.tiebreak
+        }
     }
 }
 
-/// Everything that is due. Timers are apart: most are overtaken long before their time, and every message would have to
-/// pass them.
+/// The event queue. Timers have a separate heap because most are canceled long before they expire, and
+/// every message would otherwise have to sift past them.
 #[derive(Clone, Debug, Default)]
 pub(crate) struct Queue {
     timers: Heap,
@@ -75,16 +78,16 @@ pub(crate) struct Queue {
 }
 
 impl Queue {
-    pub fn peek(&self) -> Option<&Due> {
+    pub fn peek(&self) -> Option<&QueueEntry> {
         if self.timer_is_next() { &self.timers } else { &self.others }.0.first()
     }
 
-    pub fn push(&mut self, due: Due) {
-        let is_timer = matches!(due.pending, Pending::Timer { .. });
-        if is_timer { &mut self.timers } else { &mut self.others }.push(due);
+    pub fn push(&mut self, entry: QueueEntry) {
+        let is_timer = matches!(entry.pending, Pending::Timer { .. });
+        if is_timer { &mut self.timers } else { &mut self.others }.push(entry);
     }
 
-    pub fn pop(&mut self) -> Option<Due> {
+    pub fn pop(&mut self) -> Option<QueueEntry> {
         if self.timer_is_next() { &mut self.timers } else { &mut self.others }.pop()
     }
 
@@ -97,21 +100,21 @@ impl Queue {
     }
 }
 
-/// A binary heap. The standard library's calls a function for each comparison where it is optimised for size, which was
-/// a tenth of a run's time in the page.
+/// A binary min-heap. When optimized for size, `BinaryHeap` does not inline its comparisons, which cost
+/// about 10% of simulation time in WebAssembly.
 #[derive(Clone, Debug, Default)]
-struct Heap(Vec<Due>);
+struct Heap(Vec<QueueEntry>);
 
 impl Heap {
     #[inline(always)]
-    fn push(&mut self, due: Due) {
+    fn push(&mut self, entry: QueueEntry) {
         let hole = self.0.len();
-        self.0.push(due);
-        rise(&mut self.0, hole, due);
+        self.0.push(entry);
+        sift_up(&mut self.0, hole, entry);
     }
 
     #[inline(always)]
-    fn pop(&mut self) -> Option<Due> {
+    fn pop(&mut self) -> Option<QueueEntry> {
         let last = self.0.pop()?;
         let heap = self.0.as_mut_slice();
         let Some(&first) = heap.first() else { return Some(last) };
@@ -121,33 +124,34 @@ impl Heap {
             heap[hole] = heap[child];
             (hole, child) = (child, 2 * child + 1);
         }
-        // The last one mostly belongs at the bottom again: from there it takes the fewest comparisons.
-        rise(heap, hole, last);
+        // The last entry usually belongs near the bottom, so sifting it up from there is cheapest.
+        sift_up(heap, hole, last);
         Some(first)
     }
 }
 
-/// Puts `due` into the hole, or as far above it as it belongs.
+/// Places `entry` at index `hole`, or higher if the heap order requires it.
 #[inline(always)]
-fn rise(heap: &mut [Due], mut hole: usize, due: Due) {
-    while hole > 0 && due.is_before(&heap[(hole - 1) / 2]) {
+fn sift_up(heap: &mut [QueueEntry], mut hole: usize, entry: QueueEntry) {
+    while hole > 0 && entry.is_before(&heap[(hole - 1) / 2]) {
         heap[hole] = heap[(hole - 1) / 2];
         hole = (hole - 1) / 2;
     }
-    heap[hole] = due;
+    heap[hole] = entry;
 }
 
 #[cfg(test)]
 proptest::proptest! {
     #[test]
-    fn the_soonest_comes_first(mut all in proptest::collection::vec((0..5u64, 0..3u64, 0..3u32), 0..40)) {
+    fn pops_in_order(mut entries in proptest::collection::vec((0..5u64, 0..3u64, 0..3u32), 0..40)) {
         let mut queue = Queue::default();
-        for &(at, tie, msg) in &all {
-            let timer = Pending::Timer { node: NodeId(0), arming: 0 };
-            let pending = if msg == 0 { timer } else { Pending::Arrival { slot: 0, msg } };
-            queue.push(Due { at: Time(at), tie, pending });
+        for &(at, tiebreak, msg_id) in &entries {
+            let timer = Pending::Timer { node: NodeId(0), timer_id: 0 };
+            let pending = if msg_id == 0 { timer } else { Pending::Arrival { slot: 0, msg_id } };
+            queue.push(QueueEntry { at: Time(at), tiebreak, pending });
         }
-        all.sort_unstable();
-        assert!(std::iter::from_fn(|| queue.pop()).map(|due| (due.at.0, due.tie, due.copy())).eq(all));
+        entries.sort_unstable();
+        let popped = std::iter::from_fn(|| queue.pop());
+        assert!(popped.map(|entry| (entry.at.0, entry.tiebreak, entry.message_id())).eq(entries));
     }
 }

@@ -1,226 +1,234 @@
-//! A whole run as data: where it starts, what was done to it, and where the cursor stands.
+//! The serializable form of a run: its scenario, interventions and cursor.
 //!
-//! Everything else follows: the same scenario, seed and interventions give the same trace. Runs come
-//! from links and files that strangers wrote, so [`Run::check`] bounds everything in them.
+//! The same scenario, seed and interventions always produce the same trace. Runs are loaded from untrusted
+//! links and files, so [`Run::validate`] bounds every field.
 
-use faultline_model::{NodeId, Span, Time};
+use faultline_i18n::tr;
+use faultline_model::{Duration, NodeId, Time};
 use serde::{Deserialize, Serialize};
 
 use crate::Action;
-use crate::blocked::MAX_KIND_LENGTH;
+use crate::link_filters::MAX_KIND_LENGTH;
 use crate::plan::PlanLine;
 
 mod seed;
 
-/// What a run starts from.
+/// The initial configuration of a run.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Scenario {
-    /// The protocol's slug: "raft".
+    /// The protocol's slug, such as "raft".
     pub protocol: String,
-    /// The slug of the lesson that it was opened from.
+    /// The slug of the lesson that the run was opened from.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub lesson: Option<String>,
-    /// How many servers; 0 is the protocol's usual number.
+    /// The number of servers, or 0 for the protocol's default.
     #[serde(default)]
     pub nodes: u16,
-    /// The seed of every draw.
+    /// The seed for all randomness.
     #[serde(default, with = "seed")]
     pub seed: u64,
-    /// Knobs that differ from their defaults, in the order in which they are set: name and value.
-    #[serde(default)]
-    pub set: Vec<(String, String)>,
+    /// Knob overrides as name-value pairs, applied in order.
+    #[serde(rename = "set", default)]
+    pub overrides: Vec<(String, String)>,
 }
 
-/// One thing that somebody did to a run.
+/// An action applied to a run at a specific point.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(deny_unknown_fields)]
 pub struct Intervention {
-    /// How many events had happened before.
+    /// The number of events before the intervention.
     pub after: u32,
-    /// True time at which it was done, microseconds.
+    /// The true time of the intervention, in microseconds.
     pub at: Time,
-    /// What was done.
+    /// The action applied.
     pub action: Action,
 }
 
-/// A whole run.
+/// Everything needed to reproduce a run.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Run {
     /// The version of the run format, [`Run::VERSION`].
     pub version: u16,
-    /// What it starts from.
+    /// The initial configuration.
     pub scenario: Scenario,
-    /// What was done to it, in order.
+    /// The interventions, in order.
     pub interventions: Vec<Intervention>,
-    /// How many events lie before the cursor.
+    /// The number of events before the cursor.
     pub cursor: u32,
-    /// How many events have been run.
+    /// The total number of events.
     pub length: u32,
-    /// What is planned, soonest first; what was done of it stands among the interventions, too.
+    /// The plan, in time order. Performed entries also appear in `interventions`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub plan: Vec<PlanLine>,
 }
 
-/// Why a run cannot be used.
+/// An error from validating a run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RunError {
-    /// A newer program wrote it.
-    #[error("this run was made by a newer Faultline (run format {found}; this one reads {})", Run::VERSION)]
+    /// The run uses a newer format version.
+    #[error("{}", tr!(
+        "this run was made by a newer Faultline (format version {found}, expected at most {max})",
+        found = .found,
+        max = Run::VERSION
+    ))]
     Newer {
-        /// The version of its format.
+        /// The run's format version.
         found: u16,
     },
-    /// There is too much of something.
-    #[error("{what}: {found}, and at most {most} are allowed")]
-    TooMuch {
-        /// What there is too much of.
-        what: &'static str,
-        /// How much there is.
+    /// A size limit was exceeded.
+    #[error("too many {quantity}: found {found}, but the limit is {limit}")]
+    LimitExceeded {
+        /// The name of the limited quantity.
+        quantity: &'static str,
+        /// The actual amount.
         found: u64,
-        /// How much may be.
-        most: u64,
+        /// The maximum allowed.
+        limit: u64,
     },
-    /// An intervention that no run can contain.
-    #[error("intervention {number} {why}")]
+    /// An intervention is malformed.
+    #[error("intervention {number} {reason}")]
     Intervention {
-        /// Which, counted from 1.
+        /// The intervention's 1-based position.
         number: usize,
-        /// What is wrong with it.
-        why: String,
+        /// The problem, phrased to follow "intervention N".
+        reason: String,
     },
-    /// What it plans cannot be planned.
-    #[error("its plan cannot be: {0}")]
+    /// The plan is invalid.
+    #[error("{}", tr!("this run’s plan is invalid: {reason}", reason = .0))]
     Plan(#[from] crate::PlanError),
-    /// The cursor stands behind the end.
-    #[error("the cursor stands at event {cursor}, but the run has only {length}")]
+    /// The cursor is past the end of the run.
+    #[error("the cursor is at event {cursor}, but the run has only {length} events")]
     Cursor {
-        /// Where it stands.
+        /// The cursor position.
         cursor: u32,
-        /// How many events there are.
+        /// The number of events in the run.
         length: u32,
     },
 }
 
 impl Run {
-    /// The run format that this program writes, and the newest that it reads.
+    /// The format version that this build writes, and the newest that it can read.
     pub const VERSION: u16 = 1;
-    /// The most servers.
+    /// The maximum number of servers.
     pub const MAX_NODES: u16 = 1_000;
-    /// The most interventions.
+    /// The maximum number of interventions.
     pub const MAX_INTERVENTIONS: usize = 10_000;
-    /// The most entries of the plan.
-    pub const MAX_PLAN: usize = crate::Plan::MAX;
-    /// The most knobs set.
-    pub const MAX_SET: usize = 256;
-    /// The longest name, knob value or operation, bytes.
-    pub const MAX_TEXT: usize = 1_000;
-    /// The most events.
+    /// The maximum number of plan entries.
+    pub const MAX_PLAN_ENTRIES: usize = crate::Plan::MAX_ENTRIES;
+    /// The maximum number of knob overrides.
+    pub const MAX_OVERRIDES: usize = 256;
+    /// The maximum length of a name, knob value or operation, in bytes.
+    pub const MAX_TEXT_BYTES: usize = 1_000;
+    /// The maximum number of events.
     pub const MAX_EVENTS: u32 = crate::timeline::MAX_EVENTS;
-    /// The slowest node: per cent of the usual time.
-    pub const MAX_SLOW: u32 = 100_000;
-    /// The longest that one write can be made to take.
-    pub const MAX_WRITE_TIME: Span = Span::secs(3_600);
-    /// The latest time and the longest span, microseconds: ten years, so that no sum overflows.
+    /// The maximum slowdown, as a percentage of normal.
+    pub const MAX_SLOWDOWN_PERCENT: u32 = 100_000;
+    /// The maximum disk write latency.
+    pub const MAX_WRITE_TIME: Duration = Duration::secs(3_600);
+    /// The maximum time or duration, in microseconds. Ten years is small enough that sums cannot overflow.
     pub const MAX_MICROS: u64 = 10 * 365 * 86_400 * 1_000_000;
 
-    /// Whether everything in it is within bounds. Whether the nodes and messages that it names exist is
-    /// found out when it is run.
-    pub fn check(&self) -> Result<(), RunError> {
+    /// Checks that every field is within bounds. References to nodes and messages are checked on replay.
+    pub fn validate(&self) -> Result<(), RunError> {
         if self.version > Run::VERSION {
             return Err(RunError::Newer { found: self.version });
         }
-        self.scenario.check()?;
-        at_most("interventions", self.interventions.len() as u64, Run::MAX_INTERVENTIONS as u64)?;
-        at_most("events", self.length.into(), Run::MAX_EVENTS.into())?;
+        self.scenario.validate()?;
+        check_limit("interventions", self.interventions.len() as u64, Run::MAX_INTERVENTIONS as u64)?;
+        check_limit("events", self.length.into(), Run::MAX_EVENTS.into())?;
         if self.cursor > self.length {
             return Err(RunError::Cursor { cursor: self.cursor, length: self.length });
         }
-        let mut before: Option<&Intervention> = None;
+        let mut previous: Option<&Intervention> = None;
         for (i, intervention) in self.interventions.iter().enumerate() {
-            let wrong = |why: String| Err(RunError::Intervention { number: i + 1, why });
-            // An intervention is itself an event, so no two share a number.
-            if before.is_some_and(|before| before.after >= intervention.after || before.at > intervention.at)
-            {
-                return wrong("does not come after the one before it".to_owned());
+            let invalid = |reason: String| Err(RunError::Intervention { number: i + 1, reason });
+            // Each intervention is an event, so event numbers must strictly increase.
+            if previous.is_some_and(|last| last.after >= intervention.after || last.at > intervention.at) {
+                return invalid("is out of order".to_owned());
             }
             if intervention.after >= self.length {
-                return wrong(format!("comes after the end of the run at event {}", self.length));
+                return invalid(format!("comes after the end of the run at event {}", self.length));
             }
             if intervention.at.0 > Run::MAX_MICROS {
-                return wrong("happens more than ten years after the start".to_owned());
+                return invalid("happens more than ten years after the start".to_owned());
             }
-            check_action(&intervention.action).or_else(wrong)?;
-            before = Some(intervention);
+            check_action(&intervention.action).or_else(invalid)?;
+            previous = Some(intervention);
         }
-        at_most("planned entries", self.plan.len() as u64, Run::MAX_PLAN as u64)?;
+        check_limit("plan entries", self.plan.len() as u64, Run::MAX_PLAN_ENTRIES as u64)?;
         let bytes: usize = self.plan.iter().map(|line| line.act.len()).sum();
-        at_most("bytes in the plan", bytes as u64, crate::Plan::MAX_BYTES as u64)?;
-        crate::Plan::restored(self).map(drop).map_err(RunError::from)
+        check_limit("bytes in the plan", bytes as u64, crate::Plan::MAX_BYTES as u64)?;
+        crate::Plan::from_run(self).map(drop).map_err(RunError::from)
     }
 }
 
 impl Scenario {
-    /// Whether everything in it is within bounds. Whether its protocol and knobs exist is for the
-    /// catalogue to say.
-    pub fn check(&self) -> Result<(), RunError> {
-        at_most("servers", self.nodes.into(), Run::MAX_NODES.into())?;
-        at_most("knobs", self.set.len() as u64, Run::MAX_SET as u64)?;
-        let pairs = self.set.iter().flat_map(|(name, value)| [name, value]);
+    /// Checks that every field is within bounds. The catalog checks that the protocol and knobs exist.
+    pub fn validate(&self) -> Result<(), RunError> {
+        check_limit("servers", self.nodes.into(), Run::MAX_NODES.into())?;
+        check_limit("knobs", self.overrides.len() as u64, Run::MAX_OVERRIDES as u64)?;
+        let pairs = self.overrides.iter().flat_map(|(name, value)| [name, value]);
         for text in pairs.chain([&self.protocol]).chain(&self.lesson) {
-            at_most("bytes in one name or value", text.len() as u64, Run::MAX_TEXT as u64)?;
+            check_limit("bytes in one name or value", text.len() as u64, Run::MAX_TEXT_BYTES as u64)?;
         }
         Ok(())
     }
 }
 
-fn at_most(what: &'static str, found: u64, most: u64) -> Result<(), RunError> {
-    if found > most { Err(RunError::TooMuch { what, found, most }) } else { Ok(()) }
+fn check_limit(quantity: &'static str, found: u64, limit: u64) -> Result<(), RunError> {
+    if found > limit { Err(RunError::LimitExceeded { quantity, found, limit }) } else { Ok(()) }
 }
 
-/// Whether the numbers of an action are such that the engine can calculate with them.
+/// Checks that an action's arguments are within the ranges that the simulator supports.
 pub(crate) fn check_action(action: &Action) -> Result<(), String> {
-    let span = |micros: u64| {
-        if micros > Run::MAX_MICROS { Err("has a time of more than ten years".to_owned()) } else { Ok(()) }
+    let check_duration = |micros: u64| {
+        if micros > Run::MAX_MICROS { Err("has a duration over ten years".to_owned()) } else { Ok(()) }
     };
     match action {
-        Action::Delay(_, by) => span(by.0),
-        Action::Skew(_, offset) | Action::Jump(_, offset) => span(offset.unsigned_abs()),
+        Action::Delay(_, delay) => check_duration(delay.0),
+        Action::Skew(_, offset) | Action::JumpClock(_, offset) => check_duration(offset.unsigned_abs()),
         Action::DiskLatency(_, Some(latency)) if *latency > Run::MAX_WRITE_TIME => {
-            Err("has a disk that takes more than an hour".to_owned())
+            Err("has a disk latency over one hour".to_owned())
         }
-        Action::DropAll(_, _, kind) | Action::LetThrough(_, _, kind) if kind.len() > MAX_KIND_LENGTH => {
-            Err(format!("names a kind of message with more than {MAX_KIND_LENGTH} bytes"))
+        Action::DropAll(_, _, kind) | Action::StopDropping(_, _, kind) if kind.len() > MAX_KIND_LENGTH => {
+            Err(format!("has a message kind longer than {MAX_KIND_LENGTH} bytes"))
         }
-        Action::Bandwidth(_, _, Some(bandwidth)) if !bandwidth.is_sound() => {
-            Err("has a bandwidth outside 1B/s to 1000GB/s".to_owned())
+        Action::Bandwidth(_, _, Some(bandwidth)) if !bandwidth.is_valid() => {
+            Err("has a bandwidth outside the range 1B/s to 1000GB/s".to_owned())
         }
-        Action::Drift(_, ppm) if ppm.unsigned_abs() > faultline_model::Clock::MAX_DRIFT.unsigned_abs() => {
-            Err(format!("has a drift beyond ±{} ppm", faultline_model::Clock::MAX_DRIFT))
+        Action::Drift(_, ppm)
+            if ppm.unsigned_abs() > faultline_model::Clock::MAX_DRIFT_PPM.unsigned_abs() =>
+        {
+            Err(format!("has a drift beyond ±{} ppm", faultline_model::Clock::MAX_DRIFT_PPM))
         }
-        Action::Slow(_, percent) | Action::DiskSlow(_, percent) if !(1..=Run::MAX_SLOW).contains(percent) => {
-            Err("has a speed outside 1% to 100000%".to_owned())
+        Action::Slow(_, percent) | Action::DiskSlow(_, percent)
+            if !(1..=Run::MAX_SLOWDOWN_PERCENT).contains(percent) =>
+        {
+            Err("has a slowdown outside the range 1% to 100000%".to_owned())
         }
-        Action::Lose(_, _, chance) if chance.0 > 1_000_000 => Err("loses more than 100%".to_owned()),
-        Action::Repeat(_, _, chance) if chance.0 > 1_000_000 => Err("repeats more than 100%".to_owned()),
-        Action::Latency(_, _, Some(latency)) => latency.check().map_err(str::to_owned),
-        Action::Invoke(_, text) if text.len() > Run::MAX_TEXT => {
-            Err(format!("has an operation of more than {} bytes", Run::MAX_TEXT))
+        Action::SetLoss(_, _, rate) if rate.0 > 1_000_000 => Err("has a loss rate over 100%".to_owned()),
+        Action::SetDuplication(_, _, rate) if rate.0 > 1_000_000 => {
+            Err("has a duplication rate over 100%".to_owned())
+        }
+        Action::Latency(_, _, Some(latency)) => latency.validate().map_err(str::to_owned),
+        Action::Invoke(_, text) if text.len() > Run::MAX_TEXT_BYTES => {
+            Err(format!("has an operation longer than {} bytes", Run::MAX_TEXT_BYTES))
         }
         Action::Partition(groups) => check_groups(groups),
-        Action::Workload(spec) => spec.check(),
-        Action::Lie(_, text) | Action::Skip(text) if text.len() > Run::MAX_TEXT => {
-            Err(format!("has a text of more than {} bytes", Run::MAX_TEXT))
+        Action::Workload(spec) => spec.validate(),
+        Action::MakeByzantine(_, text) | Action::Skip(text) if text.len() > Run::MAX_TEXT_BYTES => {
+            Err(format!("has an argument longer than {} bytes", Run::MAX_TEXT_BYTES))
         }
         _ => Ok(()),
     }
 }
 
 fn check_groups(groups: &[Vec<NodeId>]) -> Result<(), String> {
-    let most = usize::from(Run::MAX_NODES);
-    if groups.len() > most || groups.iter().map(Vec::len).sum::<usize>() > 2 * most {
-        return Err("partitions more nodes than there can be".to_owned());
+    let max_nodes = usize::from(Run::MAX_NODES);
+    if groups.len() > max_nodes || groups.iter().map(Vec::len).sum::<usize>() > 2 * max_nodes {
+        return Err("has a partition with too many nodes".to_owned());
     }
     Ok(())
 }

@@ -1,81 +1,81 @@
-//! The one language in which runs are written: golden tests, lessons, exported sessions,
-//! counterexamples and bug reports.
+//! The script language: the text format for golden tests, lessons, exported sessions, counterexamples and
+//! bug reports.
 //!
-//! One command a line; `#` begins a comment at the start of a line, or within one when it stands
-//! between blanks. Messages and timers are matched by what they are, never by a number that another
-//! seed would change.
+//! A script has one command per line. `#` starts a comment at the beginning of a line, or in the middle of
+//! a line when surrounded by whitespace. Messages and timers are identified by their endpoints and kind
+//! rather than by ID, because IDs depend on the seed.
 //!
 //! ```text
-//! protocol raft                     # the header, optional: lesson, nodes, seed, set election-min = 150ms
-//! at 1.2s crash S2                  # what is due up to then happens first
+//! protocol raft                     # optional header; also: lesson, nodes, seed, set election-min = 150ms
+//! at 1.2s crash S2                  # first runs all events due by that time
 //! after event 57 pause S4           # or: after 57 events
-//! drop S1->S3 AppendEntries #2      # the second of those in flight, in the order of sending
-//! drop all S1->S3 AppendEntries     # those in flight and all later, until: let through S1->S3 AppendEntries
-//! hold S1->S3                       # nothing on it arrives, until: release S1->S3
-//! delay S1->S3 Vote by 20ms         # duplicate, deliver; the kind only where there is a choice
-//! fire S1 election                  # sync S1, take S1
-//! cut S1->S2                        # one way; cut S1<->S2 both ways; heal likewise, heal all
+//! drop S1->S3 AppendEntries #2      # the second matching in-flight message, in send order
+//! drop all S1->S3 AppendEntries     # current and future messages, until: let through S1->S3 AppendEntries
+//! hold S1->S3                       # suspends delivery, until: release S1->S3
+//! delay S1->S3 Vote by 20ms         # also: duplicate, deliver; the kind is optional if unambiguous
+//! fire S1 election                  # also: sync S1, take S1
+//! cut S1->S2                        # one direction; also: cut S1<->S2, heal S1->S2, heal all
 //! partition S1 S2 | S3 S4 S5
-//! lose S1->S2 10%                   # latency S1->S2 constant 80ms, or default
-//! bandwidth S1->S2 100KB/s          # or default, or unlimited; what does not fit through queues
-//! restart S2 with empty disk        # crash, pause, resume
-//! crash S2 keeping writes           # the process is killed, what it was writing still reaches the disk
-//! jump S2 -2s                       # sync clock S2 with S1 step, or slew
-//! disk S2 latency 20ms              # or default; disk S2 slow 300%, disk S2 full, disk S2 free
-//! corrupt S2                        # a record on its disk no longer fits its checksum
-//! skew S2 +5s                       # drift S2 +200ppm, slow S2 150%
+//! lose S1->S2 10%                   # also: latency S1->S2 constant 80ms, latency S1->S2 default
+//! bandwidth S1->S2 100KB/s          # or default, or unlimited; excess traffic is queued
+//! restart S2 with empty disk        # also: crash, pause, resume
+//! crash S2 keeping writes           # kills the process, but pending writes still reach the disk
+//! jump S2 -2s                       # also: sync clock S2 with S1 step (or slew)
+//! disk S2 latency 20ms              # or default; also: disk S2 slow 300%, disk S2 full, disk S2 free
+//! corrupt S2                        # makes a record on disk fail its checksum
+//! skew S2 +5s                       # also: drift S2 +200ppm, slow S2 150%
 //! invoke C1 write x=1
-//! workload open 50/s read 90% write 10% keys 10 zipf 0.99   # or closed 1 think 10ms; workload stop
-//! add node                          # remove S4
-//! lie S2 forget-promises            # honest S2
-//! plan at 3s crash S2               # done when time reaches it; the script itself goes on at once
+//! workload open 50/s read 90% write 10% keys 10 zipf 0.99   # or closed 1 think 10ms; also: workload stop
+//! add node                          # also: remove S4
+//! lie S2 forget-promises            # undone by: honest S2
+//! plan at 3s crash S2               # schedules the action; the script continues immediately
 //! chaos 10/min crash partition down 1 within 5s from 0s until 60s seed 7
-//! run 50ms                          # run 3 events, run until leader
-//! expect S1.log.3.term = 2          # 2 leader, quiet, violated X, holds X, time < 2s,
-//! expect not in flight S1->S3 Vote  # S1.role, S1.status, C1.operation
+//! run 50ms                          # or: run 3 events, run until leader
+//! expect S1.log.3.term = 2          # other conditions: 2 leader, quiet, violated X, holds X, time < 2s
+//! expect not in flight S1->S3 Vote  # built-in paths: S1.role, S1.status, C1.operation
 //! ```
 
-mod act;
 mod parse;
 mod print;
+mod resolve;
 mod run;
 
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 
-use crate::{Act, Chaos, Compare, Predicate, Scenario};
+use crate::{Act, Chaos, CompareOp, Predicate, Scenario};
 
 pub(crate) use parse::is_name;
 
-pub use act::{describe_action, export};
 pub use parse::ScriptError;
+pub use resolve::{describe_action, export};
 pub use run::{FailureReason, PerformError, PlayedLine, Player, ScriptFailure, Transcript, perform};
 
-/// A script, read.
+/// A parsed script.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Script {
-    /// Its lines, blank ones and comments included.
+    /// All lines, including blank lines and comments.
     pub lines: Vec<Line>,
 }
 
-/// One line.
+/// A line of a script.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Line {
-    /// What it says; `None` for a blank line or a comment alone.
+    /// The statement, or `None` for a blank or comment-only line.
     pub statement: Option<Statement>,
-    /// What stands behind the `#`. Behind a statement it is empty or begins with a blank.
+    /// The text after the `#`. A trailing comment is either empty or starts with whitespace.
     pub comment: Option<String>,
 }
 
-/// What a line says.
+/// The content of a line, excluding its comment.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Statement {
-    /// What the run starts from.
+    /// A setting of the initial scenario.
     Header(Header),
-    /// Something that happens.
+    /// A command to execute.
     Step(Step),
 }
 
-/// A line of the header.
+/// A header line, which configures the scenario.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Header {
     /// `protocol raft`
@@ -90,29 +90,29 @@ pub enum Header {
     Set(String, String),
 }
 
-/// A command and when it is due.
+/// A command with optional timing.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Step {
-    /// How many events must have happened before it.
+    /// The number of events that must precede the command.
     pub after: Option<u32>,
-    /// At this true time. Alone, all that is due up to then happens first; together with `after`, only
-    /// time passes.
+    /// The simulated time of the command. Without `after`, all events due by this time run first. With
+    /// `after`, the clock advances to this time without running further events.
     pub at: Option<Time>,
-    /// What happens.
+    /// The command to execute.
     pub command: Command,
 }
 
-/// What happens.
+/// An executable command.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Command {
-    /// Somebody intervenes.
+    /// Applies an intervention.
     Act(Act),
-    /// `plan at 1.2s crash S2`: it will be done then, see [`crate::Plan`].
+    /// `plan at 1.2s crash S2`: schedules an intervention. See [`crate::Plan`].
     Plan(Time, Act),
-    /// `chaos 10/min crash pause down 1 within 5s from 0s until 60s seed 7`: random faults are planned.
+    /// `chaos 10/min crash pause down 1 within 5s from 0s until 60s seed 7`: schedules random faults.
     Chaos(Box<Chaos>),
-    /// `run 50ms`: everything due within that time, then the rest of it passes.
-    RunFor(Span),
+    /// `run 50ms`: runs all events due in that period and advances the clock to its end.
+    RunFor(Duration),
     /// `run 3 events`
     RunEvents(u32),
     /// `run until leader`
@@ -121,80 +121,80 @@ pub enum Command {
     Expect(Condition),
 }
 
-/// A message in flight, by content.
+/// A reference to an in-flight message by link and kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct MessageRef {
-    /// Its sender.
+    /// The sender's name.
     pub from: String,
-    /// Its receiver.
+    /// The receiver's name.
     pub to: String,
-    /// Its kind; may be left out when only one message fits.
+    /// The message kind. Optional if only one message matches.
     pub kind: Option<String>,
-    /// Which of those that fit, in the order of sending, counted from 1.
+    /// The 1-based position among the matching messages, in send order.
     pub ordinal: Option<u32>,
 }
 
-/// A timer of a node, by content.
+/// A reference to one of a node's timers by kind.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct TimerRef {
-    /// Its kind; may be left out when only one runs.
+    /// The timer kind. Optional if only one timer is pending.
     pub kind: Option<String>,
-    /// Which of those that fit, counted from 1.
+    /// The 1-based position among the matching timers.
     pub ordinal: Option<u32>,
 }
 
-/// The far end of a link, by name.
+/// The destination of a link.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Peer {
-    /// Its name.
+    /// The node's name.
     pub name: String,
-    /// Whether the link's other direction is meant, too: `S1<->S2`.
-    pub both: bool,
+    /// Whether the reverse direction is included, as in `S1<->S2`.
+    pub bidirectional: bool,
 }
 
 impl From<String> for Peer {
     fn from(name: String) -> Peer {
-        Peer { name, both: false }
+        Peer { name, bidirectional: false }
     }
 }
 
-/// Something that can be waited for and checked.
+/// The condition of an `expect` or `run until` command.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Condition {
-    /// `not`
+    /// Whether the condition is prefixed with `not`.
     pub negated: bool,
-    /// The test itself, without the `not`.
+    /// The test, excluding any negation.
     pub test: Test,
 }
 
-/// A simple statement about a moment.
+/// An atomic test on the current state.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Test {
-    /// `S1.log.3.term = 2`: node, path, comparison, value.
-    Field(String, String, Compare, String),
-    /// `leader` (at least one), `2 leader` (exactly two).
+    /// `S1.log.3.term = 2`: the node, path, operator and value.
+    Field(String, String, CompareOp, String),
+    /// `leader` (at least one) or `2 leader` (exactly two).
     Role(Option<u32>, String),
     /// `violated election-safety`
     Violated(String),
     /// `holds election-safety`
     Holds(String),
-    /// `in flight S1->S3 Vote`: link and kind, each optional.
+    /// `in flight S1->S3 Vote`: an optional link and an optional message kind.
     InFlight(Option<(String, String)>, Option<String>),
     /// `quiet`
     Quiet,
     /// `time < 2s`
     Before(Time),
     /// `time >= 2s`
-    From(Time),
+    AtOrAfter(Time),
 }
 
 impl Script {
-    /// The longest text, bytes.
+    /// The maximum size of a script, in bytes.
     pub const MAX_BYTES: usize = 256 * 1024;
-    /// The most lines.
+    /// The maximum number of lines in a script.
     pub const MAX_LINES: usize = 10_000;
 
-    /// The lines of its header, in order.
+    /// Returns the header lines in order.
     pub fn header(&self) -> impl Iterator<Item = &Header> {
         self.lines.iter().filter_map(|line| match &line.statement {
             Some(Statement::Header(header)) => Some(header),
@@ -202,8 +202,8 @@ impl Script {
         })
     }
 
-    /// What its run starts from: `base`, with what the header says instead. A knob that the header sets
-    /// is set after those of `base`.
+    /// Returns `base` with the header's settings applied. Knobs set in the header take precedence over
+    /// those in `base`.
     pub fn scenario(&self, base: Scenario) -> Scenario {
         self.header().fold(base, |mut scenario, header| {
             match header.clone() {
@@ -211,13 +211,13 @@ impl Script {
                 Header::Lesson(slug) => scenario.lesson = Some(slug),
                 Header::Nodes(count) => scenario.nodes = count,
                 Header::Seed(seed) => scenario.seed = seed,
-                Header::Set(name, value) => scenario.set.push((name, value)),
+                Header::Set(name, value) => scenario.overrides.push((name, value)),
             }
             scenario
         })
     }
 
-    /// Its commands with their line numbers, counted from 1.
+    /// Returns the commands with their 1-based line numbers.
     pub fn steps(&self) -> impl Iterator<Item = (usize, &Step)> {
         self.lines.iter().enumerate().filter_map(|(i, line)| match &line.statement {
             Some(Statement::Step(step)) => Some((i + 1, step)),
@@ -227,13 +227,14 @@ impl Script {
 }
 
 impl Condition {
-    /// The goal that says the same.
-    pub fn predicate(&self) -> Predicate {
+    /// Converts the condition to the equivalent predicate.
+    pub fn to_predicate(&self) -> Predicate {
         let predicate = match self.test.clone() {
-            Test::Field(node, path, compare, value) => Predicate::Field { node, path, compare, value },
-            Test::Role(count, role) => {
-                Predicate::Role { role, amount: count.map_or(crate::Amount::SOME, crate::Amount::exactly) }
-            }
+            Test::Field(node, path, op, value) => Predicate::Field { node, path, compare: op, value },
+            Test::Role(count, role) => Predicate::Role {
+                role,
+                amount: count.map_or(crate::CountRange::AT_LEAST_ONE, crate::CountRange::exactly),
+            },
             Test::Violated(id) => Predicate::Violated(id),
             Test::Holds(id) => Predicate::Holds(id),
             Test::InFlight(link, kind) => {
@@ -242,7 +243,7 @@ impl Condition {
             }
             Test::Quiet => Predicate::Quiet,
             Test::Before(time) => Predicate::Before(time),
-            Test::From(time) => Predicate::After(time),
+            Test::AtOrAfter(time) => Predicate::After(time),
         };
         if self.negated { Predicate::Not(Box::new(predicate)) } else { predicate }
     }

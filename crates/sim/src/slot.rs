@@ -1,4 +1,4 @@
-//! One node as the simulator keeps it: its state, and everything around it that is not the protocol's.
+//! Per-node simulator state: the protocol state plus the node's clock, timers, disk and inbox.
 
 mod shared;
 
@@ -7,166 +7,169 @@ use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
 use faultline_model::{
-    Clock, Effect, Inbox, Lie, NodeId, OpId, Protocol, QueueOrder, Span, StableHasher, Time,
+    ByzantineBehavior, Clock, Duration, Effect, InboxConfig, NodeId, OpId, Protocol, QueueOrder,
+    StableHasher, Time,
 };
 
 pub(crate) use self::shared::SharedSlot;
 use crate::disks::DiskState;
-use crate::network::{Carried, Flight};
+use crate::network::{LinkStats, MessageHeader};
 
-/// Whether a node runs.
+/// The run state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Health {
     Up,
     Paused,
     Down,
-    /// Gone for good.
+    /// Permanently removed from the cluster.
     Left,
 }
 
 /// A running timer.
 #[derive(Clone, Debug)]
-pub(crate) struct Armed<T> {
+pub(crate) struct ArmedTimer<T> {
     pub timer: T,
     pub armed_at: Time,
     pub due: Time,
-    /// Which arming at this node it is.
-    pub arming: u32,
+    /// An id that is unique among all timers ever armed on this node.
+    pub id: u32,
     /// The number of the event that armed it.
     pub cause: u32,
 }
 
-/// A write that is not yet on disk, and what waits for it.
+/// A pending disk write and the effects deferred until it completes.
 #[derive(Clone, Debug)]
-pub(crate) struct Write<P: Protocol> {
+pub(crate) struct PendingWrite<P: Protocol> {
     pub durable: P::Durable,
-    /// When it is on disk; `None` while it waits for room.
+    /// The completion time, or `None` while the disk is full.
     pub due: Option<Time>,
-    /// The number of the event that asked for it.
+    /// The number of the event that requested the write.
     pub cause: u32,
-    pub then: Vec<Effect<P>>,
+    pub deferred: Vec<Effect<P>>,
 }
 
-/// Work on an input, and what leaves when it is done.
+/// Simulated work on an input, and the effects deferred until it is done.
 #[derive(Clone, Debug)]
 pub(crate) struct Job<P: Protocol> {
     pub until: Time,
-    /// The number of the event that began it.
+    /// The number of the event that started the job.
     pub cause: u32,
-    pub then: Vec<Effect<P>>,
+    pub deferred: Vec<Effect<P>>,
 }
 
 /// An input in the inbox.
 #[derive(Clone, Debug)]
-pub(crate) struct Waiting<P: Protocol> {
-    pub since: Time,
+pub(crate) struct QueuedInput<P: Protocol> {
+    pub queued_at: Time,
     pub input: Input<P>,
 }
 
-/// Something that arrived while the node was busy or paused.
+/// An input to a node's handler.
 #[derive(Clone, Debug)]
 pub(crate) enum Input<P: Protocol> {
-    Message(Flight, P::Msg),
+    Message(MessageHeader, P::Msg),
+    /// An expired timer and the number of the event that armed it.
     Timer(P::Timer, u32),
     Request(OpId, P::Op),
 }
 
-/// How a node's clock was last corrected by another's.
+/// The most recent synchronization of a node's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub(crate) struct Synced {
-    pub with: NodeId,
-    /// As the node's own clock measured it.
-    pub round_trip: Span,
-    /// By how many microseconds the clock was corrected.
-    pub by: i64,
-    /// How often the clock has been corrected in this run.
+pub(crate) struct ClockSync {
+    pub reference: NodeId,
+    /// The round-trip time as measured by the node's own clock.
+    pub round_trip: Duration,
+    /// The correction applied, in microseconds.
+    pub correction_micros: i64,
+    /// The number of synchronizations so far in this run.
     pub count: u32,
 }
 
-/// One node.
+/// The simulator's state for one node.
 #[derive(Debug)]
 pub(crate) struct Slot<P: Protocol> {
-    /// The protocol's state; of a node that is down, as it was.
+    /// The protocol state. A crashed node retains its last state for display.
     pub state: P,
     pub health: Health,
     pub clock: Clock,
-    pub timers: Vec<Armed<P::Timer>>,
-    /// How many timers were armed here so far.
-    pub armings: u32,
-    /// What has reached the disk.
+    pub timers: Vec<ArmedTimer<P::Timer>>,
+    /// The number of timers armed so far.
+    pub timers_armed: u32,
+    /// The durable state on disk.
     pub disk: Option<Rc<P::Durable>>,
-    /// How the disk differs from the usual one.
+    /// The injected disk faults.
     pub disk_state: DiskState,
-    /// Records of the disk that were damaged since it was last read, by the ordinals of the draws.
-    pub damaged: Vec<u32>,
-    /// How many records were damaged in this run.
-    pub damages: u32,
-    pub synced: Option<Synced>,
-    /// Writes on their way, in the order in which they were asked for.
-    pub writing: VecDeque<Write<P>>,
-    pub inbox: VecDeque<Waiting<P>>,
-    /// How it takes what waits.
-    pub rules: Inbox,
-    /// Until when workers are busy.
-    pub busy: Vec<Time>,
-    /// Work that something waits for, the one that ends first in front.
+    /// The ordinals of the corruptions injected since the disk was last read.
+    pub pending_corruptions: Vec<u32>,
+    /// The number of corruptions injected so far in this run.
+    pub corruption_count: u32,
+    pub last_sync: Option<ClockSync>,
+    /// Pending writes, oldest first.
+    pub pending_writes: VecDeque<PendingWrite<P>>,
+    pub inbox: VecDeque<QueuedInput<P>>,
+    /// The worker count, capacity and ordering of the inbox.
+    pub inbox_config: InboxConfig,
+    /// The times at which busy workers become free, in ascending order.
+    pub busy_until: Vec<Time>,
+    /// Jobs with deferred effects, ordered by completion time.
     pub jobs: VecDeque<Job<P>>,
-    pub take_due: Option<Time>,
-    /// Per cent of the usual time that work takes.
-    pub slow: u32,
-    /// The lie that it tells.
-    pub lie: Option<&'static Lie<P>>,
-    /// Random values drawn so far.
-    pub picks: u64,
-    /// What each outgoing link has carried, by receiver. Links that have carried nothing are left out: of a
-    /// thousand nodes each talks to a few.
-    pub carried: Vec<(NodeId, Carried)>,
+    /// The time at which the node next finishes a job or takes an input from its inbox, if scheduled.
+    pub process_due: Option<Time>,
+    /// The processing time as a percentage of normal.
+    pub slowdown_percent: u32,
+    /// The active Byzantine behavior.
+    pub byzantine: Option<&'static ByzantineBehavior<P>>,
+    /// The number of random values drawn so far.
+    pub draw_count: u64,
+    /// Counters for outgoing links, sorted by receiver. Unused links are omitted because in a large
+    /// cluster each node talks to only a few others.
+    pub link_stats: Vec<(NodeId, LinkStats)>,
 }
 
-/// A search copies a node in every step, and its queues are nearly always empty.
+/// Implemented manually to skip empty queues, because a search clones a node at every step.
 impl<P: Protocol> Clone for Slot<P> {
     fn clone(&self) -> Slot<P> {
-        fn queue<T: Clone>(queue: &VecDeque<T>) -> VecDeque<T> {
+        fn clone_queue<T: Clone>(queue: &VecDeque<T>) -> VecDeque<T> {
             if queue.is_empty() { VecDeque::new() } else { queue.clone() }
         }
         Slot {
             state: self.state.clone(),
             timers: self.timers.clone(),
             disk: self.disk.clone(),
-            damaged: self.damaged.clone(),
-            writing: queue(&self.writing),
-            inbox: queue(&self.inbox),
-            busy: self.busy.clone(),
-            jobs: queue(&self.jobs),
-            carried: self.carried.clone(),
+            pending_corruptions: self.pending_corruptions.clone(),
+            pending_writes: clone_queue(&self.pending_writes),
+            inbox: clone_queue(&self.inbox),
+            busy_until: self.busy_until.clone(),
+            jobs: clone_queue(&self.jobs),
+            link_stats: self.link_stats.clone(),
             ..*self
         }
     }
 }
 
 impl<P: Protocol> Slot<P> {
-    pub fn new(state: P, disk: Option<P::Durable>, rules: Inbox) -> Slot<P> {
+    pub fn new(state: P, disk: Option<P::Durable>, inbox_config: InboxConfig) -> Slot<P> {
         Slot {
             state,
             health: Health::Up,
             clock: Clock::default(),
             timers: vec![],
-            armings: 0,
+            timers_armed: 0,
             disk: disk.map(Rc::new),
             disk_state: DiskState::default(),
-            damaged: vec![],
-            damages: 0,
-            synced: None,
-            writing: VecDeque::new(),
+            pending_corruptions: vec![],
+            corruption_count: 0,
+            last_sync: None,
+            pending_writes: VecDeque::new(),
             inbox: VecDeque::new(),
-            rules,
-            busy: vec![],
+            inbox_config,
+            busy_until: vec![],
             jobs: VecDeque::new(),
-            take_due: None,
-            slow: 100,
-            lie: None,
-            picks: 0,
-            carried: vec![],
+            process_due: None,
+            slowdown_percent: 100,
+            byzantine: None,
+            draw_count: 0,
+            link_stats: vec![],
         }
     }
 
@@ -175,166 +178,166 @@ impl<P: Protocol> Slot<P> {
         !matches!(self.health, Health::Down | Health::Left)
     }
 
-    /// When the next write is on disk; a paused node does not notice.
+    /// Returns the completion time of the oldest pending write, or `None` if it is blocked or the node is
+    /// paused.
     #[inline]
     pub fn sync_due(&self) -> Option<Time> {
-        self.writing.front().and_then(|write| write.due).filter(|_| self.health == Health::Up)
+        self.pending_writes.front().and_then(|write| write.due).filter(|_| self.health == Health::Up)
     }
 
-    /// When a write that is asked for now is on disk, not before those asked for earlier; `None` when
-    /// there is no room for it. `usual` is how long a write takes on the usual disk.
+    /// Returns the completion time of a write requested now, or `None` if the disk is full. Writes
+    /// complete in order.
     #[inline]
-    pub fn when_written(&self, now: Time, usual: Span) -> Option<Time> {
-        let before = self.writing.iter().rev().find_map(|write| write.due);
-        let due = now + self.disk_state.takes(usual);
-        (!self.disk_state.full).then(|| before.map_or(due, |before| due.max(before)))
+    pub fn write_completion_time(&self, now: Time, default_latency: Duration) -> Option<Time> {
+        let previous = self.pending_writes.iter().rev().find_map(|write| write.due);
+        let due = now + self.disk_state.write_latency(default_latency);
+        (!self.disk_state.full).then(|| previous.map_or(due, |earlier| due.max(earlier)))
     }
 
-    /// Whether an input must wait in the inbox; `None` is one that is no message.
+    /// Returns `true` if an input must wait in the inbox. `msg` is `None` for timers and requests.
     #[inline]
     pub fn must_wait(&self, now: Time, msg: Option<&P::Msg>) -> bool {
         self.health == Health::Paused
             || (!self.inbox.is_empty() || self.free_at(now) > now) && P::needs_worker(msg)
     }
 
-    /// When the next worker is free.
+    /// Returns the earliest time at which a worker is free.
     #[inline]
     pub fn free_at(&self, now: Time) -> Time {
-        let workers = usize::from(self.rules.workers);
-        if self.busy.len() < workers {
+        let workers = usize::from(self.inbox_config.workers);
+        if self.busy_until.len() < workers {
             return now;
         }
-        // Ascending: as many as there are workers may still be busy when the next one is free.
-        self.busy[self.busy.len() - workers].max(now)
+        // The list is sorted, so a worker frees up when only `workers - 1` later jobs remain.
+        self.busy_until[self.busy_until.len() - workers].max(now)
     }
 
-    /// A worker begins to work as soon as one is free; returns when it is done.
-    pub fn work(&mut self, now: Time, span: Span) -> Time {
-        self.busy.retain(|&until| until > now);
-        let until = self.free_at(now) + self.slowed(span);
-        let place = self.busy.partition_point(|&other| other <= until);
-        self.busy.insert(place, until);
+    /// Assigns work to the next free worker and returns its completion time.
+    pub fn assign_work(&mut self, now: Time, duration: Duration) -> Time {
+        self.busy_until.retain(|&until| until > now);
+        let until = self.free_at(now) + self.scale_work(duration);
+        let index = self.busy_until.partition_point(|&other| other <= until);
+        self.busy_until.insert(index, until);
         until
     }
 
-    /// The place of the input that is taken next.
-    fn next_input(&self) -> usize {
-        // Timers and requests are the node's own: they come before any message that has a deadline.
-        let deadline = |waiting: &Waiting<P>| match &waiting.input {
+    /// Returns the inbox index of the input to process next.
+    fn next_input_index(&self) -> usize {
+        // Timers and client requests are local, so they take priority over all messages.
+        let deadline = |queued: &QueuedInput<P>| match &queued.input {
             Input::Message(_, payload) => P::deadline(payload).unwrap_or(Time(u64::MAX)),
             _ => Time::ZERO,
         };
-        match self.rules.order {
+        match self.inbox_config.order {
             QueueOrder::Fifo => 0,
             QueueOrder::Lifo => self.inbox.len() - 1,
             QueueOrder::Deadline => {
-                let all = self.inbox.iter().enumerate();
-                all.min_by_key(|&(place, waiting)| (deadline(waiting), place)).map_or(0, |(place, _)| place)
+                let inputs = self.inbox.iter().enumerate();
+                inputs.min_by_key(|&(index, queued)| (deadline(queued), index)).map_or(0, |(index, _)| index)
             }
         }
     }
 
-    /// Takes the next input from the inbox.
-    pub fn take_input(&mut self) -> Option<Waiting<P>> {
+    /// Removes and returns the next input from the inbox.
+    pub fn take_input(&mut self) -> Option<QueuedInput<P>> {
         if self.inbox.is_empty() {
             return None;
         }
-        self.inbox.remove(self.next_input())
+        self.inbox.remove(self.next_input_index())
     }
 
-    /// Whether a message that has to wait finds no room.
+    /// Returns `true` if the inbox has no room for another message.
     #[inline]
     pub fn is_full(&self) -> bool {
-        let messages = || self.inbox.iter().filter(|waiting| matches!(waiting.input, Input::Message(..)));
-        self.rules.limit.is_some_and(|limit| messages().count() >= limit as usize)
+        let messages = || self.inbox.iter().filter(|queued| matches!(queued.input, Input::Message(..)));
+        self.inbox_config.limit.is_some_and(|limit| messages().count() >= limit as usize)
     }
 
     #[inline]
-    pub fn carried(&mut self, to: NodeId) -> &mut Carried {
-        let place = self.carried.binary_search_by_key(&to, |(receiver, _)| *receiver);
-        let place = place.unwrap_or_else(|place| {
-            self.carried.insert(place, (to, Carried::default()));
-            place
+    pub fn link_stats_mut(&mut self, to: NodeId) -> &mut LinkStats {
+        let position = self.link_stats.binary_search_by_key(&to, |(receiver, _)| *receiver);
+        let index = position.unwrap_or_else(|index| {
+            self.link_stats.insert(index, (to, LinkStats::default()));
+            index
         });
-        &mut self.carried[place].1
+        &mut self.link_stats[index].1
     }
 
-    /// Memory, timers, inbox and unfinished writes are gone.
+    /// Marks the node as down and discards its timers, inbox, jobs and pending writes.
     pub fn crash(&mut self) {
         self.health = Health::Down;
         self.timers.clear();
         self.inbox.clear();
-        self.writing.clear();
-        self.take_due = None;
-        self.busy.clear();
+        self.pending_writes.clear();
+        self.process_due = None;
+        self.busy_until.clear();
         self.jobs.clear();
     }
 
-    /// A timer that ran out while the node was busy or paused is no longer waited for: it was stopped or
-    /// started anew.
+    /// Removes an expired timer from the inbox because it has since been canceled or rearmed.
     #[inline]
-    pub fn withdraw(&mut self, timer: &P::Timer) {
+    pub fn dequeue_timer(&mut self, timer: &P::Timer) {
         if self.inbox.is_empty() {
             return;
         }
-        self.inbox.retain(|waiting| !matches!(&waiting.input, Input::Timer(other, _) if other == timer));
+        self.inbox.retain(|queued| !matches!(&queued.input, Input::Timer(other, _) if other == timer));
         if self.inbox.is_empty() && self.jobs.is_empty() {
-            self.take_due = None;
+            self.process_due = None;
         }
     }
 
-    /// How long work takes here.
-    pub fn slowed(&self, work: Span) -> Span {
-        Span(work.0.saturating_mul(u64::from(self.slow)) / 100)
+    /// Scales a work duration by the node's slowdown.
+    pub fn scale_work(&self, work: Duration) -> Duration {
+        Duration(work.0.saturating_mul(u64::from(self.slowdown_percent)) / 100)
     }
 }
 
 impl<P: Protocol> Slot<P> {
-    /// Leaves out what only says when (times, ordinals, ids): two nodes with the same fingerprint can
-    /// do the same from here on, in some order.
+    /// Hashes the node's state, omitting times, ordinals and ids. Nodes with equal fingerprints have the
+    /// same possible futures, up to timing.
     fn fingerprint(&self) -> u64 {
         let mut hasher = StableHasher::new();
         self.state.hash(&mut hasher);
-        hasher.word(self.health as u64);
+        hasher.write_word(self.health as u64);
         self.disk.hash(&mut hasher);
-        for write in &self.writing {
+        for write in &self.pending_writes {
             write.durable.hash(&mut hasher);
-            write.then.hash(&mut hasher);
+            write.deferred.hash(&mut hasher);
         }
         for job in &self.jobs {
-            job.then.hash(&mut hasher);
+            job.deferred.hash(&mut hasher);
         }
-        for Waiting { input, .. } in &self.inbox {
+        for QueuedInput { input, .. } in &self.inbox {
             match input {
-                Input::Message(flight, payload) => (flight.from, payload).hash(&mut hasher),
+                Input::Message(header, payload) => (header.from, payload).hash(&mut hasher),
                 Input::Timer(timer, _) => timer.hash(&mut hasher),
                 Input::Request(id, op) => (id, op).hash(&mut hasher),
             }
         }
-        // In which order timers were armed makes no difference.
-        let timer = |armed: &Armed<P::Timer>| {
+        // Sum the hashes so that the order in which timers were armed does not matter.
+        let hash_timer = |armed: &ArmedTimer<P::Timer>| {
             let mut hasher = StableHasher::new();
             armed.timer.hash(&mut hasher);
             hasher.finish()
         };
-        hasher.word(self.timers.iter().map(timer).fold(0, u64::wrapping_add));
-        self.hash_surroundings(&mut hasher);
+        hasher.write_word(self.timers.iter().map(hash_timer).fold(0, u64::wrapping_add));
+        self.hash_environment(&mut hasher);
         hasher.finish()
     }
 
-    /// Everything else that can make a difference later and names no node.
-    pub(crate) fn hash_surroundings(&self, hasher: &mut StableHasher) {
+    /// Hashes the remaining state that affects future behavior but contains no node ids.
+    pub(crate) fn hash_environment(&self, hasher: &mut StableHasher) {
         if self.disk_state.full {
-            // Which writes still get through, and which wait for room.
-            hasher.word(self.writing.iter().filter(|write| write.due.is_none()).count() as u64);
+            // Distinguish blocked writes from those that will still complete.
+            hasher.write_word(self.pending_writes.iter().filter(|write| write.due.is_none()).count() as u64);
         }
-        if !self.damaged.is_empty() {
-            self.damaged.hash(hasher);
+        if !self.pending_corruptions.is_empty() {
+            self.pending_corruptions.hash(hasher);
         }
         self.clock.hash(hasher);
-        hasher.word(u64::from(self.slow));
-        if let Some(lie) = self.lie {
-            lie.id.hash(hasher);
+        hasher.write_word(u64::from(self.slowdown_percent));
+        if let Some(behavior) = self.byzantine {
+            behavior.id.hash(hasher);
         }
     }
 }

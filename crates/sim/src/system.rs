@@ -1,67 +1,71 @@
-//! The whole system at one moment, and the one transition relation.
+//! The complete state of a simulation, and the scheduler that advances it.
 
 use std::hash::Hasher;
 use std::rc::Rc;
 
 use faultline_model::{
-    Cast, Cx, Environment, GlobalState, History, KnobError, NodeId, Outbox, Params, Protocol, Queueing, Span,
-    StableHasher, Surroundings, Time,
+    Cast, Cx, Duration, Environment, GlobalState, History, KnobError, NodeEnv, NodeId, Outbox, Params,
+    Protocol, QueueStats, StableHasher, Time,
 };
 
-use crate::event::{Loss, What};
-use crate::network::{Flight, Flights, Links};
-use crate::queue::{Due, Pending, Queue};
-use crate::slot::{Input, SharedSlot, Slot, Waiting};
-use crate::workload::Demand;
-use crate::{Action, AnnotationRecord, Event, Measure};
+use crate::event::{EventKind, Loss};
+use crate::network::{Links, MessageHeader, MessageSlab};
+use crate::queue::{Pending, Queue, QueueEntry};
+use crate::slot::{Input, QueuedInput, SharedSlot, Slot};
+use crate::workload::WorkloadState;
+use crate::{Action, AnnotationRecord, Event, Measurement};
 
-/// What a run starts from; it never changes while it runs.
+/// The initial configuration of a run.
 #[derive(Clone, Debug)]
 pub struct Setup<P: Protocol> {
     /// The nodes.
     pub cast: Cast,
     /// The protocol's knobs.
     pub params: P::Params,
-    /// The surroundings' knobs.
+    /// The network and disk knobs.
     pub environment: Environment,
-    /// The seed of every draw.
+    /// The seed for all randomness.
     pub seed: u64,
 }
 
-/// A setting that begins like this gives a node another name: `name-S1` is "Oslo".
-const NAME: &str = "name-";
+/// The prefix of settings that rename a node, as in `name-S1=Oslo`.
+const NAME_PREFIX: &str = "name-";
 
 impl<P: Protocol> Setup<P> {
-    /// A system of `nodes` servers, 0 for the usual number, with the protocol's defaults except for these
-    /// knobs of its own or of its environment. `name-S1` is not a knob: it gives the node S1 another name in
-    /// this run.
+    /// Creates a setup with `nodes` servers (0 for the protocol's default) and the given overrides.
+    ///
+    /// Each override sets a protocol or environment knob. A key such as `name-S1` renames that node instead.
     ///
     /// # Errors
     ///
-    /// The first knob that does not exist or does not take its value, and what would be right.
-    pub fn with<K: AsRef<str>>(nodes: usize, seed: u64, set: &[(K, K)]) -> Result<Setup<P>, KnobError> {
+    /// Fails on the first unknown knob or invalid value. The error lists the valid alternatives.
+    pub fn new<K: AsRef<str>>(nodes: usize, seed: u64, overrides: &[(K, K)]) -> Result<Setup<P>, KnobError> {
         let (mut params, mut environment) = (P::Params::default(), P::environment());
         let mut names = vec![];
-        for (knob, value) in set {
+        for (knob, value) in overrides {
             let (knob, value) = (knob.as_ref(), value.as_ref());
-            if let Some(node) = knob.strip_prefix(NAME) {
+            if let Some(node) = knob.strip_prefix(NAME_PREFIX) {
                 names.push((node, value));
                 continue;
             }
             match params.set(knob, value) {
                 Err(KnobError::Unknown { known, .. }) => environment.set(knob, value).map_err(|error| {
-                    let KnobError::Unknown { known: also, .. } = error else { return error };
-                    let known = if known.is_empty() { also } else { format!("{known}, {also}") };
-                    // What was asked for may come from a link: it is shown, but not all of it.
+                    let KnobError::Unknown { known: environment_knobs, .. } = error else { return error };
+                    let known = if known.is_empty() {
+                        environment_knobs
+                    } else {
+                        format!("{known}, {environment_knobs}")
+                    };
+                    // The name may come from an untrusted link, so truncate it.
                     KnobError::Unknown { name: knob.chars().take(60).collect(), known }
                 })?,
                 other => other?,
             }
         }
-        let mut cast = P::cast(&params, if nodes == 0 { P::ABOUT.servers } else { nodes });
+        let mut cast = P::cast(&params, if nodes == 0 { P::METADATA.default_servers } else { nodes });
         for (node, name) in names {
-            cast.rename(node, name).map_err(|expected| KnobError::Value {
-                name: format!("{NAME}{node}"),
+            cast.rename(node, name).map_err(|expected| KnobError::InvalidValue {
+                name: format!("{NAME_PREFIX}{node}"),
                 text: name.to_owned(),
                 expected,
             })?;
@@ -70,38 +74,38 @@ impl<P: Protocol> Setup<P> {
     }
 }
 
-/// The whole system: nodes, disks, messages in flight, timers, links, the clients' history.
+/// The state of all nodes, disks, in-flight messages, timers and links, plus the client history.
 ///
-/// Cloning shares all nodes; a node is copied when it next changes.
+/// Cloning is cheap because nodes are copied on write.
 #[derive(Debug)]
 pub struct System<P: Protocol> {
     pub(crate) setup: Rc<Setup<P>>,
     pub(crate) slots: Vec<SharedSlot<P>>,
-    pub(crate) flights: Flights<P::Msg>,
+    pub(crate) in_flight: MessageSlab<P::Msg>,
     pub(crate) links: Links,
     pub(crate) queue: Queue,
-    /// Nobody but `apply` moves it: it keeps no schedule and no trace, see [`System::by_hand`].
-    pub(crate) by_hand: bool,
-    /// Classes of nodes that a search takes for the same, see [`System::set_symmetry`].
-    pub(crate) alike: Rc<[Vec<NodeId>]>,
-    /// The clients that ask by themselves.
-    pub(crate) demand: Demand,
+    /// Whether this is a search copy with no scheduler or digest. See [`System::fork_for_search`].
+    pub(crate) search_mode: bool,
+    /// Classes of interchangeable nodes. See [`System::set_symmetry`].
+    pub(crate) symmetry_classes: Rc<[Vec<NodeId>]>,
+    /// The state of the workload generator.
+    pub(crate) workload: WorkloadState,
     pub(crate) history: History<P>,
-    pub(crate) witness: Rc<P::Witness>,
+    pub(crate) ghost: Rc<P::Ghost>,
     pub(crate) now: Time,
-    /// How many events have happened.
-    pub(crate) events: u32,
-    /// The number of the event that is happening, or would be next; 0 while the nodes boot.
-    pub(crate) current: u32,
-    /// How many messages have left.
-    pub(crate) sent: u32,
-    pub(crate) trace: StableHasher,
-    pub(crate) last: Option<Event>,
-    /// Whether the event that is happening has changed its node's clock.
-    pub(crate) moved_clock: bool,
-    pub(crate) measures: Vec<Measure>,
+    /// The number of events so far.
+    pub(crate) event_count: u32,
+    /// The number of the event in progress, or of the next one. 0 while the nodes boot.
+    pub(crate) current_event: u32,
+    /// The number of messages sent so far.
+    pub(crate) sent_count: u32,
+    pub(crate) digest: StableHasher,
+    pub(crate) last_event: Option<Event>,
+    /// Whether the event in progress has changed its node's clock.
+    pub(crate) clock_changed: bool,
+    pub(crate) measurements: Vec<Measurement>,
     pub(crate) annotations: Vec<AnnotationRecord>,
-    /// Reused between events so that a handler's effects cost no allocation.
+    /// Reused between events so that running a handler does not allocate.
     pub(crate) outbox: Option<Box<Outbox<P>>>,
 }
 
@@ -109,24 +113,24 @@ impl<P: Protocol> System<P> {
     /// Boots all nodes at time zero.
     pub fn new(setup: Setup<P>) -> System<P> {
         let setup = Rc::new(setup);
-        let mut global = System {
+        let mut system = System {
             slots: Vec::with_capacity(setup.cast.len()),
-            flights: Flights::default(),
+            in_flight: MessageSlab::default(),
             links: Links::default(),
             queue: Queue::default(),
-            by_hand: false,
-            alike: Rc::default(),
-            demand: Demand::default(),
+            search_mode: false,
+            symmetry_classes: Rc::default(),
+            workload: WorkloadState::default(),
             history: History::default(),
-            witness: Rc::default(),
+            ghost: Rc::default(),
             now: Time::ZERO,
-            events: 0,
-            current: 0,
-            sent: 0,
-            trace: StableHasher::new(),
-            last: None,
-            moved_clock: false,
-            measures: vec![],
+            event_count: 0,
+            current_event: 0,
+            sent_count: 0,
+            digest: StableHasher::new(),
+            last_event: None,
+            clock_changed: false,
+            measurements: vec![],
             annotations: vec![],
             outbox: None,
             setup: Rc::clone(&setup),
@@ -135,257 +139,270 @@ impl<P: Protocol> System<P> {
         for (node, _) in setup.cast.iter() {
             let disk = P::initial_disk(node, &setup.cast, &setup.params);
             let mut outbox = Outbox::default();
-            let mut picks = 0;
-            let around = Surroundings {
+            let mut draw_count = 0;
+            let env = NodeEnv {
                 me: node,
                 true_now: Time::ZERO,
                 clock: &faultline_model::Clock::default(),
                 cast: &setup.cast,
                 seed: setup.seed,
-                picks: &mut picks,
-                queueing: Queueing::default(),
+                draw_count: &mut draw_count,
+                queue: QueueStats::default(),
             };
-            let state = P::boot(disk.clone(), &mut Cx::new(around, &setup.params, &mut outbox));
-            let mut slot = Slot::new(state, disk, setup.cast.inbox_of(node));
-            slot.picks = picks;
-            global.slots.push(SharedSlot::new(slot));
+            let state = P::boot(disk.clone(), &mut Cx::new(env, &setup.params, &mut outbox));
+            let mut slot = Slot::new(state, disk, setup.cast.inbox_config(node));
+            slot.draw_count = draw_count;
+            system.slots.push(SharedSlot::new(slot));
             outboxes.push(outbox);
         }
         for ((node, _), mut outbox) in setup.cast.iter().zip(outboxes) {
-            global.emit(node, &mut outbox);
-            global.note(node);
+            system.flush_outbox(node, &mut outbox);
+            system.update_ghost(node);
         }
-        global.current = 1;
-        global
+        system.current_event = 1;
+        system
     }
 
-    /// True time.
+    /// Returns the true time.
     pub fn now(&self) -> Time {
         self.now
     }
 
-    /// How many events have happened.
-    pub fn events(&self) -> u32 {
-        self.events
+    /// Returns the number of events so far.
+    pub fn event_count(&self) -> u32 {
+        self.event_count
     }
 
-    /// What the run started from.
+    /// Returns the run's initial configuration.
     pub fn setup(&self) -> &Setup<P> {
         &self.setup
     }
 
-    /// The state of a node; of one that is down, as it was. Panics for a node that does not exist.
+    /// Returns a node's protocol state. For a crashed node, this is its state just before the crash.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the node does not exist.
     pub fn node(&self, node: NodeId) -> &P {
         &self.slots[node.index()].state
     }
 
-    /// Whether a node runs (it may be paused).
+    /// Returns `true` if the node is running or paused.
     pub fn is_up(&self, node: NodeId) -> bool {
         self.slots[node.index()].is_up()
     }
 
-    /// The client operations so far.
+    /// Returns the history of client operations.
     pub fn history(&self) -> &History<P> {
         &self.history
     }
 
-    /// The digest of the trace so far.
+    /// Returns the digest of the trace so far.
     pub fn digest(&self) -> u64 {
-        self.trace.finish()
+        self.digest.finish()
     }
 
-    /// Shows this moment to `judge` as an all-seeing observer sees it.
-    pub fn observe<R>(&self, judge: impl FnOnce(&GlobalState<'_, P>) -> R) -> R {
+    /// Calls `observer` with an omniscient view of the current state.
+    pub fn observe<R>(&self, observer: impl FnOnce(&GlobalState<'_, P>) -> R) -> R {
         let node = |id: NodeId| {
             let slot = &self.slots[id.index()];
             (&slot.state, slot.is_up())
         };
         let clock = |id: NodeId| self.slots[id.index()].clock;
-        judge(&GlobalState {
+        observer(&GlobalState {
             params: &self.setup.params,
             cast: &self.setup.cast,
             node: &node,
-            witness: &self.witness,
+            ghost: &self.ghost,
             history: &self.history,
             now: self.now,
             clock: &clock,
-            quiet: self.is_quiet(),
+            is_quiescent: self.is_quiescent(),
         })
     }
 
-    /// Whether nothing is in flight, no input or write is pending and no link is cut.
-    pub fn is_quiet(&self) -> bool {
-        self.flights.is_empty()
+    /// Returns `true` if no message, input, job or write is pending and no link is cut, held or filtered.
+    pub fn is_quiescent(&self) -> bool {
+        self.in_flight.is_empty()
             && !self.links.any_blocked()
             && self
                 .slots
                 .iter()
-                .all(|slot| slot.inbox.is_empty() && slot.jobs.is_empty() && slot.writing.is_empty())
+                .all(|slot| slot.inbox.is_empty() && slot.jobs.is_empty() && slot.pending_writes.is_empty())
     }
 
-    /// When the next event is due; `None` when nothing is.
+    /// Returns the time of the next scheduled event, if any.
     pub fn next_due(&mut self) -> Option<Time> {
-        while let Some(due) = self.queue.peek() {
-            if self.is_true(due) {
-                return Some(due.at);
+        while let Some(entry) = self.queue.peek() {
+            if self.is_live(entry) {
+                return Some(entry.at);
             }
             self.queue.pop();
         }
         None
     }
 
-    /// Whether an entry of the queue still says what will happen.
+    /// Returns `true` if the queue entry has not been canceled or rescheduled.
     #[inline(always)]
-    fn is_true(&self, due: &Due) -> bool {
-        match due.pending {
-            Pending::Arrival { slot, msg } => {
-                let flight = self.flights.occupied(slot);
-                flight.is_some_and(|flight| {
-                    flight.msg.0 == msg && flight.due == due.at && !self.stands_still(flight)
+    fn is_live(&self, entry: &QueueEntry) -> bool {
+        match entry.pending {
+            Pending::Arrival { slot, msg_id } => {
+                let header = self.in_flight.header(slot);
+                header.is_some_and(|header| {
+                    header.msg_id.0 == msg_id && header.due == entry.at && !self.is_held(header)
                 })
             }
-            Pending::Timer { node, arming } => self.slots.as_slice()[node.index()]
+            Pending::Timer { node, timer_id } => self.slots.as_slice()[node.index()]
                 .timers
                 .iter()
-                .any(|timer| timer.arming == arming && timer.due == due.at),
-            Pending::Disk { node } => self.slots[node.index()].sync_due() == Some(due.at),
-            Pending::Take { node } => self.slots[node.index()].take_due == Some(due.at),
-            Pending::Issue { workload, session } => self.issue_is_due(workload, session, due.at),
+                .any(|timer| timer.id == timer_id && timer.due == entry.at),
+            Pending::Disk { node } => self.slots[node.index()].sync_due() == Some(entry.at),
+            Pending::Process { node } => self.slots[node.index()].process_due == Some(entry.at),
+            Pending::Issue { workload, session } => self.is_issue_due(workload, session, entry.at),
         }
     }
 
-    /// Lets the schedule do what is due next.
+    /// Runs the next scheduled event. Returns `None` if nothing is scheduled.
     pub fn step(&mut self) -> Option<Event> {
         loop {
-            let due = self.queue.pop()?;
-            if !self.is_true(&due) {
+            let entry = self.queue.pop()?;
+            if !self.is_live(&entry) {
                 continue;
             }
-            self.now = due.at;
-            return Some(match due.pending {
+            self.now = entry.at;
+            return Some(match entry.pending {
                 Pending::Arrival { slot, .. } => self.arrive(slot),
-                Pending::Timer { node, arming } => self.run_out(node, arming),
+                Pending::Timer { node, timer_id } => self.expire_timer(node, timer_id),
                 Pending::Disk { node } => self.sync(node),
-                Pending::Take { node } => self.take(node),
+                Pending::Process { node } => self.process_next(node),
                 Pending::Issue { session, .. } => self.issue(session),
             });
         }
     }
 
-    /// Lets true time pass without an event. Nothing may be due before `time`.
+    /// Advances true time to `time`. No event may be due earlier.
     pub fn wait(&mut self, time: Time) {
-        debug_assert!(self.next_due().is_none_or(|due| due >= time), "something is due before {time}");
+        debug_assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
         self.now = self.now.max(time);
     }
 
-    /// A message reaches the end of its way, in time or by hand.
+    /// Handles the arrival of a message, which is then delivered, queued or lost.
     pub(crate) fn arrive(&mut self, slot: u32) -> Event {
-        let (flight, payload) = self.flights.take(slot);
-        let receiver = &self.slots.as_slice()[flight.to.index()];
-        let waits = receiver.must_wait(self.now, Some(&payload));
-        let lost = match flight.doomed {
+        let (header, payload) = self.in_flight.take(slot);
+        let receiver = &self.slots.as_slice()[header.to.index()];
+        let must_wait = receiver.must_wait(self.now, Some(&payload));
+        let loss = match header.loss {
             Some(loss) => Some(loss),
-            None if self.links.is_cut(flight.from, flight.to) => Some(Loss::Cut),
-            None if self.is_dropped(&flight, &payload) => Some(Loss::Alike),
+            None if self.links.is_cut(header.from, header.to) => Some(Loss::Cut),
+            None if self.is_filtered(&header, &payload) => Some(Loss::Filtered),
             None if !receiver.is_up() => Some(Loss::Down),
-            None if waits && receiver.is_full() => Some(Loss::Full),
+            None if must_wait && receiver.is_full() => Some(Loss::Full),
             None => None,
         };
-        if let Some(loss) = lost {
-            return self.lose(&flight, &payload, loss);
+        if let Some(loss) = loss {
+            return self.record_loss(&header, &payload, loss);
         }
-        let input = Input::Message(flight, payload);
-        if waits {
-            return self.put_in_inbox(flight.to, input);
+        let input = Input::Message(header, payload);
+        if must_wait {
+            return self.enqueue(header.to, input);
         }
-        self.handle(flight.to, input, Span::ZERO)
+        self.handle(header.to, input, Duration::ZERO)
     }
 
-    pub(crate) fn lose(&mut self, flight: &Flight, payload: &P::Msg, loss: Loss) -> Event {
+    pub(crate) fn record_loss(&mut self, header: &MessageHeader, payload: &P::Msg, loss: Loss) -> Event {
         let event = Event {
-            peer: Some(flight.to),
-            msg: Some(flight.msg),
-            cause: flight.cause,
-            kind: crate::kind::variant_name(payload),
+            peer: Some(header.to),
+            msg_id: Some(header.msg_id),
+            cause: header.cause,
+            variant: crate::variant::variant_name(payload),
             epoch: P::epoch(payload).map(|epoch| epoch as u32),
-            lie: flight.lie,
-            ..self.blank(What::Lost(loss), flight.from)
+            forged: header.forged,
+            ..self.new_event(EventKind::Lost(loss), header.from)
         };
-        self.trace(payload);
+        self.add_to_digest(payload);
         self.record(event)
     }
 
-    pub(crate) fn run_out(&mut self, node: NodeId, arming: u32) -> Event {
-        let slot = self.slots[node.index()].change();
-        let place = slot.timers.iter().position(|timer| timer.arming == arming).expect("a running timer");
-        let armed = slot.timers.remove(place);
-        let waits = slot.must_wait(self.now, None);
+    pub(crate) fn expire_timer(&mut self, node: NodeId, timer_id: u32) -> Event {
+        let slot = self.slots[node.index()].make_mut();
+        let index = slot.timers.iter().position(|timer| timer.id == timer_id).expect("the timer is armed");
+        let armed = slot.timers.remove(index);
+        let must_wait = slot.must_wait(self.now, None);
         let input = Input::Timer(armed.timer, armed.cause);
-        if waits { self.put_in_inbox(node, input) } else { self.handle(node, input, Span::ZERO) }
+        if must_wait { self.enqueue(node, input) } else { self.handle(node, input, Duration::ZERO) }
     }
 
-    pub(crate) fn put_in_inbox(&mut self, node: NodeId, input: Input<P>) -> Event {
-        let event = self.event_of(node, &input, true);
-        let since = self.now;
-        self.slots[node.index()].change().inbox.push_back(Waiting { since, input });
-        self.plan_take(node);
+    pub(crate) fn enqueue(&mut self, node: NodeId, input: Input<P>) -> Event {
+        let event = self.input_event(node, &input, true);
+        let queued_at = self.now;
+        self.slots[node.index()].make_mut().inbox.push_back(QueuedInput { queued_at, input });
+        self.schedule_processing(node);
         self.record(event)
     }
 
-    /// The node has done some work, or takes the next input from its inbox.
-    pub(crate) fn take(&mut self, node: NodeId) -> Event {
+    /// Finishes the node's earliest job, or processes the next input in its inbox.
+    pub(crate) fn process_next(&mut self, node: NodeId) -> Event {
         let now = self.now;
-        let slot = self.slots[node.index()].change();
-        slot.take_due = None;
-        let idle = slot.free_at(now) <= now && !slot.inbox.is_empty();
-        let done = slot.jobs.pop_front_if(|job| job.until <= now || !idle);
-        let event = match done {
+        let slot = self.slots[node.index()].make_mut();
+        slot.process_due = None;
+        let can_take_input = slot.free_at(now) <= now && !slot.inbox.is_empty();
+        let finished_job = slot.jobs.pop_front_if(|job| job.until <= now || !can_take_input);
+        let event = match finished_job {
             Some(job) => {
-                // By hand it may be done sooner.
-                if let Some(worker) = slot.busy.iter().position(|&until| until == job.until) {
-                    slot.busy.remove(worker);
+                // An intervention can finish a job early, so free its worker explicitly.
+                if let Some(worker) = slot.busy_until.iter().position(|&until| until == job.until) {
+                    slot.busy_until.remove(worker);
                 }
-                self.finish(node, job)
+                self.finish_job(node, job)
             }
             None => {
-                let Waiting { since, input } =
-                    slot.take_input().expect("an input, or taking would not be due");
-                self.handle(node, input, now.since(since))
+                let QueuedInput { queued_at, input } =
+                    slot.take_input().expect("the inbox is not empty when no job is finishing");
+                self.handle(node, input, now.since(queued_at))
             }
         };
-        self.plan_take(node);
+        self.schedule_processing(node);
         event
     }
 
-    /// What the schedule can do now, soonest first.
+    /// Returns every action the scheduler could take, with its due time and tiebreaker, in schedule order.
     pub fn enabled(&self) -> Vec<(Time, u64, Action)> {
-        let mut all: Vec<(Time, u64, Action)> = self
-            .flights
+        let mut actions: Vec<(Time, u64, Action)> = self
+            .in_flight
             .unordered()
-            .filter(|(flight, _)| !self.stands_still(flight))
-            .map(|(flight, _)| {
-                let tie = crate::queue::tie_of_link(flight.from, flight.to, flight.ordinal);
-                (flight.due, tie, Action::Deliver(flight.msg))
+            .filter(|(header, _)| !self.is_held(header))
+            .map(|(header, _)| {
+                let tiebreak = crate::queue::link_tiebreak(header.from, header.to, header.ordinal);
+                (header.due, tiebreak, Action::Deliver(header.msg_id))
             })
             .collect();
         for (node, _) in self.setup.cast.iter() {
             let slot = &self.slots[node.index()];
-            let tie = |class, ordinal| crate::queue::tie_of_node(node, class, ordinal);
-            all.extend(slot.sync_due().map(|at| (at, tie(crate::queue::Class::Disk, 0), Action::Sync(node))));
-            all.extend(slot.take_due.map(|at| (at, tie(crate::queue::Class::Take, 0), Action::Take(node))));
-            all.extend(slot.timers.iter().map(|timer| {
-                let tie = tie(crate::queue::Class::Timer, timer.arming);
-                (timer.due, tie, Action::Fire(node, timer.arming))
+            let tiebreak = |priority, ordinal| crate::queue::node_tiebreak(node, priority, ordinal);
+            actions.extend(
+                slot.sync_due().map(|at| (at, tiebreak(crate::queue::Priority::Disk, 0), Action::Sync(node))),
+            );
+            actions.extend(
+                slot.process_due
+                    .map(|at| (at, tiebreak(crate::queue::Priority::Process, 0), Action::ProcessNext(node))),
+            );
+            actions.extend(slot.timers.iter().map(|timer| {
+                let tiebreak = tiebreak(crate::queue::Priority::Timer, timer.id);
+                (timer.due, tiebreak, Action::Fire(node, timer.id))
             }));
         }
-        if let Some(running) = &self.demand.running {
-            let tie = crate::clients::tie_of_session;
-            all.extend(running.due().map(|(session, at)| (at, tie(session), Action::Arrive(session))));
+        if let Some(running) = &self.workload.running {
+            let tiebreak = crate::workload_driver::session_tiebreak;
+            actions.extend(
+                running.due().map(|(session, at)| (at, tiebreak(session), Action::IssueNextRequest(session))),
+            );
         }
-        // Copies of a message may share both.
-        let copy = |action: &Action| if let Action::Deliver(msg) = action { msg.0 } else { 0 };
-        faultline_model::sort_by_key(&mut all, |(at, tie, action)| (*at, *tie, copy(action)));
-        all
+        // Duplicates of a message can have the same time and tiebreaker.
+        let message_id = |action: &Action| if let Action::Deliver(msg_id) = action { msg_id.0 } else { 0 };
+        faultline_model::sort_by_key(&mut actions, |(at, tiebreak, action)| {
+            (*at, *tiebreak, message_id(action))
+        });
+        actions
     }
 
     pub(crate) fn name(&self, node: NodeId) -> &str {

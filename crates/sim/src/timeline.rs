@@ -1,82 +1,82 @@
-//! Time travel: a run as a list of interventions, with checkpoints, branches and a cursor.
+//! Time travel: a run stored as a list of interventions, with checkpoints, branches and a cursor.
 //!
-//! History is interventions: everything else follows from scenario and seed, so any moment can be reached
-//! again by replaying from the checkpoint before it. What is kept per event is one compact [`Event`] of at
-//! most 64 bytes; checkpoints are thinned with distance.
+//! The scenario, seed and interventions determine the entire run, so any moment can be restored by
+//! replaying from the preceding checkpoint. Each event costs one [`Event`] of at most 64 bytes, and
+//! checkpoints become sparser with age.
 
 use std::rc::Rc;
 
 use faultline_model::{StableHasher, Time};
 
 use crate::run::{Intervention, Scenario};
-use crate::{Action, AnnotationRecord, AnyWorld, Event, Measure, Refused, Sentence};
+use crate::{Action, ActionError, AnnotationRecord, AnyWorld, Event, Measurement, Narration};
 
 mod branches;
-mod measured;
-mod past;
-mod planned;
+mod cursors;
+mod inspect;
+mod metrics;
+mod planning;
 mod restore;
-mod walk;
 
-pub use past::MAX_NAME_LENGTH;
-pub use restore::{RestoreError, Restoring};
-pub use walk::{Ahead, Walk};
+pub use cursors::{Lookahead, Replayer};
+pub use inspect::MAX_NAME_LENGTH;
+pub use restore::{RestoreError, Restorer};
 
-/// Distance between checkpoints among the last [`NEAR`] events.
-const DENSE: u32 = 64;
-const NEAR: u32 = 1_024;
-/// Distance among the last [`FAR`] events.
-const MIDDLE: u32 = 512;
-const FAR: u32 = 16_384;
-/// Distance beyond that: replaying this many events takes a few milliseconds, also in WebAssembly.
-const SPARSE: u32 = 8_192;
-/// A seek leaves one more checkpoint this many events before its target, so that stepping back is quick
-/// anywhere.
-const RUN_UP: u32 = 128;
+/// The checkpoint spacing within the last [`NEAR_EVENTS`] events.
+const DENSE_SPACING: u32 = 64;
+const NEAR_EVENTS: u32 = 1_024;
+/// The checkpoint spacing within the last [`FAR_EVENTS`] events.
+const MEDIUM_SPACING: u32 = 512;
+const FAR_EVENTS: u32 = 16_384;
+/// The spacing of older checkpoints. Replaying this many events takes a few milliseconds in WebAssembly.
+const SPARSE_SPACING: u32 = 8_192;
+/// A seek leaves an extra checkpoint this many events before its target, which keeps stepping backward fast.
+const SEEK_MARGIN_EVENTS: u32 = 128;
 
-/// The longest run that a link or file may ask for.
+/// The maximum number of events in a run loaded from a link or file.
 pub const MAX_EVENTS: u32 = 2_000_000;
 
-/// One line of development: what was done, and what came of it.
+/// One alternative history of the run.
 struct Branch {
-    /// Which branch it left, and after which event.
+    /// The index of the branch that this one forked from.
     parent: Option<usize>,
+    /// The number of events shared with the parent.
     base: u32,
     interventions: Vec<Intervention>,
     checkpoints: Vec<Rc<dyn AnyWorld>>,
-    /// Events after `base`; empty while the branch is the current one, whose events are in the log.
+    /// The events after `base`. Empty for the current branch, whose events are in the timeline's log.
     tail: Vec<Event>,
-    /// What was measured by events after `base`, in their order; of the first branch, at boot too.
-    measured: Vec<Measure>,
-    /// What was annotated in them.
+    /// The measurements of the events after `base`. The root branch also has those from boot.
+    measurements: Vec<Measurement>,
+    /// The annotations of the same events.
     annotations: Vec<AnnotationRecord>,
-    /// What the learner calls it.
+    /// The name that the user gave the branch.
     name: Option<String>,
-    /// What is planned on it, and how far that has come.
-    progress: planned::Progress,
+    /// The branch's plan and its progress.
+    progress: planning::PlanProgress,
 }
 
-/// A branch as people see it.
+/// A summary of a branch, for display.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct BranchView {
-    /// Its number, from 0.
+    /// The branch's zero-based index.
     pub index: usize,
-    /// The branch that it left.
+    /// The index of the branch that this one forked from.
     pub parent: Option<usize>,
-    /// After how many events it left its parent.
+    /// The number of events shared with the parent.
     pub base: u32,
-    /// How many events it has, from the start of the run.
+    /// The total number of events, including shared ones.
     pub length: u32,
-    /// Whether it is the one with the cursor.
+    /// Whether the cursor is on this branch.
     pub current: bool,
-    /// What the learner calls it, else what made it different, in a sentence.
+    /// The user's name for the branch, or else a description of its first intervention.
     pub label: String,
-    /// Whether the label is the learner's.
+    /// Whether `label` is a name chosen by the user.
     pub named: bool,
 }
 
-/// A run with its past, its futures and a cursor.
+/// A recorded run with branches and a cursor.
 pub struct Timeline {
     scenario: Scenario,
     branches: Vec<Branch>,
@@ -85,26 +85,26 @@ pub struct Timeline {
     log: Vec<Event>,
     /// The world at the cursor.
     world: Box<dyn AnyWorld>,
-    /// A checkpoint that the last seek left behind it.
-    run_up: Option<Rc<dyn AnyWorld>>,
-    /// How many events a script may bring it to.
-    most: u32,
+    /// The extra checkpoint left by the last seek.
+    seek_checkpoint: Option<Rc<dyn AnyWorld>>,
+    /// The maximum number of events that a script may run to.
+    event_limit: u32,
 }
 
 impl Timeline {
-    /// A run that has not begun; `world` must be at its start.
+    /// Creates an empty timeline. `world` must not have run any events.
     pub fn new(scenario: Scenario, world: Box<dyn AnyWorld>) -> Timeline {
-        debug_assert_eq!(world.events(), 0, "a timeline begins at the beginning");
+        debug_assert_eq!(world.event_count(), 0, "a timeline must start from a fresh world");
         let root = Branch {
             parent: None,
             base: 0,
             interventions: vec![],
             checkpoints: vec![Rc::from(world.fork())],
             tail: vec![],
-            measured: world.measures().to_vec(),
+            measurements: world.measurements().to_vec(),
             annotations: world.annotations().to_vec(),
             name: None,
-            progress: planned::Progress::default(),
+            progress: planning::PlanProgress::default(),
         };
         Timeline {
             scenario,
@@ -112,110 +112,110 @@ impl Timeline {
             current: 0,
             log: vec![],
             world,
-            run_up: None,
-            most: MAX_EVENTS,
+            seek_checkpoint: None,
+            event_limit: MAX_EVENTS,
         }
     }
 
-    /// Has scripts end at that many events: a page plays them at once, and nobody waits for ever.
-    pub fn within(mut self, events: u32) -> Timeline {
-        self.most = events.min(MAX_EVENTS);
+    /// Limits scripts to `events` events, so that running one synchronously cannot freeze the page.
+    pub fn with_event_limit(mut self, events: u32) -> Timeline {
+        self.event_limit = events.min(MAX_EVENTS);
         self
     }
 
-    /// How many events a script may bring it to.
-    pub(crate) fn most(&self) -> u32 {
-        self.most
+    /// Returns the maximum number of events that a script may run to.
+    pub(crate) fn event_limit(&self) -> u32 {
+        self.event_limit
     }
 
-    /// What the run starts from.
+    /// Returns the run's initial configuration.
     pub fn scenario(&self) -> &Scenario {
         &self.scenario
     }
 
-    /// The world at the cursor.
+    /// Returns the world at the cursor.
     pub fn world(&self) -> &dyn AnyWorld {
         self.world.as_ref()
     }
 
-    /// How many events lie before the cursor.
+    /// Returns the number of events before the cursor.
     pub fn cursor(&self) -> u32 {
-        self.world.events()
+        self.world.event_count()
     }
 
-    /// How many events the current branch has so far.
+    /// Returns the number of events on the current branch.
     pub fn len(&self) -> u32 {
         self.log.len() as u32
     }
 
-    /// Whether nothing has happened yet on the current branch.
+    /// Returns `true` if the current branch has no events.
     pub fn is_empty(&self) -> bool {
         self.log.is_empty()
     }
 
-    /// All events of the current branch; event number `n` is at `n - 1`.
+    /// Returns all events on the current branch. Event number `n` is at index `n - 1`.
     pub fn events(&self) -> &[Event] {
         &self.log
     }
 
-    /// What was done on the current branch, in order, those beyond the cursor included.
+    /// Returns the current branch's interventions in order, including those after the cursor.
     pub fn interventions(&self) -> &[Intervention] {
         &self.branches[self.current].interventions
     }
 
-    /// The intervention that is event number `event`, if it is one.
+    /// Returns the action behind event number `event`, if that event was an intervention.
     pub fn action_at(&self, event: u32) -> Option<&Action> {
         let after = event.checked_sub(1)?;
-        let all = self.interventions();
-        let found = all.binary_search_by_key(&after, |intervention| intervention.after).ok()?;
-        Some(&all[found].action)
+        let interventions = self.interventions();
+        let index = interventions.binary_search_by_key(&after, |intervention| intervention.after).ok()?;
+        Some(&interventions[index].action)
     }
 
-    /// Event number `event` as a sentence.
-    pub fn narrate(&self, event: u32) -> Option<Sentence> {
+    /// Describes event number `event`.
+    pub fn narrate(&self, event: u32) -> Option<Narration> {
         let record = self.log.get((event as usize).checked_sub(1)?)?;
         Some(self.world.narrate(record, self.action_at(event)))
     }
 
-    /// The digest of the trace up to the cursor; see [`StableHasher::NAME`].
+    /// Returns the digest of the trace up to the cursor. See [`StableHasher::NAME`].
     pub fn digest(&self) -> u64 {
         self.world.digest()
     }
 
-    /// [`Timeline::digest`] as it is printed: sixteen hexadecimal digits.
-    pub fn digest_text(&self) -> String {
+    /// Returns [`Timeline::digest`] as 16 hexadecimal digits.
+    pub fn digest_hex(&self) -> String {
         format!("{:016x}", self.digest())
     }
 
-    /// The name of the digest's algorithm.
+    /// The name of the digest algorithm.
     pub const DIGEST: &'static str = StableHasher::NAME;
 
-    /// When the next event is due: the recorded one if the cursor is in the past, else what the schedule or
-    /// the plan has next.
+    /// Returns the time of the next event: the recorded one if the cursor is in the past, and otherwise
+    /// the next scheduled or planned one.
     pub fn next_due(&mut self) -> Option<Time> {
         match self.log.get(self.cursor() as usize) {
             Some(event) => Some(event.at),
-            None => self.planned_due().or_else(|| self.world.next_due()),
+            None => self.next_planned_time().or_else(|| self.world.next_due()),
         }
     }
 
-    /// One event forward: the recorded future if there is one, else what the schedule or the plan has
-    /// next.
+    /// Advances by one event, replaying the recorded one if the cursor is in the past. Returns `None` if
+    /// nothing is recorded, scheduled or planned.
     pub fn step(&mut self) -> Option<Event> {
         if self.cursor() < self.len() {
             let interventions = &self.branches[self.current].interventions;
-            return Some(redo(self.world.as_mut(), interventions));
+            return Some(replay_next(self.world.as_mut(), interventions));
         }
-        if self.planned_due().is_some() {
+        if self.next_planned_time().is_some() {
             return self.perform_planned();
         }
         let event = self.world.step()?;
-        self.keep(event);
+        self.record(event);
         Some(event)
     }
 
-    /// One event back; false at the start.
-    pub fn back(&mut self) -> bool {
+    /// Moves back by one event. Returns `false` if the cursor is already at the start.
+    pub fn step_back(&mut self) -> bool {
         let cursor = self.cursor();
         if cursor == 0 {
             return false;
@@ -224,29 +224,29 @@ impl Timeline {
         true
     }
 
-    /// Puts the cursor behind event number `event`, or at the end when there are fewer.
+    /// Moves the cursor to just after event number `event`, clamped to the end of the branch.
     pub fn seek(&mut self, event: u32) {
         let target = event.min(self.len());
         let branch = &self.branches[self.current];
-        let near_enough = self.cursor() <= target && target - self.cursor() <= DENSE;
+        let near_enough = self.cursor() <= target && target - self.cursor() <= DENSE_SPACING;
         if !near_enough || self.world.now() > self.time_of(self.cursor()) {
-            let place = branch.checkpoints.partition_point(|world| world.events() <= target);
-            let kept = &branch.checkpoints[place - 1];
-            let from = match &self.run_up {
-                Some(world) if (kept.events()..=target).contains(&world.events()) => world,
-                _ => kept,
+            let index = branch.checkpoints.partition_point(|world| world.event_count() <= target);
+            let checkpoint = &branch.checkpoints[index - 1];
+            let start = match &self.seek_checkpoint {
+                Some(world) if (checkpoint.event_count()..=target).contains(&world.event_count()) => world,
+                _ => checkpoint,
             };
-            self.world = from.fork();
+            self.world = start.fork();
         }
-        if target - self.world.events() > RUN_UP {
-            replay(self.world.as_mut(), &branch.interventions, target - RUN_UP);
-            self.run_up = Some(Rc::from(self.world.fork()));
+        if target - self.world.event_count() > SEEK_MARGIN_EVENTS {
+            replay(self.world.as_mut(), &branch.interventions, target - SEEK_MARGIN_EVENTS);
+            self.seek_checkpoint = Some(Rc::from(self.world.fork()));
         }
         replay(self.world.as_mut(), &branch.interventions, target);
     }
 
-    /// Puts the cursor behind the last recorded event that is not later than `time`, and lets the time
-    /// since pass.
+    /// Moves the cursor past the last recorded event at or before `time`. If later events are recorded,
+    /// also advances true time to `time`.
     pub fn seek_time(&mut self, time: Time) {
         let events = self.log.partition_point(|event| event.at <= time) as u32;
         self.seek(events);
@@ -257,16 +257,16 @@ impl Timeline {
         }
     }
 
-    /// Lets time pass up to `time`. Nothing may be due before.
+    /// Advances true time to `time`. No event may be due earlier.
     pub fn wait(&mut self, time: Time) {
-        debug_assert!(self.next_due().is_none_or(|due| due >= time), "something is due before {time}");
+        debug_assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
         self.world.wait(time);
     }
 
-    /// Does everything that is due up to and including `time`, then lets the time since pass. Stops
-    /// after `most` events; true when `time` was reached.
-    pub fn run_to(&mut self, time: Time, most: u32) -> bool {
-        for _ in 0..most {
+    /// Runs every event due at or before `time`, then advances true time to `time`. Returns `false` if it
+    /// stopped early after `max_events` events.
+    pub fn run_to(&mut self, time: Time, max_events: u32) -> bool {
+        for _ in 0..max_events {
             match self.next_due() {
                 Some(due) if due <= time => self.step(),
                 _ => {
@@ -278,65 +278,78 @@ impl Timeline {
         false
     }
 
-    /// Intervenes at the cursor. In the past this starts a branch; the old future stays.
-    pub fn act(&mut self, action: Action) -> Result<Event, Refused> {
+    /// Applies an intervention at the cursor. If the cursor is in the past, this starts a new branch.
+    ///
+    /// # Errors
+    ///
+    /// Fails, leaving the timeline unchanged, if the action is not possible at the cursor.
+    pub fn act(&mut self, action: Action) -> Result<Event, ActionError> {
         let after = self.cursor();
         let at = self.world.now();
         let event = self.world.apply(&action)?;
         if after < self.len() {
-            self.branch(after);
+            self.start_branch(after);
         }
         self.branches[self.current].interventions.push(Intervention { after, at, action });
-        self.keep(event);
+        self.record(event);
         Ok(event)
     }
 
-    /// Starts a branch at the cursor; the old future stays.
+    /// Starts a new branch at the cursor, preserving the old one.
     pub fn fork(&mut self) {
-        self.branch(self.cursor());
+        self.start_branch(self.cursor());
     }
 
-    /// The current branch gets a sibling that shares its first `base` events, and which becomes current.
-    fn branch(&mut self, base: u32) {
+    /// Switches to a new child branch that shares the first `base` events of the current one.
+    fn start_branch(&mut self, base: u32) {
         let parent = &mut self.branches[self.current];
         parent.tail = self.log[parent.base as usize..].to_vec();
         let shared = parent.interventions.partition_point(|intervention| intervention.after < base);
         let interventions = parent.interventions[..shared].to_vec();
-        let kept = parent.checkpoints.partition_point(|world| world.events() <= base);
-        let checkpoints = parent.checkpoints[..kept].to_vec();
-        let progress = parent.progress.at(base);
+        let shared_checkpoints = parent.checkpoints.partition_point(|world| world.event_count() <= base);
+        let checkpoints = parent.checkpoints[..shared_checkpoints].to_vec();
+        let progress = parent.progress.as_of(base);
         self.log.truncate(base as usize);
-        self.drop_run_up_beyond(base);
+        self.discard_seek_checkpoint_after(base);
         let parent = Some(self.current);
-        let (tail, measured, annotations, name) = (vec![], vec![], vec![], None);
-        let branch =
-            Branch { parent, base, interventions, checkpoints, tail, measured, annotations, name, progress };
+        let (tail, measurements, annotations, name) = (vec![], vec![], vec![], None);
+        let branch = Branch {
+            parent,
+            base,
+            interventions,
+            checkpoints,
+            tail,
+            measurements,
+            annotations,
+            name,
+            progress,
+        };
         self.branches.push(branch);
         self.current = self.branches.len() - 1;
     }
 
-    /// A checkpoint of one future must not serve another.
-    fn drop_run_up_beyond(&mut self, event: u32) {
-        if self.run_up.as_ref().is_some_and(|world| world.events() > event) {
-            self.run_up = None;
+    /// Discards the seek checkpoint if it comes after `event`, since it belongs to the old branch.
+    fn discard_seek_checkpoint_after(&mut self, event: u32) {
+        if self.seek_checkpoint.as_ref().is_some_and(|world| world.event_count() > event) {
+            self.seek_checkpoint = None;
         }
     }
 
-    /// Records an event that has just happened at the end of the log.
-    fn keep(&mut self, event: Event) {
+    /// Appends a new event to the log and takes a checkpoint if one is due.
+    fn record(&mut self, event: Event) {
         self.log.push(event);
-        let (measures, annotations) = (self.world.measures(), self.world.annotations());
-        if !measures.is_empty() || !annotations.is_empty() {
+        let (measurements, annotations) = (self.world.measurements(), self.world.annotations());
+        if !measurements.is_empty() || !annotations.is_empty() {
             let branch = &mut self.branches[self.current];
-            branch.measured.extend_from_slice(measures);
+            branch.measurements.extend_from_slice(measurements);
             branch.annotations.extend_from_slice(annotations);
         }
         let count = self.len();
-        if count.is_multiple_of(DENSE) {
+        if count.is_multiple_of(DENSE_SPACING) {
             let branch = &mut self.branches[self.current];
             branch.checkpoints.push(Rc::from(self.world.fork()));
-            if count.is_multiple_of(NEAR) {
-                thin(&mut branch.checkpoints, count);
+            if count.is_multiple_of(NEAR_EVENTS) {
+                thin_checkpoints(&mut branch.checkpoints, count);
             }
         }
     }
@@ -346,46 +359,46 @@ impl Timeline {
     }
 }
 
-/// Keeps fewer checkpoints the longer ago they are.
-fn thin(checkpoints: &mut Vec<Rc<dyn AnyWorld>>, count: u32) {
+/// Removes checkpoints so that their spacing grows with age.
+fn thin_checkpoints(checkpoints: &mut Vec<Rc<dyn AnyWorld>>, event_count: u32) {
     checkpoints.retain(|world| {
-        let event = world.events();
-        let ago = count - event;
-        let spacing = if ago <= NEAR {
-            DENSE
-        } else if ago <= FAR {
-            MIDDLE
+        let event = world.event_count();
+        let age = event_count - event;
+        let spacing = if age <= NEAR_EVENTS {
+            DENSE_SPACING
+        } else if age <= FAR_EVENTS {
+            MEDIUM_SPACING
         } else {
-            SPARSE
+            SPARSE_SPACING
         };
         event.is_multiple_of(spacing)
     });
 }
 
-/// The next recorded event again.
-fn redo(world: &mut dyn AnyWorld, interventions: &[Intervention]) -> Event {
-    let after = world.events();
+/// Replays the next recorded event.
+fn replay_next(world: &mut dyn AnyWorld, interventions: &[Intervention]) -> Event {
+    let after = world.event_count();
     match interventions.binary_search_by_key(&after, |intervention| intervention.after) {
-        Ok(found) => {
-            world.wait(interventions[found].at);
-            world.apply(&interventions[found].action).expect("what could be done once can be done again")
+        Ok(index) => {
+            world.wait(interventions[index].at);
+            world.apply(&interventions[index].action).expect("replay is deterministic")
         }
-        Err(_) => world.step().expect("what happened once happens again"),
+        Err(_) => world.step().expect("replay is deterministic"),
     }
 }
 
 /// Replays recorded events up to event number `target`.
 fn replay(world: &mut dyn AnyWorld, interventions: &[Intervention], target: u32) {
-    let mut next = interventions.partition_point(|intervention| intervention.after < world.events());
-    while world.events() < target {
+    let mut next = interventions.partition_point(|intervention| intervention.after < world.event_count());
+    while world.event_count() < target {
         match interventions.get(next) {
-            Some(intervention) if intervention.after == world.events() => {
+            Some(intervention) if intervention.after == world.event_count() => {
                 world.wait(intervention.at);
-                world.apply(&intervention.action).expect("what could be done once can be done again");
+                world.apply(&intervention.action).expect("replay is deterministic");
                 next += 1;
             }
             _ => {
-                world.step().expect("what happened once happens again");
+                world.step().expect("replay is deterministic");
             }
         }
     }

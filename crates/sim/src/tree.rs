@@ -1,8 +1,8 @@
-//! Typed reflection: any serializable state as one kind of tree, and what changed in it.
+//! Reflection: converts any serializable state to a uniform tree and diffs it.
 //!
-//! Nothing here knows a protocol, and nothing parses `Debug`: [`Tree::of`] reads a value through
-//! serde, [`rows`] writes it for the inspector, [`Tree::get`] finds a part of it for scripts and
-//! goals, [`TreeJson`] hands it to JavaScript.
+//! This module is protocol-agnostic and never parses `Debug` output. [`Tree::from_value`] builds a tree
+//! through serde, [`rows`] renders it for the inspector, [`Tree::get`] looks up paths for scripts and
+//! predicates, and [`TreeJson`] serializes it for JavaScript.
 
 mod diff;
 mod json;
@@ -13,90 +13,91 @@ mod serialize;
 use faultline_model::NodeId;
 
 pub use json::TreeJson;
-pub use path::Absent;
+pub use path::PathError;
 pub use render::rows;
 
-/// A value as the inspector shows it, scripts compare it and `window.faultline.detail` returns it.
+/// A dynamically typed value, used by the inspector, scripts and `window.faultline.detail`.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Tree {
-    /// Nothing: `None`, `()`.
-    Nothing,
-    /// True or false.
-    Flag(bool),
-    /// A whole number.
+    /// `None` or `()`.
+    Null,
+    /// A boolean.
+    Bool(bool),
+    /// An integer.
     Int(i64),
-    /// A node.
+    /// A node ID.
     Node(NodeId),
-    /// A point in time or a length of time, microseconds.
+    /// A point in time or a duration, in microseconds.
     Time(u64),
-    /// A difference of two readings of clocks, microseconds.
+    /// A signed difference between two clock readings, in microseconds.
     Offset(i64),
-    /// Text.
+    /// A string.
     Text(String),
     /// A sequence or a set.
     List(Vec<Tree>),
     /// A map, in key order.
     Map(Vec<(Tree, Tree)>),
-    /// Named fields; the name is the struct's or variant's.
+    /// A struct or struct variant, with its name and fields.
     Record(&'static str, Vec<(&'static str, Tree)>),
-    /// A variant without named fields: its name and what it holds.
+    /// A unit, newtype or tuple variant, with its name and payload.
     Variant(&'static str, Vec<Tree>),
 }
 
 impl Tree {
-    /// Whether it is one value without parts.
+    /// Returns `true` if the value has no children.
     pub fn is_scalar(&self) -> bool {
         match self {
             Tree::List(_) | Tree::Map(_) | Tree::Record(..) => false,
-            Tree::Variant(_, held) => held.is_empty(),
-            Tree::Nothing | Tree::Flag(_) | Tree::Int(_) | Tree::Node(_) => true,
+            Tree::Variant(_, payload) => payload.is_empty(),
+            Tree::Null | Tree::Bool(_) | Tree::Int(_) | Tree::Node(_) => true,
             Tree::Time(_) | Tree::Offset(_) | Tree::Text(_) => true,
         }
     }
 }
 
 impl Tree {
-    /// How many bytes it takes in a compact binary form like postcard's: whole numbers in seven-bit
-    /// groups, texts, lists and maps behind their length, names not at all.
-    pub fn bytes(&self) -> u32 {
-        let number = |value: u64| (64 - value.leading_zeros()).div_ceil(7).max(1);
-        let all = |parts: &[Tree]| parts.iter().fold(0, |sum: u32, part| sum.saturating_add(part.bytes()));
+    /// Estimates the size in bytes of a compact binary encoding like postcard's. Integers are varints,
+    /// strings and collections are length-prefixed, and names are omitted.
+    pub fn encoded_len(&self) -> u32 {
+        let varint_len = |value: u64| (64 - value.leading_zeros()).div_ceil(7).max(1);
+        let total_len =
+            |parts: &[Tree]| parts.iter().fold(0, |sum: u32, part| sum.saturating_add(part.encoded_len()));
         match self {
-            Tree::Nothing | Tree::Flag(_) => 1,
-            Tree::Int(value) | Tree::Offset(value) => number((value << 1 ^ value >> 63) as u64),
-            Tree::Node(node) => number(node.0.into()),
-            Tree::Time(micros) => number(*micros),
-            Tree::Text(text) => number(text.len() as u64).saturating_add(text.len() as u32),
-            Tree::List(parts) => number(parts.len() as u64).saturating_add(all(parts)),
-            Tree::Map(pairs) => pairs.iter().fold(number(pairs.len() as u64), |sum, (key, value)| {
-                sum.saturating_add(key.bytes()).saturating_add(value.bytes())
+            Tree::Null | Tree::Bool(_) => 1,
+            Tree::Int(value) | Tree::Offset(value) => varint_len((value << 1 ^ value >> 63) as u64),
+            Tree::Node(node) => varint_len(node.0.into()),
+            Tree::Time(micros) => varint_len(*micros),
+            Tree::Text(text) => varint_len(text.len() as u64).saturating_add(text.len() as u32),
+            Tree::List(parts) => varint_len(parts.len() as u64).saturating_add(total_len(parts)),
+            Tree::Map(pairs) => pairs.iter().fold(varint_len(pairs.len() as u64), |sum, (key, value)| {
+                sum.saturating_add(key.encoded_len()).saturating_add(value.encoded_len())
             }),
             Tree::Record(_, fields) => {
-                fields.iter().fold(1, |sum, (_, part)| sum.saturating_add(part.bytes()))
+                fields.iter().fold(1, |sum, (_, part)| sum.saturating_add(part.encoded_len()))
             }
-            Tree::Variant(_, held) => all(held).saturating_add(1),
+            Tree::Variant(_, payload) => total_len(payload).saturating_add(1),
         }
     }
 }
 
-/// A piece of a rendered value: text, and whether the last event changed it.
+/// A run of rendered text with uniform highlighting.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Piece {
+pub struct TextRun {
     /// The text.
     pub text: String,
-    /// Whether it is new or different since the state before.
-    pub lit: bool,
+    /// Whether the text was added or changed since the previous state.
+    pub highlighted: bool,
 }
 
-/// One line of the inspector's table.
+/// A row of the inspector's table.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Row {
-    /// The field's name as in the paper.
+    /// The field name, as spelled in the paper.
     pub label: String,
-    /// Its value.
-    pub pieces: Vec<Piece>,
-    /// Whether anything in it differs from the state before. A removal lights no piece, for what is
-    /// gone cannot be lit; it shows here only.
+    /// The rendered value.
+    pub runs: Vec<TextRun>,
+    /// Whether the value differs from the previous state. A removal sets this flag but leaves no text to
+    /// highlight.
     pub changed: bool,
 }
 

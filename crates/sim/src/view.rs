@@ -1,394 +1,422 @@
-//! What everything above the erasure boundary sees of a world: plain, serializable data.
+//! Plain, serializable snapshots of a world, for code that is independent of the protocol.
 //!
-//! Field names in JSON are part of the public contract (`window.faultline.view()`).
+//! The JSON field names are part of the public API (`window.faultline.view()`).
 
 use std::sync::Arc;
 
-use faultline_model::{Annotation, Cell, Hue, Mark, MsgId, NodeId, Shape, Span, Time};
+use faultline_model::{Annotation, Cell, Checker, Duration, Hue, MilestoneRef, MsgId, NodeId, Shape, Time};
 use serde::{Serialize, Serializer};
 
 use crate::{Action, PlanView, WorkloadView};
 
-/// The whole world at the cursor.
+/// A snapshot of the entire world.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct WorldView {
-    /// True time, microseconds.
+    /// The true time, in microseconds.
     pub time: Time,
-    /// How many events have happened.
+    /// The number of events so far.
     pub event: u32,
-    /// All nodes, in the order of the cast.
+    /// All nodes, in cast order.
     pub nodes: Vec<NodeView>,
-    /// Messages in flight, in the order in which they were sent.
-    pub flights: Vec<FlightView>,
-    /// All links of a small system; only the special ones (cut, lossy, slow) beyond 40 nodes.
+    /// The in-flight messages, in send order.
+    #[serde(rename = "flights")]
+    pub in_flight: Vec<InFlightMessage>,
+    /// All links for up to 40 nodes. For larger clusters, only the links with overrides.
     pub links: Arc<[LinkView]>,
-    /// Every property, judged now.
+    /// The current verdict of every property.
     pub verdicts: Vec<VerdictView>,
-    /// What happens next, soonest first; of more than 500 things the first 500.
+    /// Up to 500 upcoming events, in schedule order.
     pub next: Vec<NextView>,
-    /// What the last event was and why; `None` at the start.
-    pub because: Option<Sentence>,
-    /// The workload that runs or has ended by itself; `None` before there is one and after it was stopped.
+    /// The description of the last event, or `None` at the start of the run.
+    pub because: Option<Narration>,
+    /// The running or completed workload. `None` if none has started or it was stopped.
     pub workload: Option<WorkloadView>,
-    /// Whether nodes can join ([`Action::Add`]) and leave ([`Action::Remove`]) here.
-    pub elastic: bool,
-    /// What is planned on this branch, soonest first, what has been done included. Only a timeline knows:
-    /// see [`crate::Timeline::view`].
+    /// Whether the protocol supports [`Action::AddNode`] and [`Action::Remove`].
+    #[serde(rename = "elastic")]
+    pub supports_membership_changes: bool,
+    /// The branch's plan in time order, including completed entries. Only [`crate::Timeline::view`] fills
+    /// this in.
     pub plan: Vec<PlanView>,
 }
 
-/// A node's health.
+/// The run state of a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Status {
     /// Running.
     Up,
-    /// Running, but occupied with an input; others wait.
+    /// Running, but with every worker occupied, so new inputs queue.
     Busy,
-    /// Standing still without knowing it.
+    /// Suspended without its knowledge.
     Paused,
     /// Crashed.
     Down,
-    /// Gone for good; it keeps its place in the list and its name.
+    /// Permanently removed. The node keeps its name and its index in the node list.
     Left,
 }
 
-/// One node.
+/// A snapshot of one node.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NodeView {
-    /// Its id within the engine.
+    /// The internal node id.
     #[serde(skip)]
     pub node: NodeId,
-    /// Its name, "S2".
+    /// The node's name, such as "S2".
     pub id: String,
-    /// What it is for, in the cast: "acceptor". It never changes.
-    pub part: &'static str,
-    /// Whether it is a client.
-    pub client: bool,
-    /// Its health.
+    /// The node's fixed role in the cast, such as "acceptor".
+    #[serde(rename = "part")]
+    pub cast_role: &'static str,
+    /// Whether the node is a client.
+    #[serde(rename = "client")]
+    pub is_client: bool,
+    /// The node's run state.
     pub status: Status,
-    /// What it is or does now, in one word: "leader"; as it was before the crash when it is down.
+    /// The node's current protocol role, such as "leader". A crashed node retains its last role.
     pub role: String,
-    /// What a lesson says in place of the role while the node does not run; none is the usual word.
+    /// A lesson's replacement for the default label of a crashed or paused node.
     #[serde(skip)]
-    pub says: Option<String>,
-    /// The shape of the role.
+    pub status_label: Option<String>,
+    /// The shape that represents the role.
     pub shape: Shape,
-    /// The hue of the role.
+    /// The hue that represents the role.
     pub hue: Hue,
-    /// Its term, ballot, view, if the protocol has one.
+    /// The node's term, ballot or view number, if the protocol has one.
     pub epoch: Option<u64>,
-    /// What the epoch is called.
+    /// The protocol's name for its epoch, such as "term".
     pub epoch_name: &'static str,
-    /// Short values under it.
+    /// Short values displayed below the node.
     pub cells: Vec<Cell>,
-    /// Its running timers.
+    /// The running timers.
     pub timers: Vec<TimerView>,
-    /// Which of the timers the arc shows, an index.
-    pub arc: Option<usize>,
-    /// How far its clock is ahead of true time now, microseconds.
+    /// The index of the timer that is drawn as a countdown arc.
+    #[serde(rename = "arc")]
+    pub timer_arc: Option<usize>,
+    /// The clock's offset from true time, in microseconds. Positive means ahead.
     pub offset: i64,
-    /// Its clock's drift, parts per million.
+    /// The clock's drift, in parts per million.
     pub drift: i32,
-    /// How many inputs wait in its inbox.
-    pub inbox: usize,
-    /// How many inputs it can work on at the same time.
+    /// The number of inputs in the inbox.
+    #[serde(rename = "inbox")]
+    pub inbox_len: usize,
+    /// The number of inputs the node can process concurrently.
     #[serde(skip)]
     pub workers: u16,
-    /// How many writes are not yet on disk.
-    pub writing: usize,
-    /// Its speed: per cent of the usual time that work takes.
-    pub slow: u32,
-    /// How its clock was last corrected by another's.
-    pub synced: Option<SyncView>,
-    /// Until when, in true time, its clock is slewed.
-    pub slewing: Option<Time>,
-    /// How long a write on its disk takes, if that was set.
-    pub disk_latency: Option<Span>,
-    /// Per cent of its time that a write really takes.
-    pub disk_slow: u32,
-    /// Whether its disk has no room, so that writes wait.
+    /// The number of pending disk writes.
+    #[serde(rename = "writing")]
+    pub pending_writes: usize,
+    /// The processing time as a percentage of normal.
+    #[serde(rename = "slow")]
+    pub slowdown_percent: u32,
+    /// The most recent clock synchronization.
+    #[serde(rename = "synced")]
+    pub last_sync: Option<ClockSyncView>,
+    /// The true time at which the clock finishes slewing, if it is slewing.
+    #[serde(rename = "slewing")]
+    pub slewing_until: Option<Time>,
+    /// The disk write latency, if it has been overridden.
+    pub disk_latency: Option<Duration>,
+    /// The disk write time as a percentage of normal.
+    #[serde(rename = "diskSlow")]
+    pub disk_slowdown_percent: u32,
+    /// Whether the disk is full, which blocks writes.
     pub disk_full: bool,
-    /// How many records on its disk were damaged since it was last read.
-    pub disk_damaged: usize,
-    /// Lines to other nodes, such as its successor.
-    pub ties: Vec<TieView>,
-    /// Its place on a ring, in parts of 2³² of the way round from the top.
-    pub turn: Option<u32>,
-    /// The names of the nodes that it suspects of having failed.
+    /// The number of records corrupted since the disk was last read.
+    #[serde(rename = "diskDamaged")]
+    pub corrupted_records: usize,
+    /// Edges to other nodes, such as the node's successor.
+    #[serde(rename = "ties")]
+    pub edges: Vec<EdgeView>,
+    /// The node's position on a ring, in units of 1/2³² of a turn from the top.
+    #[serde(rename = "turn")]
+    pub ring_position: Option<u32>,
+    /// The names of the nodes that this node suspects have failed.
     pub suspects: Vec<String>,
-    /// What it takes as operations, as examples: "write x=1".
+    /// Examples of the operations that the node accepts, such as "write x=1".
     pub operations: Vec<String>,
-    /// The lies that it can be made to tell ([`Action::Lie`]); none where the protocol offers none.
-    pub lies: Vec<LieView>,
-    /// The lie that it tells, by its name.
-    pub lying: Option<&'static str>,
+    /// The Byzantine behaviors available through [`Action::MakeByzantine`].
+    #[serde(rename = "lies")]
+    pub byzantine_behaviors: Vec<BehaviorView>,
+    /// The id of the active Byzantine behavior.
+    #[serde(rename = "lying")]
+    pub active_behavior: Option<&'static str>,
 }
 
-/// A line from a node to another one.
+/// A labeled edge from one node to another.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct TieView {
-    /// The other node's name.
+pub struct EdgeView {
+    /// The name of the target node.
     pub to: String,
-    /// What the other is to it, in a word: "successor".
+    /// The relationship, such as "successor".
     pub label: &'static str,
 }
 
-/// A lie that a node can be made to tell.
+/// A Byzantine behavior that can be enabled on a node.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
-pub struct LieView {
-    /// Its short name: "forget-promises".
+pub struct BehaviorView {
+    /// The behavior's id, such as "forget-promises".
     pub id: &'static str,
-    /// What the node does then, in the third person.
+    /// A third-person description of the behavior.
     pub sentence: &'static str,
 }
 
-/// How a clock was corrected by another's.
+/// The result of a clock synchronization.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct SyncView {
-    /// The reference's name.
-    pub with: String,
-    /// How long the exchange took, as the node measured it, microseconds.
-    pub round_trip: Span,
-    /// By how many microseconds the clock was, or is being, moved.
+pub struct ClockSyncView {
+    /// The name of the reference node.
+    #[serde(rename = "with")]
+    pub reference: String,
+    /// The round-trip time as measured by the node, in microseconds.
+    pub round_trip: Duration,
+    /// The correction applied or being slewed in, in microseconds.
     pub correction: i64,
-    /// The most by which it was off afterwards: half the round trip, microseconds.
-    pub error: Span,
+    /// The bound on the remaining error, which is half the round trip, in microseconds.
+    pub error: Duration,
 }
 
 /// A running timer.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct TimerView {
-    /// Its kind's name: "election".
+    /// The timer's lowercase variant name, such as "election".
     pub kind: String,
-    /// True time at which it was armed.
+    /// The true time at which the timer was armed.
     pub armed_at: Time,
-    /// True time at which it fires unless something changes.
+    /// The true time at which the timer is scheduled to fire.
     pub due: Time,
-    /// Which arming this is, for [`Action::Fire`].
-    pub arming: u32,
+    /// The timer's id, for [`Action::Fire`].
+    #[serde(rename = "arming")]
+    pub id: u32,
 }
 
-/// A message in flight.
+/// An in-flight message.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct FlightView {
-    /// Its id within the engine.
+pub struct InFlightMessage {
+    /// The internal message id.
     #[serde(skip)]
-    pub msg: MsgId,
-    /// Its id in this run: "m17".
+    pub msg_id: MsgId,
+    /// The message's display id, such as "m17".
     pub id: String,
-    /// Sender.
-    #[serde(serialize_with = "name")]
-    pub from: Named,
-    /// Receiver.
-    #[serde(serialize_with = "name")]
-    pub to: Named,
-    /// Its kind: "AppendEntries".
+    /// The sender.
+    #[serde(serialize_with = "serialize_name")]
+    pub from: NamedNode,
+    /// The receiver.
+    #[serde(serialize_with = "serialize_name")]
+    pub to: NamedNode,
+    /// The variant name, such as "AppendEntries".
     pub kind: String,
-    /// What it does, for people: "append".
+    /// A short label for the message's purpose, such as "append".
     pub verb: String,
-    /// What it carries, short.
+    /// A short summary of the payload.
     pub text: String,
-    /// Hue of the kind.
+    /// The hue for this kind of message.
     pub hue: Hue,
-    /// Whether it answers another message.
+    /// Whether the message is a reply.
     pub reply: bool,
-    /// The epoch that it speaks of.
+    /// The message's term, ballot or view number, if it has one.
     pub epoch: Option<u64>,
-    /// The number of the event that sent it; 0 is the start of the run.
+    /// The number of the event that sent the message. 0 means the start of the run.
     pub cause: u32,
-    /// When it was sent, true time.
+    /// The true time at which the message was sent.
     pub sent_at: Time,
-    /// When it arrives, or dies, unless something changes.
+    /// The true time at which the message is scheduled to arrive or be lost.
     pub due: Time,
-    /// Until when it queues behind others for the link's bandwidth; `None` when it leaves, or left, at once.
+    /// The time at which transmission starts, if the message had to wait for bandwidth.
     pub queued_until: Option<Time>,
-    /// Its size in bytes, where the link's bandwidth is limited.
+    /// The size in bytes, if the link's bandwidth is limited.
     pub bytes: Option<u32>,
-    /// Whether it stands still because its link is held; `due` is when it would have arrived.
+    /// Whether the message is stalled on a held link. If so, `due` is when it would have arrived.
     pub held: bool,
-    /// Whether the network is going to lose it. The receiver does not know; the stage may show it only
-    /// once it has happened.
-    pub doomed: bool,
-    /// Whether it is a lie: its sender was made to lie. Its receiver does not know.
-    pub lie: bool,
+    /// Whether the network will lose the message. The stage must not reveal this before it happens.
+    #[serde(rename = "doomed")]
+    pub will_be_lost: bool,
+    /// Whether a Byzantine sender forged the message. The receiver cannot tell.
+    #[serde(rename = "lie")]
+    pub forged: bool,
 }
 
-/// A node with its name.
+/// A node id paired with the node's name.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Named {
-    /// Its id.
+pub struct NamedNode {
+    /// The node's id.
     pub node: NodeId,
-    /// Its name.
+    /// The node's name.
     pub name: Arc<str>,
 }
 
-fn name<S: Serializer>(named: &Named, serializer: S) -> Result<S::Ok, S::Error> {
-    serializer.serialize_str(&named.name)
+fn serialize_name<S: Serializer>(node: &NamedNode, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(&node.name)
 }
 
-/// One directed link.
+/// A directed link. For each optional setting, `None` means the environment's default.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct LinkView {
-    /// Sender's end.
-    #[serde(serialize_with = "name")]
-    pub from: Named,
-    /// Receiver's end.
-    #[serde(serialize_with = "name")]
-    pub to: Named,
-    /// Whether it is cut.
+    /// The sending node.
+    #[serde(serialize_with = "serialize_name")]
+    pub from: NamedNode,
+    /// The receiving node.
+    #[serde(serialize_with = "serialize_name")]
+    pub to: NamedNode,
+    /// Whether the link is cut.
     pub cut: bool,
-    /// Share of messages lost, per cent as text ("10%"); `None` for the environment's.
+    /// The loss rate as text, such as "10%".
     pub loss: Option<String>,
-    /// Share of messages that arrive twice, per cent as text; `None` for the environment's.
+    /// The duplication rate as text.
     pub duplication: Option<String>,
-    /// Whether it keeps the order of messages; `None` for the environment's.
+    /// Whether the link delivers messages in order.
     pub fifo: Option<bool>,
-    /// Its latency, as text ("constant 80ms"); `None` for the environment's.
+    /// The latency distribution as text, such as "constant 80ms".
     pub latency: Option<String>,
-    /// Its bandwidth, as text ("100KB/s"); `None` for the environment's.
+    /// The bandwidth as text, such as "100KB/s".
     pub bandwidth: Option<String>,
-    /// How many messages queue for its bandwidth now.
-    pub queue: usize,
-    /// Whether it is held: nothing on it arrives until it is released.
+    /// The number of messages waiting for bandwidth.
+    #[serde(rename = "queue")]
+    pub queue_len: usize,
+    /// Whether deliveries are on hold.
     pub held: bool,
-    /// The kinds of messages that are dropped on it, until they are let through.
-    pub dropped: Vec<String>,
+    /// The message kinds that the link drops.
+    #[serde(rename = "dropped")]
+    pub dropped_kinds: Vec<String>,
 }
 
-/// One property, judged.
+/// The result of checking one property.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct VerdictView {
-    /// Its id: "election-safety".
+    /// The property's id, such as "election-safety".
     pub property: String,
-    /// One sentence.
+    /// A one-sentence statement of the property.
     pub sentence: String,
-    /// Paper and section.
+    /// The paper and section that define the property.
     pub source: String,
-    /// The checker that it is an instance of: "K6".
+    /// The standard correctness condition that the property is an instance of, if any.
     #[serde(skip_serializing_if = "Option::is_none")]
-    pub checker: Option<&'static str>,
+    pub checker: Option<Checker>,
     /// "always", "eventually" or "sometimes".
     pub scope: &'static str,
-    /// Whether it holds (always) or has been reached (eventually, sometimes).
+    /// Whether an "always" property holds, or an "eventually" or "sometimes" property has been reached.
     pub holds: bool,
-    /// Why, when it does not hold.
-    pub why: String,
-    /// The nodes concerned, by name.
+    /// The explanation, if the property does not hold.
+    #[serde(rename = "why")]
+    pub reason: String,
+    /// The names of the nodes involved.
     pub nodes: Vec<String>,
-    /// What those nodes did to break it; [`crate::Timeline::annotations`] says when.
+    /// The milestones that led to the violation. [`crate::Timeline::annotations`] has their times.
     #[serde(skip)]
-    pub marks: Vec<Mark>,
+    pub milestones: Vec<MilestoneRef>,
 }
 
 impl VerdictView {
-    /// Whether this is a violation: something that must always hold and does not.
-    pub fn broken(&self) -> bool {
+    /// Returns `true` if this is an "always" property that does not hold.
+    pub fn is_violated(&self) -> bool {
         self.scope == "always" && !self.holds
     }
 }
 
-/// One thing that happens next.
+/// An upcoming scheduled event.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct NextView {
-    /// For people: "S1's RequestVote arrives at S3".
+    /// A description, such as "S3 receives RequestVote from S1".
     pub text: String,
-    /// When, true time.
+    /// The true time at which the event is due.
     pub due: Time,
-    /// How to do it now.
+    /// The action that triggers the event immediately.
     #[serde(skip)]
     pub action: Action,
-    /// Where it happens.
-    #[serde(serialize_with = "name")]
-    pub node: Named,
-    /// The message, when it is one.
+    /// The node where the event occurs.
+    #[serde(serialize_with = "serialize_name")]
+    pub node: NamedNode,
+    /// The message, if the event is a delivery.
     #[serde(skip)]
-    pub msg: Option<MsgId>,
+    pub msg_id: Option<MsgId>,
 }
 
-/// What happened, in one sentence, and why.
+/// The description of an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Sentence {
-    /// "S3 gets RequestVote from S2 (term 3): grants its vote."
+pub struct Narration {
+    /// The full sentence, such as "S3 receives RequestVote from S2 (term 3): grants its vote."
     pub text: String,
-    /// The rule's paper and section; empty when no rule was named.
+    /// The paper and section of the cited rule, or empty if no rule was cited.
     pub source: String,
-    /// The rule's id; empty when no rule was named.
+    /// The id of the cited rule, or empty if no rule was cited.
     pub rule: String,
+    /// The event alone, without a final period: "S3 receives RequestVote from S2 (term 3)".
+    #[serde(skip)]
+    pub headline: String,
+    /// The cited rule as a separate sentence: "Grants its vote."
+    #[serde(skip)]
+    pub reason: Option<String>,
 }
 
-/// A client operation as people and checkers read it.
+/// A client operation in text form, for display and for history checkers.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Operation {
     /// The client's name.
     pub process: String,
-    /// What was asked: "write x=1".
+    /// The request, such as "write x=1".
     pub call: String,
-    /// What came back; `None` while it is open.
+    /// The response, or `None` while the operation is pending.
     pub result: Option<String>,
-    /// Whether what came back says that it was not done, or that nobody knows.
+    /// Whether the response reports a failure or an unknown outcome.
     pub failed: bool,
-    /// True time of the call.
+    /// The true time of the invocation.
     pub invoked: Time,
-    /// The number of the event that was the call: it orders what happens at the same time.
+    /// The event number of the invocation, which orders simultaneous operations.
     pub invoked_event: u32,
-    /// True time of the answer.
+    /// The true time of the response.
     pub returned: Option<Time>,
-    /// The number of the event that gave the answer.
+    /// The event number of the response.
     pub returned_event: Option<u32>,
 }
 
-/// How much there is to do in the whole system.
+/// System-wide load counters.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub struct Load {
-    /// Messages in flight.
+    /// The number of in-flight messages.
     pub in_flight: u32,
-    /// Inputs that wait in inboxes.
-    pub waiting: u32,
-    /// Writes that are not yet on disk.
-    pub writing: u32,
-    /// Servers that run: neither crashed nor paused.
-    pub running: u32,
-    /// Servers in all.
+    /// The number of inputs in all inboxes.
+    pub queued_inputs: u32,
+    /// The number of pending disk writes.
+    pub pending_writes: u32,
+    /// The number of servers that are neither crashed nor paused.
+    pub running_servers: u32,
+    /// The total number of servers.
     pub servers: u32,
 }
 
-/// What a handler annotated ([`faultline_model::Cx::annotate`]).
+/// An annotation recorded with [`faultline_model::Cx::annotate`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct AnnotationRecord {
-    /// The number of the event in which it came about; 0 is the start of the run.
+    /// The number of the event that recorded the annotation. 0 means the start of the run.
     pub event: u32,
-    /// The node whose handler said it.
+    /// The node whose handler recorded the annotation.
     pub node: NodeId,
-    /// True time.
+    /// The true time of the event.
     pub at: Time,
-    /// What has come about.
-    pub fact: Annotation,
+    /// The annotation itself.
+    pub annotation: Annotation,
 }
 
-/// One measured value.
+/// One sample of a metric.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Measure {
-    /// The number of the event that measured it; 0 is the start of the run.
+pub struct Measurement {
+    /// The number of the event that recorded the sample. 0 means the start of the run.
     pub event: u32,
-    /// The series.
+    /// The name of the metric.
     pub series: &'static str,
-    /// The node that measured it.
+    /// The node that recorded the sample.
     #[serde(skip)]
     pub node: NodeId,
-    /// True time.
+    /// The true time of the event.
     pub at: Time,
-    /// The value.
+    /// The measured value.
     pub value: i64,
 }

@@ -1,105 +1,106 @@
-//! A workload: clients that ask by themselves, as data.
+//! Workloads: generated streams of client operations.
 //!
-//! An *open* workload is one whose operations arrive at a given rate, whether or not the system keeps up;
-//! in a *closed* one each client waits for its answer, thinks, and asks again (Schroeder, Wierman,
-//! Harchol-Balter: Open Versus Closed: A Cautionary Tale. NSDI 2006). Which operation comes is drawn from
-//! a mix, on which key by Zipf's law (Gray et al.: Quickly Generating Billion-Record Synthetic Databases.
-//! SIGMOD 1994). Every draw is keyed by the workload, the session and the operation's ordinal in it, so an
-//! intervention moves no arrival that it did not cause.
+//! In an *open* workload, operations arrive at a fixed rate whether or not the system keeps up. In a
+//! *closed* workload, each client waits for a response and a think time before its next request (Schroeder,
+//! Wierman and Harchol-Balter, "Open Versus Closed: A Cautionary Tale", NSDI 2006). Operations are drawn
+//! from a weighted mix and keys from a Zipf distribution (Gray et al., "Quickly Generating Billion-Record
+//! Synthetic Databases", SIGMOD 1994). Every draw is keyed by workload, session and operation ordinal, so
+//! an intervention shifts only the arrivals that it actually affects.
 //!
-//! A workload begins with [`crate::Action::Workload`] and so travels with the run's interventions: its
-//! operations need none. They stand in the history like those that somebody issued by hand.
+//! A run stores only the [`crate::Action::Workload`] that starts a workload, not the generated operations.
+//! They appear in the history like any other client operation.
 
 mod generate;
 mod text;
 
-use faultline_model::{Chance, NodeId, Span, Time};
+use faultline_model::{Duration, NodeId, Probability, Time};
 use serde::{Deserialize, Serialize};
 
 use crate::Run;
 
-pub use generate::form_word;
-pub(crate) use generate::{Demand, Running};
-pub(crate) use text::{Thousandths, WORDS, read_thousandths};
+pub use generate::form_keyword;
+pub(crate) use generate::{RunningWorkload, WorkloadState};
+pub(crate) use text::{RESERVED_WORDS, Thousandths, parse_thousandths};
 
-/// A workload; `N` is how its clients are named: by id in the engine, by name in scripts.
+/// The configuration of a workload. `N` identifies a client: an id in the simulator, a name in scripts.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct Workload<N = NodeId> {
-    /// Who asks; empty for every client of the cast (every server, if no client takes operations).
+    /// The nodes that issue operations. Empty means all clients, or all servers if no client accepts any.
     #[serde(default = "Vec::new")]
     pub clients: Vec<N>,
-    /// How often they ask.
+    /// The arrival process.
     pub pace: Pace,
-    /// How often which operation comes: the form's word ("read", "compare-and-set") and its share. The
-    /// shares make 100 % together; empty is every form alike.
+    /// The keyword of each operation, such as "read", and its share. The shares must total 100%. Empty
+    /// means all operations are equally likely.
     #[serde(default = "Vec::new")]
-    pub mix: Vec<(String, Chance)>,
-    /// How many keys there are: "k1", "k2" …
-    #[serde(default = "one")]
+    pub mix: Vec<(String, Probability)>,
+    /// The number of keys, which are named "k1", "k2" and so on.
+    #[serde(default = "default_key_count")]
     pub keys: u32,
-    /// Zipf's exponent in thousandths: 0 is every key alike, 990 the usual 0.99.
+    /// The Zipf exponent in thousandths. 0 is uniform, and 990 is the conventional 0.99.
     #[serde(default)]
     pub zipf: u32,
-    /// How many operations there are in all; `None` is [`Workload::MAX_TOTAL`].
+    /// The total number of operations. `None` means [`Workload::MAX_TOTAL`].
     #[serde(default)]
     pub total: Option<u32>,
-    /// True time after which none comes.
+    /// The true time after which no more operations are issued.
     #[serde(default)]
     pub until: Option<Time>,
 }
 
-fn one() -> u32 {
+fn default_key_count() -> u32 {
     1
 }
 
-/// How often a workload's clients ask.
+/// The arrival process of a workload.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Pace {
-    /// Operations arrive at random (a Poisson process) with this rate over all clients, in thousandths of
-    /// an operation a second; each at a client drawn anew.
+    /// Poisson arrivals at this total rate, in thousandths of an operation per second. Each operation goes
+    /// to a randomly chosen client.
     Open(u32),
-    /// Each client has a fixed number of operations open at once, thinks for a while after each answer, and
-    /// gives up waiting after some time (the operation stays open in the history).
+    /// Each client keeps a fixed number of operations outstanding. An operation that times out stays
+    /// pending in the history.
     Closed {
-        /// How many operations a client has open at once.
+        /// The number of concurrent operations per client.
         outstanding: u16,
-        /// From an answer to the next operation.
-        think: Span,
-        /// From an operation to the next one when no answer comes.
-        patience: Span,
+        /// The delay between a response and the next operation.
+        think: Duration,
+        /// The time to wait for a response before issuing the next operation.
+        #[serde(rename = "patience")]
+        timeout: Duration,
     },
 }
 
 impl Pace {
-    /// How long a client of a closed workload waits unless somebody says otherwise.
-    pub const PATIENCE: Span = Span::secs(5);
+    /// The default timeout of a closed workload.
+    pub const DEFAULT_TIMEOUT: Duration = Duration::secs(5);
 }
 
 impl<N> Workload<N> {
-    /// The most operations of one workload: each is kept in the history for ever.
+    /// The maximum number of operations per workload, since the history retains them all.
     pub const MAX_TOTAL: u32 = 10_000;
-    /// The most keys.
+    /// The maximum number of keys.
     pub const MAX_KEYS: u32 = 10_000;
-    /// The greatest exponent, in thousandths.
+    /// The maximum Zipf exponent, in thousandths.
     pub const MAX_ZIPF: u32 = 10_000;
-    /// The highest rate, in thousandths of an operation a second.
+    /// The maximum rate, in thousandths of an operation per second.
     pub const MAX_RATE: u32 = 100_000_000;
-    /// The most operations that are open at once, over all clients of a closed workload.
-    pub const MAX_OPEN: usize = 1_000;
-    /// The most forms in a mix.
+    /// The maximum number of outstanding operations across all clients of a closed workload.
+    pub const MAX_OUTSTANDING: usize = 1_000;
+    /// The maximum number of operation types in a mix.
     pub const MAX_MIX: usize = 32;
 
-    /// A workload with this pace, otherwise as simple as can be: all clients, every form alike, one key.
+    /// Creates a workload that uses all clients, a uniform mix and a single key.
     pub fn new(pace: Pace) -> Workload<N> {
         Workload { clients: vec![], pace, mix: vec![], keys: 1, zipf: 0, total: None, until: None }
     }
 
-    /// The same with its clients named otherwise; the error is the first that `name` gives.
-    pub fn rename<M, E>(&self, name: impl FnMut(&N) -> Result<M, E>) -> Result<Workload<M>, E> {
+    /// Converts the client references with `map`, stopping at the first error.
+    pub fn map_clients<M, E>(&self, map: impl FnMut(&N) -> Result<M, E>) -> Result<Workload<M>, E> {
         Ok(Workload {
-            clients: self.clients.iter().map(name).collect::<Result<_, E>>()?,
+            clients: self.clients.iter().map(map).collect::<Result<_, E>>()?,
             pace: self.pace,
             mix: self.mix.clone(),
             keys: self.keys,
@@ -109,69 +110,68 @@ impl<N> Workload<N> {
         })
     }
 
-    /// Whether its numbers are such that it can be run; the error begins with a verb: "has no rate".
-    /// Whether its clients and forms exist is found out when it begins.
-    pub fn check(&self) -> Result<(), String> {
-        let within = |what: &str, found: u64, low: u64, high: u64| {
-            if (low..=high).contains(&found) {
+    /// Checks that every field is within bounds. Clients and operations are checked when the workload starts.
+    ///
+    /// The error has no subject, as in "has 0 keys", so the caller can prefix one.
+    pub fn validate(&self) -> Result<(), String> {
+        let check_range = |quantity: &str, found: u64, min: u64, max: u64| {
+            if (min..=max).contains(&found) {
                 Ok(())
             } else {
-                Err(format!("has {found} {what}: from {low} to {high} are possible"))
+                Err(format!("has {found} {quantity}; expected {min} to {max}"))
             }
         };
         match self.pace {
             Pace::Open(rate) if !(1..=Self::MAX_RATE).contains(&rate) => {
-                return Err(format!("has a rate outside 0.001/s to {}/s", Self::MAX_RATE / 1_000));
+                return Err(format!("has a rate outside the range 0.001/s to {}/s", Self::MAX_RATE / 1_000));
             }
             Pace::Open(_) => {}
-            Pace::Closed { outstanding, think, patience } => {
-                within("operations open at once", outstanding.into(), 1, Self::MAX_OPEN as u64)?;
-                if think.0.max(patience.0) > Run::MAX_MICROS || patience == Span::ZERO {
-                    return Err("has a time to think or to wait that cannot be".to_owned());
+            Pace::Closed { outstanding, think, timeout } => {
+                check_range("outstanding operations", outstanding.into(), 1, Self::MAX_OUTSTANDING as u64)?;
+                if think.0.max(timeout.0) > Run::MAX_MICROS || timeout == Duration::ZERO {
+                    return Err("has an invalid think time or timeout".to_owned());
                 }
             }
         }
-        within("clients", self.clients.len() as u64, 0, Run::MAX_NODES.into())?;
-        within("keys", self.keys.into(), 1, Self::MAX_KEYS.into())?;
-        within("operations", self.total.unwrap_or(1).into(), 1, Self::MAX_TOTAL.into())?;
-        within("forms", self.mix.len() as u64, 0, Self::MAX_MIX as u64)?;
+        check_range("clients", self.clients.len() as u64, 0, Run::MAX_NODES.into())?;
+        check_range("keys", self.keys.into(), 1, Self::MAX_KEYS.into())?;
+        check_range("operations", self.total.unwrap_or(1).into(), 1, Self::MAX_TOTAL.into())?;
+        check_range("operation types", self.mix.len() as u64, 0, Self::MAX_MIX as u64)?;
         if self.zipf > Self::MAX_ZIPF {
-            return Err(format!("has an exponent of more than {}", Self::MAX_ZIPF / 1_000));
+            return Err(format!("has a Zipf exponent over {}", Self::MAX_ZIPF / 1_000));
         }
         if self.until.is_some_and(|until| until.0 > Run::MAX_MICROS) {
             return Err("lasts more than ten years".to_owned());
         }
-        if let Some((word, _)) = self.mix.iter().find(|(word, _)| !text::is_form_word(word)) {
-            return Err(format!(
-                "names a form that cannot be: `{}`",
-                word.chars().take(40).collect::<String>()
-            ));
+        if let Some((keyword, _)) = self.mix.iter().find(|(keyword, _)| !text::is_form_keyword(keyword)) {
+            let keyword: String = keyword.chars().take(40).collect();
+            return Err(format!("has an invalid operation name `{keyword}`"));
         }
-        let twice = |i: usize| self.mix[..i].iter().any(|(word, _)| *word == self.mix[i].0);
-        if let Some(i) = (0..self.mix.len()).find(|&i| twice(i)) {
-            return Err(format!("names {} twice", self.mix[i].0));
+        let is_duplicate = |i: usize| self.mix[..i].iter().any(|(keyword, _)| *keyword == self.mix[i].0);
+        if let Some(i) = (0..self.mix.len()).find(|&i| is_duplicate(i)) {
+            return Err(format!("lists {} twice", self.mix[i].0));
         }
-        let whole: u64 = self.mix.iter().map(|(_, share)| u64::from(share.0)).sum();
-        if !self.mix.is_empty() && whole != 1_000_000 {
-            let percent = whole as f64 / 10_000.0;
-            return Err(format!("has shares that make {percent}% together, and not 100%"));
+        let total: u64 = self.mix.iter().map(|(_, share)| u64::from(share.0)).sum();
+        if !self.mix.is_empty() && total != 1_000_000 {
+            let percent = total as f64 / 10_000.0;
+            return Err(format!("has shares that total {percent}% instead of 100%"));
         }
         Ok(())
     }
 }
 
-/// A workload as people see it.
+/// The status of a workload, for display.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct WorkloadView {
-    /// What it is, as a script says it: "open 50/s read 90% write 10%".
+    /// The configuration in script syntax, such as "open 50/s read 90% write 10%".
     pub text: String,
-    /// Who asks, by name.
+    /// The names of the clients.
     pub clients: Vec<String>,
-    /// How many operations it has issued.
+    /// The number of operations issued.
     pub issued: u32,
-    /// How many found their client down.
+    /// The number of operations skipped because their client was down.
     pub missed: u32,
-    /// Whether no further operation will come.
+    /// Whether the workload has issued its last operation.
     pub finished: bool,
 }

@@ -1,11 +1,11 @@
-//! The erasure boundary: above it nobody knows which protocol runs.
+//! The type-erased interface to a simulation. Code above this layer is independent of the protocol.
 
 mod views;
 
 use std::any::Any;
 
 use faultline_model::{
-    About, Cast, Clock, GlobalState, Kind, MsgId, NodeId, OpForm, OpRecord, Operation as _, Property,
+    Cast, Clock, GlobalState, Kind, Metadata, MsgId, NodeId, OpForm, OpRecord, Operation as _, Property,
     Protocol, Reply, Scope, Time,
 };
 
@@ -13,95 +13,101 @@ use self::views::LinkViewCache;
 use crate::narrate::narrate;
 use crate::slot::Health;
 use crate::{
-    Action, Alarm, AnnotationRecord, Event, Load, Measure, NodeView, Operation, Refused, Sentence, Setup,
-    System, Tree, VerdictView, WorldView,
+    Action, ActionError, AnnotationRecord, Event, Load, Measurement, Narration, NodeView, Operation,
+    PendingTimer, Setup, System, Tree, VerdictView, WorldView,
 };
 
-/// A running system of any protocol. Object-safe; implemented once, by [`crate::World`].
+/// A running simulation of any protocol. [`World`] implements this for every [`Protocol`].
 pub trait AnyWorld: Any {
-    /// What the protocol says of itself.
-    fn about(&self) -> &'static About;
-    /// The nodes.
+    /// Returns the protocol's metadata.
+    fn metadata(&self) -> &'static Metadata;
+    /// Returns the nodes.
     fn cast(&self) -> &Cast;
-    /// True time.
+    /// Returns the true time.
     fn now(&self) -> Time;
-    /// How many events have happened.
-    fn events(&self) -> u32;
-    /// The digest of the trace so far (`StableHasher::NAME`).
+    /// Returns the number of events so far.
+    fn event_count(&self) -> u32;
+    /// Returns the digest of the trace so far. `StableHasher::NAME` identifies the algorithm.
     fn digest(&self) -> u64;
 
-    /// Everything that can be seen.
+    /// Returns a snapshot of all observable state.
     fn view(&self) -> WorldView;
-    /// One node as [`AnyWorld::view`] has it, without the cost of all the rest.
+    /// Returns the view of one node, which is cheaper than [`AnyWorld::view`].
     fn node(&self, node: NodeId) -> Option<NodeView>;
-    /// The operations that a node takes, with the slots that a form has fields for.
+    /// Returns the input forms for the operations that a node accepts.
     fn forms(&self, node: NodeId) -> Vec<OpForm>;
-    /// A node's own clock.
+    /// Returns a node's local clock.
     fn clock(&self, node: NodeId) -> Option<Clock>;
-    /// The state of one node; `None` for a node that does not exist.
-    fn detail(&self, node: NodeId) -> Option<Tree>;
-    /// What a message in flight carries.
-    fn payload(&self, msg: MsgId) -> Option<Tree>;
-    /// The client operations so far.
+    /// Returns a node's protocol state, or `None` if the node does not exist.
+    fn node_state(&self, node: NodeId) -> Option<Tree>;
+    /// Returns the payload of an in-flight message.
+    fn payload(&self, msg_id: MsgId) -> Option<Tree>;
+    /// Returns the history of client operations.
     fn history(&self) -> Vec<Operation>;
-    /// Every property, judged now.
+    /// Checks every property against the current state.
     fn verdicts(&self) -> Vec<VerdictView>;
-    /// How much there is to do now; cheap enough to ask after every event.
+    /// Returns the current load. This is cheap enough to call after every event.
     fn load(&self) -> Load;
-    /// Values measured by the last event.
-    fn measures(&self) -> &[Measure];
-    /// What handlers annotated in the last event.
+    /// Returns the measurements recorded by the last event.
+    fn measurements(&self) -> &[Measurement];
+    /// Returns the annotations recorded by the last event.
     fn annotations(&self) -> &[AnnotationRecord];
 
-    /// Whether a link leads from one node to the other.
-    fn linked(&self, from: NodeId, to: NodeId) -> bool;
-    /// What the schedule can do now, soonest first: every delivery, timer, write and inbox.
+    /// Returns `true` if a link exists from `from` to `to`.
+    fn has_link(&self, from: NodeId, to: NodeId) -> bool;
+    /// Returns every action the scheduler could take, in schedule order.
     fn enabled(&self) -> Vec<Action>;
-    /// When the next event is due, unless somebody intervenes.
+    /// Returns the time of the next scheduled event, if any.
     fn next_due(&mut self) -> Option<Time>;
-    /// Does one thing, or says why it cannot be done; then nothing has changed.
-    fn apply(&mut self, action: &Action) -> Result<Event, Refused>;
-    /// Lets the schedule do what is due next; `None` when nothing is.
+    /// Applies an action and returns the resulting event.
+    ///
+    /// # Errors
+    ///
+    /// Fails, leaving the world unchanged, if the action is not possible in the current state.
+    fn apply(&mut self, action: &Action) -> Result<Event, ActionError>;
+    /// Runs the next scheduled event. Returns `None` if nothing is scheduled.
     fn step(&mut self) -> Option<Event>;
-    /// Lets true time pass up to `time` without an event. Nothing may be due before.
+    /// Advances true time to `time`. No event may be due earlier.
     fn wait(&mut self, time: Time);
-    /// A hash of everything that can make a difference later, without ids and times.
+    /// Hashes all state that can affect future behavior, omitting ids and times.
     fn fingerprint(&self) -> u64;
-    /// The first property among those that must always hold which does not, by its id; `only` asks for
-    /// one of them. Cheaper than [`AnyWorld::verdicts`]: no sentence is made.
-    fn broken(&self, only: Option<&str>) -> Option<&'static str>;
-    /// An independent copy; costs what is changed later, not what is there.
+    /// Returns the id of the first violated safety property, checking just `only` if it is given.
+    ///
+    /// This is cheaper than [`AnyWorld::verdicts`] because it builds no views.
+    fn violation(&self, only: Option<&str>) -> Option<&'static str>;
+    /// Returns an independent copy. State is copied on write, so this is cheap.
     fn fork(&self) -> Box<dyn AnyWorld>;
 
-    /// A copy that only [`AnyWorld::apply`] moves, for a search: it keeps no schedule and no trace, and
-    /// messages that can make no difference any more are taken away. What can be done to it can be done,
-    /// under the same ids, to this world.
-    fn by_hand(&self) -> Box<dyn AnyWorld>;
-    /// The nodes that the protocol calls interchangeable.
+    /// Returns a copy for state-space search, which advances only through [`AnyWorld::apply`].
+    ///
+    /// The copy has no scheduler or digest and prunes obsolete messages. Any sequence of actions that is
+    /// valid on the copy is also valid on this world.
+    fn fork_for_search(&self) -> Box<dyn AnyWorld>;
+    /// Returns the nodes that the protocol declares interchangeable.
     fn interchangeable(&self) -> Vec<NodeId>;
-    /// Whether an operation is the same when two nodes change places.
-    fn is_same_for(&self, operation: &str, one: NodeId, other: NodeId) -> bool;
-    /// From now on states that differ only in which node of a class is which have one fingerprint; the
-    /// classes consist of nodes that are interchangeable.
+    /// Returns `true` if swapping nodes `a` and `b` leaves the operation unchanged.
+    fn is_symmetric_in(&self, operation: &str, a: NodeId, b: NodeId) -> bool;
+    /// Enables symmetry reduction. States that differ only by a permutation of the nodes within each
+    /// class will share a fingerprint.
     fn set_symmetry(&mut self, classes: Vec<Vec<NodeId>>);
-    /// Whom a message in flight is for.
-    fn receiver(&self, msg: MsgId) -> Option<NodeId>;
-    /// Whether what is noted of the whole run is the same as in `other`, a world of the same protocol: the
-    /// clients' history, how many random numbers were drawn, and what was witnessed, if the order makes a difference there.
+    /// Returns the receiver of an in-flight message.
+    fn receiver(&self, msg_id: MsgId) -> Option<NodeId>;
+    /// Returns `true` if `other` runs the same protocol and has the same client history, random draw
+    /// counts and ghost state. Ghost state is ignored if the protocol declares that its updates commute.
     fn same_observations(&self, other: &dyn AnyWorld) -> bool;
-    /// Becomes a copy of `other`, a world of the same protocol, in the memory that it has; false, and
-    /// unchanged, if it is of another protocol.
-    fn become_copy(&mut self, other: &dyn AnyWorld) -> bool;
-    /// Adds what [`AnyWorld::enabled`] lists, in a fixed but arbitrary order.
-    fn add_enabled(&self, all: &mut Vec<Action>);
-    /// Adds every running timer with the time at which it fires, in a fixed but arbitrary order.
-    fn add_alarms(&self, all: &mut Vec<Alarm>);
+    /// Overwrites this world with `other`, reusing its allocations. Returns `false` and does nothing if
+    /// `other` runs a different protocol.
+    fn copy_from(&mut self, other: &dyn AnyWorld) -> bool;
+    /// Appends the actions of [`AnyWorld::enabled`] in an arbitrary but deterministic order.
+    fn collect_enabled(&self, actions: &mut Vec<Action>);
+    /// Appends every running timer in an arbitrary but deterministic order.
+    fn collect_timers(&self, timers: &mut Vec<PendingTimer>);
 
-    /// An event as a sentence. `action` is the intervention behind it, if it was one.
-    fn narrate(&self, event: &Event, action: Option<&Action>) -> Sentence;
+    /// Describes an event. `action` is the intervention that caused it, if any.
+    fn narrate(&self, event: &Event, action: Option<&Action>) -> Narration;
 }
 
-/// Lets everything happen that is due up to `time`, and the time come.
+/// Runs every event due at or before `time`, then advances true time to `time`.
 pub fn run_to(world: &mut dyn AnyWorld, time: Time) {
     while world.next_due().is_some_and(|due| due <= time) {
         world.step();
@@ -109,117 +115,133 @@ pub fn run_to(world: &mut dyn AnyWorld, time: Time) {
     world.wait(time);
 }
 
-/// A running system of one protocol, and the intervention behind its last event, if it was one.
+/// A running simulation of protocol `P`.
 #[derive(Clone, Debug)]
-pub struct World<P: Protocol>(System<P>, Option<Action>, LinkViewCache);
+pub struct World<P: Protocol> {
+    system: System<P>,
+    /// The intervention that caused the last event, if any.
+    last_action: Option<Action>,
+    link_cache: LinkViewCache,
+}
 
 impl<P: Protocol> World<P> {
-    /// A world that starts from `setup`.
+    /// Creates a world and boots its nodes.
     pub fn new(setup: Setup<P>) -> World<P> {
-        World(System::new(setup), None, LinkViewCache::default())
+        World::from_system(System::new(setup))
     }
 
-    /// A world of `nodes` servers, 0 for the usual number, in which these knobs are set: the protocol's own
-    /// and those of its environment, as `&[("clients", "0"), ("latency", "constant 10ms")]`.
+    fn from_system(system: System<P>) -> World<P> {
+        World { system, last_action: None, link_cache: LinkViewCache::default() }
+    }
+
+    /// Creates a world with `nodes` servers (0 for the protocol's default) and the given knob overrides,
+    /// such as `&[("clients", "0"), ("latency", "constant 10ms")]`.
     ///
     /// # Panics
     ///
-    /// If there is no such knob or value. For those that come from outside there is [`Setup::with`].
-    pub fn with(nodes: usize, seed: u64, set: &[(&str, &str)]) -> World<P> {
-        World::new(Setup::with(nodes, seed, set).unwrap_or_else(|error| panic!("{error}")))
+    /// Panics on an unknown knob or invalid value. Use [`Setup::new`] for untrusted input.
+    pub fn with(nodes: usize, seed: u64, overrides: &[(&str, &str)]) -> World<P> {
+        World::new(Setup::new(nodes, seed, overrides).unwrap_or_else(|error| panic!("{error}")))
     }
 
-    /// The typed system inside.
-    pub fn global(&self) -> &System<P> {
-        &self.0
+    /// Returns the underlying typed system.
+    pub fn system(&self) -> &System<P> {
+        &self.system
     }
 }
 
 impl<P: Protocol> AnyWorld for World<P> {
-    fn about(&self) -> &'static About {
-        &P::ABOUT
+    fn metadata(&self) -> &'static Metadata {
+        &P::METADATA
     }
     fn cast(&self) -> &Cast {
-        &self.0.setup.cast
+        &self.system.setup.cast
     }
     fn now(&self) -> Time {
-        self.0.now
+        self.system.now
     }
-    fn events(&self) -> u32 {
-        self.0.events
+    fn event_count(&self) -> u32 {
+        self.system.event_count
     }
     fn digest(&self) -> u64 {
-        self.0.digest()
+        self.system.digest()
     }
 
     fn view(&self) -> WorldView {
-        let named = self.all_named();
+        let nodes = self.named_nodes();
         WorldView {
-            time: self.0.now,
-            event: self.0.events,
-            nodes: self.0.setup.cast.iter().map(|(node, _)| self.node_view(node)).collect(),
-            flights: self.flight_views(&named),
-            links: self.link_views(&named),
+            time: self.system.now,
+            event: self.system.event_count,
+            nodes: self.system.setup.cast.iter().map(|(node, _)| self.node_view(node)).collect(),
+            in_flight: self.message_views(&nodes),
+            links: self.link_views(&nodes),
             verdicts: self.verdicts(),
-            next: self.next_views(&named),
-            because: self.0.last.as_ref().map(|event| self.narrate(event, self.1.as_ref())),
-            workload: self.0.demand.running.as_ref().map(|running| running.view(self.cast())),
-            elastic: self.0.is_elastic(),
+            next: self.next_views(&nodes),
+            because: self
+                .system
+                .last_event
+                .as_ref()
+                .map(|event| self.narrate(event, self.last_action.as_ref())),
+            workload: self.system.workload.running.as_ref().map(|running| running.view(self.cast())),
+            supports_membership_changes: self.system.supports_membership_changes(),
             plan: vec![],
         }
     }
 
     fn node(&self, node: NodeId) -> Option<NodeView> {
-        (node.index() < self.0.slots.len()).then(|| self.node_view(node))
+        (node.index() < self.system.slots.len()).then(|| self.node_view(node))
     }
 
     fn forms(&self, node: NodeId) -> Vec<OpForm> {
-        let cast = &self.0.setup.cast;
+        let cast = &self.system.setup.cast;
         if node.index() >= cast.len() {
             return vec![];
         }
-        let named = |form: OpForm| OpForm {
-            example: cast.with_names(&form.example),
-            template: cast.with_names(&form.template),
+        let with_node_names = |form: OpForm| OpForm {
+            example: cast.substitute_names(&form.example),
+            template: cast.substitute_names(&form.template),
             ..form
         };
-        let administration =
-            P::administration(&self.0.setup.params).filter(|_| cast.kind(node) == Kind::Server);
-        let more = administration.map(P::Op::forms).unwrap_or_default();
-        P::Op::forms(cast.role(node)).into_iter().chain(more).map(named).collect()
+        let admin_role = P::admin_role(&self.system.setup.params).filter(|_| cast.kind(node) == Kind::Server);
+        let admin_forms = admin_role.map(P::Op::forms).unwrap_or_default();
+        P::Op::forms(cast.role(node)).into_iter().chain(admin_forms).map(with_node_names).collect()
     }
 
     fn clock(&self, node: NodeId) -> Option<Clock> {
-        self.0.slots.get(node.index()).map(|slot| slot.clock)
+        self.system.slots.get(node.index()).map(|slot| slot.clock)
     }
 
-    fn detail(&self, node: NodeId) -> Option<Tree> {
-        self.0.slots.get(node.index()).map(|slot| Tree::of(&slot.state))
+    fn node_state(&self, node: NodeId) -> Option<Tree> {
+        self.system.slots.get(node.index()).map(|slot| Tree::from_value(&slot.state))
     }
 
-    fn payload(&self, msg: MsgId) -> Option<Tree> {
-        self.0.flights.find(msg).and_then(|slot| self.0.flights.payload(slot)).map(Tree::of)
+    fn payload(&self, msg_id: MsgId) -> Option<Tree> {
+        self.system
+            .in_flight
+            .find(msg_id)
+            .and_then(|slot| self.system.in_flight.payload(slot))
+            .map(Tree::from_value)
     }
 
     fn history(&self) -> Vec<Operation> {
         let view = |record: &OpRecord<P>| Operation {
-            process: self.0.name(record.client).to_owned(),
+            process: self.system.name(record.client).to_owned(),
             call: record.op.to_string(),
             result: record.returned.as_ref().map(|(ret, _)| ret.to_string()),
-            failed: record.returned.as_ref().is_some_and(|(ret, _)| ret.failed()),
+            failed: record.returned.as_ref().is_some_and(|(ret, _)| ret.is_failure()),
             invoked: record.invoked,
             invoked_event: record.invoked_event,
             returned: record.returned.as_ref().map(|(_, at)| *at),
             returned_event: record.returned_event,
         };
-        self.0.history.iter().map(view).collect()
+        self.system.history.iter().map(view).collect()
     }
 
     fn verdicts(&self) -> Vec<VerdictView> {
-        let judge = |property: &Property<P>, global: &GlobalState<'_, P>| {
-            let standing = (property.check)(global);
-            let holds = standing.is_ok();
-            let evidence = standing.err().unwrap_or_default();
+        let check = |property: &Property<P>, state: &GlobalState<'_, P>| {
+            let result = (property.check)(state);
+            let holds = result.is_ok();
+            let evidence = result.err().unwrap_or_default();
             VerdictView {
                 property: property.id.to_owned(),
                 sentence: property.sentence.to_owned(),
@@ -231,109 +253,119 @@ impl<P: Protocol> AnyWorld for World<P> {
                     Scope::Sometimes => "sometimes",
                 },
                 holds,
-                why: evidence.why,
-                nodes: evidence.nodes.iter().map(|&node| self.0.name(node).to_owned()).collect(),
-                marks: if holds { vec![] } else { (property.marks)(global) },
+                reason: evidence.reason,
+                nodes: evidence.nodes.iter().map(|&node| self.system.name(node).to_owned()).collect(),
+                milestones: if holds { vec![] } else { (property.milestones)(state) },
             }
         };
-        self.0.observe(|global| P::properties().iter().map(|property| judge(property, global)).collect())
+        self.system.observe(|state| P::properties().iter().map(|property| check(property, state)).collect())
     }
 
     fn load(&self) -> Load {
-        let mut load = Load { in_flight: self.0.flights.unordered().count() as u32, ..Load::default() };
-        for (node, member) in self.0.setup.cast.iter() {
-            let slot = &self.0.slots[node.index()];
-            load.waiting += slot.inbox.len() as u32;
-            load.writing += slot.writing.len() as u32;
-            if member.kind == Kind::Server && !member.left {
+        let mut load =
+            Load { in_flight: self.system.in_flight.unordered().count() as u32, ..Load::default() };
+        for (node, member) in self.system.setup.cast.iter() {
+            let slot = &self.system.slots[node.index()];
+            load.queued_inputs += slot.inbox.len() as u32;
+            load.pending_writes += slot.pending_writes.len() as u32;
+            if member.kind == Kind::Server && !member.has_left {
                 load.servers += 1;
-                load.running += u32::from(slot.health == Health::Up);
+                load.running_servers += u32::from(slot.health == Health::Up);
             }
         }
         load
     }
 
-    fn measures(&self) -> &[Measure] {
-        // What an earlier event measured is no longer new.
-        let new = self.0.measures.first().is_some_and(|measure| measure.event == self.0.events);
-        if new { &self.0.measures } else { &[] }
+    fn measurements(&self) -> &[Measurement] {
+        // The buffer may still hold the measurements of an earlier event.
+        let is_current = self
+            .system
+            .measurements
+            .first()
+            .is_some_and(|measurement| measurement.event == self.system.event_count);
+        if is_current { &self.system.measurements } else { &[] }
     }
 
     fn annotations(&self) -> &[AnnotationRecord] {
-        let new = self.0.annotations.first().is_some_and(|known| known.event == self.0.events);
-        if new { &self.0.annotations } else { &[] }
+        let is_current =
+            self.system.annotations.first().is_some_and(|record| record.event == self.system.event_count);
+        if is_current { &self.system.annotations } else { &[] }
     }
 
-    fn linked(&self, from: NodeId, to: NodeId) -> bool {
+    fn has_link(&self, from: NodeId, to: NodeId) -> bool {
         let cast = self.cast();
-        let there = |node: NodeId| node.index() < cast.len() && !cast.has_left(node);
-        there(from) && there(to) && P::linked(cast, from, to)
+        let exists = |node: NodeId| node.index() < cast.len() && !cast.has_left(node);
+        exists(from) && exists(to) && P::is_linked(cast, from, to)
     }
     fn enabled(&self) -> Vec<Action> {
-        self.0.enabled().into_iter().map(|(_, _, action)| action).collect()
+        self.system.enabled().into_iter().map(|(_, _, action)| action).collect()
     }
     fn next_due(&mut self) -> Option<Time> {
-        self.0.next_due()
+        self.system.next_due()
     }
-    fn apply(&mut self, action: &Action) -> Result<Event, Refused> {
-        // A search narrates nothing: it is spared the copy.
-        self.0.apply(action).inspect(|_| self.1 = (!self.0.by_hand).then(|| action.clone()))
+    fn apply(&mut self, action: &Action) -> Result<Event, ActionError> {
+        // A search never narrates events, so skip the clone.
+        self.system
+            .apply(action)
+            .inspect(|_| self.last_action = (!self.system.search_mode).then(|| action.clone()))
     }
     fn step(&mut self) -> Option<Event> {
-        self.0.step().inspect(|_| self.1 = None)
+        self.system.step().inspect(|_| self.last_action = None)
     }
     fn wait(&mut self, time: Time) {
-        self.0.wait(time);
+        self.system.wait(time);
     }
     fn fingerprint(&self) -> u64 {
-        self.0.fingerprint()
+        self.system.fingerprint()
     }
-    fn broken(&self, only: Option<&str>) -> Option<&'static str> {
-        self.0.observe(|global| {
-            let asked = |property: &Property<P>| {
+    fn violation(&self, only: Option<&str>) -> Option<&'static str> {
+        self.system.observe(|state| {
+            let is_selected = |property: &Property<P>| {
                 property.scope == Scope::Always && only.is_none_or(|only| only == property.id)
             };
-            let mut properties = P::properties().into_iter().filter(asked);
-            properties.find(|property| (property.check)(global).is_err()).map(|property| property.id)
+            let mut properties = P::properties().into_iter().filter(is_selected);
+            properties.find(|property| (property.check)(state).is_err()).map(|property| property.id)
         })
     }
     fn fork(&self) -> Box<dyn AnyWorld> {
         Box::new(self.clone())
     }
-    fn by_hand(&self) -> Box<dyn AnyWorld> {
-        Box::new(World(self.0.by_hand(), None, LinkViewCache::default()))
+    fn fork_for_search(&self) -> Box<dyn AnyWorld> {
+        Box::new(World::from_system(self.system.fork_for_search()))
     }
     fn interchangeable(&self) -> Vec<NodeId> {
-        P::SEARCH.interchangeable.map_or_else(Vec::new, |among| among(self.cast(), &self.0.setup.params))
+        P::SEARCH_HINTS
+            .interchangeable
+            .map_or_else(Vec::new, |select| select(self.cast(), &self.system.setup.params))
     }
-    fn is_same_for(&self, operation: &str, one: NodeId, other: NodeId) -> bool {
-        operation.parse().is_ok_and(|op| self.0.is_same_for(&op, one, other))
+    fn is_symmetric_in(&self, operation: &str, a: NodeId, b: NodeId) -> bool {
+        operation.parse().is_ok_and(|op| self.system.is_symmetric_in(&op, a, b))
     }
     fn set_symmetry(&mut self, classes: Vec<Vec<NodeId>>) {
-        self.0.set_symmetry(classes);
+        self.system.set_symmetry(classes);
     }
-    fn receiver(&self, msg: MsgId) -> Option<NodeId> {
-        Some(self.0.flights.occupied(self.0.flights.find(msg)?)?.to)
+    fn receiver(&self, msg_id: MsgId) -> Option<NodeId> {
+        Some(self.system.in_flight.header(self.system.in_flight.find(msg_id)?)?.to)
     }
     fn same_observations(&self, other: &dyn AnyWorld) -> bool {
         let other: &dyn Any = other;
-        other.downcast_ref::<World<P>>().is_some_and(|other| self.0.same_observations(&other.0))
+        other.downcast_ref::<World<P>>().is_some_and(|other| self.system.same_observations(&other.system))
     }
-    fn become_copy(&mut self, other: &dyn AnyWorld) -> bool {
+    fn copy_from(&mut self, other: &dyn AnyWorld) -> bool {
         let other: &dyn Any = other;
-        other.downcast_ref::<World<P>>().map(|other| self.0.clone_from(&other.0)).is_some()
+        other.downcast_ref::<World<P>>().map(|other| self.system.clone_from(&other.system)).is_some()
     }
-    fn add_enabled(&self, all: &mut Vec<Action>) {
-        self.0.add_enabled(all);
+    fn collect_enabled(&self, actions: &mut Vec<Action>) {
+        self.system.collect_enabled(actions);
     }
-    fn add_alarms(&self, all: &mut Vec<Alarm>) {
-        self.0.add_alarms(all);
+    fn collect_timers(&self, timers: &mut Vec<PendingTimer>) {
+        self.system.collect_timers(timers);
     }
 
-    fn narrate(&self, event: &Event, action: Option<&Action>) -> Sentence {
-        let state = self.0.slots.get(event.node.index()).map(|slot| &slot.state);
+    fn narrate(&self, event: &Event, action: Option<&Action>) -> Narration {
+        let state = self.system.slots.get(event.node.index()).map(|slot| &slot.state);
         let epoch_name =
-            state.map_or("", |state| state.summary(&self.0.setup.params, self.cast()).epoch_name);
-        narrate(&P::ABOUT, self.cast(), epoch_name, event, action)
+            state.map_or("", |state| state.summary(&self.system.setup.params, self.cast()).epoch_name);
+        narrate(&P::METADATA, self.cast(), epoch_name, event, action)
     }
 }

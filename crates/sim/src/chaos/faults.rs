@@ -1,178 +1,186 @@
-//! Which faults a chaos consists of.
+//! Generates the faults for a [`Chaos`] configuration.
 
-use faultline_model::{CLIENT, Cast, Draw, Latency, NodeId, Purpose, SortedMap, Span, Time, sort_by_key};
+use faultline_model::{CLIENT, Cast, Duration, Latency, NodeId, Purpose, Rng, SortedMap, Time, sort_by_key};
 
-use super::{Chaos, Trouble};
+use super::{Chaos, FaultKind};
 use crate::{Act, AnyWorld, Disk};
 
 const GAP: Purpose = Purpose::new("chaos gap");
 const KIND: Purpose = Purpose::new("chaos kind");
-const PLACE: Purpose = Purpose::new("chaos place");
-const LENGTH: Purpose = Purpose::new("chaos length");
-const SIZE: Purpose = Purpose::new("chaos size");
+const TARGET: Purpose = Purpose::new("chaos place");
+const DURATION: Purpose = Purpose::new("chaos length");
+const MAGNITUDE: Purpose = Purpose::new("chaos size");
 
-/// What is faulty and until when; nothing has the same kind of fault twice at once.
+/// The end times of the faults generated so far, used to keep faults of one kind from overlapping.
 #[derive(Default)]
-struct Busy {
-    /// Servers that are crashed or paused.
+struct ActiveFaults {
+    /// Crashed or paused servers.
     down: SortedMap<NodeId, Time>,
-    /// The network as a whole: a partition or a cut.
-    split: Time,
-    /// Links that are slow.
+    /// The end of the current partition or cut, or zero if there has been none.
+    partition_end: Time,
+    /// Links with increased latency.
     slow_links: SortedMap<(NodeId, NodeId), Time>,
-    /// Servers that are slow.
+    /// Slowed servers.
     slow: SortedMap<NodeId, Time>,
-    /// Servers whose clocks are wrong.
+    /// Servers with skewed clocks.
     skewed: SortedMap<NodeId, Time>,
 }
 
-/// What there is that can have faults.
-struct System<'w> {
+/// The nodes and links that faults can target.
+struct Topology<'w> {
     cast: &'w Cast,
     servers: Vec<NodeId>,
     links: Vec<(NodeId, NodeId)>,
 }
 
 impl Chaos {
-    /// What it does to that system and when, soonest first. Pure: it depends on nothing but the chaos,
-    /// the cast and its links. A chaos that [`Chaos::check`] refuses does nothing.
+    /// Returns the faults and their repairs in time order, or nothing if the configuration is invalid.
+    /// The result depends only on the configuration and the world's topology.
     pub fn faults(&self, world: &dyn AnyWorld) -> Vec<(Time, Act)> {
-        if self.check().is_err() || self.rate == 0 {
+        if self.validate().is_err() || self.rate == 0 {
             return vec![];
         }
         let cast = world.cast();
         let present: Vec<NodeId> =
-            cast.iter().filter(|(_, member)| !member.left).map(|(node, _)| node).collect();
-        let all = present.iter().flat_map(|&from| present.iter().map(move |&to| (from, to)));
-        let links = all.filter(|&(from, to)| world.linked(from, to)).collect();
-        let system = System {
+            cast.iter().filter(|(_, member)| !member.has_left).map(|(node, _)| node).collect();
+        let pairs = present.iter().flat_map(|&from| present.iter().map(move |&to| (from, to)));
+        let links = pairs.filter(|&(from, to)| world.has_link(from, to)).collect();
+        let topology = Topology {
             cast,
             servers: cast
                 .iter()
-                .filter(|(_, member)| member.role != CLIENT && !member.left)
+                .filter(|(_, member)| member.role != CLIENT && !member.has_left)
                 .map(|(id, _)| id)
                 .collect(),
             links,
         };
-        let mean = Span(60_000_000_000 / u64::from(self.rate));
-        let (mut busy, mut acts, mut at) = (Busy::default(), vec![], self.from);
-        for ordinal in 0..Chaos::MAX as u64 {
-            at += self.draw(GAP, ordinal).exponential(mean).max(Span(1));
-            // A fault that would end at once is none.
-            if at + Span::millis(1) >= self.until {
+        let mean_gap = Duration(60_000_000_000 / u64::from(self.rate));
+        let (mut active, mut actions, mut at) = (ActiveFaults::default(), vec![], self.from);
+        for ordinal in 0..Chaos::MAX_FAULTS as u64 {
+            at += self.rng(GAP, ordinal).exponential(mean_gap).max(Duration(1));
+            // Stop once too little time remains for a meaningful fault.
+            if at + Duration::millis(1) >= self.until {
                 break;
             }
-            let least = Span(self.within.0 / 10).max(Span(1));
-            let length = Span(self.draw(LENGTH, ordinal).between(least.0, self.within.0.max(least.0)));
-            let end = (at + length).min(self.until);
-            if let Some((fault, repair)) = self.fault(&system, &mut busy, ordinal, at, end) {
-                acts.push((at, fault));
-                acts.push((end, repair));
+            let min_duration = Duration(self.max_duration.0 / 10).max(Duration(1));
+            let duration = Duration(
+                self.rng(DURATION, ordinal).between(min_duration.0, self.max_duration.0.max(min_duration.0)),
+            );
+            let end = (at + duration).min(self.until);
+            if let Some((fault, repair)) = self.generate_fault(&topology, &mut active, ordinal, at, end) {
+                actions.push((at, fault));
+                actions.push((end, repair));
             }
         }
-        // Stable: of the same time, what was chosen first comes first.
-        sort_by_key(&mut acts, |&(at, _)| at);
-        acts
+        // The sort is stable, so simultaneous actions stay in the order they were generated.
+        sort_by_key(&mut actions, |&(at, _)| at);
+        actions
     }
 
-    fn draw(&self, purpose: Purpose, ordinal: u64) -> Draw {
-        Draw::new(self.seed, purpose, 0, ordinal)
+    fn rng(&self, purpose: Purpose, ordinal: u64) -> Rng {
+        Rng::new(self.seed, purpose, 0, ordinal)
     }
 
-    /// One fault and what undoes it; `None` when the budget has no room for it at `at`.
-    fn fault(
+    /// Returns a fault and its repair, or `None` if the budget does not allow one at time `at`.
+    fn generate_fault(
         &self,
-        system: &System<'_>,
-        busy: &mut Busy,
+        topology: &Topology<'_>,
+        active: &mut ActiveFaults,
         ordinal: u64,
         at: Time,
         end: Time,
     ) -> Option<(Act, Act)> {
-        let kind = pick(&mut self.draw(KIND, ordinal), &self.kinds)?;
-        let (mut place, mut size) = (self.draw(PLACE, ordinal), self.draw(SIZE, ordinal));
-        let name = |node: NodeId| system.cast.name(node).to_owned();
-        let free = |busy: &SortedMap<NodeId, Time>| -> Vec<NodeId> {
-            system.servers.iter().copied().filter(|node| busy.get(node).is_none_or(|&end| end < at)).collect()
+        let kind = pick(&mut self.rng(KIND, ordinal), &self.kinds)?;
+        let (mut target_rng, mut magnitude_rng) = (self.rng(TARGET, ordinal), self.rng(MAGNITUDE, ordinal));
+        let name = |node: NodeId| topology.cast.name(node).to_owned();
+        let unaffected = |end_times: &SortedMap<NodeId, Time>| -> Vec<NodeId> {
+            topology
+                .servers
+                .iter()
+                .copied()
+                .filter(|node| end_times.get(node).is_none_or(|&end| end < at))
+                .collect()
         };
         Some(match kind {
-            Trouble::Crash | Trouble::Pause => {
-                // What ends at this very microsecond still counts.
-                let down = busy.down.values().filter(|&&end| end >= at).count();
-                if down >= usize::from(self.down) {
+            FaultKind::Crash | FaultKind::Pause => {
+                // A fault that ends at this exact microsecond still counts as active.
+                let down = active.down.values().filter(|&&end| end >= at).count();
+                if down >= usize::from(self.max_down) {
                     return None;
                 }
-                let node = pick(&mut place, &free(&busy.down))?;
-                busy.down.insert(node, end);
-                if kind == Trouble::Crash {
+                let node = pick(&mut target_rng, &unaffected(&active.down))?;
+                active.down.insert(node, end);
+                if kind == FaultKind::Crash {
                     (Act::Crash(name(node)), Act::Restart(name(node), Disk::Kept))
                 } else {
                     (Act::Pause(name(node)), Act::Resume(name(node)))
                 }
             }
-            Trouble::Partition if busy.split < at || busy.split == Time::ZERO => {
-                let groups = system.split(&mut place)?;
-                busy.split = end;
+            FaultKind::Partition if active.partition_end < at || active.partition_end == Time::ZERO => {
+                let groups = topology.random_partition(&mut target_rng)?;
+                active.partition_end = end;
                 (Act::Partition(groups), Act::HealAll)
             }
-            Trouble::Cut if busy.split < at || busy.split == Time::ZERO => {
-                let (from, to) = pick(&mut place, &system.links)?;
-                busy.split = end;
+            FaultKind::Cut if active.partition_end < at || active.partition_end == Time::ZERO => {
+                let (from, to) = pick(&mut target_rng, &topology.links)?;
+                active.partition_end = end;
                 let (from, to) = (name(from), name(to));
                 (Act::Cut(from.clone(), to.clone().into()), Act::Heal(from, to.into()))
             }
-            Trouble::Partition | Trouble::Cut => return None,
-            Trouble::Delay => {
-                let calm = |link: &&(NodeId, NodeId)| busy.slow_links.get(link).is_none_or(|&end| end < at);
-                let calm: Vec<_> = system.links.iter().filter(calm).copied().collect();
-                let (from, to) = pick(&mut place, &calm)?;
-                busy.slow_links.insert((from, to), end);
-                let latency = Latency::Constant(Span::millis(size.between(100, 1_000)));
-                let set = |latency| Act::Latency(name(from), name(to).into(), latency);
-                (set(Some(latency)), set(None))
+            FaultKind::Partition | FaultKind::Cut => return None,
+            FaultKind::Delay => {
+                let is_unaffected =
+                    |link: &&(NodeId, NodeId)| active.slow_links.get(link).is_none_or(|&end| end < at);
+                let candidates: Vec<_> = topology.links.iter().filter(is_unaffected).copied().collect();
+                let (from, to) = pick(&mut target_rng, &candidates)?;
+                active.slow_links.insert((from, to), end);
+                let latency = Latency::Constant(Duration::millis(magnitude_rng.between(100, 1_000)));
+                let set_latency = |latency| Act::Latency(name(from), name(to).into(), latency);
+                (set_latency(Some(latency)), set_latency(None))
             }
-            Trouble::Slow => {
-                let node = pick(&mut place, &free(&busy.slow))?;
-                busy.slow.insert(node, end);
-                (Act::Slow(name(node), size.between(200, 1_000) as u32), Act::Slow(name(node), 100))
+            FaultKind::Slow => {
+                let node = pick(&mut target_rng, &unaffected(&active.slow))?;
+                active.slow.insert(node, end);
+                (Act::Slow(name(node), magnitude_rng.between(200, 1_000) as u32), Act::Slow(name(node), 100))
             }
-            Trouble::Skew => {
-                let node = pick(&mut place, &free(&busy.skewed))?;
-                busy.skewed.insert(node, end);
-                let micros = size.between(0, 20_000_000) as i64 - 10_000_000;
+            FaultKind::Skew => {
+                let node = pick(&mut target_rng, &unaffected(&active.skewed))?;
+                active.skewed.insert(node, end);
+                let micros = magnitude_rng.between(0, 20_000_000) as i64 - 10_000_000;
                 (Act::Skew(name(node), micros), Act::Skew(name(node), 0))
             }
         })
     }
 }
 
-impl System<'_> {
-    /// Two groups of all nodes with at least one link between them, and with a server in each where there
-    /// are two; `None` when there is no such split.
-    fn split(&self, place: &mut Draw) -> Option<Vec<Vec<String>>> {
-        let first = pick(place, &self.links)?;
-        let side = |node: NodeId, place: &mut Draw| match node {
-            // The ends of one link stand on different sides, so that there is something to cut.
-            node if node == first.0 => 0,
-            node if node == first.1 => 1,
-            _ => place.between(0, 1) as usize,
+impl Topology<'_> {
+    /// Splits the nodes into two groups with at least one link between them and, where possible, a server
+    /// in each. Returns `None` if the topology has no links.
+    fn random_partition(&self, rng: &mut Rng) -> Option<Vec<Vec<String>>> {
+        let link = pick(rng, &self.links)?;
+        let side = |node: NodeId, rng: &mut Rng| match node {
+            // Put the ends of the chosen link on opposite sides so that the partition cuts something.
+            node if node == link.0 => 0,
+            node if node == link.1 => 1,
+            _ => rng.between(0, 1) as usize,
         };
         let mut groups = [vec![], vec![]];
-        for (node, member) in self.cast.iter().filter(|(_, member)| !member.left) {
-            groups[side(node, place)].push((node, member));
+        for (node, member) in self.cast.iter().filter(|(_, member)| !member.has_left) {
+            groups[side(node, rng)].push((node, member));
         }
-        let lonely = |group: &[(NodeId, &faultline_model::Member)]| {
+        let has_no_server = |group: &[(NodeId, &faultline_model::Member)]| {
             !group.iter().any(|(_, member)| member.role != CLIENT)
         };
-        // A group of clients alone is no partition of the servers: one server changes over, and the link
-        // that was chosen stays between the groups if it can.
-        for (poor, rich) in [(0, 1), (1, 0)] {
-            if lonely(&groups[poor]) && self.servers.len() > 1 {
-                let movable = |(node, member): &(NodeId, &faultline_model::Member)| {
-                    member.role != CLIENT && *node != first.0 && *node != first.1
+        // A group containing only clients does not partition the servers, so move one server into it. The
+        // ends of the chosen link stay where they are.
+        for (to, from) in [(0, 1), (1, 0)] {
+            if has_no_server(&groups[to]) && self.servers.len() > 1 {
+                let is_movable = |(node, member): &(NodeId, &faultline_model::Member)| {
+                    member.role != CLIENT && *node != link.0 && *node != link.1
                 };
-                if let Some(place) = groups[rich].iter().position(movable) {
-                    let moved = groups[rich].remove(place);
-                    groups[poor].push(moved);
+                if let Some(index) = groups[from].iter().position(is_movable) {
+                    let moved = groups[from].remove(index);
+                    groups[to].push(moved);
                 }
             }
         }
@@ -183,7 +191,7 @@ impl System<'_> {
     }
 }
 
-fn pick<T: Copy>(draw: &mut Draw, among: &[T]) -> Option<T> {
-    let last = among.len().checked_sub(1)?;
-    among.get(draw.between(0, last as u64) as usize).copied()
+fn pick<T: Copy>(rng: &mut Rng, items: &[T]) -> Option<T> {
+    let last = items.len().checked_sub(1)?;
+    items.get(rng.between(0, last as u64) as usize).copied()
 }

@@ -1,4 +1,4 @@
-//! Chaos as a line of a script says it.
+//! Formats and parses [`Chaos`] in script syntax.
 
 use std::fmt::{self, Display, Formatter};
 use std::str::FromStr;
@@ -9,24 +9,25 @@ use crate::script::{Command, Script};
 use crate::workload::Thousandths;
 
 impl Display for Chaos {
-    /// `10/min crash pause down 1 within 5s from 0s until 60s seed 7`, without the `chaos` before it.
+    /// Writes the arguments of a `chaos` command, such as
+    /// `10/min crash pause down 1 within 5s from 0s until 60s seed 7`.
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         write!(f, "{}/min", Thousandths(self.rate))?;
-        self.kinds.iter().try_for_each(|kind| write!(f, " {}", kind.word()))?;
-        let Chaos { down, within, from, until, seed, .. } = self;
-        write!(f, " down {down} within {within} from {from} until {until} seed {seed}")
+        self.kinds.iter().try_for_each(|kind| write!(f, " {}", kind.keyword()))?;
+        let Chaos { max_down, max_duration, from, until, seed, .. } = self;
+        write!(f, " down {max_down} within {max_duration} from {from} until {until} seed {seed}")
     }
 }
 
 impl FromStr for Chaos {
     type Err = ScriptError;
 
-    /// Reads what stands behind `chaos` in a script. Columns of errors count from there.
+    /// Parses the arguments of a `chaos` command. Error columns are relative to `text`.
     fn from_str(text: &str) -> Result<Chaos, ScriptError> {
-        let command = Script::command("chaos ", text)?;
+        let command = Script::parse_command("chaos ", text)?;
         match command {
             Command::Chaos(chaos) => Ok(*chaos),
-            other => unreachable!("a line that begins with chaos is chaos, and not {other:?}"),
+            other => unreachable!("expected a chaos command, parsed {other:?}"),
         }
     }
 }

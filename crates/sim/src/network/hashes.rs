@@ -1,50 +1,49 @@
-//! Hashes of the messages in flight, each computed once.
+//! Cached hashes of in-flight messages.
 
 use std::rc::Rc;
 
 use faultline_model::{NodeId, StableHasher};
 
-use super::{Carriage, Flight, Flights};
+use super::{Entry, MessageHeader, MessageSlab};
 
-impl<M> Flights<M> {
-    /// The sum of the messages' hashes; each is computed once for the names that `key`, not 0, stands for.
-    pub fn sum_of_hashes(&self, key: u64, hash: impl Fn(&Flight, &M) -> u64) -> u64 {
-        let known = |carriage: &Carriage<M>| {
-            if carriage.hash.get().0 != key {
-                carriage.hash.set((key, hash(&carriage.header, &carriage.payload)));
+impl<M> MessageSlab<M> {
+    /// Returns the sum of all message hashes. Each is cached under `key`, a nonzero id of the renaming.
+    pub fn sum_of_hashes(&self, key: u64, hash: impl Fn(&MessageHeader, &M) -> u64) -> u64 {
+        let cached_hash = |entry: &Entry<M>| {
+            if entry.hash.get().0 != key {
+                entry.hash.set((key, hash(&entry.header, &entry.payload)));
             }
-            carriage.hash.get().1
+            entry.hash.get().1
         };
-        self.carriages().map(known).fold(0, u64::wrapping_add)
+        self.entries().map(cached_hash).fold(0, u64::wrapping_add)
     }
 
-    /// The sum of the looks of the messages to and from a node; each is computed once.
-    pub fn sum_of_looks(&self, node: NodeId, look: impl Fn(&Flight, &M) -> u64) -> u64 {
-        let known = |carriage: &Carriage<M>| {
-            let header = &carriage.header;
+    /// Returns the sum of the cached signatures of all messages to or from `node`.
+    pub fn sum_of_signatures(&self, node: NodeId, signature: impl Fn(&MessageHeader, &M) -> u64) -> u64 {
+        let cached_signature = |entry: &Entry<M>| {
+            let header = &entry.header;
             if header.from != node && header.to != node {
                 return None;
             }
-            if carriage.look.get() == 0 {
-                carriage.look.set(look(header, &carriage.payload));
+            if entry.signature.get() == 0 {
+                entry.signature.set(signature(header, &entry.payload));
             }
-            // What it sends is no other sum than what it gets.
-            let way = u64::from(header.from == node) << 1 | u64::from(header.to == node);
-            let mut hasher = StableHasher::resume(carriage.look.get());
-            hasher.word(way);
+            // Mix in the direction so that sent and received messages hash differently.
+            let direction = u64::from(header.from == node) << 1 | u64::from(header.to == node);
+            let mut hasher = StableHasher::resume(entry.signature.get());
+            hasher.write_word(direction);
             Some(hasher.state())
         };
-        self.carriages().filter_map(known).fold(0, u64::wrapping_add)
+        self.entries().filter_map(cached_signature).fold(0, u64::wrapping_add)
     }
 }
 
-impl<M: Clone> Flights<M> {
-    /// Forgets the hashes that are remembered, and shares no message any more: forks to which other nodes
-    /// are interchangeable go on remembering theirs.
-    pub fn forget(&mut self) {
-        for carriage in self.slots.iter_mut().flatten() {
-            let Carriage { header, payload, .. } = &**carriage;
-            *carriage = Rc::new(Carriage::new(*header, payload.clone()));
+impl<M: Clone> MessageSlab<M> {
+    /// Clears the cached hashes. This unshares every message, so other forks keep their caches.
+    pub fn clear_hashes(&mut self) {
+        for entry in self.slots.iter_mut().flatten() {
+            let Entry { header, payload, .. } = &**entry;
+            *entry = Rc::new(Entry::new(*header, payload.clone()));
         }
     }
 }

@@ -1,10 +1,10 @@
-//! What can be wrong with a goal.
+//! Predicate parsing and validation errors.
 
 use super::Predicate;
 use crate::VERBS;
 
-/// The keys that say what a goal is about.
-pub(super) const SUBJECTS: [&str; 15] = [
+/// The keys that select the kind of a predicate.
+pub(super) const KIND_KEYS: [&str; 15] = [
     "role",
     "field",
     "violated",
@@ -22,50 +22,54 @@ pub(super) const SUBJECTS: [&str; 15] = [
     "then",
 ];
 
-/// Why something is no goal.
+/// An invalid predicate.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PredicateError {
-    /// No key says what it is about.
-    #[error("a goal needs one of these keys: {}", SUBJECTS.join(", "))]
-    NoSubject,
-    /// Two keys say what it is about.
-    #[error("`{0}` and `{1}` cannot stand in one goal; write `all: [{{ {0}: … }}, {{ {1}: … }}]`")]
-    TwoSubjects(&'static str, &'static str),
-    /// A count where nothing is counted.
-    #[error("`count`, `at-least` and `at-most` belong to `role` or `fault`, not to `{0}`")]
-    Uncounted(&'static str),
-    /// The range is empty or said twice.
-    #[error("write either `count`, or `at-least` and `at-most` with the smaller number first")]
-    Amount,
-    /// A field without exactly one comparison.
+    /// No key selects the kind of predicate.
+    #[error("a goal needs one of these keys: {}", KIND_KEYS.join(", "))]
+    MissingKind,
+    /// Two keys each select a kind of predicate.
+    #[error("`{0}` and `{1}` can't be used in the same goal; use `all: [{{ {0}: … }}, {{ {1}: … }}]`")]
+    ConflictingKinds(&'static str, &'static str),
+    /// A count was given for a predicate that doesn't count anything.
+    #[error("`count`, `at-least` and `at-most` apply to `role`, `operation` and `fault`, not to `{0}`")]
+    UnexpectedCount(&'static str),
+    /// The range is empty, or `count` is combined with a bound.
+    #[error("use either `count` or `at-least` and `at-most`, where `at-least` must not exceed `at-most`")]
+    InvalidRange,
+    /// A field predicate doesn't have exactly one comparison.
     #[error("a field needs exactly one of: is, is-not, at-least, at-most, less-than, more-than")]
-    Comparison,
-    /// A time that cannot be read.
+    InvalidComparison,
+    /// A time is malformed.
     #[error("{0}")]
-    Time(String),
-    /// A fault that does not exist.
-    #[error("there is no fault `{0}`; write any, or one of: {known}", known = VERBS.join(", "))]
-    Verb(String),
-    /// An empty combination.
-    #[error("`{0}` needs at least one part")]
+    InvalidTime(String),
+    /// The fault name is unknown.
+    #[error("unknown fault `{0}`; expected `any` or one of: {known}", known = VERBS.join(", "))]
+    UnknownFault(String),
+    /// A combinator has no operands.
+    #[error("`{0}` must not be empty")]
     Empty(&'static str),
-    /// A goal without end.
-    #[error("a goal may be nested {} deep and have {} parts", Predicate::MAX_DEPTH, Predicate::MAX_PARTS)]
+    /// The predicate exceeds the depth or size limit.
+    #[error(
+        "a goal is limited to {} levels of nesting and {} parts",
+        Predicate::MAX_DEPTH,
+        Predicate::MAX_PARTS
+    )]
     TooLarge,
-    /// A node that does not exist.
-    #[error("there is no node `{name}`; the nodes are: {known}")]
-    NoSuchNode {
-        /// The name.
+    /// The node name is unknown.
+    #[error("unknown node `{name}`; expected one of: {known}")]
+    UnknownNode {
+        /// The unknown name.
         name: String,
-        /// The nodes that exist.
+        /// The valid node names, separated by commas.
         known: String,
     },
-    /// A property that does not exist.
-    #[error("there is no property `{name}`; the properties are: {known}")]
-    NoSuchProperty {
-        /// The name.
+    /// The property name is unknown.
+    #[error("unknown property `{name}`; expected one of: {known}")]
+    UnknownProperty {
+        /// The unknown name.
         name: String,
-        /// The properties that exist.
+        /// The valid property names, separated by commas.
         known: String,
     },
 }

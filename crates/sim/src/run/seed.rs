@@ -1,38 +1,42 @@
-//! A seed in JSON. Numbers of JavaScript are exact up to 2^53 only, so larger seeds are written as text.
+//! Serializes seeds for JSON. JavaScript numbers are exact only up to 2^53, so larger seeds become strings.
 
 use std::fmt;
 
 use serde::de::{Error, Visitor};
 use serde::{Deserializer, Serializer};
 
-const EXACT: u64 = 1 << 53;
+const EXACT_INTEGER_LIMIT: u64 = 1 << 53;
 
-/// Writes a number, or a text of its digits when it is a large one.
+/// Serializes a seed as a number, or as a decimal string if it is too large.
 pub fn serialize<S: Serializer>(seed: &u64, serializer: S) -> Result<S::Ok, S::Error> {
-    if *seed < EXACT { serializer.serialize_u64(*seed) } else { serializer.serialize_str(&seed.to_string()) }
+    if *seed < EXACT_INTEGER_LIMIT {
+        serializer.serialize_u64(*seed)
+    } else {
+        serializer.serialize_str(&seed.to_string())
+    }
 }
 
-/// Reads a number, or a text of its digits.
+/// Deserializes a seed from a number or a decimal string.
 pub fn deserialize<'de, D: Deserializer<'de>>(deserializer: D) -> Result<u64, D::Error> {
-    deserializer.deserialize_any(Seed)
+    deserializer.deserialize_any(SeedVisitor)
 }
 
-struct Seed;
+struct SeedVisitor;
 
-impl Visitor<'_> for Seed {
+impl Visitor<'_> for SeedVisitor {
     type Value = u64;
 
     fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str("a seed: a whole number from 0, or its digits as text")
+        f.write_str("a nonnegative integer or a string of digits")
     }
     fn visit_u64<E: Error>(self, seed: u64) -> Result<u64, E> {
         Ok(seed)
     }
     fn visit_i64<E: Error>(self, seed: i64) -> Result<u64, E> {
-        u64::try_from(seed).map_err(|_| E::custom("a seed is not negative"))
+        u64::try_from(seed).map_err(|_| E::custom("the seed must not be negative"))
     }
     fn visit_str<E: Error>(self, text: &str) -> Result<u64, E> {
-        text.parse().map_err(|_| E::custom("a seed as text has digits only"))
+        text.parse().map_err(|_| E::custom("the seed must be an unsigned 64-bit integer"))
     }
 }
 
@@ -41,7 +45,7 @@ mod tests {
     use crate::Scenario;
 
     #[test]
-    fn seeds_of_any_size_come_back() {
+    fn seeds_round_trip_through_json() {
         for seed in [0, 42, (1 << 53) - 1, 1 << 53, u64::MAX] {
             let scenario = Scenario { seed, ..Scenario::default() };
             let text = serde_json::to_string(&scenario).unwrap();

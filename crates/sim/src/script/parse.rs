@@ -1,11 +1,11 @@
-//! Reading a script. Every error says where it is and what would be right.
+//! The script parser. Every error includes a location and, where possible, a hint.
 
 mod act;
 mod chaos;
+mod cluster;
 mod condition;
-mod machine;
+mod node;
 mod reader;
-mod system;
 mod workload;
 
 use std::fmt;
@@ -17,21 +17,21 @@ use self::reader::Reader;
 use super::{Command, Header, Line, Script, Statement, Step};
 use crate::{MAX_EVENTS, Run, VERBS};
 
-pub(super) use condition::CONDITION_WORDS;
+pub(super) use condition::CONDITION_KEYWORDS;
 pub(crate) use reader::is_name;
 
-/// Why a text is no script, and where.
+/// A syntax error in a script.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub struct ScriptError {
-    /// The line, counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// The column, in characters, counted from 1.
+    /// The 1-based column, in characters.
     pub column: usize,
-    /// The bytes of the text that are wrong.
+    /// The byte range of the offending text.
     pub span: Range<usize>,
-    /// What is wrong.
+    /// A description of the problem.
     pub message: String,
-    /// What would be right; may be empty.
+    /// A hint for fixing the problem. May be empty.
     pub help: String,
 }
 
@@ -42,42 +42,47 @@ impl fmt::Display for ScriptError {
     }
 }
 
-type Read<T> = Result<T, ScriptError>;
+type ParseResult<T> = Result<T, ScriptError>;
 
 impl Script {
-    /// The words that a statement can begin with, in order.
+    /// Returns the keywords that can start a statement, sorted alphabetically.
     pub fn commands() -> Vec<&'static str> {
-        let others =
+        let keywords =
             ["after", "at", "chaos", "expect", "lesson", "nodes", "plan", "protocol", "run", "seed", "set"];
-        let acts = VERBS.iter().filter_map(|verb| verb.split('-').next());
-        acts.chain(others).collect::<SortedSet<&str>>().into_iter().collect()
+        let verbs = VERBS.iter().filter_map(|verb| verb.split('-').next());
+        verbs.chain(keywords).collect::<SortedSet<&str>>().into_iter().collect()
     }
 
-    /// Reads a script.
+    /// Parses a script.
+    ///
+    /// # Errors
+    ///
+    /// Returns the first syntax error, or an error if the text exceeds [`Script::MAX_BYTES`] or
+    /// [`Script::MAX_LINES`].
     pub fn parse(text: &str) -> Result<Script, ScriptError> {
         if text.len() > Script::MAX_BYTES {
-            let (found, most) = (text.len(), Script::MAX_BYTES);
-            let message = format!("this script has {found} bytes, and at most {most} are read");
-            return Err(whole(1, 0..0, message));
+            let message =
+                format!("the script is {} bytes long; the limit is {}", text.len(), Script::MAX_BYTES);
+            return Err(line_error(1, 0..0, message));
         }
         let mut script = Script::default();
-        let mut begun = false;
+        let mut seen_command = false;
         let mut start = 0;
         for (i, raw) in text.split_inclusive('\n').enumerate() {
             if i >= Script::MAX_LINES {
-                let message = format!("a script has at most {} lines", Script::MAX_LINES);
-                return Err(whole(i + 1, start..start, message));
+                let message = format!("the script exceeds the limit of {} lines", Script::MAX_LINES);
+                return Err(line_error(i + 1, start..start, message));
             }
             let content = raw.strip_suffix('\n').unwrap_or(raw);
-            let line = line(content, i + 1, start)?;
+            let line = parse_line(content, i + 1, start)?;
             match &line.statement {
                 Some(Statement::Header(header)) => {
-                    check_header(&script, header, begun).map_err(|message| {
+                    check_header(&script, header, seen_command).map_err(|message| {
                         let from = start + content.len() - content.trim_start().len();
-                        whole(i + 1, from..start + content.trim_end().len(), message)
+                        line_error(i + 1, from..start + content.trim_end().len(), message)
                     })?;
                 }
-                Some(Statement::Step(_)) => begun = true,
+                Some(Statement::Step(_)) => seen_command = true,
                 None => {}
             }
             script.lines.push(line);
@@ -88,41 +93,41 @@ impl Script {
 }
 
 impl Script {
-    /// The one command that `verb` and `text` make together. Columns of errors count from the text.
-    pub(crate) fn command(verb: &str, text: &str) -> Result<Command, ScriptError> {
-        let alone = |mut error: ScriptError| {
+    /// Parses `verb` followed by `text` as a single command. Error positions are relative to `text`.
+    pub(crate) fn parse_command(verb: &str, text: &str) -> Result<Command, ScriptError> {
+        let relative_to_text = |mut error: ScriptError| {
             error.column = error.column.saturating_sub(verb.chars().count()).max(1);
-            let behind = |at: usize| at.saturating_sub(verb.len());
-            error.span = behind(error.span.start)..behind(error.span.end);
+            let shift = |offset: usize| offset.saturating_sub(verb.len());
+            error.span = shift(error.span.start)..shift(error.span.end);
             error
         };
         if text.len() > Script::MAX_BYTES || text.contains('\n') {
-            return Err(whole(1, 0..text.len(), "this is more than one line".to_owned()));
+            return Err(line_error(1, 0..text.len(), "expected a single line".to_owned()));
         }
         let line = format!("{verb}{text}");
         let mut reader = Reader::new(&line, 1, 0);
-        let read = command(&mut reader).and_then(|command| reader.end().map(|()| command));
-        read.map_err(alone)
+        let result = command(&mut reader).and_then(|command| reader.expect_end().map(|()| command));
+        result.map_err(relative_to_text)
     }
 }
 
-/// An error about a line or a text as a whole.
-fn whole(line: usize, span: Range<usize>, message: String) -> ScriptError {
+/// Creates an error that applies to a whole line or script.
+fn line_error(line: usize, span: Range<usize>, message: String) -> ScriptError {
     ScriptError { line, column: 1, span, message, help: String::new() }
 }
 
-fn check_header(script: &Script, header: &Header, begun: bool) -> Result<(), String> {
-    if begun {
-        return Err("the header stands before the first command".to_owned());
+fn check_header(script: &Script, header: &Header, seen_command: bool) -> Result<(), String> {
+    if seen_command {
+        return Err("header lines must appear before the first command".to_owned());
     }
-    let same = |other: &Header| match (other, header) {
-        (Header::Set(one, _), Header::Set(two, _)) => one == two,
-        (one, two) => std::mem::discriminant(one) == std::mem::discriminant(two),
+    let is_duplicate = |other: &Header| match (other, header) {
+        (Header::Set(a, _), Header::Set(b, _)) => a == b,
+        (a, b) => std::mem::discriminant(a) == std::mem::discriminant(b),
     };
-    if script.header().any(same) { Err("this has been said above".to_owned()) } else { Ok(()) }
+    if script.header().any(is_duplicate) { Err("duplicate header line".to_owned()) } else { Ok(()) }
 }
 
-fn line(content: &str, number: usize, start: usize) -> Read<Line> {
+fn parse_line(content: &str, number: usize, start: usize) -> ParseResult<Line> {
     let (code, comment) = split_comment(content);
     let comment = comment.map(|comment| comment.trim_end().to_owned());
     if code.trim().is_empty() {
@@ -130,68 +135,68 @@ fn line(content: &str, number: usize, start: usize) -> Read<Line> {
     }
     let mut reader = Reader::new(code, number, start);
     let statement = statement(&mut reader)?;
-    reader.end()?;
+    reader.expect_end()?;
     Ok(Line { statement: Some(statement), comment })
 }
 
-/// The statement and the text behind the `#` of a comment. Within a line, a comment's `#` stands
-/// between blanks, so that `#2` can number messages; in quotes it is text.
+/// Splits a line into its code and the comment text after `#`. In the middle of a line, `#` starts a comment
+/// only when surrounded by whitespace and outside quotes, so that `#2` can be used as an ordinal.
 fn split_comment(content: &str) -> (&str, Option<&str>) {
-    let (mut in_quotes, mut escaped, mut before) = (false, false, None::<char>);
-    for (i, letter) in content.char_indices() {
-        let opens = before.is_none_or(char::is_whitespace);
-        if letter == '#' && !in_quotes && opens {
-            let behind = &content[i + 1..];
-            let alone = content[..i].trim().is_empty();
-            if alone || behind.chars().next().is_none_or(char::is_whitespace) {
-                return (&content[..i], Some(behind));
+    let (mut in_quotes, mut escaped, mut previous) = (false, false, None::<char>);
+    for (i, c) in content.char_indices() {
+        let starts_word = previous.is_none_or(char::is_whitespace);
+        if c == '#' && !in_quotes && starts_word {
+            let comment = &content[i + 1..];
+            let starts_line = content[..i].trim().is_empty();
+            if starts_line || comment.chars().next().is_none_or(char::is_whitespace) {
+                return (&content[..i], Some(comment));
             }
         }
-        if letter == '"' && !escaped {
+        if c == '"' && !escaped {
             in_quotes = !in_quotes;
         }
-        escaped = in_quotes && letter == '\\' && !escaped;
-        before = Some(letter);
+        escaped = in_quotes && c == '\\' && !escaped;
+        previous = Some(c);
     }
     (content, None)
 }
 
-fn statement(reader: &mut Reader<'_>) -> Read<Statement> {
+fn statement(reader: &mut Reader<'_>) -> ParseResult<Statement> {
     let word = reader.peek("a command")?;
     let header = match word.text {
-        "protocol" => Header::Protocol(reader.skip().name("the protocol's name, such as raft")?),
-        "lesson" => Header::Lesson(reader.skip().name("the lesson's name, such as raft-elections")?),
+        "protocol" => Header::Protocol(reader.skip().name("a protocol name, such as raft")?),
+        "lesson" => Header::Lesson(reader.skip().name("a lesson name, such as raft-elections")?),
         "nodes" => Header::Nodes(
-            reader.skip().number("how many servers, such as 5", 1..=u64::from(Run::MAX_NODES))? as u16,
+            reader.skip().number("a server count, such as 5", 1..=u64::from(Run::MAX_NODES))? as u16,
         ),
-        "seed" => Header::Seed(reader.skip().number("the seed, a whole number", 0..=u64::MAX)?),
+        "seed" => Header::Seed(reader.skip().number("an integer seed", 0..=u64::MAX)?),
         "set" => {
-            let name = reader.skip().name("a knob's name, such as election-min")?;
+            let name = reader.skip().name("a knob name, such as election-min")?;
             reader.keyword("=")?;
-            Header::Set(name, reader.rest("the knob's value")?)
+            Header::Set(name, reader.rest_of_line("a value for the knob")?)
         }
         _ => return step(reader).map(Statement::Step),
     };
     Ok(Statement::Header(header))
 }
 
-fn step(reader: &mut Reader<'_>) -> Read<Step> {
+fn step(reader: &mut Reader<'_>) -> ParseResult<Step> {
     let (mut after, mut at) = (None, None);
     if reader.try_keyword("after") {
         if reader.try_keyword("event") {
-            after = Some(reader.number("the event's number", 0..=u64::from(MAX_EVENTS))? as u32);
+            after = Some(reader.number("an event number", 0..=u64::from(MAX_EVENTS))? as u32);
         } else {
-            after = Some(reader.number("how many events", 0..=u64::from(MAX_EVENTS))? as u32);
+            after = Some(reader.number("an event count", 0..=u64::from(MAX_EVENTS))? as u32);
             reader.either_keyword("events", "event")?;
         }
     }
     if reader.try_keyword("at") {
-        at = Some(Time(reader.span("a time, such as 1.2s")?.0));
+        at = Some(Time(reader.duration("a time, such as 1.2s")?.0));
     }
     Ok(Step { after, at, command: command(reader)? })
 }
 
-fn command(reader: &mut Reader<'_>) -> Read<Command> {
+fn command(reader: &mut Reader<'_>) -> ParseResult<Command> {
     let word = reader.peek("a command, such as crash S2 or run 50ms")?;
     match word.text {
         "run" => run(reader.skip()),
@@ -202,16 +207,16 @@ fn command(reader: &mut Reader<'_>) -> Read<Command> {
     }
 }
 
-fn run(reader: &mut Reader<'_>) -> Read<Command> {
-    const WHAT: &str = "a time, a number of events, or until: run 50ms, run 3 events, run until leader";
+fn run(reader: &mut Reader<'_>) -> ParseResult<Command> {
+    const EXPECTED: &str = "a stopping point, as in run 50ms, run 3 events or run until leader";
     if reader.try_keyword("until") {
         return Ok(Command::RunUntil(condition::condition(reader)?));
     }
-    let word = reader.peek(WHAT)?;
+    let word = reader.peek(EXPECTED)?;
     if word.text.bytes().all(|byte| byte.is_ascii_digit()) {
-        let count = reader.number(WHAT, 1..=u64::from(MAX_EVENTS))?;
+        let count = reader.number(EXPECTED, 1..=u64::from(MAX_EVENTS))?;
         reader.either_keyword("events", "event")?;
         return Ok(Command::RunEvents(count as u32));
     }
-    Ok(Command::RunFor(reader.span(WHAT)?))
+    Ok(Command::RunFor(reader.duration(EXPECTED)?))
 }

@@ -1,11 +1,11 @@
-//! A script as text: what [`Script::parse`] reads back as the same script.
+//! Script formatting. The output round-trips through [`Script::parse`].
 
 use std::fmt::{self, Display, Formatter};
 
-use faultline_model::{ParamField, Span};
+use faultline_model::{Duration, ParamField};
 
 use super::{Command, Condition, Header, Line, MessageRef, Peer, Script, Statement, Step, Test, TimerRef};
-use crate::{Act, Compare, Correction, Disk};
+use crate::{Act, CompareOp, Correction, Disk};
 
 impl Display for Script {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
@@ -40,7 +40,7 @@ impl Display for Header {
             Header::Lesson(slug) => write!(f, "lesson {slug}"),
             Header::Nodes(count) => write!(f, "nodes {count}"),
             Header::Seed(seed) => write!(f, "seed {seed}"),
-            Header::Set(name, value) => write!(f, "set {name} = {}", Rest(value)),
+            Header::Set(name, value) => write!(f, "set {name} = {}", RestOfLine(value)),
         }
     }
 }
@@ -63,7 +63,7 @@ impl Display for Command {
             Command::Act(act) => act.fmt(f),
             Command::Plan(time, act) => write!(f, "plan at {time} {act}"),
             Command::Chaos(chaos) => write!(f, "chaos {chaos}"),
-            Command::RunFor(span) => write!(f, "run {span}"),
+            Command::RunFor(duration) => write!(f, "run {duration}"),
             Command::RunEvents(1) => write!(f, "run 1 event"),
             Command::RunEvents(count) => write!(f, "run {count} events"),
             Command::RunUntil(condition) => write!(f, "run until {condition}"),
@@ -75,12 +75,12 @@ impl Display for Command {
 impl Display for Act {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         match self {
-            Act::Deliver(which) => write!(f, "deliver {which}"),
-            Act::Drop(which) => write!(f, "drop {which}"),
-            Act::Duplicate(which) => write!(f, "duplicate {which}"),
-            Act::Delay(which, by) => write!(f, "delay {which} by {by}"),
-            Act::Fire(node, which) => write!(f, "fire {node}{which}"),
-            Act::Invoke(node, operation) => write!(f, "invoke {node} {}", Rest(operation)),
+            Act::Deliver(target) => write!(f, "deliver {target}"),
+            Act::Drop(target) => write!(f, "drop {target}"),
+            Act::Duplicate(target) => write!(f, "duplicate {target}"),
+            Act::Delay(target, delay) => write!(f, "delay {target} by {delay}"),
+            Act::Fire(node, target) => write!(f, "fire {node}{target}"),
+            Act::Invoke(node, operation) => write!(f, "invoke {node} {}", RestOfLine(operation)),
             Act::Cut(from, to) => write!(f, "cut {from}{to}"),
             Act::Heal(from, to) => write!(f, "heal {from}{to}"),
             Act::HealAll => write!(f, "heal all"),
@@ -88,56 +88,62 @@ impl Display for Act {
                 let groups: Vec<String> = groups.iter().map(|group| group.join(" ")).collect();
                 write!(f, "partition {}", groups.join(" | "))
             }
-            Act::Lose(from, to, chance) => write!(f, "lose {from}{to} {}", chance.write()),
-            Act::Repeat(from, to, chance) => write!(f, "repeat {from}{to} {}", chance.write()),
-            Act::Order(from, to, true) => write!(f, "order {from}{to} kept"),
-            Act::Order(from, to, false) => write!(f, "order {from}{to} free"),
-            Act::Latency(from, to, latency) => write!(f, "latency {from}{to} {}", Usual(latency)),
+            Act::SetLoss(from, to, probability) => write!(f, "lose {from}{to} {}", probability.format()),
+            Act::SetDuplication(from, to, probability) => {
+                write!(f, "repeat {from}{to} {}", probability.format())
+            }
+            Act::SetFifo(from, to, true) => write!(f, "order {from}{to} kept"),
+            Act::SetFifo(from, to, false) => write!(f, "order {from}{to} free"),
+            Act::Latency(from, to, latency) => write!(f, "latency {from}{to} {}", OrDefault(latency)),
             Act::Restart(node, Disk::Kept) => write!(f, "restart {node}"),
             Act::Restart(node, Disk::Empty) => write!(f, "restart {node} with empty disk"),
-            Act::Skew(node, micros) => write!(f, "skew {node} {}", Signed(*micros)),
+            Act::Skew(node, micros) => write!(f, "skew {node} {}", SignedDuration(*micros)),
             Act::Drift(node, ppm) => write!(f, "drift {node} {ppm:+}ppm"),
             Act::Slow(node, percent) => write!(f, "slow {node} {percent}%"),
             Act::DropAll(from, to, kind) => write!(f, "drop all {from}{to} {kind}"),
-            Act::LetThrough(from, to, kind) => write!(f, "let through {from}{to} {kind}"),
+            Act::StopDropping(from, to, kind) => write!(f, "let through {from}{to} {kind}"),
             Act::Hold(from, to) => write!(f, "hold {from}{to}"),
             Act::Release(from, to) => write!(f, "release {from}{to}"),
-            Act::Bandwidth(from, to, width) => write!(f, "bandwidth {from}{to} {}", Usual(width)),
+            Act::Bandwidth(from, to, bandwidth) => write!(f, "bandwidth {from}{to} {}", OrDefault(bandwidth)),
             Act::Kill(node) => write!(f, "crash {node} keeping writes"),
-            Act::Jump(node, micros) => write!(f, "jump {node} {}", Signed(*micros)),
-            Act::SyncClock(node, with, Correction::Step) => write!(f, "sync clock {node} with {with} step"),
-            Act::SyncClock(node, with, Correction::Slew) => write!(f, "sync clock {node} with {with} slew"),
-            Act::DiskLatency(node, latency) => write!(f, "disk {node} latency {}", Usual(latency)),
+            Act::JumpClock(node, micros) => write!(f, "jump {node} {}", SignedDuration(*micros)),
+            Act::SyncClock(node, reference, Correction::Step) => {
+                write!(f, "sync clock {node} with {reference} step")
+            }
+            Act::SyncClock(node, reference, Correction::Slew) => {
+                write!(f, "sync clock {node} with {reference} slew")
+            }
+            Act::DiskLatency(node, latency) => write!(f, "disk {node} latency {}", OrDefault(latency)),
             Act::DiskSlow(node, percent) => write!(f, "disk {node} slow {percent}%"),
             Act::DiskFull(node, true) => write!(f, "disk {node} full"),
             Act::DiskFull(node, false) => write!(f, "disk {node} free"),
             Act::Workload(spec) => write!(f, "workload {spec}"),
             Act::EndWorkload => write!(f, "workload stop"),
-            Act::Arrive(0) => write!(f, "arrive"),
-            Act::Arrive(session) => write!(f, "arrive #{}", session + 1),
-            Act::Add => write!(f, "add node"),
-            Act::Lie(node, lie) => write!(f, "lie {node} {lie}"),
-            Act::Skip(why) => write!(f, "skip {}", Rest(why)),
-            plain => write!(f, "{} {}", plain.verb(), plain.only_node().map_or("", String::as_str)),
+            Act::IssueNextRequest(0) => write!(f, "arrive"),
+            Act::IssueNextRequest(session) => write!(f, "arrive #{}", session + 1),
+            Act::AddNode => write!(f, "add node"),
+            Act::MakeByzantine(node, behavior) => write!(f, "lie {node} {behavior}"),
+            Act::Skip(reason) => write!(f, "skip {}", RestOfLine(reason)),
+            act => write!(f, "{} {}", act.verb(), act.only_node().map_or("", String::as_str)),
         }
     }
 }
 
-/// Microseconds forwards or backwards.
-struct Signed(i64);
+/// Formats a signed number of microseconds with an explicit sign.
+struct SignedDuration(i64);
 
-impl Display for Signed {
+impl Display for SignedDuration {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", if self.0 < 0 { '-' } else { '+' }, Span(self.0.unsigned_abs()))
+        write!(f, "{}{}", if self.0 < 0 { '-' } else { '+' }, Duration(self.0.unsigned_abs()))
     }
 }
 
-/// What was set, or `default`.
-struct Usual<'a, T>(&'a Option<T>);
+/// Formats an optional setting, writing `default` for `None`.
+struct OrDefault<'a, T>(&'a Option<T>);
 
-impl<T: ParamField> Display for Usual<'_, T> {
+impl<T: ParamField> Display for OrDefault<'_, T> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0.as_ref().map_or_else(|| "default".to_owned(), T::write))
+        f.write_str(&self.0.as_ref().map_or_else(|| "default".to_owned(), T::format))
     }
 }
 
@@ -158,7 +164,7 @@ impl Display for TimerRef {
 
 impl Display for Peer {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        write!(f, "{}{}", if self.both { "<->" } else { "->" }, self.name)
+        write!(f, "{}{}", if self.bidirectional { "<->" } else { "->" }, self.name)
     }
 }
 
@@ -168,11 +174,11 @@ impl Display for Condition {
             write!(f, "not ")?;
         }
         match &self.test {
-            Test::Field(node, path, compare, value) => {
-                write!(f, "{node}.{path} {} {}", symbol(*compare), Rest(value))
+            Test::Field(node, path, op, value) => {
+                write!(f, "{node}.{path} {} {}", operator_symbol(*op), RestOfLine(value))
             }
-            Test::Role(None, role) => write!(f, "{}", Word(role)),
-            Test::Role(Some(count), role) => write!(f, "{count} {}", Word(role)),
+            Test::Role(None, role) => write!(f, "{}", Token(role)),
+            Test::Role(Some(count), role) => write!(f, "{count} {}", Token(role)),
             Test::Violated(id) => write!(f, "violated {id}"),
             Test::Holds(id) => write!(f, "holds {id}"),
             Test::InFlight(link, kind) => {
@@ -182,51 +188,51 @@ impl Display for Condition {
             }
             Test::Quiet => write!(f, "quiet"),
             Test::Before(time) => write!(f, "time < {time}"),
-            Test::From(time) => write!(f, "time >= {time}"),
+            Test::AtOrAfter(time) => write!(f, "time >= {time}"),
         }
     }
 }
 
-/// How a comparison is written.
-pub(super) fn symbol(compare: Compare) -> &'static str {
-    match compare {
-        Compare::Is => "=",
-        Compare::IsNot => "!=",
-        Compare::Less => "<",
-        Compare::AtMost => "<=",
-        Compare::More => ">",
-        Compare::AtLeast => ">=",
+/// Returns the operator for a comparison.
+pub(super) fn operator_symbol(op: CompareOp) -> &'static str {
+    match op {
+        CompareOp::Equal => "=",
+        CompareOp::NotEqual => "!=",
+        CompareOp::Less => "<",
+        CompareOp::AtMost => "<=",
+        CompareOp::Greater => ">",
+        CompareOp::AtLeast => ">=",
     }
 }
 
-/// Text up to the end of the line: in quotes only when it would not read back otherwise.
-struct Rest<'a>(&'a str);
+/// Formats text that extends to the end of the line, quoting it only if it wouldn't round-trip otherwise.
+struct RestOfLine<'a>(&'a str);
 
-impl Display for Rest<'_> {
+impl Display for RestOfLine<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let text = self.0;
         let bare = !text.is_empty()
             && text.trim() == text
             && !text.contains(|c: char| c == '"' || c == '#' || c.is_control());
-        if bare { f.write_str(text) } else { quoted(text, f) }
+        if bare { f.write_str(text) } else { write_quoted(text, f) }
     }
 }
 
-/// One word that may be anything, such as a role.
-struct Word<'a>(&'a str);
+/// Formats arbitrary text, such as a role, as a single token, quoting it if necessary.
+struct Token<'a>(&'a str);
 
-impl Display for Word<'_> {
+impl Display for Token<'_> {
     fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
-        let bare = super::parse::is_name(self.0) && !super::parse::CONDITION_WORDS.contains(&self.0);
-        if bare { f.write_str(self.0) } else { quoted(self.0, f) }
+        let bare = super::parse::is_name(self.0) && !super::parse::CONDITION_KEYWORDS.contains(&self.0);
+        if bare { f.write_str(self.0) } else { write_quoted(self.0, f) }
     }
 }
 
-fn quoted(text: &str, f: &mut Formatter<'_>) -> fmt::Result {
+fn write_quoted(text: &str, f: &mut Formatter<'_>) -> fmt::Result {
     f.write_str("\"")?;
-    for letter in text.chars() {
-        match letter {
-            '"' | '\\' => write!(f, "\\{letter}")?,
+    for c in text.chars() {
+        match c {
+            '"' | '\\' => write!(f, "\\{c}")?,
             '\n' => f.write_str("\\n")?,
             c if c.is_control() => write!(f, "\\u{{{:x}}}", u32::from(c))?,
             c => write!(f, "{c}")?,

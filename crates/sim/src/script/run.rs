@@ -1,18 +1,18 @@
-//! Playing a script on a timeline.
+//! Script execution.
 
 use std::ops::Range;
 
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 
 use super::{Command, Condition, Header, Script, ScriptError, Statement, Step};
 use crate::{Act, ActionCounts, Moment, Progress, Timeline};
 
-/// `run until` gives up after this many events: a second or two of looking at every one of them …
-pub const UNTIL_EVENTS: u32 = 200_000;
-/// … or after this much simulated time.
-pub const UNTIL_TIME: Span = Span::secs(3_600);
+/// The maximum number of events that `run until` executes, about a second or two of real time.
+pub const MAX_UNTIL_EVENTS: u32 = 200_000;
+/// The maximum simulated time that `run until` waits.
+pub const MAX_UNTIL_DURATION: Duration = Duration::secs(3_600);
 
-/// Plays a script line by line.
+/// An interpreter that executes a script one line at a time.
 #[derive(Clone, Debug)]
 pub struct Player<'s> {
     script: &'s Script,
@@ -20,137 +20,141 @@ pub struct Player<'s> {
     next: usize,
 }
 
-/// One line that has been played.
+/// The result of executing one line.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlayedLine {
-    /// The line, counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// The events that came of it: the cursor before and after.
+    /// The events that the line produced, as the cursor positions before and after it.
     pub events: Range<u32>,
-    /// For a check, how things stood; otherwise empty.
+    /// A description of the actual state for `expect` and `run until`. Empty for other commands.
     pub found: String,
 }
 
-/// What became of a script that played to its end.
+/// The result of a script that ran to completion.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Transcript {
-    /// Every statement, in order.
-    pub done: Vec<PlayedLine>,
-    /// How many checks there were; all of them held.
-    pub checks: usize,
+    /// The executed statements, in order.
+    pub lines: Vec<PlayedLine>,
+    /// The number of `expect` commands, all of which passed.
+    pub check_count: usize,
 }
 
-/// Where a script failed, and why.
+/// A failure while executing a script.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-#[error("line {line}: `{statement}`: {why}")]
+#[error("line {line}: `{statement}`: {}", self.reason)]
 pub struct ScriptFailure {
-    /// The line, counted from 1.
+    /// The 1-based line number.
     pub line: usize,
-    /// The text of the line.
+    /// The text of the failed statement.
     pub statement: String,
-    /// What was expected and what was found.
-    pub why: FailureReason,
+    /// The reason for the failure.
+    pub reason: FailureReason,
 }
 
-/// Why a statement failed.
+/// The reason that a statement failed.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum FailureReason {
-    /// The script is for another run.
-    #[error("this run has {found}")]
-    OtherRun {
-        /// What it has instead.
+    /// The header doesn't match the run's scenario.
+    #[error("the header doesn't match this run, which has {found}")]
+    HeaderMismatch {
+        /// The run's actual setting.
         found: String,
     },
-    /// It cannot be done now.
+    /// The command is invalid in the current state.
     #[error("{0}")]
-    Refused(String),
-    /// A check did not hold.
+    Rejected(String),
+    /// An `expect` command failed.
     #[error("expected: {expected}; found: {found}")]
-    Unmet {
-        /// What should have been true.
+    ExpectationFailed {
+        /// A description of the expected state.
         expected: String,
-        /// What was found instead.
+        /// A description of the actual state.
         found: String,
     },
-    /// Its moment has passed.
-    #[error("that has passed: {now}")]
-    Passed {
-        /// Where the run stands.
+    /// The command's time or event number is in the past.
+    #[error("that point is in the past: {now}")]
+    InThePast {
+        /// A description of the run's current position.
         now: String,
     },
-    /// Something is due before its moment.
-    #[error("event {event} is due at {due}, before that")]
-    TooEarly {
-        /// The number of the event.
+    /// An `after … at …` command would skip an event that is due earlier.
+    #[error("event {event} is due earlier, at {due}")]
+    EventDueFirst {
+        /// The event number.
         event: u32,
-        /// When it is due.
+        /// The time at which the event is due.
         due: Time,
     },
-    /// The system has come to rest.
-    #[error("nothing happens any more after event {events}{found}")]
-    AtRest {
-        /// How many events there were.
+    /// No events are left to run.
+    #[error("no events are pending after event {events}{found}")]
+    Quiescent {
+        /// The total number of events in the run.
         events: u32,
-        /// How the condition that was waited for stands.
+        /// A message suffix describing the actual state for `run until`. Empty for other commands.
         found: String,
     },
-    /// The condition did not come true.
-    #[error("it did not come true within {events} events and {time}; found: {found}")]
-    GaveUp {
-        /// How many events were run for it.
+    /// A `run until` command reached its limit.
+    #[error("the condition was not met after {events} events and {time}; found: {found}")]
+    TimedOut {
+        /// The number of events executed while waiting.
         events: u32,
-        /// How much time passed.
-        time: Span,
-        /// How it stands.
+        /// The simulated time spent waiting.
+        time: Duration,
+        /// A description of the actual state.
         found: String,
     },
-    /// The run would get too long.
-    #[error("a run has at most {0} events here")]
+    /// The run reached its event limit.
+    #[error("the run exceeds the limit of {0} events")]
     TooLong(u32),
 }
 
-/// Why a single command could not be performed.
+/// An error returned by [`perform`].
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum PerformError {
-    /// It cannot be read.
+    /// The text has a syntax error.
     #[error(transparent)]
-    Unreadable(#[from] ScriptError),
-    /// It is not one command.
-    #[error("write one command, such as crash S2")]
-    NotOne,
-    /// It could be read, but not done.
-    #[error("{}", .0.why)]
+    Parse(#[from] ScriptError),
+    /// The text isn't exactly one command.
+    #[error("expected exactly one command, such as crash S2")]
+    NotSingleCommand,
+    /// The command is well formed but failed.
+    #[error("{}", _0.reason)]
     Failed(#[from] ScriptFailure),
 }
 
 impl Script {
-    /// Plays the whole script from the timeline's cursor on.
+    /// Executes the whole script, starting at the timeline's cursor.
+    ///
+    /// # Errors
+    ///
+    /// Stops at the first statement that fails. The timeline keeps the events up to that point.
     pub fn run(&self, timeline: &mut Timeline) -> Result<Transcript, ScriptFailure> {
         let mut player = Player::new(self);
         let mut transcript = Transcript::default();
-        while let Some(done) = player.step(timeline) {
-            transcript.done.push(done?);
+        while let Some(result) = player.step(timeline) {
+            transcript.lines.push(result?);
         }
-        transcript.checks =
+        transcript.check_count =
             self.steps().filter(|(_, step)| matches!(step.command, Command::Expect(_))).count();
         Ok(transcript)
     }
 }
 
 impl<'s> Player<'s> {
-    /// Before the first line.
+    /// Creates a player positioned before the first line.
     pub fn new(script: &'s Script) -> Player<'s> {
         Player { script, next: 0 }
     }
 
-    /// The next line that says something, counted from 1; `None` at the end.
+    /// Returns the 1-based line number of the next statement, or `None` at the end of the script.
     pub fn next_line(&self) -> Option<usize> {
         let rest = self.script.lines.get(self.next..)?;
         rest.iter().position(|line| line.statement.is_some()).map(|i| self.next + i + 1)
     }
 
-    /// Plays the next line that says something; `None` at the end. After a failure it goes on behind
-    /// the line that failed.
+    /// Executes the next statement, or returns `None` at the end of the script. After a failure, the next
+    /// call continues with the following statement.
     pub fn step(&mut self, timeline: &mut Timeline) -> Option<Result<PlayedLine, ScriptFailure>> {
         let line = self.next_line()?;
         self.next = line;
@@ -158,28 +162,32 @@ impl<'s> Player<'s> {
         let before = timeline.cursor();
         let result = match statement {
             Statement::Header(header) => check_header(header, timeline).map(|()| String::new()),
-            Statement::Step(step) => play(step, timeline),
+            Statement::Step(step) => execute(step, timeline),
         };
         Some(match result {
             Ok(found) => Ok(PlayedLine { line, events: before..timeline.cursor(), found }),
-            Err(why) => Err(ScriptFailure { line, statement: statement.to_string(), why }),
+            Err(reason) => Err(ScriptFailure { line, statement: statement.to_string(), reason }),
         })
     }
 }
 
-/// Performs one command at the timeline's cursor: `act({script: …})`.
+/// Parses and executes a single command at the timeline's cursor. Implements `act({script: …})`.
+///
+/// # Errors
+///
+/// Fails if `command` isn't exactly one valid command, or if executing it fails.
 pub fn perform(timeline: &mut Timeline, command: &str) -> Result<PlayedLine, PerformError> {
     let script = Script::parse(command)?;
     if script.lines.len() != 1 || script.steps().count() != 1 {
-        return Err(PerformError::NotOne);
+        return Err(PerformError::NotSingleCommand);
     }
     match Player::new(&script).step(timeline) {
-        Some(done) => done.map_err(PerformError::from),
-        None => Err(PerformError::NotOne),
+        Some(result) => result.map_err(PerformError::from),
+        None => Err(PerformError::NotSingleCommand),
     }
 }
 
-/// A header that says something else than the run it is played on would be a lie.
+/// Checks that a header line matches the timeline's scenario.
 fn check_header(header: &Header, timeline: &Timeline) -> Result<(), FailureReason> {
     let scenario = timeline.scenario();
     let found = match header {
@@ -188,42 +196,44 @@ fn check_header(header: &Header, timeline: &Timeline) -> Result<(), FailureReaso
         }
         Header::Seed(seed) if *seed != scenario.seed => format!("seed {}", scenario.seed),
         Header::Nodes(count) if *count != scenario.nodes => match scenario.nodes {
-            0 => "the usual number of nodes".to_owned(),
+            0 => "the default number of nodes".to_owned(),
             other => format!("{other} nodes"),
         },
-        Header::Set(name, value) => match scenario.set.iter().rev().find(|(set, _)| set == name) {
-            Some((_, set)) if set == value => return Ok(()),
-            Some((_, set)) => format!("{name} = {set}"),
-            None => format!("{name} as it is by default"),
+        Header::Set(name, value) => match scenario.overrides.iter().rev().find(|(knob, _)| knob == name) {
+            Some((_, actual)) if actual == value => return Ok(()),
+            Some((_, actual)) => format!("{name} = {actual}"),
+            None => format!("the default value for {name}"),
         },
         _ => return Ok(()),
     };
-    Err(FailureReason::OtherRun { found })
+    Err(FailureReason::HeaderMismatch { found })
 }
 
-fn play(step: &Step, timeline: &mut Timeline) -> Result<String, FailureReason> {
-    go_to(step, timeline)?;
+fn execute(step: &Step, timeline: &mut Timeline) -> Result<String, FailureReason> {
+    advance_to_step(step, timeline)?;
     match &step.command {
         Command::Act(act) => intervene(act, timeline).map(|()| String::new()),
         Command::Plan(at, act) if *at >= timeline.world().now() => {
-            timeline.plan_act(*at, act.clone()).map_err(|error| FailureReason::Refused(error.to_string()))?;
+            timeline
+                .plan_add(*at, act.clone())
+                .map_err(|error| FailureReason::Rejected(error.to_string()))?;
             Ok(String::new())
         }
         Command::Chaos(chaos) if chaos.from >= timeline.world().now() => {
-            timeline.plan_chaos(chaos).map_err(|error| FailureReason::Refused(error.to_string()))?;
+            timeline.plan_chaos(chaos).map_err(|error| FailureReason::Rejected(error.to_string()))?;
             Ok(String::new())
         }
-        // A script never goes back.
+        // Scripts never rewind the timeline.
         Command::Plan(..) | Command::Chaos(_) => {
-            Err(FailureReason::Passed { now: format!("it is {}", timeline.world().now()) })
+            Err(FailureReason::InThePast { now: format!("the time is {}", timeline.world().now()) })
         }
-        Command::RunFor(span) => {
-            let until = timeline.world().now() + *span;
+        Command::RunFor(duration) => {
+            let until = timeline.world().now() + *duration;
             run_to(timeline, until).map(|()| String::new())
         }
         Command::RunEvents(count) => {
             for _ in 0..*count {
-                one_event(timeline)?;
+                step_once(timeline)?;
             }
             Ok(String::new())
         }
@@ -233,42 +243,47 @@ fn play(step: &Step, timeline: &mut Timeline) -> Result<String, FailureReason> {
         }
         Command::Expect(condition) => {
             check_names(condition, timeline)?;
-            let (met, found) = judge(condition, timeline);
+            let (met, found) = evaluate(condition, timeline);
             if met {
                 return Ok(found);
             }
-            Err(FailureReason::Unmet {
-                expected: condition.predicate().describe(timeline.world().cast()),
+            Err(FailureReason::ExpectationFailed {
+                expected: condition.to_predicate().describe(timeline.world().cast()),
                 found,
             })
         }
     }
 }
 
-/// A misspelt name would be waited for in vain, and its negation would always hold.
+/// Rejects unknown names. Otherwise a typo would make a condition always false and its negation always true.
 fn check_names(condition: &Condition, timeline: &Timeline) -> Result<(), FailureReason> {
-    condition.predicate().check(timeline.world()).map_err(|error| FailureReason::Refused(error.to_string()))
+    condition
+        .to_predicate()
+        .validate(timeline.world())
+        .map_err(|error| FailureReason::Rejected(error.to_string()))
 }
 
-/// Lets happen what happens before the step.
-fn go_to(step: &Step, timeline: &mut Timeline) -> Result<(), FailureReason> {
+/// Advances the timeline to the step's event number and time.
+fn advance_to_step(step: &Step, timeline: &mut Timeline) -> Result<(), FailureReason> {
     if let Some(event) = step.after {
         if timeline.cursor() > event {
-            return Err(FailureReason::Passed { now: format!("{} events have happened", timeline.cursor()) });
+            return Err(FailureReason::InThePast {
+                now: format!("the run is at event {}", timeline.cursor()),
+            });
         }
         while timeline.cursor() < event {
-            one_event(timeline)?;
+            step_once(timeline)?;
         }
     }
     let Some(time) = step.at else { return Ok(()) };
     if timeline.world().now() > time {
-        return Err(FailureReason::Passed { now: format!("it is {}", timeline.world().now()) });
+        return Err(FailureReason::InThePast { now: format!("the time is {}", timeline.world().now()) });
     }
     if step.after.is_none() {
         return run_to(timeline, time);
     }
     match timeline.next_due() {
-        Some(due) if due < time => Err(FailureReason::TooEarly { event: timeline.cursor() + 1, due }),
+        Some(due) if due < time => Err(FailureReason::EventDueFirst { event: timeline.cursor() + 1, due }),
         _ => {
             timeline.wait(time);
             Ok(())
@@ -276,60 +291,64 @@ fn go_to(step: &Step, timeline: &mut Timeline) -> Result<(), FailureReason> {
     }
 }
 
-fn room(timeline: &Timeline) -> u32 {
-    timeline.most().saturating_sub(timeline.cursor())
+fn remaining_events(timeline: &Timeline) -> u32 {
+    timeline.event_limit().saturating_sub(timeline.cursor())
 }
 
-fn one_event(timeline: &mut Timeline) -> Result<(), FailureReason> {
-    if room(timeline) == 0 {
-        return Err(FailureReason::TooLong(timeline.most()));
+fn step_once(timeline: &mut Timeline) -> Result<(), FailureReason> {
+    if remaining_events(timeline) == 0 {
+        return Err(FailureReason::TooLong(timeline.event_limit()));
     }
     match timeline.step() {
         Some(_) => Ok(()),
-        None => Err(FailureReason::AtRest { events: timeline.cursor(), found: String::new() }),
+        None => Err(FailureReason::Quiescent { events: timeline.cursor(), found: String::new() }),
     }
 }
 
 fn run_to(timeline: &mut Timeline, time: Time) -> Result<(), FailureReason> {
-    // One more try than there is room for, so that a run that is full can still let time pass.
-    let most = room(timeline).saturating_add(1);
-    if timeline.run_to(time, most) { Ok(()) } else { Err(FailureReason::TooLong(timeline.most())) }
+    // Allow one extra iteration so that time can still advance in a run that is at its event limit.
+    let max_events = remaining_events(timeline).saturating_add(1);
+    if timeline.run_to(time, max_events) {
+        Ok(())
+    } else {
+        Err(FailureReason::TooLong(timeline.event_limit()))
+    }
 }
 
 fn intervene(act: &Act, timeline: &mut Timeline) -> Result<(), FailureReason> {
-    let actions = act.resolve(timeline.world()).map_err(FailureReason::Refused)?;
+    let actions = act.resolve(timeline.world()).map_err(FailureReason::Rejected)?;
     for action in actions {
-        if room(timeline) == 0 {
-            return Err(FailureReason::TooLong(timeline.most()));
+        if remaining_events(timeline) == 0 {
+            return Err(FailureReason::TooLong(timeline.event_limit()));
         }
-        timeline.act(action).map_err(|refused| FailureReason::Refused(refused.to_string()))?;
+        timeline.act(action).map_err(|error| FailureReason::Rejected(error.to_string()))?;
     }
     Ok(())
 }
 
-fn judge(condition: &Condition, timeline: &Timeline) -> (bool, String) {
-    let facts = ActionCounts::default();
-    condition.judge(&Moment::new(timeline.world(), &facts))
+fn evaluate(condition: &Condition, timeline: &Timeline) -> (bool, String) {
+    let counts = ActionCounts::default();
+    condition.evaluate(&Moment::new(timeline.world(), &counts))
 }
 
 fn run_until(condition: &Condition, timeline: &mut Timeline) -> Result<String, FailureReason> {
-    let goal = condition.predicate();
+    let goal = condition.to_predicate();
     let progress = Progress::new(&goal);
-    let facts = ActionCounts::default();
-    let (first, start) = (timeline.cursor(), timeline.world().now());
+    let counts = ActionCounts::default();
+    let (start_cursor, start_time) = (timeline.cursor(), timeline.world().now());
     loop {
-        if goal.met(&Moment::new(timeline.world(), &facts), &progress) {
-            return Ok(judge(condition, timeline).1);
+        if goal.is_met(&Moment::new(timeline.world(), &counts), &progress) {
+            return Ok(evaluate(condition, timeline).1);
         }
-        let events = timeline.cursor() - first;
-        let time = timeline.world().now().since(start);
-        if events >= UNTIL_EVENTS || time >= UNTIL_TIME {
-            return Err(FailureReason::GaveUp { events, time, found: judge(condition, timeline).1 });
+        let events = timeline.cursor() - start_cursor;
+        let time = timeline.world().now().since(start_time);
+        if events >= MAX_UNTIL_EVENTS || time >= MAX_UNTIL_DURATION {
+            return Err(FailureReason::TimedOut { events, time, found: evaluate(condition, timeline).1 });
         }
-        match one_event(timeline) {
-            Err(FailureReason::AtRest { events, .. }) => {
-                let found = format!("; found: {}", judge(condition, timeline).1);
-                return Err(FailureReason::AtRest { events, found });
+        match step_once(timeline) {
+            Err(FailureReason::Quiescent { events, .. }) => {
+                let found = format!("; found: {}", evaluate(condition, timeline).1);
+                return Err(FailureReason::Quiescent { events, found });
             }
             other => other?,
         }

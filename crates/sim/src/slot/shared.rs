@@ -1,4 +1,4 @@
-//! A node that forks share until it changes, with its hashes remembered meanwhile.
+//! A copy-on-write node slot that caches its hashes.
 
 use std::cell::Cell;
 use std::ops::Deref;
@@ -11,7 +11,7 @@ use super::Slot;
 #[derive(Debug)]
 pub(crate) struct SharedSlot<P: Protocol>(Rc<Hashed<P>>);
 
-/// Whichever fork has computed a hash, all that share the node have it.
+/// A slot and its cached hashes, shared by all forks that have not modified it.
 #[derive(Debug)]
 struct Hashed<P: Protocol> {
     slot: Slot<P>,
@@ -21,10 +21,10 @@ struct Hashed<P: Protocol> {
 #[derive(Debug, Default)]
 struct Hashes {
     plain: Cell<Option<u64>>,
-    /// Under which other names it was last hashed, and the hash; the names are 0 as long as it was not.
+    /// The key of the last renaming used, and the resulting hash. Key 0 means unset.
     renamed: Cell<(u64, u64)>,
-    /// Its look among interchangeable nodes.
-    look: Cell<Option<u64>>,
+    /// The node's signature for symmetry reduction.
+    signature: Cell<Option<u64>>,
 }
 
 impl<P: Protocol> SharedSlot<P> {
@@ -32,51 +32,51 @@ impl<P: Protocol> SharedSlot<P> {
         SharedSlot(Rc::new(Hashed { slot, hashes: Hashes::default() }))
     }
 
-    /// Forgets the hashes that are remembered; other forks go on remembering theirs.
-    pub fn forget(&mut self) {
-        self.change();
+    /// Clears the cached hashes without affecting other forks.
+    pub fn clear_hashes(&mut self) {
+        self.make_mut();
     }
 
-    /// The node, to be changed: copied first if a fork shares it.
+    /// Returns the slot for modification, cloning it first if it is shared.
     #[inline]
-    pub fn change(&mut self) -> &mut Slot<P> {
-        // `Rc::make_mut` makes room for a copy on the stack at every call.
+    pub fn make_mut(&mut self) -> &mut Slot<P> {
+        // `Rc::make_mut` reserves stack space for a clone on every call.
         if Rc::strong_count(&self.0) > 1 {
-            self.copy();
+            self.unshare();
         }
-        let own = Rc::get_mut(&mut self.0).expect("nobody else has it");
-        own.hashes = Hashes::default();
-        &mut own.slot
+        let inner = Rc::get_mut(&mut self.0).expect("the slot is not shared");
+        inner.hashes = Hashes::default();
+        &mut inner.slot
     }
 
     #[inline(never)]
-    fn copy(&mut self) {
+    fn unshare(&mut self) {
         *self = SharedSlot::new(self.0.slot.clone());
     }
 
-    /// The hash of everything here that can make a difference later, computed once until it changes.
+    /// Returns the slot's fingerprint, cached until the next modification.
     pub fn fingerprint(&self) -> u64 {
-        remembered(&self.0.hashes.plain, || self.0.slot.fingerprint())
+        get_or_compute(&self.0.hashes.plain, || self.0.slot.fingerprint())
     }
 
-    /// The same under other names, which `key` tells from others.
-    pub fn renamed(&self, names: &Renaming, key: u64) -> u64 {
-        let known = &self.0.hashes.renamed;
-        if known.get().0 != key {
-            known.set((key, self.0.slot.renamed(names)));
+    /// Returns the slot's fingerprint under a node renaming, cached under `key`.
+    pub fn renamed_fingerprint(&self, renaming: &Renaming, key: u64) -> u64 {
+        let cache = &self.0.hashes.renamed;
+        if cache.get().0 != key {
+            cache.set((key, self.0.slot.renamed_fingerprint(renaming)));
         }
-        known.get().1
+        cache.get().1
     }
 
-    /// The hash by which interchangeable nodes are ordered, computed once until it changes.
-    pub fn look(&self, compute: impl FnOnce(&Slot<P>) -> u64) -> u64 {
-        remembered(&self.0.hashes.look, || compute(self))
+    /// Returns the signature used to order interchangeable nodes, cached until the next modification.
+    pub fn signature(&self, compute: impl FnOnce(&Slot<P>) -> u64) -> u64 {
+        get_or_compute(&self.0.hashes.signature, || compute(self))
     }
 }
 
-fn remembered(known: &Cell<Option<u64>>, compute: impl FnOnce() -> u64) -> u64 {
-    let hash = known.get().unwrap_or_else(compute);
-    known.set(Some(hash));
+fn get_or_compute(cache: &Cell<Option<u64>>, compute: impl FnOnce() -> u64) -> u64 {
+    let hash = cache.get().unwrap_or_else(compute);
+    cache.set(Some(hash));
     hash
 }
 
@@ -85,7 +85,7 @@ impl<P: Protocol> Clone for SharedSlot<P> {
         SharedSlot(Rc::clone(&self.0))
     }
 
-    /// In a search most nodes are the same already.
+    /// Skips the reference count update when the slot is already shared, as most are during a search.
     #[inline]
     fn clone_from(&mut self, source: &SharedSlot<P>) {
         if !Rc::ptr_eq(&self.0, &source.0) {

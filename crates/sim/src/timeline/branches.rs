@@ -1,15 +1,16 @@
-//! The branches of a timeline: which there are, and going from one to another.
+//! Lists a timeline's branches and switches between them.
 
 use super::{Branch, BranchView, Timeline};
+use faultline_i18n::tr;
 
 impl Timeline {
-    /// All branches, oldest first.
+    /// Returns all branches, oldest first.
     pub fn branches(&self) -> Vec<BranchView> {
         let view = |(index, branch): (usize, &Branch)| BranchView {
             index,
             parent: branch.parent,
             base: branch.base,
-            length: branch.base + self.own(index).len() as u32,
+            length: branch.base + self.own_events(index).len() as u32,
             current: index == self.current,
             label: self.label(branch),
             named: branch.name.is_some(),
@@ -22,20 +23,21 @@ impl Timeline {
             return name.clone();
         }
         if branch.parent.is_none() {
-            return "the first run".to_owned();
+            return tr!("Original run").to_owned();
         }
-        let own = branch.interventions.iter().find(|intervention| intervention.after >= branch.base);
-        let Some(own) = own else {
+        let first = branch.interventions.iter().find(|intervention| intervention.after >= branch.base);
+        let Some(first) = first else {
             let parent = branch.parent.map(|parent| &self.branches[parent].progress.plan);
-            let replanned = parent.is_some_and(|plan| *plan != branch.progress.plan);
-            return if replanned { "the plan is changed" } else { "nothing done yet" }.to_owned();
+            let plan_changed = parent.is_some_and(|plan| *plan != branch.progress.plan);
+            return if plan_changed { tr!("Plan changed") } else { tr!("No interventions yet") }.to_owned();
         };
-        let place = (own.after - branch.base) as usize;
-        let event = branch.tail.get(place).or_else(|| self.log.get(own.after as usize));
-        event.map_or_else(String::new, |event| self.world.narrate(event, Some(&own.action)).text)
+        let index = (first.after - branch.base) as usize;
+        let event = branch.tail.get(index).or_else(|| self.log.get(first.after as usize));
+        event.map_or_else(String::new, |event| self.world.narrate(event, Some(&first.action)).text)
     }
 
-    /// Goes to another branch, to the same event if it is long enough. False when there is no such branch.
+    /// Switches to another branch, keeping the cursor at the same event number if possible. Returns
+    /// `false` if the branch does not exist.
     pub fn switch(&mut self, index: usize) -> bool {
         if index >= self.branches.len() {
             return false;
@@ -50,8 +52,8 @@ impl Timeline {
         self.log = log;
         self.branches[index].tail = vec![];
         self.current = index;
-        self.run_up = None;
-        // The world may be one of the other future: begin from a checkpoint of this one.
+        self.seek_checkpoint = None;
+        // The current world may belong to the old branch, so restart from a checkpoint of the new one.
         self.world = self.branches[index].checkpoints[0].fork();
         self.seek(cursor);
         true

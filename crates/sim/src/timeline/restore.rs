@@ -1,112 +1,112 @@
-//! A timeline as a run in a link or file, and back.
+//! Converts between a [`Timeline`] and its serializable form, [`Run`].
 
-use super::planned::Progress;
+use super::planning::PlanProgress;
 use super::{MAX_EVENTS, Timeline};
 use crate::AnyWorld;
 use crate::run::Run;
+use faultline_i18n::tr;
 
-/// Why a run cannot be restored.
+/// An error from replaying a run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 pub enum RestoreError {
-    /// It asks for more than is kept.
-    #[error("this run has {0} events; at most {MAX_EVENTS} can be restored")]
+    /// The run exceeds [`MAX_EVENTS`].
+    #[error("{}", tr!("this run has {count} events, but the limit is {max}", count = .0, max = MAX_EVENTS))]
     TooLong(u32),
-    /// What it says was done could not have been done.
-    #[error("after event {after}, this run does something that cannot be done: {reason}")]
-    Refused {
-        /// The number of events before it.
+    /// One of the run's interventions is not possible.
+    #[error("{}", tr!("the intervention after event {event} is invalid: {reason}", event = .after, reason = .reason))]
+    InvalidIntervention {
+        /// The number of events before the intervention.
         after: u32,
-        /// Why it was refused.
+        /// The reason the intervention failed.
         reason: String,
     },
-    /// What it plans cannot be planned.
-    #[error("the plan of this run cannot be: {0}")]
+    /// The run's plan is invalid.
+    #[error("{}", tr!("this run’s plan is invalid: {reason}", reason = .0))]
     Plan(#[from] crate::PlanError),
-    /// The system comes to rest before the run says so.
-    #[error("this run should have {expected} events, but nothing happens after event {found}")]
-    Short {
-        /// What the run says.
+    /// The simulation ran out of events before reaching the run's recorded length.
+    #[error("{}", tr!("this run should have {expected} events, but it ends after {found}", expected = .expected, found = .found))]
+    TooShort {
+        /// The recorded length.
         expected: u32,
-        /// What there is.
+        /// The number of events that actually occurred.
         found: u32,
     },
 }
 
-/// A run that is being played again, a piece at a time, so that nobody has to wait for a long one without
-/// seeing how far it is.
-pub struct Restoring {
+/// An incremental replay of a run, which lets the caller report progress on a long one.
+pub struct Restorer {
     run: Run,
     timeline: Timeline,
     /// The index of the next intervention.
     next: usize,
-    progress: Progress,
+    progress: PlanProgress,
 }
 
-impl Restoring {
-    /// Before the first event; `world` must be the start of the run's scenario.
-    pub fn new(run: Run, world: Box<dyn AnyWorld>) -> Result<Restoring, RestoreError> {
+impl Restorer {
+    /// Prepares to replay `run`. `world` must be a fresh world for the run's scenario.
+    pub fn new(run: Run, world: Box<dyn AnyWorld>) -> Result<Restorer, RestoreError> {
         if run.length > MAX_EVENTS {
             return Err(RestoreError::TooLong(run.length));
         }
         let timeline = Timeline::new(run.scenario.clone(), world);
-        let (plan, done) = crate::Plan::restored(&run)?;
-        Ok(Restoring { run, timeline, next: 0, progress: Progress { plan, done } })
+        let (plan, performed) = crate::Plan::from_run(&run)?;
+        Ok(Restorer { run, timeline, next: 0, progress: PlanProgress { plan, performed } })
     }
 
-    /// Goes on by at most `most` events; true when all of it has been played.
-    pub fn go(&mut self, most: u32) -> Result<bool, RestoreError> {
-        let until = self.timeline.len().saturating_add(most);
+    /// Replays roughly `max_events` more events. Returns `true` once the whole run has been replayed.
+    pub fn advance(&mut self, max_events: u32) -> Result<bool, RestoreError> {
+        let limit = self.timeline.len().saturating_add(max_events);
         while let Some(intervention) = self.run.interventions.get(self.next) {
-            if !grow_to(&mut self.timeline, intervention.after, until)? {
+            if !extend_to(&mut self.timeline, intervention.after, limit)? {
                 return Ok(false);
             }
             let after = self.timeline.len();
-            let refused = |reason: String| RestoreError::Refused { after, reason };
-            let late = self.timeline.next_due().is_some_and(|due| due < intervention.at);
-            if intervention.after != after || late {
-                return Err(refused("it stands at the wrong time".to_owned()));
+            let invalid = |reason: String| RestoreError::InvalidIntervention { after, reason };
+            let skips_due_event = self.timeline.next_due().is_some_and(|due| due < intervention.at);
+            if intervention.after != after || skips_due_event {
+                return Err(invalid(tr!("its time does not match the replay").to_owned()));
             }
             self.timeline.wait(intervention.at);
-            self.timeline.act(intervention.action.clone()).map_err(|error| refused(error.to_string()))?;
+            self.timeline.act(intervention.action.clone()).map_err(|error| invalid(error.to_string()))?;
             self.next += 1;
         }
-        grow_to(&mut self.timeline, self.run.length, until)
+        extend_to(&mut self.timeline, self.run.length, limit)
     }
 
-    /// How many events there are so far, and how many there will be.
+    /// Returns the number of events replayed so far and the total.
     pub fn progress(&self) -> (u32, u32) {
         (self.timeline.len(), self.run.length)
     }
 
-    /// What has been played so far, with the cursor where the run has it or else at the end.
+    /// Returns the timeline replayed so far, with the cursor as close as possible to the run's saved one.
     pub fn finish(mut self) -> Timeline {
-        // Only now: what was done of the plan stands among the interventions.
+        // Install the plan last, because its performed entries were already replayed as interventions.
         let (current, length) = (self.timeline.current, self.timeline.len());
-        self.timeline.branches[current].progress = self.progress.at(length);
+        self.timeline.branches[current].progress = self.progress.as_of(length);
         self.timeline.seek(self.run.cursor);
         self.timeline
     }
 }
 
-/// Lets the schedule go on until there are `length` events, or `until`; whether there are `length`.
-fn grow_to(timeline: &mut Timeline, length: u32, until: u32) -> Result<bool, RestoreError> {
+/// Steps the timeline until it has `length` events. Returns `false` if it reaches `limit` first.
+fn extend_to(timeline: &mut Timeline, length: u32, limit: u32) -> Result<bool, RestoreError> {
     if length > MAX_EVENTS {
         return Err(RestoreError::TooLong(length));
     }
     while timeline.len() < length {
-        if timeline.len() >= until {
+        if timeline.len() >= limit {
             return Ok(false);
         }
         if timeline.step().is_none() {
-            return Err(RestoreError::Short { expected: length, found: timeline.len() });
+            return Err(RestoreError::TooShort { expected: length, found: timeline.len() });
         }
     }
     Ok(true)
 }
 
 impl Timeline {
-    /// The current branch as plain data.
-    pub fn run(&self) -> Run {
+    /// Returns the current branch in serializable form.
+    pub fn to_run(&self) -> Run {
         Run {
             version: Run::VERSION,
             scenario: self.scenario.clone(),
@@ -117,10 +117,10 @@ impl Timeline {
         }
     }
 
-    /// Plays a run again; `world` must be the start of its scenario.
+    /// Replays a run. `world` must be a fresh world for the run's scenario.
     pub fn restore(run: &Run, world: Box<dyn AnyWorld>) -> Result<Timeline, RestoreError> {
-        let mut restoring = Restoring::new(run.clone(), world)?;
-        while !restoring.go(u32::MAX)? {}
-        Ok(restoring.finish())
+        let mut restorer = Restorer::new(run.clone(), world)?;
+        while !restorer.advance(u32::MAX)? {}
+        Ok(restorer.finish())
     }
 }

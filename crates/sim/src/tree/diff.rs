@@ -1,73 +1,74 @@
-//! Which parts of a value are new or different.
+//! Diffing of trees, used to highlight changes.
 
 use super::Tree;
 
-/// What a part was before the last event.
+/// The state of a subtree before the last event.
 #[derive(Clone, Copy, Debug)]
 pub(super) enum Previous<'t> {
-    /// The same as it is now, or unknown: nothing is lit.
-    Same,
-    /// Not there: all of it is lit.
-    New,
-    /// This; what differs is lit.
-    Other(&'t Tree),
+    /// Unchanged or unknown. Nothing is highlighted.
+    Unchanged,
+    /// Newly added. The whole subtree is highlighted.
+    Added,
+    /// Changed from the given value. Only the differences are highlighted.
+    Changed(&'t Tree),
 }
 
 impl<'t> Previous<'t> {
-    pub fn of(before: Option<&'t Tree>, now: &Tree) -> Previous<'t> {
+    pub fn new(before: Option<&'t Tree>, after: &Tree) -> Previous<'t> {
         match before {
-            None => Previous::New,
-            Some(before) if before == now => Previous::Same,
-            Some(before) => Previous::Other(before),
+            None => Previous::Added,
+            Some(before) if before == after => Previous::Unchanged,
+            Some(before) => Previous::Changed(before),
         }
     }
 
-    /// Whether a value without parts is lit.
-    pub fn lights(self) -> bool {
-        !matches!(self, Previous::Same)
+    /// Returns `true` if the subtree was added or changed.
+    pub fn differs(self) -> bool {
+        !matches!(self, Previous::Unchanged)
     }
 
-    /// The same verdict for parts that cannot be compared one by one.
-    pub fn whole(self) -> Previous<'static> {
-        if self.lights() { Previous::New } else { Previous::Same }
+    /// Treats a change as an addition, for subtrees that can't be compared child by child.
+    pub fn coarsen(self) -> Previous<'static> {
+        if self.differs() { Previous::Added } else { Previous::Unchanged }
     }
 }
 
-/// Beyond this many comparisons the unmatched middle of two lists is lit as a whole.
+/// The size limit of the LCS table. Above it, no elements are matched beyond the common prefix and suffix.
 const MAX_COMPARISONS: usize = 1 << 16;
 
-/// What each element of `now` was: elements are matched along a longest common subsequence, so that an
-/// insertion into a set or an append to a log lights just what came; a run of elements replaced by as
-/// many others is compared pair by pair.
-pub(super) fn elements<'t>(before: &'t [Tree], now: &[Tree]) -> Vec<Previous<'t>> {
-    let head = before.iter().zip(now).take_while(|(a, b)| a == b).count();
-    let (old, new) = (&before[head..], &now[head..]);
+/// Returns the previous state of each element of `now`.
+///
+/// Elements are matched along a longest common subsequence (LCS), so an insertion or append highlights only
+/// the new elements. A run replaced by another of the same length is compared pairwise.
+pub(super) fn diff_lists<'t>(before: &'t [Tree], after: &[Tree]) -> Vec<Previous<'t>> {
+    let head = before.iter().zip(after).take_while(|(a, b)| a == b).count();
+    let (old, new) = (&before[head..], &after[head..]);
     let tail = old.iter().rev().zip(new.iter().rev()).take_while(|(a, b)| a == b).count();
     let (old, new) = (&old[..old.len() - tail], &new[..new.len() - tail]);
-    let mut verdicts = vec![Previous::Same; head];
+    let mut states = vec![Previous::Unchanged; head];
     let mut from = (0, 0);
-    for (i, j) in common(old, new).into_iter().chain([(old.len(), new.len())]) {
-        gap(&old[from.0..i], j - from.1, &mut verdicts);
+    for (i, j) in longest_common_subsequence(old, new).into_iter().chain([(old.len(), new.len())]) {
+        push_gap(&old[from.0..i], j - from.1, &mut states);
         if j < new.len() {
-            verdicts.push(Previous::Same);
+            states.push(Previous::Unchanged);
         }
         from = (i + 1, j + 1);
     }
-    verdicts.extend(std::iter::repeat_n(Previous::Same, tail));
-    verdicts
+    states.extend(std::iter::repeat_n(Previous::Unchanged, tail));
+    states
 }
 
-/// `count` elements stand where `old` stood.
-fn gap<'t>(old: &'t [Tree], count: usize, verdicts: &mut Vec<Previous<'t>>) {
+/// Records the states of `count` unmatched elements that replace `old`.
+fn push_gap<'t>(old: &'t [Tree], count: usize, states: &mut Vec<Previous<'t>>) {
     if old.len() == count {
-        verdicts.extend(old.iter().map(Previous::Other));
+        states.extend(old.iter().map(Previous::Changed));
     } else {
-        verdicts.extend(std::iter::repeat_n(Previous::New, count));
+        states.extend(std::iter::repeat_n(Previous::Added, count));
     }
 }
 
-/// The index pairs of a longest common subsequence; none when the two are too long to compare.
-fn common(old: &[Tree], new: &[Tree]) -> Vec<(usize, usize)> {
+/// Returns the index pairs of a longest common subsequence, or no pairs if the inputs are too long.
+fn longest_common_subsequence(old: &[Tree], new: &[Tree]) -> Vec<(usize, usize)> {
     if old.len().saturating_mul(new.len()) > MAX_COMPARISONS {
         return vec![];
     }

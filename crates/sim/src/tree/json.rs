@@ -1,4 +1,4 @@
-//! A tree as plain JSON values, for `window.faultline.detail` and `--json`.
+//! JSON serialization of trees, for `window.faultline.detail` and `--json`.
 
 use serde::ser::{Serialize, SerializeMap, SerializeSeq, Serializer};
 
@@ -6,8 +6,8 @@ use faultline_model::Cast;
 
 use super::Tree;
 
-/// Serializes a tree as a JavaScript author expects it: nodes by name, times as microseconds, records
-/// and maps as objects, a bare variant as its name, any other variant as `{"Name": value}`.
+/// A wrapper that serializes a tree as idiomatic JSON: nodes as names, times as microseconds, records and
+/// maps as objects, unit variants as strings, and other variants as `{"Name": value}`.
 #[derive(Clone, Copy, Debug)]
 pub struct TreeJson<'a>(pub &'a Tree, pub &'a Cast);
 
@@ -15,14 +15,14 @@ impl Serialize for TreeJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         let TreeJson(tree, cast) = *self;
         match tree {
-            Tree::Nothing => serializer.serialize_unit(),
-            Tree::Flag(flag) => serializer.serialize_bool(*flag),
+            Tree::Null => serializer.serialize_unit(),
+            Tree::Bool(flag) => serializer.serialize_bool(*flag),
             Tree::Int(number) => serializer.serialize_i64(*number),
             Tree::Node(node) => serializer.serialize_str(cast.name(*node)),
             Tree::Time(micros) => serializer.serialize_u64(*micros),
             Tree::Offset(micros) => serializer.serialize_i64(*micros),
             Tree::Text(text) => serializer.serialize_str(text),
-            Tree::List(items) => sequence(items, cast, serializer),
+            Tree::List(items) => serialize_items(items, cast, serializer),
             Tree::Map(entries) => {
                 let mut map = serializer.serialize_map(Some(entries.len()))?;
                 for (key, value) in entries {
@@ -37,12 +37,12 @@ impl Serialize for TreeJson<'_> {
                 }
                 map.end()
             }
-            Tree::Variant(name, held) if held.is_empty() => serializer.serialize_str(name),
-            Tree::Variant(name, held) => {
+            Tree::Variant(name, payload) if payload.is_empty() => serializer.serialize_str(name),
+            Tree::Variant(name, payload) => {
                 let mut map = serializer.serialize_map(Some(1))?;
-                match held.as_slice() {
-                    [one] => map.serialize_entry(name, &TreeJson(one, cast))?,
-                    many => map.serialize_entry(name, &Many(many, cast))?,
+                match payload.as_slice() {
+                    [value] => map.serialize_entry(name, &TreeJson(value, cast))?,
+                    values => map.serialize_entry(name, &SliceJson(values, cast))?,
                 }
                 map.end()
             }
@@ -50,15 +50,15 @@ impl Serialize for TreeJson<'_> {
     }
 }
 
-struct Many<'a>(&'a [Tree], &'a Cast);
+struct SliceJson<'a>(&'a [Tree], &'a Cast);
 
-impl Serialize for Many<'_> {
+impl Serialize for SliceJson<'_> {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        sequence(self.0, self.1, serializer)
+        serialize_items(self.0, self.1, serializer)
     }
 }
 
-fn sequence<S: Serializer>(items: &[Tree], cast: &Cast, serializer: S) -> Result<S::Ok, S::Error> {
+fn serialize_items<S: Serializer>(items: &[Tree], cast: &Cast, serializer: S) -> Result<S::Ok, S::Error> {
     let mut list = serializer.serialize_seq(Some(items.len()))?;
     for item in items {
         list.serialize_element(&TreeJson(item, cast))?;

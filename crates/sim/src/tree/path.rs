@@ -1,4 +1,4 @@
-//! Finding a part of a tree by a path, such as `log.3.term`.
+//! Lookup of subtrees by path, such as `log.3.term`.
 
 use std::borrow::Cow;
 
@@ -6,91 +6,95 @@ use faultline_model::Cast;
 
 use super::Tree;
 
-/// Why a path leads nowhere at this moment. Another moment may have it: a log grows, a role changes.
+/// A failed path lookup. The path may resolve later, for example after a log grows or a role changes.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Absent {
-    /// A record has no field of that name.
-    #[error("there is no `{name}`; there is: {known}")]
+pub enum PathError {
+    /// A record has no field with that name.
+    #[error("no field `{name}` (available: {known})")]
     Field {
-        /// The name asked for.
+        /// The requested name.
         name: String,
-        /// The fields that exist.
+        /// The available fields, separated by commas.
         known: String,
     },
-    /// A list is shorter.
-    #[error("there is no element {index}: the list has {length}")]
+    /// A list has no element at that index.
+    #[error("no element {index} in a list of length {length}")]
     Element {
-        /// The number asked for, counted from 1.
+        /// The requested 1-based index.
         index: String,
-        /// How many there are.
+        /// The length of the list.
         length: usize,
     },
     /// A map has no such key.
-    #[error("there is no entry `{key}`; there is: {known}")]
+    #[error("no entry `{key}` (available: {known})")]
     Entry {
-        /// The key asked for.
+        /// The requested key.
         key: String,
-        /// The keys that exist.
+        /// The available keys, separated by commas.
         known: String,
     },
-    /// A value without parts.
-    #[error("`{value}` has no part `{name}`")]
-    NoParts {
-        /// The value, as text.
+    /// The path descends into a scalar.
+    #[error("`{value}` has no field `{name}`")]
+    Scalar {
+        /// The rendered scalar.
         value: String,
-        /// The part asked for.
+        /// The requested path segment.
         name: String,
     },
 }
 
-/// How many names an error lists.
-const LISTED: usize = 12;
+/// The maximum number of names listed in an error message.
+const MAX_LISTED: usize = 12;
 
 impl Tree {
-    /// The part at `path`, names and numbers joined by dots.
+    /// Returns the subtree at `path`, a dot-separated list of names and indices.
     ///
-    /// Elements of a list are counted from 1, as the entries of a log are in the papers; `last` is the
-    /// last one and `len` how many there are (of a map, too). An entry of a map is named by its key as
-    /// rendered. A variant that holds one value is looked through. Names match in any case.
-    pub fn get(&self, path: &str, cast: &Cast) -> Result<Cow<'_, Tree>, Absent> {
-        let mut here = self;
+    /// List indices are 1-based, like log indices in the papers. `last` selects the last element of a list,
+    /// and `len` returns the length of a list or map. Map entries are selected by their rendered key.
+    /// Newtype variants are transparent. Names are matched case-insensitively.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error describing the first segment that doesn't resolve.
+    pub fn get(&self, path: &str, cast: &Cast) -> Result<Cow<'_, Tree>, PathError> {
+        let mut current = self;
         for name in path.split('.') {
             if name.eq_ignore_ascii_case("len")
-                && let Some(length) = here.length_unless_named(name, cast)
+                && let Some(length) = current.len_unless_shadowed(name, cast)
             {
                 return Ok(Cow::Owned(Tree::Int(length as i64)));
             }
-            here = here.part(name, cast)?;
+            current = current.child(name, cast)?;
         }
-        Ok(Cow::Borrowed(here))
+        Ok(Cow::Borrowed(current))
     }
 
-    /// The length of a list or map, unless the map has an entry of that very name.
-    fn length_unless_named(&self, name: &str, cast: &Cast) -> Option<usize> {
+    /// Returns the length of a list or map, unless the map has an entry called `name`.
+    fn len_unless_shadowed(&self, name: &str, cast: &Cast) -> Option<usize> {
         match self {
             Tree::List(items) => Some(items.len()),
-            Tree::Map(entries) if self.part(name, cast).is_err() => Some(entries.len()),
-            Tree::Variant(_, held) if held.len() == 1 => held[0].length_unless_named(name, cast),
+            Tree::Map(entries) if self.child(name, cast).is_err() => Some(entries.len()),
+            Tree::Variant(_, payload) if payload.len() == 1 => payload[0].len_unless_shadowed(name, cast),
             _ => None,
         }
     }
 
-    fn part(&self, name: &str, cast: &Cast) -> Result<&Tree, Absent> {
+    fn child(&self, name: &str, cast: &Cast) -> Result<&Tree, PathError> {
         match self {
             Tree::Record(_, fields) => find(fields, name, |label| Cow::Borrowed(label)).ok_or_else(|| {
-                let known = listed(fields.iter().map(|(label, _)| (*label).to_owned()));
-                Absent::Field { name: name.to_owned(), known }
+                let known = format_list(fields.iter().map(|(label, _)| (*label).to_owned()));
+                PathError::Field { name: name.to_owned(), known }
             }),
             Tree::Map(entries) => find(entries, name, |key| Cow::Owned(key.text(cast))).ok_or_else(|| {
-                let known = listed(entries.iter().map(|(key, _)| key.text(cast)));
-                Absent::Entry { key: name.to_owned(), known }
+                let known = format_list(entries.iter().map(|(key, _)| key.text(cast)));
+                PathError::Entry { key: name.to_owned(), known }
             }),
-            Tree::Variant(_, held) if held.len() == 1 => held[0].part(name, cast),
+            Tree::Variant(_, payload) if payload.len() == 1 => payload[0].child(name, cast),
             Tree::List(items) | Tree::Variant(_, items) if !items.is_empty() || self.is_list() => {
                 element(items, name)
-                    .ok_or_else(|| Absent::Element { index: name.to_owned(), length: items.len() })
+                    .ok_or_else(|| PathError::Element { index: name.to_owned(), length: items.len() })
             }
-            _ => Err(Absent::NoParts { value: self.text(cast), name: name.to_owned() }),
+            _ => Err(PathError::Scalar { value: self.text(cast), name: name.to_owned() }),
         }
     }
 
@@ -106,25 +110,25 @@ fn element<'t>(items: &'t [Tree], name: &str) -> Option<&'t Tree> {
     name.parse::<usize>().ok()?.checked_sub(1).and_then(|index| items.get(index))
 }
 
-/// The value of that name; the exact name wins over one in another case.
+/// Looks up an entry by name, preferring an exact match to a case-insensitive one.
 fn find<'t, K>(
     entries: &'t [(K, Tree)],
     name: &str,
     text: impl Fn(&'t K) -> Cow<'t, str>,
 ) -> Option<&'t Tree> {
-    let by = |same: &dyn Fn(&str) -> bool| {
-        entries.iter().find(|(key, _)| same(&text(key))).map(|(_, value)| value)
+    let find_by = |is_match: &dyn Fn(&str) -> bool| {
+        entries.iter().find(|(key, _)| is_match(&text(key))).map(|(_, value)| value)
     };
-    by(&|key| key == name).or_else(|| by(&|key| key.eq_ignore_ascii_case(name)))
+    find_by(&|key| key == name).or_else(|| find_by(&|key| key.eq_ignore_ascii_case(name)))
 }
 
-fn listed(mut names: impl Iterator<Item = String>) -> String {
-    let mut text = names.by_ref().take(LISTED).collect::<Vec<_>>().join(", ");
+fn format_list(mut names: impl Iterator<Item = String>) -> String {
+    let mut text = names.by_ref().take(MAX_LISTED).collect::<Vec<_>>().join(", ");
     match names.count() {
-        0 if text.is_empty() => "nothing".to_owned(),
+        0 if text.is_empty() => "none".to_owned(),
         0 => text,
-        more => {
-            text.push_str(&format!(" and {more} more"));
+        omitted => {
+            text.push_str(&format!(" and {omitted} more"));
             text
         }
     }

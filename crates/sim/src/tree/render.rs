@@ -1,78 +1,77 @@
-//! A tree as text, in the notation of the papers.
+//! Text rendering of trees, in the notation used by the papers.
 //!
 //! | value | text |
 //! |---|---|
-//! | nothing, a flag, a number, a node, a time | `none`, `true`, `3`, `S2`, `150ms` |
+//! | null, boolean, number, node, time | `none`, `true`, `3`, `S2`, `150ms` |
 //! | a list of nodes | `{S2, S3}` |
-//! | any other list | `[1 2 3]`; with commas when an element holds a space |
-//! | a list of records of one kind | `[1:x=1 2:y=4]`: the fields joined by colons |
-//! | such a list or map in a row, of records with many fields | `S1 last 7s, mean 1s`: a line each, the fields with their names |
-//! | a map | `S1 3 · S3 3`, in braces where it stands within another value |
-//! | a record within another value | `Lease(holder S1, until 3s)` |
+//! | any other list | `[1 2 3]`, with commas if an element contains a space |
+//! | a list of records of the same type | `[1:x=1 2:y=4]`, with fields joined by colons |
+//! | a list or map of large records, in the inspector | `S1 last 7s, mean 1s`, one record per line |
+//! | a map | `S1 3 · S3 3`, in braces if nested |
+//! | a nested record | `Lease(holder S1, until 3s)` |
 //! | a variant | `Attack`, `Held(S1, 3)` |
 
 use faultline_model::{Cast, Offset, Time};
 
-use super::diff::{Previous, elements};
-use super::{Piece, Row, Tree};
+use super::diff::{Previous, diff_lists};
+use super::{Row, TextRun, Tree};
 
-/// Of a map with more entries than this, only the first and those that changed are written.
-const MANY: usize = 100;
-/// A record with more fields than this says nothing without their names.
-const FEW_FIELDS: usize = 3;
-/// How many of the first entries are written then.
-const FIRST: usize = 10;
+/// Maps with more entries than this are truncated to their first entries and any changed entries.
+const MAX_MAP_ENTRIES: usize = 100;
+/// Records with more fields than this are unreadable without field names.
+const MAX_UNLABELED_FIELDS: usize = 3;
+/// The number of leading entries shown for a truncated map.
+const TRUNCATED_MAP_ENTRIES: usize = 10;
 
 impl Tree {
-    /// The value as text; of very long maps the beginning.
+    /// Renders the value as text, truncating very large maps.
     pub fn text(&self, cast: &Cast) -> String {
-        let mut pen = Pen { cast, roomy: false, pieces: vec![] };
-        pen.value(self, Previous::Same, Place::Top);
-        pen.pieces.into_iter().map(|piece| piece.text).collect()
+        let mut renderer = Renderer { cast, expanded: false, runs: vec![] };
+        renderer.value(self, Previous::Unchanged, Context::Top);
+        renderer.runs.into_iter().map(|run| run.text).collect()
     }
 }
 
-/// One row for each field of a node's state, with everything lit that differs from `before`; without a
-/// state before, nothing is lit.
+/// Renders one row per field of a node's state, highlighting differences from `before`, if given.
 ///
-/// A state that is one variant holding a record is shown as that record, after a row `role` with the
-/// variant's name if the record is called otherwise.
-pub fn rows(before: Option<&Tree>, now: &Tree, cast: &Cast) -> Vec<Row> {
-    let (role, record) = unwrap(now);
-    let old = before.map(unwrap);
-    let row = |label: &str, was: Previous<'_>, value: &Tree| {
-        let mut pen = Pen { cast, roomy: true, pieces: vec![] };
-        pen.value(value, was, Place::Top);
-        Row { label: label.to_owned(), pieces: pen.pieces, changed: was.lights() }
+/// If the state is a newtype variant wrapping a record, the record's fields are shown. They are preceded
+/// by a `role` row with the variant's name if it differs from the record's name.
+pub fn rows(before: Option<&Tree>, after: &Tree, cast: &Cast) -> Vec<Row> {
+    let (role, record) = unwrap_role(after);
+    let old = before.map(unwrap_role);
+    let row = |label: &str, previous: Previous<'_>, value: &Tree| {
+        let mut renderer = Renderer { cast, expanded: true, runs: vec![] };
+        renderer.value(value, previous, Context::Top);
+        Row { label: label.to_owned(), runs: renderer.runs, changed: previous.differs() }
     };
     let mut rows = vec![];
     if let Some(name) = role {
         let differs = old.is_some_and(|(old, _)| old != role);
         rows.push(row(
             "role",
-            if differs { Previous::New } else { Previous::Same },
+            if differs { Previous::Added } else { Previous::Unchanged },
             &Tree::Text(name.to_owned()),
         ));
     }
     let Tree::Record(_, fields) = record else {
-        let was = old.map_or(Previous::Same, |(_, old)| Previous::of(Some(old), record));
-        rows.push(row("state", was, record));
+        let previous = old.map_or(Previous::Unchanged, |(_, old)| Previous::new(Some(old), record));
+        rows.push(row("state", previous, record));
         return rows;
     };
     for (label, value) in fields {
-        let was = match old {
-            None => Previous::Same,
-            Some((_, old)) => Previous::of(field(old, label), value),
+        let previous = match old {
+            None => Previous::Unchanged,
+            Some((_, old)) => Previous::new(field(old, label), value),
         };
-        rows.push(row(label, was, value));
+        rows.push(row(label, previous, value));
     }
     rows
 }
 
-/// The record within a variant, and the variant's name where it says more than the record's.
-fn unwrap(tree: &Tree) -> (Option<&'static str>, &Tree) {
-    if let Tree::Variant(name, held) = tree
-        && let [record @ Tree::Record(inner, _)] = held.as_slice()
+/// Unwraps a record from a newtype variant. Also returns the variant's name if it differs from the record's.
+fn unwrap_role(tree: &Tree) -> (Option<&'static str>, &Tree) {
+    if let Tree::Variant(name, payload) = tree
+        && let [record @ Tree::Record(inner, _)] = payload.as_slice()
     {
         return ((!name.eq_ignore_ascii_case(inner)).then_some(*name), record);
     }
@@ -86,201 +85,220 @@ fn field<'t>(tree: &'t Tree, label: &str) -> Option<&'t Tree> {
     fields.iter().find(|(name, _)| *name == label).map(|(_, value)| value)
 }
 
-/// Where a value stands.
+/// The context in which a value is rendered.
 #[derive(Clone, Copy, PartialEq, Eq)]
-enum Place {
-    /// Alone.
+enum Context {
+    /// At the top level.
     Top,
-    /// Within another value.
-    Inner,
-    /// Among others of its kind, so that its name says nothing.
-    AmongEquals,
+    /// Nested in another value.
+    Nested,
+    /// In a collection of records of the same type, where the type name is redundant.
+    Homogeneous,
 }
 
-struct Pen<'a> {
+struct Renderer<'a> {
     cast: &'a Cast,
-    /// Whether there is room for lines and names; scripts compare what is written without.
-    roomy: bool,
-    pieces: Vec<Piece>,
+    /// Whether to use multiple lines and field names. Scripts compare against the compact form.
+    expanded: bool,
+    runs: Vec<TextRun>,
 }
 
-impl Pen<'_> {
-    fn put(&mut self, text: &str, lit: bool) {
-        match self.pieces.last_mut() {
+impl Renderer<'_> {
+    fn push_text(&mut self, text: &str, highlighted: bool) {
+        match self.runs.last_mut() {
             _ if text.is_empty() => {}
-            Some(last) if last.lit == lit => last.text.push_str(text),
-            _ => self.pieces.push(Piece { text: text.to_owned(), lit }),
+            Some(last) if last.highlighted == highlighted => last.text.push_str(text),
+            _ => self.runs.push(TextRun { text: text.to_owned(), highlighted }),
         }
     }
 
-    /// Brackets and separators are lit only together with all that they hold.
-    fn mark(&mut self, text: &str, was: Previous<'_>) {
-        self.put(text, matches!(was, Previous::New));
+    /// Writes punctuation or a label, which is highlighted only if the whole enclosing value is new.
+    fn push_markup(&mut self, text: &str, previous: Previous<'_>) {
+        self.push_text(text, matches!(previous, Previous::Added));
     }
 
-    fn value(&mut self, now: &Tree, was: Previous<'_>, place: Place) {
-        match now {
-            Tree::Nothing => self.put("none", was.lights()),
-            Tree::Flag(flag) => self.put(if *flag { "true" } else { "false" }, was.lights()),
-            Tree::Int(number) => self.put(&number.to_string(), was.lights()),
-            Tree::Node(node) => self.put(self.cast.name(*node), was.lights()),
-            Tree::Time(micros) => self.put(&Time(*micros).to_string(), was.lights()),
-            Tree::Offset(micros) => self.put(&Offset(*micros).to_string(), was.lights()),
-            Tree::Text(text) => self.put(text, was.lights()),
-            Tree::List(items) => self.list(items, was),
-            Tree::Map(entries) => self.map(entries, was, place),
-            Tree::Record(name, fields) => self.record(name, fields, was, place),
-            Tree::Variant(name, held) => self.variant(name, held, was),
+    fn value(&mut self, after: &Tree, previous: Previous<'_>, context: Context) {
+        match after {
+            Tree::Null => self.push_text("none", previous.differs()),
+            Tree::Bool(flag) => self.push_text(if *flag { "true" } else { "false" }, previous.differs()),
+            Tree::Int(number) => self.push_text(&number.to_string(), previous.differs()),
+            Tree::Node(node) => self.push_text(self.cast.name(*node), previous.differs()),
+            Tree::Time(micros) => self.push_text(&Time(*micros).to_string(), previous.differs()),
+            Tree::Offset(micros) => self.push_text(&Offset(*micros).to_string(), previous.differs()),
+            Tree::Text(text) => self.push_text(text, previous.differs()),
+            Tree::List(items) => self.list(items, previous),
+            Tree::Map(entries) => self.map(entries, previous, context),
+            Tree::Record(name, fields) => self.record(name, fields, previous, context),
+            Tree::Variant(name, payload) => self.variant(name, payload, previous),
         }
     }
 
-    fn list(&mut self, items: &[Tree], was: Previous<'_>) {
-        let (was, each) = match was {
-            Previous::Other(Tree::List(before)) => (Previous::Same, elements(before, items)),
-            other => (other.whole(), vec![other.whole(); items.len()]),
+    fn list(&mut self, items: &[Tree], previous: Previous<'_>) {
+        let (previous, item_states) = match previous {
+            Previous::Changed(Tree::List(before)) => (Previous::Unchanged, diff_lists(before, items)),
+            other => (other.coarsen(), vec![other.coarsen(); items.len()]),
         };
-        let nodes = !items.is_empty() && items.iter().all(|item| matches!(item, Tree::Node(_)));
-        let place = if of_one_kind(items.iter()) { Place::AmongEquals } else { Place::Inner };
-        let parts: Vec<Vec<Piece>> =
-            items.iter().zip(each).map(|(item, was)| self.apart(item, was, place)).collect();
-        let spaced = parts.iter().flatten().any(|piece| piece.text.contains(' '));
-        self.mark(if nodes { "{" } else { "[" }, was);
+        let all_nodes = !items.is_empty() && items.iter().all(|item| matches!(item, Tree::Node(_)));
+        let context = if is_homogeneous(items.iter()) { Context::Homogeneous } else { Context::Nested };
+        let parts: Vec<Vec<TextRun>> = items
+            .iter()
+            .zip(item_states)
+            .map(|(item, previous)| self.render_child(item, previous, context))
+            .collect();
+        let has_spaces = parts.iter().flatten().any(|run| run.text.contains(' '));
+        self.push_markup(if all_nodes { "{" } else { "[" }, previous);
         let separator = match items {
-            [first, ..] if place == Place::AmongEquals && self.named(first) => ",\n",
-            _ if nodes || spaced => ", ",
+            [first, ..] if context == Context::Homogeneous && self.shows_field_names(first) => ",\n",
+            _ if all_nodes || has_spaces => ", ",
             _ => " ",
         };
-        self.join(parts, separator, was);
-        self.mark(if nodes { "}" } else { "]" }, was);
+        self.join(parts, separator, previous);
+        self.push_markup(if all_nodes { "}" } else { "]" }, previous);
     }
 
-    fn map(&mut self, entries: &[(Tree, Tree)], was: Previous<'_>, place: Place) {
-        let old = match was {
-            Previous::Other(Tree::Map(before)) => Some(before),
+    fn map(&mut self, entries: &[(Tree, Tree)], previous: Previous<'_>, context: Context) {
+        let old = match previous {
+            Previous::Changed(Tree::Map(before)) => Some(before),
             _ => None,
         };
-        let around = if old.is_some() { Previous::Same } else { was.whole() };
-        let braces = place != Place::Top || entries.is_empty();
-        let place = if of_one_kind(entries.iter().map(|(_, value)| value)) {
-            Place::AmongEquals
+        let outer = if old.is_some() { Previous::Unchanged } else { previous.coarsen() };
+        let braces = context != Context::Top || entries.is_empty();
+        let context = if is_homogeneous(entries.iter().map(|(_, value)| value)) {
+            Context::Homogeneous
         } else {
-            Place::Inner
+            Context::Nested
         };
-        let many = entries.len() > MANY;
-        let (mut left_out, mut place_before) = (0, 0);
+        let truncate = entries.len() > MAX_MAP_ENTRIES;
+        let (mut omitted, mut search_from) = (0, 0);
         let parts = entries.iter().enumerate().filter_map(|(index, (key, value))| {
-            let was = old.map_or(around, |old| {
-                // Both have one order: an entry is looked for from where the one before it was found.
-                let same = |(other, _): &(Tree, Tree)| other == key;
-                let found = old[place_before..].iter().position(same).map(|ahead| place_before + ahead);
-                place_before = found.map_or(place_before, |place| place + 1);
-                Previous::of(found.map(|place| &old[place].1), value)
+            let previous = old.map_or(outer, |old| {
+                // Both maps are sorted the same way, so resume the search after the previous match.
+                let has_key = |(other, _): &(Tree, Tree)| other == key;
+                let found = old[search_from..].iter().position(has_key).map(|offset| search_from + offset);
+                search_from = found.map_or(search_from, |i| i + 1);
+                Previous::new(found.map(|i| &old[i].1), value)
             });
-            if many && index >= FIRST && !(old.is_some() && was.lights()) {
-                left_out += 1;
+            if truncate && index >= TRUNCATED_MAP_ENTRIES && !(old.is_some() && previous.differs()) {
+                omitted += 1;
                 return None;
             }
-            // A changed number lights its whole entry; of a larger value, only what changed in it.
-            let key_was =
-                if value.is_scalar() || matches!(was, Previous::New) { was.whole() } else { Previous::Same };
-            let mut part = self.fresh();
-            part.value(key, key_was, Place::Inner);
-            part.mark(" ", key_was);
-            part.value(value, was, place);
-            Some(part.pieces)
+            // A changed scalar highlights its whole entry. A compound value highlights only its changes.
+            let key_previous = if value.is_scalar() || matches!(previous, Previous::Added) {
+                previous.coarsen()
+            } else {
+                Previous::Unchanged
+            };
+            let mut part = self.child();
+            part.value(key, key_previous, Context::Nested);
+            part.push_markup(" ", key_previous);
+            part.value(value, previous, context);
+            Some(part.runs)
         });
-        let mut parts: Vec<Vec<Piece>> = parts.collect();
-        if left_out > 0 {
-            parts.push(vec![Piece { text: format!("{left_out} more"), lit: false }]);
+        let mut parts: Vec<Vec<TextRun>> = parts.collect();
+        if omitted > 0 {
+            parts.push(vec![TextRun { text: format!("{omitted} more"), highlighted: false }]);
         }
-        self.mark(if braces { "{" } else { "" }, around);
-        let lines =
-            place == Place::AmongEquals && entries.first().is_some_and(|(_, value)| self.named(value));
-        self.join(parts, if lines { "\n" } else { " · " }, around);
-        self.mark(if braces { "}" } else { "" }, around);
+        self.push_markup(if braces { "{" } else { "" }, outer);
+        let multiline = context == Context::Homogeneous
+            && entries.first().is_some_and(|(_, value)| self.shows_field_names(value));
+        self.join(parts, if multiline { "\n" } else { " · " }, outer);
+        self.push_markup(if braces { "}" } else { "" }, outer);
     }
 
-    fn record(&mut self, name: &str, fields: &[(&'static str, Tree)], was: Previous<'_>, place: Place) {
-        let old = match was {
-            Previous::Other(Tree::Record(other, before)) if *other == name => Some(before),
+    fn record(
+        &mut self,
+        name: &str,
+        fields: &[(&'static str, Tree)],
+        previous: Previous<'_>,
+        context: Context,
+    ) {
+        let old = match previous {
+            Previous::Changed(Tree::Record(other, before)) if *other == name => Some(before),
             _ => None,
         };
-        let around = if old.is_some() { Previous::Same } else { was.whole() };
-        let among = place == Place::AmongEquals;
-        let terse = among && !(self.roomy && fields.len() > FEW_FIELDS);
+        let outer = if old.is_some() { Previous::Unchanged } else { previous.coarsen() };
+        let homogeneous = context == Context::Homogeneous;
+        let compact = homogeneous && !(self.expanded && fields.len() > MAX_UNLABELED_FIELDS);
         let parts = fields.iter().map(|(label, value)| {
-            let was = old.map_or(around, |old| {
-                Previous::of(old.iter().find(|(other, _)| other == label).map(|(_, value)| value), value)
+            let previous = old.map_or(outer, |old| {
+                Previous::new(old.iter().find(|(other, _)| other == label).map(|(_, value)| value), value)
             });
-            let mut part = self.fresh();
-            if !terse {
-                part.mark(label, was);
-                part.mark(" ", was);
+            let mut part = self.child();
+            if !compact {
+                part.push_markup(label, previous);
+                part.push_markup(" ", previous);
             }
-            part.value(value, was, Place::Inner);
-            part.pieces
+            part.value(value, previous, Context::Nested);
+            part.runs
         });
         let parts = parts.collect();
-        if terse {
-            return self.join(parts, ":", around);
+        if compact {
+            return self.join(parts, ":", outer);
         }
-        if among {
-            return self.join(parts, ", ", around);
+        if homogeneous {
+            return self.join(parts, ", ", outer);
         }
-        self.mark(name, around);
-        self.mark(if fields.is_empty() { "" } else { "(" }, around);
-        self.join(parts, ", ", around);
-        self.mark(if fields.is_empty() { "" } else { ")" }, around);
+        self.push_markup(name, outer);
+        self.push_markup(if fields.is_empty() { "" } else { "(" }, outer);
+        self.join(parts, ", ", outer);
+        self.push_markup(if fields.is_empty() { "" } else { ")" }, outer);
     }
 
-    fn variant(&mut self, name: &str, held: &[Tree], was: Previous<'_>) {
-        let (around, each): (Previous<'_>, Vec<Previous<'_>>) = match was {
-            Previous::Other(Tree::Variant(other, before)) if *other == name && before.len() == held.len() => {
-                let each = before.iter().zip(held).map(|(before, now)| Previous::of(Some(before), now));
-                (Previous::Same, each.collect())
+    fn variant(&mut self, name: &str, payload: &[Tree], previous: Previous<'_>) {
+        let (outer, item_states): (Previous<'_>, Vec<Previous<'_>>) = match previous {
+            Previous::Changed(Tree::Variant(other, before))
+                if *other == name && before.len() == payload.len() =>
+            {
+                let item_states =
+                    before.iter().zip(payload).map(|(before, after)| Previous::new(Some(before), after));
+                (Previous::Unchanged, item_states.collect())
             }
-            other => (other.whole(), vec![other.whole(); held.len()]),
+            other => (other.coarsen(), vec![other.coarsen(); payload.len()]),
         };
-        self.mark(name, around);
-        if held.is_empty() {
+        self.push_markup(name, outer);
+        if payload.is_empty() {
             return;
         }
-        let parts = held.iter().zip(each).map(|(item, was)| self.apart(item, was, Place::Inner)).collect();
-        self.mark("(", around);
-        self.join(parts, ", ", around);
-        self.mark(")", around);
+        let parts = payload
+            .iter()
+            .zip(item_states)
+            .map(|(item, previous)| self.render_child(item, previous, Context::Nested))
+            .collect();
+        self.push_markup("(", outer);
+        self.join(parts, ", ", outer);
+        self.push_markup(")", outer);
     }
 
-    fn apart(&self, value: &Tree, was: Previous<'_>, place: Place) -> Vec<Piece> {
-        let mut part = self.fresh();
-        part.value(value, was, place);
-        part.pieces
+    fn render_child(&self, value: &Tree, previous: Previous<'_>, context: Context) -> Vec<TextRun> {
+        let mut part = self.child();
+        part.value(value, previous, context);
+        part.runs
     }
 
-    /// A pen of the same kind for a part that is joined later.
-    fn fresh(&self) -> Self {
-        Pen { pieces: vec![], ..*self }
+    /// Returns an empty renderer with the same settings, for a child that is joined later.
+    fn child(&self) -> Self {
+        Renderer { runs: vec![], ..*self }
     }
 
-    /// Whether a record among others of its kind is written with the names of its fields.
-    fn named(&self, record: &Tree) -> bool {
-        self.roomy && matches!(record, Tree::Record(_, fields) if fields.len() > FEW_FIELDS)
+    /// Returns `true` if a record in a homogeneous collection is rendered with its field names.
+    fn shows_field_names(&self, record: &Tree) -> bool {
+        self.expanded && matches!(record, Tree::Record(_, fields) if fields.len() > MAX_UNLABELED_FIELDS)
     }
 
-    fn join(&mut self, parts: Vec<Vec<Piece>>, separator: &str, was: Previous<'_>) {
+    fn join(&mut self, parts: Vec<Vec<TextRun>>, separator: &str, previous: Previous<'_>) {
         for (i, part) in parts.into_iter().enumerate() {
             if i > 0 {
-                self.mark(separator, was);
+                self.push_markup(separator, previous);
             }
-            for piece in part {
-                self.put(&piece.text, piece.lit);
+            for run in part {
+                self.push_text(&run.text, run.highlighted);
             }
         }
     }
 }
 
-/// Whether all are records of the same name, so that the name need not be repeated.
-fn of_one_kind<'t>(mut items: impl Iterator<Item = &'t Tree>) -> bool {
+/// Returns `true` if all items are records of the same type.
+fn is_homogeneous<'t>(mut items: impl Iterator<Item = &'t Tree>) -> bool {
     let Some(Tree::Record(first, _)) = items.next() else {
         return false;
     };

@@ -1,4 +1,4 @@
-//! From any serializable value to a [`Tree`]: thin generic shims round a core that is compiled once.
+//! A serde serializer that builds a [`Tree`]. Generic methods are kept thin to limit code size.
 
 use std::fmt::{self, Display};
 
@@ -8,41 +8,41 @@ use serde::ser::{self, Serialize, Serializer};
 use super::Tree;
 
 impl Tree {
-    /// Any state, message or durable record as a tree.
+    /// Converts any serializable value, such as a state, message or durable record, to a tree.
     ///
-    /// Newtypes named `NodeId`, `Time`, `Span` and `Offset` become [`Tree::Node`], [`Tree::Time`] and
-    /// [`Tree::Offset`]; other newtypes are what they hold. Numbers that do not fit 64 bits with a sign
-    /// become text. A value whose own serialization fails becomes the text of its error: this never fails.
-    pub fn of<T: Serialize + ?Sized>(value: &T) -> Tree {
-        value.serialize(Builder).unwrap_or_else(|Broken(why)| Tree::Text(why))
+    /// Newtypes named `NodeId` become [`Tree::Node`], `Time` and `Duration` become [`Tree::Time`], and
+    /// `Offset` becomes [`Tree::Offset`]. Other newtypes are transparent. Floats and integers that don't fit
+    /// in an `i64` become text. If the value fails to serialize, the result is the error message as text.
+    pub fn from_value<T: Serialize + ?Sized>(value: &T) -> Tree {
+        value.serialize(TreeBuilder).unwrap_or_else(|BuildError(message)| Tree::Text(message))
     }
 }
 
-/// Only a value's own `Serialize` can fail; the builder never does.
+/// An error raised by a value's `Serialize` implementation. The builder itself never fails.
 #[derive(Debug)]
-struct Broken(String);
+struct BuildError(String);
 
-impl Display for Broken {
+impl Display for BuildError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&self.0)
     }
 }
-impl std::error::Error for Broken {}
-impl ser::Error for Broken {
-    fn custom<T: Display>(why: T) -> Broken {
-        Broken(why.to_string())
+impl std::error::Error for BuildError {}
+impl ser::Error for BuildError {
+    fn custom<T: Display>(message: T) -> BuildError {
+        BuildError(message.to_string())
     }
 }
 
-fn wide(number: i128) -> Tree {
+fn from_i128(number: i128) -> Tree {
     i64::try_from(number).map_or_else(|_| Tree::Text(number.to_string()), Tree::Int)
 }
 
-fn wide_unsigned(number: u128) -> Tree {
+fn from_u128(number: u128) -> Tree {
     i64::try_from(number).map_or_else(|_| Tree::Text(number.to_string()), Tree::Int)
 }
 
-/// Gives the identities and times of the model their own form.
+/// Maps the model's ID and time newtypes to their dedicated variants.
 fn newtype(name: &'static str, inner: Tree) -> Tree {
     let number = match &inner {
         Tree::Int(number) => u64::try_from(*number).ok(),
@@ -51,7 +51,7 @@ fn newtype(name: &'static str, inner: Tree) -> Tree {
     };
     match (name, number) {
         ("NodeId", Some(index)) => u16::try_from(index).map_or(inner, |index| Tree::Node(NodeId(index))),
-        ("Time" | "Span", Some(micros)) => Tree::Time(micros),
+        ("Time" | "Duration", Some(micros)) => Tree::Time(micros),
         ("Offset", _) => match inner {
             Tree::Int(micros) => Tree::Offset(micros),
             other => other,
@@ -60,25 +60,25 @@ fn newtype(name: &'static str, inner: Tree) -> Tree {
     }
 }
 
-struct Builder;
+struct TreeBuilder;
 
-type Built = Result<Tree, Broken>;
+type BuildResult = Result<Tree, BuildError>;
 
 /// A sequence, tuple or tuple variant being built.
-struct Items {
+struct SeqBuilder {
     variant: Option<&'static str>,
     items: Vec<Tree>,
 }
 
-impl Items {
-    fn new(variant: Option<&'static str>) -> Items {
-        Items { variant, items: vec![] }
+impl SeqBuilder {
+    fn new(variant: Option<&'static str>) -> SeqBuilder {
+        SeqBuilder { variant, items: vec![] }
     }
-    fn push(&mut self, item: Built) -> Result<(), Broken> {
+    fn push(&mut self, item: BuildResult) -> Result<(), BuildError> {
         self.items.push(item?);
         Ok(())
     }
-    fn done(self) -> Built {
+    fn finish(self) -> BuildResult {
         Ok(match self.variant {
             Some(name) => Tree::Variant(name, self.items),
             None => Tree::List(self.items),
@@ -87,48 +87,48 @@ impl Items {
 }
 
 /// A map being built.
-struct Entries {
+struct MapBuilder {
     key: Option<Tree>,
     entries: Vec<(Tree, Tree)>,
 }
 
 /// A struct or struct variant being built.
-struct Fields {
+struct RecordBuilder {
     name: &'static str,
     fields: Vec<(&'static str, Tree)>,
 }
 
-macro_rules! small {
+macro_rules! serialize_primitives {
     ($($method:ident: $type:ty => $make:expr,)+) => {
-        $(fn $method(self, value: $type) -> Built {
+        $(fn $method(self, value: $type) -> BuildResult {
             Ok($make(value))
         })+
     };
 }
 
-impl Serializer for Builder {
+impl Serializer for TreeBuilder {
     type Ok = Tree;
-    type Error = Broken;
-    type SerializeSeq = Items;
-    type SerializeTuple = Items;
-    type SerializeTupleStruct = Items;
-    type SerializeTupleVariant = Items;
-    type SerializeMap = Entries;
-    type SerializeStruct = Fields;
-    type SerializeStructVariant = Fields;
+    type Error = BuildError;
+    type SerializeSeq = SeqBuilder;
+    type SerializeTuple = SeqBuilder;
+    type SerializeTupleStruct = SeqBuilder;
+    type SerializeTupleVariant = SeqBuilder;
+    type SerializeMap = MapBuilder;
+    type SerializeStruct = RecordBuilder;
+    type SerializeStructVariant = RecordBuilder;
 
-    small! {
-        serialize_bool: bool => Tree::Flag,
+    serialize_primitives! {
+        serialize_bool: bool => Tree::Bool,
         serialize_i8: i8 => |n| Tree::Int(i64::from(n)),
         serialize_i16: i16 => |n| Tree::Int(i64::from(n)),
         serialize_i32: i32 => |n| Tree::Int(i64::from(n)),
         serialize_i64: i64 => Tree::Int,
-        serialize_i128: i128 => wide,
+        serialize_i128: i128 => from_i128,
         serialize_u8: u8 => |n| Tree::Int(i64::from(n)),
         serialize_u16: u16 => |n| Tree::Int(i64::from(n)),
         serialize_u32: u32 => |n| Tree::Int(i64::from(n)),
-        serialize_u64: u64 => |n| wide_unsigned(u128::from(n)),
-        serialize_u128: u128 => wide_unsigned,
+        serialize_u64: u64 => |n| from_u128(u128::from(n)),
+        serialize_u128: u128 => from_u128,
         serialize_f32: f32 => |n: f32| Tree::Text(n.to_string()),
         serialize_f64: f64 => |n: f64| Tree::Text(n.to_string()),
         serialize_char: char => |c: char| Tree::Text(c.to_string()),
@@ -137,22 +137,22 @@ impl Serializer for Builder {
             Tree::List(bytes.iter().map(|&byte| Tree::Int(i64::from(byte))).collect())
         },
     }
-    fn serialize_none(self) -> Built {
-        Ok(Tree::Nothing)
+    fn serialize_none(self) -> BuildResult {
+        Ok(Tree::Null)
     }
-    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> Built {
+    fn serialize_some<T: Serialize + ?Sized>(self, value: &T) -> BuildResult {
         value.serialize(self)
     }
-    fn serialize_unit(self) -> Built {
-        Ok(Tree::Nothing)
+    fn serialize_unit(self) -> BuildResult {
+        Ok(Tree::Null)
     }
-    fn serialize_unit_struct(self, _: &'static str) -> Built {
-        Ok(Tree::Nothing)
+    fn serialize_unit_struct(self, _: &'static str) -> BuildResult {
+        Ok(Tree::Null)
     }
-    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> Built {
+    fn serialize_unit_variant(self, _: &'static str, _: u32, variant: &'static str) -> BuildResult {
         Ok(Tree::Variant(variant, vec![]))
     }
-    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> Built {
+    fn serialize_newtype_struct<T: Serialize + ?Sized>(self, name: &'static str, value: &T) -> BuildResult {
         Ok(newtype(name, value.serialize(self)?))
     }
     fn serialize_newtype_variant<T: Serialize + ?Sized>(
@@ -161,17 +161,17 @@ impl Serializer for Builder {
         _: u32,
         variant: &'static str,
         value: &T,
-    ) -> Built {
+    ) -> BuildResult {
         Ok(Tree::Variant(variant, vec![value.serialize(self)?]))
     }
-    fn serialize_seq(self, _: Option<usize>) -> Result<Items, Broken> {
-        Ok(Items::new(None))
+    fn serialize_seq(self, _: Option<usize>) -> Result<SeqBuilder, BuildError> {
+        Ok(SeqBuilder::new(None))
     }
-    fn serialize_tuple(self, _: usize) -> Result<Items, Broken> {
-        Ok(Items::new(None))
+    fn serialize_tuple(self, _: usize) -> Result<SeqBuilder, BuildError> {
+        Ok(SeqBuilder::new(None))
     }
-    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<Items, Broken> {
-        Ok(Items::new(None))
+    fn serialize_tuple_struct(self, _: &'static str, _: usize) -> Result<SeqBuilder, BuildError> {
+        Ok(SeqBuilder::new(None))
     }
     fn serialize_tuple_variant(
         self,
@@ -179,14 +179,14 @@ impl Serializer for Builder {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Items, Broken> {
-        Ok(Items::new(Some(variant)))
+    ) -> Result<SeqBuilder, BuildError> {
+        Ok(SeqBuilder::new(Some(variant)))
     }
-    fn serialize_map(self, _: Option<usize>) -> Result<Entries, Broken> {
-        Ok(Entries { key: None, entries: vec![] })
+    fn serialize_map(self, _: Option<usize>) -> Result<MapBuilder, BuildError> {
+        Ok(MapBuilder { key: None, entries: vec![] })
     }
-    fn serialize_struct(self, name: &'static str, _: usize) -> Result<Fields, Broken> {
-        Ok(Fields { name, fields: vec![] })
+    fn serialize_struct(self, name: &'static str, _: usize) -> Result<RecordBuilder, BuildError> {
+        Ok(RecordBuilder { name, fields: vec![] })
     }
     fn serialize_struct_variant(
         self,
@@ -194,67 +194,67 @@ impl Serializer for Builder {
         _: u32,
         variant: &'static str,
         _: usize,
-    ) -> Result<Fields, Broken> {
-        Ok(Fields { name: variant, fields: vec![] })
+    ) -> Result<RecordBuilder, BuildError> {
+        Ok(RecordBuilder { name: variant, fields: vec![] })
     }
 }
 
-/// The four traits by which serde fills a list differ in the name of one method only.
-macro_rules! fill_items {
+/// Implements serde's four sequence-like traits, which differ only in a method name.
+macro_rules! impl_serialize_seq {
     ($($compound:ident::$method:ident,)+) => {
-        $(impl ser::$compound for Items {
+        $(impl ser::$compound for SeqBuilder {
             type Ok = Tree;
-            type Error = Broken;
-            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Broken> {
-                self.push(value.serialize(Builder))
+            type Error = BuildError;
+            fn $method<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), BuildError> {
+                self.push(value.serialize(TreeBuilder))
             }
-            fn end(self) -> Built {
-                self.done()
+            fn end(self) -> BuildResult {
+                self.finish()
             }
         })+
     };
 }
-fill_items! {
+impl_serialize_seq! {
     SerializeSeq::serialize_element,
     SerializeTuple::serialize_element,
     SerializeTupleStruct::serialize_field,
     SerializeTupleVariant::serialize_field,
 }
 
-impl ser::SerializeMap for Entries {
+impl ser::SerializeMap for MapBuilder {
     type Ok = Tree;
-    type Error = Broken;
-    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), Broken> {
-        self.key = Some(key.serialize(Builder)?);
+    type Error = BuildError;
+    fn serialize_key<T: Serialize + ?Sized>(&mut self, key: &T) -> Result<(), BuildError> {
+        self.key = Some(key.serialize(TreeBuilder)?);
         Ok(())
     }
-    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), Broken> {
-        let key = self.key.take().unwrap_or(Tree::Nothing);
-        self.entries.push((key, value.serialize(Builder)?));
+    fn serialize_value<T: Serialize + ?Sized>(&mut self, value: &T) -> Result<(), BuildError> {
+        let key = self.key.take().unwrap_or(Tree::Null);
+        self.entries.push((key, value.serialize(TreeBuilder)?));
         Ok(())
     }
-    fn end(self) -> Built {
+    fn end(self) -> BuildResult {
         Ok(Tree::Map(self.entries))
     }
 }
 
-macro_rules! fill_fields {
+macro_rules! impl_serialize_struct {
     ($($compound:ident,)+) => {
-        $(impl ser::$compound for Fields {
+        $(impl ser::$compound for RecordBuilder {
             type Ok = Tree;
-            type Error = Broken;
+            type Error = BuildError;
             fn serialize_field<T: Serialize + ?Sized>(
                 &mut self,
                 key: &'static str,
                 value: &T,
-            ) -> Result<(), Broken> {
-                self.fields.push((key, value.serialize(Builder)?));
+            ) -> Result<(), BuildError> {
+                self.fields.push((key, value.serialize(TreeBuilder)?));
                 Ok(())
             }
-            fn end(self) -> Built {
+            fn end(self) -> BuildResult {
                 Ok(Tree::Record(self.name, self.fields))
             }
         })+
     };
 }
-fill_fields! { SerializeStruct, SerializeStructVariant, }
+impl_serialize_struct! { SerializeStruct, SerializeStructVariant, }

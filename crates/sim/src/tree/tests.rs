@@ -1,6 +1,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_model::{Cast, NodeId, Offset, Span, Time};
+use faultline_model::{Cast, Duration, NodeId, Offset, Time};
 use serde::Serialize;
 
 use super::*;
@@ -37,7 +37,7 @@ struct Server {
 #[derive(Clone, Serialize)]
 struct Lease {
     holder: NodeId,
-    length: Span,
+    length: Duration,
 }
 
 #[derive(Clone, Serialize)]
@@ -55,14 +55,14 @@ fn server() -> Server {
         log: vec![entry(1, "x=1"), entry(2, "y=4")],
         next_index: BTreeMap::from([(NodeId(0), 3), (NodeId(2), 3)]),
         since: Time(150_000),
-        lease: Some(Lease { holder: NodeId(0), length: Span::secs(3) }),
+        lease: Some(Lease { holder: NodeId(0), length: Duration::secs(3) }),
     }
 }
 
-fn written(rows: &[Row]) -> Vec<String> {
+fn format_rows(rows: &[Row]) -> Vec<String> {
     let value = |row: &Row| {
-        let pieces = row.pieces.iter();
-        pieces.map(|p| if p.lit { format!("<{}>", p.text) } else { p.text.clone() }).collect::<String>()
+        let runs = row.runs.iter();
+        runs.map(|p| if p.highlighted { format!("<{}>", p.text) } else { p.text.clone() }).collect::<String>()
     };
     rows.iter()
         .map(|row| format!("{}{} {}", row.label, if row.changed { "*" } else { "" }, value(row)))
@@ -70,10 +70,10 @@ fn written(rows: &[Row]) -> Vec<String> {
 }
 
 #[test]
-fn a_state_is_written_as_in_the_paper() {
-    let tree = Tree::of(&Node::Server(server()));
+fn renders_state_in_paper_notation() {
+    let tree = Tree::from_value(&Node::Server(server()));
     assert_eq!(
-        written(&rows(None, &tree, &cast())),
+        format_rows(&rows(None, &tree, &cast())),
         [
             "currentTerm 3",
             "votedFor S2",
@@ -87,18 +87,18 @@ fn a_state_is_written_as_in_the_paper() {
 }
 
 #[test]
-fn only_what_changed_is_lit() {
-    let before = Tree::of(&Node::Server(server()));
+fn highlights_only_changes() {
+    let before = Tree::from_value(&Node::Server(server()));
     let mut server = server();
     server.voted_for = None;
     server.votes.insert(NodeId(0));
     server.log.push(Entry { term: 3, command: Command::Noop });
     server.next_index.insert(NodeId(2), 4);
     server.next_index.insert(NodeId(4), 1);
-    server.lease = Some(Lease { holder: NodeId(3), length: Span::secs(3) });
-    let now = Tree::of(&Node::Server(server));
+    server.lease = Some(Lease { holder: NodeId(3), length: Duration::secs(3) });
+    let now = Tree::from_value(&Node::Server(server));
     assert_eq!(
-        written(&rows(Some(&before), &now, &cast())),
+        format_rows(&rows(Some(&before), &now, &cast())),
         [
             "currentTerm 3",
             "votedFor* <none>",
@@ -112,106 +112,110 @@ fn only_what_changed_is_lit() {
 }
 
 #[test]
-fn a_removal_lights_nothing_but_marks_its_row() {
-    let before = Tree::of(&server());
+fn removal_marks_row_without_highlighting() {
+    let before = Tree::from_value(&server());
     let mut after = server();
     after.votes.remove(&NodeId(1));
     after.log.truncate(1);
     after.next_index.clear();
-    let rows = written(&rows(Some(&before), &Tree::of(&after), &cast()));
+    let rows = format_rows(&rows(Some(&before), &Tree::from_value(&after), &cast()));
     assert_eq!(rows[2..5], ["votes* {S3}", "log* [1:x=1]", "nextIndex* {}"]);
 }
 
 #[test]
-fn records_with_many_fields_have_a_line_each_and_their_names() {
+fn renders_large_records_one_per_line() {
     #[derive(Serialize)]
     struct Peer {
         last: Time,
-        heard: u32,
-        mean: Span,
+        count: u32,
+        mean: Duration,
         suspected: bool,
     }
     #[derive(Serialize)]
     struct Monitor {
         peers: BTreeMap<NodeId, Peer>,
-        gone: Vec<Peer>,
+        removed: Vec<Peer>,
     }
-    let monitor = |heard: u32| {
-        let peer = |heard| Peer { last: Time(7_000_000), heard, mean: Span::secs(1), suspected: false };
-        let peers = [(NodeId(0), peer(1)), (NodeId(1), peer(heard))].into_iter().collect();
-        Tree::of(&Monitor { peers, gone: vec![peer(1), peer(2)] })
+    let monitor = |count: u32| {
+        let peer = |count| Peer { last: Time(7_000_000), count, mean: Duration::secs(1), suspected: false };
+        let peers = [(NodeId(0), peer(1)), (NodeId(1), peer(count))].into_iter().collect();
+        Tree::from_value(&Monitor { peers, removed: vec![peer(1), peer(2)] })
     };
     let (before, now) = (monitor(4), monitor(5));
-    let fields = |heard: &str| format!("last 7s, heard {heard}, mean 1s, suspected false");
+    let fields = |count: &str| format!("last 7s, count {count}, mean 1s, suspected false");
     assert_eq!(
-        written(&rows(Some(&before), &now, &cast())),
+        format_rows(&rows(Some(&before), &now, &cast())),
         [
-            format!("peers* S1 {}\nS2 {}", fields("1"), fields("5").replace("heard 5", "heard <5>")),
-            format!("gone [{},\n{}]", fields("1"), fields("2")),
+            format!("peers* S1 {}\nS2 {}", fields("1"), fields("5").replace("count 5", "count <5>")),
+            format!("removed [{},\n{}]", fields("1"), fields("2")),
         ]
     );
-    // Scripts compare the short form.
-    let Tree::Record(_, parts) = &now else { panic!("a record") };
+    // Scripts compare against the compact form.
+    let Tree::Record(_, parts) = &now else { panic!("expected a record") };
     assert_eq!(parts[0].1.text(&cast()), "S1 7s:1:1s:false · S2 7s:5:1s:false");
 }
 
 #[test]
-fn of_a_very_long_map_the_beginning_is_written_and_what_changed() {
+fn truncates_large_maps_but_keeps_changes() {
     let keys = |changed: u64| -> BTreeMap<u64, u64> {
         (1..=1_024).map(|key| (key, u64::from(key == changed))).collect()
     };
-    let (before, now) = (Tree::of(&keys(0)), Tree::of(&keys(700)));
+    let (before, now) = (Tree::from_value(&keys(0)), Tree::from_value(&keys(700)));
     let rows = rows(Some(&before), &now, &cast());
-    let text: String = rows[0].pieces.iter().map(|piece| piece.text.as_str()).collect();
+    let text: String = rows[0].runs.iter().map(|run| run.text.as_str()).collect();
     assert!(text.starts_with("1 0 · 2 0") && text.ends_with("10 0 · 700 1 · 1013 more"), "{text}");
-    let lit: Vec<&str> = rows[0].pieces.iter().filter(|piece| piece.lit).map(|piece| &*piece.text).collect();
-    assert_eq!(lit, ["700 1"]);
+    let highlighted: Vec<&str> =
+        rows[0].runs.iter().filter(|run| run.highlighted).map(|run| &*run.text).collect();
+    assert_eq!(highlighted, ["700 1"]);
 }
 
 #[test]
-fn a_repaired_log_lights_the_entries_that_were_replaced() {
+fn highlights_replaced_log_entries() {
     let log = |entries: &[(u64, &str)]| {
         let entry = |&(term, text): &(u64, &str)| Entry { term, command: Command::Write(text.to_owned()) };
         let mut server = server();
         server.log = entries.iter().map(entry).collect();
-        Tree::of(&server)
+        Tree::from_value(&server)
     };
-    let lit = |before: &[(u64, &str)], now: &[(u64, &str)]| {
-        written(&rows(Some(&log(before)), &log(now), &cast()))[3].clone()
+    let render_diff = |before: &[(u64, &str)], now: &[(u64, &str)]| {
+        format_rows(&rows(Some(&log(before)), &log(now), &cast()))[3].clone()
     };
     assert_eq!(
-        lit(&[(1, "a"), (2, "b"), (2, "c")], &[(1, "a"), (3, "d")]),
+        render_diff(&[(1, "a"), (2, "b"), (2, "c")], &[(1, "a"), (3, "d")]),
         "log* [1:a <3:d>]",
-        "conflict: truncated and replaced"
+        "conflicting entries are truncated and replaced"
     );
     assert_eq!(
-        lit(&[(1, "a"), (2, "b")], &[(1, "a"), (3, "b")]),
+        render_diff(&[(1, "a"), (2, "b")], &[(1, "a"), (3, "b")]),
         "log* [1:a <3>:b]",
-        "same length: in place"
+        "logs of equal length are compared pairwise"
     );
-    assert_eq!(lit(&[(1, "a"), (1, "b"), (1, "c")], &[(1, "b"), (1, "c"), (1, "d")]), "log* [1:b 1:c <1:d>]");
+    assert_eq!(
+        render_diff(&[(1, "a"), (1, "b"), (1, "c")], &[(1, "b"), (1, "c"), (1, "d")]),
+        "log* [1:b 1:c <1:d>]"
+    );
 }
 
 #[test]
-fn a_new_role_is_a_row_when_the_record_does_not_say_it() {
-    let before = Tree::of(&Node::Server(server()));
-    let now = Tree::of(&Node::Candidate(server()));
-    let rows = written(&rows(Some(&before), &now, &cast()));
+fn adds_role_row_when_variant_name_differs() {
+    let before = Tree::from_value(&Node::Server(server()));
+    let now = Tree::from_value(&Node::Candidate(server()));
+    let rows = format_rows(&rows(Some(&before), &now, &cast()));
     assert_eq!(rows[..2], ["role* <Candidate>", "currentTerm 3"]);
 }
 
 #[test]
-fn numbers_that_do_not_fit_become_text() {
-    assert_eq!(Tree::of(&u64::MAX), Tree::Text("18446744073709551615".to_owned()));
-    assert_eq!(Tree::of(&i128::MIN), Tree::Text(i128::MIN.to_string()));
-    assert_eq!(Tree::of(&1u128), Tree::Int(1));
-    assert_eq!(Tree::of(&Time(u64::MAX)), Tree::Time(u64::MAX));
-    assert_eq!(Tree::of(&Offset(-20_000)), Tree::Offset(-20_000));
-    assert_eq!(Tree::of(&0.5f64), Tree::Text("0.5".to_owned()));
+fn out_of_range_numbers_become_text() {
+    assert_eq!(Tree::from_value(&u64::MAX), Tree::Text("18446744073709551615".to_owned()));
+    assert_eq!(Tree::from_value(&i128::MIN), Tree::Text(i128::MIN.to_string()));
+    assert_eq!(Tree::from_value(&1u128), Tree::Int(1));
+    assert_eq!(Tree::from_value(&Time(u64::MAX)), Tree::Time(u64::MAX));
+    assert_eq!(Tree::from_value(&Offset(-20_000)), Tree::Offset(-20_000));
+    assert_eq!(Tree::from_value(&0.5f64), Tree::Text("0.5".to_owned()));
 }
 
 #[test]
-fn every_shape_of_serde_has_its_tree() {
+fn converts_every_serde_shape() {
     #[derive(Serialize)]
     struct Unit;
     #[derive(Serialize)]
@@ -226,51 +230,51 @@ fn every_shape_of_serde_has_its_tree() {
         Named { value: char },
     }
     let list = |items: &[Tree]| Tree::List(items.to_vec());
-    assert_eq!(Tree::of(&(Unit, (), None::<u8>)), list(&[Tree::Nothing, Tree::Nothing, Tree::Nothing]));
-    assert_eq!(Tree::of(&Pair(1, true)), list(&[Tree::Int(1), Tree::Flag(true)]));
-    assert_eq!(Tree::of(&Some(Wrapped(4))), Tree::Int(4));
-    assert_eq!(Tree::of(&Shape::Bare), Tree::Variant("Bare", vec![]));
-    assert_eq!(Tree::of(&Shape::One(Some(2))), Tree::Variant("One", vec![Tree::Int(2)]));
-    let two = Tree::of(&Shape::Two(1, NodeId(2)));
+    assert_eq!(Tree::from_value(&(Unit, (), None::<u8>)), list(&[Tree::Null, Tree::Null, Tree::Null]));
+    assert_eq!(Tree::from_value(&Pair(1, true)), list(&[Tree::Int(1), Tree::Bool(true)]));
+    assert_eq!(Tree::from_value(&Some(Wrapped(4))), Tree::Int(4));
+    assert_eq!(Tree::from_value(&Shape::Bare), Tree::Variant("Bare", vec![]));
+    assert_eq!(Tree::from_value(&Shape::One(Some(2))), Tree::Variant("One", vec![Tree::Int(2)]));
+    let two = Tree::from_value(&Shape::Two(1, NodeId(2)));
     assert_eq!(two, Tree::Variant("Two", vec![Tree::Int(1), Tree::Node(NodeId(2))]));
     assert_eq!(two.text(&cast()), "Two(1, S3)");
-    let named = Tree::of(&Shape::Named { value: 'x' });
+    let named = Tree::from_value(&Shape::Named { value: 'x' });
     assert_eq!(named, Tree::Record("Named", vec![("value", Tree::Text("x".to_owned()))]));
 }
 
 #[test]
-fn a_value_that_cannot_serialize_itself_is_the_text_of_its_error() {
-    struct Broken;
-    impl Serialize for Broken {
+fn serialization_error_becomes_text() {
+    struct Unserializable;
+    impl Serialize for Unserializable {
         fn serialize<S: serde::Serializer>(&self, _: S) -> Result<S::Ok, S::Error> {
-            Err(serde::ser::Error::custom("no form"))
+            Err(serde::ser::Error::custom("unsupported"))
         }
     }
-    assert_eq!(Tree::of(&vec![Broken]), Tree::Text("no form".to_owned()));
+    assert_eq!(Tree::from_value(&vec![Unserializable]), Tree::Text("unsupported".to_owned()));
 }
 
 #[test]
-fn paths_lead_to_parts() {
-    let (cast, tree) = (cast(), Tree::of(&Node::Server(server())));
-    let at = |path: &str| tree.get(path, &cast).map(|part| part.text(&cast)).map_err(|e| e.to_string());
-    assert_eq!(at("log.1.term"), Ok("1".to_owned()));
-    assert_eq!(at("log.2.command"), Ok("y=4".to_owned()));
-    assert_eq!(at("log.last.term"), Ok("2".to_owned()));
-    assert_eq!(at("log.len"), Ok("2".to_owned()));
-    assert_eq!(at("nextIndex.S3"), Ok("3".to_owned()));
-    assert_eq!(at("nextindex.s3"), Ok("3".to_owned()));
-    assert_eq!(at("nextIndex.len"), Ok("2".to_owned()));
-    assert_eq!(at("lease.holder"), Ok("S1".to_owned()));
-    assert_eq!(at("log.3.term"), Err("there is no element 3: the list has 2".to_owned()));
-    assert_eq!(at("log.0"), Err("there is no element 0: the list has 2".to_owned()));
-    assert_eq!(at("nextIndex.S2"), Err("there is no entry `S2`; there is: S1, S3".to_owned()));
-    assert_eq!(at("currentTerm.x"), Err("`3` has no part `x`".to_owned()));
-    let error = at("term").unwrap_err();
-    assert!(error.contains("there is no `term`") && error.contains("currentTerm, votedFor"), "{error}");
+fn resolves_paths() {
+    let (cast, tree) = (cast(), Tree::from_value(&Node::Server(server())));
+    let lookup = |path: &str| tree.get(path, &cast).map(|part| part.text(&cast)).map_err(|e| e.to_string());
+    assert_eq!(lookup("log.1.term"), Ok("1".to_owned()));
+    assert_eq!(lookup("log.2.command"), Ok("y=4".to_owned()));
+    assert_eq!(lookup("log.last.term"), Ok("2".to_owned()));
+    assert_eq!(lookup("log.len"), Ok("2".to_owned()));
+    assert_eq!(lookup("nextIndex.S3"), Ok("3".to_owned()));
+    assert_eq!(lookup("nextindex.s3"), Ok("3".to_owned()));
+    assert_eq!(lookup("nextIndex.len"), Ok("2".to_owned()));
+    assert_eq!(lookup("lease.holder"), Ok("S1".to_owned()));
+    assert_eq!(lookup("log.3.term"), Err("no element 3 in a list of length 2".to_owned()));
+    assert_eq!(lookup("log.0"), Err("no element 0 in a list of length 2".to_owned()));
+    assert_eq!(lookup("nextIndex.S2"), Err("no entry `S2` (available: S1, S3)".to_owned()));
+    assert_eq!(lookup("currentTerm.x"), Err("`3` has no field `x`".to_owned()));
+    let error = lookup("term").unwrap_err();
+    assert!(error.contains("no field `term`") && error.contains("currentTerm, votedFor"), "{error}");
 }
 
 #[test]
-fn javascript_gets_plain_values() {
+fn serializes_to_plain_json() {
     #[derive(Serialize)]
     enum Reply {
         Ok,
@@ -279,7 +283,7 @@ fn javascript_gets_plain_values() {
     }
     let json = |tree: &Tree| serde_json::to_value(TreeJson(tree, &cast())).unwrap();
     assert_eq!(
-        json(&Tree::of(&server())),
+        json(&Tree::from_value(&server())),
         serde_json::json!({
             "currentTerm": 3, "votedFor": "S2", "votes": ["S2", "S3"],
             "log": [{"term": 1, "command": "x=1"}, {"term": 2, "command": "y=4"}],
@@ -287,6 +291,6 @@ fn javascript_gets_plain_values() {
             "lease": {"holder": "S1", "length": 3_000_000},
         })
     );
-    let replies = Tree::of(&(Reply::Ok, Reply::Value(1), Reply::Pair(1, 2), ()));
+    let replies = Tree::from_value(&(Reply::Ok, Reply::Value(1), Reply::Pair(1, 2), ()));
     assert_eq!(json(&replies), serde_json::json!(["Ok", {"Value": 1}, {"Pair": [1, 2]}, null]));
 }

@@ -1,8 +1,9 @@
-//! What a running workload does next. Compiled once for all protocols.
+//! Generates the operations of a running workload. Not generic, so it is compiled once for all protocols.
 
 use std::rc::Rc;
 
-use faultline_model::{Cast, Draw, NodeId, OpForm, OpId, Purpose, Span, Time, Zipf};
+use faultline_i18n::tr;
+use faultline_model::{Cast, Duration, NodeId, OpForm, OpId, Purpose, Rng, Time, Zipf};
 
 use super::{Pace, Workload, WorkloadView};
 
@@ -10,129 +11,138 @@ const GAP: Purpose = Purpose::new("workload gap");
 const CLIENT: Purpose = Purpose::new("workload client");
 const FORM: Purpose = Purpose::new("workload form");
 const KEY: Purpose = Purpose::new("workload key");
-const OLD: Purpose = Purpose::new("workload old value");
+const OLD_VALUE: Purpose = Purpose::new("workload old value");
 
-/// A form as the mix names it: "Compare and set" is `compare-and-set`, "Who is dead?" is `who-is-dead`.
-pub fn form_word(name: &str) -> String {
-    let letters = name.chars().filter(|letter| letter.is_alphanumeric() || " -".contains(*letter));
-    letters.collect::<String>().to_ascii_lowercase().replace(' ', "-")
+/// Converts an operation's display name to its script keyword: "Compare and set" becomes `compare-and-set`.
+pub fn form_keyword(name: &str) -> String {
+    let chars = name.chars().filter(|c| c.is_alphanumeric() || " -".contains(*c));
+    chars.collect::<String>().to_ascii_lowercase().replace(' ', "-")
 }
 
-/// Time never stands still under a workload that is answered within the same microsecond.
-const MIN_PAUSE: Span = Span::micros(1);
+/// The minimum gap between operations, which ensures that time advances even if responses are instant.
+const MIN_GAP: Duration = Duration::micros(1);
 
-/// One of a mix: a form and where its share of the draw ends.
+/// One operation type in a mix.
 #[derive(Clone, Debug)]
-struct Form {
+struct MixEntry {
     name: &'static str,
     template: String,
-    upto: u64,
+    /// The cumulative share of this and all earlier entries, in parts per million.
+    cumulative_share: u64,
 }
 
-/// What of a running workload never changes.
+/// The immutable part of a running workload.
 #[derive(Debug)]
-struct Fixed {
+struct Generator {
     spec: Workload,
     clients: Vec<NodeId>,
-    forms: Vec<Form>,
+    mix: Vec<MixEntry>,
     zipf: Zipf,
     seed: u64,
-    /// Which workload of the run it is.
+    /// The workload's 1-based position among the run's workloads.
     number: u32,
-    /// The values of its operations are greater than this.
-    floor: u64,
+    /// An exclusive lower bound on the values that this workload writes.
+    value_floor: u64,
 }
 
-/// One line of operations: all of an open workload, or one that a client of a closed one has open.
+/// A sequence of operations. An open workload has one, and a closed one has one per outstanding operation.
 #[derive(Clone, Copy, Debug)]
 struct Session {
-    /// When the next operation comes; `None` when none does.
+    /// The time of the next operation, or `None` if the session has finished.
     due: Option<Time>,
-    /// How many there were.
+    /// The number of operations issued.
     count: u32,
-    /// The last one, as long as its answer is waited for.
-    open: Option<OpId>,
+    /// The operation that is awaiting a response.
+    pending: Option<OpId>,
 }
 
-/// A workload that has begun.
+/// The state of a running workload.
 #[derive(Clone, Debug)]
-pub(crate) struct Running {
-    fixed: Rc<Fixed>,
+pub(crate) struct RunningWorkload {
+    generator: Rc<Generator>,
     sessions: Rc<Vec<Session>>,
     issued: u32,
     missed: u32,
 }
 
-/// The workload of a run, if there is one, and what those before it leave behind.
+/// The current workload, if any, and the state carried over from earlier ones.
 #[derive(Clone, Debug, Default)]
-pub(crate) struct Demand {
-    pub running: Option<Running>,
-    /// How many workloads have begun.
-    pub begun: u32,
-    /// No operation of the workloads before this one has a greater value.
-    pub floor: u64,
-    /// The form of the operation that comes just now; else empty.
-    pub form: &'static str,
+pub(crate) struct WorkloadState {
+    pub running: Option<RunningWorkload>,
+    /// The number of workloads started so far.
+    pub started_count: u32,
+    /// An upper bound on the values written by earlier workloads.
+    pub value_floor: u64,
+    /// The name of the operation being issued, or empty between operations.
+    pub current_form: &'static str,
 }
 
-impl Demand {
-    /// Ends the workload, if there is one.
+impl WorkloadState {
+    /// Stops the current workload, if any.
     pub fn end(&mut self) {
         if let Some(running) = self.running.take() {
-            self.floor = running.ceiling();
+            self.value_floor = running.value_ceiling();
         }
     }
 }
 
-/// An operation that comes.
+/// A generated operation.
 pub(crate) struct Arrival {
     pub client: NodeId,
     pub form: &'static str,
     pub text: String,
 }
 
-impl Running {
-    /// The workload begins at `now`. `forms` are what its clients take.
-    pub fn begin(
+impl RunningWorkload {
+    /// Starts a workload at time `now`. `forms` lists the operations that its clients accept.
+    pub fn start(
         spec: &Workload,
         clients: Vec<NodeId>,
         forms: &[OpForm],
         seed: u64,
-        before: &Demand,
+        state: &WorkloadState,
         now: Time,
-    ) -> Result<Running, String> {
+    ) -> Result<RunningWorkload, String> {
         let sessions = match spec.pace {
             Pace::Open(_) => 1,
             Pace::Closed { outstanding, .. } => clients.len() * usize::from(outstanding),
         };
-        if sessions > Workload::<NodeId>::MAX_OPEN {
-            let most = Workload::<NodeId>::MAX_OPEN;
-            return Err(format!("{sessions} operations would be open at once, and at most {most} can be"));
+        if sessions > Workload::<NodeId>::MAX_OUTSTANDING {
+            let max = Workload::<NodeId>::MAX_OUTSTANDING;
+            return Err(tr!(
+                "{count} operations would be outstanding, but the limit is {max}",
+                count = sessions
+            ));
         }
-        let forms = mix(spec, forms)?;
+        let mix = resolve_mix(spec, forms)?;
         let zipf = Zipf::new(spec.keys, spec.zipf);
-        let (number, floor) = match &before.running {
-            Some(running) => (before.begun + 1, running.ceiling()),
-            None => (before.begun + 1, before.floor),
+        let (number, value_floor) = match &state.running {
+            Some(running) => (state.started_count + 1, running.value_ceiling()),
+            None => (state.started_count + 1, state.value_floor),
         };
-        let fixed = Fixed { spec: spec.clone(), clients, forms, zipf, seed, number, floor };
+        let generator = Generator { spec: spec.clone(), clients, mix, zipf, seed, number, value_floor };
         let session = |i| {
-            let after = match spec.pace {
-                Pace::Open(_) => fixed.gap(i, 0),
-                // Clients do not all begin at the same instant.
-                Pace::Closed { think, .. } => Span(fixed.draw(GAP, i, 0).between(0, think.0)),
+            let delay = match spec.pace {
+                Pace::Open(_) => generator.gap(i, 0),
+                // Stagger the clients so that they do not all start at the same instant.
+                Pace::Closed { think, .. } => Duration(generator.rng(GAP, i, 0).between(0, think.0)),
             };
-            Session { due: fixed.in_time(now + after), count: 0, open: None }
+            Session { due: generator.unless_expired(now + delay), count: 0, pending: None }
         };
         let sessions = (0..sessions as u32).map(session).collect();
-        Ok(Running { sessions: Rc::new(sessions), fixed: Rc::new(fixed), issued: 0, missed: 0 })
+        Ok(RunningWorkload {
+            sessions: Rc::new(sessions),
+            generator: Rc::new(generator),
+            issued: 0,
+            missed: 0,
+        })
     }
 
     pub fn number(&self) -> u32 {
-        self.fixed.number
+        self.generator.number
     }
 
-    /// When which session's next operation comes.
+    /// Returns each active session and the time of its next operation.
     pub fn due(&self) -> impl Iterator<Item = (u32, Time)> + '_ {
         (0..).zip(self.sessions.iter()).filter_map(|(i, session)| Some((i, session.due?)))
     }
@@ -141,76 +151,79 @@ impl Running {
         self.sessions.get(session as usize)?.due
     }
 
-    /// A value that is greater than all values of this workload's operations.
-    pub fn ceiling(&self) -> u64 {
+    /// Returns an upper bound on the values that this workload has written.
+    pub fn value_ceiling(&self) -> u64 {
         let count = self.sessions.iter().map(|session| session.count).max().unwrap_or(0);
-        self.fixed.value(self.sessions.len(), u64::from(count), 0) + self.sessions.len() as u64
+        self.generator.value(self.sessions.len(), u64::from(count), 0) + self.sessions.len() as u64
     }
 
-    /// The next operation of a session.
+    /// Generates a session's next operation.
     pub fn arrival(&self, session: u32) -> Arrival {
-        let (fixed, state) = (&self.fixed, &self.sessions[session as usize]);
+        let (generator, state) = (&self.generator, &self.sessions[session as usize]);
         let ordinal = state.count;
-        let client = match fixed.spec.pace {
-            Pace::Open(_) => fixed.draw(CLIENT, session, ordinal).between(0, fixed.clients.len() as u64 - 1),
+        let client = match generator.spec.pace {
+            Pace::Open(_) => {
+                generator.rng(CLIENT, session, ordinal).between(0, generator.clients.len() as u64 - 1)
+            }
             Pace::Closed { outstanding, .. } => u64::from(session) / u64::from(outstanding),
         };
-        let place = fixed.draw(FORM, session, ordinal).between(0, 999_999);
-        let form = fixed.forms.iter().find(|form| place < form.upto).or(fixed.forms.last());
+        let sample = generator.rng(FORM, session, ordinal).between(0, 999_999);
+        let form = generator.mix.iter().find(|form| sample < form.cumulative_share).or(generator.mix.last());
         let (name, template) = form.map_or(("", ""), |form| (form.name, form.template.as_str()));
-        let key = || format!("k{}", fixed.zipf.key(fixed.draw(KEY, session, ordinal).bits()));
-        let value = |count| fixed.value(self.sessions.len(), count, session).to_string();
+        let key = || format!("k{}", generator.zipf.sample(generator.rng(KEY, session, ordinal).next_u64()));
+        let value = |count| generator.value(self.sessions.len(), count, session).to_string();
         let old = || {
             let earlier = u64::from(ordinal.saturating_sub(1));
-            value(fixed.draw(OLD, session, ordinal).between(0, earlier))
+            value(generator.rng(OLD_VALUE, session, ordinal).between(0, earlier))
         };
         let text = template.replace("{key}", &key()).replace("{old}", &old());
         let text = text.replace("{value}", &value(u64::from(ordinal)));
-        Arrival { client: fixed.clients[client as usize], form: name, text }
+        Arrival { client: generator.clients[client as usize], form: name, text }
     }
 
-    /// The session's operation comes at `now`: as `op`, or `None` when its client is down. Returns when
-    /// the next one comes unless something changes.
-    pub fn issued(&mut self, session: u32, op: Option<OpId>, now: Time) -> Option<Time> {
-        let fixed = Rc::clone(&self.fixed);
+    /// Records that a session issued `op`, or skipped an operation if `op` is `None`. Returns the time of
+    /// the session's next operation.
+    pub fn record_issue(&mut self, session: u32, op: Option<OpId>, now: Time) -> Option<Time> {
+        let generator = Rc::clone(&self.generator);
         self.issued += u32::from(op.is_some());
         self.missed += u32::from(op.is_none());
-        let ended = self.issued + self.missed >= fixed.spec.total.unwrap_or(Workload::<NodeId>::MAX_TOTAL);
+        let ended =
+            self.issued + self.missed >= generator.spec.total.unwrap_or(Workload::<NodeId>::MAX_TOTAL);
         let sessions = Rc::make_mut(&mut self.sessions);
         let state = &mut sessions[session as usize];
         state.count += 1;
-        state.open = op;
-        let next = match fixed.spec.pace {
-            // By hand an operation can come early; the next one keeps its time.
-            Pace::Open(_) => state.due.unwrap_or(now).max(now) + fixed.gap(session, state.count),
-            Pace::Closed { patience, .. } => now + patience,
+        state.pending = op;
+        let next = match generator.spec.pace {
+            // Issuing an operation early does not move the next one.
+            Pace::Open(_) => state.due.unwrap_or(now).max(now) + generator.gap(session, state.count),
+            Pace::Closed { timeout, .. } => now + timeout,
         };
-        state.due = fixed.in_time(next);
+        state.due = generator.unless_expired(next);
         if ended {
             sessions.iter_mut().for_each(|session| session.due = None);
         }
         sessions[session as usize].due
     }
 
-    /// An operation is answered: of a closed workload, the session and when its next one comes.
-    pub fn answered(&mut self, op: OpId, now: Time) -> Option<(u32, Time)> {
-        let Pace::Closed { think, .. } = self.fixed.spec.pace else {
+    /// Records a response. For a closed workload, returns the session and the time of its next operation.
+    pub fn record_response(&mut self, op: OpId, now: Time) -> Option<(u32, Time)> {
+        let Pace::Closed { think, .. } = self.generator.spec.pace else {
             return None;
         };
-        let session = self.sessions.iter().position(|session| session.open == Some(op))?;
+        let session = self.sessions.iter().position(|session| session.pending == Some(op))?;
         let state = &mut Rc::make_mut(&mut self.sessions)[session];
-        state.open = None;
-        // What has ended stays ended.
+        state.pending = None;
+        // A finished session must not restart.
         state.due?;
-        state.due = self.fixed.in_time(now + think.max(MIN_PAUSE));
+        state.due = self.generator.unless_expired(now + think.max(MIN_GAP));
         Some((session as u32, state.due?))
     }
 
     pub fn view(&self, cast: &Cast) -> WorkloadView {
         let name = |&node: &NodeId| Ok::<_, ()>(cast.name(node).to_owned());
         WorkloadView {
-            text: self.fixed.spec.rename(name).map(|spec| spec.to_string()).unwrap_or_default(),
-            clients: self.fixed.clients.iter().map(|&node| cast.name(node).to_owned()).collect(),
+            text: self.generator.spec.map_clients(name).map(|spec| spec.to_string()).unwrap_or_default(),
+            clients: self.generator.clients.iter().map(|&node| cast.name(node).to_owned()).collect(),
             issued: self.issued,
             missed: self.missed,
             finished: self.is_finished(),
@@ -222,58 +235,61 @@ impl Running {
     }
 }
 
-impl Fixed {
-    /// Keyed by the workload, the session and the operation's ordinal in it.
-    fn draw(&self, purpose: Purpose, session: u32, ordinal: u32) -> Draw {
-        let place = u64::from(self.number) << 32 | u64::from(session);
-        Draw::new(self.seed, purpose, place, u64::from(ordinal))
+impl Generator {
+    /// Returns a random number generator keyed by workload, session and operation ordinal.
+    fn rng(&self, purpose: Purpose, session: u32, ordinal: u32) -> Rng {
+        let key = u64::from(self.number) << 32 | u64::from(session);
+        Rng::new(self.seed, purpose, key, u64::from(ordinal))
     }
 
-    /// The time before an operation of an open workload.
-    fn gap(&self, session: u32, ordinal: u32) -> Span {
+    /// Returns the interarrival time before an operation of an open workload.
+    fn gap(&self, session: u32, ordinal: u32) -> Duration {
         let Pace::Open(rate) = self.spec.pace else {
-            return Span::ZERO;
+            return Duration::ZERO;
         };
-        let mean = Span(1_000_000_000 / u64::from(rate));
-        self.draw(GAP, session, ordinal).exponential(mean).max(MIN_PAUSE)
+        let mean = Duration(1_000_000_000 / u64::from(rate));
+        self.rng(GAP, session, ordinal).exponential(mean).max(MIN_GAP)
     }
 
-    fn in_time(&self, at: Time) -> Option<Time> {
+    fn unless_expired(&self, at: Time) -> Option<Time> {
         self.spec.until.is_none_or(|until| at <= until).then_some(at)
     }
 
-    /// No two operations of a run's workloads have the same value.
+    /// Returns a value that is unique across all workloads in the run.
     fn value(&self, sessions: usize, count: u64, session: u32) -> u64 {
-        self.floor + count * sessions as u64 + u64::from(session) + 1
+        self.value_floor + count * sessions as u64 + u64::from(session) + 1
     }
 }
 
-/// The forms that a workload names, each with where its share ends; without names, all of them alike.
-fn mix(spec: &Workload, forms: &[OpForm]) -> Result<Vec<Form>, String> {
-    let words: Vec<String> = forms.iter().map(|form| form_word(form.name)).collect();
-    let named: Vec<(&OpForm, u64)> = if spec.mix.is_empty() {
+/// Resolves the workload's mix against the available forms. An empty mix weights all forms equally.
+fn resolve_mix(spec: &Workload, forms: &[OpForm]) -> Result<Vec<MixEntry>, String> {
+    let keywords: Vec<String> = forms.iter().map(|form| form_keyword(form.name)).collect();
+    let weighted: Vec<(&OpForm, u64)> = if spec.mix.is_empty() {
         let count = forms.len() as u64;
-        // Rounded so that the last share ends at the whole.
+        // Round so that the shares total exactly 100%.
         let share = |i: u64| 1_000_000 * (i + 1) / count - 1_000_000 * i / count;
         forms.iter().zip(0..).map(|(form, i)| (form, share(i))).collect()
     } else {
-        let find = |(word, share): &(String, faultline_model::Chance)| {
-            let place = words.iter().position(|known| known == word);
-            let form = place
-                .and_then(|place| forms.get(place))
-                .ok_or_else(|| format!("there is no operation `{word}`; there are: {}", words.join(", ")))?;
+        let find = |(keyword, share): &(String, faultline_model::Probability)| {
+            let index = keywords.iter().position(|candidate| candidate == keyword);
+            let form = index.and_then(|index| forms.get(index)).ok_or_else(|| {
+                tr!(
+                    "unknown operation `{keyword}`; expected one of: {keywords}",
+                    keywords = keywords.join(", ")
+                )
+            })?;
             Ok((form, u64::from(share.0)))
         };
         spec.mix.iter().map(find).collect::<Result<_, String>>()?
     };
-    let keyed = |&(form, _): &(&OpForm, u64)| form.template.contains("{key}");
-    if spec.keys > 1 && !named.iter().any(keyed) {
-        return Err("these operations have no key: leave `keys` and `zipf` out".to_owned());
+    let has_key = |&(form, _): &(&OpForm, u64)| form.template.contains("{key}");
+    if spec.keys > 1 && !weighted.iter().any(has_key) {
+        return Err(tr!("these operations take no key, so `keys` and `zipf` do not apply").to_owned());
     }
-    let mut upto = 0;
-    let form = |(form, share): (&OpForm, u64)| {
-        upto += share;
-        Form { name: form.name, template: form.template.clone(), upto }
+    let mut cumulative_share = 0;
+    let entry = |(form, share): (&OpForm, u64)| {
+        cumulative_share += share;
+        MixEntry { name: form.name, template: form.template.clone(), cumulative_share }
     };
-    Ok(named.into_iter().map(form).collect())
+    Ok(weighted.into_iter().map(entry).collect())
 }

@@ -1,4 +1,4 @@
-//! What a world shows of its nodes, messages and links, and of what happens next.
+//! Builds the views of a world's nodes, messages, links and upcoming events.
 
 use std::cell::RefCell;
 use std::sync::Arc;
@@ -6,101 +6,108 @@ use std::sync::Arc;
 use faultline_model::{Cell, Drawing, Kind, Member, MessageLabel, NodeId, ParamField, Protocol, Time, sort};
 
 use super::{AnyWorld, World};
-use crate::kind::variant_name;
-use crate::network::{Flight, Links, bytes_of};
+use crate::narrate::{Upcoming, describe_upcoming};
+use crate::network::{Links, MessageHeader, wire_size};
 use crate::slot::{Health, Input, Slot};
+use crate::variant::variant_name;
 use crate::{
-    Action, FlightView, LieView, LinkView, Named, NextView, NodeView, Status, SyncView, TieView, TimerView,
+    Action, BehaviorView, ClockSyncView, EdgeView, InFlightMessage, LinkView, NamedNode, NextView, NodeView,
+    Status, TimerView,
 };
 
-/// The views of the links, kept because links seldom change.
+/// Caches the link views, since links rarely change.
 #[derive(Clone, Debug, Default)]
 pub(super) struct LinkViewCache(RefCell<Option<CachedLinkViews>>);
 
-/// The views, and what they were made from.
+/// Link views and the inputs they were built from.
 #[derive(Clone, Debug)]
 struct CachedLinkViews {
-    of: Links,
-    /// How many nodes there were, and how many of them had left.
-    nodes: (usize, usize),
+    links: Links,
+    /// The total number of nodes, and the number that had left.
+    node_counts: (usize, usize),
     views: Arc<[LinkView]>,
 }
 
-/// The maximum number of things to happen next that a view lists.
-const MAX_NEXT: usize = 500;
+/// The maximum number of upcoming events in a view.
+const MAX_UPCOMING_EVENTS: usize = 500;
 
-/// The maximum number of messages in an inbox that are shown one by one.
-const MAX_QUEUE: usize = 100;
+/// The maximum number of inbox messages that are drawn individually.
+const MAX_QUEUE_DOTS: usize = 100;
 
-/// The maximum number of nodes for which a view lists all links; beyond it, only those that somebody has
-/// changed.
-const ALL_LINKS_UP_TO: usize = 40;
+/// The largest cluster for which a view lists every link. Larger ones list only links with overrides.
+const MAX_NODES_FOR_ALL_LINKS: usize = 40;
 
-/// A message in flight, but for what depends on the protocol and on its link.
-fn flight_view(flight: &Flight, named: &[Named], kind: &str, label: MessageLabel) -> FlightView {
-    FlightView {
-        msg: flight.msg,
-        id: format!("m{}", flight.msg.0),
-        from: named[flight.from.index()].clone(),
-        to: named[flight.to.index()].clone(),
+/// Builds the view of a message, leaving defaults in the fields that depend on its protocol or link.
+fn message_view(
+    header: &MessageHeader,
+    nodes: &[NamedNode],
+    kind: &str,
+    label: MessageLabel,
+) -> InFlightMessage {
+    InFlightMessage {
+        msg_id: header.msg_id,
+        id: format!("m{}", header.msg_id.0),
+        from: nodes[header.from.index()].clone(),
+        to: nodes[header.to.index()].clone(),
         kind: kind.to_owned(),
         verb: label.verb,
         text: label.text,
         hue: label.hue,
         reply: label.reply,
         epoch: None,
-        cause: flight.cause,
-        sent_at: flight.sent_at,
-        due: flight.due,
-        queued_until: flight.queued_until(),
+        cause: header.cause,
+        sent_at: header.sent_at,
+        due: header.due,
+        queued_until: header.queued_until(),
         bytes: None,
         held: false,
-        doomed: flight.doomed.is_some(),
-        lie: flight.lie,
+        will_be_lost: header.loss.is_some(),
+        forged: header.forged,
     }
 }
 
-/// The links between those pairs; `queues` has the link of each message that waits for its turn.
+/// Builds the views of the links in `pairs`. `queued` lists the link of each message awaiting bandwidth.
 fn link_views(
     links: &Links,
     pairs: &[(NodeId, NodeId)],
-    named: &[Named],
-    mut queues: Vec<(NodeId, NodeId)>,
+    nodes: &[NamedNode],
+    mut queued: Vec<(NodeId, NodeId)>,
 ) -> Arc<[LinkView]> {
-    sort(&mut queues);
-    let up_to = |link, equal| queues.partition_point(|&other| other < link || equal && other == link);
+    sort(&mut queued);
+    let count_up_to =
+        |link, inclusive| queued.partition_point(|&other| other < link || inclusive && other == link);
     let view = |&(from, to): &(NodeId, NodeId)| {
         let link = links.get(from, to);
         LinkView {
-            from: named[from.index()].clone(),
-            to: named[to.index()].clone(),
+            from: nodes[from.index()].clone(),
+            to: nodes[to.index()].clone(),
             cut: link.cut,
-            loss: link.loss.map(|loss| loss.write()),
-            duplication: link.duplication.map(|share| share.write()),
+            loss: link.loss.map(|loss| loss.format()),
+            duplication: link.duplication.map(|rate| rate.format()),
             fifo: link.fifo,
-            latency: link.latency.map(|latency| latency.write()),
-            bandwidth: link.bandwidth.map(|bandwidth| bandwidth.write()),
-            queue: up_to((from, to), true) - up_to((from, to), false),
+            latency: link.latency.map(|latency| latency.format()),
+            bandwidth: link.bandwidth.map(|bandwidth| bandwidth.format()),
+            queue_len: count_up_to((from, to), true) - count_up_to((from, to), false),
             held: link.held,
-            dropped: link.dropped.clone(),
+            dropped_kinds: link.dropped_kinds.clone(),
         }
     };
     pairs.iter().map(view).collect()
 }
 
-/// Fills in what only the world knows: what waits in the inbox.
-fn with_queue<P: Protocol>(mut cells: Vec<Cell>, slot: &Slot<P>, now: Time) -> Vec<Cell> {
-    let worn = |flight: &Flight, payload: &P::Msg| {
-        let whole = P::deadline(payload)?.since(flight.sent_at).0.max(1);
-        Some((now.since(flight.sent_at).0 * 100 / whole).min(100) as u8)
+/// Fills the queue cells with the contents of the inbox, which the protocol cannot see.
+fn fill_queue_cells<P: Protocol>(mut cells: Vec<Cell>, slot: &Slot<P>, now: Time) -> Vec<Cell> {
+    let percent_of_deadline = |header: &MessageHeader, payload: &P::Msg| {
+        let budget = P::deadline(payload)?.since(header.sent_at).0.max(1);
+        Some((now.since(header.sent_at).0 * 100 / budget).min(100) as u8)
     };
     for cell in &mut cells {
         if let Drawing::Queue(queue) = &mut cell.drawing {
-            let messages = slot.inbox.iter().filter_map(|waiting| match &waiting.input {
-                Input::Message(flight, payload) => Some(worn(flight, payload)),
+            let messages = slot.inbox.iter().filter_map(|queued| match &queued.input {
+                Input::Message(header, payload) => Some(percent_of_deadline(header, payload)),
                 _ => None,
             });
-            *queue = messages.take(MAX_QUEUE).collect();
+            *queue = messages.take(MAX_QUEUE_DOTS).collect();
             cell.text = slot.inbox.len().to_string();
         }
     }
@@ -108,16 +115,16 @@ fn with_queue<P: Protocol>(mut cells: Vec<Cell>, slot: &Slot<P>, now: Time) -> V
 }
 
 impl<P: Protocol> World<P> {
-    /// Every node with its name, to be shared by all that speaks of it.
-    pub(super) fn all_named(&self) -> Vec<Named> {
-        let named = |(node, member): (NodeId, &Member)| Named { node, name: member.name.as_str().into() };
-        self.0.setup.cast.iter().map(named).collect()
+    /// Returns a shared name handle for every node.
+    pub(super) fn named_nodes(&self) -> Vec<NamedNode> {
+        let named = |(node, member): (NodeId, &Member)| NamedNode { node, name: member.name.as_str().into() };
+        self.system.setup.cast.iter().map(named).collect()
     }
 
     pub(super) fn node_view(&self, node: NodeId) -> NodeView {
-        let global = &self.0;
-        let slot = &global.slots[node.index()];
-        let summary = slot.state.summary(&global.setup.params, &global.setup.cast);
+        let system = &self.system;
+        let slot = &system.slots[node.index()];
+        let summary = slot.state.summary(&system.setup.params, &system.setup.cast);
         let timers: Vec<TimerView> = slot
             .timers
             .iter()
@@ -125,21 +132,21 @@ impl<P: Protocol> World<P> {
                 kind: variant_name(&timer.timer).to_ascii_lowercase(),
                 armed_at: timer.armed_at,
                 due: timer.due,
-                arming: timer.arming,
+                id: timer.id,
             })
             .collect();
-        let cast = &global.setup.cast;
-        let name = |other: NodeId| global.name(other).to_owned();
+        let cast = &system.setup.cast;
+        let name = |other: NodeId| system.name(other).to_owned();
         NodeView {
             node,
-            id: global.name(node).to_owned(),
-            part: cast.role(node),
-            client: cast.kind(node) == Kind::Client,
+            id: system.name(node).to_owned(),
+            cast_role: cast.role(node),
+            is_client: cast.kind(node) == Kind::Client,
             status: match slot.health {
                 Health::Down => Status::Down,
                 Health::Left => Status::Left,
                 Health::Paused => Status::Paused,
-                Health::Up if slot.free_at(global.now) > global.now => Status::Busy,
+                Health::Up if slot.free_at(system.now) > system.now => Status::Busy,
                 Health::Up => Status::Up,
             },
             role: summary.role,
@@ -147,125 +154,139 @@ impl<P: Protocol> World<P> {
             hue: summary.hue,
             epoch: summary.epoch,
             epoch_name: summary.epoch_name,
-            cells: with_queue(summary.cells, slot, global.now),
-            arc: summary.arc.and_then(|arc| timers.iter().position(|timer| timer.kind == arc)),
+            cells: fill_queue_cells(summary.cells, slot, system.now),
+            timer_arc: summary.timer_arc.and_then(|arc| timers.iter().position(|timer| timer.kind == arc)),
             timers,
-            offset: slot.clock.offset(global.now),
+            offset: slot.clock.offset(system.now),
             drift: slot.clock.drift(),
-            inbox: slot.inbox.len(),
-            workers: slot.rules.workers,
-            writing: slot.writing.len(),
-            slow: slot.slow,
-            synced: slot.synced.map(|synced| SyncView {
-                with: global.name(synced.with).to_owned(),
+            inbox_len: slot.inbox.len(),
+            workers: slot.inbox_config.workers,
+            pending_writes: slot.pending_writes.len(),
+            slowdown_percent: slot.slowdown_percent,
+            last_sync: slot.last_sync.map(|synced| ClockSyncView {
+                reference: system.name(synced.reference).to_owned(),
                 round_trip: synced.round_trip,
-                correction: synced.by,
-                error: synced.error(),
+                correction: synced.correction_micros,
+                error: synced.max_error(),
             }),
-            slewing: slot.clock.slewing(global.now),
+            slewing_until: slot.clock.slewing_until(system.now),
             disk_latency: slot.disk_state.latency,
-            disk_slow: slot.disk_state.slow,
+            disk_slowdown_percent: slot.disk_state.slowdown_percent,
             disk_full: slot.disk_state.full,
-            disk_damaged: slot.damaged.len(),
-            ties: summary.ties.iter().map(|tie| TieView { to: name(tie.to), label: tie.label }).collect(),
-            turn: summary.turn,
+            corrupted_records: slot.pending_corruptions.len(),
+            edges: summary
+                .edges
+                .iter()
+                .map(|edge| EdgeView { to: name(edge.to), label: edge.label })
+                .collect(),
+            ring_position: summary.ring_position,
             suspects: summary.suspects.into_iter().map(name).collect(),
             operations: self.forms(node).into_iter().map(|form| form.example).collect(),
-            lies: global
-                .lies_of(node)
+            byzantine_behaviors: system
+                .byzantine_behaviors(node)
                 .iter()
-                .map(|lie| LieView { id: lie.id, sentence: lie.sentence })
+                .map(|behavior| BehaviorView { id: behavior.id, sentence: behavior.sentence })
                 .collect(),
-            lying: slot.lie.map(|lie| lie.id),
-            says: None,
+            active_behavior: slot.byzantine.map(|behavior| behavior.id),
+            status_label: None,
         }
     }
 
-    pub(super) fn flight_views(&self, named: &[Named]) -> Vec<FlightView> {
-        let view = |flight: &Flight, payload: &P::Msg| {
-            let label = P::label(payload, &self.0.setup.cast);
-            FlightView {
+    pub(super) fn message_views(&self, nodes: &[NamedNode]) -> Vec<InFlightMessage> {
+        let view = |header: &MessageHeader, payload: &P::Msg| {
+            let label = P::label(payload, &self.system.setup.cast);
+            InFlightMessage {
                 epoch: P::epoch(payload),
-                bytes: self.0.is_limited(flight).then(|| bytes_of::<P>(payload)),
-                held: self.0.stands_still(flight),
-                ..flight_view(flight, named, variant_name(payload), label)
+                bytes: self.system.is_bandwidth_limited(header).then(|| wire_size::<P>(payload)),
+                held: self.system.is_held(header),
+                ..message_view(header, nodes, variant_name(payload), label)
             }
         };
-        self.0.flights.iter().map(|(flight, payload)| view(flight, payload)).collect()
+        self.system.in_flight.iter().map(|(header, payload)| view(header, payload)).collect()
     }
 
-    pub(super) fn link_views(&self, named: &[Named]) -> Arc<[LinkView]> {
-        let mut seen = self.2.0.borrow_mut();
-        let left = self.0.slots.iter().filter(|slot| slot.health == Health::Left).count();
-        let nodes = (named.len(), left);
-        let limited = self.0.flights.unordered().any(|(flight, _)| flight.queued_until().is_some());
-        match &*seen {
-            Some(sight) if !limited && sight.nodes == nodes && sight.of.same(&self.0.links) => {
-                sight.views.clone()
+    pub(super) fn link_views(&self, nodes: &[NamedNode]) -> Arc<[LinkView]> {
+        let mut cache = self.link_cache.0.borrow_mut();
+        let departed = self.system.slots.iter().filter(|slot| slot.health == Health::Left).count();
+        let node_counts = (nodes.len(), departed);
+        let has_queueing =
+            self.system.in_flight.unordered().any(|(header, _)| header.queued_until().is_some());
+        match &*cache {
+            Some(cached)
+                if !has_queueing
+                    && cached.node_counts == node_counts
+                    && cached.links.ptr_eq(&self.system.links) =>
+            {
+                cached.views.clone()
             }
             _ => {
-                let views = self.new_link_views(named);
-                // What queues on a link is no part of its state: such views are good for once.
-                let sight = || CachedLinkViews { of: self.0.links.clone(), nodes, views: views.clone() };
-                *seen = (!limited).then(sight);
+                let views = self.build_link_views(nodes);
+                // Queue lengths are not part of the link state, so views that include them cannot be cached.
+                let entry = || CachedLinkViews {
+                    links: self.system.links.clone(),
+                    node_counts,
+                    views: views.clone(),
+                };
+                *cache = (!has_queueing).then(entry);
                 views
             }
         }
     }
 
-    fn new_link_views(&self, named: &[Named]) -> Arc<[LinkView]> {
-        let cast = &self.0.setup.cast;
-        let pairs: Vec<(NodeId, NodeId)> = if cast.len() <= ALL_LINKS_UP_TO {
-            let all = |from| cast.iter().map(move |(to, _)| (from, to));
-            cast.iter().flat_map(|(from, _)| all(from)).filter(|&(from, to)| self.linked(from, to)).collect()
+    fn build_link_views(&self, nodes: &[NamedNode]) -> Arc<[LinkView]> {
+        let cast = &self.system.setup.cast;
+        let pairs: Vec<(NodeId, NodeId)> = if cast.len() <= MAX_NODES_FOR_ALL_LINKS {
+            let pairs_from = |from| cast.iter().map(move |(to, _)| (from, to));
+            cast.iter()
+                .flat_map(|(from, _)| pairs_from(from))
+                .filter(|&(from, to)| self.has_link(from, to))
+                .collect()
         } else {
-            self.0.links.changed().collect()
+            self.system.links.overridden().collect()
         };
-        // The link of each message that waits for its turn.
-        let mut queues: Vec<(NodeId, NodeId)> = vec![];
-        self.0.flights.places(|_, flight| {
-            if flight.queued_until().is_some_and(|until| until > self.0.now) {
-                queues.push((flight.from, flight.to));
+        // One entry per message that is waiting for bandwidth.
+        let mut queued: Vec<(NodeId, NodeId)> = vec![];
+        self.system.in_flight.for_each_slot(|_, header| {
+            if header.queued_until().is_some_and(|until| until > self.system.now) {
+                queued.push((header.from, header.to));
             }
         });
-        link_views(&self.0.links, &pairs, named, queues)
+        link_views(&self.system.links, &pairs, nodes, queued)
     }
 
-    pub(super) fn next_views(&self, named: &[Named]) -> Vec<NextView> {
-        let global = &self.0;
-        let in_flight = global.flights.in_order();
+    pub(super) fn next_views(&self, nodes: &[NamedNode]) -> Vec<NextView> {
+        let system = &self.system;
+        let in_flight = system.in_flight.sorted_slots();
         let view = |(due, _, action): (Time, u64, Action)| {
-            let (node, text, msg) = match &action {
-                Action::Deliver(msg) => {
-                    let place = in_flight.binary_search_by_key(msg, |&(msg, _)| msg).ok()?;
-                    let (_, slot) = in_flight[place];
-                    let flight = global.flights.occupied(slot)?;
-                    let kind = variant_name(global.flights.payload(slot)?);
-                    let (from, to) = (global.name(flight.from), global.name(flight.to));
-                    (flight.to, format!("{to} gets {kind} from {from}"), Some(*msg))
-                }
-                Action::Fire(node, arming) => {
-                    let timers = &global.slots[node.index()].timers;
-                    let timer = timers.iter().find(|timer| timer.arming == *arming)?;
-                    let kind = variant_name(&timer.timer).to_ascii_lowercase();
-                    (*node, format!("{}’s {kind} timer fires", global.name(*node)), None)
-                }
-                Action::Sync(node) => {
-                    (*node, format!("{}’s write reaches the disk", global.name(*node)), None)
-                }
-                Action::Take(node) => (*node, format!("{} takes from its inbox", global.name(*node)), None),
-                Action::Arrive(session) => {
-                    let arrival = global.demand.running.as_ref()?.arrival(*session);
+            let arrival;
+            let (node, upcoming, msg_id) = match &action {
+                Action::Deliver(msg_id) => {
+                    let index = in_flight.binary_search_by_key(msg_id, |&(msg_id, _)| msg_id).ok()?;
+                    let (_, slot) = in_flight[index];
+                    let header = system.in_flight.header(slot)?;
+                    let message = variant_name(system.in_flight.payload(slot)?);
                     (
-                        arrival.client,
-                        format!("{} is asked to {}", global.name(arrival.client), arrival.text),
-                        None,
+                        header.to,
+                        Upcoming::Delivery { message, sender: system.name(header.from) },
+                        Some(*msg_id),
                     )
+                }
+                Action::Fire(node, timer_id) => {
+                    let timers = &system.slots[node.index()].timers;
+                    let timer = timers.iter().find(|timer| timer.id == *timer_id)?;
+                    (*node, Upcoming::Timer(variant_name(&timer.timer)), None)
+                }
+                Action::Sync(node) => (*node, Upcoming::Write, None),
+                Action::ProcessNext(node) => (*node, Upcoming::Input, None),
+                Action::IssueNextRequest(session) => {
+                    arrival = system.workload.running.as_ref()?.arrival(*session);
+                    (arrival.client, Upcoming::Operation(&arrival.text), None)
                 }
                 _ => return None,
             };
-            Some(NextView { text, due, action, node: named[node.index()].clone(), msg })
+            let text = describe_upcoming(system.name(node), upcoming);
+            Some(NextView { text, due, action, node: nodes[node.index()].clone(), msg_id })
         };
-        global.enabled().into_iter().filter_map(view).take(MAX_NEXT).collect()
+        system.enabled().into_iter().filter_map(view).take(MAX_UPCOMING_EVENTS).collect()
     }
 }

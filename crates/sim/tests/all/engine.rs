@@ -1,319 +1,320 @@
-//! What the engine promises for every protocol, on random runs of a protocol that uses all of it.
+//! Tests for the engine's protocol-independent guarantees, mostly on random runs.
 
 use crate::common;
 
 use std::collections::BTreeMap;
 
-use common::{any_action, fingerprint, play, setup, timeline, world};
-use faultline_model::{Environment, Latency, MsgId, NodeId, Span, Time};
-use faultline_sim::{Action, AnyWorld, Disk, Event, Timeline, What, World};
+use common::{any_action, observable_state, play, setup, timeline, world};
+use faultline_model::{Duration, Environment, Latency, MsgId, NodeId, Time};
+use faultline_sim::{Action, AnyWorld, Disk, Event, EventKind, Timeline, World};
 use proptest::prelude::*;
 
-const PLAN: std::ops::Range<usize> = 0..12;
+const PLAN_LEN: std::ops::Range<usize> = 0..12;
 
 proptest! {
     #[test]
-    fn the_same_seed_and_interventions_give_the_same_trace(
-        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN),
+    fn runs_are_deterministic(
+        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN_LEN),
     ) {
-        let (mut one, mut two) = (timeline(seed), timeline(seed));
-        play(&mut one, &plan, 50);
-        play(&mut two, &plan, 50);
-        prop_assert_eq!(fingerprint(one.world()), fingerprint(two.world()));
-        prop_assert_eq!(one.events(), two.events());
+        let (mut a, mut b) = (timeline(seed), timeline(seed));
+        play(&mut a, &plan, 50);
+        play(&mut b, &plan, 50);
+        prop_assert_eq!(observable_state(a.world()), observable_state(b.world()));
+        prop_assert_eq!(a.events(), b.events());
     }
 
     #[test]
-    fn seeking_anywhere_gives_what_the_straight_run_had(
+    fn seek_matches_original_run(
         seed: u64,
-        plan in prop::collection::vec((0u8..80, any_action()), PLAN),
-        places in prop::collection::vec(0u32..1_200, 1..8),
+        plan in prop::collection::vec((0u8..80, any_action()), PLAN_LEN),
+        positions in prop::collection::vec(0u32..1_200, 1..8),
     ) {
-        let mut straight = timeline(seed);
-        let mut seen = vec![fingerprint(straight.world())];
-        let mut moments = |timeline: &mut Timeline| seen.push(fingerprint(timeline.world()));
+        let mut run = timeline(seed);
+        let mut snapshots = vec![observable_state(run.world())];
+        let mut record = |timeline: &mut Timeline| snapshots.push(observable_state(timeline.world()));
         for (events, action) in &plan {
             for _ in 0..*events {
-                if straight.step().is_some() {
-                    moments(&mut straight);
+                if run.step().is_some() {
+                    record(&mut run);
                 }
             }
-            if straight.act(action.clone()).is_ok() {
-                moments(&mut straight);
+            if run.act(action.clone()).is_ok() {
+                record(&mut run);
             }
         }
-        for place in places {
-            let place = place % (straight.len() + 1);
-            straight.seek(place);
-            // Intervening happens at the time of the intervention, which may be later than the last event.
-            prop_assert_eq!(straight.digest(), seen[place as usize].0);
-            prop_assert_eq!(straight.cursor(), place);
+        for position in positions {
+            let position = position % (run.len() + 1);
+            run.seek(position);
+            // Compare only digests: the clock may have advanced past the last event before an intervention.
+            prop_assert_eq!(run.digest(), snapshots[position as usize].0);
+            prop_assert_eq!(run.cursor(), position);
         }
     }
 
     #[test]
-    fn stepping_back_and_forth_changes_nothing(
-        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN), steps in 1u32..150,
+    fn step_back_and_forward_restores_state(
+        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN_LEN), steps in 1u32..150,
     ) {
         let mut run = timeline(seed);
         play(&mut run, &plan, 100);
-        let (end, log) = (fingerprint(run.world()), run.events().to_vec());
-        let back = (0..steps).filter(|_| run.back()).count();
-        for _ in 0..back {
+        let (end, log) = (observable_state(run.world()), run.events().to_vec());
+        let rewound = (0..steps).filter(|_| run.step_back()).count();
+        for _ in 0..rewound {
             run.step();
         }
-        prop_assert_eq!(fingerprint(run.world()), end);
+        prop_assert_eq!(observable_state(run.world()), end);
         prop_assert_eq!(run.events(), &log[..]);
     }
 
     #[test]
-    fn a_step_when_nothing_is_due_changes_nothing(seed: u64, node in 0u16..3) {
+    fn step_without_pending_events_is_noop(seed: u64, node in 0u16..3) {
         let mut run = timeline(seed);
         for node in (0..3).map(NodeId) {
-            run.act(Action::Pause(node)).expect("it runs");
+            run.act(Action::Pause(node)).expect("the node is running");
         }
         while run.step().is_some() {}
-        run.act(Action::Slow(NodeId(node), 200)).expect("it can be slow");
-        let end = fingerprint(run.world());
+        run.act(Action::Slow(NodeId(node), 200)).expect("a paused node can be slowed");
+        let end = observable_state(run.world());
         prop_assert!(run.step().is_none());
-        prop_assert_eq!(fingerprint(run.world()), end);
+        prop_assert_eq!(observable_state(run.world()), end);
     }
 
     #[test]
-    fn a_fork_and_its_origin_do_not_touch_each_other(
-        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN),
+    fn fork_is_independent_of_original(
+        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN_LEN),
     ) {
-        let mut origin: Box<dyn AnyWorld> = Box::new(world(seed));
+        let mut original: Box<dyn AnyWorld> = Box::new(world(seed));
         for _ in 0..100 {
-            origin.step();
+            original.step();
         }
-        let before = fingerprint(origin.as_ref());
-        let mut fork = origin.fork();
+        let before = observable_state(original.as_ref());
+        let mut fork = original.fork();
         for (events, action) in &plan {
             for _ in 0..*events {
                 fork.step();
             }
             let _ = fork.apply(action);
         }
-        prop_assert_eq!(fingerprint(origin.as_ref()), before);
-        let mut again = world(seed);
+        prop_assert_eq!(observable_state(original.as_ref()), before);
+        let mut replayed = world(seed);
         for _ in 0..150 {
-            again.step();
+            replayed.step();
         }
         for _ in 0..50 {
-            origin.step();
+            original.step();
         }
-        prop_assert_eq!(fingerprint(origin.as_ref()), fingerprint(&again));
+        prop_assert_eq!(observable_state(original.as_ref()), observable_state(&replayed));
     }
 
     #[test]
-    fn a_copy_moved_by_hand_can_do_and_comes_to_the_same(
+    fn search_fork_matches_regular_fork(
         seed: u64,
-        plan in prop::collection::vec((0u8..40, any_action()), PLAN),
+        plan in prop::collection::vec((0u8..40, any_action()), PLAN_LEN),
         choices in prop::collection::vec((any::<prop::sample::Index>(), any_action()), 1..40),
     ) {
         let mut run = timeline(seed);
         play(&mut run, &plan, 50);
-        // In a search nobody asks by himself.
+        // Searches don't support workloads.
         let _ = run.act(Action::EndWorkload);
-        let begins = |action: &Action| matches!(action, Action::Workload(_));
+        let starts_workload = |action: &Action| matches!(action, Action::Workload(_));
         let mut world = run.world().fork();
-        let mut by_hand = world.by_hand();
-        for (choice, fault) in choices.into_iter().filter(|(_, fault)| !begins(fault)) {
-            let (all, mut other) = (world.enabled(), by_hand.enabled());
-            let mut added = vec![];
-            by_hand.add_enabled(&mut added);
-            for actions in [&mut other, &mut added] {
-                let missing: Vec<&Action> = all.iter().filter(|action| !actions.contains(action)).collect();
-                prop_assert!(missing.is_empty() && actions.len() == all.len(), "{:?} {:?}", missing, actions);
+        let mut search = world.fork_for_search();
+        for (choice, fault) in choices.into_iter().filter(|(_, fault)| !starts_workload(fault)) {
+            let (expected, mut actual) = (world.enabled(), search.enabled());
+            let mut collected = vec![];
+            search.collect_enabled(&mut collected);
+            for actions in [&mut actual, &mut collected] {
+                let missing: Vec<&Action> = expected.iter().filter(|action| !actions.contains(action)).collect();
+                prop_assert!(missing.is_empty() && actions.len() == expected.len(), "{:?} {:?}", missing, actions);
             }
-            if !all.is_empty() {
-                let action = &all[choice.index(all.len())];
-                prop_assert!(world.apply(action).is_ok() && by_hand.apply(action).is_ok());
+            if !expected.is_empty() {
+                let action = &expected[choice.index(expected.len())];
+                prop_assert!(world.apply(action).is_ok() && search.apply(action).is_ok());
             }
-            prop_assert_eq!(world.apply(&fault).is_ok(), by_hand.apply(&fault).is_ok());
-            prop_assert_eq!(world.fingerprint(), by_hand.fingerprint());
-            prop_assert!(by_hand.next_due().is_none() && by_hand.step().is_none());
+            prop_assert_eq!(world.apply(&fault).is_ok(), search.apply(&fault).is_ok());
+            prop_assert_eq!(world.fingerprint(), search.fingerprint());
+            prop_assert!(search.next_due().is_none() && search.step().is_none());
             let mut copy = run.world().fork();
-            prop_assert!(copy.become_copy(by_hand.as_ref()));
+            prop_assert!(copy.copy_from(search.as_ref()));
             prop_assert_eq!(copy.fingerprint(), world.fingerprint());
         }
     }
 
     #[test]
-    fn branches_keep_both_futures(
-        seed: u64, at in 0u32..200, plan in prop::collection::vec((0u8..40, any_action()), 1..6),
+    fn switching_branches_preserves_both(
+        seed: u64, fork_point in 0u32..200, plan in prop::collection::vec((0u8..40, any_action()), 1..6),
     ) {
         let mut run = timeline(seed);
         play(&mut run, &[], 300);
-        let first = (fingerprint(run.world()), run.events().to_vec());
-        run.seek(at);
+        let first = (observable_state(run.world()), run.events().to_vec());
+        run.seek(fork_point);
         let shared = run.digest();
         play(&mut run, &plan, 200);
-        let second = (fingerprint(run.world()), run.events().to_vec());
+        let second = (observable_state(run.world()), run.events().to_vec());
         if run.branches().len() > 1 {
-            prop_assert_eq!(&second.1[..at as usize], &first.1[..at as usize]);
+            prop_assert_eq!(&second.1[..fork_point as usize], &first.1[..fork_point as usize]);
             run.switch(0);
             run.seek(u32::MAX);
-            prop_assert_eq!(&(fingerprint(run.world()), run.events().to_vec()), &first);
+            prop_assert_eq!(&(observable_state(run.world()), run.events().to_vec()), &first);
             run.switch(1);
-            run.seek(at);
+            run.seek(fork_point);
             prop_assert_eq!(run.digest(), shared);
             run.seek(u32::MAX);
-            prop_assert_eq!(&(fingerprint(run.world()), run.events().to_vec()), &second);
+            prop_assert_eq!(&(observable_state(run.world()), run.events().to_vec()), &second);
         }
     }
 
     #[test]
-    fn a_run_restored_from_its_interventions_is_the_same_run(
-        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN), cursor in 0u32..500,
+    fn restore_reproduces_run(
+        seed: u64, plan in prop::collection::vec((0u8..40, any_action()), PLAN_LEN), cursor in 0u32..500,
     ) {
         let mut original = timeline(seed);
         play(&mut original, &plan, 30);
         original.seek(cursor);
-        let restored = Timeline::restore(&original.run(), Box::new(world(seed))).expect("a real run");
+        let restored = Timeline::restore(&original.to_run(), Box::new(world(seed))).expect("the run is valid");
         prop_assert_eq!(restored.digest(), original.digest());
         prop_assert_eq!(restored.events(), original.events());
         prop_assert_eq!(restored.cursor(), original.cursor());
     }
 
-    /// What charts are made of is noted once, and is what replaying everything would give.
+    /// The measurements recorded for charts must match those from a full replay.
     #[test]
-    fn what_was_measured_is_there_up_to_the_cursor_on_every_branch(
+    fn measurements_match_replay_on_every_branch(
         seed: u64,
         plan in prop::collection::vec((0u8..40, any_action()), 1..6),
         forks in prop::collection::vec((0u32..200, any_action()), 0..3),
-        place in 0u32..300,
+        position in 0u32..300,
     ) {
         let mut run = timeline(seed);
         play(&mut run, &plan, 100);
-        for (at, action) in forks {
-            run.seek(at);
+        for (fork_point, action) in forks {
+            run.seek(fork_point);
             play(&mut run, &[(0, action)], 60);
         }
         for branch in 0..run.branches().len() {
             run.switch(branch);
-            run.seek(place);
-            let mut seen = vec![];
+            run.seek(position);
+            let mut expected = vec![];
             for event in 0..=run.cursor() {
-                seen.extend_from_slice(run.world_after(event).measures());
+                expected.extend_from_slice(run.world_after(event).measurements());
             }
-            prop_assert_eq!(run.measures().cloned().collect::<Vec<_>>(), seen);
+            prop_assert_eq!(run.measurements().cloned().collect::<Vec<_>>(), expected);
             let by_series: usize = run.series().values().map(Vec::len).sum();
-            prop_assert_eq!(by_series, run.measures().count());
+            prop_assert_eq!(by_series, run.measurements().count());
         }
     }
 
     #[test]
-    fn what_is_refused_changes_nothing(seed: u64, steps in 0u32..200, action in any_action()) {
+    fn rejected_action_has_no_effect(seed: u64, steps in 0u32..200, action in any_action()) {
         let mut world = world(seed);
         for _ in 0..steps {
             world.step();
         }
-        let before = fingerprint(&world);
+        let before = observable_state(&world);
         if world.apply(&action).is_err() {
-            prop_assert_eq!(fingerprint(&world), before);
+            prop_assert_eq!(observable_state(&world), before);
         } else {
-            prop_assert_eq!(world.events(), before.1 + 1);
+            prop_assert_eq!(world.event_count(), before.1 + 1);
         }
     }
 
-    /// Dropping one message must not reshuffle the fate of those it has nothing to do with.
+    /// Dropping one message must not change the latency or loss of unrelated messages.
     #[test]
-    fn an_intervention_changes_only_what_it_caused(seed: u64, steps in 1u32..100, pick: prop::sample::Index) {
-        let mut origin = world(seed);
+    fn drop_does_not_affect_unrelated_messages(seed: u64, steps in 1u32..100, pick: prop::sample::Index) {
+        let mut original = world(seed);
         for _ in 0..steps {
-            origin.step();
+            original.step();
         }
-        while origin.view().flights.is_empty() {
-            origin.step();
+        while original.view().in_flight.is_empty() {
+            original.step();
         }
-        let flights = origin.view().flights;
-        let dropped = &flights[pick.index(flights.len())];
-        let mut branch = origin.fork();
-        branch.apply(&Action::Drop(dropped.msg)).expect("it is in flight");
-        // Whatever was in flight or armed keeps its time.
-        let mut expected = origin.view();
-        expected.flights.retain(|flight| flight.msg != dropped.msg);
-        prop_assert_eq!(&branch.view().flights, &expected.flights);
+        let in_flight = original.view().in_flight;
+        let dropped = &in_flight[pick.index(in_flight.len())];
+        let mut branch = original.fork();
+        branch.apply(&Action::Drop(dropped.msg_id)).expect("the message is in flight");
+        // Other messages and timers keep their due times.
+        let mut expected = original.view();
+        expected.in_flight.retain(|message| message.msg_id != dropped.msg_id);
+        prop_assert_eq!(&branch.view().in_flight, &expected.in_flight);
         for (before, after) in expected.nodes.iter().zip(&branch.view().nodes) {
             prop_assert_eq!(&before.timers, &after.timers);
         }
-        // The n-th message on a link meets the same fate in both, whenever it is sent.
-        let (one, two) = (fates(origin.fork()), fates(branch));
-        prop_assert_eq!(one.len(), two.len());
-        for (link, fates) in &one {
-            let common = fates.len().min(two[link].len());
-            prop_assert!(common > 0);
-            prop_assert_eq!(&fates[..common], &two[link][..common]);
+        // The nth message on each link has the same latency and loss in both worlds, whenever it is sent.
+        let (a, b) = (deliveries(original.fork()), deliveries(branch));
+        prop_assert_eq!(a.len(), b.len());
+        for (link, deliveries) in &a {
+            let len = deliveries.len().min(b[link].len());
+            prop_assert!(len > 0);
+            prop_assert_eq!(&deliveries[..len], &b[link][..len]);
         }
     }
 }
 
-/// How long each message that leaves from now on takes and whether it dies, in order, by link.
-fn fates(mut world: Box<dyn AnyWorld>) -> BTreeMap<(NodeId, NodeId), Vec<(Span, bool)>> {
-    let mut seen = world.view().flights.iter().map(|flight| flight.msg).max().unwrap_or(MsgId(0));
-    let mut fates = BTreeMap::<_, Vec<_>>::new();
+/// Runs 400 events and returns, per link, each new message's latency and whether it will be lost.
+fn deliveries(mut world: Box<dyn AnyWorld>) -> BTreeMap<(NodeId, NodeId), Vec<(Duration, bool)>> {
+    let mut last_msg = world.view().in_flight.iter().map(|message| message.msg_id).max().unwrap_or(MsgId(0));
+    let mut deliveries = BTreeMap::<_, Vec<_>>::new();
     for _ in 0..400 {
         world.step();
-        for flight in world.view().flights.iter().filter(|flight| flight.msg > seen) {
-            let fate = (flight.due.since(flight.sent_at), flight.doomed);
-            fates.entry((flight.from.node, flight.to.node)).or_default().push(fate);
+        for message in world.view().in_flight.iter().filter(|message| message.msg_id > last_msg) {
+            let delivery = (message.due.since(message.sent_at), message.will_be_lost);
+            deliveries.entry((message.from.node, message.to.node)).or_default().push(delivery);
         }
-        seen = world.view().flights.iter().map(|flight| flight.msg).fold(seen, Ord::max);
+        last_msg = world.view().in_flight.iter().map(|message| message.msg_id).fold(last_msg, Ord::max);
     }
-    fates
+    deliveries
 }
 
 #[test]
-fn an_event_takes_at_most_64_bytes() {
+fn event_fits_in_64_bytes() {
     assert!(size_of::<Event>() <= 64, "{} bytes", size_of::<Event>());
 }
 
 #[test]
-fn what_is_armed_at_boot_has_the_start_of_the_run_as_its_cause() {
+fn boot_timers_are_caused_by_run_start() {
     let mut world = world(1);
-    let first = world.step().expect("a pulse");
-    assert_eq!((first.what, first.cause), (What::Fired, 0));
-    let sent: Vec<Event> = (0..20).filter_map(|_| world.step()).filter(|event| event.msg.is_some()).collect();
+    let first = world.step().expect("a pulse timer is pending");
+    assert_eq!((first.kind, first.cause), (EventKind::Fired, 0));
+    let sent: Vec<Event> =
+        (0..20).filter_map(|_| world.step()).filter(|event| event.msg_id.is_some()).collect();
     assert!(!sent.is_empty() && sent.iter().all(|event| event.cause > 0), "{sent:?}");
 }
 
 #[test]
-fn writes_hold_back_what_stands_behind_them() {
+fn pending_write_delays_later_sends() {
     let constant = Environment {
-        latency: Latency::Constant(Span::millis(5)),
-        disk: Span::millis(7),
+        latency: Latency::Constant(Duration::millis(5)),
+        disk: Duration::millis(7),
         ..Environment::default()
     };
     let mut world = World::new(setup(1, constant));
     world.apply(&Action::Invoke(NodeId(3), "add 3".to_owned())).unwrap();
-    let mut at = |what: What, kind: &str| loop {
-        let event = world.step().expect("something goes on");
-        if event.what == what && event.kind == kind {
+    let mut time_of_next = |event_kind: EventKind, variant: &str| loop {
+        let event = world.step().expect("an event is pending");
+        if event.kind == event_kind && event.variant == variant {
             return event.at;
         }
     };
-    assert_eq!(at(What::Delivered, "Add"), Time(5_000));
-    assert_eq!(at(What::Synced, ""), Time(12_000));
-    assert_eq!(at(What::Delivered, "Added"), Time(17_000));
+    assert_eq!(time_of_next(EventKind::Delivered, "Add"), Time(5_000));
+    assert_eq!(time_of_next(EventKind::Synced, ""), Time(12_000));
+    assert_eq!(time_of_next(EventKind::Delivered, "Added"), Time(17_000));
     assert_eq!(world.history()[0].returned, Some(Time(17_000)));
 }
 
 #[test]
-fn a_crash_before_the_write_loses_it_and_the_answer() {
+fn crash_loses_pending_write_and_reply() {
     let constant = Environment {
-        latency: Latency::Constant(Span::millis(1)),
-        disk: Span::millis(7),
+        latency: Latency::Constant(Duration::millis(1)),
+        disk: Duration::millis(7),
         ..Environment::default()
     };
     let mut world = World::new(setup(1, constant));
     world.apply(&Action::Invoke(NodeId(3), "add 3".to_owned())).unwrap();
     world.step();
-    assert_eq!(world.global().node(NodeId(0)).beats, 3, "in memory");
+    assert_eq!(world.system().node(NodeId(0)).beats, 3, "the update is applied in memory");
     world.apply(&Action::Crash(NodeId(0))).unwrap();
     world.apply(&Action::Restart(NodeId(0), Disk::Kept)).unwrap();
-    assert_eq!(world.global().node(NodeId(0)).beats, 0, "the disk never had it");
+    assert_eq!(world.system().node(NodeId(0)).beats, 0, "the write never reached the disk");
     for _ in 0..100 {
         world.step();
     }
@@ -321,7 +322,7 @@ fn a_crash_before_the_write_loses_it_and_the_answer() {
 }
 
 #[test]
-fn a_restart_finds_what_was_written_or_nothing() {
+fn restart_recovers_state_unless_disk_is_wiped() {
     let mut world = World::new(setup(1, Environment::default()));
     world.apply(&Action::Invoke(NodeId(3), "add 3".to_owned())).unwrap();
     while world.history()[0].returned.is_none() {
@@ -329,8 +330,8 @@ fn a_restart_finds_what_was_written_or_nothing() {
     }
     world.apply(&Action::Crash(NodeId(0))).unwrap();
     world.apply(&Action::Restart(NodeId(0), Disk::Kept)).unwrap();
-    assert!(world.global().node(NodeId(0)).beats >= 3);
+    assert!(world.system().node(NodeId(0)).beats >= 3);
     world.apply(&Action::Crash(NodeId(0))).unwrap();
     world.apply(&Action::Restart(NodeId(0), Disk::Empty)).unwrap();
-    assert_eq!(world.global().node(NodeId(0)).beats, 0);
+    assert_eq!(world.system().node(NodeId(0)).beats, 0);
 }

@@ -1,38 +1,38 @@
-//! What each fault does, and what it says when it cannot be done.
+//! Tests for the effects and error messages of basic faults.
 
 use crate::common;
 
 use std::collections::BTreeMap;
 
 use common::{environment, setup};
-use faultline_model::{Environment, Latency, MsgId, NodeId, Span, Time};
-use faultline_sim::{Action, AnyWorld, Disk, Loss, What, World, run_to};
+use faultline_model::{Duration, Environment, Latency, MsgId, NodeId, Time};
+use faultline_sim::{Action, AnyWorld, Disk, EventKind, Loss, World, run_to};
 
 #[test]
-fn a_paused_node_finds_its_inputs_when_it_goes_on() {
+fn paused_node_processes_queued_inputs_on_resume() {
     let mut world = World::new(setup(3, Environment::default()));
     world.apply(&Action::Pause(NodeId(0))).unwrap();
     world.apply(&Action::Invoke(NodeId(3), "add 3".to_owned())).unwrap();
     run_to(&mut world, Time(100_000));
-    assert_eq!(world.global().node(NodeId(0)).beats, 0, "it stands still");
-    let waiting = world.view().nodes[0].inbox;
-    assert!(waiting >= 2, "the request and its own pulse wait: {waiting}");
+    assert_eq!(world.system().node(NodeId(0)).beats, 0, "a paused node processes nothing");
+    let queued = world.view().nodes[0].inbox_len;
+    assert!(queued >= 2, "the request and the pulse timer should be queued: {queued}");
     world.apply(&Action::Resume(NodeId(0))).unwrap();
     world.step();
-    assert_eq!(world.view().nodes[0].inbox, waiting - 1, "one input an event");
+    assert_eq!(world.view().nodes[0].inbox_len, queued - 1, "each event processes one input");
     while world.history()[0].returned.is_none() {
-        world.step().expect("it goes on");
+        world.step().expect("an event is pending");
     }
 }
 
 #[test]
-fn operations_at_the_same_instant_are_ordered_by_their_events() {
+fn simultaneous_operations_are_ordered_by_event() {
     let mut world = World::new(setup(3, Environment::default()));
     let invoke = |world: &mut World<common::Toy>, client: u16| {
         world.apply(&Action::Invoke(NodeId(client), "add 1".to_owned())).unwrap();
     };
     let deliver = |world: &mut World<common::Toy>| {
-        let message = world.view().flights[0].msg;
+        let message = world.view().in_flight[0].msg_id;
         world.apply(&Action::Deliver(message)).unwrap();
     };
     invoke(&mut world, 3);
@@ -40,114 +40,118 @@ fn operations_at_the_same_instant_are_ordered_by_their_events() {
     deliver(&mut world);
     invoke(&mut world, 4);
     let history = world.history();
-    let numbers: Vec<_> = history.iter().map(|each| (each.invoked_event, each.returned_event)).collect();
+    let numbers: Vec<_> = history.iter().map(|op| (op.invoked_event, op.returned_event)).collect();
     assert_eq!(numbers, [(1, Some(3)), (4, None)]);
-    assert!(history.iter().all(|each| each.invoked == Time::ZERO), "by hand no time has passed");
+    assert!(history.iter().all(|op| op.invoked == Time::ZERO), "manual delivery takes no time");
     assert_eq!(history[0].returned, Some(Time::ZERO));
 }
 
 #[test]
-fn a_timer_that_waits_in_the_inbox_can_still_be_started_anew() {
+fn queued_timer_can_be_reset() {
     let mut world = World::new(setup(3, Environment::default()));
-    // Paused until its pulse has run out, with a message before it in the inbox that restarts the pulse.
+    // Pause until the pulse timer expires and is queued behind a message that resets it.
     world.apply(&Action::Pause(NodeId(0))).unwrap();
     world.apply(&Action::Invoke(NodeId(3), "restart".to_owned())).unwrap();
     run_to(&mut world, Time(60_000));
     world.apply(&Action::Resume(NodeId(0))).unwrap();
     let resumed = world.now();
     let fired = loop {
-        let event = world.step().expect("it goes on");
-        if event.node == NodeId(0) && event.what == What::Fired {
+        let event = world.step().expect("an event is pending");
+        if event.node == NodeId(0) && event.kind == EventKind::Fired {
             break event.at;
         }
     };
-    assert!(fired.since(resumed) >= Span::millis(10), "the waiting pulse was withdrawn");
+    assert!(fired.since(resumed) >= Duration::millis(10), "the queued pulse should be canceled");
 }
 
 #[test]
-fn busy_nodes_queue_what_arrives_and_slow_ones_longer() {
+fn slow_nodes_queue_more_messages() {
     let run = |percent| {
         let mut world = World::new(setup(5, environment()));
         for node in 0..3 {
             world.apply(&Action::Slow(NodeId(node), percent)).unwrap();
         }
-        (0..2_000).filter_map(|_| world.step()).filter(|event| event.what == What::Queued).count()
+        (0..2_000).filter_map(|_| world.step()).filter(|event| event.kind == EventKind::Queued).count()
     };
-    let (usual, slow) = (run(100), run(500));
-    assert!(usual > 0 && slow > 2 * usual, "{usual} queued at usual speed, {slow} at a fifth of it");
+    let (normal, slow) = (run(100), run(500));
+    assert!(normal > 0 && slow > 2 * normal, "{normal} queued at normal speed, {slow} at one-fifth speed");
 }
 
 #[test]
-fn a_cut_link_loses_what_is_on_it_and_what_is_sent() {
+fn cut_link_loses_in_flight_and_new_messages() {
     let mut world = World::new(setup(1, Environment::default()));
     world.apply(&Action::Invoke(NodeId(3), "add 3".to_owned())).unwrap();
     world.apply(&Action::Cut(NodeId(3), NodeId(0))).unwrap();
     let lost = world.step().unwrap();
-    assert_eq!((lost.what, lost.node, lost.peer), (What::Lost(Loss::Cut), NodeId(3), Some(NodeId(0))));
-    assert_eq!(world.narrate(&lost, None).text, "Add from C1 to S1 is lost: the link C1→S1 is cut.");
+    assert_eq!((lost.kind, lost.node, lost.peer), (EventKind::Lost(Loss::Cut), NodeId(3), Some(NodeId(0))));
+    assert_eq!(world.narrate(&lost, None).text, "Add from C1 to S1 is lost because the link is cut.");
     world.apply(&Action::Invoke(NodeId(3), "add 4".to_owned())).unwrap();
-    let next = world.view().flights;
-    assert!(next[0].doomed, "sent into a cut link");
+    let in_flight = world.view().in_flight;
+    assert!(in_flight[0].will_be_lost, "a message sent on a cut link is lost");
     world.apply(&Action::Heal(NodeId(3), NodeId(0))).unwrap();
-    assert!(world.view().flights[0].doomed, "healing does not save what was lost already");
+    assert!(world.view().in_flight[0].will_be_lost, "healing doesn't recover a lost message");
 }
 
 #[test]
-fn the_view_says_what_was_done_and_by_how_much() {
+fn view_narrates_last_event() {
     let mut world = World::new(setup(1, Environment::default()));
     world.apply(&Action::Skew(NodeId(0), 5_000_000)).unwrap();
-    assert_eq!(world.view().because.unwrap().text, "S1’s clock changes: it is now 5s ahead of true time.");
+    assert_eq!(world.view().because.unwrap().text, "S1’s clock is set 5s ahead of true time.");
     world.step();
     assert!(world.view().because.unwrap().text.contains("pulse"));
 }
 
 #[test]
-fn refusals_say_why() {
+fn invalid_actions_report_reason() {
     let mut world = World::new(setup(1, Environment::default()));
-    let why = |world: &mut World<common::Toy>, action: Action| world.apply(&action).unwrap_err().0;
+    let error = |world: &mut World<common::Toy>, action: Action| world.apply(&action).unwrap_err().0;
     world.apply(&Action::Crash(NodeId(1))).unwrap();
-    assert_eq!(why(&mut world, Action::Crash(NodeId(1))), "S2 is already down");
-    assert_eq!(why(&mut world, Action::Pause(NodeId(1))), "S2 is down");
-    assert_eq!(why(&mut world, Action::Restart(NodeId(0), Disk::Kept)), "S1 is not down");
-    assert_eq!(why(&mut world, Action::Resume(NodeId(0))), "S1 is not paused");
-    assert_eq!(why(&mut world, Action::Drop(MsgId(99))), "m99 is no longer in flight");
-    assert_eq!(why(&mut world, Action::Heal(NodeId(0), NodeId(1))), "the link S1→S2 is not cut");
-    assert_eq!(why(&mut world, Action::Cut(NodeId(3), NodeId(4))), "there is no link C1→C2");
-    assert_eq!(why(&mut world, Action::Invoke(NodeId(0), "add 1".into())), "S1 takes no operations");
+    assert_eq!(error(&mut world, Action::Crash(NodeId(1))), "S2 is already down");
+    assert_eq!(error(&mut world, Action::Pause(NodeId(1))), "S2 is down");
+    assert_eq!(error(&mut world, Action::Restart(NodeId(0), Disk::Kept)), "S1 is not down");
+    assert_eq!(error(&mut world, Action::Resume(NodeId(0))), "S1 is not paused");
+    assert_eq!(error(&mut world, Action::Drop(MsgId(99))), "m99 is no longer in flight");
+    assert_eq!(error(&mut world, Action::Heal(NodeId(0), NodeId(1))), "the link S1→S2 is not cut");
+    assert_eq!(error(&mut world, Action::Cut(NodeId(3), NodeId(4))), "the link C1→C2 does not exist");
+    assert_eq!(error(&mut world, Action::Invoke(NodeId(0), "add 1".into())), "S1 does not accept operations");
     assert_eq!(
-        why(&mut world, Action::Invoke(NodeId(3), "sub 1".into())),
-        "`sub 1` is no operation: write `add 1` or `restart`"
+        error(&mut world, Action::Invoke(NodeId(3), "sub 1".into())),
+        "`sub 1` is not a valid operation: expected `add 1` or `restart`"
     );
-    assert_eq!(why(&mut world, Action::Crash(NodeId(77))), "there is no such node");
+    assert_eq!(error(&mut world, Action::Crash(NodeId(77))), "no such node");
     assert_eq!(
-        why(&mut world, Action::Partition(vec![vec![NodeId(0)], vec![NodeId(0)]])),
-        "S1 stands in two groups"
+        error(&mut world, Action::Partition(vec![vec![NodeId(0)], vec![NodeId(0)]])),
+        "S1 appears in more than one group"
     );
 }
 
 #[test]
-fn links_that_keep_order_keep_it() {
-    let fifo =
-        Environment { latency: Latency::Exponential(Span::millis(50)), fifo: true, ..Environment::default() };
-    let free = Environment { fifo: false, ..fifo.clone() };
-    let overtakings = |environment: Environment| {
+fn fifo_links_never_reorder() {
+    let fifo = Environment {
+        latency: Latency::Exponential(Duration::millis(50)),
+        fifo: true,
+        ..Environment::default()
+    };
+    let unordered = Environment { fifo: false, ..fifo.clone() };
+    let count_reordered = |environment: Environment| {
         let mut world = World::new(setup(8, environment));
         let mut newest = BTreeMap::new();
-        let arrivals = (0..5_000).filter_map(|_| world.step()).filter(|event| event.what == What::Delivered);
+        let arrivals =
+            (0..5_000).filter_map(|_| world.step()).filter(|event| event.kind == EventKind::Delivered);
         let late = arrivals.filter(|event| {
             let newest = newest.entry((event.peer, event.node)).or_insert(MsgId(0));
-            let late = event.msg.unwrap() < *newest;
-            *newest = (*newest).max(event.msg.unwrap());
+            let late = event.msg_id.unwrap() < *newest;
+            *newest = (*newest).max(event.msg_id.unwrap());
             late
         });
         late.count()
     };
-    assert_eq!(overtakings(fifo), 0);
-    assert!(overtakings(free) > 20);
+    assert_eq!(count_reordered(fifo), 0);
+    assert!(count_reordered(unordered) > 20);
 }
 
 #[test]
-fn drift_changes_when_running_timers_fire_and_offset_does_not() {
+fn drift_reschedules_timers_but_skew_does_not() {
     let mut world = World::new(setup(1, Environment::default()));
     let due = |world: &World<common::Toy>| world.view().nodes[0].timers[0].due;
     let before = due(&world);
@@ -158,28 +162,32 @@ fn drift_changes_when_running_timers_fire_and_offset_does_not() {
 }
 
 #[test]
-fn a_link_can_repeat_messages_and_keep_their_order_on_its_own() {
+fn duplication_and_ordering_apply_per_link() {
     let mut world = World::new(setup(
         6,
-        Environment { latency: Latency::Exponential(Span::millis(40)), ..Environment::default() },
+        Environment { latency: Latency::Exponential(Duration::millis(40)), ..Environment::default() },
     ));
-    let twice = Action::Repeat(NodeId(0), NodeId(1), faultline_model::Chance(1_000_000));
-    world.apply(&twice).unwrap();
-    world.apply(&Action::Order(NodeId(0), NodeId(1), true)).unwrap();
+    let duplicate_all = Action::SetDuplication(NodeId(0), NodeId(1), faultline_model::Probability(1_000_000));
+    world.apply(&duplicate_all).unwrap();
+    world.apply(&Action::SetFifo(NodeId(0), NodeId(1), true)).unwrap();
     assert_eq!(world.view().links[0].duplication.as_deref(), Some("100%"));
     let arrivals: Vec<_> =
-        (0..6_000).filter_map(|_| world.step()).filter(|event| event.what == What::Delivered).collect();
-    let on = |from, to| arrivals.iter().filter(move |e| e.peer == Some(NodeId(from)) && e.node == NodeId(to));
+        (0..6_000).filter_map(|_| world.step()).filter(|event| event.kind == EventKind::Delivered).collect();
+    let arrivals_on =
+        |from, to| arrivals.iter().filter(move |e| e.peer == Some(NodeId(from)) && e.node == NodeId(to));
     let beats = |from, to| {
-        on(from, to).filter(|event| event.kind == "Beat").map(|event| event.cause).collect::<Vec<_>>()
+        arrivals_on(from, to)
+            .filter(|event| event.variant == "Beat")
+            .map(|event| event.cause)
+            .collect::<Vec<_>>()
     };
-    let kept = beats(0, 1);
-    let pairs = kept.chunks_exact(2);
-    assert!(kept.len() > 100 && pairs.clone().all(|pair| pair[0] == pair[1]), "every beat arrives twice");
-    assert!(kept.is_sorted(), "in the order in which they were sent");
-    let free = beats(1, 2);
+    let ordered = beats(0, 1);
+    let pairs = ordered.chunks_exact(2);
+    assert!(ordered.len() > 100 && pairs.clone().all(|pair| pair[0] == pair[1]), "every beat arrives twice");
+    assert!(ordered.is_sorted(), "beats arrive in send order");
+    let unordered = beats(1, 2);
     assert!(
-        free.windows(2).all(|pair| pair[0] != pair[1]) && !free.is_sorted(),
-        "other links are as they were"
+        unordered.windows(2).all(|pair| pair[0] != pair[1]) && !unordered.is_sorted(),
+        "other links are unaffected"
     );
 }

@@ -1,4 +1,4 @@
-//! What happens by data and not by hand: workloads, plans, and chaos.
+//! Tests for generated interventions: workloads, plans and chaos.
 
 mod chaos;
 mod plan;

@@ -1,14 +1,14 @@
-//! All tests of this crate in one program: each further one would link the engine and every protocol again.
+//! Integration tests, built as a single binary to avoid linking the engine repeatedly.
 
+mod analysis;
 mod causality;
 mod common;
 mod engine;
 mod faults;
 mod file;
 mod generated;
-mod goal;
 mod lamp;
-mod lasting;
+mod persistent_faults;
+mod predicate;
 mod queues;
 mod script;
-mod story;

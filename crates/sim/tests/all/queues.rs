@@ -1,12 +1,12 @@
-//! Nodes that work: several workers, a queue with a limit and an order, and answers that leave when the work is done.
+//! Tests for request processing: multiple workers, bounded and ordered queues, and replies delayed by work.
 
 use faultline_model::prelude::*;
-use faultline_model::{Inbox, QueueOrder};
-use faultline_sim::{Action, AnyWorld, Event, Loss, Setup, What, World};
+use faultline_model::{InboxConfig, QueueOrder};
+use faultline_sim::{Action, AnyWorld, Event, EventKind, Loss, Setup, World};
 
 rules! {
-    SERVE = "serve", "works on the request, and answers", "none";
-    NOTE = "note", "notes the answer", "none";
+    SERVE = "serve", "processes the request and replies", "none";
+    NOTE = "note", "records the response", "none";
 }
 
 choice! {
@@ -15,12 +15,12 @@ choice! {
 
 params! {
     pub struct Knobs {
-        /// How many requests are worked on at the same time.
+        /// The number of requests processed concurrently.
         "workers" workers: u64 = 1, KnobKind::count(1, 8);
-        /// How many may wait.
+        /// The maximum queue length.
         "limit" limit: u64 = 100, KnobKind::count(0, 100);
-        /// In which order they are taken.
-        "order" order: Order = Order::Fifo, KnobKind::Choice { options: Order::WORDS };
+        /// The queue discipline.
+        "order" order: Order = Order::Fifo, KnobKind::Choice { options: Order::OPTIONS };
     }
 }
 
@@ -30,11 +30,11 @@ operations! {
     }
 }
 
-/// A client that notes which of its requests were answered, or a server that notes what it knew of its queue.
+/// A client that records its responses, or a server that records each request's queue length and delay.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-struct Shop {
-    answered: Vec<u64>,
-    waited: Vec<(u64, Span)>,
+struct Service {
+    responses: Vec<u64>,
+    queue_samples: Vec<(u64, Duration)>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -43,19 +43,25 @@ enum Msg {
     Response(u64),
 }
 
-const WORK: Span = Span::millis(10);
+const WORK: Duration = Duration::millis(10);
 
-impl Protocol for Shop {
+impl Protocol for Service {
     type Msg = Msg;
     type Timer = Never;
     type Op = Op;
-    type Ret = Answer<bool>;
+    type Ret = Response<bool>;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About =
-        About { slug: "shop", name: "Shop", claim: "serves", source: "none", servers: 1, rules: RULES };
+    const METADATA: Metadata = Metadata {
+        slug: "service",
+        name: "Service",
+        claim: "serves",
+        source: "none",
+        default_servers: 1,
+        rules: RULES,
+    };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let order = match knobs.order {
@@ -63,32 +69,32 @@ impl Protocol for Shop {
             Order::Lifo => QueueOrder::Lifo,
             Order::Deadline => QueueOrder::Deadline,
         };
-        let inbox = Inbox { workers: knobs.workers as u16, limit: Some(knobs.limit as u32), order };
-        Cast::servers_and_clients(servers, 1).inbox("server", inbox)
+        let inbox = InboxConfig { workers: knobs.workers as u16, limit: Some(knobs.limit as u32), order };
+        Cast::servers_and_clients(servers, 1).with_inbox("server", inbox)
     }
     fn environment() -> Environment {
-        Environment { latency: Latency::Constant(Span::millis(1)), fifo: true, ..Environment::default() }
+        Environment { latency: Latency::Constant(Duration::millis(1)), fifo: true, ..Environment::default() }
     }
-    fn boot(_: Option<()>, _: &mut Cx<'_, Self>) -> Shop {
-        Shop { answered: vec![], waited: vec![] }
+    fn boot(_: Option<()>, _: &mut Cx<'_, Self>) -> Service {
+        Service { responses: vec![], queue_samples: vec![] }
     }
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Cx<'_, Self>) {
         match msg {
             Msg::Request(number) => {
                 cx.because(SERVE);
-                self.waited.push((cx.waiting() as u64, cx.waited()));
+                self.queue_samples.push((cx.queue_len() as u64, cx.queue_delay()));
                 cx.work(WORK);
                 cx.send(from, Msg::Response(number));
             }
             Msg::Response(number) => {
                 cx.because(NOTE);
-                self.answered.push(number);
+                self.responses.push(number);
             }
         }
     }
     fn on_request(&mut self, id: OpId, Op::Ask(number): Op, cx: &mut Cx<'_, Self>) {
         cx.send(NodeId(0), Msg::Request(number));
-        cx.reply(id, Answer::Done(true));
+        cx.reply(id, Response::Done(true));
     }
     fn deadline(msg: &Msg) -> Option<Time> {
         if let Msg::Request(number) = msg { Some(Time(*number)) } else { None }
@@ -107,88 +113,97 @@ impl Protocol for Shop {
 const SERVER: NodeId = NodeId(0);
 const CLIENT: NodeId = NodeId(1);
 
-/// The client asks for all of these at once; returns the world when all is done, and what happened.
-fn after(knobs: Knobs, asked: &[u64]) -> (World<Shop>, Vec<Event>) {
-    let cast = Shop::cast(&knobs, 1);
+/// Issues all requests simultaneously, runs to completion, and returns the final world and the events.
+fn serve_all(knobs: Knobs, requests: &[u64]) -> (World<Service>, Vec<Event>) {
+    let cast = Service::cast(&knobs, 1);
     let mut world =
-        World::<Shop>::new(Setup { cast, params: knobs, environment: Shop::environment(), seed: 1 });
-    for number in asked {
-        world.apply(&Action::Invoke(CLIENT, format!("ask {number}"))).expect("a client takes operations");
+        World::<Service>::new(Setup { cast, params: knobs, environment: Service::environment(), seed: 1 });
+    for number in requests {
+        world.apply(&Action::Invoke(CLIENT, format!("ask {number}"))).expect("the client accepts operations");
     }
     let events = std::iter::from_fn(|| world.step()).collect();
     (world, events)
 }
 
-fn answered(world: &World<Shop>) -> &[u64] {
-    &world.global().node(CLIENT).answered
+fn responses(world: &World<Service>) -> &[u64] {
+    &world.system().node(CLIENT).responses
 }
 
-fn ends(events: &[Event]) -> Vec<u64> {
-    events.iter().filter(|event| event.what == What::Worked).map(|event| event.at.0 / 1_000).collect()
+fn completion_times_ms(events: &[Event]) -> Vec<u64> {
+    events
+        .iter()
+        .filter(|event| event.kind == EventKind::JobFinished)
+        .map(|event| event.at.0 / 1_000)
+        .collect()
 }
 
 #[test]
-fn an_answer_leaves_when_the_work_is_done_and_the_others_wait() {
-    let (world, events) = after(Knobs::default(), &[1, 2, 3]);
-    assert_eq!(ends(&events), [11, 21, 31]);
-    assert_eq!(answered(&world), [1, 2, 3]);
+fn single_worker_serves_requests_sequentially() {
+    let (world, events) = serve_all(Knobs::default(), &[1, 2, 3]);
+    assert_eq!(completion_times_ms(&events), [11, 21, 31]);
+    assert_eq!(responses(&world), [1, 2, 3]);
     assert_eq!(world.now(), Time(32_000));
-    let waited = [(0, Span::ZERO), (1, WORK), (0, Span(2 * WORK.0))];
-    assert_eq!(world.global().node(SERVER).waited, waited);
+    let expected = [(0, Duration::ZERO), (1, WORK), (0, Duration(2 * WORK.0))];
+    assert_eq!(world.system().node(SERVER).queue_samples, expected);
 }
 
 #[test]
-fn several_workers_work_at_the_same_time() {
-    let (world, events) = after(Knobs { workers: 2, ..Knobs::default() }, &[1, 2, 3, 4, 5]);
-    assert_eq!(ends(&events), [11, 11, 21, 21, 31]);
-    assert_eq!(answered(&world), [1, 2, 3, 4, 5]);
+fn workers_run_concurrently() {
+    let (world, events) = serve_all(Knobs { workers: 2, ..Knobs::default() }, &[1, 2, 3, 4, 5]);
+    assert_eq!(completion_times_ms(&events), [11, 11, 21, 21, 31]);
+    assert_eq!(responses(&world), [1, 2, 3, 4, 5]);
 }
 
 #[test]
-fn what_finds_no_room_is_lost_and_says_why() {
-    let (world, events) = after(Knobs { limit: 2, ..Knobs::default() }, &[1, 2, 3, 4, 5]);
-    let lost: Vec<&Event> = events.iter().filter(|event| event.what == What::Lost(Loss::Full)).collect();
+fn full_inbox_drops_messages() {
+    let (world, events) = serve_all(Knobs { limit: 2, ..Knobs::default() }, &[1, 2, 3, 4, 5]);
+    let lost: Vec<&Event> = events.iter().filter(|event| event.kind == EventKind::Lost(Loss::Full)).collect();
     assert_eq!(lost.len(), 2);
-    assert_eq!(world.narrate(lost[0], None).text, "Request from C1 to S1 is lost: S1’s inbox is full.");
-    assert_eq!(answered(&world), [1, 2, 3]);
+    assert_eq!(
+        world.narrate(lost[0], None).text,
+        "Request from C1 to S1 is lost because S1’s inbox is full."
+    );
+    assert_eq!(responses(&world), [1, 2, 3]);
 }
 
 #[test]
-fn the_order_of_the_queue_decides_who_is_next() {
-    let order = |order| answered(&after(Knobs { order, ..Knobs::default() }, &[5, 9, 7, 8, 6]).0).to_vec();
+fn queue_discipline_determines_service_order() {
+    let order =
+        |order| responses(&serve_all(Knobs { order, ..Knobs::default() }, &[5, 9, 7, 8, 6]).0).to_vec();
     assert_eq!(order(Order::Fifo), [5, 9, 7, 8, 6]);
     assert_eq!(order(Order::Lifo), [5, 6, 8, 7, 9]);
     assert_eq!(order(Order::Deadline), [5, 6, 7, 8, 9]);
 }
 
 #[test]
-fn a_crash_loses_the_answer_and_all_who_wait() {
+fn crash_loses_running_and_queued_requests() {
     let knobs = Knobs::default();
-    let cast = Shop::cast(&knobs, 1);
+    let cast = Service::cast(&knobs, 1);
     let mut world =
-        World::<Shop>::new(Setup { cast, params: knobs, environment: Shop::environment(), seed: 1 });
+        World::<Service>::new(Setup { cast, params: knobs, environment: Service::environment(), seed: 1 });
     for number in [1, 2] {
         world.apply(&Action::Invoke(CLIENT, format!("ask {number}"))).unwrap();
     }
-    while world.view().nodes[0].inbox == 0 {
-        world.step().expect("the second request waits");
+    while world.view().nodes[0].inbox_len == 0 {
+        world.step().expect("the second request should be queued");
     }
     world.apply(&Action::Crash(SERVER)).unwrap();
     while world.step().is_some() {}
-    assert!(answered(&world).is_empty());
+    assert!(responses(&world).is_empty());
 }
 
-/// A search tries what can happen in any order, and by hand work can be done at once.
+/// A search explores events in any order, so finishing work must be an explicit action.
 #[test]
-fn by_hand_work_is_done_when_somebody_says_so() {
+fn finishing_work_is_an_action_in_search() {
     let knobs = Knobs::default();
-    let cast = Shop::cast(&knobs, 1);
-    let world = World::<Shop>::new(Setup { cast, params: knobs, environment: Shop::environment(), seed: 1 });
-    let mut world = world.by_hand();
+    let cast = Service::cast(&knobs, 1);
+    let world =
+        World::<Service>::new(Setup { cast, params: knobs, environment: Service::environment(), seed: 1 });
+    let mut world = world.fork_for_search();
     world.apply(&Action::Invoke(CLIENT, "ask 1".to_owned())).unwrap();
-    let mut taken = vec![];
+    let mut kinds = vec![];
     while let Some(action) = world.enabled().into_iter().next() {
-        taken.push(world.apply(&action).unwrap().what);
+        kinds.push(world.apply(&action).unwrap().kind);
     }
-    assert_eq!(taken, [What::Delivered, What::Worked, What::Delivered]);
+    assert_eq!(kinds, [EventKind::Delivered, EventKind::JobFinished, EventKind::Delivered]);
 }

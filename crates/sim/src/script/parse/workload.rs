@@ -1,118 +1,138 @@
-//! Reading a workload.
+//! Parsing of the `workload` command.
 
-use faultline_model::{Chance, KnobKind, ParamField, Span, Time};
+use faultline_model::{Duration, KnobKind, ParamField, Probability, Time};
 
-use super::Read;
+use super::ParseResult;
 use super::reader::{Reader, Word, is_name};
-use crate::workload::{WORDS, read_thousandths};
+use crate::workload::{RESERVED_WORDS, parse_thousandths};
 use crate::{Pace, Workload};
 
-const PACE: &str = "open 50/s, or closed 1 think 10ms";
-const MORE: &str = "clients C1,C2, read 90%, keys 10, zipf 0.99, total 500 or until 10s";
+const PACE: &str = "a pace, such as open 50/s or closed 1 think 10ms";
+const OPTIONS: &str = "options such as clients C1,C2, read 90%, keys 10, zipf 0.99, total 500 or until 10s";
 
-/// `open 50/s read 90% write 10% keys 10 zipf 0.99`
-pub(super) fn workload(reader: &mut Reader<'_>) -> Read<Workload<String>> {
+/// Parses a workload such as `open 50/s read 90% write 10% keys 10 zipf 0.99`.
+pub(super) fn workload(reader: &mut Reader<'_>) -> ParseResult<Workload<String>> {
     let start = reader.remaining();
-    let word = reader.word(PACE)?;
+    let word = reader.next_word(PACE)?;
     let pace = match word.text {
         "open" => Pace::Open(rate(reader)?),
         "closed" => closed(reader)?,
         other => {
-            let message = format!("`{other}` is no pace");
-            return reader.wrong_word(word, message, &format!("write {PACE}"));
+            let message = format!("invalid pace `{other}`");
+            return reader.error_at_word(word, message, &format!("expected {PACE}"));
         }
     };
     let mut spec = Workload::new(pace);
-    let mut said: Vec<&str> = vec![];
-    while let Some(word) = reader.look() {
-        if said.contains(&word.text) {
-            return reader.wrong_word(word, format!("{} stands here twice", word.text), "say it once");
+    let mut seen: Vec<&str> = vec![];
+    while let Some(word) = reader.try_peek() {
+        if seen.contains(&word.text) {
+            return reader.error_at_word(
+                word,
+                format!("`{}` is specified twice", word.text),
+                "remove one of them",
+            );
         }
-        said.push(word.text);
-        more(reader.skip(), word, &mut spec)?;
+        seen.push(word.text);
+        option(reader.skip(), word, &mut spec)?;
     }
-    spec.check().or_else(|why| {
-        reader.wrong(start.start, start.text.len(), format!("this workload {why}"), &format!("write {MORE}"))
+    spec.validate().or_else(|reason| {
+        reader.error_at(
+            start.start,
+            start.text.len(),
+            format!("this workload {reason}"),
+            &format!("use {OPTIONS}"),
+        )
     })?;
     Ok(spec)
 }
 
-fn more(reader: &mut Reader<'_>, word: Word<'_>, spec: &mut Workload<String>) -> Read<()> {
+fn option(reader: &mut Reader<'_>, word: Word<'_>, spec: &mut Workload<String>) -> ParseResult<()> {
     match word.text {
         "clients" => spec.clients = clients(reader)?,
-        "keys" => spec.keys = count(reader, "how many keys, such as 10", Workload::<String>::MAX_KEYS)?,
+        "keys" => spec.keys = count(reader, "a key count, such as 10", Workload::<String>::MAX_KEYS)?,
         "zipf" => {
-            let word = reader.word("the exponent, such as 0.99")?;
-            spec.zipf = thousandths(reader, word, word.text, "the exponent, such as 0.99")?;
+            let word = reader.next_word("an exponent, such as 0.99")?;
+            spec.zipf = thousandths(reader, word, word.text, "an exponent, such as 0.99")?;
         }
         "total" => {
-            let most = Workload::<String>::MAX_TOTAL;
-            spec.total = Some(count(reader, "how many operations, such as 500", most)?);
+            let max = Workload::<String>::MAX_TOTAL;
+            spec.total = Some(count(reader, "an operation count, such as 500", max)?);
         }
-        "until" => spec.until = Some(Time(reader.span("a time, such as 10s")?.0)),
-        form if is_name(form) && !WORDS.contains(&form) => {
-            let share = reader.word("its share, such as 90%")?;
-            match Chance::read(share.text, &KnobKind::Chance) {
-                Ok(chance) if share.text.ends_with('%') => spec.mix.push((form.to_owned(), chance)),
+        "until" => spec.until = Some(Time(reader.duration("a time, such as 10s")?.0)),
+        form if is_name(form) && !RESERVED_WORDS.contains(&form) => {
+            let share = reader.next_word("a percentage, such as 90%")?;
+            match Probability::parse(share.text, &KnobKind::Probability) {
+                Ok(probability) if share.text.ends_with('%') => spec.mix.push((form.to_owned(), probability)),
                 _ => {
-                    let message = format!("`{}` is no share", share.text);
-                    return reader.wrong_word(share, message, "write per cent, such as 90%");
+                    let message = format!("invalid percentage `{}`", share.text);
+                    return reader.error_at_word(
+                        share,
+                        message,
+                        "expected a value from 0% to 100%, such as 90%",
+                    );
                 }
             }
         }
         other => {
-            return reader.wrong_word(
+            return reader.error_at_word(
                 word,
-                format!("`{other}` does not belong here"),
-                &format!("write {MORE}"),
+                format!("unknown option `{other}`"),
+                &format!("expected {OPTIONS}"),
             );
         }
     }
     Ok(())
 }
 
-fn rate(reader: &mut Reader<'_>) -> Read<u32> {
-    const WHAT: &str = "operations a second, such as 50/s";
-    let word = reader.word(WHAT)?;
+fn rate(reader: &mut Reader<'_>) -> ParseResult<u32> {
+    const EXPECTED: &str = "a number of operations per second, such as 50/s";
+    let word = reader.next_word(EXPECTED)?;
     match word.text.strip_suffix("/s") {
-        Some(digits) => thousandths(reader, word, digits, WHAT),
-        None => reader.wrong_word(word, format!("`{}` is no rate", word.text), &format!("write {WHAT}")),
-    }
-}
-
-fn thousandths(reader: &Reader<'_>, word: Word<'_>, digits: &str, what: &str) -> Read<u32> {
-    match read_thousandths(digits) {
-        Some(number) => Ok(number),
-        None => reader.wrong_word(
+        Some(digits) => thousandths(reader, word, digits, EXPECTED),
+        None => reader.error_at_word(
             word,
-            format!("`{}` is no number with at most three decimals", word.text),
-            &format!("write {what}"),
+            format!("invalid rate `{}`", word.text),
+            &format!("expected {EXPECTED}"),
         ),
     }
 }
 
-fn closed(reader: &mut Reader<'_>) -> Read<Pace> {
-    let most = Workload::<String>::MAX_OPEN as u32;
-    let outstanding = count(reader, "how many operations a client has open at once, such as 1", most)? as u16;
-    let (mut think, mut patience) = (Span::ZERO, Pace::PATIENCE);
+fn thousandths(reader: &Reader<'_>, word: Word<'_>, digits: &str, expected: &str) -> ParseResult<u32> {
+    match parse_thousandths(digits) {
+        Some(number) => Ok(number),
+        None => reader.error_at_word(
+            word,
+            format!("`{}` is not a number with at most three decimal places", word.text),
+            &format!("expected {expected}"),
+        ),
+    }
+}
+
+fn closed(reader: &mut Reader<'_>) -> ParseResult<Pace> {
+    let max = Workload::<String>::MAX_OUTSTANDING as u32;
+    let outstanding = count(reader, "a number of outstanding operations per client, such as 1", max)? as u16;
+    let (mut think, mut timeout) = (Duration::ZERO, Pace::DEFAULT_TIMEOUT);
     if reader.try_keyword("think") {
-        think = reader.span("how long a client thinks, such as 10ms")?;
+        think = reader.duration("a think time, such as 10ms")?;
     }
     if reader.try_keyword("patience") {
-        patience = reader.span("how long a client waits for an answer, such as 5s")?;
+        timeout = reader.duration("a timeout, such as 5s")?;
     }
-    Ok(Pace::Closed { outstanding, think, patience })
+    Ok(Pace::Closed { outstanding, think, timeout })
 }
 
-fn count(reader: &mut Reader<'_>, what: &str, most: u32) -> Read<u32> {
-    reader.number(what, 1..=u64::from(most)).map(|number| number as u32)
+fn count(reader: &mut Reader<'_>, expected: &str, max: u32) -> ParseResult<u32> {
+    reader.number(expected, 1..=u64::from(max)).map(|number| number as u32)
 }
 
-fn clients(reader: &mut Reader<'_>) -> Read<Vec<String>> {
-    let word = reader.word("the clients, such as C1,C2")?;
+fn clients(reader: &mut Reader<'_>) -> ParseResult<Vec<String>> {
+    let word = reader.next_word("a list of clients, such as C1,C2")?;
     let names: Vec<String> = word.text.split(',').map(str::to_owned).collect();
     match names.iter().find(|name| !is_name(name)) {
         None => Ok(names),
-        Some(name) => reader.wrong_word(word, format!("`{name}` is no node"), "write C1,C2 without blanks"),
+        Some(name) => {
+            let help = "expected a list without spaces, such as C1,C2";
+            reader.error_at_word(word, format!("invalid node name `{name}`"), help)
+        }
     }
 }

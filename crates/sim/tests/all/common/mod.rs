@@ -1,13 +1,13 @@
-//! A small protocol that uses everything the engine offers: random timers, messages, writes that hold
-//! back answers, work that fills inboxes, clients with operations. And random interventions on it.
+//! A test protocol that exercises every engine feature (random timers, messages, writes that delay replies,
+//! work that fills inboxes, and client operations), plus strategies for random interventions.
 
 use std::fmt;
 use std::rc::Rc;
 
 use faultline_model::{
-    About, Bandwidth, Cast, Chance, Cx, Draw, Environment, Kind, Latency, Lie, Member, Membership,
-    MessageLabel, MsgId, NoParams, NodeId, NodeSummary, OpId, Property, Protocol, Purpose, Reply, Span,
-    operations,
+    Bandwidth, ByzantineBehavior, Cast, Cx, Duration, Environment, Kind, Latency, Member, Membership,
+    MessageLabel, Metadata, MsgId, NoParams, NodeId, NodeSummary, OpId, Probability, Property, Protocol,
+    Purpose, Reply, Rng, operations,
 };
 use faultline_sim::{Action, AnyWorld, Correction, Disk, Pace, Scenario, Setup, Timeline, Workload, World};
 use proptest::prelude::*;
@@ -15,14 +15,14 @@ use serde::Serialize;
 
 faultline_model::rules! {
     BEAT = "beat", "sends a beat to a random peer", "Toy §1";
-    COUNT = "count", "counts the beat and answers once that is on disk", "Toy §2";
+    COUNT = "count", "counts the beat and replies once the count is durable", "Toy §2";
 }
 
 const PEER: Purpose = Purpose::new("peer");
-const PAUSE: Purpose = Purpose::new("pause");
+const PULSE_INTERVAL: Purpose = Purpose::new("pause");
 
-/// Set in a record that no longer fits its checksum.
-const DAMAGED: u64 = 1 << 63;
+/// A flag that marks a durable record as failing its checksum.
+const CORRUPT_BIT: u64 = 1 << 63;
 
 #[derive(Clone, Debug, Hash, Serialize)]
 pub struct Toy {
@@ -40,7 +40,7 @@ pub enum Msg {
     Answer,
     Add(u32),
     Added(u64),
-    /// Asks a server to start its pulse anew.
+    /// Resets the receiving server's pulse timer.
     Restart,
 }
 
@@ -50,13 +50,13 @@ pub enum Timer {
 }
 
 operations! {
-    pub enum Add for "client" {
+    pub enum Op for "client" {
         Add(value: u32) = "add {value}", "add 1";
-        Restart = "restart", "restart" for "nobody by himself";
+        Restart = "restart", "restart" for "manual";
     }
 }
 
-/// How many beats there are.
+/// The total number of beats.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Total(u64);
 
@@ -68,39 +68,45 @@ impl fmt::Display for Total {
 impl Reply for Total {}
 
 impl Toy {
-    fn pulse(cx: &mut Cx<'_, Toy>) {
-        let after = cx.pick(PAUSE, 10_000, 30_000);
-        cx.arm(Timer::Pulse, Span(after));
+    fn set_pulse_timer(cx: &mut Cx<'_, Toy>) {
+        let delay = cx.random_between(PULSE_INTERVAL, 10_000, 30_000);
+        cx.set_timer(Timer::Pulse, Duration(delay));
     }
 }
 
 impl Protocol for Toy {
     type Msg = Msg;
     type Timer = Timer;
-    type Op = Add;
+    type Op = Op;
     type Ret = Total;
     type Durable = u64;
-    type Witness = u64;
+    type Ghost = u64;
     type Params = NoParams;
-    const ABOUT: About =
-        About { slug: "toy", name: "Toy", claim: "beats", source: "none", servers: 3, rules: RULES };
+    const METADATA: Metadata = Metadata {
+        slug: "toy",
+        name: "Toy",
+        claim: "beats",
+        source: "none",
+        default_servers: 3,
+        rules: RULES,
+    };
 
     fn cast(_: &NoParams, nodes: usize) -> Cast {
         Cast::servers_and_clients(nodes, 2)
     }
     fn boot(saved: Option<u64>, cx: &mut Cx<'_, Self>) -> Toy {
         if cx.kind() == Kind::Server {
-            Toy::pulse(cx);
+            Toy::set_pulse_timer(cx);
         }
-        // A record that does not fit its checksum counts for nothing.
-        let beats = saved.filter(|saved| saved & DAMAGED == 0).unwrap_or(0);
+        // A corrupted record is discarded.
+        let beats = saved.filter(|saved| saved & CORRUPT_BIT == 0).unwrap_or(0);
         Toy { beats, saved: beats, answers: 0, waiting: None }
     }
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Cx<'_, Self>) {
         match msg {
             Msg::Beat { .. } => {
                 cx.because(COUNT);
-                cx.work(Span::millis(2));
+                cx.work(Duration::millis(2));
                 self.beats += 1;
                 cx.persist(self.beats);
                 cx.send(from, Msg::Answer);
@@ -111,7 +117,7 @@ impl Protocol for Toy {
                 cx.persist(self.beats);
                 cx.send(from, Msg::Added(self.beats));
             }
-            Msg::Restart => Toy::pulse(cx),
+            Msg::Restart => Toy::set_pulse_timer(cx),
             Msg::Added(total) => {
                 if let Some(op) = self.waiting.take() {
                     cx.reply(op, Total(total));
@@ -123,49 +129,49 @@ impl Protocol for Toy {
         cx.because(BEAT);
         let peers: Vec<NodeId> = cx.peers().collect();
         if let Some(last) = peers.len().checked_sub(1) {
-            let to = peers[cx.pick(PEER, 0, last as u64) as usize];
+            let to = peers[cx.random_between(PEER, 0, last as u64) as usize];
             cx.send(to, Msg::Beat { count: self.beats });
         }
-        Toy::pulse(cx);
+        Toy::set_pulse_timer(cx);
     }
-    fn on_request(&mut self, id: OpId, op: Add, cx: &mut Cx<'_, Self>) {
+    fn on_request(&mut self, id: OpId, op: Op, cx: &mut Cx<'_, Self>) {
         self.waiting = Some(id);
-        cx.send(NodeId(0), if let Add::Add(count) = op { Msg::Add(count) } else { Msg::Restart });
+        cx.send(NodeId(0), if let Op::Add(count) = op { Msg::Add(count) } else { Msg::Restart });
     }
-    fn on_saved(&mut self, saved: &u64, cx: &mut Cx<'_, Self>) {
+    fn on_persisted(&mut self, saved: &u64, cx: &mut Cx<'_, Self>) {
         self.saved = *saved;
         cx.measure("saved", *saved as i64);
     }
-    fn corrupt(durable: &mut u64, _: &mut Draw) -> Result<(), &'static str> {
-        *durable |= DAMAGED;
+    fn corrupt(durable: &mut u64, _: &mut Rng) -> Result<(), &'static str> {
+        *durable |= CORRUPT_BIT;
         Ok(())
     }
-    const LIES: &'static [Lie<Toy>] = &[Lie {
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Toy>] = &[ByzantineBehavior {
         id: "exaggerate",
-        sentence: "counts ten beats where there is one",
+        sentence: "reports ten times the real count",
         role: "server",
-        tell: |msg, _, _| match msg {
+        rewrite: |msg, _, _| match msg {
             Msg::Beat { count } => Some(Msg::Beat { count: count * 10 + 10 }),
             Msg::Added(total) => Some(Msg::Added(total * 10)),
             _ => None,
         },
     }];
     const MEMBERSHIP: Option<Membership<Toy>> = Some(Membership {
-        newcomer: |cast| {
+        next_member: |cast| {
             let servers = cast.iter().filter(|(_, member)| member.kind == Kind::Server).count();
             Member::new(format!("S{}", servers + 1), "server")
         },
         on_join: |_, cx| cx.broadcast(&Msg::Restart),
     });
     fn summary(&self, _: &NoParams, _: &Cast) -> NodeSummary {
-        NodeSummary { role: "beater".to_owned(), arc: Some("pulse"), ..NodeSummary::default() }
+        NodeSummary { role: "beater".to_owned(), timer_arc: Some("pulse"), ..NodeSummary::default() }
     }
     fn label(_: &Msg, _: &Cast) -> MessageLabel {
         MessageLabel { verb: "beat".to_owned(), ..MessageLabel::default() }
     }
-    fn witness(&self, _: NodeId, seen: &mut Rc<u64>) {
-        if self.beats > **seen {
-            *seen = Rc::new(self.beats);
+    fn update_ghost(&self, _: NodeId, max_beats: &mut Rc<u64>) {
+        if self.beats > **max_beats {
+            *max_beats = Rc::new(self.beats);
         }
     }
     fn properties() -> Vec<Property<Self>> {
@@ -179,11 +185,11 @@ pub fn setup(seed: u64, environment: Environment) -> Setup<Toy> {
 
 pub fn environment() -> Environment {
     Environment {
-        latency: Latency::Exponential(Span::millis(5)),
-        loss: Chance(50_000),
-        duplication: Chance(50_000),
+        latency: Latency::Exponential(Duration::millis(5)),
+        loss: Probability(50_000),
+        duplication: Probability(50_000),
         fifo: false,
-        disk: Span::millis(3),
+        disk: Duration::millis(3),
         ..Environment::default()
     }
 }
@@ -200,56 +206,53 @@ pub fn timeline(seed: u64) -> Timeline {
 fn any_workload() -> impl Strategy<Value = Workload> {
     let pace = prop_oneof![
         (10_000u32..500_000).prop_map(Pace::Open),
-        (1u16..4, 0u64..30_000, 1u64..100_000).prop_map(|(outstanding, think, patience)| {
-            Pace::Closed { outstanding, think: Span(think), patience: Span(patience) }
+        (1u16..4, 0u64..30_000, 1u64..100_000).prop_map(|(outstanding, think, timeout)| {
+            Pace::Closed { outstanding, think: Duration(think), timeout: Duration(timeout) }
         }),
     ];
     (pace, 1u32..40).prop_map(|(pace, total)| Workload { total: Some(total), ..Workload::new(pace) })
 }
 
-/// What a learner without plan might do: any action, possible or not.
+/// Generates an arbitrary action, which may be invalid in the current state.
 pub fn any_action() -> impl Strategy<Value = Action> {
     let node = (0u16..5).prop_map(NodeId);
-    prop_oneof![2 => any_passing_action(node.clone()), 1 => any_lasting_fault(node)]
+    prop_oneof![2 => any_basic_action(node.clone()), 1 => any_persistent_fault(node)]
 }
 
-fn any_passing_action(
-    node: impl Strategy<Value = NodeId> + Clone + 'static,
-) -> impl Strategy<Value = Action> {
-    let msg = (1u32..300).prop_map(MsgId);
+fn any_basic_action(node: impl Strategy<Value = NodeId> + Clone + 'static) -> impl Strategy<Value = Action> {
+    let msg_id = (1u32..300).prop_map(MsgId);
     prop_oneof![
-        msg.clone().prop_map(Action::Drop),
-        msg.clone().prop_map(Action::Deliver),
-        msg.clone().prop_map(Action::Duplicate),
-        (msg, 0u64..50_000).prop_map(|(msg, by)| Action::Delay(msg, Span(by))),
-        (node.clone(), 0u32..40).prop_map(|(node, arming)| Action::Fire(node, arming)),
+        msg_id.clone().prop_map(Action::Drop),
+        msg_id.clone().prop_map(Action::Deliver),
+        msg_id.clone().prop_map(Action::Duplicate),
+        (msg_id, 0u64..50_000).prop_map(|(msg_id, delay)| Action::Delay(msg_id, Duration(delay))),
+        (node.clone(), 0u32..40).prop_map(|(node, timer_id)| Action::Fire(node, timer_id)),
         node.clone().prop_map(Action::Sync),
-        node.clone().prop_map(Action::Take),
+        node.clone().prop_map(Action::ProcessNext),
         (node.clone(), 0u32..9).prop_map(|(node, n)| Action::Invoke(node, format!("add {n}"))),
         (node.clone(), node.clone()).prop_map(|(from, to)| Action::Cut(from, to)),
         (node.clone(), node.clone()).prop_map(|(from, to)| Action::Heal(from, to)),
         Just(Action::HealAll),
         Just(Action::Partition(vec![vec![NodeId(0)], vec![NodeId(1), NodeId(2)]])),
-        (node.clone(), node.clone(), 0u32..1_000_000).prop_map(|(from, to, chance)| Action::Lose(
+        (node.clone(), node.clone(), 0u32..1_000_000).prop_map(|(from, to, probability)| Action::SetLoss(
             from,
             to,
-            Chance(chance)
+            Probability(probability)
         )),
-        (node.clone(), node.clone(), 0u32..1_000_000).prop_map(|(from, to, chance)| Action::Repeat(
-            from,
-            to,
-            Chance(chance)
-        )),
+        (node.clone(), node.clone(), 0u32..1_000_000)
+            .prop_map(|(from, to, probability)| Action::SetDuplication(from, to, Probability(probability))),
         (node.clone(), node.clone(), any::<bool>())
-            .prop_map(|(from, to, kept)| Action::Order(from, to, kept)),
-        (node.clone(), node.clone(), 0u64..20_000).prop_map(|(from, to, l)| Action::Latency(
+            .prop_map(|(from, to, fifo)| Action::SetFifo(from, to, fifo)),
+        (node.clone(), node.clone(), 0u64..20_000).prop_map(|(from, to, micros)| Action::Latency(
             from,
             to,
-            Some(Latency::Constant(Span(l)))
+            Some(Latency::Constant(Duration(micros)))
         )),
         node.clone().prop_map(Action::Crash),
-        (node.clone(), any::<bool>())
-            .prop_map(|(node, kept)| Action::Restart(node, if kept { Disk::Kept } else { Disk::Empty })),
+        (node.clone(), any::<bool>()).prop_map(|(node, keep_disk)| Action::Restart(
+            node,
+            if keep_disk { Disk::Kept } else { Disk::Empty }
+        )),
         node.clone().prop_map(Action::Pause),
         node.clone().prop_map(Action::Resume),
         (node.clone(), -5_000_000i64..5_000_000).prop_map(|(node, offset)| Action::Skew(node, offset)),
@@ -257,23 +260,25 @@ fn any_passing_action(
         (node.clone(), 1u32..1_000).prop_map(|(node, percent)| Action::Slow(node, percent)),
         any_workload().prop_map(|spec| Action::Workload(Box::new(spec))),
         Just(Action::EndWorkload),
-        (0u32..4).prop_map(Action::Arrive),
-        Just(Action::Add),
+        (0u32..4).prop_map(Action::IssueNextRequest),
+        Just(Action::AddNode),
         node.clone().prop_map(Action::Remove),
-        node.clone().prop_map(|node| Action::Lie(node, "exaggerate".to_owned())),
-        node.prop_map(Action::Honest),
+        node.clone().prop_map(|node| Action::MakeByzantine(node, "exaggerate".to_owned())),
+        node.prop_map(Action::MakeHonest),
         Just(Action::Skip("crash S1: S1 is already down".to_owned())),
     ]
 }
 
-/// Rules on links, and faults of processes, clocks and disks.
-fn any_lasting_fault(node: impl Strategy<Value = NodeId> + Clone + 'static) -> impl Strategy<Value = Action> {
+/// Generates link filters and process, clock and disk faults.
+fn any_persistent_fault(
+    node: impl Strategy<Value = NodeId> + Clone + 'static,
+) -> impl Strategy<Value = Action> {
     let link = (node.clone(), node.clone());
     let kind = prop::sample::select(vec!["Beat", "answer", "Added", "Nothing"]);
-    let how = prop_oneof![Just(Correction::Step), Just(Correction::Slew)];
+    let correction = prop_oneof![Just(Correction::Step), Just(Correction::Slew)];
     prop_oneof![
         (link.clone(), kind.clone()).prop_map(|((a, b), kind)| Action::DropAll(a, b, kind.to_owned())),
-        (link.clone(), kind).prop_map(|((a, b), kind)| Action::LetThrough(a, b, kind.to_owned())),
+        (link.clone(), kind).prop_map(|((a, b), kind)| Action::StopDropping(a, b, kind.to_owned())),
         link.clone().prop_map(|(a, b)| Action::Hold(a, b)),
         link.clone().prop_map(|(a, b)| Action::Release(a, b)),
         (link.clone(), prop::option::of(1_000u64..100_000)).prop_map(|((a, b), bytes)| Action::Bandwidth(
@@ -282,17 +287,17 @@ fn any_lasting_fault(node: impl Strategy<Value = NodeId> + Clone + 'static) -> i
             bytes.map(Bandwidth)
         )),
         node.clone().prop_map(Action::Kill),
-        (node.clone(), -5_000_000i64..5_000_000).prop_map(|(node, by)| Action::Jump(node, by)),
-        (link, how).prop_map(|((a, b), how)| Action::SyncClock(a, b, how)),
+        (node.clone(), -5_000_000i64..5_000_000).prop_map(|(node, offset)| Action::JumpClock(node, offset)),
+        (link, correction).prop_map(|((a, b), correction)| Action::SyncClock(a, b, correction)),
         (node.clone(), prop::option::of(0u64..20_000))
-            .prop_map(|(node, latency)| Action::DiskLatency(node, latency.map(Span))),
+            .prop_map(|(node, latency)| Action::DiskLatency(node, latency.map(Duration))),
         (node.clone(), 1u32..1_000).prop_map(|(node, percent)| Action::DiskSlow(node, percent)),
         (node.clone(), any::<bool>()).prop_map(|(node, full)| Action::DiskFull(node, full)),
         node.prop_map(Action::Corrupt),
     ]
 }
 
-/// Makes each intervention after its number of events, then runs `tail` more; what is refused is skipped.
+/// Applies each action after its number of events, ignoring rejections, then runs `tail` more events.
 pub fn play(timeline: &mut Timeline, plan: &[(u8, Action)], tail: u32) {
     for (events, action) in plan {
         for _ in 0..*events {
@@ -305,7 +310,7 @@ pub fn play(timeline: &mut Timeline, plan: &[(u8, Action)], tail: u32) {
     }
 }
 
-/// What can be told apart about a moment from outside.
-pub fn fingerprint(world: &dyn AnyWorld) -> (u64, u32, String) {
-    (world.digest(), world.events(), format!("{:?}", world.view()))
+/// Returns the externally observable state of a world.
+pub fn observable_state(world: &dyn AnyWorld) -> (u64, u32, String) {
+    (world.digest(), world.event_count(), format!("{:?}", world.view()))
 }

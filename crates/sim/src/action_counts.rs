@@ -1,0 +1,57 @@
+//! Running totals of a run's events, time and interventions.
+
+use faultline_model::{SortedMap, Time};
+
+use crate::{Action, Intervention, Timeline};
+
+/// The totals that goals and par scores refer to.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ActionCounts {
+    /// The number of events so far.
+    pub events: u32,
+    /// The elapsed true time.
+    pub time: Time,
+    /// The number of interventions per verb.
+    by_verb: SortedMap<&'static str, u32>,
+    /// The number of interventions that were faults.
+    faults: u32,
+}
+
+impl ActionCounts {
+    /// Returns the totals at the timeline's cursor.
+    pub fn at_cursor(timeline: &Timeline) -> ActionCounts {
+        let cursor = timeline.cursor();
+        let interventions =
+            timeline.interventions().iter().take_while(|intervention| intervention.after < cursor);
+        ActionCounts::new(cursor, timeline.world().now(), interventions)
+    }
+
+    /// Returns the totals for a run with the given event count, duration and interventions.
+    pub fn new<'i>(
+        events: u32,
+        time: Time,
+        interventions: impl IntoIterator<Item = &'i Intervention>,
+    ) -> ActionCounts {
+        let mut counts = ActionCounts { events, time, ..ActionCounts::default() };
+        for intervention in interventions {
+            counts.record(&intervention.action);
+        }
+        counts
+    }
+
+    /// Counts one intervention.
+    pub fn record(&mut self, action: &Action) {
+        *self.by_verb.entry(action.verb()).or_default() += 1;
+        self.faults += u32::from(action.is_fault());
+    }
+
+    /// Returns the number of interventions with the given verb.
+    pub fn count(&self, verb: &str) -> u32 {
+        self.by_verb.get(verb).copied().unwrap_or(0)
+    }
+
+    /// Returns the number of faults of any kind.
+    pub fn faults(&self) -> u32 {
+        self.faults
+    }
+}

@@ -1,0 +1,64 @@
+//! Byzantine nodes, whose outgoing messages deviate from the protocol.
+
+use faultline_i18n::{msg, tr, translate};
+use faultline_model::{ByzantineBehavior, NodeId, Protocol};
+
+use crate::event::EventKind;
+use crate::{ActionError, Event, System};
+
+impl<P: Protocol> System<P> {
+    /// Returns the Byzantine behaviors available for the node's role.
+    pub(crate) fn byzantine_behaviors(&self, node: NodeId) -> Vec<&'static ByzantineBehavior<P>> {
+        let role = self.setup.cast.role(node);
+        P::BYZANTINE_BEHAVIORS.iter().filter(|behavior| behavior.role == role).collect()
+    }
+
+    /// Enables a Byzantine behavior on a node. It survives restarts, as faulty software would.
+    pub(crate) fn make_byzantine(&mut self, node: NodeId, id: &str) -> Result<Event, ActionError> {
+        let behaviors = self.byzantine_behaviors(node);
+        if behaviors.is_empty() {
+            return ActionError::err(tr!(
+                "{protocol} defines no Byzantine behavior for {node}",
+                protocol = translate(P::METADATA.name),
+                node = self.name(node)
+            ));
+        }
+        let Some(&behavior) = behaviors.iter().find(|behavior| behavior.id == id) else {
+            let ids: Vec<&str> = behaviors.iter().map(|behavior| behavior.id).collect();
+            return ActionError::err(tr!(
+                "unknown Byzantine behavior for {node}; expected one of: {behaviors}",
+                node = self.name(node),
+                behaviors = ids.join(", ")
+            ));
+        };
+        if self.slots[node.index()].byzantine.is_some_and(|current| current.id == id) {
+            return self.node_error(node, msg!("{node} already has that Byzantine behavior"));
+        }
+        self.slots[node.index()].make_mut().byzantine = Some(behavior);
+        Ok(self.record_at(EventKind::BecameByzantine, node))
+    }
+
+    /// Disables the node's Byzantine behavior. Messages it has already forged stay in flight.
+    pub(crate) fn make_honest(&mut self, node: NodeId) -> Result<Event, ActionError> {
+        if self.slots[node.index()].byzantine.is_none() {
+            return self.node_error(node, msg!("{node} is not Byzantine"));
+        }
+        self.slots[node.index()].make_mut().byzantine = None;
+        Ok(self.record_at(EventKind::BecameHonest, node))
+    }
+
+    /// Sends a message, first letting the sender's Byzantine behavior replace it.
+    #[inline]
+    pub(crate) fn send_or_forge(&mut self, from: NodeId, to: NodeId, msg: P::Msg) {
+        let slot = &self.slots[from.index()];
+        let forged = slot.byzantine.and_then(|behavior| (behavior.rewrite)(&msg, to, &self.setup.cast));
+        match forged.filter(|forged| *forged != msg) {
+            None => self.send(from, to, msg),
+            Some(forged) => {
+                let last_id = self.sent_count;
+                self.send(from, to, forged);
+                self.in_flight.mark_forged(last_id);
+            }
+        }
+    }
+}
