@@ -1,83 +1,87 @@
-//! ABD: a register that survives the crash of any minority of its replicas.
+//! ABD: a linearizable register that tolerates the crash of any minority of its replicas (Attiya, Bar-Noy and
+//! Dolev, *Sharing Memory Robustly in Message-Passing Systems*, J. ACM 42(1), 1995, §3).
 //!
-//! Attiya, Bar-Noy and Dolev, *Sharing Memory Robustly in Message-Passing Systems*, J. ACM 42(1), 1995,
-//! §3. The writer numbers its writes and waits until a majority of the replicas has each. A reader asks a
-//! majority and takes the value with the highest number. Any two majorities share a replica, so a read
-//! that begins after a write has ended finds that write. That alone is not enough: while a write is under
-//! way, one read may find it and a later one may not. So a reader, before it answers, writes what it is
-//! about to return back to a majority.
+//! The writer timestamps each write and waits for a majority of replicas to acknowledge it. A reader queries
+//! a majority and takes the value with the highest timestamp. Any two majorities intersect, so a read sees
+//! every write that completed before it began. That alone isn't enough: during a write, one read may return
+//! the new value and a later read the old one. A reader therefore *writes back* its value to a majority
+//! before returning it.
 //!
-//! More than one writer: Lynch and Shvartsman, *Robust Emulation of Shared Memory Using Dynamic
-//! Quorum-Acknowledged Broadcasts*, FTCS 1997. A writer first asks a majority for the highest number.
+//! With multiple writers, each write first queries a majority for the highest timestamp (Lynch and
+//! Shvartsman, *Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged Broadcasts*, FTCS 1997).
 //!
-//! How clients and replicas talk stands in [`crate::register`]: here is what ABD decides.
+//! The client and replica logic is in [`crate::register`]. This module supplies the parts specific to ABD.
 
 use std::rc::Rc;
 
 use faultline_model::prelude::*;
-use faultline_model::{Lie, renamed};
+use faultline_model::{ByzantineBehavior, renamed};
 
-use crate::register::{self, Client, Judge, Op, Quorums, Replica, Ret, Stamp, Version};
+use crate::register::{self, Client, Op, QuorumProtocol, RegisterChecker, Replica, Ret, Timestamp, Version};
 
 rules! {
-    NUMBER = "number", "numbers its write, notes the number on disk and sends the write to all replicas",
+    WRITE = "write", "persists a new timestamp and sends the write to all replicas",
         "Attiya, Bar-Noy & Dolev 1995 §3";
-    ASK_FIRST = "ask-first", "asks all replicas for the highest number: others write too",
+    QUERY_TIMESTAMP = "query-timestamp",
+        "queries the replicas for the highest timestamp because there are other writers",
         "Lynch & Shvartsman 1997";
-    HIGHER = "higher", "takes a number above all that a majority knows and sends its write to all replicas",
+    WRITE_AFTER_QUERY = "write-after-query",
+        "picks a timestamp higher than a majority's and sends the write to all replicas",
         "Lynch & Shvartsman 1997";
-    READ = "read", "asks all replicas what they hold", "Attiya, Bar-Noy & Dolev 1995 §3";
-    WAIT = "wait", "notes the answer; it is not yet a majority", "Attiya, Bar-Noy & Dolev 1995 §3";
-    WRITTEN = "written", "is acknowledged by a majority: the write is done", "Attiya, Bar-Noy & Dolev 1995 §3";
-    READ_DONE = "read-done", "is acknowledged by a majority: it returns what it wrote back",
+    READ = "read", "queries all replicas", "Attiya, Bar-Noy & Dolev 1995 §3";
+    WAIT = "wait", "records the reply and keeps waiting for a majority", "Attiya, Bar-Noy & Dolev 1995 §3";
+    WRITE_DONE = "write-done", "completes the write now that a majority has acknowledged it",
         "Attiya, Bar-Noy & Dolev 1995 §3";
-    LATE = "late", "ignores the answer: it has a majority already", "Attiya, Bar-Noy & Dolev 1995 §3";
-    NOTHING_TO_RETRY = "nothing-to-retry", "waits for nothing", "Attiya, Bar-Noy & Dolev 1995 §2";
-    QUEUE = "queue", "keeps the operation until the one before it is over", "Herlihy & Wing 1990 §2";
-    NOT_FOR_ME = "not-for-me", "refuses: this node does not take that operation",
+    READ_DONE = "read-done", "returns the value now that a majority has acknowledged the write-back",
         "Attiya, Bar-Noy & Dolev 1995 §3";
-    ANSWER = "answer", "tells what it holds", "Attiya, Bar-Noy & Dolev 1995 §3";
-    ADOPT = "adopt", "takes the value over, as its number is higher, and acknowledges once it is on disk",
+    LATE_REPLY = "late-reply", "ignores the reply because it already has a majority",
         "Attiya, Bar-Noy & Dolev 1995 §3";
-    KEEP = "keep", "holds something as late or later, and acknowledges", "Attiya, Bar-Noy & Dolev 1995 §3";
-    WRITER_ID = "writer-id", "tells writes with the same number apart by their writers' ids",
-        "Lynch & Shvartsman 1997";
-    WRITE_BACK = "write-back", "takes the value with the highest number and, before returning it, writes it back to \
-        a majority: a later read must find it too", "Attiya, Bar-Noy & Dolev 1995 §3";
-    RETURN_AT_ONCE = "return-at-once", "returns the value with the highest number at once; a later read may miss it",
+    NOTHING_TO_RETRY = "nothing-to-retry", "has nothing to retry", "Attiya, Bar-Noy & Dolev 1995 §2";
+    QUEUE = "queue", "queues the operation until the previous one completes", "Herlihy & Wing 1990 §2";
+    REFUSE = "refuse", "refuses the write because it is a read-only client",
         "Attiya, Bar-Noy & Dolev 1995 §3";
-    RETRY = "retry", "asks the replicas again that have not answered: a message may be lost",
-        "Attiya, Bar-Noy & Dolev 1995 §2";
+    REPLY = "reply", "replies with its current version", "Attiya, Bar-Noy & Dolev 1995 §3";
+    ADOPT = "adopt", "stores the newer value and acknowledges it once it is on disk",
+        "Attiya, Bar-Noy & Dolev 1995 §3";
+    KEEP = "keep", "acknowledges the update but keeps its current version, which is at least as new",
+        "Attiya, Bar-Noy & Dolev 1995 §3";
+    WRITER_ID = "writer-id", "breaks timestamp ties by writer ID", "Lynch & Shvartsman 1997";
+    WRITE_BACK = "write-back", "writes the newest value back to a majority so that later reads see it too",
+        "Attiya, Bar-Noy & Dolev 1995 §3";
+    SKIP_WRITE_BACK = "skip-write-back",
+        "returns the newest value without a write-back, so a later read may miss it",
+        "Attiya, Bar-Noy & Dolev 1995 §3";
+    RETRY = "retry", "retries the replicas that haven't replied", "Attiya, Bar-Noy & Dolev 1995 §2";
 }
 
 params! {
     pub struct Knobs {
-        /// Whether a reader writes what it returns back to a majority first.
+        /// Whether a reader writes its value back to a majority before returning it.
         "write-back" write_back: bool = true, KnobKind::rule("write-back");
-        /// Whether writes with the same number are told apart by their writers' ids.
+        /// Whether writer IDs break ties between writes with the same sequence number.
         "writer-id" writer_id: bool = true, KnobKind::rule("writer-id");
-        /// How many clients may write.
+        /// Number of clients that may write.
         "writers" writers: u64 = 1, KnobKind::count(1, 4);
-        /// How many clients only read.
+        /// Number of read-only clients.
         "readers" readers: u64 = 2, KnobKind::count(0, 6);
-        /// How long a client waits before it asks the silent replicas again; 0s never.
-        "retry-after" retry_after: Span = Span::millis(200), KnobKind::span(Span::ZERO, Span::secs(60));
+        /// Time a client waits before retrying unresponsive replicas; 0s disables retries.
+        "retry-after" retry_after: Duration = Duration::millis(200), KnobKind::duration(Duration::ZERO, Duration::secs(60));
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// What do you hold?
+    /// A request for the replica's current version.
     Query(OpId),
-    Answer(OpId, Version),
-    /// Hold this, unless you hold something later.
+    Reply(OpId, Version),
+    /// A request to store the version if it is newer.
     Update(OpId, Version),
     Ack(OpId),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// Answers are overdue.
+    /// A client's current phase has timed out.
     Retry,
 }
 
@@ -96,37 +100,42 @@ renamed!(
     }
 );
 
-impl Quorums for AbdRegister {
+impl QuorumProtocol for AbdRegister {
     const QUERY: fn(OpId) -> Msg = Msg::Query;
-    const ANSWER: fn(OpId, Version) -> Msg = Msg::Answer;
+    const REPLY: fn(OpId, Version) -> Msg = Msg::Reply;
     const UPDATE: fn(OpId, Version) -> Msg = Msg::Update;
     const RETRY: Timer = Timer::Retry;
 
-    fn clients(knobs: &Knobs) -> (u64, Span) {
+    fn client_config(knobs: &Knobs) -> (u64, Duration) {
         (knobs.writers, knobs.retry_after)
     }
 
-    fn sizes(replicas: usize, _: &Knobs) -> (usize, usize) {
+    fn quorum_sizes(replicas: usize, _: &Knobs) -> (usize, usize) {
         let majority = replicas / 2 + 1;
         (majority, majority)
     }
 
-    fn found(client: &mut Client, _: SortedMap<NodeId, Stamp>, newest: Version, cx: &mut Cx<'_, Self>) {
+    fn on_read_quorum(
+        client: &mut Client,
+        _: SortedMap<NodeId, Timestamp>,
+        newest: Version,
+        cx: &mut Cx<'_, Self>,
+    ) {
         if cx.params().write_back {
             cx.because(WRITE_BACK);
-            client.update(newest, cx);
+            client.start_update(newest, cx);
         } else {
-            client.done(Ret::Value(newest.value), RETURN_AT_ONCE, cx);
+            client.complete(Ret::Value(newest.value), SKIP_WRITE_BACK, cx);
         }
     }
 
-    /// Without ids all writers sign alike.
-    fn writer(cx: &Cx<'_, Self>) -> NodeId {
+    /// With the `writer-id` rule off, all writers use the same ID, so their timestamps can tie.
+    fn writer_id(cx: &Cx<'_, Self>) -> NodeId {
         if cx.params().writer_id { cx.me() } else { NodeId(0) }
     }
 
-    fn answered(msg: &Msg) -> Option<(OpId, &Version)> {
-        if let Msg::Answer(op, version) = msg { Some((*op, version)) } else { None }
+    fn as_reply(msg: &Msg) -> Option<(OpId, &Version)> {
+        if let Msg::Reply(op, version) = msg { Some((*op, version)) } else { None }
     }
 }
 
@@ -135,47 +144,47 @@ impl Protocol for AbdRegister {
     type Timer = Timer;
     type Op = Op;
     type Ret = Ret;
-    /// What a replica holds; of a writer, the stamp of its last write.
+    /// A replica's version, or the timestamp of a writer's last write.
     type Durable = Version;
-    type Witness = Judge;
+    type Ghost = RegisterChecker;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "abd-register",
         name: "ABD register",
-        claim: "Many copies behave like one register while a majority is up.",
+        claim: "The replicas behave like a single register, and stay available as long as a majority is up.",
         source: "Attiya, Bar-Noy, Dolev: Sharing Memory Robustly in Message-Passing Systems. J. ACM 42(1), 1995. \
                  Lynch, Shvartsman: Robust Emulation of Shared Memory Using Dynamic Quorum-Acknowledged \
                  Broadcasts. FTCS 1997.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<AbdRegister> = SearchHints {
+    const SEARCH_HINTS: SearchHints<AbdRegister> = SearchHints {
         interchangeable: Some(|cast, _| cast.of_role("replica").collect()),
-        hash_renamed: |piece, names, state| piece.renamed(names, state),
+        hash_renamed: |part, renaming, hasher| part.hash_renamed(renaming, hasher),
         is_obsolete,
         ..SearchHints::NONE
     };
 
-    const LIES: &'static [Lie<AbdRegister>] =
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<AbdRegister>] =
         &[register::old_value("replica"), register::forged_value("replica")];
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        let replicas = Cast::default().many("S", servers, "replica");
-        replicas.clients("W", knobs.writers as usize).clients("R", knobs.readers as usize)
+        let replicas = Cast::default().with_nodes("S", servers, "replica");
+        replicas.with_clients("W", knobs.writers as usize).with_clients("R", knobs.readers as usize)
     }
 
-    /// Clients reach every replica; replicas do not talk to each other.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links clients to every replica. Replicas don't talk to each other.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.kind(from) != cast.kind(to)
     }
 
-    fn boot(saved: Option<Version>, cx: &mut Cx<'_, Self>) -> Self {
-        let held = saved.unwrap_or_default();
+    fn boot(disk: Option<Version>, cx: &mut Cx<'_, Self>) -> Self {
+        let version = disk.unwrap_or_default();
         match cx.role() {
-            "replica" => AbdRegister::Replica(Replica { held }),
-            _ => AbdRegister::Client(Client::boot(held.stamp.number, cx)),
+            "replica" => AbdRegister::Replica(Replica { version }),
+            _ => AbdRegister::Client(Client::boot(version.timestamp.sequence, cx)),
         }
     }
 
@@ -183,14 +192,12 @@ impl Protocol for AbdRegister {
         match (self, msg) {
             (AbdRegister::Replica(replica), Msg::Query(op)) => replica.on_query(from, op, cx),
             (AbdRegister::Replica(replica), Msg::Update(op, version)) => {
-                replica.take(version, cx);
+                replica.store_if_newer(version, cx);
                 cx.send(from, Msg::Ack(op));
             }
-            (AbdRegister::Client(client), Msg::Answer(op, version)) => {
-                client.on_answer(from, op, version, cx)
-            }
+            (AbdRegister::Client(client), Msg::Reply(op, version)) => client.on_reply(from, op, version, cx),
             (AbdRegister::Client(client), Msg::Ack(op)) => client.on_ack(from, op, cx),
-            (node, msg) => unreachable!("{node:?} got {msg:?}"),
+            (node, msg) => unreachable!("{node:?} received unexpected message {msg:?}"),
         }
     }
 
@@ -216,22 +223,22 @@ impl Protocol for AbdRegister {
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Query(_) => MessageLabel::new("query", "x", Hue::Sky),
-            Msg::Answer(_, version) => MessageLabel::new("holds", version.shown(), Hue::Sky).reply(),
-            Msg::Update(_, version) => MessageLabel::new("update", version.shown(), Hue::Teal),
+            Msg::Reply(_, version) => MessageLabel::new("holds", version.display_value(), Hue::Sky).reply(),
+            Msg::Update(_, version) => MessageLabel::new("update", version.display_value(), Hue::Teal),
             Msg::Ack(_) => MessageLabel::new("ack", "", Hue::Green).reply(),
         }
     }
 
     fn epoch(msg: &Msg) -> Option<u64> {
         match msg {
-            Msg::Answer(_, version) | Msg::Update(_, version) => Some(version.stamp.number),
+            Msg::Reply(_, version) | Msg::Update(_, version) => Some(version.timestamp.sequence),
             Msg::Query(_) | Msg::Ack(_) => None,
         }
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Judge>) {
+    fn update_ghost(&self, me: NodeId, checker: &mut Rc<RegisterChecker>) {
         if let AbdRegister::Client(client) = self {
-            Judge::note(seen, me, client);
+            RegisterChecker::observe(checker, me, client);
         }
     }
 
@@ -241,14 +248,20 @@ impl Protocol for AbdRegister {
             register::no_stale_read("Attiya, Bar-Noy & Dolev 1995 §3"),
             register::no_new_old_inversion("Lamport 1986 §3; Attiya, Bar-Noy & Dolev 1995 §3"),
             Property::eventually(
-                "answered",
-                "Every operation is answered in the end, while a majority of the replicas is up",
+                "termination",
+                "Every operation eventually completes if a majority of the replicas is up",
                 "Attiya, Bar-Noy & Dolev 1995 §3",
                 |global| {
-                    let waits =
-                        |node: &_| matches!(node, AbdRegister::Client(client) if !client.calls.is_empty());
-                    global.up().find(|(_, node)| waits(node)).map_or(Ok(()), |(id, _)| {
-                        broken(format!("{} waits for a majority of the replicas", global.name(id)), &[id])
+                    let is_waiting =
+                        |node: &_| matches!(node, AbdRegister::Client(client) if !client.pending.is_empty());
+                    global.live_nodes().find(|(_, node)| is_waiting(node)).map_or(Ok(()), |(id, _)| {
+                        violation(
+                            tr!(
+                                "{client} is waiting for a majority of the replicas",
+                                client = global.name(id)
+                            ),
+                            &[id],
+                        )
                     })
                 },
             ),
@@ -256,19 +269,19 @@ impl Protocol for AbdRegister {
     }
 }
 
-/// An operation goes through its phases once, so what belongs to a phase that is over is ignored for ever. What a
-/// replica holds only gets later, so an update that is not later changes nothing for ever; it matters as long as
-/// its acknowledgement does.
+/// Returns `true` if delivering `msg` can no longer affect the run.
+///
+/// An operation never re-enters a phase, so messages from a finished phase stay irrelevant. A replica's
+/// timestamp never decreases, so an update that isn't newer matters only while its acknowledgment does.
 fn is_obsolete<'a>(msg: &Msg, from: NodeId, to: NodeId, node: &dyn Fn(NodeId) -> &'a AbdRegister) -> bool {
-    let client = |id, waits: fn(&Client, OpId) -> bool, op| matches!(node(id), AbdRegister::Client(client) if waits(client, op));
+    let is_client_in_phase = |id, in_phase: fn(&Client, OpId) -> bool, op| matches!(node(id), AbdRegister::Client(client) if in_phase(client, op));
     match msg {
-        Msg::Query(op) => !client(from, Client::queries, *op),
-        Msg::Answer(op, _) => !client(to, Client::queries, *op),
+        Msg::Query(op) => !is_client_in_phase(from, Client::is_querying, *op),
+        Msg::Reply(op, _) => !is_client_in_phase(to, Client::is_querying, *op),
         Msg::Update(op, version) => {
-            let is_later =
-                matches!(node(to), AbdRegister::Replica(replica) if version.stamp > replica.held.stamp);
-            !client(from, Client::updates, *op) && !is_later
+            let is_newer = matches!(node(to), AbdRegister::Replica(replica) if version.timestamp > replica.version.timestamp);
+            !is_client_in_phase(from, Client::is_updating, *op) && !is_newer
         }
-        Msg::Ack(op) => !client(to, Client::updates, *op),
+        Msg::Ack(op) => !is_client_in_phase(to, Client::is_updating, *op),
     }
 }

@@ -1,61 +1,66 @@
-//! A site that needs several services, each of which runs on machines that fail and are repaired.
+//! An availability model: a site depends on several services, each running on machines that fail and recover.
 //!
-//! A service works as long as one of its machines does; the site is open as long as all services work. How long it is
-//! closed follows from how seldom machines fail, how soon they are repaired, and how many there are (Gray and Siewiorek,
-//! *High-Availability Computer Systems*, IEEE Computer 24(9), 1991). Spares help as far as machines fail by themselves:
-//! what takes all of a service's machines at once, such as the power of their room, they do not help against.
+//! A service is up while any of its machines is, and the site is up while all services are. Downtime
+//! therefore follows from the mean time to failure, the time to repair and the number of machines (Gray and
+//! Siewiorek, *High-Availability Computer Systems*, IEEE Computer 24(9), 1991). Redundancy only helps against
+//! independent failures, not correlated ones such as the loss of a shared power supply.
 //!
-//! A service that had no machine left does again what it has done since its last checkpoint. The least time is lost with
-//! one every √(2 × its cost × time to failure) (Young, *A First Order Approximation to the Optimum Checkpoint Interval*,
-//! CACM 17(9), 1974).
+//! A service that loses all its machines must redo the work done since its last checkpoint. The checkpoint
+//! interval that minimizes lost time is √(2 × checkpoint cost × mean time to failure) (Young, *A First Order
+//! Approximation to the Optimum Checkpoint Interval*, CACM 17(9), 1974).
 
-use faultline_model::{Chance, Purpose, prelude::*};
+use faultline_model::{Probability, Purpose, prelude::*};
 
 rules! {
-    FAIL = "fail", "has a machine that fails", "Gray and Siewiorek 1991";
-    ALL_FAIL = "all-fail", "loses all of its machines at once", "Gray and Siewiorek 1991";
-    REPAIR = "repair", "has a machine that works again", "Gray and Siewiorek 1991";
-    ASK = "ask", "asks for a spare machine", "by hand";
-    SPARE = "spare", "gets one more machine", "by hand";
-    NONE_LEFT = "none-left", "has no spare machine left", "by hand";
-    CLOSE = "close", "misses a service, and closes", "Gray and Siewiorek 1991";
-    OPEN = "open", "has all services again, and opens", "Gray and Siewiorek 1991";
-    COUNT = "count", "counts how long it has been closed", "Gray and Siewiorek 1991";
-    COUNT_ANEW = "count-anew", "gives away a spare machine, and counts from the beginning", "by hand";
-    STAY = "stay", "hears of a service, and stays as it is", "Gray and Siewiorek 1991";
-    CHECKPOINT = "checkpoint", "stands still to write a checkpoint", "Young 1974";
-    SAVED = "saved", "has written its checkpoint, and goes on", "Young 1974";
-    UNPLUG = "unplug", "loses the machines on plug A", "by hand";
+    FAIL = "fail", "loses a machine", "Gray and Siewiorek 1991";
+    CORRELATED_FAILURE = "correlated-failure", "loses all its machines in a correlated failure",
+        "Gray and Siewiorek 1991";
+    REPAIR = "repair", "brings a repaired machine back online", "Gray and Siewiorek 1991";
+    REQUEST_SPARE = "request-spare", "requests a spare machine", "user action";
+    ADD_SPARE = "add-spare", "adds the spare machine", "user action";
+    NO_SPARES = "no-spares", "has no spare machines left", "user action";
+    CLOSE = "close", "goes down because a service it depends on is down", "Gray and Siewiorek 1991";
+    OPEN = "open", "comes back up now that all services are up", "Gray and Siewiorek 1991";
+    MEASURE = "measure", "updates its estimate of annual downtime", "Gray and Siewiorek 1991";
+    GRANT_SPARE = "grant-spare", "hands out a spare machine and resets its downtime statistics",
+        "user action";
+    RECORD_STATUS = "record-status", "records the service's status, which doesn't change its own",
+        "Gray and Siewiorek 1991";
+    CHECKPOINT = "checkpoint", "pauses to write a checkpoint", "Young 1974";
+    CHECKPOINT_DONE = "checkpoint-done", "finishes the checkpoint and resumes", "Young 1974";
+    UNPLUG = "unplug", "loses the machines on plug A", "user action";
 }
 
 params! {
     pub struct Knobs {
-        /// How many machines each service has at first.
+        /// Initial number of machines per service.
         "machines" machines: u64 = 1, KnobKind::count(1, 10);
-        /// How many spare machines there are, for whoever asks for one.
+        /// Number of spare machines that services can request.
         "spares" spares: u64 = 3, KnobKind::count(0, 1_000);
-        /// How long a machine works before it fails, on average.
-        "time-to-failure" time_to_failure: Span = WEEK, KnobKind::span(Span::secs(3_600), YEAR.times(10));
-        /// How long it takes until it works again.
-        "time-to-repair" time_to_repair: Latency = Latency::Constant(Span::millis(605_405)), KnobKind::Latency;
-        /// How many of all failures take all machines of a service.
-        "together" together: Chance = Chance(0), KnobKind::Chance;
-        /// Which service has all its machines on plug A, where the others have every second one on plug B; 0 is none.
-        "one-plug" one_plug: u64 = 0, KnobKind::count(0, 1_000);
-        /// How long a service works between two checkpoints; 0 is a service with nothing to lose.
-        "checkpoint-every" checkpoint_every: Span = Span::ZERO, KnobKind::span(Span::ZERO, YEAR);
-        /// How long it stands still for each.
-        "checkpoint-takes" checkpoint_takes: Span = Span::secs(300), KnobKind::span(Span::secs(1), WEEK);
+        /// Mean time to failure of a machine.
+        "time-to-failure" time_to_failure: Duration = WEEK, KnobKind::duration(Duration::secs(3_600), YEAR.times(10));
+        // The default gives a machine that fails weekly an availability of 99.9%.
+        /// Time to repair a failed machine.
+        "time-to-repair" time_to_repair: Latency = Latency::Constant(Duration::millis(605_405)), KnobKind::Latency;
+        /// Fraction of failures that take down all of a service's machines.
+        "correlated-failures" correlated_failures: Probability = Probability(0), KnobKind::Probability;
+        /// Service whose machines all share plug A instead of alternating between A and B; 0 for none.
+        "single-plug" single_plug: u64 = 0, KnobKind::count(0, 1_000);
+        /// Working time between checkpoints; 0s makes the services stateless.
+        "checkpoint-interval" checkpoint_interval: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, YEAR);
+        /// Time a service is unavailable while writing a checkpoint.
+        "checkpoint-duration" checkpoint_duration: Duration = Duration::secs(300), KnobKind::duration(Duration::secs(1), WEEK);
     }
 }
 
 /// 365.25 days.
-const YEAR: Span = Span::secs(31_557_600);
-const WEEK: Span = Span::secs(604_800);
-/// A drawn latency has an hour at most: what may take years is drawn in parts of this size.
-const PART: u64 = 1_000_000;
+const YEAR: Duration = Duration::secs(31_557_600);
+const WEEK: Duration = Duration::secs(604_800);
+/// Sampled latencies are capped at an hour, so times to failure are sampled at this scale and multiplied
+/// back.
+const TIME_SCALE: u64 = 1_000_000;
 const FAILURE: Purpose = Purpose::new("failure of a machine");
-const TOGETHER: Purpose = Purpose::new("failure of all machines");
+const CORRELATION: Purpose = Purpose::new("failure of all machines");
 
 operations! {
     pub enum Op for "service" {
@@ -66,55 +71,61 @@ operations! {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// Whether the sender works.
-    Works(bool),
-    /// The sender would like to have a spare machine.
-    Ask,
-    /// Here it is.
+    /// Whether the sending service is up.
+    Status(bool),
+    /// A request for a spare machine.
+    SpareRequest,
+    /// A spare machine for the service that requested it.
     Spare,
 }
 
-/// Those of machines bear their numbers.
+/// A timer. `Fail` and `Repair` carry the machine's index.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Fail(u64),
     Repair(u64),
     Week,
     Checkpoint,
-    Saved,
+    Resume,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Service {
-    /// Of each machine whether it works.
+    /// Whether each machine is up.
     pub machines: Vec<bool>,
-    /// How many failures there have been.
+    /// The number of failures scheduled so far, used to key random draws.
     pub failures: u64,
-    /// Since when none works, and how long that was the case before.
-    pub since: Option<Time>,
-    pub down: Span,
-    /// When it got its last machine, and how long it has been down in a year since, on average.
-    pub counts_from: Time,
-    pub in_a_year: Option<Span>,
-    pub one_plug: bool,
-    /// Whether it is writing a checkpoint, and when it finished the last one.
-    pub saving: bool,
-    pub saved_at: Time,
+    /// The start of the current outage, if any.
+    pub down_since: Option<Time>,
+    /// The total length of completed outages since `measured_from`.
+    pub downtime: Duration,
+    /// The time at which the last machine was added, which resets the statistics.
+    pub measured_from: Time,
+    /// The downtime extrapolated to a year, once at least a week has been measured.
+    pub annual_downtime: Option<Duration>,
+    /// Whether all machines are on plug A.
+    pub single_plug: bool,
+    /// Whether a checkpoint is being written.
+    pub checkpointing: bool,
+    /// The time of the last checkpoint or recovery.
+    pub last_checkpoint: Time,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Site {
-    pub missing: SortedSet<NodeId>,
-    /// How many machines there are left to give away.
+    pub down_services: SortedSet<NodeId>,
+    /// The number of spare machines left.
     pub spares: u64,
-    /// Since when it is closed, and how long it was before.
-    pub since: Option<Time>,
-    pub closed: Span,
-    /// For how many weeks it has counted, and how long it was closed in a year on average.
+    /// The start of the current outage, if any.
+    pub down_since: Option<Time>,
+    /// The total length of completed outages in the measured period.
+    pub downtime: Duration,
+    /// The number of weeks measured.
     pub weeks: u64,
-    pub in_a_year: Span,
+    /// The downtime extrapolated to a year.
+    pub annual_downtime: Duration,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -127,129 +138,131 @@ pub enum Availability {
 type Ctx<'a> = Cx<'a, Availability>;
 
 impl Service {
-    fn works(&self) -> bool {
-        self.machines.contains(&true) && !self.saving
+    fn is_up(&self) -> bool {
+        self.machines.contains(&true) && !self.checkpointing
     }
 
     fn is_on_plug_a(&self, machine: u64) -> bool {
-        self.one_plug || machine.is_multiple_of(2)
+        self.single_plug || machine.is_multiple_of(2)
     }
 
-    fn add(&mut self, cx: &mut Ctx<'_>) {
+    fn add_machine(&mut self, cx: &mut Ctx<'_>) {
         self.machines.push(true);
-        (self.counts_from, self.down, self.in_a_year) = (cx.now(), Span::ZERO, None);
-        self.will_fail(self.machines.len() as u64 - 1, cx);
+        (self.measured_from, self.downtime, self.annual_downtime) = (cx.now(), Duration::ZERO, None);
+        self.schedule_failure(self.machines.len() as u64 - 1, cx);
     }
 
-    fn will_fail(&mut self, machine: u64, cx: &mut Ctx<'_>) {
+    fn schedule_failure(&mut self, machine: u64, cx: &mut Ctx<'_>) {
         self.failures += 1;
         let ordinal = machine << 32 | self.failures;
-        let mean = Latency::Exponential(Span(cx.params().time_to_failure.0 / PART));
-        cx.arm(Timer::Fail(machine), mean.draw(&mut cx.draw(FAILURE, ordinal)).times(PART));
+        let mean = Latency::Exponential(Duration(cx.params().time_to_failure.0 / TIME_SCALE));
+        cx.set_timer(Timer::Fail(machine), mean.sample(&mut cx.rng(FAILURE, ordinal)).times(TIME_SCALE));
     }
 
     fn fail(&mut self, machine: u64, cx: &mut Ctx<'_>) {
-        let all = cx.params().together > Chance(0)
-            && cx.pick(TOGETHER, 1, 1_000_000) <= u64::from(cx.params().together.0);
-        self.stop(|_, number| all || number == machine, cx);
-        cx.because(if all { ALL_FAIL } else { FAIL });
+        let is_correlated = cx.params().correlated_failures > Probability(0)
+            && cx.random_between(CORRELATION, 1, 1_000_000) <= u64::from(cx.params().correlated_failures.0);
+        self.stop_machines(|_, index| is_correlated || index == machine, cx);
+        cx.because(if is_correlated { CORRELATED_FAILURE } else { FAIL });
     }
 
-    /// The machines that are hit stop until they are repaired; the last ones, until they have also redone what is lost.
-    fn stop(&mut self, is_hit: impl Fn(&Service, u64) -> bool, cx: &mut Ctx<'_>) {
-        let running = (0..self.machines.len() as u64).filter(|&number| self.machines[number as usize]);
-        let (hit, left): (Vec<u64>, Vec<u64>) = running.partition(|&number| is_hit(self, number));
-        let mut redo = Span::ZERO;
-        if left.is_empty() {
-            redo = cx.now().since(self.saved_at).min(cx.params().checkpoint_every);
-            self.saving = false;
-            cx.disarm(Timer::Checkpoint);
-            cx.disarm(Timer::Saved);
+    /// Stops the affected machines and schedules their repair. If none are left running, the repair also
+    /// includes redoing the work lost since the last checkpoint.
+    fn stop_machines(&mut self, is_affected: impl Fn(&Service, u64) -> bool, cx: &mut Ctx<'_>) {
+        let running = (0..self.machines.len() as u64).filter(|&index| self.machines[index as usize]);
+        let (affected, survivors): (Vec<u64>, Vec<u64>) =
+            running.partition(|&index| is_affected(self, index));
+        let mut redo = Duration::ZERO;
+        if survivors.is_empty() {
+            redo = cx.now().since(self.last_checkpoint).min(cx.params().checkpoint_interval);
+            self.checkpointing = false;
+            cx.cancel_timer(Timer::Checkpoint);
+            cx.cancel_timer(Timer::Resume);
         }
-        for number in hit {
-            self.machines[number as usize] = false;
-            let ordinal = !(number << 32 | self.failures);
-            let repair = cx.params().time_to_repair.draw(&mut cx.draw(FAILURE, ordinal));
-            cx.disarm(Timer::Fail(number));
-            cx.arm(Timer::Repair(number), repair + redo);
-        }
-    }
-
-    /// What it does from now on is lost with its last machine, until the next checkpoint.
-    fn go_on(&mut self, cx: &mut Ctx<'_>) {
-        self.saved_at = cx.now();
-        if cx.params().checkpoint_every > Span::ZERO {
-            cx.arm(Timer::Checkpoint, cx.params().checkpoint_every);
+        for index in affected {
+            self.machines[index as usize] = false;
+            let ordinal = !(index << 32 | self.failures);
+            let repair = cx.params().time_to_repair.sample(&mut cx.rng(FAILURE, ordinal));
+            cx.cancel_timer(Timer::Fail(index));
+            cx.set_timer(Timer::Repair(index), repair + redo);
         }
     }
 
-    /// Tells the site when it has begun or ceased to work.
-    fn tell(&mut self, worked: bool, cx: &mut Ctx<'_>) {
-        let works = self.works();
-        if works == worked {
+    /// Starts a new checkpoint interval.
+    fn resume(&mut self, cx: &mut Ctx<'_>) {
+        self.last_checkpoint = cx.now();
+        if cx.params().checkpoint_interval > Duration::ZERO {
+            cx.set_timer(Timer::Checkpoint, cx.params().checkpoint_interval);
+        }
+    }
+
+    /// Updates the downtime and notifies the site if the service has gone up or down.
+    fn report_status(&mut self, was_up: bool, cx: &mut Ctx<'_>) {
+        let is_up = self.is_up();
+        if is_up == was_up {
             return;
         }
-        if let Some(since) = self.since.take() {
-            self.down = self.down + cx.now().since(since.max(self.counts_from));
-            self.go_on(cx);
+        if let Some(down_since) = self.down_since.take() {
+            self.downtime = self.downtime + cx.now().since(down_since.max(self.measured_from));
+            self.resume(cx);
         }
-        self.since = (!works).then(|| cx.now());
-        let site = cx.cast().the("site");
-        cx.send(site, Msg::Works(works));
+        self.down_since = (!is_up).then(|| cx.now());
+        let site = cx.cast().node_with_role("site");
+        cx.send(site, Msg::Status(is_up));
     }
 }
 
 impl Site {
-    fn hear(&mut self, from: NodeId, works: bool, cx: &mut Ctx<'_>) {
-        if works {
-            self.missing.remove(&from);
+    fn on_status(&mut self, from: NodeId, is_up: bool, cx: &mut Ctx<'_>) {
+        if is_up {
+            self.down_services.remove(&from);
         } else {
-            self.missing.insert(from);
+            self.down_services.insert(from);
         }
-        match (self.since, self.missing.is_empty()) {
-            (Some(since), true) => {
-                self.closed = self.closed + cx.now().since(since);
-                self.since = None;
+        match (self.down_since, self.down_services.is_empty()) {
+            (Some(down_since), true) => {
+                self.downtime = self.downtime + cx.now().since(down_since);
+                self.down_since = None;
                 cx.because(OPEN);
             }
             (None, false) => {
-                self.since = Some(cx.now());
+                self.down_since = Some(cx.now());
                 cx.because(CLOSE);
             }
-            _ => cx.because(STAY),
+            _ => cx.because(RECORD_STATUS),
         }
     }
 
-    /// Another week has gone.
-    fn count(&mut self, cx: &mut Ctx<'_>) {
-        cx.because(COUNT);
+    /// Updates the downtime estimate at the end of a week.
+    fn on_week(&mut self, cx: &mut Ctx<'_>) {
+        cx.because(MEASURE);
         self.weeks += 1;
-        let now = self.since.map_or(Span::ZERO, |since| cx.now().since(since));
-        self.in_a_year = yearly(self.closed + now, WEEK.times(self.weeks));
-        cx.measure("closed in a year, µs", self.in_a_year.0 as i64);
-        cx.arm(Timer::Week, WEEK);
+        let current_outage = self.down_since.map_or(Duration::ZERO, |down_since| cx.now().since(down_since));
+        self.annual_downtime = annualize(self.downtime + current_outage, WEEK.times(self.weeks));
+        cx.measure("annual downtime, µs", self.annual_downtime.0 as i64);
+        cx.set_timer(Timer::Week, WEEK);
     }
 
-    fn give(&mut self, to: NodeId, cx: &mut Ctx<'_>) {
+    fn on_spare_request(&mut self, to: NodeId, cx: &mut Ctx<'_>) {
         if self.spares == 0 {
-            return cx.because(NONE_LEFT);
+            return cx.because(NO_SPARES);
         }
         self.spares -= 1;
-        cx.send_by(COUNT_ANEW, to, Msg::Spare);
-        self.since = self.since.map(|_| cx.now());
-        (self.closed, self.weeks) = (Span::ZERO, 0);
-        cx.arm(Timer::Week, WEEK);
+        cx.send_because(GRANT_SPARE, to, Msg::Spare);
+        self.down_since = self.down_since.map(|_| cx.now());
+        (self.downtime, self.weeks) = (Duration::ZERO, 0);
+        cx.set_timer(Timer::Week, WEEK);
     }
 }
 
-/// The same share of a year as `part` is of `of`.
-fn yearly(part: Span, of: Span) -> Span {
-    Span((u128::from(part.0) * u128::from(YEAR.0) / u128::from(of.0)) as u64)
+/// Extrapolates `downtime` during `period` to a year.
+fn annualize(downtime: Duration, period: Duration) -> Duration {
+    Duration((u128::from(downtime.0) * u128::from(YEAR.0) / u128::from(period.0)) as u64)
 }
 
-/// A length of time as people say it, where it may be hours or minutes.
-fn length(span: Span) -> String {
-    let minutes = span.0 as f64 / 60e6;
+/// Formats a duration in minutes, or in hours from two hours up.
+fn format_duration(duration: Duration) -> String {
+    let minutes = duration.0 as f64 / 60e6;
     if minutes < 120.0 { format!("{minutes:.0} min") } else { format!("{:.0} h", minutes / 60.0) }
 }
 
@@ -257,135 +270,143 @@ impl Protocol for Availability {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "availability",
-        name: "Machines and spares",
-        claim: "All services are needed, and one machine of each is enough.",
+        name: "Availability and redundancy",
+        claim: "The site is up as long as every service has at least one working machine.",
         source: "Gray, Siewiorek: High-Availability Computer Systems. IEEE Computer 24(9), 1991.",
-        servers: 5,
+        default_servers: 5,
         rules: RULES,
     };
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
-        Cast::default().one("W", "site").many("S", servers, "service")
+        Cast::default().with_node("W", "site").with_nodes("S", servers, "service")
     }
 
     fn environment() -> Environment {
-        Environment { latency: Latency::Constant(Span::millis(1)), fifo: true, ..Environment::default() }
+        Environment { latency: Latency::Constant(Duration::millis(1)), fifo: true, ..Environment::default() }
     }
 
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.role(from) != cast.role(to)
     }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Availability {
         if cx.role() == "site" {
-            cx.arm(Timer::Week, WEEK);
+            cx.set_timer(Timer::Week, WEEK);
             let spares = cx.params().spares;
             return Availability::Site(Site { spares, ..Site::default() });
         }
-        let one_plug =
-            (1..).zip(cx.cast().of_role("service")).any(|it| it == (cx.params().one_plug, cx.me()));
-        let mut service = Service { one_plug, ..Service::default() };
-        service.go_on(cx);
-        (0..cx.params().machines).for_each(|_| service.add(cx));
+        let single_plug = (1..)
+            .zip(cx.cast().of_role("service"))
+            .any(|numbered| numbered == (cx.params().single_plug, cx.me()));
+        let mut service = Service { single_plug, ..Service::default() };
+        service.resume(cx);
+        (0..cx.params().machines).for_each(|_| service.add_machine(cx));
         Availability::Service(service)
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match (self, msg) {
-            (Availability::Site(site), Msg::Works(works)) => site.hear(from, works, cx),
-            (Availability::Site(site), _) => site.give(from, cx),
+            (Availability::Site(site), Msg::Status(is_up)) => site.on_status(from, is_up, cx),
+            (Availability::Site(site), _) => site.on_spare_request(from, cx),
             (Availability::Service(service), _) => {
-                let worked = service.works();
-                cx.because(SPARE);
-                service.add(cx);
-                service.tell(worked, cx);
+                let was_up = service.is_up();
+                cx.because(ADD_SPARE);
+                service.add_machine(cx);
+                service.report_status(was_up, cx);
             }
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (Availability::Site(site), _) => site.count(cx),
+            (Availability::Site(site), _) => site.on_week(cx),
             (Availability::Service(service), timer) => {
-                let worked = service.works();
+                let was_up = service.is_up();
                 match timer {
                     Timer::Fail(machine) => service.fail(machine, cx),
                     Timer::Repair(machine) => {
                         cx.because(REPAIR);
                         service.machines[machine as usize] = true;
-                        service.will_fail(machine, cx);
+                        service.schedule_failure(machine, cx);
                     }
                     Timer::Checkpoint => {
                         cx.because(CHECKPOINT);
-                        service.saving = true;
-                        cx.arm(Timer::Saved, cx.params().checkpoint_takes);
+                        service.checkpointing = true;
+                        cx.set_timer(Timer::Resume, cx.params().checkpoint_duration);
                     }
-                    Timer::Saved => {
-                        cx.because(SAVED);
-                        service.saving = false;
+                    Timer::Resume => {
+                        cx.because(CHECKPOINT_DONE);
+                        service.checkpointing = false;
                     }
                     Timer::Week => {}
                 }
-                service.tell(worked, cx);
-                let counted = cx.now().since(service.counts_from);
-                service.in_a_year = (counted >= WEEK).then(|| yearly(service.down, counted));
+                service.report_status(was_up, cx);
+                let measured = cx.now().since(service.measured_from);
+                service.annual_downtime = (measured >= WEEK).then(|| annualize(service.downtime, measured));
             }
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         if let (Availability::Service(service), Op::Unplug) = (self, op) {
-            let worked = service.works();
+            let was_up = service.is_up();
             cx.because(UNPLUG);
-            service.stop(Service::is_on_plug_a, cx);
-            service.tell(worked, cx);
-            return cx.reply(id, Answer::Done("pulled".into()));
+            service.stop_machines(Service::is_on_plug_a, cx);
+            service.report_status(was_up, cx);
+            return cx.reply(id, Response::Done("pulled".into()));
         }
-        cx.send_by(ASK, cx.cast().the("site"), Msg::Ask);
-        cx.reply(id, Answer::Done("asked".into()));
+        cx.send_because(REQUEST_SPARE, cx.cast().node_with_role("site"), Msg::SpareRequest);
+        cx.reply(id, Response::Done("asked".into()));
     }
 
     fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
         match self {
             Availability::Site(site) => {
                 let (role, hue) =
-                    if site.missing.is_empty() { ("open", Hue::Green) } else { ("closed", Hue::Red) };
+                    if site.down_services.is_empty() { ("open", Hue::Green) } else { ("closed", Hue::Red) };
                 NodeSummary::new(role, Shape::Hexagon, hue)
                     .cell_if(knobs.spares > 0, "spares", site.spares)
-                    .cell_if(site.weeks > 0, "closed in a year", length(site.in_a_year))
+                    .cell_if(site.weeks > 0, "closed in a year", format_duration(site.annual_downtime))
             }
             Availability::Service(service) => {
-                let (role, hue) = match service.works() {
+                let (role, hue) = match service.is_up() {
                     true => ("works", Hue::Sky),
-                    false if service.saving => ("saves", Hue::Amber),
+                    false if service.checkpointing => ("saves", Hue::Amber),
                     false => ("failed", Hue::Red),
                 };
-                let machine = |(number, &runs): (u64, &bool)| {
-                    let plug = if service.is_on_plug_a(number) { "A" } else { "B" };
-                    let (state, hue) = if runs { ("on", Hue::Green) } else { ("off", Hue::Red) };
-                    let card =
-                        if knobs.one_plug > 0 { Card::new(plug).struck(!runs) } else { Card::new(state) };
-                    card.hue(hue).firm(runs)
+                let machine = |(index, &is_up): (u64, &bool)| {
+                    let plug = if service.is_on_plug_a(index) { "A" } else { "B" };
+                    let (state, hue) = if is_up { ("on", Hue::Green) } else { ("off", Hue::Red) };
+                    let card = if knobs.single_plug > 0 {
+                        Card::new(plug).struck_out(!is_up)
+                    } else {
+                        Card::new(state)
+                    };
+                    card.hue(hue).solid(is_up)
                 };
                 NodeSummary::new(role, Shape::Circle, hue)
                     .cells([Cell::row("machines", (0..).zip(&service.machines).map(machine))])
-                    .cells(service.in_a_year.map(|down| Cell::new("down in a year", length(down))))
+                    .cells(
+                        service
+                            .annual_downtime
+                            .map(|downtime| Cell::new("down in a year", format_duration(downtime))),
+                    )
             }
         }
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
-            Msg::Works(true) => MessageLabel::new("works", "", Hue::Green),
-            Msg::Works(false) => MessageLabel::new("fails", "", Hue::Red),
-            Msg::Ask => MessageLabel::new("ask for a spare", "", Hue::Sky),
+            Msg::Status(true) => MessageLabel::new("works", "", Hue::Green),
+            Msg::Status(false) => MessageLabel::new("fails", "", Hue::Red),
+            Msg::SpareRequest => MessageLabel::new("ask for a spare", "", Hue::Sky),
             Msg::Spare => MessageLabel::new("spare machine", "", Hue::Green),
         }
     }
@@ -393,14 +414,20 @@ impl Protocol for Availability {
     fn properties() -> Vec<Property<Availability>> {
         vec![Property::always(
             "four-nines",
-            "After a year or more the site has been closed for less than 53 minutes a year",
+            "Measured over a year or more, the site is down for less than 53 minutes per year",
             "Gray and Siewiorek 1991",
             |global| {
-                let site = global.cast.the("site");
+                let site = global.cast.node_with_role("site");
                 match (global.node)(site).0 {
-                    Availability::Site(it) if it.weeks >= 53 && it.in_a_year.0 > YEAR.0 / 10_000 => {
-                        let length = length(it.in_a_year);
-                        broken(format!("{} is closed for {length} a year", global.name(site)), &[site])
+                    Availability::Site(state)
+                        if state.weeks >= 53 && state.annual_downtime.0 > YEAR.0 / 10_000 =>
+                    {
+                        let reason = tr!(
+                            "{site} is down for {downtime} per year",
+                            site = global.name(site),
+                            downtime = format_duration(state.annual_downtime)
+                        );
+                        violation(reason, &[site])
                     }
                     _ => Ok(()),
                 }

@@ -1,40 +1,48 @@
-//! Ben-Or's randomised consensus, and without its coin the game that no deterministic protocol wins.
+//! Ben-Or's randomized consensus. With the coin disabled, it demonstrates the FLP impossibility result.
 //!
-//! Processes agree on one bit although messages take arbitrarily long and a minority may crash. Fischer,
-//! Lynch and Paterson (*Impossibility of Distributed Consensus with One Faulty Process*, JACM 1985) show
-//! that no deterministic protocol can do it in every run: an adversary who chooses which message comes
-//! next can keep them undecided for ever, and yet deliver every message and crash nobody. Ben-Or
-//! (*Another Advantage of Free Choice*, PODC 1983, the protocol for crashes) tosses a coin where the
-//! adversary would have its way, and decides with probability 1.
+//! Processes agree on one bit even though messages can be delayed arbitrarily and a minority may crash.
+//! Fischer, Lynch and Paterson (*Impossibility of Distributed Consensus with One Faulty Process*, JACM 1985)
+//! proved that no deterministic protocol terminates in every run. An adversary that controls the delivery
+//! order can prevent a decision forever without dropping a message or crashing a process. Ben-Or's protocol
+//! for crash faults (*Another Advantage of Free Choice*, PODC 1983) defeats the adversary by flipping a coin,
+//! and terminates with probability 1.
 //!
-//! A round has two phases: processes report their estimates, then propose a value that more than half of
-//! all reported, or nothing. Each phase waits for all but `f` of the processes, for those may be dead.
+//! Each round has two phases. Processes first report their estimates, then propose the value reported by a
+//! majority, if any. Each phase waits for only `n - f` messages, because `f` processes may have crashed.
 
 use faultline_model::{Purpose, prelude::*};
 
 rules! {
-    REPORT = "report", "begins round 1 and reports what it wants", "Ben-Or 1983, protocol A, step 1";
-    HEAR = "hear", "notes it and waits for more: all but f have to be heard", "Ben-Or 1983, protocol A, step 2";
-    TOO_LATE = "too-late", "has gone on without it: it could not know whether it would ever come",
-        "Fischer, Lynch & Paterson 1985";
-    PROPOSE = "propose", "proposes the value that more than half of all reported", "Ben-Or 1983, protocol A, step 2";
-    PROPOSE_NOTHING = "propose-nothing", "proposes nothing: no value was reported by more than half of all",
+    REPORT = "report", "starts round 1 and reports its input", "Ben-Or 1983, protocol A, step 1";
+    AWAIT_QUORUM = "await-quorum",
+        "records the message and waits until it has heard from all but f processes",
         "Ben-Or 1983, protocol A, step 2";
-    DECIDE = "decide", "decides: more than f processes propose that value", "Ben-Or 1983, protocol A, step 3";
-    DECIDE_ALONE = "decide-alone", "decides on a single proposal, of which the others need not have heard",
-        "against Ben-Or 1983, protocol A, step 3";
-    TAKE_OVER = "take-over", "takes over the value that was proposed, and goes on to the next round",
-        "Ben-Or 1983, protocol A, step 3";
-    TOSS = "toss", "has heard no proposal and tosses a coin for its next estimate", "Ben-Or 1983, protocol A, step 3";
-    KEEP = "keep", "has heard no proposal and keeps its estimate: the next round begins as this one did",
+    LATE_MESSAGE = "late-message",
+        "ignores the message because it has already finished that phase", "Fischer, Lynch & Paterson 1985";
+    PROPOSE = "propose",
+        "proposes the value that a majority of all processes reported", "Ben-Or 1983, protocol A, step 2";
+    PROPOSE_NOTHING = "propose-nothing",
+        "proposes no value because it didn't see a majority for either one",
+        "Ben-Or 1983, protocol A, step 2";
+    DECIDE = "decide",
+        "decides the value because more than f processes proposed it", "Ben-Or 1983, protocol A, step 3";
+    DECIDE_EARLY = "decide-early",
+        "decides on too few proposals, which the other processes may never see",
+        "contrary to Ben-Or 1983, protocol A, step 3";
+    ADOPT_PROPOSAL = "adopt-proposal",
+        "adopts the proposed value and starts the next round", "Ben-Or 1983, protocol A, step 3";
+    FLIP_COIN = "flip-coin",
+        "saw no proposed value, so it flips a coin for its next estimate", "Ben-Or 1983, protocol A, step 3";
+    KEEP_ESTIMATE = "keep-estimate",
+        "saw no proposed value, so it starts the next round with the same estimate",
         "Fischer, Lynch & Paterson 1985, Lemma 3";
-    LEARN = "learn", "hears that another has decided, and decides the same", "Ben-Or 1983";
-    OVER = "over", "has decided and ignores it", "Ben-Or 1983";
+    LEARN = "learn", "learns that another process has decided and decides the same value", "Ben-Or 1983";
+    ALREADY_DECIDED = "already-decided", "ignores the message because it has already decided", "Ben-Or 1983";
 }
 
 choice! {
     pub enum Inputs {
-        /// The first 0, the second 1, the third 0, and so on.
+        /// Inputs alternate between 0 and 1, starting with 0.
         Split = "split",
         Zeros = "zeros",
         Ones = "ones",
@@ -43,19 +51,19 @@ choice! {
 
 choice! {
     pub enum Coin {
-        /// It keeps its estimate: a deterministic protocol.
-        Kept = "none",
-        Tossed = "random",
+        /// No coin. A process keeps its estimate, which makes the protocol deterministic.
+        Disabled = "none",
+        Random = "random",
     }
 }
 
 params! {
     pub struct Knobs {
-        /// What the processes want when the run begins.
-        "inputs" inputs: Inputs = Inputs::Split, KnobKind::Choice { options: Inputs::WORDS };
-        /// What a process does that has heard no proposal in a round.
-        "coin" coin: Coin = Coin::Tossed, KnobKind::Choice { options: Coin::WORDS };
-        /// Whether a process decides only on proposals of more than f processes (step 2).
+        /// Initial values of the processes.
+        "inputs" inputs: Inputs = Inputs::Split, KnobKind::Choice { options: Inputs::OPTIONS };
+        /// Coin used to pick the next estimate when no value was proposed in a round.
+        "coin" coin: Coin = Coin::Random, KnobKind::Choice { options: Coin::OPTIONS };
+        /// Whether deciding requires more than f proposals for the value (step 3).
         "enough-proposals" enough_proposals: bool = true, KnobKind::rule("decide");
     }
 }
@@ -66,7 +74,7 @@ pub enum Phase {
     Proposal,
 }
 
-/// Rounds count from 1. A process proposes what more than half of all reported, if anything.
+/// A protocol message. Rounds start at 1. A proposal is `None` if no value was reported by a majority.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Report { round: u64, value: bool },
@@ -74,24 +82,24 @@ pub enum Msg {
     Decided { value: bool },
 }
 
-/// What a process has heard in one phase of one round, from whom. A report always has a value.
-type Heard = SortedMap<NodeId, Option<bool>>;
+/// The values received in one phase of one round, by sender. Reports are always `Some`.
+type Received = SortedMap<NodeId, Option<bool>>;
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Process {
-    /// What it wanted at first.
+    /// The initial value.
     pub input: bool,
-    /// What it would decide on now.
+    /// The value this process currently favors.
     pub estimate: bool,
     pub round: u64,
     pub phase: Phase,
-    /// What it has heard in this phase and in later ones.
-    pub heard: SortedMap<(u64, Phase), Heard>,
-    /// What it has gone on without: from whom, in which round and phase, while it may still come.
+    /// Messages received for the current phase and later phases.
+    pub received: SortedMap<(u64, Phase), Received>,
+    /// The round, phase and sender of each message that is still outstanding from a completed phase.
     pub overdue: SortedSet<(u64, Phase, NodeId)>,
-    /// How many messages have been delivered to it.
+    /// Number of messages delivered to this process.
     pub deliveries: u64,
-    /// What it has decided, for good.
+    /// The final decision, once made.
     pub decided: Option<bool>,
 }
 
@@ -99,96 +107,97 @@ type Ctx<'a> = Cx<'a, Process>;
 
 const COIN: Purpose = Purpose::new("Ben-Or's coin");
 
-/// How many may crash: fewer than half.
-fn faults(servers: usize) -> usize {
+/// Returns `f`, the number of crashes tolerated, which is the largest minority.
+fn max_faults(servers: usize) -> usize {
     servers.saturating_sub(1) / 2
 }
 
-fn bit(value: bool) -> char {
+fn bit_char(value: bool) -> char {
     if value { '1' } else { '0' }
 }
 
 impl Process {
-    fn note(&mut self, from: NodeId, round: u64, phase: Phase, value: Option<bool>) {
+    fn record(&mut self, from: NodeId, round: u64, phase: Phase, value: Option<bool>) {
         if !self.overdue.remove(&(round, phase, from)) && (round, phase) >= (self.round, self.phase) {
-            self.heard.entry((round, phase)).or_default().insert(from, value);
+            self.received.entry((round, phase)).or_default().insert(from, value);
         }
     }
 
-    /// Tells the others and itself.
-    fn say(&mut self, msg: &Msg, cx: &mut Ctx<'_>) {
+    /// Sends `msg` to every peer and records it locally.
+    fn broadcast(&mut self, msg: &Msg, cx: &mut Ctx<'_>) {
         let me = cx.me();
         match *msg {
-            Msg::Report { round, value } => self.note(me, round, Phase::Report, Some(value)),
-            Msg::Proposal { round, value } => self.note(me, round, Phase::Proposal, value),
+            Msg::Report { round, value } => self.record(me, round, Phase::Report, Some(value)),
+            Msg::Proposal { round, value } => self.record(me, round, Phase::Proposal, value),
             Msg::Decided { .. } => {}
         }
         cx.broadcast(msg);
     }
 
-    /// Goes on for as long as it has heard enough.
-    fn run_for(&mut self, cx: &mut Ctx<'_>) {
-        let enough = cx.servers() - faults(cx.servers());
+    /// Advances through as many phases as the received messages allow.
+    fn advance(&mut self, cx: &mut Ctx<'_>) {
+        let quorum = cx.server_count() - max_faults(cx.server_count());
         while self.decided.is_none() {
-            let now = (self.round, self.phase);
-            if self.heard.get(&now).is_none_or(|heard| heard.len() < enough) {
+            let current = (self.round, self.phase);
+            if self.received.get(&current).is_none_or(|received| received.len() < quorum) {
                 return;
             }
-            let heard = self.heard.remove(&now).unwrap_or_default();
-            let missing = cx.peers().filter(|peer| !heard.contains_key(peer));
-            self.overdue.extend(missing.map(|peer| (now.0, now.1, peer)));
+            let received = self.received.remove(&current).unwrap_or_default();
+            let missing = cx.peers().filter(|peer| !received.contains_key(peer));
+            self.overdue.extend(missing.map(|peer| (current.0, current.1, peer)));
             match self.phase {
-                Phase::Report => self.propose(&heard, cx),
-                Phase::Proposal => self.conclude(&heard, cx),
+                Phase::Report => self.propose(&received, cx),
+                Phase::Proposal => self.finish_round(&received, cx),
             }
         }
     }
 
     /// Step 2: "If more than N/2 messages have the same v, send (2, r, v, D) to all, else (2, r, ?)".
-    fn propose(&mut self, reports: &Heard, cx: &mut Ctx<'_>) {
-        let most = |value| reports.values().filter(|&&each| each == Some(value)).count() > cx.servers() / 2;
-        let value = [false, true].into_iter().find(|&value| most(value));
+    fn propose(&mut self, reports: &Received, cx: &mut Ctx<'_>) {
+        let has_majority =
+            |value| reports.values().filter(|&&report| report == Some(value)).count() > cx.server_count() / 2;
+        let value = [false, true].into_iter().find(|&value| has_majority(value));
         cx.because(if value.is_some() { PROPOSE } else { PROPOSE_NOTHING });
         self.phase = Phase::Proposal;
-        self.say(&Msg::Proposal { round: self.round, value }, cx);
+        self.broadcast(&Msg::Proposal { round: self.round, value }, cx);
     }
 
-    /// Step 3: decide on more than f proposals of a value, take it over from one, else toss the coin.
-    fn conclude(&mut self, proposals: &Heard, cx: &mut Ctx<'_>) {
-        // Two majorities share a process, and that one reported one value: proposals never differ.
+    /// Step 3: decides if more than f processes proposed a value, adopts it if any did, or flips the coin.
+    fn finish_round(&mut self, proposals: &Received, cx: &mut Ctx<'_>) {
+        // Any two majorities overlap in a process that reported a single value, so proposals never conflict.
         let value = proposals.values().find_map(|value| *value);
         let count = proposals.values().filter(|value| value.is_some()).count();
-        let needed = if cx.params().enough_proposals { faults(cx.servers()) + 1 } else { 1 };
+        let needed = if cx.params().enough_proposals { max_faults(cx.server_count()) + 1 } else { 1 };
         match value {
             Some(value) if count >= needed => {
-                let backed = count > faults(cx.servers());
-                cx.because(if backed { DECIDE } else { DECIDE_ALONE });
+                let is_safe = count > max_faults(cx.server_count());
+                cx.because(if is_safe { DECIDE } else { DECIDE_EARLY });
                 return self.decide(value, cx);
             }
             Some(value) => {
-                cx.because(TAKE_OVER);
+                cx.because(ADOPT_PROPOSAL);
                 self.estimate = value;
             }
             None => match cx.params().coin {
-                Coin::Kept => cx.because(KEEP),
-                Coin::Tossed => {
-                    cx.because(TOSS);
-                    self.estimate = cx.pick(COIN, 0, 1) == 1;
+                Coin::Disabled => cx.because(KEEP_ESTIMATE),
+                Coin::Random => {
+                    cx.because(FLIP_COIN);
+                    self.estimate = cx.random_between(COIN, 0, 1) == 1;
                 }
             },
         }
         self.round += 1;
         self.phase = Phase::Report;
-        self.say(&Msg::Report { round: self.round, value: self.estimate }, cx);
+        self.broadcast(&Msg::Report { round: self.round, value: self.estimate }, cx);
     }
 
     fn decide(&mut self, value: bool, cx: &mut Ctx<'_>) {
         self.decided = Some(value);
         self.estimate = value;
-        // What else comes changes nothing any more.
-        self.heard.clear();
+        // Further messages can't change the decision.
+        self.received.clear();
         self.overdue.clear();
-        self.say(&Msg::Decided { value }, cx);
+        self.broadcast(&Msg::Decided { value }, cx);
     }
 }
 
@@ -198,25 +207,25 @@ impl Protocol for Process {
     type Op = Never;
     type Ret = Never;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "ben-or",
-        name: "Consensus without time",
-        claim: "Nobody decides differently; with a coin everybody decides, with probability 1.",
+        name: "Ben-Or consensus",
+        claim: "No two processes decide differently, and with a random coin they all decide with probability 1.",
         source: "Ben-Or: Another Advantage of Free Choice: Completely Asynchronous Agreement Protocols. PODC 1983. \
                  Fischer, Lynch, Paterson: Impossibility of Distributed Consensus with One Faulty Process. \
                  JACM 32(2), 1985.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "process")
+        Cast::default().with_nodes("S", servers, "process")
     }
 
-    /// A process that crashes stays out: it has no disk, and the protocol is for crashes for good.
+    /// Starts round 1. Nothing is persisted, because the protocol assumes that crashes are permanent.
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Process {
         let input = match cx.params().inputs {
             Inputs::Split => cx.cast().rank(cx.me()) % 2 == 1,
@@ -228,23 +237,23 @@ impl Protocol for Process {
             estimate: input,
             round: 1,
             phase: Phase::Report,
-            heard: SortedMap::new(),
+            received: SortedMap::new(),
             overdue: SortedSet::new(),
             deliveries: 0,
             decided: None,
         };
         cx.because(REPORT);
-        process.say(&Msg::Report { round: 1, value: input }, cx);
-        process.run_for(cx);
+        process.broadcast(&Msg::Report { round: 1, value: input }, cx);
+        process.advance(cx);
         process
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         self.deliveries += 1;
         if self.decided.is_some() {
-            return cx.because(OVER);
+            return cx.because(ALREADY_DECIDED);
         }
-        let before = (self.round, self.phase);
+        let current = (self.round, self.phase);
         let (round, phase, value) = match msg {
             Msg::Report { round, value } => (round, Phase::Report, Some(value)),
             Msg::Proposal { round, value } => (round, Phase::Proposal, value),
@@ -253,9 +262,9 @@ impl Protocol for Process {
                 return self.decide(value, cx);
             }
         };
-        cx.because(if (round, phase) < before { TOO_LATE } else { HEAR });
-        self.note(from, round, phase, value);
-        self.run_for(cx);
+        cx.because(if (round, phase) < current { LATE_MESSAGE } else { AWAIT_QUORUM });
+        self.record(from, round, phase, value);
+        self.advance(cx);
     }
 
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
@@ -264,23 +273,22 @@ impl Protocol for Process {
             (None, Phase::Report) => ("reporting", Shape::Circle, Hue::Sky),
             (None, Phase::Proposal) => ("proposing", Shape::Hexagon, Hue::Violet),
         };
-        NodeSummary::new(role, shape, hue).epoch("round", self.round).cell("x", bit(self.estimate)).cell_if(
-            !self.overdue.is_empty(),
-            "late",
-            self.overdue.len(),
-        )
+        NodeSummary::new(role, shape, hue)
+            .epoch("round", self.round)
+            .cell("x", bit_char(self.estimate))
+            .cell_if(!self.overdue.is_empty(), "late", self.overdue.len())
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match *msg {
             Msg::Report { round, value } => {
-                MessageLabel::new("report", format!("{} in round {round}", bit(value)), Hue::Sky)
+                MessageLabel::new("report", format!("{} in round {round}", bit_char(value)), Hue::Sky)
             }
             Msg::Proposal { round, value } => {
-                let value = value.map_or('?', bit);
+                let value = value.map_or('?', bit_char);
                 MessageLabel::new("propose", format!("{value} in round {round}"), Hue::Violet)
             }
-            Msg::Decided { value } => MessageLabel::new("decided", bit(value), Hue::Green),
+            Msg::Decided { value } => MessageLabel::new("decided", bit_char(value), Hue::Green),
         }
     }
 
@@ -294,17 +302,19 @@ impl Protocol for Process {
     fn properties() -> Vec<Property<Process>> {
         const FLP: &str = "Fischer, Lynch & Paterson 1985";
         vec![
-            Property::always("agreement", "No two processes decide differently", FLP, agreement).is("K5"),
-            Property::always("validity", "What is decided, somebody wanted", FLP, validity).is("K5"),
+            Property::always("agreement", "No two processes decide differently", FLP, agreement)
+                .checker(Checker::Consensus),
+            Property::always("validity", "The decided value was some process's input", FLP, validity)
+                .checker(Checker::Consensus),
             Property::eventually(
                 "termination",
-                "Every process that is up has decided",
+                "Every running process has decided",
                 "Ben-Or 1983, Theorem 1",
                 termination,
             ),
             Property::sometimes(
                 "undecided",
-                "After 30 deliveries all are up, nobody has decided, and nothing is late by more than a round",
+                "After 30 deliveries, no process has crashed or decided, and no message is over a round late",
                 "Fischer, Lynch & Paterson 1985, Theorem 1",
                 undecided,
             ),
@@ -315,66 +325,72 @@ impl Protocol for Process {
 type Global<'a> = GlobalState<'a, Process>;
 
 fn agreement(global: &Global<'_>) -> Verdict {
-    let mut decided = global.all().filter_map(|(id, process, _)| Some((id, process.decided?)));
+    let mut decided = global.nodes().filter_map(|(id, process, _)| Some((id, process.decided?)));
     let Some((first, value)) = decided.next() else {
         return Ok(());
     };
-    match decided.find(|&(_, other)| other != value) {
+    match decided.find(|&(_, decision)| decision != value) {
         None => Ok(()),
-        Some((other, _)) => {
-            let (left, right) = (global.name(first), global.name(other));
-            let (value, not) = (bit(value), bit(!value));
-            broken(format!("{left} decided {value} and {right} decided {not}."), &[first, other])
+        Some((second, _)) => {
+            let (left, right) = (global.name(first), global.name(second));
+            let (value, opposite) = (bit_char(value), bit_char(!value));
+            violation(tr!("{left} decided {value}, but {right} decided {opposite}"), &[first, second])
         }
     }
 }
 
 fn validity(global: &Global<'_>) -> Verdict {
-    let wanted = |value| global.all().any(|(_, process, _)| process.input == value);
-    let unwanted = global.all().find_map(|(id, process, _)| {
-        process.decided.filter(|&value| !wanted(value)).map(|value| (id, value))
+    let is_input = |value| global.nodes().any(|(_, process, _)| process.input == value);
+    let invalid = global.nodes().find_map(|(id, process, _)| {
+        process.decided.filter(|&value| !is_input(value)).map(|value| (id, value))
     });
-    match unwanted {
+    match invalid {
         None => Ok(()),
-        Some((id, value)) => {
-            broken(format!("{} decided {}, which nobody wanted.", global.name(id), bit(value)), &[id])
-        }
+        Some((id, value)) => violation(
+            tr!(
+                "{node} decided {value}, which no process had as input",
+                node = global.name(id),
+                value = bit_char(value)
+            ),
+            &[id],
+        ),
     }
 }
 
 fn termination(global: &Global<'_>) -> Verdict {
-    let open: Vec<NodeId> =
-        global.up().filter(|(_, process)| process.decided.is_none()).map(|(id, _)| id).collect();
-    match open.first() {
+    let undecided: Vec<NodeId> =
+        global.live_nodes().filter(|(_, process)| process.decided.is_none()).map(|(id, _)| id).collect();
+    match undecided.first() {
         None => Ok(()),
-        Some(&id) => broken(format!("{} has not decided yet.", global.name(id)), &open),
+        Some(&id) => violation(tr!("{node} hasn't decided yet", node = global.name(id)), &undecided),
     }
 }
 
-/// How many deliveries the adversary has to keep the processes undecided for.
-const DELIVERIES: u64 = 30;
+/// Number of deliveries for which the adversary must prevent a decision.
+const TARGET_DELIVERIES: u64 = 30;
 
-/// The adversary's meter: nobody may be made to wait for a message for more than one whole round.
+/// Checks the adversary's goal. For fairness, no message may be delayed by more than one full round.
 fn undecided(global: &Global<'_>) -> Verdict {
     let mut deliveries = 0;
-    for (id, process, up) in global.all() {
-        let name = global.name(id);
+    for (id, process, up) in global.nodes() {
+        let node = global.name(id);
         if !up {
-            return broken(format!("{name} has crashed: the game is to be won without."), &[id]);
+            return violation(tr!("{node} has crashed, but the adversary must win without crashes"), &[id]);
         }
         if process.decided.is_some() {
-            return broken(format!("{name} has decided."), &[id]);
+            return violation(tr!("{node} has decided"), &[id]);
         }
         let late = process.overdue.iter().find(|(round, _, _)| round + 1 < process.round);
         if let Some((round, _, from)) = late {
-            let from = global.name(*from);
-            let why = format!("{name} still waits for what {from} said in round {round}: that is not fair.");
-            return broken(why, &[id]);
+            let sender = global.name(*from);
+            let reason =
+                tr!("the schedule is unfair because {node} hasn't received {sender}'s round {round} message");
+            return violation(reason, &[id]);
         }
         deliveries += process.deliveries;
     }
-    if deliveries >= DELIVERIES {
+    if deliveries >= TARGET_DELIVERIES {
         return Ok(());
     }
-    broken(format!("{deliveries} of {DELIVERIES} deliveries, and nobody has decided."), &[])
+    violation(tr!("no decision after {deliveries} of {target} deliveries", target = TARGET_DELIVERIES), &[])
 }

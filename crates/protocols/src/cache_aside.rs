@@ -1,29 +1,31 @@
-//! A cache that its readers fill: who misses something there fetches it from the database and leaves a copy for others.
+//! Cache-aside: on a miss, the reader fetches the value from the database and stores it in the cache.
 //!
-//! When the database changes, it has the copy thrown away. A reader who fetched the old value before, and is slow, comes
-//! back after that and leaves the old value for everybody, for ever. With leases, whoever misses gets a number, and
-//! throwing away the copy makes all numbers that were given invalid (Nishtala et al., *Scaling Memcache at Facebook*,
+//! A write to the database invalidates the cached value. This leaves a race called a *stale set*: a slow
+//! reader that fetched the old value can store it after the invalidation, and the cache then serves it
+//! indefinitely. With leases, each miss returns a token, an invalidation revokes all outstanding tokens, and
+//! the cache rejects a set whose token was revoked (Nishtala et al., *Scaling Memcache at Facebook*,
 //! NSDI 2013, §3.2.1).
 
 use faultline_model::prelude::*;
 
 rules! {
-    LOOK = "look", "looks into the cache first", "Nishtala et al. 2013, §2";
-    HIT = "hit", "has a copy, and answers", "Nishtala et al. 2013, §2";
-    MISS = "miss", "has no copy, and says so", "Nishtala et al. 2013, §2";
-    FETCH = "fetch", "goes to the database", "Nishtala et al. 2013, §2";
-    TELL = "tell", "says what is so now", "Nishtala et al. 2013, §2";
-    FILL = "fill", "has it, and leaves a copy for others", "Nishtala et al. 2013, §2";
-    KEEP = "keep", "keeps the copy", "Nishtala et al. 2013, §2";
-    LEASE = "lease", "refuses a copy that may be older than the last change", "Nishtala et al. 2013, §3.2.1";
-    CHANGE = "change", "changes, and has the copy thrown away", "Nishtala et al. 2013, §4.1";
-    FORGET = "forget", "throws its copy away", "Nishtala et al. 2013, §4.1";
-    ANSWERED = "answered", "has its answer", "Nishtala et al. 2013, §2";
+    GET = "get", "checks the cache first", "Nishtala et al. 2013, §2";
+    HIT = "hit", "replies with the cached value", "Nishtala et al. 2013, §2";
+    MISS = "miss", "reports a cache miss", "Nishtala et al. 2013, §2";
+    FETCH = "fetch", "fetches the value from the database", "Nishtala et al. 2013, §2";
+    READ = "read", "replies with the current value", "Nishtala et al. 2013, §2";
+    FILL = "fill", "returns the value and stores it in the cache", "Nishtala et al. 2013, §2";
+    SET = "set", "caches the value", "Nishtala et al. 2013, §2";
+    LEASE = "lease", "rejects the value because an invalidation revoked its lease",
+        "Nishtala et al. 2013, §3.2.1";
+    WRITE = "write", "stores the new value and invalidates the cache", "Nishtala et al. 2013, §4.1";
+    INVALIDATE = "invalidate", "deletes the cached value", "Nishtala et al. 2013, §4.1";
+    COMPLETE = "complete", "returns the cached value", "Nishtala et al. 2013, §2";
 }
 
 params! {
     pub struct Knobs {
-        /// Whether a copy is refused that was fetched before the last change.
+        /// Whether the cache rejects a value whose miss predates the latest invalidation.
         "leases" leases: bool = true, KnobKind::rule("lease");
     }
 }
@@ -31,49 +33,49 @@ params! {
 operations! {
     pub enum Op for "reader" {
         Read = "read", "read";
-        Write(value: Word) = "write {value}", "write new" for "database";
+        Write(value: Symbol) = "write {value}", "write new" for "database";
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Get(OpId),
-    Hit(OpId, Word),
-    /// With the lease: how often the copy had been thrown away.
+    Hit(OpId, Symbol),
+    /// A miss, with a lease token: the cache's current delete count.
     Miss(OpId, u64),
     Read(OpId, u64),
-    Row(OpId, u64, Word),
-    /// A copy, and the lease with which it was fetched.
-    Set(u64, Word),
+    Row(OpId, u64, Symbol),
+    /// A lease token and the value to cache.
+    Set(u64, Symbol),
     Delete,
 }
 
-/// Any node.
+/// The state of a reader, the cache or the database.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct CacheAside {
     pub role: &'static str,
-    /// What the database holds, the cache has a copy of, or a reader was told last.
-    pub value: Option<Word>,
-    /// How often the cache has thrown its copy away.
+    /// The stored value, the cached value or the result of the last read, depending on the role.
+    pub value: Option<Symbol>,
+    /// The number of invalidations the cache has received.
     pub deletes: u64,
 }
 
 type Ctx<'a> = Cx<'a, CacheAside>;
 
 impl CacheAside {
-    /// Somebody leaves a copy at the cache.
-    fn keep(&mut self, lease: u64, value: Word, cx: &mut Ctx<'_>) {
+    /// Caches `value` unless its lease has been revoked.
+    fn on_set(&mut self, lease: u64, value: Symbol, cx: &mut Ctx<'_>) {
         if cx.params().leases && lease != self.deletes {
             return cx.because(LEASE);
         }
         self.value = Some(value);
-        cx.because(KEEP);
+        cx.because(SET);
     }
 
-    /// A reader knows what it wanted to know.
-    fn told(&mut self, id: OpId, value: Word, cx: &mut Ctx<'_>) {
+    /// Completes a read with `value`.
+    fn complete_read(&mut self, id: OpId, value: Symbol, cx: &mut Ctx<'_>) {
         self.value = Some(value.clone());
-        cx.reply(id, Answer::Done(value));
+        cx.reply(id, Response::Done(value));
     }
 }
 
@@ -81,72 +83,74 @@ impl Protocol for CacheAside {
     type Msg = Msg;
     type Timer = ();
     type Op = Op;
-    type Ret = Answer<Word>;
-    type Durable = Word;
-    type Witness = ();
+    type Ret = Response<Symbol>;
+    type Durable = Symbol;
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "cache-aside",
-        name: "Cache filled by its readers",
-        claim: "Once nothing changes any more, the cache has what the database has.",
+        name: "Cache-aside",
+        claim: "Once writes stop, the cache never disagrees with the database.",
         source: "Nishtala et al.: Scaling Memcache at Facebook. NSDI 2013.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "reader").one("K", "cache").one("D", "database")
+        Cast::default().with_nodes("S", servers, "reader").with_node("K", "cache").with_node("D", "database")
     }
 
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.role(from) != cast.role(to)
     }
 
-    fn boot(saved: Option<Word>, cx: &mut Ctx<'_>) -> CacheAside {
-        let value = (cx.role() == "database").then(|| saved.unwrap_or_else(|| "old".into()));
+    fn boot(disk: Option<Symbol>, cx: &mut Ctx<'_>) -> CacheAside {
+        let value = (cx.role() == "database").then(|| disk.unwrap_or_else(|| "old".into()));
         CacheAside { role: cx.role(), value, deletes: 0 }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Get(id) => match &self.value {
-                Some(value) => cx.send_by(HIT, from, Msg::Hit(id, value.clone())),
-                None => cx.send_by(MISS, from, Msg::Miss(id, self.deletes)),
+                Some(value) => cx.send_because(HIT, from, Msg::Hit(id, value.clone())),
+                None => cx.send_because(MISS, from, Msg::Miss(id, self.deletes)),
             },
             Msg::Hit(id, value) => {
-                self.told(id, value, cx);
-                cx.because(ANSWERED);
+                self.complete_read(id, value, cx);
+                cx.because(COMPLETE);
             }
-            Msg::Miss(id, lease) => cx.send_by(FETCH, cx.cast().the("database"), Msg::Read(id, lease)),
+            Msg::Miss(id, lease) => {
+                cx.send_because(FETCH, cx.cast().node_with_role("database"), Msg::Read(id, lease))
+            }
             Msg::Read(id, lease) => {
                 let value = self.value.clone().unwrap_or_default();
                 // A crash could still undo a write that isn't on disk yet.
                 cx.flush();
-                cx.send_by(TELL, from, Msg::Row(id, lease, value));
+                cx.send_because(READ, from, Msg::Row(id, lease, value));
             }
             Msg::Row(id, lease, value) => {
-                self.told(id, value.clone(), cx);
-                cx.send_by(FILL, cx.cast().the("cache"), Msg::Set(lease, value));
+                self.complete_read(id, value.clone(), cx);
+                cx.send_because(FILL, cx.cast().node_with_role("cache"), Msg::Set(lease, value));
             }
-            Msg::Set(lease, value) => self.keep(lease, value, cx),
+            Msg::Set(lease, value) => self.on_set(lease, value, cx),
             Msg::Delete => {
                 self.value = None;
                 self.deletes += 1;
-                cx.because(FORGET);
+                cx.because(INVALIDATE);
             }
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let cache = cx.cast().the("cache");
+        let cache = cx.cast().node_with_role("cache");
         match op {
-            Op::Read => cx.send_by(LOOK, cache, Msg::Get(id)),
+            Op::Read => cx.send_because(GET, cache, Msg::Get(id)),
             Op::Write(value) => {
                 self.value = Some(value.clone());
                 cx.persist(value.clone());
-                cx.send_by(CHANGE, cache, Msg::Delete);
-                cx.reply(id, Answer::Done(value));
+                cx.send_because(WRITE, cache, Msg::Delete);
+                cx.reply(id, Response::Done(value));
             }
         }
     }
@@ -157,15 +161,15 @@ impl Protocol for CacheAside {
             "database" => (Shape::Cylinder, Hue::Teal),
             _ => (Shape::Circle, Hue::Sky),
         };
-        let card = self.value.iter().map(|value| Card::value(value));
-        NodeSummary::new(self.role, shape, hue).cells([Cell::row("has", card)])
+        let cards = self.value.iter().map(|value| Card::value(value));
+        NodeSummary::new(self.role, shape, hue).cells([Cell::row("has", cards)])
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Get(_) => MessageLabel::new("look", "", Hue::Sky),
             Msg::Hit(_, value) => MessageLabel::new("have", value, Hue::Green).reply(),
-            Msg::Miss(..) => MessageLabel::new("have nothing", "", Hue::Grey).reply(),
+            Msg::Miss(..) => MessageLabel::new("have nothing", "", Hue::Gray).reply(),
             Msg::Read(..) => MessageLabel::new("ask", "", Hue::Sky),
             Msg::Row(_, _, value) => MessageLabel::new("answer", value, Hue::Green).reply(),
             Msg::Set(_, value) => MessageLabel::new("keep", value, Hue::Amber),
@@ -176,25 +180,30 @@ impl Protocol for CacheAside {
     fn properties() -> Vec<Property<CacheAside>> {
         vec![
             Property::always(
-                "same-in-the-end",
-                "When nothing is on its way, the cache has what the database has, or nothing",
+                "cache-consistent",
+                "When no messages are in flight, the cache is empty or matches the database",
                 "Nishtala et al. 2013, §3.2.1",
-                same_in_the_end,
+                check_cache_consistent,
             )
-            .is("K19"),
+            .checker(Checker::BoundedStaleness),
         ]
     }
 }
 
-fn same_in_the_end(global: &GlobalState<'_, CacheAside>) -> Verdict {
-    let [cache, database] = ["cache", "database"].map(|role| global.cast.the(role));
-    let [copy, truth] = [cache, database].map(|node| (global.node)(node).0.value.as_deref());
-    match (copy, truth) {
-        (Some(copy), Some(truth))
-            if global.quiet && global.up().any(|(_, node)| node.role == "database") && copy != truth =>
-        {
-            let why = format!("{} has {copy}, and {} has {truth}", global.name(cache), global.name(database));
-            broken(why, &[cache, database])
+fn check_cache_consistent(global: &GlobalState<'_, CacheAside>) -> Verdict {
+    let [cache, database] = ["cache", "database"].map(|role| global.cast.node_with_role(role));
+    let [cached, stored] = [cache, database].map(|node| (global.node)(node).0.value.as_deref());
+    let is_database_up = global.live_nodes().any(|(_, node)| node.role == "database");
+    match (cached, stored) {
+        (Some(cached), Some(stored)) if global.is_quiescent && is_database_up && cached != stored => {
+            let reason = tr!(
+                "{cache} holds {cached}, but {database} holds {stored}",
+                cache = global.name(cache),
+                cached = cached,
+                database = global.name(database),
+                stored = stored
+            );
+            violation(reason, &[cache, database])
         }
         _ => Ok(()),
     }

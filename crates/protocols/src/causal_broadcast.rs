@@ -1,222 +1,226 @@
-//! Broadcast with a choice of orders: as it comes, FIFO, causal, total.
+//! Broadcast with unordered, FIFO, causal or total-order delivery.
 //!
-//! Everybody tells everybody. On a network that keeps no order somebody may hear an answer before the
-//! question. In causal order a message waits at its receiver until everything that its author had heard before
-//! sending it has been delivered there, too. The author says what that was by a vector clock: how many
-//! messages of each process it had delivered (Birman and Joseph, *Reliable Communication in the Presence of
-//! Failures*, 1987; the test with vectors is that of Birman, Schiper and Stephenson, *Lightweight Causal and
-//! Atomic Group Multicast*, 1991, with the clocks of Fidge 1988 and Mattern 1989).
+//! On a network that reorders messages, a process may receive an answer before the question. With causal
+//! delivery, the receiver holds a message back until it has delivered everything that the sender had
+//! delivered before sending it. Each message describes these dependencies with a vector clock (Birman and
+//! Joseph, *Reliable Communication in the Presence of Failures*, 1987). The delivery condition comes from
+//! Birman, Schiper and Stephenson, *Lightweight Causal and Atomic Group Multicast*, 1991, and uses the
+//! clocks of Fidge 1988 and Mattern 1989.
 //!
-//! Causal order says nothing about messages of which neither was sent with knowledge of the other. In total
-//! order all deliver all messages alike: here the first process is the sequencer and numbers them.
+//! Causal order doesn't constrain concurrent messages. With total order, all processes deliver all messages
+//! in the same order, which is chosen by the first process acting as a sequencer.
 
 use faultline_model::{Member, prelude::*, sort_by_key};
 
 rules! {
-    SAY = "say",
-        "tells everybody, with a vector of how many messages of each process it has delivered",
+    BROADCAST = "broadcast", "broadcasts the message with its vector clock",
         "Birman, Schiper and Stephenson 1991";
-    ASK_SEQUENCER = "ask-sequencer", "sends it to the sequencer to be numbered", "Birman and Joseph 1987, ABCAST";
-    SEQUENCE = "sequence", "gives the message the next number and tells everybody", "Birman and Joseph 1987, ABCAST";
-    DELIVER = "deliver",
-        "delivers the message: everything that its author had heard before has been delivered here",
+    SUBMIT = "submit", "submits the message to the sequencer", "Birman and Joseph 1987, ABCAST";
+    SEQUENCE = "sequence", "assigns the next sequence number to the message and broadcasts it",
+        "Birman and Joseph 1987, ABCAST";
+    DELIVER_CAUSAL = "deliver-causal",
+        "delivers the message because all of its causal dependencies have been delivered",
         "Birman, Schiper and Stephenson 1991";
-    DELIVER_ANYHOW = "deliver-anyhow", "delivers the message as it comes", "against Birman and Joseph 1987";
-    DELIVER_NEXT = "deliver-next", "delivers the message: it is the next of its author", "Birman and Joseph 1987, FIFO";
-    DELIVER_NUMBERED = "deliver-numbered",
-        "delivers the message: all with lower numbers have been delivered", "Birman and Joseph 1987, ABCAST";
-    HOLD_BACK = "hold-back",
-        "holds the message back: something that must be delivered before it has not come",
+    DELIVER_UNORDERED = "deliver-unordered", "delivers the message as soon as it arrives",
+        "contrary to Birman and Joseph 1987";
+    DELIVER_FIFO = "deliver-fifo", "delivers the message because it is the next one from its sender",
+        "Birman and Joseph 1987, FIFO";
+    DELIVER_TOTAL = "deliver-total", "delivers the message because it has the next sequence number",
+        "Birman and Joseph 1987, ABCAST";
+    HOLD_BACK = "hold-back", "holds the message back until the messages that precede it have been delivered",
         "Birman, Schiper and Stephenson 1991";
-    REPLY = "reply", "delivers a question that is meant for it, and answers it to everybody", "Birman and Joseph 1987";
-    COPY = "copy", "ignores a second copy of a message", "Birman and Joseph 1987";
-    REFUSE = "refuse", "does nothing: there is nobody of that name to be asked", "Birman and Joseph 1987";
+    REPLY = "reply", "delivers a question addressed to it and broadcasts the answer",
+        "Birman and Joseph 1987";
+    DUPLICATE = "duplicate", "ignores a duplicate message", "Birman and Joseph 1987";
+    REFUSE = "refuse", "rejects the operation because no other process has that name",
+        "Birman and Joseph 1987";
 }
 
 choice! {
-    /// When a message that has come may be delivered.
+    /// The delivery order guarantee.
     pub enum Delivery {
-        /// At once.
+        /// Deliver on arrival.
         None = "none",
-        /// After all earlier messages of the same author.
+        /// Deliver after all earlier messages from the same author.
         Fifo = "fifo",
-        /// After everything that its author had delivered before sending it.
+        /// Deliver after every message that the author had delivered before sending.
         Causal = "causal",
-        /// In the order in which the first process has numbered them.
+        /// Deliver in the order chosen by the sequencer.
         Total = "total",
     }
 }
 
 params! {
     pub struct Knobs {
-        /// When a message that has come may be delivered.
-        "delivery" delivery: Delivery = Delivery::Causal, KnobKind::Choice { options: Delivery::WORDS };
+        /// Order in which received messages are delivered.
+        "delivery" delivery: Delivery = Delivery::Causal, KnobKind::Choice { options: Delivery::OPTIONS };
     }
 }
 
 operations! {
-    pub enum Op for "speaker" {
-        Say(value: Word) = "say {value}", "say hello";
-        /// Whoever is asked answers as soon as the question is delivered.
-        Ask(whom: Word, value: Word) = "ask {whom} {value}", "ask Bob lunch";
+    pub enum Op for "process" {
+        Say(value: Symbol) = "say {value}", "say hello";
+        /// Broadcasts a question, which the named process answers as soon as it delivers it.
+        Ask(whom: Symbol, value: Symbol) = "ask {whom} {value}", "ask Bob lunch";
     }
 }
 
-/// How many messages of each process; none for those that are not in it.
+/// A vector clock that counts messages by author. A missing entry means 0.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Vector(pub SortedMap<NodeId, u32>);
+pub struct VectorClock(pub SortedMap<NodeId, u32>);
 
-impl Vector {
-    pub fn count(&self, of: NodeId) -> u32 {
-        self.0.get(&of).copied().unwrap_or(0)
+impl VectorClock {
+    pub fn count(&self, node: NodeId) -> u32 {
+        self.0.get(&node).copied().unwrap_or(0)
     }
 
-    fn raise(&mut self, of: NodeId, count: u32) {
-        let own = self.0.entry(of).or_default();
-        *own = count.max(*own);
+    fn advance_to(&mut self, node: NodeId, count: u32) {
+        let entry = self.0.entry(node).or_default();
+        *entry = count.max(*entry);
     }
 
-    /// All counts in the order of the processes: "1 0 2".
-    fn text(&self, cast: &Cast) -> String {
+    /// Formats the counts in process order, as in "1 0 2".
+    fn format(&self, cast: &Cast) -> String {
         cast.iter().map(|(node, _)| self.count(node).to_string()).collect::<Vec<_>>().join(" ")
     }
 }
 
-/// Which message: its author, and the how manieth of that author, from 1.
+/// A unique message ID, made up of the author and a per-author sequence number that starts at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct PostId {
     pub author: NodeId,
     pub number: u32,
 }
 
-/// A message to everybody.
+/// A broadcast message.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Post {
     pub id: PostId,
-    pub text: Word,
-    /// Of whom an answer is expected.
-    pub asks: Option<NodeId>,
-    /// How many messages of each process its author had delivered, this one included.
-    pub vector: Vector,
-    /// Its number in the total order, once the sequencer has given it one.
-    pub place: Option<u32>,
+    pub text: Symbol,
+    /// The process that should answer, if this is a question.
+    pub addressee: Option<NodeId>,
+    /// The author's vector clock at the time of sending, including this message.
+    pub vector: VectorClock,
+    /// The position in the total order, once the sequencer has assigned one.
+    pub sequence: Option<u32>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// To everybody.
+    /// A message broadcast to all processes.
     Post(Post),
-    /// To the sequencer.
+    /// A message sent to the sequencer for ordering.
     Submit(Post),
 }
 
-/// A message that was delivered.
+/// An entry in a process's delivery log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Heard {
+pub struct Delivered {
     pub id: PostId,
-    pub text: Word,
+    pub text: Symbol,
 }
 
-/// How many of the messages that it has delivered a speaker remembers. What it has forgotten is not judged.
-const REMEMBERED: usize = 24;
-/// How many of them stand under it.
-const SHOWN: usize = 3;
+/// The length of the delivery log. The ordering properties don't check older messages.
+const MAX_LOG_LEN: usize = 24;
+/// The number of delivered messages shown on the stage.
+const MAX_DISPLAYED: usize = 3;
 
-/// A speaker. It keeps nothing on disk.
+/// The state of a process. All of it is volatile.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct CausalBroadcast {
-    /// The last messages that it has delivered, its own included, oldest first.
-    pub heard: Vec<Heard>,
-    /// How many messages of each process it has delivered.
-    pub vector: Vector,
-    /// How many messages it has sent.
-    pub said: u32,
-    /// What has come and may not be delivered yet.
-    pub waiting: Vec<Post>,
-    /// How many messages have a number: given, at the sequencer; delivered, elsewhere.
-    pub numbered: u32,
+    /// The most recently delivered messages, including this process's own, oldest first.
+    pub delivered: Vec<Delivered>,
+    /// The highest message number delivered from each process.
+    pub vector: VectorClock,
+    /// The number of messages that this process has authored.
+    pub sent: u32,
+    /// Messages that have been received but can't be delivered yet.
+    pub held_back: Vec<Post>,
+    /// The last sequence number assigned (on the sequencer) or delivered (on other processes).
+    pub last_sequence: u32,
 }
 
 type Ctx<'a> = Cx<'a, CausalBroadcast>;
 
 impl CausalBroadcast {
-    /// Sends a message to everybody, or to the sequencer.
-    fn say(&mut self, text: Word, asks: Option<NodeId>, cx: &mut Ctx<'_>) {
-        let (me, sequencer) = (cx.me(), cx.cast().the("speaker"));
-        self.said += 1;
-        let id = PostId { author: me, number: self.said };
+    /// Broadcasts a new message, going through the sequencer if delivery is totally ordered.
+    fn broadcast(&mut self, text: Symbol, addressee: Option<NodeId>, cx: &mut Ctx<'_>) {
+        let (me, sequencer) = (cx.me(), cx.cast().node_with_role("process"));
+        self.sent += 1;
+        let id = PostId { author: me, number: self.sent };
         let mut vector = self.vector.clone();
-        vector.raise(me, self.said);
-        let post = Post { id, text, asks, vector, place: None };
+        vector.advance_to(me, self.sent);
+        let post = Post { id, text, addressee, vector, sequence: None };
         if cx.params().delivery != Delivery::Total {
-            cx.because(SAY);
+            cx.because(BROADCAST);
             cx.broadcast(&Msg::Post(post.clone()));
-            self.hear(post);
+            self.deliver(post);
         } else if me == sequencer {
-            self.sequence(post, cx);
+            self.assign_sequence(post, cx);
         } else {
-            cx.send_by(ASK_SEQUENCER, sequencer, Msg::Submit(post));
+            cx.send_because(SUBMIT, sequencer, Msg::Submit(post));
         }
     }
 
-    /// Gives the next number, tells everybody, and hears it.
-    fn sequence(&mut self, mut post: Post, cx: &mut Ctx<'_>) {
+    /// Assigns the next sequence number to `post`, broadcasts it and delivers it locally.
+    fn assign_sequence(&mut self, mut post: Post, cx: &mut Ctx<'_>) {
         cx.because(SEQUENCE);
-        self.numbered += 1;
-        post.place = Some(self.numbered);
+        self.last_sequence += 1;
+        post.sequence = Some(self.last_sequence);
         cx.broadcast(&Msg::Post(post.clone()));
-        self.hear_and_answer(post, cx);
+        self.deliver_and_answer(post, cx);
     }
 
-    fn hear(&mut self, post: Post) {
-        self.vector.raise(post.id.author, post.id.number);
-        if self.heard.len() == REMEMBERED {
-            self.heard.remove(0);
+    fn deliver(&mut self, post: Post) {
+        self.vector.advance_to(post.id.author, post.id.number);
+        if self.delivered.len() == MAX_LOG_LEN {
+            self.delivered.remove(0);
         }
-        self.heard.push(Heard { id: post.id, text: post.text });
+        self.delivered.push(Delivered { id: post.id, text: post.text });
     }
 
-    fn hear_and_answer(&mut self, post: Post, cx: &mut Ctx<'_>) {
-        let answer = (post.asks == Some(cx.me())).then(|| format!("{} yes", post.text.trim_end_matches('?')));
-        self.hear(post);
+    fn deliver_and_answer(&mut self, post: Post, cx: &mut Ctx<'_>) {
+        let answer =
+            (post.addressee == Some(cx.me())).then(|| format!("{} yes", post.text.trim_end_matches('?')));
+        self.deliver(post);
         if let Some(answer) = answer {
-            self.say(answer.into(), None, cx);
+            self.broadcast(answer.into(), None, cx);
             cx.because(REPLY);
         }
     }
 
-    /// Whether it has come before.
-    fn knows(&self, id: PostId, cx: &Ctx<'_>) -> bool {
-        let waits = self.waiting.iter().any(|post| post.id == id);
+    /// Returns `true` if the message has been received before.
+    fn is_duplicate(&self, id: PostId, cx: &Ctx<'_>) -> bool {
+        let held_back = self.held_back.iter().any(|post| post.id == id);
         let delivered = match cx.params().delivery {
-            // Without an order a later number does not mean that this one has come.
-            Delivery::None => self.heard.iter().any(|heard| heard.id == id),
+            // With unordered delivery, a higher count doesn't imply that this message has arrived.
+            Delivery::None => self.delivered.iter().any(|entry| entry.id == id),
             _ => id.number <= self.vector.count(id.author),
         };
-        waits || delivered
+        held_back || delivered
     }
 
-    /// The test of the hold-back queue.
-    fn may_deliver(&self, post: &Post, cx: &Ctx<'_>) -> bool {
+    /// Returns `true` if `post` can leave the hold-back queue.
+    fn can_deliver(&self, post: &Post, cx: &Ctx<'_>) -> bool {
         let author = post.id.author;
-        let next = post.id.number == self.vector.count(author) + 1;
+        let is_next = post.id.number == self.vector.count(author) + 1;
         match cx.params().delivery {
             Delivery::None => true,
-            Delivery::Fifo => next,
+            Delivery::Fifo => is_next,
             Delivery::Causal => {
-                let seen =
+                let is_satisfied =
                     |(&node, &count): (&NodeId, &u32)| node == author || count <= self.vector.count(node);
-                next && post.vector.0.iter().all(seen)
+                is_next && post.vector.0.iter().all(is_satisfied)
             }
-            // The sequencer takes each author's messages in order, and everybody takes the sequencer's.
-            Delivery::Total => post.place.map_or(next, |place| place == self.numbered + 1),
+            // The sequencer takes submissions in FIFO order. Other processes follow its sequence numbers.
+            Delivery::Total => post.sequence.map_or(is_next, |sequence| sequence == self.last_sequence + 1),
         }
     }
 
-    /// Where a message stands in what it has heard.
-    fn place(&self, id: PostId) -> Option<usize> {
-        self.heard.iter().position(|heard| heard.id == id)
+    /// Returns the index of a message in the delivery log.
+    fn position(&self, id: PostId) -> Option<usize> {
+        self.delivered.iter().position(|entry| entry.id == id)
     }
 }
 
@@ -226,25 +230,25 @@ impl Protocol for CausalBroadcast {
     type Msg = Msg;
     type Timer = Never;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "causal-broadcast",
         name: "Causal broadcast",
-        claim: "Nobody hears an answer before its question.",
+        claim: "No process delivers an answer before its question.",
         source: "Birman, Joseph: Reliable Communication in the Presence of Failures. ACM TOCS 5(1), 1987. \
-                 Birman, Schiper, Stephenson: Lightweight Causal and Atomic Group Multicast. ACM TOCS 9(3), 1991. \
-                 Fidge 1988; Mattern 1989.",
-        servers: 3,
+                 Birman, Schiper, Stephenson: Lightweight Causal and Atomic Group Multicast. ACM TOCS 9(3), \
+                 1991. Fidge 1988; Mattern 1989.",
+        default_servers: 3,
         rules: RULES,
     };
 
-    fn cast(_: &Knobs, speakers: usize) -> Cast {
-        let name = |place| NAMES.get(place).map_or_else(|| format!("N{}", place + 1), ToString::to_string);
-        (0..speakers).map(|place| Member::new(name(place), "speaker")).collect()
+    fn cast(_: &Knobs, processes: usize) -> Cast {
+        let name = |index| NAMES.get(index).map_or_else(|| format!("N{}", index + 1), ToString::to_string);
+        (0..processes).map(|index| Member::new(name(index), "process")).collect()
     }
 
     fn boot(_: Option<()>, _: &mut Ctx<'_>) -> Self {
@@ -253,103 +257,105 @@ impl Protocol for CausalBroadcast {
 
     fn on_message(&mut self, _: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         let (Msg::Post(post) | Msg::Submit(post)) = &msg;
-        if self.knows(post.id, cx) {
-            return cx.because(COPY);
+        if self.is_duplicate(post.id, cx) {
+            return cx.because(DUPLICATE);
         }
         cx.because(HOLD_BACK);
         let (Msg::Post(post) | Msg::Submit(post)) = msg;
-        self.waiting.push(post);
-        // In which order they came must leave no trace in what waits.
-        sort_by_key(&mut self.waiting, |post| post.id);
-        while let Some(place) = self.waiting.iter().position(|post| self.may_deliver(post, cx)) {
-            let post = self.waiting.remove(place);
+        self.held_back.push(post);
+        // Sort the queue so that the state doesn't depend on arrival order.
+        sort_by_key(&mut self.held_back, |post| post.id);
+        while let Some(index) = self.held_back.iter().position(|post| self.can_deliver(post, cx)) {
+            let post = self.held_back.remove(index);
             match cx.params().delivery {
-                Delivery::Total if post.place.is_none() => {
-                    self.sequence(post, cx);
+                Delivery::Total if post.sequence.is_none() => {
+                    self.assign_sequence(post, cx);
                     continue;
                 }
-                Delivery::Total => cx.because(DELIVER_NUMBERED),
-                Delivery::Causal => cx.because(DELIVER),
-                Delivery::Fifo => cx.because(DELIVER_NEXT),
-                Delivery::None => cx.because(DELIVER_ANYHOW),
+                Delivery::Total => cx.because(DELIVER_TOTAL),
+                Delivery::Causal => cx.because(DELIVER_CAUSAL),
+                Delivery::Fifo => cx.because(DELIVER_FIFO),
+                Delivery::None => cx.because(DELIVER_UNORDERED),
             }
-            self.numbered = post.place.unwrap_or(self.numbered);
-            self.hear_and_answer(post, cx);
+            self.last_sequence = post.sequence.unwrap_or(self.last_sequence);
+            self.deliver_and_answer(post, cx);
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         let me = cx.me();
-        let (text, asks) = match op {
-            Op::Say(word) => (word, None),
-            Op::Ask(whom, word) => {
-                let Some(whom) = cx.cast().find(&whom).filter(|&node| node != me) else {
+        let (text, addressee) = match op {
+            Op::Say(text) => (text, None),
+            Op::Ask(name, text) => {
+                let Some(addressee) = cx.cast().find(&name).filter(|&node| node != me) else {
                     cx.because(REFUSE);
-                    return cx.reply(id, Answer::Refused);
+                    return cx.reply(id, Response::Refused);
                 };
-                (format!("{word}?").into(), Some(whom))
+                (format!("{text}?").into(), Some(addressee))
             }
         };
-        self.say(text, asks, cx);
-        cx.reply(id, Answer::Done("said".into()));
+        self.broadcast(text, addressee, cx);
+        cx.reply(id, Response::Done("sent".into()));
     }
 
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
-        // In full, so that a story can show the answer "lunch yes" as "yes".
-        let row = |label, texts: Vec<&str>, firm| {
-            let cards = texts.iter().map(|text| Card::new(text).full(text).firm(firm)).collect();
+        // Keep the full text so that a lesson can relabel "lunch yes" as "yes".
+        let row = |label, texts: Vec<&str>, is_solid| {
+            let cards = texts.iter().map(|text| Card::new(text).detail(text).solid(is_solid)).collect();
             (!texts.is_empty()).then(|| Cell::cards(label, texts.join(", "), cards))
         };
-        let last = &self.heard[self.heard.len().saturating_sub(SHOWN)..];
-        let hue = if self.waiting.is_empty() { Hue::Sky } else { Hue::Violet };
-        NodeSummary::new("speaker", Shape::Circle, hue)
-            .cell("vector", self.vector.text(cast))
-            .cells(row("heard", last.iter().map(|heard| &*heard.text).collect(), true))
-            .cells(row("held back", self.waiting.iter().map(|post| &*post.text).collect(), false))
+        let recent = &self.delivered[self.delivered.len().saturating_sub(MAX_DISPLAYED)..];
+        let hue = if self.held_back.is_empty() { Hue::Sky } else { Hue::Violet };
+        NodeSummary::new("process", Shape::Circle, hue)
+            .cell("vector", self.vector.format(cast))
+            .cells(row("heard", recent.iter().map(|entry| &*entry.text).collect(), true))
+            .cells(row("held back", self.held_back.iter().map(|post| &*post.text).collect(), false))
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         let (verb, post, hue) = match msg {
             Msg::Submit(post) => ("submit", post, Hue::Violet),
-            Msg::Post(post) if post.asks.is_some() => ("ask", post, Hue::Amber),
+            Msg::Post(post) if post.addressee.is_some() => ("ask", post, Hue::Amber),
             Msg::Post(post) => ("say", post, Hue::Teal),
         };
-        // What is said stands last, where a story finds it.
-        MessageLabel::new(verb, format!("[{}] {}", post.vector.text(cast), post.text), hue)
+        // Lessons expect the text to be the last part of the label.
+        MessageLabel::new(verb, format!("[{}] {}", post.vector.format(cast), post.text), hue)
     }
 
     fn properties() -> Vec<Property<Self>> {
         vec![
             Property::always(
                 "causal-order",
-                "Nobody hears a message before one that its author had heard when sending it",
+                "No process delivers a message before its causal dependencies",
                 "Birman and Joseph 1987; Birman, Schiper and Stephenson 1991",
                 causal_order,
             )
-            .is("K3"),
+            .checker(Checker::CausalConsistency),
             Property::always(
                 "total-order",
-                "If total order is promised, no two hear two messages in different orders",
+                "With total-order delivery, all processes deliver messages in the same order",
                 "Birman and Joseph 1987, ABCAST",
-                |global| match crossed(global).filter(|_| global.params.delivery == Delivery::Total) {
+                |global| match find_order_mismatch(global)
+                    .filter(|_| global.params.delivery == Delivery::Total)
+                {
                     None => Ok(()),
-                    Some((one, other, why)) => broken(why, &[one, other]),
+                    Some((a, b, reason)) => violation(reason, &[a, b]),
                 },
             ),
             Property::sometimes(
                 "different-orders",
-                "Two have heard two messages in different orders",
+                "Two processes deliver a pair of messages in different orders",
                 "Birman and Joseph 1987",
-                |global| match crossed(global) {
+                |global| match find_order_mismatch(global) {
                     Some(_) => Ok(()),
-                    None => broken("what two have heard, they have heard in the same order", &[]),
+                    None => violation(tr!("all processes have delivered messages in the same order"), &[]),
                 },
             ),
             Property::eventually(
-                "all-heard",
-                "Everybody has heard what everybody has said",
+                "all-delivered",
+                "Every process delivers every message",
                 "Birman and Joseph 1987",
-                all_heard,
+                all_delivered,
             ),
         ]
     }
@@ -357,65 +363,69 @@ impl Protocol for CausalBroadcast {
 
 type Global<'a> = GlobalState<'a, CausalBroadcast>;
 
-/// What an author had heard before sending stands before it in the author's own list.
+/// Checks causal order. A message's dependencies are the entries that precede it in its author's log.
 fn causal_order(global: &Global<'_>) -> Verdict {
-    for (at, hearer) in global.up() {
-        for (index, late) in hearer.heard.iter().enumerate() {
-            let author = (global.node)(late.id.author).0;
-            let before = author.place(late.id).map_or(&[][..], |place| &author.heard[..place]);
-            let missed = |early: &&Heard| match hearer.place(early.id) {
-                Some(place) => place > index,
-                // It has not heard it, rather than forgotten.
-                None => hearer.heard.len() < REMEMBERED,
+    for (node, receiver) in global.live_nodes() {
+        for (index, message) in receiver.delivered.iter().enumerate() {
+            let author = (global.node)(message.id.author).0;
+            let dependencies = author.position(message.id).map_or(&[][..], |end| &author.delivered[..end]);
+            let is_out_of_order = |dependency: &&Delivered| match receiver.position(dependency.id) {
+                Some(position) => position > index,
+                // A missing entry only proves non-delivery if the log hasn't been truncated.
+                None => receiver.delivered.len() < MAX_LOG_LEN,
             };
-            if let Some(early) = before.iter().find(missed) {
-                let why = format!(
-                    "{} heard {}’s “{}” before {}’s “{}”, which {} had heard when saying it",
-                    global.name(at),
-                    global.name(late.id.author),
-                    late.text,
-                    global.name(early.id.author),
-                    early.text,
-                    global.name(late.id.author)
+            if let Some(dependency) = dependencies.iter().find(is_out_of_order) {
+                let reason = tr!(
+                    "{node} delivered {author}'s “{message}” before {source}'s “{dependency}”, which it \
+                     depends on",
+                    node = global.name(node),
+                    author = global.name(message.id.author),
+                    message = message.text,
+                    source = global.name(dependency.id.author),
+                    dependency = dependency.text,
                 );
-                return broken(why, &[at, late.id.author, early.id.author]);
+                return violation(reason, &[node, message.id.author, dependency.id.author]);
             }
         }
     }
     Ok(())
 }
 
-/// Two speakers and two messages that one of them heard the other way round.
-fn crossed(global: &Global<'_>) -> Option<(NodeId, NodeId, String)> {
-    let all: Vec<(NodeId, &CausalBroadcast)> = global.up().collect();
-    for (index, &(one, first)) in all.iter().enumerate() {
-        for &(other, second) in &all[index + 1..] {
-            let mut latest: Option<(usize, &Heard)> = None;
-            for heard in &first.heard {
-                let Some(there) = second.place(heard.id) else { continue };
-                if let Some((_, before)) = latest.filter(|&(place, _)| place > there) {
-                    let why = format!(
-                        "{} heard “{}” before “{}”, {} the other way round",
-                        global.name(one),
-                        before.text,
-                        heard.text,
-                        global.name(other)
+/// Finds two processes that delivered a pair of messages in opposite orders, and describes the mismatch.
+fn find_order_mismatch(global: &Global<'_>) -> Option<(NodeId, NodeId, String)> {
+    let processes: Vec<(NodeId, &CausalBroadcast)> = global.live_nodes().collect();
+    for (index, &(a, first)) in processes.iter().enumerate() {
+        for &(b, second) in &processes[index + 1..] {
+            let mut latest: Option<(usize, &Delivered)> = None;
+            for entry in &first.delivered {
+                let Some(position) = second.position(entry.id) else { continue };
+                if let Some((_, earlier)) = latest.filter(|&(previous, _)| previous > position) {
+                    let reason = tr!(
+                        "{first} delivered “{earlier}” before “{later}”, but {second} did the opposite",
+                        first = global.name(a),
+                        earlier = earlier.text,
+                        later = entry.text,
+                        second = global.name(b),
                     );
-                    return Some((one, other, why));
+                    return Some((a, b, reason));
                 }
-                latest = Some((there, heard));
+                latest = Some((position, entry));
             }
         }
     }
     None
 }
 
-fn all_heard(global: &Global<'_>) -> Verdict {
-    for (author, speaker) in global.up() {
-        let unheard = global.up().find(|(_, other)| other.vector.count(author) < speaker.said);
-        if let Some((id, _)) = unheard {
-            return broken(
-                format!("{} has not heard all that {} said", global.name(id), global.name(author)),
+fn all_delivered(global: &Global<'_>) -> Verdict {
+    for (author, process) in global.live_nodes() {
+        let lagging = global.live_nodes().find(|(_, other)| other.vector.count(author) < process.sent);
+        if let Some((id, _)) = lagging {
+            return violation(
+                tr!(
+                    "{node} has not delivered all of {author}'s messages",
+                    node = global.name(id),
+                    author = global.name(author)
+                ),
                 &[id],
             );
         }

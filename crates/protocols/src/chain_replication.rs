@@ -1,195 +1,266 @@
-//! Chain replication: updates enter at the head, each server passes them on, and what the tail has is there
-//! (van Renesse and Schneider, *Chain Replication for Supporting High Throughput and Availability*, OSDI 2004).
+//! Chain replication (van Renesse and Schneider, *Chain Replication for Supporting High Throughput and
+//! Availability*, OSDI 2004).
 //!
-//! Only the tail answers, so every answer is the latest. CRAQ lets every server answer (Terrace and Freedman,
-//! *Object Storage on CRAQ*, USENIX ATC 2009): an update that the tail may lack is *dirty*, and a server with a
-//! dirty version of what it is asked for asks the tail which version counts.
+//! The servers form a chain. A write enters at the *head*, which assigns it a sequence number, and each
+//! server forwards it to its successor. The write commits when it reaches the *tail*, which replies to the
+//! client and sends an acknowledgment back up the chain. The tail holds exactly the committed writes, so
+//! reading from it is linearizable.
 //!
-//! Links keep the order. Servers stop: a master, which does not fail, takes the silent ones out of the chain.
+//! CRAQ (Terrace and Freedman, *Object Storage on CRAQ*, USENIX ATC 2009) lets any server handle reads. A
+//! version is *clean* once the server knows that it has committed, and *dirty* until then. A server with a
+//! dirty version of the requested key asks the tail which version is committed before it replies.
+//!
+//! Links are FIFO and servers are fail-stop. A master, assumed never to fail, pings the servers and removes
+//! unresponsive ones from the chain.
+//!
+//! # Reading this file
+//!
+//! Most protocols in this crate have the same layout:
+//!
+//! 1. `rules!` lists the decisions a node can make. Handlers cite them with `cx.because` or
+//!    `cx.send_because`, and the last rule cited becomes the event's explanation.
+//! 2. `params!` and `operations!` declare the knobs and the client operations.
+//! 3. [`Msg`], [`Timer`] and [`Node`] define the messages, timers and state, followed by each role's logic.
+//! 4. The [`Protocol`] impl dispatches events, describes the display and lists the properties to check.
 
 use faultline_model::prelude::*;
 
-use crate::register::heard;
+use crate::register::last_result_cell;
 
 rules! {
     clients "Chain Replication §2";
-    PASS_ON = "pass-on", "notes the update in its order and passes it on", "Chain Replication §3.1";
-    COMMIT = "commit", "is the tail: every server has the update now, so it answers", "Chain Replication §3.1";
-    KNOWN = "known", "has had that update already, and passes it on once more", "Chain Replication §3.2.3";
-    FORGET = "clean", "hears that the tail has the update: it is clean here, too", "Chain Replication §3.2";
-    QUERY = "query", "answers: the tail has that version", "CRAQ §2.3";
-    ASK_TAIL = "ask-tail", "has a version that the tail may lack, and asks which one counts", "CRAQ §2.3";
-    TELL = "tell-version", "is the tail: says up to where updates count", "CRAQ §2.3";
-    LATEST = "answer-latest", "answers with its latest version, whether the tail has it or not", "against CRAQ §2.3";
-    CLEAN = "answer-clean", "answers with its last clean version, although there is a later one", "against CRAQ §2.3";
-    PING = "ping", "asks the servers whether they are there", "Chain Replication §3.2";
-    PONG = "pong", "is there", "Chain Replication §3.2";
-    ALIVE = "alive", "hears that the server is there, and waits anew", "Chain Replication §3.2";
-    REMOVE = "remove", "has heard nothing for too long: takes the server out of the chain", "Chain Replication §3.2";
-    LEARN = "learn", "learns how the chain is now", "Chain Replication §3.2";
-    RESEND = "resend", "has another place in the chain, and sends on what the tail may lack", "Chain Replication §3.2.3";
-    LATE = "late", "ignores what is over, or not meant for it", "Chain Replication §3.2";
+    FORWARD = "forward", "appends the update to its history and forwards it to its successor",
+        "Chain Replication §3.1";
+    COMMIT = "commit", "commits the update and replies to the client, since it is the tail",
+        "Chain Replication §3.1";
+    FORWARD_DUPLICATE = "forward-duplicate", "already has the update and forwards it again",
+        "Chain Replication §3.2.3";
+    MARK_CLEAN = "mark-clean", "marks the update clean because the tail has committed it",
+        "Chain Replication §3.2";
+    READ_COMMITTED = "read-committed", "replies with the committed version", "CRAQ §2.3";
+    QUERY_TAIL = "query-tail", "has a dirty version, so it asks the tail which version is committed",
+        "CRAQ §2.3";
+    REPORT_VERSION = "report-version", "reports the latest committed sequence number", "CRAQ §2.3";
+    READ_DIRTY = "read-dirty", "replies with its latest version, which may not be committed",
+        "violates CRAQ §2.3";
+    READ_CLEAN = "read-clean", "replies with its last clean version, although a newer one may be committed",
+        "violates CRAQ §2.3";
+    PING = "ping", "pings every server", "Chain Replication §3.2";
+    PONG = "pong", "replies to the ping", "Chain Replication §3.2";
+    ALIVE = "alive", "resets the server's failure timeout", "Chain Replication §3.2";
+    REMOVE = "remove", "removes the unresponsive server from the chain", "Chain Replication §3.2";
+    RECONFIGURE = "reconfigure", "adopts the new chain configuration", "Chain Replication §3.2";
+    RESEND = "resend", "has a new position in the chain and resends its unacknowledged updates",
+        "Chain Replication §3.2.3";
+    IGNORE = "ignore", "ignores the event because it is stale or meant for another role",
+        "Chain Replication §3.2";
 }
 
 choice! {
-    pub enum Reads { Tail = "tail", Any = "any", Latest = "latest", Clean = "clean", Head = "head", }
+    /// The strategy for serving reads.
+    pub enum ReadMode {
+        /// The tail serves all reads, as in the original protocol.
+        Tail = "tail",
+        /// Any server serves reads, and consults the tail if its version is dirty (CRAQ).
+        Any = "any",
+        /// Any server returns its latest version, even a dirty one. Not linearizable.
+        Latest = "latest",
+        /// Any server returns its last clean version. Not linearizable.
+        Clean = "clean",
+        /// The head returns its latest version. Not linearizable.
+        Head = "head",
+    }
 }
 
 params! {
     pub struct Knobs {
-        /// Who answers reads: the tail, any server (CRAQ), any with its latest or clean version, unasked, or the head.
-        "reads" reads: Reads = Reads::Tail, KnobKind::Choice { options: Reads::WORDS };
-        /// How long a server may be silent before the master takes it out of the chain; 0s for ever, without a master.
-        "silence" silence: Span = Span::millis(200), KnobKind::span(Span::ZERO, Span::secs(60));
-        /// How long a client waits before it asks again.
-        "patience" patience: Span = Span::millis(500), KnobKind::span(Span::millis(1), Span::secs(60));
-        /// How many clients there are.
+        /// Read strategy: the tail, any server (CRAQ), any server's latest or clean version, or the head.
+        "reads" reads: ReadMode = ReadMode::Tail, KnobKind::Choice { options: ReadMode::OPTIONS };
+        /// Time without a reply after which the master removes a server; 0s runs without a master.
+        "failure-timeout" failure_timeout: Duration = Duration::millis(200), KnobKind::duration(Duration::ZERO, Duration::secs(60));
+        /// Time a client waits for a reply before retrying.
+        "client-timeout" client_timeout: Duration = Duration::millis(500), KnobKind::duration(Duration::millis(1), Duration::secs(60));
+        /// Number of clients.
         "clients" clients: u64 = 3, KnobKind::count(0, 32);
     }
 }
 
 operations! {
     pub enum Op for "client" {
-        Write(key: Word, value: Word) = "write {key}={value}", "write x=red";
-        Read(key: Word) = "read {key}", "read x";
+        Write(key: Symbol, value: Symbol) = "write {key}={value}", "write x=red";
+        Read(key: Symbol) = "read {key}", "read x";
     }
 }
 
+/// A client's write. It carries the return address because the tail, not the head, sends the reply.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Update {
     pub client: NodeId,
     pub op: OpId,
-    pub key: Word,
-    pub value: Word,
+    pub key: Symbol,
+    pub value: Symbol,
 }
 
-/// Numbers are those of updates, from 1.
+/// A protocol message. Updates are identified by sequence numbers, which start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
+    /// Client to head: a write request.
     Write(Update),
-    Read(OpId, Word),
+    /// Client to server: a read request for a key.
+    Read(OpId, Symbol),
+    /// Server to successor: an update and its sequence number.
     Update(u64, Update),
+    /// Server to predecessor: the tail has committed all updates through this sequence number.
     Ack(u64),
-    WhichVersion(NodeId, OpId, Word),
-    ThisVersion(NodeId, OpId, Word, u64),
-    Answer(OpId, Version),
+    /// Server to tail: a CRAQ version query on behalf of a client's read.
+    VersionQuery(NodeId, OpId, Symbol),
+    /// Tail to server: the query's fields, plus the latest committed sequence number.
+    VersionReply(NodeId, OpId, Symbol, u64),
+    /// Server to client: the result of a read or write.
+    Reply(OpId, Version),
+    /// Master to server: a liveness probe.
     Ping,
+    /// Server to master: the reply to a ping.
     Pong,
+    /// Master to all nodes: the new chain, head first.
     Chain(Vec<NodeId>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
+    /// The master's next round of pings is due.
     Ping,
-    Silent(NodeId),
-    Patience(OpId),
+    /// The server hasn't replied to the master within the failure timeout.
+    Suspicion(NodeId),
+    /// A client's request has timed out.
+    Timeout(OpId),
 }
 
+/// The state of a server in the chain.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
-    /// The servers before and behind it; one that has been removed has neither, and is not the tail.
+    /// The previous server in the chain, or `None` at the head.
     pub predecessor: Option<NodeId>,
+    /// The next server in the chain, or `None` at the tail.
     pub successor: Option<NodeId>,
+    /// The current tail. `None`, like both neighbors, if this server is no longer in the chain.
     pub tail: Option<NodeId>,
-    /// Every update that it has, in order (the paper's Hist).
+    /// All updates received, in sequence order (`Hist` in the paper).
     pub history: Vec<Update>,
-    /// The tail has the updates up to that number; what follows is dirty (the paper's Sent).
-    pub clean: u64,
+    /// The highest sequence number known to be committed. Later updates are dirty (`Sent` in the paper).
+    pub committed: u64,
 }
 
+/// The state of a node, by role.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub enum Node {
     Master { chain: Vec<NodeId> },
     Server(Server),
-    Client { calls: Calls<Op>, chain: Vec<NodeId>, told: Option<Word> },
+    Client { pending: PendingRequests<Op>, chain: Vec<NodeId>, last_result: Option<Symbol> },
 }
 
 type Ctx<'a> = Cx<'a, Node>;
 
-const ASKING: Asking<Node> =
-    Asking { unknown: Answer::Unknown, timer: Timer::Patience, patience: |knobs| (knobs.patience, 5) };
+/// Clients send each request up to five times before reporting its outcome as unknown.
+const CLIENT_CONFIG: ClientConfig<Node> = ClientConfig {
+    timeout_result: Response::Unknown,
+    timer: Timer::Timeout,
+    retry_policy: |knobs| (knobs.client_timeout, 5),
+};
 
-fn ask(chain: &[NodeId], call: &Call<Op>, cx: &mut Ctx<'_>) {
+/// Sends a write to the head, or a read to the server that the read mode selects.
+fn send_request(chain: &[NodeId], request: &PendingRequest<Op>, cx: &mut Ctx<'_>) {
     let (Some(&head), Some(&tail)) = (chain.first(), chain.last()) else { return };
-    let (client, op) = (cx.me(), call.id);
-    match call.op.clone() {
+    let (client, op) = (cx.me(), request.id);
+    match request.op.clone() {
         Op::Write(key, value) => cx.send(head, Msg::Write(Update { client, op, key, value })),
-        Op::Read(key) if cx.params().reads == Reads::Tail => cx.send(tail, Msg::Read(op, key)),
-        Op::Read(key) if cx.params().reads == Reads::Head => cx.send(head, Msg::Read(op, key)),
+        Op::Read(key) if cx.params().reads == ReadMode::Tail => cx.send(tail, Msg::Read(op, key)),
+        Op::Read(key) if cx.params().reads == ReadMode::Head => cx.send(head, Msg::Read(op, key)),
         Op::Read(key) => cx.send(chain[cx.cast().rank(client) % chain.len()], Msg::Read(op, key)),
     }
 }
 
 impl Server {
-    fn last(&self) -> u64 {
+    /// Returns the sequence number of the newest update, or 0 if there are none.
+    fn last_seq(&self) -> u64 {
         self.history.len() as u64
     }
 
-    /// The version of a key that counts if the updates up to that number do.
-    fn version(&self, key: &Word, number: u64) -> Version {
-        let counts = &self.history[..number.min(self.last()) as usize];
-        let latest = counts.iter().rposition(|update| update.key == *key);
-        latest.map_or(Version::none(), |at| Version::new(at as u64 + 1, counts[at].value.clone()))
+    /// Returns the version of `key` as of sequence number `seq`.
+    fn version_at(&self, key: &Symbol, seq: u64) -> Version {
+        let prefix = &self.history[..seq.min(self.last_seq()) as usize];
+        let latest = prefix.iter().rposition(|update| update.key == *key);
+        latest.map_or(Version::initial(), |index| Version::new(index as u64 + 1, prefix[index].value.clone()))
     }
 
-    /// The head numbers a write; one that is asked for again keeps its number.
+    /// Assigns a write its sequence number. A retried write keeps the number it was first given.
     fn on_write(&mut self, update: Update, cx: &mut Ctx<'_>) {
-        let known = self.history.iter().position(|known| known.op == update.op);
-        self.on_update(known.unwrap_or(self.history.len()) as u64 + 1, update, cx);
+        let existing = self.history.iter().position(|applied| applied.op == update.op);
+        self.on_update(existing.unwrap_or(self.history.len()) as u64 + 1, update, cx);
     }
 
-    fn on_update(&mut self, number: u64, update: Update, cx: &mut Ctx<'_>) {
-        let rule = if number > self.last() { PASS_ON } else { KNOWN };
-        if number > self.last() + 1 {
-            return cx.because(LATE);
+    /// Appends an update if it is next in sequence, then forwards it. Duplicates are forwarded too, in case
+    /// the first copy was lost further down the chain.
+    fn on_update(&mut self, seq: u64, update: Update, cx: &mut Ctx<'_>) {
+        let rule = if seq > self.last_seq() { FORWARD } else { FORWARD_DUPLICATE };
+        if seq > self.last_seq() + 1 {
+            // An earlier update is missing, and a history must not have gaps.
+            return cx.because(IGNORE);
         }
-        if number > self.last() {
+        if seq > self.last_seq() {
             self.history.push(update);
         }
-        self.pass_on(number, cx);
+        self.forward(seq, cx);
         cx.because(if self.successor.is_none() { COMMIT } else { rule });
     }
 
-    /// Sends an update to the successor; the tail answers it instead.
-    fn pass_on(&mut self, number: u64, cx: &mut Ctx<'_>) {
-        let update = self.history[number as usize - 1].clone();
+    /// Sends an update to the successor. At the tail, commits it and replies to the client instead.
+    fn forward(&mut self, seq: u64, cx: &mut Ctx<'_>) {
+        let update = self.history[seq as usize - 1].clone();
         if let Some(next) = self.successor {
-            return cx.send(next, Msg::Update(number, update));
+            return cx.send(next, Msg::Update(seq, update));
         }
-        cx.send(update.client, Msg::Answer(update.op, Version::written(number)));
-        self.on_ack(number, cx);
+        cx.send(update.client, Msg::Reply(update.op, Version::write_ack(seq)));
+        self.on_ack(seq, cx);
     }
 
-    fn on_ack(&mut self, number: u64, cx: &mut Ctx<'_>) {
-        cx.because(FORGET);
-        self.clean = self.clean.max(number);
-        self.predecessor.into_iter().for_each(|before| cx.send(before, Msg::Ack(number)));
+    /// Marks all updates through `seq` clean and propagates the acknowledgment toward the head.
+    fn on_ack(&mut self, seq: u64, cx: &mut Ctx<'_>) {
+        cx.because(MARK_CLEAN);
+        self.committed = self.committed.max(seq);
+        if let Some(predecessor) = self.predecessor {
+            cx.send(predecessor, Msg::Ack(seq));
+        }
     }
 
-    fn on_read(&self, client: NodeId, op: OpId, key: Word, cx: &mut Ctx<'_>) {
-        let (clean, latest) = (self.version(&key, self.clean), self.version(&key, self.last()));
+    /// Serves a read according to the read mode.
+    fn on_read(&self, client: NodeId, op: OpId, key: Symbol, cx: &mut Ctx<'_>) {
+        let (clean, latest) = (self.version_at(&key, self.committed), self.version_at(&key, self.last_seq()));
         let (rule, version) = match (cx.params().reads, self.tail) {
-            (Reads::Tail, _) if self.successor.is_some() => return cx.because(LATE),
-            (Reads::Head, _) if self.predecessor.is_some() => return cx.because(LATE),
-            (Reads::Any, Some(tail)) if clean != latest => {
-                return cx.send_by(ASK_TAIL, tail, Msg::WhichVersion(client, op, key));
+            // The client has an outdated view of the chain. It will time out and retry.
+            (ReadMode::Tail, _) if self.successor.is_some() => return cx.because(IGNORE),
+            (ReadMode::Head, _) if self.predecessor.is_some() => return cx.because(IGNORE),
+            (ReadMode::Any, Some(tail)) if clean != latest => {
+                return cx.send_because(QUERY_TAIL, tail, Msg::VersionQuery(client, op, key));
             }
-            (Reads::Latest | Reads::Head, _) if clean != latest => (LATEST, latest),
-            (Reads::Clean, _) if clean != latest => (CLEAN, clean),
-            _ => (QUERY, clean),
+            (ReadMode::Latest | ReadMode::Head, _) if clean != latest => (READ_DIRTY, latest),
+            (ReadMode::Clean, _) if clean != latest => (READ_CLEAN, clean),
+            _ => (READ_COMMITTED, clean),
         };
-        cx.send_by(rule, client, Msg::Answer(op, version));
+        cx.send_because(rule, client, Msg::Reply(op, version));
     }
 
+    /// Adopts a new chain. If the successor changed, resends every dirty update, since the failed server may
+    /// not have passed it on (§3.2.3). A server that has become the tail commits those updates instead.
     fn on_chain(&mut self, chain: &[NodeId], cx: &mut Ctx<'_>) {
-        let (place, before) = (chain.iter().position(|&node| node == cx.me()), self.successor);
-        self.predecessor = place.and_then(|place| place.checked_sub(1)).map(|place| chain[place]);
-        self.successor = place.and_then(|place| chain.get(place + 1)).copied();
-        self.tail = place.and(chain.last().copied());
-        cx.because(LEARN);
-        if self.tail.is_some() && self.successor != before {
-            (self.clean + 1..=self.last()).for_each(|number| self.pass_on(number, cx));
+        let (index, old_successor) = (chain.iter().position(|&node| node == cx.me()), self.successor);
+        self.predecessor = index.and_then(|index| index.checked_sub(1)).map(|index| chain[index]);
+        self.successor = index.and_then(|index| chain.get(index + 1)).copied();
+        self.tail = index.and(chain.last().copied());
+        cx.because(RECONFIGURE);
+        if self.tail.is_some() && self.successor != old_successor {
+            (self.committed + 1..=self.last_seq()).for_each(|seq| self.forward(seq, cx));
             cx.because(RESEND);
         }
     }
@@ -201,15 +272,16 @@ impl Server {
             Server { predecessor: None, .. } => "head",
             _ => "middle",
         };
-        // A clean version replaces those before it, so that no read can return them any more.
-        let counts = |&(number, update): &(u64, &Update)| {
-            number > self.clean || self.version(&update.key, self.clean).number == number
+        // Hide versions that a clean version has superseded, since no read can return them.
+        let is_visible = |&(seq, update): &(u64, &Update)| {
+            seq > self.committed || self.version_at(&update.key, self.committed).number == seq
         };
-        let cards = (1..).zip(&self.history).filter(counts).map(|(number, update)| {
-            let key = if self.history.iter().all(|it| it.key == update.key) { "" } else { &*update.key };
-            Card::value(&update.value).tag(key).firm(number <= self.clean)
+        let cards = (1..).zip(&self.history).filter(is_visible).map(|(seq, update)| {
+            let key =
+                if self.history.iter().all(|other| other.key == update.key) { "" } else { &*update.key };
+            Card::value(&update.value).tag(key).solid(seq <= self.committed)
         });
-        let summary = NodeSummary::new(role, Shape::Cylinder, Hue::Teal).tie("next", self.successor);
+        let summary = NodeSummary::new(role, Shape::Cylinder, Hue::Teal).edge("next", self.successor);
         summary.cells([Cell::row("has", cards)])
     }
 }
@@ -218,27 +290,29 @@ impl Protocol for Node {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Version>;
-    /// Whether a server is new. One that starts again has lost what it held, and stays out of the chain.
+    type Ret = Response<Version>;
+    /// `true` until the first boot. A restarted server has lost its history and doesn't rejoin the chain.
     type Durable = bool;
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "chain-replication",
         name: "Chain replication",
-        claim: "Every answered write is on every server of the chain, and a read returns the latest of them.",
+        claim: "Every acknowledged write is stored on every server in the chain, and reads return the latest one.",
         source: "van Renesse, Schneider: Chain Replication. OSDI 2004. Terrace, Freedman: CRAQ. USENIX ATC 2009.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<Node> = SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
+    const SEARCH_HINTS: SearchHints<Node> =
+        SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let cast = Cast::default();
-        let cast = if knobs.silence == Span::ZERO { cast } else { cast.one("Master", "master") };
-        cast.many("S", servers, "server").clients("C", knobs.clients as usize)
+        let cast =
+            if knobs.failure_timeout == Duration::ZERO { cast } else { cast.with_node("Master", "master") };
+        cast.with_nodes("S", servers, "server").with_clients("C", knobs.clients as usize)
     }
 
     fn environment() -> Environment {
@@ -249,19 +323,21 @@ impl Protocol for Node {
         Some(true)
     }
 
-    fn boot(new: Option<bool>, cx: &mut Ctx<'_>) -> Node {
+    fn boot(is_first_boot: Option<bool>, cx: &mut Ctx<'_>) -> Node {
         let chain: Vec<NodeId> = cx.cast().of_role("server").collect();
         match cx.role() {
-            "client" => Node::Client { calls: Calls::default(), chain, told: None },
+            "client" => Node::Client { pending: PendingRequests::default(), chain, last_result: None },
             "master" => {
-                chain.iter().for_each(|&node| cx.arm(Timer::Silent(node), cx.params().silence));
-                cx.arm(Timer::Ping, Span((cx.params().silence.0 / 3).max(1)));
+                chain
+                    .iter()
+                    .for_each(|&node| cx.set_timer(Timer::Suspicion(node), cx.params().failure_timeout));
+                cx.set_timer(Timer::Ping, Duration((cx.params().failure_timeout.0 / 3).max(1)));
                 Node::Master { chain }
             }
             _ => {
                 cx.persist(false);
                 let mut server = Server::default();
-                server.on_chain(if new == Some(true) { &chain } else { &[] }, cx);
+                server.on_chain(if is_first_boot == Some(true) { &chain } else { &[] }, cx);
                 Node::Server(server)
             }
         }
@@ -271,35 +347,39 @@ impl Protocol for Node {
         match (self, msg) {
             (Node::Master { chain }, Msg::Pong) if chain.contains(&from) => {
                 cx.because(ALIVE);
-                cx.arm(Timer::Silent(from), cx.params().silence);
+                cx.set_timer(Timer::Suspicion(from), cx.params().failure_timeout);
             }
-            (Node::Client { calls, told, .. }, Msg::Answer(op, found)) => {
-                if calls.awaits(op) {
-                    *told = Some(found.told());
+            (Node::Client { pending, last_result, .. }, Msg::Reply(op, version)) => {
+                if pending.is_pending(op) {
+                    *last_result = Some(version.client_result());
                 }
-                calls.answered(op, found, &ASKING, cx);
+                pending.on_response(op, version, &CLIENT_CONFIG, cx);
             }
-            (Node::Client { chain, .. }, Msg::Chain(now)) => {
-                cx.because(LEARN);
-                *chain = now;
+            (Node::Client { chain, .. }, Msg::Chain(new_chain)) => {
+                cx.because(RECONFIGURE);
+                *chain = new_chain;
             }
             (Node::Server(server), msg) if server.tail.is_some() => match msg {
                 Msg::Write(update) if server.predecessor.is_none() => server.on_write(update, cx),
-                Msg::Update(number, update) => server.on_update(number, update, cx),
+                Msg::Update(seq, update) => server.on_update(seq, update, cx),
                 Msg::Read(op, key) => server.on_read(from, op, key, cx),
                 Msg::Chain(chain) => server.on_chain(&chain, cx),
-                Msg::Ack(number) => server.on_ack(number, cx),
-                Msg::WhichVersion(client, op, key) => {
-                    cx.send_by(TELL, from, Msg::ThisVersion(client, op, key, server.clean));
+                Msg::Ack(seq) => server.on_ack(seq, cx),
+                Msg::VersionQuery(client, op, key) => {
+                    cx.send_because(
+                        REPORT_VERSION,
+                        from,
+                        Msg::VersionReply(client, op, key, server.committed),
+                    );
                 }
-                Msg::ThisVersion(client, op, key, number) => {
-                    let version = server.version(&key, number.max(server.clean));
-                    cx.send_by(QUERY, client, Msg::Answer(op, version));
+                Msg::VersionReply(client, op, key, seq) => {
+                    let version = server.version_at(&key, seq.max(server.committed));
+                    cx.send_because(READ_COMMITTED, client, Msg::Reply(op, version));
                 }
-                Msg::Ping => cx.send_by(PONG, from, Msg::Pong),
-                _ => cx.because(LATE),
+                Msg::Ping => cx.send_because(PONG, from, Msg::Pong),
+                _ => cx.because(IGNORE),
             },
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
@@ -308,71 +388,81 @@ impl Protocol for Node {
             (Node::Master { .. }, Timer::Ping) => {
                 cx.because(PING);
                 cx.broadcast(&Msg::Ping);
-                cx.arm(Timer::Ping, Span((cx.params().silence.0 / 3).max(1)));
+                cx.set_timer(Timer::Ping, Duration((cx.params().failure_timeout.0 / 3).max(1)));
             }
-            (Node::Master { chain }, Timer::Silent(gone)) => {
+            (Node::Master { chain }, Timer::Suspicion(failed)) => {
                 cx.because(REMOVE);
-                chain.retain(|&node| node != gone);
-                cx.tell_everybody(&Msg::Chain(chain.clone()));
+                chain.retain(|&node| node != failed);
+                cx.broadcast_all(&Msg::Chain(chain.clone()));
             }
-            (Node::Client { calls, chain, .. }, Timer::Patience(op)) => {
-                calls.impatient(op, &ASKING, cx, |call, cx| ask(chain, call, cx));
+            (Node::Client { pending, chain, .. }, Timer::Timeout(op)) => {
+                pending.on_timeout(op, &CLIENT_CONFIG, cx, |request, cx| send_request(chain, request, cx));
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let Node::Client { calls, chain, told } = self else { return };
-        *told = None;
-        calls.ask((id, op), &ASKING, cx, |call, cx| ask(chain, call, cx));
+        let Node::Client { pending, chain, last_result } = self else { return };
+        *last_result = None;
+        pending.start((id, op), &CLIENT_CONFIG, cx, |request, cx| send_request(chain, request, cx));
     }
 
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
             Node::Master { chain } => {
-                NodeSummary::new("master", Shape::Hexagon, Hue::Grey).cell("chain", cast.names(chain))
+                NodeSummary::new("master", Shape::Hexagon, Hue::Gray).cell("chain", cast.format_names(chain))
             }
-            Node::Client { calls, told, .. } => calls.summary().arc("patience").cells(heard(told.as_ref())),
+            Node::Client { pending, last_result, .. } => {
+                pending.summary().timer_arc("timeout").cells(last_result_cell(last_result.as_ref()))
+            }
             Node::Server(server) => server.summary(),
         }
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
-        let set = |update: &Update| format!("{}={}", update.key, update.value);
+        let assignment = |update: &Update| format!("{}={}", update.key, update.value);
         match msg {
-            Msg::Write(update) => MessageLabel::new("write", set(update), Hue::Amber),
+            Msg::Write(update) => MessageLabel::new("write", assignment(update), Hue::Amber),
             Msg::Read(_, key) => MessageLabel::new("read", key, Hue::Sky),
-            Msg::Update(n, update) => MessageLabel::new(&format!("update {n}"), set(update), Hue::Teal),
-            Msg::Ack(number) => MessageLabel::new("the tail has", number, Hue::Green).reply(),
-            Msg::WhichVersion(_, _, key) => MessageLabel::new("which version?", key, Hue::Violet),
-            Msg::ThisVersion(.., number) => MessageLabel::new("up to", number, Hue::Violet).reply(),
-            Msg::Answer(_, found) => found.label(),
-            Msg::Ping => MessageLabel::new("ping", "", Hue::Grey),
-            Msg::Pong => MessageLabel::new("pong", "", Hue::Grey).reply(),
-            Msg::Chain(chain) => MessageLabel::new("chain", cast.names(chain), Hue::Amber),
+            Msg::Update(seq, update) => {
+                MessageLabel::new(&format!("update {seq}"), assignment(update), Hue::Teal)
+            }
+            Msg::Ack(seq) => MessageLabel::new("the tail has", seq, Hue::Green).reply(),
+            Msg::VersionQuery(_, _, key) => MessageLabel::new("which version?", key, Hue::Violet),
+            Msg::VersionReply(.., seq) => MessageLabel::new("up to", seq, Hue::Violet).reply(),
+            Msg::Reply(_, version) => version.label(),
+            Msg::Ping => MessageLabel::new("ping", "", Hue::Gray),
+            Msg::Pong => MessageLabel::new("pong", "", Hue::Gray).reply(),
+            Msg::Chain(chain) => MessageLabel::new("chain", cast.format_names(chain), Hue::Amber),
         }
     }
 
     fn properties() -> Vec<Property<Node>> {
-        let sentence = "A server has no update that its predecessor lacks";
+        let sentence = "Each server's history is a prefix of its predecessor's";
         let source = "Chain Replication §3.1, Update Propagation Invariant";
         vec![
             Property::linearizable("Chain Replication §2; CRAQ §2.3", |global| {
-                nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
+                check_monotonic_versions(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
             }),
-            Property::always("update-propagation", sentence, source, propagation).is("K9"),
+            Property::always("update-propagation", sentence, source, check_update_propagation)
+                .checker(Checker::StateMachineSafety),
         ]
     }
 }
 
-fn propagation(global: &GlobalState<'_, Node>) -> Verdict {
-    for (id, node) in global.up() {
+/// Checks the Update Propagation Invariant (§3.1) for each pair of live neighbors.
+fn check_update_propagation(global: &GlobalState<'_, Node>) -> Verdict {
+    for (id, node) in global.live_nodes() {
         let Node::Server(Server { successor: Some(next), history, .. }) = node else { continue };
         let (Node::Server(successor), true) = (global.node)(*next) else { continue };
         if !history.starts_with(&successor.history) {
-            let (ahead, behind) = (global.name(*next), global.name(id));
-            return broken(format!("{ahead} has an update that {behind} lacks"), &[*next, id]);
+            let reason = tr!(
+                "{successor} has an update that its predecessor {predecessor} lacks",
+                successor = global.name(*next),
+                predecessor = global.name(id)
+            );
+            return violation(reason, &[*next, id]);
         }
     }
     Ok(())

@@ -1,95 +1,101 @@
-//! Counters, sets and a line of text that each replica changes by itself, and that merge afterwards.
+//! Conflict-free replicated data types: a counter, a set and a sequence (Shapiro, Preguiça, Baquero and
+//! Zawirski, *Conflict-Free Replicated Data Types*, SSS 2011).
 //!
-//! Nobody is asked before a change, so it is done at once, also without a network. A replica tells the others all that
-//! it has, and whoever hears it merges it with its own: of each number the higher one, of two sets all that is in
-//! either. In whatever order, however late and however often that is heard, all have the same in the end (Shapiro,
-//! Preguiça, Baquero, Zawirski, *Conflict-Free Replicated Data Types*, SSS 2011). What can be merged so is built with
-//! care: a counter has a number for each replica, and a set knows each addition by itself. And that all have the same
-//! does not make it right: two can take the last piece.
+//! A replica applies each update locally without coordination, so it stays available during a partition. It
+//! then sends its whole state to the others, which merge it by taking the maximum of each count and the union
+//! of each set. Merging is commutative, associative and idempotent, so the replicas converge even if messages
+//! are reordered, delayed or duplicated.
+//!
+//! The data types have to be designed for this: a counter keeps one count per replica, and a set tags each
+//! add uniquely. Convergence also doesn't preserve invariants. Two replicas can both take the last item.
 
 use faultline_model::prelude::*;
 
 rules! {
-    CHANGE = "change", "changes its own copy at once, and tells the others", "Shapiro et al. 2011 §2.1";
-    NONE_LEFT = "none-left", "has none left, and refuses", "Shapiro et al., RR-7506 §3.1.4";
-    MERGE = "merge", "merges what it hears with what it has", "Shapiro et al. 2011 §2.1, state-based";
-    KNOWN = "known", "hears nothing new: it stays as it is", "Shapiro et al. 2011 §2.1, state-based";
-    REPEAT = "repeat", "does again what another one has done", "Shapiro et al. 2011 §2.2, operation-based";
-    HEARD = "heard", "knows that another one has heard it", "Shapiro et al. 2011 §2.1";
-    TELL_AGAIN = "tell-again", "tells those again who have not said that they heard it", "Shapiro et al. 2011 §2.1";
+    UPDATE = "update", "applies the update locally and sends it to the other replicas",
+        "Shapiro et al. 2011 §2.1";
+    REFUSE = "refuse", "refuses to decrement the counter below zero", "Shapiro et al., RR-7506 §3.1.4";
+    MERGE = "merge", "merges the received state into its own", "Shapiro et al. 2011 §2.1, state-based";
+    NO_CHANGE = "no-change", "merges the received state, which contains nothing new",
+        "Shapiro et al. 2011 §2.1, state-based";
+    APPLY_OPERATION = "apply-operation", "applies the other replica's operation",
+        "Shapiro et al. 2011 §2.2, operation-based";
+    ACK = "ack", "records the acknowledgment", "Shapiro et al. 2011 §2.1";
+    RESEND = "resend", "resends its state to the replicas that haven't acknowledged it",
+        "Shapiro et al. 2011 §2.1";
 }
 
 choice! {
-    /// What leaves a replica after a change.
-    pub enum Tell {
-        /// All that it has.
+    /// The way updates are propagated.
+    pub enum Replication {
+        /// State-based: send the whole state until it is acknowledged.
         State = "state",
-        /// What was done, once; whoever hears it twice does it twice.
+        /// Operation-based: send each operation once. A duplicated message is applied twice.
         Operation = "operation",
     }
 }
 
 choice! {
-    /// What happens to an item that one removes while another one adds it.
+    /// The outcome of a concurrent add and remove of the same item.
     pub enum Removal {
-        /// It stays: only those additions are removed that the remover has seen.
+        /// The item stays, because a remove affects only the adds it has observed (OR-Set).
         AddWins = "add-wins",
-        /// It goes, and can never be added again.
+        /// The item is removed and can never be added again (2P-Set).
         TwoPhase = "two-phase",
     }
 }
 
 params! {
     pub struct Knobs {
-        /// Whether a counter has a number for each replica; else all count in the same one.
-        "own-numbers" own_numbers: bool = true, KnobKind::Flag;
-        /// What happens to an item that one removes while another one adds it.
-        "removal" removal: Removal = Removal::AddWins, KnobKind::Choice { options: Removal::WORDS };
-        /// What a replica tells the others after a change.
-        "tell" tell: Tell = Tell::State, KnobKind::Choice { options: Tell::WORDS };
-        /// How long a replica waits before it tells those again who have not heard it.
-        "tell-again" tell_again: Span = Span::secs(1), KnobKind::span(Span::millis(1), Span::secs(3_600));
+        /// Whether a counter keeps one count per replica rather than a single shared count.
+        "per-replica-counts" per_replica_counts: bool = true, KnobKind::Flag;
+        /// Outcome of a concurrent add and remove of the same item.
+        "removal" removal: Removal = Removal::AddWins, KnobKind::Choice { options: Removal::OPTIONS };
+        /// Whether replicas send their whole state or individual operations.
+        "replication" replication: Replication = Replication::State, KnobKind::Choice { options: Replication::OPTIONS };
+        /// Time a replica waits for acknowledgments before resending its state.
+        "resend-after" resend_after: Duration = Duration::secs(1), KnobKind::duration(Duration::millis(1), Duration::secs(3_600));
     }
 }
 
 operations! {
     pub enum Op for "replica" {
-        /// One more of something that is counted.
-        More(item: Word) = "more {item}", "more egg", "One more";
-        /// One less; refused where none is left.
-        Less(item: Word) = "less {item}", "less egg", "One less";
-        /// Puts an item into the set.
-        Add(item: Word) = "add {item}", "add milk";
-        /// Takes it out.
-        Remove(item: Word) = "remove {item}", "remove milk";
-        /// Puts a word into the line, so that it has that place, from 1; beyond the end is at the end.
-        Insert(word: Word, place: u64[1..=1_000]) = "insert {word} at {place}", "insert hello at 1";
-        /// Takes the word at that place out of the line, if there is one.
-        Erase(place: u64[1..=1_000]) = "erase {place}", "erase 1";
+        /// Increments a counter.
+        Increment(item: Symbol) = "increment {item}", "increment egg", "Increment";
+        /// Decrements a counter. Refused unless its local value is positive.
+        Decrement(item: Symbol) = "decrement {item}", "decrement egg", "Decrement";
+        /// Adds an item to the set.
+        Add(item: Symbol) = "add {item}", "add milk";
+        /// Removes an item from the set.
+        Remove(item: Symbol) = "remove {item}", "remove milk";
+        /// Inserts a word at a 1-based position in the sequence. A position past the end appends.
+        Insert(word: Symbol, position: u64[1..=1_000]) = "insert {word} at {position}", "insert hello at 1";
+        /// Erases the word at a 1-based position, if there is one.
+        Erase(position: u64[1..=1_000]) = "erase {position}", "erase 1";
     }
 }
 
-/// The number in which all count who have none of their own, and the one tag of an item that has no others.
-const ALL: &str = "all";
+/// The replica name used for a shared count and for the single tag of a 2P-Set item.
+const SHARED: &str = "all";
 
-/// A counter: how many each replica has added, and how many it has taken (PN-Counter, RR-7506 §3.1.3).
+/// A PN-Counter (RR-7506 §3.1.3): the number of increments and decrements made by each replica.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Counter {
-    pub more: SortedMap<Word, u64>,
-    pub less: SortedMap<Word, u64>,
+    pub increments: SortedMap<Symbol, u64>,
+    pub decrements: SortedMap<Symbol, u64>,
 }
 
 impl Counter {
     pub fn value(&self) -> i64 {
-        self.more.values().sum::<u64>() as i64 - self.less.values().sum::<u64>() as i64
+        self.increments.values().sum::<u64>() as i64 - self.decrements.values().sum::<u64>() as i64
     }
 }
 
-/// An addition: whose it was, and which of his.
-pub type Tag = (Word, u64);
+/// The unique tag of an add: the replica's name and the number of its earlier adds of that item.
+pub type Tag = (Symbol, u64);
 
-/// An item of a set, with all additions ever, and those of them that were removed (OR-Set, RR-7506 §3.3.5; with a
-/// single tag 2P-Set, §3.3.2).
+/// An element of an OR-Set (RR-7506 §3.3.5): the tags of all its adds, and of those that were removed. With a
+/// single shared tag, this is a 2P-Set (§3.3.2).
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Item {
     pub added: SortedSet<Tag>,
@@ -97,182 +103,200 @@ pub struct Item {
 }
 
 impl Item {
-    pub fn is_in(&self) -> bool {
+    pub fn is_present(&self) -> bool {
         self.added.iter().any(|tag| !self.removed.contains(tag))
     }
 }
 
-/// What names a word of the line for ever: a number above all that its writer had seen, and the writer.
-pub type Stamp = (u64, Word);
+/// The permanent ID of a word in the sequence: a Lamport timestamp and the name of the inserting replica.
+pub type WordId = (u64, Symbol);
 
-/// A line of text in which each word knows behind which one it was written, and erased ones keep their place
-/// (Replicated Growable Array, RR-7506 §3.5.1).
+/// A sequence of words, as a Replicated Growable Array (RR-7506 §3.5.1). Each word records the word it was
+/// inserted after, and erased words remain as tombstones.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Line {
-    /// Each word with its stamp, and that of the word before it.
-    pub written: SortedSet<(Stamp, Option<Stamp>, Word)>,
-    pub erased: SortedSet<Stamp>,
+pub struct Sequence {
+    /// Every word ever inserted, as `(id, predecessor, word)`.
+    pub inserted: SortedSet<(WordId, Option<WordId>, Symbol)>,
+    pub erased: SortedSet<WordId>,
 }
 
-impl Line {
-    /// All words ever written, in their order. Of those behind the same word the later one comes first.
-    fn all(&self) -> Vec<(&Stamp, &Word)> {
-        let mut words: Vec<(&Stamp, &Word)> = vec![];
-        for (stamp, behind, word) in &self.written {
-            let before = words.iter().position(|(other, _)| Some(*other) == behind.as_ref());
-            words.insert(before.map_or(0, |place| place + 1), (stamp, word));
+impl Sequence {
+    /// Returns all words in order, including erased ones. Among words with the same predecessor, the newest
+    /// comes first.
+    fn all_words(&self) -> Vec<(&WordId, &Symbol)> {
+        let mut words: Vec<(&WordId, &Symbol)> = vec![];
+        for (id, predecessor, word) in &self.inserted {
+            let predecessor_index =
+                words.iter().position(|(other_id, _)| Some(*other_id) == predecessor.as_ref());
+            words.insert(predecessor_index.map_or(0, |index| index + 1), (id, word));
         }
         words
     }
 
-    /// Those that are there.
-    fn words(&self) -> Vec<(&Stamp, &Word)> {
-        let mut words = self.all();
-        words.retain(|(stamp, _)| !self.erased.contains(*stamp));
+    /// Returns the words that haven't been erased, in order.
+    fn visible_words(&self) -> Vec<(&WordId, &Symbol)> {
+        let mut words = self.all_words();
+        words.retain(|(id, _)| !self.erased.contains(*id));
         words
     }
 
-    fn insert(&mut self, word: Word, place: u64, by: Word) {
-        let behind =
-            self.words().into_iter().take(place as usize - 1).next_back().map(|(stamp, _)| stamp.clone());
-        let highest = self.written.iter().map(|(stamp, ..)| stamp.0).max().unwrap_or(0);
-        self.written.insert(((highest + 1, by), behind, word));
+    fn insert(&mut self, word: Symbol, position: u64, replica: Symbol) {
+        let predecessor = self
+            .visible_words()
+            .into_iter()
+            .take(position as usize - 1)
+            .next_back()
+            .map(|(id, _)| id.clone());
+        let highest = self.inserted.iter().map(|(id, ..)| id.0).max().unwrap_or(0);
+        self.inserted.insert(((highest + 1, replica), predecessor, word));
     }
 
-    fn erase(&mut self, place: u64) {
-        let stamp = self.words().get(place as usize - 1).map(|&(stamp, _)| stamp.clone());
-        self.erased.extend(stamp);
+    fn erase(&mut self, position: u64) {
+        let id = self.visible_words().get(position as usize - 1).map(|&(id, _)| id.clone());
+        self.erased.extend(id);
     }
 
     pub fn text(&self) -> String {
-        self.words().iter().map(|(_, word)| &***word).collect::<Vec<_>>().join(" ")
+        self.visible_words().iter().map(|(_, word)| &***word).collect::<Vec<_>>().join(" ")
     }
 }
 
-/// What a replica has.
+/// The replicated state: named counters, a set of items and a sequence of words.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Data {
-    pub counters: SortedMap<Word, Counter>,
-    pub items: SortedMap<Word, Item>,
-    pub line: Line,
+    pub counters: SortedMap<Symbol, Counter>,
+    pub items: SortedMap<Symbol, Item>,
+    pub sequence: Sequence,
 }
 
 impl Data {
-    /// Does what `by` has done.
-    fn change(&mut self, op: &Op, by: &str, knobs: &Knobs) {
-        let by = |own: bool| Word::from(if own { by } else { ALL });
+    /// Applies an operation that originated at `replica`.
+    fn apply(&mut self, op: &Op, replica: &str, knobs: &Knobs) {
+        let owner = |per_replica: bool| Symbol::from(if per_replica { replica } else { SHARED });
         match op {
-            Op::More(item) | Op::Less(item) => {
+            Op::Increment(item) | Op::Decrement(item) => {
                 let counter = self.counters.entry(item.clone()).or_default();
-                let numbers = if matches!(op, Op::More(_)) { &mut counter.more } else { &mut counter.less };
-                *numbers.entry(by(knobs.own_numbers)).or_default() += 1;
+                let counts = if matches!(op, Op::Increment(_)) {
+                    &mut counter.increments
+                } else {
+                    &mut counter.decrements
+                };
+                *counts.entry(owner(knobs.per_replica_counts)).or_default() += 1;
             }
             Op::Add(item) => {
-                let by = by(knobs.removal == Removal::AddWins);
+                let replica = owner(knobs.removal == Removal::AddWins);
                 let added = &mut self.items.entry(item.clone()).or_default().added;
-                let before = added.iter().filter(|tag| tag.0 == by && &*by != ALL).count() as u64;
-                added.insert((by, before));
+                let earlier_adds =
+                    added.iter().filter(|tag| tag.0 == replica && &*replica != SHARED).count() as u64;
+                added.insert((replica, earlier_adds));
             }
             Op::Remove(item) => {
                 let Item { added, removed } = self.items.entry(item.clone()).or_default();
                 removed.extend(added.iter().cloned());
             }
-            Op::Insert(word, place) => self.line.insert(word.clone(), *place, by(true)),
-            Op::Erase(place) => self.line.erase(*place),
+            Op::Insert(word, position) => self.sequence.insert(word.clone(), *position, owner(true)),
+            Op::Erase(position) => self.sequence.erase(*position),
         }
     }
 
-    /// Commutative, associative and idempotent: so neither order nor repetition matters.
+    /// Merges `other` into `self`. The operation is commutative, associative and idempotent.
     pub fn merge(&mut self, other: &Data) {
-        for (name, theirs) in other.counters.iter() {
-            let Counter { more, less } = self.counters.entry(name.clone()).or_default();
-            for (mine, theirs) in [(more, &theirs.more), (less, &theirs.less)] {
-                for (by, &number) in theirs.iter() {
-                    let own = mine.entry(by.clone()).or_default();
-                    *own = number.max(*own);
+        for (name, remote) in other.counters.iter() {
+            let Counter { increments, decrements } = self.counters.entry(name.clone()).or_default();
+            for (local, remote) in [(increments, &remote.increments), (decrements, &remote.decrements)] {
+                for (replica, &count) in remote.iter() {
+                    let local_count = local.entry(replica.clone()).or_default();
+                    *local_count = count.max(*local_count);
                 }
             }
         }
-        for (name, theirs) in other.items.iter() {
+        for (name, remote) in other.items.iter() {
             let Item { added, removed } = self.items.entry(name.clone()).or_default();
-            added.extend(theirs.added.iter().cloned());
-            removed.extend(theirs.removed.iter().cloned());
+            added.extend(remote.added.iter().cloned());
+            removed.extend(remote.removed.iter().cloned());
         }
-        self.line.written.extend(other.line.written.iter().cloned());
-        self.line.erased.extend(other.line.erased.iter().cloned());
+        self.sequence.inserted.extend(other.sequence.inserted.iter().cloned());
+        self.sequence.erased.extend(other.sequence.erased.iter().cloned());
     }
 
-    /// The items that are in the set, what is counted, and the line.
-    fn cards(&self) -> Vec<String> {
-        let items = self.items.iter().filter(|(_, item)| item.is_in()).map(|(name, _)| name.to_string());
-        items.chain(self.counts()).chain(Some(self.line.text()).filter(|text| !text.is_empty())).collect()
+    /// Returns the user-visible contents as text: the set's items, the counters and the sequence.
+    fn visible_contents(&self) -> Vec<String> {
+        let items = self.items.iter().filter(|(_, item)| item.is_present()).map(|(name, _)| name.to_string());
+        items
+            .chain(self.counter_labels())
+            .chain(Some(self.sequence.text()).filter(|text| !text.is_empty()))
+            .collect()
     }
 
-    fn counts(&self) -> impl Iterator<Item = String> {
+    fn counter_labels(&self) -> impl Iterator<Item = String> {
         self.counters.iter().map(|(name, counter)| match counter.value() {
-            less @ ..0 => format!("{} {name} short", -less),
+            value @ ..0 => format!("{} {name} short", -value),
             value => format!("{name} × {value}"),
         })
     }
 
-    /// Each addition and each word for itself, and whether it was taken out again.
+    /// Returns a label for every add and every word, and whether it has been removed.
     fn entries(&self) -> Vec<(String, bool)> {
         let mut entries = vec![];
         for (name, item) in self.items.iter() {
-            let whose = |by: &Word| if by == ALL { name.to_string() } else { format!("{by}’s {name}") };
-            entries.extend(item.added.iter().map(|tag| (whose(&tag.0), item.removed.contains(tag))));
+            let label = |replica: &Symbol| {
+                if replica == SHARED { name.to_string() } else { format!("{replica}’s {name}") }
+            };
+            entries.extend(item.added.iter().map(|tag| (label(&tag.0), item.removed.contains(tag))));
         }
-        let words = self.line.all().into_iter();
-        entries.extend(words.map(|(stamp, word)| (word.to_string(), self.line.erased.contains(stamp))));
+        let words = self.sequence.all_words().into_iter();
+        entries.extend(words.map(|(id, word)| (word.to_string(), self.sequence.erased.contains(id))));
         entries
     }
 
-    /// Who has added how many, where each has a number of his own and nobody has taken any.
-    fn shares(&self) -> Vec<String> {
-        let only_more = self.counters.values().filter(|counter| counter.less.is_empty());
-        let numbers = only_more.flat_map(|counter| counter.more.iter()).filter(|(by, _)| &***by != ALL);
-        numbers.map(|(by, number)| format!("{by}: {number}")).collect()
+    /// Returns a label for each replica's count, for the per-replica counters that were never decremented.
+    fn replica_count_labels(&self) -> Vec<String> {
+        let grow_only = self.counters.values().filter(|counter| counter.decrements.is_empty());
+        let counts = grow_only
+            .flat_map(|counter| counter.increments.iter())
+            .filter(|(replica, _)| &***replica != SHARED);
+        counts.map(|(replica, count)| format!("{replica}: {count}")).collect()
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// The number of a replica's own changes, and all that it has after them.
+    /// The sender's number of local updates and its whole state.
     State(u64, Data),
-    /// It has heard all up to that change.
-    Heard(u64),
+    /// Acknowledges the state with this update count.
+    Ack(u64),
     Operation(Op),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    TellAgain,
+    Resend,
 }
 
-/// A replica, which is asked itself.
+/// A replica. Operations are invoked on it directly, without a separate client.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Crdt {
     pub data: Data,
-    /// How many changes it has made itself.
-    pub changes: u64,
-    /// Who has not said that he heard the last one.
-    pub silent: SortedSet<NodeId>,
+    /// The number of updates that originated at this replica.
+    pub update_count: u64,
+    /// The peers that haven't acknowledged the latest update.
+    pub unacked: SortedSet<NodeId>,
 }
 
 type Ctx<'a> = Cx<'a, Crdt>;
 
 impl Crdt {
-    /// Tells all that it has to those who have not heard it.
-    fn tell(&self, cx: &mut Ctx<'_>) {
-        let state = Msg::State(self.changes, self.data.clone());
-        self.silent.iter().for_each(|&peer| cx.send(peer, state.clone()));
-        if !self.silent.is_empty() {
-            cx.arm(Timer::TellAgain, cx.params().tell_again);
+    /// Sends the whole state to the peers that haven't acknowledged it.
+    fn send_state(&self, cx: &mut Ctx<'_>) {
+        let state = Msg::State(self.update_count, self.data.clone());
+        self.unacked.iter().for_each(|&peer| cx.send(peer, state.clone()));
+        if !self.unacked.is_empty() {
+            cx.set_timer(Timer::Resend, cx.params().resend_after);
         }
     }
 
-    fn save(&self, cx: &mut Ctx<'_>) {
-        cx.persist((self.changes, self.data.clone()));
+    fn persist(&self, cx: &mut Ctx<'_>) {
+        cx.persist((self.update_count, self.data.clone()));
     }
 }
 
@@ -280,93 +304,102 @@ impl Protocol for Crdt {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = (u64, Data);
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "crdt",
-        name: "Data that merges",
-        claim: "Everybody changes his own copy at once, and all have the same in the end.",
-        source: "Shapiro, Preguiça, Baquero, Zawirski: Conflict-Free Replicated Data Types. SSS 2011. The same: A \
+        name: "CRDTs",
+        claim: "Replicas accept updates without coordination and still converge to the same state.",
+        source: "Shapiro, Preguiça, Baquero, Zawirski: Conflict-Free Replicated Data Types. SSS 2011. Shapiro et al.: A \
                  Comprehensive Study of Convergent and Commutative Replicated Data Types. INRIA RR-7506, 2011.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "replica")
+        Cast::default().with_nodes("S", servers, "replica")
     }
 
-    fn boot(saved: Option<(u64, Data)>, cx: &mut Ctx<'_>) -> Crdt {
-        let Some((changes, data)) = saved else { return Crdt::default() };
-        let replica = Crdt { data, changes, silent: cx.peers().collect() };
-        replica.tell(cx);
+    fn boot(disk: Option<(u64, Data)>, cx: &mut Ctx<'_>) -> Crdt {
+        let Some((update_count, data)) = disk else { return Crdt::default() };
+        let replica = Crdt { data, update_count, unacked: cx.peers().collect() };
+        replica.send_state(cx);
         replica
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        if let Op::Less(item) = &op
+        if let Op::Decrement(item) = &op
             && self.data.counters.get(item).is_none_or(|counter| counter.value() < 1)
         {
-            cx.because(NONE_LEFT);
-            return cx.reply(id, Answer::Refused);
+            cx.because(REFUSE);
+            return cx.reply(id, Response::Refused);
         }
-        self.data.change(&op, cx.cast().name(cx.me()), cx.params());
-        self.changes += 1;
-        self.save(cx);
-        cx.reply(id, Answer::Done("ok".into()));
-        if cx.params().tell == Tell::Operation {
+        self.data.apply(&op, cx.cast().name(cx.me()), cx.params());
+        self.update_count += 1;
+        self.persist(cx);
+        cx.reply(id, Response::Done("ok".into()));
+        if cx.params().replication == Replication::Operation {
             cx.broadcast(&Msg::Operation(op));
         } else {
-            self.silent = cx.peers().collect();
-            self.tell(cx);
+            self.unacked = cx.peers().collect();
+            self.send_state(cx);
         }
-        cx.because(CHANGE);
+        cx.because(UPDATE);
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         // An acknowledgment promises that the state is on disk.
         cx.flush();
         match msg {
-            Msg::State(changes, theirs) => {
+            Msg::State(update_count, remote) => {
                 let before = self.data.clone();
-                self.data.merge(&theirs);
-                let news = self.data != before;
-                if news {
-                    self.save(cx);
+                self.data.merge(&remote);
+                let changed = self.data != before;
+                if changed {
+                    self.persist(cx);
                 }
-                cx.send_by(if news { MERGE } else { KNOWN }, from, Msg::Heard(changes));
+                cx.send_because(if changed { MERGE } else { NO_CHANGE }, from, Msg::Ack(update_count));
             }
-            Msg::Heard(changes) => {
-                if changes == self.changes {
-                    self.silent.remove(&from);
+            Msg::Ack(update_count) => {
+                if update_count == self.update_count {
+                    self.unacked.remove(&from);
                 }
-                if self.silent.is_empty() {
-                    cx.disarm(Timer::TellAgain);
+                if self.unacked.is_empty() {
+                    cx.cancel_timer(Timer::Resend);
                 }
-                cx.because(HEARD);
+                cx.because(ACK);
             }
             Msg::Operation(op) => {
-                self.data.change(&op, cx.cast().name(from), cx.params());
-                self.save(cx);
-                cx.because(REPEAT);
+                self.data.apply(&op, cx.cast().name(from), cx.params());
+                self.persist(cx);
+                cx.because(APPLY_OPERATION);
             }
         }
     }
 
     fn on_timer(&mut self, _: Timer, cx: &mut Ctx<'_>) {
         cx.flush();
-        self.tell(cx);
-        cx.because(TELL_AGAIN);
+        self.send_state(cx);
+        cx.because(RESEND);
     }
 
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
-        let entries = self.data.entries().into_iter().chain(self.data.counts().map(|text| (text, false)));
-        let cards = entries.map(|(text, gone)| Card::new(text).hue(Hue::Teal).struck(gone)).collect();
-        let shares = self.data.shares().into_iter().map(|text| Card::new(text).hue(Hue::Amber).firm(true));
-        let cells = [Cell::cards("has", self.data.cards().join(" "), cards), Cell::row("counted", shares)];
+        let entries =
+            self.data.entries().into_iter().chain(self.data.counter_labels().map(|text| (text, false)));
+        let cards =
+            entries.map(|(text, removed)| Card::new(text).hue(Hue::Teal).struck_out(removed)).collect();
+        let count_cards = self
+            .data
+            .replica_count_labels()
+            .into_iter()
+            .map(|text| Card::new(text).hue(Hue::Amber).solid(true));
+        let cells = [
+            Cell::cards("has", self.data.visible_contents().join(" "), cards),
+            Cell::row("counted", count_cards),
+        ];
         let cells = cells.into_iter().filter(|cell| !cell.drawing.cards().is_empty());
         NodeSummary::new("replica", Shape::Square, Hue::Sky).cells(cells)
     }
@@ -374,25 +407,25 @@ impl Protocol for Crdt {
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::State(_, data) => {
-                let shares = data.shares();
-                let mut texts = if shares.is_empty() { data.counts().collect() } else { shares };
+                let counts = data.replica_count_labels();
+                let mut texts = if counts.is_empty() { data.counter_labels().collect() } else { counts };
                 texts.extend(
                     data.entries()
                         .into_iter()
-                        .map(|(text, gone)| if gone { format!("{text} gone") } else { text }),
+                        .map(|(text, removed)| if removed { format!("{text} gone") } else { text }),
                 );
                 MessageLabel::new("state", texts.join(", "), Hue::Teal)
             }
-            Msg::Heard(_) => MessageLabel::new("heard", "", Hue::Green).reply(),
-            Msg::Operation(Op::More(item)) => MessageLabel::new("one more", item, Hue::Amber),
-            Msg::Operation(Op::Less(item)) => MessageLabel::new("one less", item, Hue::Amber),
+            Msg::Ack(_) => MessageLabel::new("heard", "", Hue::Green).reply(),
+            Msg::Operation(Op::Increment(item)) => MessageLabel::new("one more", item, Hue::Amber),
+            Msg::Operation(Op::Decrement(item)) => MessageLabel::new("one less", item, Hue::Amber),
             Msg::Operation(Op::Add(item)) => MessageLabel::new("add", item, Hue::Amber),
             Msg::Operation(Op::Remove(item)) => MessageLabel::new("remove", item, Hue::Amber),
-            Msg::Operation(Op::Insert(word, place)) => {
-                MessageLabel::new("insert", format!("“{word}” as word {place}"), Hue::Amber)
+            Msg::Operation(Op::Insert(word, position)) => {
+                MessageLabel::new("insert", format!("“{word}” as word {position}"), Hue::Amber)
             }
-            Msg::Operation(Op::Erase(place)) => {
-                MessageLabel::new("erase", format!("word {place}"), Hue::Amber)
+            Msg::Operation(Op::Erase(position)) => {
+                MessageLabel::new("erase", format!("word {position}"), Hue::Amber)
             }
         }
     }
@@ -401,106 +434,117 @@ impl Protocol for Crdt {
         vec![
             Property::always(
                 "convergence",
-                "When nothing is in flight and every link is up, all have the same",
+                "When no messages are in flight and every link is up, all replicas agree",
                 "Shapiro et al. 2011 §2.3, strong eventual consistency",
                 |global| {
-                    let all = rested(global);
-                    let differ = all.windows(2).find(|pair| pair[0].1.cards() != pair[1].1.cards());
-                    differ.map_or(Ok(()), |pair| {
-                        let (one, other) = (pair[0].0, pair[1].0);
-                        let why = "Nothing is in flight, and yet they differ";
-                        broken(
-                            format!("{why}: {} and {}.", global.name(one), global.name(other)),
-                            &[one, other],
-                        )
+                    let states = quiescent_states(global);
+                    let mismatch = states
+                        .windows(2)
+                        .find(|pair| pair[0].1.visible_contents() != pair[1].1.visible_contents());
+                    mismatch.map_or(Ok(()), |pair| {
+                        let (a, b) = (pair[0].0, pair[1].0);
+                        let reason = tr!(
+                            "no messages are in flight, but {a} and {b} disagree",
+                            a = global.name(a),
+                            b = global.name(b)
+                        );
+                        violation(reason, &[a, b])
                     })
                 },
             )
-            .is("K11"),
+            .checker(Checker::Convergence),
             Property::always(
-                "every-change-counts",
-                "When nothing is in flight, each counter is what was added without what was taken",
+                "no-lost-updates",
+                "When no messages are in flight, each counter equals its increments minus its decrements",
                 "Shapiro et al., RR-7506 §3.1.2",
-                every_change_counts,
+                check_no_lost_updates,
             ),
             Property::always(
-                "not-below-zero",
-                "Nobody takes more than there is",
+                "non-negative",
+                "No counter drops below zero",
                 "Shapiro et al., RR-7506 §3.1.4",
                 |global| {
-                    let below = |data: &Data| data.counters.values().any(|counter| counter.value() < 0);
-                    let found = global.up().find(|(_, replica)| below(&replica.data));
-                    found.map_or(Ok(()), |(id, _)| {
-                        broken(format!("{} has less than nothing left.", global.name(id)), &[id])
+                    let is_negative = |data: &Data| data.counters.values().any(|counter| counter.value() < 0);
+                    let offender = global.live_nodes().find(|(_, replica)| is_negative(&replica.data));
+                    offender.map_or(Ok(()), |(id, _)| {
+                        violation(tr!("{replica} has a negative counter", replica = global.name(id)), &[id])
                     })
                 },
             ),
             Property::always(
-                "added-is-there",
-                "When nothing is in flight, what was added and not removed afterwards is there",
+                "no-lost-adds",
+                "When no messages are in flight, the set contains every item that was added and not later removed",
                 "Shapiro et al., RR-7506 §3.3.5",
-                added_is_there,
+                check_no_lost_adds,
             ),
         ]
     }
 }
 
-type View<'a, 'b> = &'a GlobalState<'b, Crdt>;
+type GlobalRef<'a, 'b> = &'a GlobalState<'b, Crdt>;
 
-/// What all have when nothing is in flight and everybody is up; empty before that.
-fn rested<'a>(global: View<'_, 'a>) -> Vec<(NodeId, &'a Data)> {
+/// Returns every replica's state if the system is quiescent and all replicas are up, and nothing otherwise.
+fn quiescent_states<'a>(global: GlobalRef<'_, 'a>) -> Vec<(NodeId, &'a Data)> {
     // An unacknowledged state is about to be retransmitted, so it counts as in flight.
-    if !global.quiet || global.all().any(|(_, replica, up)| !up || !replica.silent.is_empty()) {
+    if !global.is_quiescent || global.nodes().any(|(_, replica, up)| !up || !replica.unacked.is_empty()) {
         return vec![];
     }
-    global.all().map(|(id, replica, _)| (id, &replica.data)).collect()
+    global.nodes().map(|(id, replica, _)| (id, &replica.data)).collect()
 }
 
-/// The changes that were made, in their order.
-fn made<'a>(global: View<'_, 'a>) -> impl DoubleEndedIterator<Item = &'a Op> {
-    let done = global.history.iter().filter(|record| matches!(record.returned, Some((Answer::Done(_), _))));
-    done.map(|record| &record.op)
+/// Returns the successful operations in history order.
+fn completed_ops<'a>(global: GlobalRef<'_, 'a>) -> impl DoubleEndedIterator<Item = &'a Op> {
+    let successful =
+        global.history.iter().filter(|record| matches!(record.returned, Some((Response::Done(_), _))));
+    successful.map(|record| &record.op)
 }
 
-fn every_change_counts(global: View<'_, '_>) -> Verdict {
-    if has_unanswered_change(global) {
+fn check_no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
+    if has_incomplete_update(global) {
         return Ok(());
     }
-    for (id, data) in rested(global) {
+    for (id, data) in quiescent_states(global) {
         for (name, counter) in data.counters.iter() {
-            let count = |op: &Op| match op {
-                Op::More(item) if item == name => 1,
-                Op::Less(item) if item == name => -1,
+            let delta = |op: &Op| match op {
+                Op::Increment(item) if item == name => 1,
+                Op::Decrement(item) if item == name => -1,
                 _ => 0,
             };
-            let (value, wanted) = (counter.value(), made(global).map(count).sum::<i64>());
-            if value != wanted {
-                let why = format!("{} has {name} × {value}, and it should be {wanted}.", global.name(id));
-                return broken(why, &[id]);
+            let (value, expected) = (counter.value(), completed_ops(global).map(delta).sum::<i64>());
+            if value != expected {
+                let reason = tr!(
+                    "{replica} counts {name} × {value}, but the correct count is {expected}",
+                    replica = global.name(id)
+                );
+                return violation(reason, &[id]);
             }
         }
     }
     Ok(())
 }
 
-fn added_is_there(global: View<'_, '_>) -> Verdict {
-    if has_unanswered_change(global) {
+fn check_no_lost_adds(global: GlobalRef<'_, '_>) -> Verdict {
+    if has_incomplete_update(global) {
         return Ok(());
     }
-    for (id, data) in rested(global) {
-        for (name, item) in data.items.iter().filter(|(_, item)| !item.is_in()) {
-            let last = made(global).rfind(|op| matches!(op, Op::Add(it) | Op::Remove(it) if it == name));
+    for (id, data) in quiescent_states(global) {
+        for (name, item) in data.items.iter().filter(|(_, item)| !item.is_present()) {
+            let last = completed_ops(global)
+                .rfind(|op| matches!(op, Op::Add(target) | Op::Remove(target) if target == name));
             if matches!(last, Some(Op::Add(_))) && !item.added.is_empty() {
-                let why = format!("{name} was added last, and {} does not have it.", global.name(id));
-                return broken(why, &[id]);
+                let reason = tr!(
+                    "{name} was added after its last removal, but {replica} doesn't have it",
+                    replica = global.name(id)
+                );
+                return violation(reason, &[id]);
             }
         }
     }
     Ok(())
 }
 
-/// A change whose replica crashed before answering may or may not have taken effect.
-fn has_unanswered_change(global: View<'_, '_>) -> bool {
+/// Returns `true` if an update has no response. If its replica crashed, it may or may not have taken effect.
+fn has_incomplete_update(global: GlobalRef<'_, '_>) -> bool {
     global.history.iter().any(|record| record.returned.is_none())
 }
 
@@ -508,14 +552,22 @@ fn has_unanswered_change(global: View<'_, '_>) -> bool {
 mod tests {
     use super::*;
 
-    /// States after random changes by three replicas.
-    fn some(knobs: &Knobs) -> Vec<Data> {
-        let ops = ["more egg", "less egg", "add milk", "remove milk", "add tea", "insert a at 2", "erase 1"];
-        let state = |number: usize| {
+    /// Returns a variety of states, each produced by a few operations at one of three replicas.
+    fn sample_states(knobs: &Knobs) -> Vec<Data> {
+        let ops = [
+            "increment egg",
+            "decrement egg",
+            "add milk",
+            "remove milk",
+            "add tea",
+            "insert a at 2",
+            "erase 1",
+        ];
+        let state = |seed: usize| {
             let mut data = Data::default();
-            for place in 0..number % 5 {
-                let op = ops[(number / 5 + place * place) % ops.len()].parse().unwrap();
-                data.change(&op, ["Ana", "Bo", "Cleo"][number % 3], knobs);
+            for step in 0..seed % 5 {
+                let op = ops[(seed / 5 + step * step) % ops.len()].parse().unwrap();
+                data.apply(&op, ["Ana", "Bo", "Cleo"][seed % 3], knobs);
             }
             data
         };
@@ -523,35 +575,35 @@ mod tests {
     }
 
     #[test]
-    fn words_stay_where_they_were_meant_whatever_another_one_writes() {
-        let edit = |data: &Data, by, ops: &[&str]| {
+    fn concurrent_edits_preserve_intended_positions() {
+        let edit = |data: &Data, replica, ops: &[&str]| {
             let mut data = data.clone();
-            ops.iter().for_each(|op| data.change(&op.parse().unwrap(), by, &Knobs::default()));
+            ops.iter().for_each(|op| data.apply(&op.parse().unwrap(), replica, &Knobs::default()));
             data
         };
-        let both =
+        let base =
             edit(&Data::default(), "Ana", &["insert buy at 1", "insert apples at 9", "insert red at 2"]);
-        let mut ana = edit(&both, "Ana", &["insert and at 3", "insert green at 4"]);
-        ana.merge(&edit(&both, "Bo", &["insert six at 3", "insert big at 4", "erase 2", "erase 9"]));
-        assert_eq!(ana.line.text(), "buy six big and green apples");
+        let mut ana = edit(&base, "Ana", &["insert and at 3", "insert green at 4"]);
+        ana.merge(&edit(&base, "Bo", &["insert six at 3", "insert big at 4", "erase 2", "erase 9"]));
+        assert_eq!(ana.sequence.text(), "buy six big and green apples");
     }
 
     #[test]
-    fn order_grouping_and_repetition_make_no_difference_to_a_merge() {
+    fn merge_is_commutative_associative_and_idempotent() {
         for removal in [Removal::AddWins, Removal::TwoPhase] {
-            let all = some(&Knobs { removal, ..Knobs::default() });
-            let merged = |one: &Data, other: &Data| {
-                let mut one = one.clone();
-                one.merge(other);
-                one
+            let states = sample_states(&Knobs { removal, ..Knobs::default() });
+            let merged = |left: &Data, right: &Data| {
+                let mut left = left.clone();
+                left.merge(right);
+                left
             };
-            for a in &all {
+            for a in &states {
                 assert_eq!(merged(a, a), *a);
-                for b in &all {
+                for b in &states {
                     let ab = merged(a, b);
                     assert_eq!(ab, merged(b, a));
-                    let regrouped = all.iter().all(|c| merged(&ab, c) == merged(a, &merged(b, c)));
-                    assert!(regrouped, "{a:?} {b:?}");
+                    let is_associative = states.iter().all(|c| merged(&ab, c) == merged(a, &merged(b, c)));
+                    assert!(is_associative, "{a:?} {b:?}");
                 }
             }
         }

@@ -1,15 +1,15 @@
-//! Dynamo's versions of a shopping cart: vector clocks tell which version has seen which.
+//! Dynamo's shopping cart, versioned with vector clocks.
 //!
-//! Every replica takes writes, also while it does not hear the others. Each version carries a vector clock: a
-//! list of pairs of a node and its counter, one for every node that has coordinated a write in its history.
-//! A version all of whose counters are at most those of another is its ancestor and can be forgotten;
-//! otherwise the two are in conflict, and both are kept as siblings until a client that has read both writes
-//! one that replaces them (DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store*, SOSP 2007,
-//! §4.4 and Fig. 3).
+//! Every replica accepts writes, even during a partition. Each version carries a vector clock, which has a
+//! (node, counter) pair for every node that coordinated a write in the version's history. If all of one
+//! version's counters are less than or equal to another's, it is an ancestor and can be discarded. Otherwise
+//! the two conflict, and both are kept as siblings until a client reads them and writes a merged version
+//! (DeCandia et al., *Dynamo: Amazon's Highly Available Key-value Store*, SOSP 2007, §4.4 and Fig. 3).
 //!
-//! A counter alone cannot tell a write by a client that has read nothing from one that has read everything
-//! the coordinator had: both would get the next counter. So a version also knows, apart from its clock, which
-//! write it is itself: its dot (Preguiça, Baquero et al., *Dotted Version Vectors*, 2010). That rule is a knob.
+//! A node has only one counter, so every write that it coordinates appears to descend from its earlier ones,
+//! even if the client never read them. Each version therefore also has a *dot*, which identifies the write
+//! separately from its causal context (Preguiça, Baquero et al., *Dotted Version Vectors*, 2010). Turn off
+//! the `dots` knob to use plain vector clocks.
 
 use std::fmt::{self, Display};
 use std::rc::Rc;
@@ -19,72 +19,73 @@ use faultline_model::{Member, Reply, sort_by_key};
 
 rules! {
     COORDINATE = "coordinate",
-        "coordinates the write: the new version’s clock is what the writer had read, with its own counter moved on",
+        "coordinates the write, deriving its clock from the client's context and its own next counter",
         "Dynamo §4.4";
-    TRUNCATE = "truncate",
-        "coordinates the write, and drops the oldest pair of a clock that has become too long", "Dynamo §4.4";
-    SUPERSEDE = "supersede", "keeps the version in place of its ancestors", "Dynamo §4.4";
-    SIBLING = "dots",
-        "keeps versions side by side: by their clocks none was written with knowledge of the other",
+    TRUNCATE = "truncate", "coordinates the write and drops the oldest entry because the clock is too long",
+        "Dynamo §4.4";
+    SUPERSEDE = "supersede", "stores the version and discards its ancestors", "Dynamo §4.4";
+    SIBLING = "dots", "keeps the versions as siblings because they are concurrent",
         "Dynamo §4.4; Dotted Version Vectors 2010";
-    OLD = "old-version", "ignores the version: it has one that was written with knowledge of it", "Dynamo §4.4";
-    ANSWER = "answer", "answers with all versions that it cannot reconcile", "Dynamo §4.4";
-    RECOVER = "recover", "recovers its versions and its counter", "Dynamo §4.4";
-    READ = "read", "asks for the cart", "Dynamo §4.4";
-    ADD = "add",
-        "adds to the cart, and sends along the clock of what it has read or written last", "Dynamo §4.4";
-    ADD_BLINDLY = "add-blindly",
-        "writes a cart without a clock: it does not say what it has read", "against Dynamo §4.4";
-    MERGE = "merge", "merges what it has read: all items, and of each node the higher counter", "Dynamo §4.4";
-    WRITTEN = "written", "knows that its write is stored, and what else the replica keeps", "Dynamo §4.4";
-    GIVE_UP = "give-up", "has had no answer, and does not know what became of its request", "Dynamo §4.4";
-    LATE = "late-answer", "ignores an answer that it no longer waits for", "Dynamo §4.4";
-    REFUSE = "refuse", "does nothing: that cannot be asked of it now", "Dynamo §4.4";
+    OBSOLETE = "obsolete", "ignores the write because it already has that version or a descendant",
+        "Dynamo §4.4";
+    RETURN_VERSIONS = "return-versions", "replies with all of its versions", "Dynamo §4.4";
+    RECOVER = "recover", "recovers its versions and its counter from disk", "Dynamo §4.4";
+    READ = "read", "requests the cart", "Dynamo §4.4";
+    ADD = "add", "adds the item and writes the cart with the context from its last read or write",
+        "Dynamo §4.4";
+    BLIND_WRITE = "blind-write", "writes a new cart with an empty context", "contrary to Dynamo §4.4";
+    MERGE = "merge", "merges the versions by taking the union of their items and the maximum of each counter",
+        "Dynamo §4.4";
+    WRITTEN = "written", "completes the write and merges the versions that the replica returned",
+        "Dynamo §4.4";
+    GIVE_UP = "give-up", "times out without knowing whether its request took effect", "Dynamo §4.4";
+    LATE_RESPONSE = "late-response", "ignores a response that it is no longer waiting for", "Dynamo §4.4";
+    REFUSE = "refuse", "rejects the operation because it isn't valid in this state", "Dynamo §4.4";
 }
 
 params! {
     pub struct Knobs {
-        /// A version is told apart from what its writer had read; without it only clocks are compared.
+        /// Whether to compare versions as dotted version vectors rather than plain vector clocks.
         "dots" dots: bool = true, KnobKind::rule("dots");
-        /// How many pairs a clock keeps; beyond, the pair that has not changed for longest is dropped.
-        "most-pairs" most_pairs: u64 = 10, KnobKind::count(1, 20);
-        /// How many clients there are.
+        /// Maximum number of entries in a vector clock, beyond which the oldest is dropped.
+        "max-clock-size" max_clock_size: u64 = 10, KnobKind::count(1, 20);
+        /// Number of clients.
         "clients" clients: u64 = 3, KnobKind::count(1, 9);
-        /// How long a client waits for an answer.
-        "timeout" timeout: Span = Span::secs(1), KnobKind::span(Span::millis(1), Span::secs(60));
+        /// Time a client waits for a response.
+        "timeout" timeout: Duration = Duration::secs(1), KnobKind::duration(Duration::millis(1), Duration::secs(60));
     }
 }
 
 operations! {
     pub enum Op for "client" {
-        Add(value: Word, at: Word) = "add {value} at {at}", "add milk at Sx";
-        Read(at: Word) = "read at {at}", "read at Sx";
-        /// The client forgets first what it has read.
-        AddBlindly(value: Word, at: Word) = "add {value} at {at} blindly", "add milk at Sx blindly", "Add blindly";
+        Add(value: Symbol, at: Symbol) = "add {value} at {at}", "add milk at Sx";
+        Read(at: Symbol) = "read at {at}", "read at Sx";
+        /// Discards the client's cart and context before adding the item.
+        AddBlindly(value: Symbol, at: Symbol) = "add {value} at {at} blindly", "add milk at Sx blindly",
+            "Add blindly";
     }
 }
 
-type Cart = SortedSet<Word>;
+type Cart = SortedSet<Symbol>;
 
-fn words(items: &Cart) -> String {
-    joined(items, " ")
+fn space_separated(items: &Cart) -> String {
+    join_items(items, " ")
 }
 
-/// As it stands on a shopping list: "milk, tea".
-fn listed(items: &Cart) -> String {
-    joined(items, ", ")
+fn comma_separated(items: &Cart) -> String {
+    join_items(items, ", ")
 }
 
-fn joined(items: &Cart, by: &str) -> String {
-    items.iter().map(|item| &**item).collect::<Vec<_>>().join(by)
+fn join_items(items: &Cart, separator: &str) -> String {
+    items.iter().map(|item| &**item).collect::<Vec<_>>().join(separator)
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ret {
     Ok,
-    /// The cart, and from how many versions it was merged.
+    /// The merged cart and the number of versions it was merged from.
     Cart(Cart, u64),
-    NoAnswer,
+    TimedOut,
     Refused,
 }
 
@@ -93,91 +94,92 @@ impl Display for Ret {
         match self {
             Ret::Ok => f.write_str("ok"),
             Ret::Cart(items, _) if items.is_empty() => f.write_str("nothing"),
-            Ret::Cart(items, 0 | 1) => f.write_str(&words(items)),
-            Ret::Cart(items, versions) => write!(f, "{}, from {versions} siblings", words(items)),
-            Ret::NoAnswer => f.write_str("no answer"),
+            Ret::Cart(items, 0 | 1) => f.write_str(&space_separated(items)),
+            Ret::Cart(items, versions) => write!(f, "{}, from {versions} siblings", space_separated(items)),
+            Ret::TimedOut => f.write_str("timed out"),
             Ret::Refused => f.write_str("refused"),
         }
     }
 }
 
 impl Reply for Ret {
-    fn failed(&self) -> bool {
-        matches!(self, Ret::Refused | Ret::NoAnswer)
+    fn is_failure(&self) -> bool {
+        matches!(self, Ret::Refused | Ret::TimedOut)
     }
 }
 
-/// Each answer and request names the client's operation.
+/// A protocol message. Client requests and their responses carry the ID of the client's operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// A client asks for the cart.
+    /// A client's read request.
     Get(OpId),
-    /// All versions that the replica keeps.
+    /// The response to `Get`, with all of the replica's versions.
     Versions(OpId, Vec<Version>),
-    /// A client writes the whole cart, with the clock of what it has read.
-    Put(OpId, Cart, Clock),
-    /// The write is stored; these versions the replica then keeps.
+    /// A client's write request, with the whole cart and the client's context.
+    Put(OpId, Cart, VectorClock),
+    /// The response to `Put`, with all of the replica's versions after the write.
     Stored(OpId, Vec<Version>),
-    /// A replica tells another what it keeps: with a write all that is not replaced by it, so that a counter in
-    /// a clock always stands for all smaller ones, too.
+    /// All of the coordinator's versions after a write. Sending the siblings too ensures that a replica that
+    /// has a node's nth write has also seen its earlier ones.
     Replicate(Vec<Version>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// A client stops waiting for an answer.
+    /// A client's request has timed out.
     Timeout,
 }
 
-/// A node's entry in a clock.
+/// One node's entry in a vector clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Pair {
-    /// How many writes that node had coordinated.
+pub struct ClockEntry {
+    /// The number of writes that the node had coordinated.
     pub count: u64,
-    /// When it wrote this, on its own clock.
-    pub at: Time,
+    /// The node's physical time when it last updated this entry.
+    pub updated_at: Time,
 }
 
-/// A vector clock.
+/// A vector clock with an entry for each node that has coordinated a write.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Clock(pub SortedMap<NodeId, Pair>);
+pub struct VectorClock(pub SortedMap<NodeId, ClockEntry>);
 
-impl Clock {
-    /// A node's counter; 0 when it is not in the clock.
+impl VectorClock {
+    /// Returns the counter for `node`, or 0 if it has no entry.
     pub fn count(&self, node: NodeId) -> u64 {
-        self.0.get(&node).map_or(0, |pair| pair.count)
+        self.0.get(&node).map_or(0, |entry| entry.count)
     }
 
-    /// Whether everything in this clock is in the other: this is its ancestor, or the same.
-    pub fn is_at_most(&self, other: &Clock) -> bool {
-        self.0.iter().all(|(&node, pair)| pair.count <= other.count(node))
+    /// Returns `true` if this clock is an ancestor of `other` or equal to it.
+    pub fn is_at_most(&self, other: &VectorClock) -> bool {
+        self.0.iter().all(|(&node, entry)| entry.count <= other.count(node))
     }
 
-    /// The higher counter of each node.
-    pub fn join(&mut self, other: &Clock) {
-        for (&node, &pair) in &other.0 {
-            if pair.count > self.count(node) {
-                self.0.insert(node, pair);
+    /// Merges `other` into this clock, keeping the higher counter for each node.
+    pub fn join(&mut self, other: &VectorClock) {
+        for (&node, &entry) in &other.0 {
+            if entry.count > self.count(node) {
+                self.0.insert(node, entry);
             }
         }
     }
 
-    /// Drops the oldest pairs but that of `kept` until there are at most `max`; true if it dropped any.
-    pub fn truncate(&mut self, max: u64, kept: NodeId) -> bool {
-        let before = self.0.len();
+    /// Removes the oldest entries, except the one for `keep`, until at most `max` remain. Returns `true` if
+    /// any were removed.
+    pub fn truncate(&mut self, max: u64, keep: NodeId) -> bool {
+        let original_len = self.0.len();
         while self.0.len() as u64 > max {
-            let others = self.0.iter().filter(|&(&node, _)| node != kept);
-            let Some((&oldest, _)) = others.min_by_key(|(_, pair)| pair.at) else { break };
+            let others = self.0.iter().filter(|&(&node, _)| node != keep);
+            let Some((&oldest, _)) = others.min_by_key(|(_, entry)| entry.updated_at) else { break };
             self.0.remove(&oldest);
         }
-        self.0.len() < before
+        self.0.len() < original_len
     }
 
-    /// As one says it: "Sx 2, Sy 1".
-    pub fn text(&self, cast: &Cast) -> String {
-        let pairs = self.0.iter().map(|(&node, pair)| format!("{} {}", cast.name(node), pair.count));
-        pairs.collect::<Vec<_>>().join(", ")
+    /// Formats the clock with node names, as in "Sx 2, Sy 1".
+    pub fn format(&self, cast: &Cast) -> String {
+        let entries = self.0.iter().map(|(&node, entry)| format!("{} {}", cast.name(node), entry.count));
+        entries.collect::<Vec<_>>().join(", ")
     }
 }
 
@@ -185,55 +187,59 @@ impl Clock {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
     pub items: Cart,
-    pub clock: Clock,
-    /// The replica that coordinated the write; with its counter in the clock this is the version's dot.
-    pub by: NodeId,
-    /// How many of that replica's writes the writer had seen.
-    pub seen: u64,
-    /// The client's operation that wrote it.
+    pub clock: VectorClock,
+    /// The replica that coordinated the write. Together with its counter in `clock`, this forms the dot.
+    pub coordinator: NodeId,
+    /// The coordinator's counter in the client's context.
+    pub context_count: u64,
+    /// The client operation that created this version.
     pub write: OpId,
 }
 
 impl Version {
-    fn list(&self) -> String {
-        listed(&self.items)
+    fn format_items(&self) -> String {
+        comma_separated(&self.items)
     }
 
-    /// Whether this version was written with knowledge of the other, or is the other.
-    fn replaces(&self, other: &Version, dots: bool) -> bool {
+    /// Returns `true` if this version descends from `other` or is the same version.
+    fn supersedes(&self, other: &Version, dots: bool) -> bool {
         if !dots {
             return other.clock.is_at_most(&self.clock);
         }
-        let known = if other.by == self.by { self.seen } else { self.clock.count(other.by) };
-        known >= other.clock.count(other.by) || self.write == other.write
+        let observed = if other.coordinator == self.coordinator {
+            self.context_count
+        } else {
+            self.clock.count(other.coordinator)
+        };
+        observed >= other.clock.count(other.coordinator) || self.write == other.write
     }
 }
 
-/// All of it is on disk.
+/// The state of a replica. All of it is durable.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
-    /// Those that no other has replaced.
+    /// The versions that have not been superseded.
     pub versions: Vec<Version>,
-    /// How many writes it has coordinated.
+    /// The number of writes that this replica has coordinated.
     pub counter: u64,
-    /// The last write of each client, so that a second copy of a request is not a new write.
-    pub answered: SortedMap<NodeId, OpId>,
+    /// The ID of each client's latest write, for detecting duplicate requests.
+    pub last_write: SortedMap<NodeId, OpId>,
 }
 
 impl Replica {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Get(op) => {
-                cx.because(ANSWER);
+                cx.because(RETURN_VERSIONS);
                 cx.flush();
                 cx.send(from, Msg::Versions(op, self.versions.clone()));
             }
             Msg::Put(op, items, context) => self.coordinate(from, op, items, context, cx),
             Msg::Replicate(versions) => {
                 let before = self.versions.clone();
-                versions.into_iter().for_each(|version| self.keep(version, cx));
+                versions.into_iter().for_each(|version| self.store(version, cx));
                 cx.because(match self.versions.len() {
-                    _ if self.versions == before => OLD,
+                    _ if self.versions == before => OBSOLETE,
                     0 | 1 => SUPERSEDE,
                     _ => SIBLING,
                 });
@@ -243,70 +249,72 @@ impl Replica {
         }
     }
 
-    fn coordinate(&mut self, client: NodeId, op: OpId, items: Cart, context: Clock, cx: &mut Ctx<'_>) {
+    fn coordinate(&mut self, client: NodeId, op: OpId, items: Cart, context: VectorClock, cx: &mut Ctx<'_>) {
         let me = cx.me();
-        let last = self.answered.entry(client).or_insert(OpId(0));
+        let last = self.last_write.entry(client).or_insert(OpId(0));
         if *last >= op {
-            // A second copy of the request. A client has one open at a time, so an earlier one is a copy, too.
-            cx.because(OLD);
+            // IDs increase and clients run one operation at a time, so an old ID means a duplicate.
+            cx.because(OBSOLETE);
             cx.flush();
             return cx.send(client, Msg::Stored(op, self.versions.clone()));
         }
         *last = op;
         self.counter += 1;
-        let seen = context.count(me);
+        let context_count = context.count(me);
         let mut clock = context;
-        clock.0.insert(me, Pair { count: self.counter, at: cx.now() });
-        let shortened = clock.truncate(cx.params().most_pairs, me);
-        self.keep(Version { items, clock, by: me, seen, write: op }, cx);
-        cx.because(if shortened { TRUNCATE } else { COORDINATE });
+        clock.0.insert(me, ClockEntry { count: self.counter, updated_at: cx.now() });
+        let truncated = clock.truncate(cx.params().max_clock_size, me);
+        self.store(Version { items, clock, coordinator: me, context_count, write: op }, cx);
+        cx.because(if truncated { TRUNCATE } else { COORDINATE });
         cx.persist(self.clone());
         cx.broadcast(&Msg::Replicate(self.versions.clone()));
         cx.send(client, Msg::Stored(op, self.versions.clone()));
     }
 
-    /// Keeps a version unless it is an ancestor, in place of its own ancestors.
-    fn keep(&mut self, version: Version, cx: &Ctx<'_>) {
+    /// Stores `version` and discards its ancestors, unless an existing version supersedes it.
+    fn store(&mut self, version: Version, cx: &Ctx<'_>) {
         let dots = cx.params().dots;
-        if self.versions.iter().any(|other| other.replaces(&version, dots)) {
+        if self.versions.iter().any(|other| other.supersedes(&version, dots)) {
             return;
         }
-        self.versions.retain(|other| !version.replaces(other, dots));
+        self.versions.retain(|other| !version.supersedes(other, dots));
         self.versions.push(version);
-        // By coordinator and counter, so that the order of arrival leaves no trace.
-        sort_by_key(&mut self.versions, |version| (version.by, version.clock.count(version.by)));
+        // Sort by dot so that the state doesn't depend on arrival order.
+        sort_by_key(&mut self.versions, |version| {
+            (version.coordinator, version.clock.count(version.coordinator))
+        });
     }
 }
 
-/// The request that a client waits for.
+/// A client request that is awaiting a response.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Open {
+pub struct PendingOp {
     pub op: OpId,
-    pub writes: bool,
+    pub is_write: bool,
 }
 
-/// It keeps nothing on disk.
+/// The state of a client. All of it is volatile.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Client {
-    /// The cart as it knows it.
+    /// The cart as of the last response.
     pub cart: Cart,
-    /// The clock of what it has read or written last.
-    pub context: Clock,
-    /// The writes that this knowledge consists of.
+    /// The merged clock of the versions in the last response.
+    pub context: VectorClock,
+    /// The writes that created those versions.
     pub based_on: Vec<OpId>,
-    pub open: Option<Open>,
+    pub pending: Option<PendingOp>,
 }
 
 impl Client {
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let (Op::Add(_, at) | Op::AddBlindly(_, at) | Op::Read(at)) = &op;
-        let replica = cx.cast().find(at).filter(|&node| cx.cast().role(node) == "replica");
-        let Some(to) = replica.filter(|_| self.open.is_none()) else {
+        let (Op::Add(_, name) | Op::AddBlindly(_, name) | Op::Read(name)) = &op;
+        let replica = cx.cast().find(name).filter(|&node| cx.cast().role(node) == "replica");
+        let Some(to) = replica.filter(|_| self.pending.is_none()) else {
             cx.because(REFUSE);
             return cx.reply(id, Ret::Refused);
         };
-        self.open = Some(Open { op: id, writes: !matches!(op, Op::Read(_)) });
+        self.pending = Some(PendingOp { op: id, is_write: !matches!(op, Op::Read(_)) });
         match op {
             Op::Read(_) => {
                 cx.because(READ);
@@ -317,29 +325,29 @@ impl Client {
                 self.put(id, item, to, cx);
             }
             Op::AddBlindly(item, _) => {
-                cx.because(ADD_BLINDLY);
-                self.forget();
+                cx.because(BLIND_WRITE);
+                self.clear();
                 self.put(id, item, to, cx);
             }
         }
-        cx.arm(Timer::Timeout, cx.params().timeout);
+        cx.set_timer(Timer::Timeout, cx.params().timeout);
     }
 
-    fn put(&self, id: OpId, item: Word, to: NodeId, cx: &mut Ctx<'_>) {
+    fn put(&self, id: OpId, item: Symbol, to: NodeId, cx: &mut Ctx<'_>) {
         let mut items = self.cart.clone();
         items.insert(item);
         cx.send(to, Msg::Put(id, items, self.context.clone()));
     }
 
-    fn forget(&mut self) {
+    fn clear(&mut self) {
         self.cart.clear();
-        self.context = Clock::default();
+        self.context = VectorClock::default();
         self.based_on.clear();
     }
 
-    /// Knows what is in these versions and nothing else.
+    /// Replaces the cart and context with the result of merging `versions`.
     fn merge(&mut self, versions: &[Version]) {
-        self.forget();
+        self.clear();
         for version in versions {
             self.cart.extend(version.items.iter().cloned());
             self.context.join(&version.clock);
@@ -351,10 +359,10 @@ impl Client {
         let (Msg::Versions(op, versions) | Msg::Stored(op, versions)) = &msg else {
             return cx.because(REFUSE);
         };
-        if self.open.take_if(|open| open.op == *op).is_none() {
-            return cx.because(LATE);
+        if self.pending.take_if(|pending| pending.op == *op).is_none() {
+            return cx.because(LATE_RESPONSE);
         }
-        cx.disarm(Timer::Timeout);
+        cx.cancel_timer(Timer::Timeout);
         self.merge(versions);
         if matches!(msg, Msg::Stored(..)) {
             cx.because(WRITTEN);
@@ -366,16 +374,16 @@ impl Client {
     }
 
     fn on_timeout(&mut self, cx: &mut Ctx<'_>) {
-        let Some(open) = self.open.take() else { return cx.because(LATE) };
+        let Some(pending) = self.pending.take() else { return cx.because(LATE_RESPONSE) };
         cx.because(GIVE_UP);
-        cx.reply(open.op, Ret::NoAnswer);
+        cx.reply(pending.op, Ret::TimedOut);
     }
 }
 
-/// Which writes each write was made with knowledge of, directly: what its client had read or written last.
+/// Ghost state that records the true causal history of writes.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
-    /// By the operation that writes.
+pub struct Ghost {
+    /// For each write, the writes that its client had directly observed.
     pub parents: SortedMap<OpId, Vec<OpId>>,
 }
 
@@ -394,36 +402,37 @@ impl Protocol for DynamoVersions {
     type Op = Op;
     type Ret = Ret;
     type Durable = Replica;
-    type Witness = Witness;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "dynamo-versions",
         name: "Vector clocks and siblings",
-        claim: "No write is lost that nobody has seen: versions in conflict are kept side by side.",
-        source: "DeCandia et al.: Dynamo: Amazon's Highly Available Key-value Store. SOSP 2007, §4.4, Fig. 3. \
-                 Preguiça, Baquero et al.: Dotted Version Vectors. 2010.",
-        servers: 3,
+        claim: "Concurrent writes never overwrite each other, because conflicting versions are kept as \
+                siblings.",
+        source: "DeCandia et al.: Dynamo: Amazon's Highly Available Key-value Store. SOSP 2007, §4.4, Fig. \
+                 3. Preguiça, Baquero et al.: Dotted Version Vectors. 2010.",
+        default_servers: 3,
         rules: RULES,
     };
 
-    /// The replicas are Sx, Sy, Sz as in the paper's figure, then S4, S5 …
+    /// Names the replicas Sx, Sy and Sz, as in the paper's Fig. 3, then S4, S5 and so on.
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let name = |index: usize| {
             ["Sx", "Sy", "Sz"].get(index).map_or(format!("S{}", index + 1), ToString::to_string)
         };
         let replicas = (0..servers).map(|index| Member::new(name(index), "replica"));
-        replicas.collect::<Cast>().clients("C", knobs.clients as usize)
+        replicas.collect::<Cast>().with_clients("C", knobs.clients as usize)
     }
 
-    fn boot(saved: Option<Replica>, cx: &mut Ctx<'_>) -> DynamoVersions {
+    fn boot(disk: Option<Replica>, cx: &mut Ctx<'_>) -> DynamoVersions {
         if cx.role() == "client" {
             return DynamoVersions::Client(Client::default());
         }
-        if saved.is_some() {
+        if disk.is_some() {
             cx.because(RECOVER);
         }
-        DynamoVersions::Replica(saved.unwrap_or_default())
+        DynamoVersions::Replica(disk.unwrap_or_default())
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
@@ -448,125 +457,143 @@ impl Protocol for DynamoVersions {
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         let versions = match self {
             DynamoVersions::Replica(replica) => &replica.versions,
-            DynamoVersions::Client(Client { context, open, .. }) => {
-                let mut client = NodeSummary::new("client", Shape::Square, Hue::Grey);
-                client.arc = open.as_ref().map(|_| "timeout");
-                return if context.0.is_empty() { client } else { client.cell("knows", context.text(cast)) };
+            DynamoVersions::Client(Client { context, pending, .. }) => {
+                let mut summary = NodeSummary::new("client", Shape::Square, Hue::Gray);
+                summary.timer_arc = pending.as_ref().map(|_| "timeout");
+                return if context.0.is_empty() {
+                    summary
+                } else {
+                    summary.cell("knows", context.format(cast))
+                };
             }
         };
-        // Siblings are said where nothing but the role has room, too.
-        let replica = match versions.len() {
+        // Put the sibling count in the role, which is visible even when there is no room for cells.
+        let summary = match versions.len() {
             0 | 1 => NodeSummary::new("replica", Shape::Circle, Hue::Sky),
             siblings => NodeSummary::new(format!("{siblings} siblings"), Shape::Circle, Hue::Rose),
         };
         if versions.is_empty() {
-            return replica;
+            return summary;
         }
-        // In rows of their own, so that a story can do without the clocks.
+        // Use separate rows so that a lesson can hide the clocks.
         let row = |label, texts: Vec<String>| {
-            let cards = texts.iter().map(|text| Card::new(text).firm(true)).collect();
+            let cards = texts.iter().map(|text| Card::new(text).solid(true)).collect();
             Cell::cards(label, texts.join("; "), cards)
         };
-        let carts = versions.iter().map(Version::list).collect();
-        let clocks = versions.iter().map(|version| version.clock.text(cast)).collect();
-        replica.cells([row("cart", carts), row("clocks", clocks)])
+        let carts = versions.iter().map(Version::format_items).collect();
+        let clocks = versions.iter().map(|version| version.clock.format(cast)).collect();
+        summary.cells([row("cart", carts), row("clocks", clocks)])
     }
 
-    /// What is on a list, or how many there are: what is on each of several stands where they are kept.
+    /// Shows the items of a single version, or just the count if there are several versions.
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
-        let lists = |versions: &[Version]| match versions {
-            [only] => only.list(),
-            all => format!("{} lists", all.len()),
+        let summarize = |versions: &[Version]| match versions {
+            [only] => only.format_items(),
+            siblings => format!("{} lists", siblings.len()),
         };
         match msg {
             Msg::Get(_) => MessageLabel::new("get", "", Hue::Sky),
-            Msg::Versions(_, versions) => MessageLabel::new("versions", lists(versions), Hue::Green).reply(),
-            Msg::Put(_, items, _) => MessageLabel::new("put", listed(items), Hue::Amber),
-            Msg::Stored(_, versions) => MessageLabel::new("stored", lists(versions), Hue::Green).reply(),
-            Msg::Replicate(versions) => MessageLabel::new("replicate", lists(versions), Hue::Teal),
+            Msg::Versions(_, versions) => {
+                MessageLabel::new("versions", summarize(versions), Hue::Green).reply()
+            }
+            Msg::Put(_, items, _) => MessageLabel::new("put", comma_separated(items), Hue::Amber),
+            Msg::Stored(_, versions) => MessageLabel::new("stored", summarize(versions), Hue::Green).reply(),
+            Msg::Replicate(versions) => MessageLabel::new("replicate", summarize(versions), Hue::Teal),
         }
     }
 
-    fn witness(&self, _: NodeId, seen: &mut Rc<Witness>) {
-        if let DynamoVersions::Client(Client { open: Some(Open { op, writes: true }), based_on, .. }) = self
-            && !seen.parents.contains_key(op)
+    fn update_ghost(&self, _: NodeId, ghost: &mut Rc<Ghost>) {
+        if let DynamoVersions::Client(Client {
+            pending: Some(PendingOp { op, is_write: true }),
+            based_on,
+            ..
+        }) = self
+            && !ghost.parents.contains_key(op)
         {
-            Rc::make_mut(seen).parents.insert(*op, based_on.clone());
+            Rc::make_mut(ghost).parents.insert(*op, based_on.clone());
         }
     }
 
     fn properties() -> Vec<Property<DynamoVersions>> {
         vec![
             Property::always(
-                "nothing-unseen-is-replaced",
-                "An acknowledged write is kept until a version replaces it whose writer knew of it",
+                "no-lost-updates",
+                "An acknowledged write is only ever replaced by a write that observed it",
                 "Dynamo §4.4",
-                nothing_unseen_is_replaced,
+                no_lost_updates,
             ),
             Property::always(
                 "siblings-are-concurrent",
-                "No replica keeps a version beside one whose writer knew of it",
+                "No replica keeps a version alongside one of its descendants",
                 "Dynamo §4.4",
                 siblings_are_concurrent,
             ),
             Property::sometimes("siblings", "A replica keeps siblings", "Dynamo §4.4, Fig. 3", |global| {
-                let siblings = replicas(global).any(|(_, replica)| replica.versions.len() > 1);
-                if siblings { Ok(()) } else { broken("every replica has one version at most", &[]) }
+                let has_siblings = replicas(global).any(|(_, replica)| replica.versions.len() > 1);
+                if has_siblings {
+                    Ok(())
+                } else {
+                    violation(tr!("no replica has more than one version"), &[])
+                }
             }),
         ]
     }
 }
 
-type View<'l, 'w> = &'l GlobalState<'w, DynamoVersions>;
+type GlobalRef<'l, 'w> = &'l GlobalState<'w, DynamoVersions>;
 
-/// All replicas, also those that are down: what is on their disks is not gone.
-fn replicas<'l, 'w>(global: View<'l, 'w>) -> impl Iterator<Item = (NodeId, &'w Replica)> + 'l {
+/// Returns all replicas, including crashed ones, whose versions survive on disk.
+fn replicas<'l, 'w>(global: GlobalRef<'l, 'w>) -> impl Iterator<Item = (NodeId, &'w Replica)> + 'l {
     global.cast.of_role("replica").filter_map(|id| match (global.node)(id).0 {
         DynamoVersions::Replica(replica) => Some((id, replica)),
         DynamoVersions::Client(_) => None,
     })
 }
 
-/// Everything that a write was made with knowledge of, itself included.
-fn history(seen: &Witness, write: OpId) -> SortedSet<OpId> {
-    let (mut all, mut next) = (SortedSet::new(), vec![write]);
-    while let Some(write) = next.pop() {
-        if all.insert(write) {
-            next.extend(seen.parents.get(&write).into_iter().flatten());
+/// Returns `write` and all the writes that it transitively observed.
+fn causal_history(ghost: &Ghost, write: OpId) -> SortedSet<OpId> {
+    let (mut visited, mut stack) = (SortedSet::new(), vec![write]);
+    while let Some(write) = stack.pop() {
+        if visited.insert(write) {
+            stack.extend(ghost.parents.get(&write).into_iter().flatten());
         }
     }
-    all
+    visited
 }
 
-fn nothing_unseen_is_replaced(global: View<'_, '_>) -> Verdict {
-    let mut known = SortedSet::new();
+fn no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
+    let mut surviving = SortedSet::new();
     for (_, replica) in replicas(global) {
-        replica.versions.iter().for_each(|version| known.extend(history(global.witness, version.write)));
+        replica
+            .versions
+            .iter()
+            .for_each(|version| surviving.extend(causal_history(global.ghost, version.write)));
     }
-    let stored = |ret: &Option<(Ret, Time)>| matches!(ret, Some((Ret::Ok, _)));
-    let gone = global.history.iter().find(|record| stored(&record.returned) && !known.contains(&record.id));
-    gone.map_or(Ok(()), |record| {
-        let why = format!(
-            "{}’s `{}` was acknowledged, and no version is left whose writer knew of it",
-            global.name(record.client),
-            record.op
+    let is_acknowledged = |ret: &Option<(Ret, Time)>| matches!(ret, Some((Ret::Ok, _)));
+    let lost = global
+        .history
+        .iter()
+        .find(|record| is_acknowledged(&record.returned) && !surviving.contains(&record.id));
+    lost.map_or(Ok(()), |record| {
+        let reason = tr!(
+            "{client}'s `{op}` was acknowledged, but no remaining version descends from it",
+            client = global.name(record.client),
+            op = record.op,
         );
-        broken(why, &[record.client])
+        violation(reason, &[record.client])
     })
 }
 
-fn siblings_are_concurrent(global: View<'_, '_>) -> Verdict {
+fn siblings_are_concurrent(global: GlobalRef<'_, '_>) -> Verdict {
     for (id, replica) in replicas(global).filter(|(_, replica)| replica.versions.len() > 1) {
         for version in &replica.versions {
-            let known = history(global.witness, version.write);
-            let older = |other: &&Version| other.write != version.write && known.contains(&other.write);
-            if let Some(older) = replica.versions.iter().find(older) {
-                let [older, newer] = [older, version].map(|version| version.clock.text(global.cast));
-                let name = global.name(id);
-                return broken(
-                    format!("{name} keeps [{older}] beside [{newer}], whose writer had read it"),
-                    &[id],
-                );
+            let ancestors = causal_history(global.ghost, version.write);
+            let is_ancestor =
+                |other: &&Version| other.write != version.write && ancestors.contains(&other.write);
+            if let Some(older) = replica.versions.iter().find(is_ancestor) {
+                let [older, newer] = [older, version].map(|version| version.clock.format(global.cast));
+                let node = global.name(id);
+                return violation(tr!("{node} keeps [{older}] alongside its descendant [{newer}]"), &[id]);
             }
         }
     }
@@ -577,30 +604,35 @@ fn siblings_are_concurrent(global: View<'_, '_>) -> Verdict {
 mod tests {
     use super::*;
 
-    fn clock(counts: &[(u16, u64)]) -> Clock {
-        Clock(counts.iter().map(|&(node, count)| (NodeId(node), Pair { count, at: Time(count) })).collect())
+    fn clock(counts: &[(u16, u64)]) -> VectorClock {
+        VectorClock(
+            counts
+                .iter()
+                .map(|&(node, count)| (NodeId(node), ClockEntry { count, updated_at: Time(count) }))
+                .collect(),
+        )
     }
 
-    /// Row T9: D1 to D5 of Dynamo's Figure 3.
+    /// Checks versions D1 to D5 from Figure 3 of the Dynamo paper.
     #[test]
-    fn figure_3_has_these_ancestors_and_this_conflict() {
+    fn ancestry_matches_figure_3() {
         let (d1, d2) = (clock(&[(0, 1)]), clock(&[(0, 2)]));
         let (d3, d4) = (clock(&[(0, 2), (1, 1)]), clock(&[(0, 2), (2, 1)]));
         let d5 = clock(&[(0, 3), (1, 1), (2, 1)]);
         for (older, newer) in [(&d1, &d2), (&d2, &d3), (&d2, &d4), (&d3, &d5), (&d4, &d5), (&d1, &d4)] {
             assert!(older.is_at_most(newer) && !newer.is_at_most(older));
         }
-        assert!(!d3.is_at_most(&d4) && !d4.is_at_most(&d3), "D3 and D4 are in conflict");
-        let mut read = d3;
-        read.join(&d4);
-        assert_eq!(read, clock(&[(0, 2), (1, 1), (2, 1)]), "the context of a client that has read both");
+        assert!(!d3.is_at_most(&d4) && !d4.is_at_most(&d3), "D3 and D4 should conflict");
+        let mut context = d3;
+        context.join(&d4);
+        assert_eq!(context, clock(&[(0, 2), (1, 1), (2, 1)]), "the context of a client that has read both");
     }
 
     #[test]
-    fn a_clock_that_is_too_long_drops_the_pair_that_has_not_changed_for_longest() {
+    fn truncate_drops_oldest_entry() {
         let mut long = clock(&[(0, 3), (1, 1), (2, 5)]);
         assert!(!long.truncate(3, NodeId(1)));
-        assert!(long.truncate(2, NodeId(1)), "the oldest pair is kept, for it is the write's own");
+        assert!(long.truncate(2, NodeId(1)), "the clock should exceed the limit");
         assert_eq!(long, clock(&[(1, 1), (2, 5)]));
         assert!(long.truncate(1, NodeId(2)));
         assert_eq!(long, clock(&[(2, 5)]));

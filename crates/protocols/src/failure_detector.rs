@@ -1,71 +1,80 @@
-//! Failure detectors: is it dead, or only late?
+//! Heartbeat failure detectors: a fixed timeout and the φ accrual detector, side by side.
 //!
-//! Peers send heartbeats to a monitor. The monitor judges each peer twice. The *fixed timeout* suspects who
-//! has been silent for so long. The *φ accrual* detector (Hayashibara, Défago, Yared, Katayama, SRDS 2004)
-//! keeps a window of the times between arrivals, takes them for a normal distribution, and says how
-//! unlikely it is that the next heartbeat is merely late: φ = −log₁₀ P(later). A threshold on φ makes it a
-//! suspicion. Neither can be right in an asynchronous system (Chandra, Toueg, JACM 1996): who is late is
-//! suspected wrongly, who crashes is suspected late, and a knob only trades one for the other.
+//! Peers send heartbeats to a monitor, which runs both detectors on the same arrivals. The *fixed timeout*
+//! suspects a peer after a set time without a heartbeat. The *φ accrual* detector (Hayashibara, Défago, Yared
+//! and Katayama, SRDS 2004) fits a distribution to a sliding window of inter-arrival times and computes
+//! φ = −log₁₀ P(the next heartbeat arrives later than now). It suspects the peer when φ reaches a threshold.
+//!
+//! No detector is perfect in an asynchronous system (Chandra and Toueg, JACM 1996). Tuning only trades false
+//! suspicions of slow peers against slow detection of crashed ones.
 
 use std::collections::VecDeque;
 
 use faultline_model::{Annotation, RuleId, prelude::*};
 
 rules! {
-    BEAT = "beat", "sends a heartbeat", "Chandra & Toueg 1996 §1";
-    HEAR = "hear", "hears the peer, notes the time since the last heartbeat, and starts to count silence again",
+    SEND_HEARTBEAT = "send-heartbeat", "sends a heartbeat", "Chandra & Toueg 1996 §1";
+    RECEIVE_HEARTBEAT = "receive-heartbeat", "records the inter-arrival time and resets both detectors",
         "Hayashibara et al. 2004";
-    WAS_WRONG = "was-wrong", "hears a peer that it took for dead: that was a mistake, and it trusts it again",
-        "Chandra & Toueg 1996 §1";
-    TIMEOUT = "timeout", "suspects the peer by the fixed timeout", "Chandra & Toueg 1996 §1";
-    SUSPECT = "suspect", "suspects the peer: φ has reached its threshold", "Hayashibara et al. 2004";
-    PHI_1 = "phi-1", "finds φ = 1: the chance that the heartbeat is merely late is 10 %", "Hayashibara et al. 2004";
-    PHI_2 = "phi-2", "finds φ = 2: the chance that the heartbeat is merely late is 1 %", "Hayashibara et al. 2004";
-    PHI_3 = "phi-3", "finds φ = 3: the chance that the heartbeat is merely late is 0.1 %", "Hayashibara et al. 2004";
-    PHI_4 = "phi-4", "finds φ = 4: the chance that the heartbeat is merely late is 10⁻⁴", "Hayashibara et al. 2004";
-    PHI_5 = "phi-5", "finds φ = 5: the chance that the heartbeat is merely late is 10⁻⁵", "Hayashibara et al. 2004";
-    PHI_6 = "phi-6", "finds φ = 6: the chance that the heartbeat is merely late is 10⁻⁶", "Hayashibara et al. 2004";
-    PHI_7 = "phi-7", "finds φ = 7: the chance that the heartbeat is merely late is 10⁻⁷", "Hayashibara et al. 2004";
-    PHI_8 = "phi-8", "finds φ = 8: the chance that the heartbeat is merely late is 10⁻⁸", "Hayashibara et al. 2004";
-    PHI_MORE = "phi-more", "finds φ one higher: the chance that the heartbeat is merely late is a tenth of it again",
+    TRUST_AGAIN = "trust-again", "withdraws its suspicion of the peer", "Chandra & Toueg 1996 §1";
+    TIMEOUT = "timeout", "suspects the peer because the fixed timeout expired", "Chandra & Toueg 1996 §1";
+    SUSPECT = "suspect", "suspects the peer because φ reached the threshold", "Hayashibara et al. 2004";
+    PHI_1 = "phi-1", "raises φ to 1, meaning that 10% of heartbeats are this late",
         "Hayashibara et al. 2004";
-    SET = "set", "takes the new setting", "Hayashibara et al. 2004";
-    NOT_THE_MONITOR = "not-the-monitor", "refuses: only the monitor has settings", "Hayashibara et al. 2004";
+    PHI_2 = "phi-2", "raises φ to 2, meaning that 1% of heartbeats are this late", "Hayashibara et al. 2004";
+    PHI_3 = "phi-3", "raises φ to 3, meaning that 0.1% of heartbeats are this late",
+        "Hayashibara et al. 2004";
+    PHI_4 = "phi-4", "raises φ to 4, meaning that 1 in 10⁴ heartbeats is this late",
+        "Hayashibara et al. 2004";
+    PHI_5 = "phi-5", "raises φ to 5, meaning that 1 in 10⁵ heartbeats is this late",
+        "Hayashibara et al. 2004";
+    PHI_6 = "phi-6", "raises φ to 6, meaning that 1 in 10⁶ heartbeats is this late",
+        "Hayashibara et al. 2004";
+    PHI_7 = "phi-7", "raises φ to 7, meaning that 1 in 10⁷ heartbeats is this late",
+        "Hayashibara et al. 2004";
+    PHI_8 = "phi-8", "raises φ to 8, meaning that 1 in 10⁸ heartbeats is this late",
+        "Hayashibara et al. 2004";
+    PHI_INCREASE = "phi-increase",
+        "raises φ by 1, meaning that a heartbeat this late is ten times rarer still",
+        "Hayashibara et al. 2004";
+    CONFIGURE = "configure", "applies the new setting", "Hayashibara et al. 2004";
+    REFUSE = "refuse", "refuses the request because only the monitor is configurable",
+        "Hayashibara et al. 2004";
 }
 
 choice! {
-    /// Which distribution the times between arrivals are taken for.
+    /// The assumed distribution of inter-arrival times.
     pub enum Distribution {
         Normal = "normal",
         Exponential = "exponential",
     }
 }
 
-const MIN_TIMEOUT: Span = Span::millis(1);
-const MAX_TIMEOUT: Span = Span::secs(3_600);
-const SPAN: KnobKind = KnobKind::span(MIN_TIMEOUT, MAX_TIMEOUT);
+const MIN_TIMEOUT: Duration = Duration::millis(1);
+const MAX_TIMEOUT: Duration = Duration::secs(3_600);
+const DURATION_RANGE: KnobKind = KnobKind::duration(MIN_TIMEOUT, MAX_TIMEOUT);
 
 params! {
     pub struct Knobs {
-        /// How often a peer sends a heartbeat.
-        "interval" interval: Span = Span::secs(1), SPAN;
-        /// After how much silence the fixed timeout suspects a peer.
-        "timeout" timeout: Span = Span::secs(2), SPAN;
-        /// From which φ on the accrual detector suspects a peer; 8 in Akka and in Cassandra.
+        /// Interval between a peer's heartbeats.
+        "interval" interval: Duration = Duration::secs(1), DURATION_RANGE;
+        /// Time without a heartbeat after which the fixed timeout suspects a peer.
+        "timeout" timeout: Duration = Duration::secs(2), DURATION_RANGE;
+        /// Value of φ at which the accrual detector suspects a peer; Akka and Cassandra default to 8.
         "threshold" threshold: u64 = 8, KnobKind::count(1, 16);
-        /// How many times between arrivals are remembered of a peer.
+        /// Number of inter-arrival times kept per peer.
         "window" window: u64 = 100, KnobKind::count(2, 1_000);
-        /// The least standard deviation that is reckoned with, so that a very regular peer is not suspected at once.
-        "min-deviation" min_deviation: Span = Span::millis(100), KnobKind::span(Span::millis(1), Span::secs(60));
-        /// Which distribution the times between arrivals are taken for.
-        "distribution" distribution: Distribution = Distribution::Normal, KnobKind::Choice { options: Distribution::WORDS };
+        /// Lower bound on the standard deviation, so that a very regular peer isn't suspected too quickly.
+        "min-deviation" min_deviation: Duration = Duration::millis(100), KnobKind::duration(Duration::millis(1), Duration::secs(60));
+        /// Assumed distribution of inter-arrival times.
+        "distribution" distribution: Distribution = Distribution::Normal, KnobKind::Choice { options: Distribution::OPTIONS };
     }
 }
 
 operations! {
-    /// Settings of the monitor that can be changed while it watches.
+    /// A change to the monitor's settings at run time.
     pub enum Op for "monitor" | "peer" {
-        Timeout(timeout: Span[MIN_TIMEOUT..=MAX_TIMEOUT]) = "timeout {timeout}", "timeout 10s", "Set the timeout";
+        Timeout(timeout: Duration[MIN_TIMEOUT..=MAX_TIMEOUT]) = "timeout {timeout}", "timeout 10s", "Set the timeout";
         Threshold(threshold: u64[1..=16]) = "threshold {threshold}", "threshold 8", "Set the threshold";
         Window(window: u64[2..=1_000]) = "window {window}", "window 100", "Set the window";
     }
@@ -79,55 +88,55 @@ pub enum Msg {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     /// A peer's next heartbeat is due.
-    Beat,
-    /// That peer has been silent for the fixed timeout.
+    Heartbeat,
+    /// The fixed timeout for this peer has expired.
     Timeout(NodeId),
-    /// That peer's φ reaches the next whole number.
+    /// This peer's φ has reached the next integer.
     Phi(NodeId),
 }
 
-/// What one of the two detectors thinks of a peer.
+/// One detector's state for one peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Opinion {
+pub struct DetectorState {
     pub suspects: bool,
-    /// After how much silence it does.
-    pub after: Span,
-    /// How often it heard from a peer that it had taken for dead.
+    /// The time since the last heartbeat at which this detector suspects the peer.
+    pub suspect_after: Duration,
+    /// The number of suspicions that a later heartbeat proved false.
     pub mistakes: u64,
 }
 
-/// A peer, as the monitor sees it.
+/// The monitor's state for one peer.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Watched {
-    /// When it was heard last, by the monitor's clock.
-    pub last: Time,
+pub struct PeerState {
+    /// The arrival time of the last heartbeat, on the monitor's clock.
+    pub last_heartbeat: Time,
     pub heartbeats: u64,
-    /// The mean time between arrivals in the window.
-    pub mean: Span,
-    /// Their standard deviation.
-    pub deviation: Span,
-    /// The last whole number that φ has reached since.
+    /// The mean of the inter-arrival times in the window.
+    pub mean: Duration,
+    /// The standard deviation of the inter-arrival times, raised to `min-deviation` if lower.
+    pub deviation: Duration,
+    /// The current φ, rounded down.
     pub phi: u64,
-    pub timeout: Opinion,
-    /// φ against its threshold.
-    pub accrual: Opinion,
-    /// The times between arrivals, oldest first.
+    pub timeout: DetectorState,
+    /// The φ accrual detector.
+    pub accrual: DetectorState,
+    /// Recent inter-arrival times, oldest first.
     #[serde(skip)]
-    pub window: VecDeque<Span>,
+    pub window: VecDeque<Duration>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Monitor {
-    pub timeout: Span,
+    pub timeout: Duration,
     pub threshold: u64,
-    /// How many times between arrivals are kept of a peer.
+    /// The number of inter-arrival times kept per peer.
     pub window: u64,
-    pub peers: SortedMap<NodeId, Watched>,
+    pub peers: SortedMap<NodeId, PeerState>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Peer {
-    /// How many heartbeats it has sent.
+    /// The number of heartbeats sent.
     pub sent: u64,
 }
 
@@ -140,10 +149,10 @@ pub enum FailureDetector {
 
 type Ctx<'a> = Cx<'a, FailureDetector>;
 
-/// φ is followed at least up to here.
-const FOLLOWED: u64 = 8;
-/// The maximum number of peers that are drawn at the monitor.
-const MAX_SHOWN: usize = 3;
+/// φ is tracked up to this value or the threshold, whichever is higher.
+const MIN_TRACKED_PHI: u64 = 8;
+/// The maximum number of peers shown in the monitor's summary.
+const MAX_DISPLAYED_PEERS: usize = 3;
 
 impl Monitor {
     fn boot(cx: &mut Ctx<'_>) -> Monitor {
@@ -151,105 +160,106 @@ impl Monitor {
         let Knobs { timeout, threshold, window, interval, .. } = *knobs;
         let mut monitor = Monitor { timeout, threshold, window, peers: SortedMap::new() };
         for peer in cx.peers() {
-            // Before anything has arrived, a fifth about the interval is assumed; Akka assumes a quarter.
-            let fifth = Span(interval.0 / 5);
-            let first = [interval - fifth, interval + fifth];
-            let watched = Watched { window: first.into(), last: cx.now(), ..Watched::default() };
-            monitor.peers.insert(peer, watched);
-            // A crash just after a heartbeat is the latest to be found.
-            cx.annotate(Annotation::Watches(peer, timeout + interval));
-            monitor.listen(peer, cx);
+            // Seed the window with a standard deviation of a fifth of the interval. Akka uses a quarter.
+            let fifth = Duration(interval.0 / 5);
+            let initial_window = [interval - fifth, interval + fifth];
+            let state =
+                PeerState { window: initial_window.into(), last_heartbeat: cx.now(), ..PeerState::default() };
+            monitor.peers.insert(peer, state);
+            // Detection takes longest when a peer crashes right after sending a heartbeat.
+            cx.annotate(Annotation::Monitors(peer, timeout + interval));
+            monitor.reset_detectors(peer, cx);
         }
         monitor
     }
 
     fn on_heartbeat(&mut self, from: NodeId, cx: &mut Ctx<'_>) {
-        let max = self.window as usize;
-        let Some(watched) = self.peers.get_mut(&from) else {
+        let capacity = self.window as usize;
+        let Some(state) = self.peers.get_mut(&from) else {
             return;
         };
-        watched.window.push_back(cx.now().since(watched.last));
-        let over = watched.window.len().saturating_sub(max);
-        watched.window.drain(..over);
-        watched.last = cx.now();
-        watched.heartbeats += 1;
-        let wrong = watched.timeout.suspects || watched.accrual.suspects;
-        if watched.timeout.suspects {
+        state.window.push_back(cx.now().since(state.last_heartbeat));
+        let excess = state.window.len().saturating_sub(capacity);
+        state.window.drain(..excess);
+        state.last_heartbeat = cx.now();
+        state.heartbeats += 1;
+        let was_suspected = state.timeout.suspects || state.accrual.suspects;
+        if state.timeout.suspects {
             cx.annotate(Annotation::Trusts(from));
         }
-        for opinion in [&mut watched.timeout, &mut watched.accrual] {
-            opinion.mistakes += u64::from(opinion.suspects);
-            opinion.suspects = false;
+        for detector in [&mut state.timeout, &mut state.accrual] {
+            detector.mistakes += u64::from(detector.suspects);
+            detector.suspects = false;
         }
-        cx.because(if wrong { WAS_WRONG } else { HEAR });
-        self.listen(from, cx);
+        cx.because(if was_suspected { TRUST_AGAIN } else { RECEIVE_HEARTBEAT });
+        self.reset_detectors(from, cx);
     }
 
-    /// From now on silence counts.
-    fn listen(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
-        let Some(watched) = self.peers.get_mut(&peer) else {
+    /// Recomputes the peer's statistics and resets its φ to zero.
+    fn reset_detectors(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
+        let Some(state) = self.peers.get_mut(&peer) else {
             return;
         };
-        let (mean, deviation) = mean_and_deviation(watched.window.iter().copied());
-        watched.mean = mean;
-        watched.deviation = deviation.max(cx.params().min_deviation);
-        watched.phi = 0;
-        self.judge(peer, cx);
+        let (mean, deviation) = mean_and_deviation(state.window.iter().copied());
+        state.mean = mean;
+        state.deviation = deviation.max(cx.params().min_deviation);
+        state.phi = 0;
+        self.arm_timers(peer, cx);
     }
 
-    /// Sets the timers of both detectors by what is known of the peer.
-    fn judge(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
+    /// Arms both detectors' timers from the peer's current statistics.
+    fn arm_timers(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
         let (timeout, threshold) = (self.timeout, self.threshold);
-        let Some(watched) = self.peers.get_mut(&peer) else {
+        let Some(state) = self.peers.get_mut(&peer) else {
             return;
         };
-        let at = |level| silence_at(level, watched.mean, watched.deviation, cx.params().distribution);
-        let silent = cx.now().since(watched.last);
-        let next = at(watched.phi + 1);
-        watched.accrual.after = at(threshold);
-        watched.timeout.after = timeout;
-        if !watched.timeout.suspects {
-            cx.arm(Timer::Timeout(peer), timeout - silent);
+        let time_to = |level| time_to_phi(level, state.mean, state.deviation, cx.params().distribution);
+        let elapsed = cx.now().since(state.last_heartbeat);
+        let next_level = time_to(state.phi + 1);
+        state.accrual.suspect_after = time_to(threshold);
+        state.timeout.suspect_after = timeout;
+        if !state.timeout.suspects {
+            cx.set_timer(Timer::Timeout(peer), timeout - elapsed);
         }
-        if watched.phi < threshold.max(FOLLOWED) {
-            cx.arm(Timer::Phi(peer), next - silent);
+        if state.phi < threshold.max(MIN_TRACKED_PHI) {
+            cx.set_timer(Timer::Phi(peer), next_level - elapsed);
         }
     }
 
     fn on_timeout(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
         cx.because(TIMEOUT);
-        if let Some(watched) = self.peers.get_mut(&peer) {
-            watched.timeout.suspects = true;
+        if let Some(state) = self.peers.get_mut(&peer) {
+            state.timeout.suspects = true;
             cx.annotate(Annotation::Suspects(peer));
         }
     }
 
     fn on_phi(&mut self, peer: NodeId, cx: &mut Ctx<'_>) {
-        let Some(watched) = self.peers.get_mut(&peer) else {
+        let Some(state) = self.peers.get_mut(&peer) else {
             return;
         };
-        watched.phi += 1;
-        let reached = watched.phi >= self.threshold && !watched.accrual.suspects;
-        watched.accrual.suspects |= reached;
-        cx.because(match watched.phi {
+        state.phi += 1;
+        let reached = state.phi >= self.threshold && !state.accrual.suspects;
+        state.accrual.suspects |= reached;
+        cx.because(match state.phi {
             _ if reached => SUSPECT,
-            1..=8 => RuleId(PHI_1.0 + watched.phi as u8 - 1),
-            _ => PHI_MORE,
+            1..=8 => RuleId(PHI_1.0 + state.phi as u8 - 1),
+            _ => PHI_INCREASE,
         });
-        self.judge(peer, cx);
+        self.arm_timers(peer, cx);
     }
 
-    /// A setting changes; what is suspected stays so until the next heartbeat.
-    fn set(&mut self, op: &Op, cx: &mut Ctx<'_>) {
-        cx.because(SET);
+    /// Applies a new setting. Existing suspicions last until the next heartbeat.
+    fn configure(&mut self, op: &Op, cx: &mut Ctx<'_>) {
+        cx.because(CONFIGURE);
         match *op {
-            Op::Timeout(span) => self.timeout = span,
+            Op::Timeout(duration) => self.timeout = duration,
             Op::Threshold(phi) => self.threshold = phi,
             Op::Window(count) => self.window = count,
         }
         let peers: Vec<NodeId> = self.peers.keys().copied().collect();
         for peer in peers {
-            self.judge(peer, cx);
+            self.arm_timers(peer, cx);
         }
     }
 }
@@ -258,92 +268,101 @@ impl Protocol for FailureDetector {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "failure-detector",
         name: "Heartbeat failure detectors",
-        claim: "Who is silent is suspected: by a fixed timeout, and by how unlikely such silence is.",
+        claim: "A silent peer is suspected, either after a fixed timeout or once its silence becomes improbable.",
         source: "Hayashibara, Défago, Yared, Katayama: The φ Accrual Failure Detector. SRDS 2004. Chandra, Toueg: \
                  Unreliable Failure Detectors for Reliable Distributed Systems. JACM 43(2), 1996.",
-        servers: 4,
+        default_servers: 4,
         rules: RULES,
     };
 
-    /// The monitor, a peer on the local network, a distant one, an unreliable one, and others.
+    /// Returns a monitor, a LAN peer, a WAN peer, a flaky peer, and numbered peers after that.
     fn cast(_: &Knobs, nodes: usize) -> Cast {
         let name =
             |index| ["LAN", "WAN", "Flaky"].get(index - 1).map_or(format!("P{index}"), ToString::to_string);
-        (1..nodes).fold(Cast::default().one("M", "monitor"), |cast, index| cast.one(&name(index), "peer"))
+        (1..nodes).fold(Cast::default().with_node("M", "monitor"), |cast, index| {
+            cast.with_node(&name(index), "peer")
+        })
     }
 
-    /// Peers reach the monitor and nobody else.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
-        from != to && [from, to].contains(&cast.the("monitor"))
+    /// Links each peer to the monitor only.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+        from != to && [from, to].contains(&cast.node_with_role("monitor"))
     }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Self {
         if cx.role() == "monitor" {
             return FailureDetector::Monitor(Monitor::boot(cx));
         }
-        cx.arm(Timer::Beat, cx.params().interval);
+        cx.set_timer(Timer::Heartbeat, cx.params().interval);
         FailureDetector::Peer(Peer::default())
     }
 
     fn on_message(&mut self, from: NodeId, Msg::Heartbeat(_): Msg, cx: &mut Ctx<'_>) {
         match self {
             FailureDetector::Monitor(monitor) => monitor.on_heartbeat(from, cx),
-            FailureDetector::Peer(_) => unreachable!("heartbeats go to the monitor only"),
+            FailureDetector::Peer(_) => unreachable!("only the monitor receives heartbeats"),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (FailureDetector::Peer(peer), Timer::Beat) => {
-                cx.because(BEAT);
+            (FailureDetector::Peer(peer), Timer::Heartbeat) => {
+                cx.because(SEND_HEARTBEAT);
                 peer.sent += 1;
-                cx.send(cx.cast().the("monitor"), Msg::Heartbeat(peer.sent));
-                cx.arm(Timer::Beat, cx.params().interval);
+                cx.send(cx.cast().node_with_role("monitor"), Msg::Heartbeat(peer.sent));
+                cx.set_timer(Timer::Heartbeat, cx.params().interval);
             }
             (FailureDetector::Monitor(monitor), Timer::Timeout(peer)) => monitor.on_timeout(peer, cx),
             (FailureDetector::Monitor(monitor), Timer::Phi(peer)) => monitor.on_phi(peer, cx),
-            (node, timer) => unreachable!("{timer:?} fires at {node:?}"),
+            (node, timer) => unreachable!("unexpected timer {timer:?} at {node:?}"),
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         let FailureDetector::Monitor(monitor) = self else {
-            cx.because(NOT_THE_MONITOR);
-            return cx.reply(id, Answer::Refused);
+            cx.because(REFUSE);
+            return cx.reply(id, Response::Refused);
         };
-        monitor.set(&op, cx);
-        cx.reply(id, Answer::Done("ok".into()));
+        monitor.configure(&op, cx);
+        cx.reply(id, Response::Done("ok".into()));
     }
 
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         let monitor = match self {
             FailureDetector::Monitor(monitor) => monitor,
             FailureDetector::Peer(peer) => {
-                return NodeSummary::new("peer", Shape::Circle, Hue::Sky).cell("sent", peer.sent).arc("beat");
+                return NodeSummary::new("peer", Shape::Circle, Hue::Sky)
+                    .cell("sent", peer.sent)
+                    .timer_arc("heartbeat");
             }
         };
         let suspects = monitor.peers.values().any(|peer| peer.timeout.suspects || peer.accrual.suspects);
         let (role, hue) = if suspects { ("suspecting", Hue::Red) } else { ("trusting", Hue::Green) };
-        let peers = || monitor.peers.iter().take(MAX_SHOWN);
-        // What is left of its patience: until the first of the two detectors suspects the peer.
-        let patience = |(&id, peer): (&NodeId, &Watched)| {
+        let peers = || monitor.peers.iter().take(MAX_DISPLAYED_PEERS);
+        // The time until the first of the two detectors suspects the peer.
+        let time_left = |(&id, peer): (&NodeId, &PeerState)| {
             let suspected = peer.timeout.suspects || peer.accrual.suspects;
-            let until = peer.last + peer.timeout.after.min(peer.accrual.after);
-            Cell::time_left(cast.name(id), if suspected { "missing" } else { "" }, peer.last, until)
+            let deadline = peer.last_heartbeat + peer.timeout.suspect_after.min(peer.accrual.suspect_after);
+            Cell::time_left(
+                cast.name(id),
+                if suspected { "missing" } else { "" },
+                peer.last_heartbeat,
+                deadline,
+            )
         };
-        let phi = |(&id, peer): (&NodeId, &Watched)| {
-            Card::new(peer.phi).tag(cast.name(id)).firm(peer.accrual.suspects)
+        let phi = |(&id, peer): (&NodeId, &PeerState)| {
+            Card::new(peer.phi).tag(cast.name(id)).solid(peer.accrual.suspects)
         };
         NodeSummary::new(role, Shape::Ringed, hue)
-            .cells(peers().map(patience))
+            .cells(peers().map(time_left))
             .cells([Cell::row("φ", peers().map(phi))])
     }
 
@@ -351,138 +370,160 @@ impl Protocol for FailureDetector {
         MessageLabel::new("heartbeat", format!("#{number}"), Hue::Teal)
     }
 
-    /// Accuracy and completeness, of each detector.
+    /// Returns the accuracy and completeness properties of each detector.
     fn properties() -> Vec<Property<Self>> {
         const SOURCE: &str = "Chandra & Toueg 1996 §2";
         vec![
             Property::always(
                 "accuracy-timeout",
-                "The fixed timeout suspects nobody who is up",
+                "The fixed timeout never suspects a live peer",
                 SOURCE,
-                |global| judged(global, |peer| &peer.timeout, true),
+                |global| check_detector(global, |peer| &peer.timeout, true),
             )
-            .is("K20"),
-            Property::always("accuracy-phi", "φ suspects nobody who is up", SOURCE, |global| {
-                judged(global, |peer| &peer.accrual, true)
+            .checker(Checker::FailureDetection),
+            Property::always("accuracy-phi", "The φ detector never suspects a live peer", SOURCE, |global| {
+                check_detector(global, |peer| &peer.accrual, true)
             })
-            .is("K20"),
+            .checker(Checker::FailureDetection),
             Property::eventually(
                 "completeness-timeout",
-                "Whoever is down is suspected by the fixed timeout",
+                "The fixed timeout eventually suspects every crashed peer",
                 SOURCE,
-                |global| judged(global, |peer| &peer.timeout, false),
+                |global| check_detector(global, |peer| &peer.timeout, false),
             )
-            .is("K20"),
-            Property::eventually("completeness-phi", "Whoever is down is suspected by φ", SOURCE, |global| {
-                judged(global, |peer| &peer.accrual, false)
-            })
-            .is("K20"),
+            .checker(Checker::FailureDetection),
+            Property::eventually(
+                "completeness-phi",
+                "The φ detector eventually suspects every crashed peer",
+                SOURCE,
+                |global| check_detector(global, |peer| &peer.accrual, false),
+            )
+            .checker(Checker::FailureDetection),
         ]
     }
 }
 
-/// Broken by those who are up and suspected, or by those who are neither.
-fn judged(global: &GlobalState<'_, FailureDetector>, opinion: fn(&Watched) -> &Opinion, up: bool) -> Verdict {
-    let id = global.cast.the("monitor");
+/// Checks accuracy if `is_up` is `true` (no live peer is suspected), and completeness otherwise (every
+/// crashed peer is suspected).
+fn check_detector(
+    global: &GlobalState<'_, FailureDetector>,
+    detector: fn(&PeerState) -> &DetectorState,
+    is_up: bool,
+) -> Verdict {
+    let id = global.cast.node_with_role("monitor");
     let (FailureDetector::Monitor(monitor), true) = (global.node)(id) else { return Ok(()) };
-    let wrong =
-        |&(&id, peer): &(&NodeId, &Watched)| (global.node)(id).1 == up && opinion(peer).suspects == up;
-    let found: Vec<NodeId> = monitor.peers.iter().filter(wrong).map(|(&id, _)| id).collect();
-    if found.is_empty() {
+    let is_misjudged = |&(&id, peer): &(&NodeId, &PeerState)| {
+        (global.node)(id).1 == is_up && detector(peer).suspects == is_up
+    };
+    let misjudged: Vec<NodeId> = monitor.peers.iter().filter(is_misjudged).map(|(&id, _)| id).collect();
+    if misjudged.is_empty() {
         return Ok(());
     }
-    let (names, monitor) = (global.cast.names(&found).replace(' ', " and "), global.name(id));
-    let why = if up {
-        format!("{names} is up, and {monitor} takes it for dead")
+    let (peers, monitor) = (global.cast.format_names(&misjudged).replace(' ', ", "), global.name(id));
+    let reason = if is_up {
+        trn!(
+            "{peers} is up, but {monitor} suspects it",
+            "{peers} are up, but {monitor} suspects them",
+            misjudged.len()
+        )
     } else {
-        format!("{names} is down, and {monitor} does not suspect it yet")
+        trn!(
+            "{peers} is down, but {monitor} doesn't suspect it yet",
+            "{peers} are down, but {monitor} doesn't suspect them yet",
+            misjudged.len()
+        )
     };
-    broken(why, &found)
+    violation(reason, &misjudged)
 }
 
-/// Mean and standard deviation (of the window itself, not of what it is a sample of).
-fn mean_and_deviation(window: impl ExactSizeIterator<Item = Span> + Clone) -> (Span, Span) {
+/// Returns the mean and the population standard deviation of `window`.
+fn mean_and_deviation(window: impl ExactSizeIterator<Item = Duration> + Clone) -> (Duration, Duration) {
     let count = window.len().max(1) as u128;
-    let sum: u128 = window.clone().map(|span| u128::from(span.0)).sum();
-    let squares: u128 = window.map(|span| u128::from(span.0).pow(2)).sum();
-    // Count² times the variance, without a fraction.
-    let spread = (count * squares).saturating_sub(sum * sum);
-    let deviation = libm::sqrt(spread as f64) / count as f64;
-    (Span((sum / count) as u64), Span(deviation as u64))
+    let sum: u128 = window.clone().map(|duration| u128::from(duration.0)).sum();
+    let squares: u128 = window.map(|duration| u128::from(duration.0).pow(2)).sum();
+    // This is count² × variance, which keeps the arithmetic in integers.
+    let scaled_variance = (count * squares).saturating_sub(sum * sum);
+    let deviation = libm::sqrt(scaled_variance as f64) / count as f64;
+    (Duration((sum / count) as u64), Duration(deviation as u64))
 }
 
-/// How likely it is that the next heartbeat comes even later than after `silence`.
-fn later(silence: u64, mean: Span, deviation: Span, distribution: Distribution) -> f64 {
-    let (silence, mean) = (silence as f64, mean.0.max(1) as f64);
+/// Returns the probability that the next heartbeat takes longer than `elapsed_micros` to arrive.
+fn probability_later(
+    elapsed_micros: u64,
+    mean: Duration,
+    deviation: Duration,
+    distribution: Distribution,
+) -> f64 {
+    let (elapsed_micros, mean) = (elapsed_micros as f64, mean.0.max(1) as f64);
     match distribution {
         Distribution::Normal => {
-            let away = (silence - mean) / deviation.0.max(1) as f64;
-            0.5 * libm::erfc(away / std::f64::consts::SQRT_2)
+            let z_score = (elapsed_micros - mean) / deviation.0.max(1) as f64;
+            0.5 * libm::erfc(z_score / std::f64::consts::SQRT_2)
         }
-        Distribution::Exponential => libm::exp(-silence / mean),
+        Distribution::Exponential => libm::exp(-elapsed_micros / mean),
     }
 }
 
-/// After how much silence φ = −log₁₀ P(later) reaches `level`. Whether it has is then decided by time alone: this
-/// is reckoned once, to the microsecond, through `libm`.
-fn silence_at(level: u64, mean: Span, deviation: Span, distribution: Distribution) -> Span {
+/// Returns the time since the last heartbeat at which φ reaches `level`, to the microsecond.
+///
+/// Uses `libm` so that the result is identical on every platform.
+fn time_to_phi(level: u64, mean: Duration, deviation: Duration, distribution: Distribution) -> Duration {
     let target = libm::pow(10.0, -(level as f64));
-    // φ of 16 lies within 9 deviations, or 37 means.
+    // The maximum φ of 16 is reached within 9 standard deviations (normal) or 37 means (exponential).
     let mut high = mean.0.saturating_mul(64).saturating_add(deviation.0.saturating_mul(16)).saturating_add(1);
     let mut low = 0;
     while low < high {
         let middle = low + (high - low) / 2;
-        if later(middle, mean, deviation, distribution) <= target {
+        if probability_later(middle, mean, deviation, distribution) <= target {
             high = middle;
         } else {
             low = middle + 1;
         }
     }
-    Span(high)
+    Duration(high)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn millis(level: u64, distribution: Distribution) -> u64 {
-        let span = silence_at(level, Span::secs(1), Span::millis(200), distribution);
-        (span.0 + 500) / 1_000
+    fn time_to_phi_ms(level: u64, distribution: Distribution) -> u64 {
+        let duration = time_to_phi(level, Duration::secs(1), Duration::millis(200), distribution);
+        (duration.0 + 500) / 1_000
     }
 
-    /// T12.
     #[test]
-    fn the_silence_at_which_phi_reaches_a_threshold_is_that_of_its_definition() {
-        let at = |distribution| [1, 2, 3, 8].map(|level| millis(level, distribution));
-        assert_eq!(at(Distribution::Normal), [1_256, 1_465, 1_618, 2_122]);
-        // The last is 18 420.68, printed as 18 421.
-        assert_eq!(at(Distribution::Exponential), [2_303, 4_605, 6_908, 18_421]);
+    fn time_to_phi_matches_reference_values() {
+        let times = |distribution| [1, 2, 3, 8].map(|level| time_to_phi_ms(level, distribution));
+        assert_eq!(times(Distribution::Normal), [1_256, 1_465, 1_618, 2_122]);
+        // The last value is 18,420.68 before rounding.
+        assert_eq!(times(Distribution::Exponential), [2_303, 4_605, 6_908, 18_421]);
     }
 
-    /// T12: φ = 1, 2, 3, 8 is a chance of 10⁻¹, 10⁻², 10⁻³, 10⁻⁸ that the heartbeat is merely late.
     #[test]
-    fn phi_is_the_number_of_zeros_of_the_chance_to_be_wrong() {
-        for (level, chance) in [(1, 1e-1), (2, 1e-2), (3, 1e-3), (8, 1e-8)] {
-            let silence = silence_at(level, Span::secs(1), Span::millis(200), Distribution::Normal);
-            let found = later(silence.0, Span::secs(1), Span::millis(200), Distribution::Normal);
-            assert!((found / chance - 1.0).abs() < 1e-3, "{level}: {found}");
+    fn phi_is_negative_log_of_probability_later() {
+        for (level, expected) in [(1, 1e-1), (2, 1e-2), (3, 1e-3), (8, 1e-8)] {
+            let elapsed = time_to_phi(level, Duration::secs(1), Duration::millis(200), Distribution::Normal);
+            let actual =
+                probability_later(elapsed.0, Duration::secs(1), Duration::millis(200), Distribution::Normal);
+            assert!((actual / expected - 1.0).abs() < 1e-3, "{level}: {actual}");
         }
     }
 
     #[test]
-    fn mean_and_deviation_are_those_of_the_window() {
-        let window = [800, 1_200].map(Span::millis);
-        assert_eq!(mean_and_deviation(window.into_iter()), (Span::secs(1), Span::millis(200)));
-        assert_eq!(mean_and_deviation([Span::ZERO; 0].into_iter()), (Span::ZERO, Span::ZERO));
-        let far = [Span(u64::MAX / 1_000_000); 3];
-        assert_eq!(mean_and_deviation(far.into_iter()), (far[0], Span::ZERO));
+    fn computes_population_mean_and_deviation() {
+        let window = [800, 1_200].map(Duration::millis);
+        assert_eq!(mean_and_deviation(window.into_iter()), (Duration::secs(1), Duration::millis(200)));
+        assert_eq!(mean_and_deviation([Duration::ZERO; 0].into_iter()), (Duration::ZERO, Duration::ZERO));
+        let huge = [Duration(u64::MAX / 1_000_000); 3];
+        assert_eq!(mean_and_deviation(huge.into_iter()), (huge[0], Duration::ZERO));
     }
 
     #[test]
-    fn extremes_end() {
-        for span in [Span::ZERO, Span(1), Span(u64::MAX)] {
+    fn time_to_phi_terminates_on_extreme_inputs() {
+        for duration in [Duration::ZERO, Duration(1), Duration(u64::MAX)] {
             for distribution in [Distribution::Normal, Distribution::Exponential] {
-                silence_at(16, span, span, distribution);
+                time_to_phi(16, duration, duration, distribution);
             }
         }
     }

@@ -1,15 +1,17 @@
-//! Gossip: updates that spread like a disease, and databases that are compared until they agree.
+//! Epidemic replication: rumor mongering and anti-entropy (Demers et al., *Epidemic Algorithms for Replicated
+//! Database Maintenance*, PODC 1987).
 //!
-//! Demers, Greene, Hauser, Irish, Larson, Shenker, Sturgis, Swinehart, Terry, *Epidemic Algorithms for
-//! Replicated Database Maintenance*, PODC 1987. An update begins at one site as a *hot rumor*. Once a round
-//! every site that has one tells it to somebody chosen at random (push), or asks somebody for theirs (pull),
-//! or both, until it loses interest. Rumors are cheap and quick, and may die before everybody has heard
-//! (§1.4). *Anti-entropy* compares whole databases with a random partner now and then and leaves nobody out
-//! (§1.3); hash trees find the differences without sending everything (Merkle; DeCandia et al., *Dynamo*,
-//! §4.7). A delete leaves a death certificate, here a tombstone, or it comes undone (§2).
+//! With *rumor mongering* (§1.4), an update starts as a *hot rumor* at one site. In each round, sites push
+//! their hot rumors to a random partner, pull the partner's, or both, until they lose interest. This is cheap
+//! and fast, but a rumor can die out before it reaches every site.
 //!
-//! Rounds are synchronous, as in the paper's tables: what a site learns during a round it passes on from the
-//! next one, and whoever else tells it in that same round counts as having been useful.
+//! With *anti-entropy* (§1.3), each site periodically reconciles its whole database with a random partner, so
+//! every update eventually arrives everywhere. Merkle trees find the differences without sending every entry
+//! (DeCandia et al., *Dynamo*, §4.7). A delete leaves a tombstone (a *death certificate* in §2), without
+//! which an old copy would resurrect the key.
+//!
+//! Rounds are synchronous, as in the paper's tables. A site starts spreading an update in the round after it
+//! receives it, and every contact that delivers the update during the first round counts as useful.
 
 use std::fmt::{self, Display};
 use std::hash::Hash;
@@ -22,104 +24,112 @@ use serde::Serializer;
 use crate::register::Ret;
 
 rules! {
-    WRITE = "write", "writes the value with its timestamp; it is a hot rumor now", "Demers et al. 1987 §1.4";
-    DELETE = "delete", "keeps a tombstone with its timestamp instead of the value", "Demers et al. 1987 §2";
-    READ = "read", "answers from its own replica", "Demers et al. 1987 §1";
-    TELL = "tell", "begins a round: tells its hot rumors to somebody chosen at random", "Demers et al. 1987 §1.4";
-    ASK = "ask", "begins a round: asks somebody chosen at random for rumors", "Demers et al. 1987 §1.4";
-    EXCHANGE = "exchange", "begins a round: tells somebody chosen at random its hot rumors and asks for theirs",
+    WRITE = "write", "stores the value with a new timestamp and makes it a hot rumor",
         "Demers et al. 1987 §1.4";
-    REST = "rest", "has nothing hot and nobody to ask", "Demers et al. 1987 §1.4";
-    LEARN = "learn", "did not know that: keeps it and tells it from the next round on", "Demers et al. 1987 §1.4";
-    KNOWN = "known", "knew that", "Demers et al. 1987 §1.4";
-    ANSWER = "answer", "answers with its hot rumors", "Demers et al. 1987 §1.4";
-    NOTHING_HOT = "nothing-hot", "has no rumor to answer with", "Demers et al. 1987 §1.4";
-    USEFUL = "useful", "told somebody news: its count of useless contacts starts again", "Demers et al. 1987 §1.4";
-    USELESS = "useless", "told somebody who knew, and goes on", "Demers et al. 1987 §1.4";
-    LOSE_INTEREST = "lose-interest", "told somebody who knew, once too often: loses interest in the rumor",
+    DELETE = "delete", "replaces the value with a timestamped tombstone", "Demers et al. 1987 §2";
+    READ = "read", "reads from its local replica", "Demers et al. 1987 §1";
+    PUSH = "push", "starts a round by pushing its hot rumors to a random site", "Demers et al. 1987 §1.4";
+    PULL = "pull", "starts a round by pulling rumors from a random site", "Demers et al. 1987 §1.4";
+    PUSH_PULL = "push-pull", "starts a round by exchanging hot rumors with a random site",
         "Demers et al. 1987 §1.4";
-    COMPARE = "compare", "compares its database with somebody's chosen at random", "Demers et al. 1987 §1.3";
-    SAME = "same", "has the same hash: everything below it is the same", "DeCandia et al. 2007 §4.7";
-    DESCEND = "descend", "has another hash and sends those one level below", "DeCandia et al. 2007 §4.7";
-    EXCHANGE_LEAVES = "exchange-leaves", "has another hash at a leaf and sends its entries there",
+    IDLE = "idle", "skips the round because it has no hot rumors", "Demers et al. 1987 §1.4";
+    LEARN = "learn", "stores the new update and starts spreading it in the next round",
+        "Demers et al. 1987 §1.4";
+    KNOWN = "known", "already has the update", "Demers et al. 1987 §1.4";
+    REPLY = "reply", "replies with its hot rumors", "Demers et al. 1987 §1.4";
+    NO_RUMORS = "no-rumors", "has no hot rumors to reply with", "Demers et al. 1987 §1.4";
+    USEFUL = "useful", "resets its counter because the recipient needed the rumor",
+        "Demers et al. 1987 §1.4";
+    USELESS = "useless", "learns that the recipient already had the rumor, but keeps spreading it",
+        "Demers et al. 1987 §1.4";
+    LOSE_INTEREST = "lose-interest", "loses interest in the rumor and stops spreading it",
+        "Demers et al. 1987 §1.4";
+    ANTI_ENTROPY = "anti-entropy", "starts anti-entropy with a random site", "Demers et al. 1987 §1.3";
+    HASHES_MATCH = "hashes-match", "finds that the hashes match, so those subtrees are identical",
         "DeCandia et al. 2007 §4.7";
-    MERGE = "merge", "takes over what is newer and sends back what it has newer", "Demers et al. 1987 §1.3";
-    MERGE_ANSWER = "merge-answer", "takes over what is newer", "Demers et al. 1987 §1.3";
-    OVERTAKEN = "overtaken", "ignores the entries: the same site has sent later ones that arrived first",
-        "RFC 9293 §3.4";
-    KEEP_TOMBSTONE = "keep-tombstone", "keeps the tombstone: not everybody is known to hold it",
+    DESCEND = "descend", "finds a hash mismatch and sends the hashes one level down",
+        "DeCandia et al. 2007 §4.7";
+    EXCHANGE_LEAVES = "exchange-leaves", "finds a hash mismatch at a leaf and sends that leaf's entries",
+        "DeCandia et al. 2007 §4.7";
+    MERGE = "merge", "merges the newer entries and replies with those the sender is missing",
+        "Demers et al. 1987 §1.3";
+    MERGE_REPLY = "merge-reply", "merges the newer entries", "Demers et al. 1987 §1.3";
+    STALE_ENTRIES = "stale-entries",
+        "ignores the entries because a later batch from the same site arrived first", "RFC 9293 §3.4";
+    KEEP_TOMBSTONE = "keep-tombstone", "keeps the tombstone because some sites may not have it yet",
         "Demers et al. 1987 §2.1";
-    COLLECT = "collect", "throws the tombstone away: nothing here remembers the delete", "Demers et al. 1987 §2.1";
-    NO_TOMBSTONE = "no-tombstone", "has no tombstone there any more", "Demers et al. 1987 §2.1";
+    COLLECT = "collect", "garbage-collects the tombstone, leaving no record of the delete",
+        "Demers et al. 1987 §2.1";
+    NO_TOMBSTONE = "no-tombstone", "no longer has a tombstone for the key", "Demers et al. 1987 §2.1";
 }
 
 choice! {
-    /// Which way updates go in a round.
+    /// The direction in which rumors spread.
     pub enum Mode {
-        /// No rumors; only anti-entropy.
+        /// No rumor mongering; only anti-entropy.
         Off = "off",
-        /// Who has a rumor tells somebody.
+        /// Sites with hot rumors send them to a random partner.
         Push = "push",
-        /// Everybody asks somebody.
+        /// Every site requests rumors from a random partner.
         Pull = "pull",
-        /// Everybody exchanges with somebody.
+        /// Every site exchanges rumors with a random partner.
         PushPull = "push-pull",
     }
 }
 
 choice! {
-    /// When a site loses interest in a rumor (Demers et al. 1987, §1.4).
-    pub enum Stop {
-        /// Never.
+    /// The rule for losing interest in a rumor (Demers et al. 1987, §1.4).
+    pub enum StopRule {
+        /// Never lose interest.
         Never = "never",
-        /// After k contacts in a row that did not need it.
+        /// Stop after k consecutive unnecessary contacts.
         Counter = "counter",
-        /// With probability 1/k after each contact that did not need it.
+        /// Stop with probability 1/k after each unnecessary contact.
         Coin = "coin",
     }
 }
 
-const OR_NEVER: KnobKind = KnobKind::span(Span::ZERO, Span::secs(864_000));
+const OPTIONAL_DURATION: KnobKind = KnobKind::duration(Duration::ZERO, Duration::secs(864_000));
 
 params! {
     pub struct Knobs {
-        /// Which way updates go in a round: push, pull, both, or off.
-        "mode" mode: Mode = Mode::Push, KnobKind::Choice { options: Mode::WORDS };
-        /// How long a round is.
-        "round" round: Span = Span::millis(100), KnobKind::span(Span::millis(1), Span::secs(600));
-        /// How many others a site contacts in a round.
+        /// Direction in which rumors spread: push, pull, push-pull or off.
+        "mode" mode: Mode = Mode::Push, KnobKind::Choice { options: Mode::OPTIONS };
+        /// Length of a round.
+        "round" round: Duration = Duration::millis(100), KnobKind::duration(Duration::millis(1), Duration::secs(600));
+        /// Number of partners a site contacts per round.
         "fan-out" fan_out: u64 = 1, KnobKind::count(1, 8);
-        /// When a site loses interest in a rumor: never, after k useless contacts in a row, or with probability 1/k after each.
-        "stop" stop: Stop = Stop::Never, KnobKind::Choice { options: Stop::WORDS };
-        /// The k of the rule by which interest is lost.
+        /// When to lose interest: never, after k unnecessary contacts, or with probability 1/k after each.
+        "stop" stop: StopRule = StopRule::Never, KnobKind::Choice { options: StopRule::OPTIONS };
+        /// Parameter k of the rule for losing interest.
         "k" k: u64 = 1, KnobKind::count(1, 20);
-        /// Whether only contacts that knew the rumor count, which they say; without it, every contact counts.
+        /// Whether recipients report that they already had a rumor; if off, every contact counts.
         "feedback" feedback: bool = true, KnobKind::Flag;
-        /// How often a site compares its database with somebody's; 0 is never.
-        "anti-entropy" anti_entropy: Span = Span::ZERO, OR_NEVER;
-        /// Whether databases are compared by a tree of hashes; without it, entry by entry.
+        /// Interval between a site's anti-entropy exchanges; 0s disables anti-entropy.
+        "anti-entropy" anti_entropy: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Whether anti-entropy compares Merkle trees rather than individual entries.
         "merkle" merkle: bool = true, KnobKind::Flag;
-        /// How many leaves the tree of hashes has, as a power of two: 10 makes 1024.
+        /// Depth of the Merkle tree; a depth of 10 gives 1,024 leaves.
         "depth" depth: u64 = 10, KnobKind::count(0, 12);
-        /// How many keys (k1, k2, …) every site holds at the start.
+        /// Number of keys (k1, k2, …) that every site starts with.
         "keys" keys: u64 = 0, KnobKind::count(0, 4_096);
-        /// How long a tombstone is kept at least; 0 is for ever.
-        "grace" grace: Span = Span::ZERO, OR_NEVER;
-        /// Whether a tombstone is also kept until every site is known to hold it.
+        /// Minimum time a tombstone is kept; 0s keeps it forever.
+        "grace" grace: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Whether a tombstone is also kept until every site is known to have it.
         "wait-for-all" wait_for_all: bool = true, KnobKind::rule("keep-tombstone");
     }
 }
 
-/// A key: k1, k2, …
+/// A database key, written `k1`, `k2` and so on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Key(pub u16);
 
 impl Argument for Key {
-    fn read(text: &str) -> Option<Key> {
-        text.strip_prefix('k')?.parse().ok().filter(|&number| number > 0).map(Key)
+    fn parse(text: &str) -> Option<Key> {
+        text.strip_prefix('k')?.parse().ok().filter(|&index| index > 0).map(Key)
     }
     fn expected() -> String {
-        format!("one of k1 to k{}", u16::MAX)
+        format!("a key from k1 to k{}", u16::MAX)
     }
 }
 
@@ -137,7 +147,7 @@ impl Serialize for Key {
 
 operations! {
     pub enum Op for "server" {
-        Write(key: Key, value: Word) = "write {key}={value}", "write k1=news";
+        Write(key: Key, value: Symbol) = "write {key}={value}", "write k1=news";
         Delete(key: Key) = "delete {key}", "delete k1";
         Read(key: Key) = "read {key}", "read k1";
     }
@@ -146,98 +156,98 @@ operations! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Push(Vec<Update>),
-    /// What rumors have you? Here are mine, if any.
+    /// A request for hot rumors. In push-pull mode it carries the sender's own.
     Pull(Vec<Update>),
-    /// What of a push was news: of each update, in order, its key and whether it was known before this round.
+    /// The reply to a push: each update's key, and whether the recipient had it before this round.
     Feedback(Vec<(Key, bool)>),
-    /// Hashes of nodes of the sender's tree, all of one level, with their numbers.
+    /// The index and hash of some nodes on one level of the sender's Merkle tree.
     Hashes(Vec<(u32, u64)>),
-    /// Entries of the database.
+    /// Database entries sent during anti-entropy.
     Entries {
-        /// When they were sent, by the sender's clock.
-        at: Time,
-        /// Of which leaves of the tree; none means of the whole database.
+        /// The send time on the sender's clock.
+        sent_at: Time,
+        /// The Merkle leaves covered, or empty for the whole database.
         leaves: Vec<u32>,
         updates: Vec<Update>,
-        /// Whether it answers the other side's entries.
-        answer: bool,
+        /// Whether this is a reply to the partner's entries.
+        is_reply: bool,
     },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// A round of rumors begins.
+    /// The next rumor-mongering round is due.
     Round,
-    /// Databases are to be compared.
+    /// The next anti-entropy exchange is due.
     Compare,
-    /// A tombstone may be old enough to be thrown away.
+    /// The grace period of this key's tombstone has ended.
     Collect(Key),
 }
 
-/// When and where a version was made: the later one wins, and of two at the same time the higher site's.
+/// The timestamp of a version. The later time wins, with ties broken by site ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Stamp {
-    /// By the clock of that site.
+pub struct Timestamp {
+    /// The time on the writing site's clock.
     pub time: Time,
-    pub by: NodeId,
+    pub site: NodeId,
 }
 
-/// A version as it travels.
+/// A version of a key, as sent between sites.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Update {
     pub key: Key,
-    /// `None` is a tombstone.
-    pub value: Option<Word>,
-    pub stamp: Stamp,
-    /// Whether its sender knows that every site holds this tombstone.
+    /// The value, or `None` for a tombstone.
+    pub value: Option<Symbol>,
+    pub timestamp: Timestamp,
+    /// Whether the sender knows that every site has this tombstone.
     pub settled: bool,
 }
 
-/// A version as a site keeps it.
+/// A version of a key, as stored at a site.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Item {
-    /// `None` is a tombstone.
-    pub value: Option<Word>,
-    pub stamp: Stamp,
-    /// The first round of this site in which it counts as known.
-    pub ripe: u64,
-    /// Which sites are known to hold this tombstone.
+pub struct Entry {
+    /// The value, or `None` for a tombstone.
+    pub value: Option<Symbol>,
+    pub timestamp: Timestamp,
+    /// The first local round in which this version counts as known.
+    pub known_from: u64,
+    /// The sites known to have this tombstone.
     pub held_by: SortedSet<NodeId>,
 }
 
-impl Item {
-    /// This version as it travels, from a system of `sites` sites.
-    fn update(&self, key: Key, sites: usize) -> Update {
-        let settled = self.value.is_none() && self.held_by.len() >= sites;
-        Update { key, value: self.value.clone(), stamp: self.stamp, settled }
+impl Entry {
+    /// Converts this entry into an update, in a system of `site_count` sites.
+    fn to_update(&self, key: Key, site_count: usize) -> Update {
+        let settled = self.value.is_none() && self.held_by.len() >= site_count;
+        Update { key, value: self.value.clone(), timestamp: self.timestamp, settled }
     }
 
-    /// A version that counts as known from round `ripe` on; who holds it matters for a tombstone only.
-    fn new(value: Option<Word>, stamp: Stamp, ripe: u64, holders: &[NodeId]) -> Item {
+    /// Creates an entry. `holders` is ignored unless the entry is a tombstone.
+    fn new(value: Option<Symbol>, timestamp: Timestamp, known_from: u64, holders: &[NodeId]) -> Entry {
         let held_by = holders.iter().copied().filter(|_| value.is_none()).collect();
-        Item { value, stamp, ripe, held_by }
+        Entry { value, timestamp, known_from, held_by }
     }
 }
 
-/// What a site keeps through a crash.
-type Disk = SortedMap<Key, (Option<Word>, Stamp)>;
+/// A site's durable state.
+type Disk = SortedMap<Key, (Option<Symbol>, Timestamp)>;
 
-/// The leaf that a key belongs to, by its number in the tree: neighbours in the order of keys lie side by side.
-fn leaf(key: Key, leaves: usize) -> u32 {
-    (leaves + usize::from(key.0 - 1) % leaves) as u32
+/// Returns the tree index of the leaf that covers `key`. Consecutive keys map to adjacent leaves.
+fn leaf_index(key: Key, leaf_count: usize) -> u32 {
+    (leaf_count + usize::from(key.0 - 1) % leaf_count) as u32
 }
 
-/// Whether a leaf lies below a node of the tree, or is it.
-fn below(mut leaf: u32, node: u32) -> bool {
+/// Returns `true` if `leaf` is in the subtree rooted at `node`.
+fn in_subtree(mut leaf: u32, node: u32) -> bool {
     while leaf > node {
         leaf /= 2;
     }
     leaf == node
 }
 
-/// Entries that all replicas together begin with, at most: a link may ask for more.
-const MAX_ENTRIES: usize = 1 << 16;
+/// The cap on initial entries across all replicas, so that a shared URL can't exhaust memory.
+const MAX_INITIAL_ENTRIES: usize = 1 << 16;
 
 const PARTNER: Purpose = Purpose::new("gossip partner");
 const COIN: Purpose = Purpose::new("gossip coin");
@@ -247,138 +257,145 @@ const PHASE: Purpose = Purpose::new("gossip anti-entropy phase");
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gossip {
-    /// The database.
-    pub store: SortedMap<Key, Item>,
-    /// Updates that it still tells, each with the count of contacts that did not need it.
+    /// The local database.
+    pub store: SortedMap<Key, Entry>,
+    /// The hot rumors, each with its count of unnecessary contacts.
     pub hot: SortedMap<Key, u64>,
-    /// How many rounds it has begun.
+    /// The number of rounds started.
     pub round: u64,
-    /// How many updates it has sent: traffic.
+    /// The number of updates sent (*traffic* in the paper).
     pub sent: u64,
-    /// How many hashes, or entries where there is no hash tree, it has compared.
+    /// The number of hashes compared, or of entries if Merkle trees are off.
     pub compared: u64,
-    /// When it last sent entries, so that each comes from a later moment.
-    pub told_at: Time,
-    /// From when the entries are that each other site sent last: what was overtaken on its way is old.
-    pub heard: SortedMap<NodeId, Time>,
+    /// The send time of the last `Entries` message, used to keep send times strictly increasing.
+    pub last_sent_at: Time,
+    /// The send time of the latest `Entries` message from each site, used to discard reordered ones.
+    pub last_received: SortedMap<NodeId, Time>,
+    /// The tombstones that have reached the disk. Used only to update the ghost state.
+    #[serde(skip)]
+    pub durable_tombstones: Vec<(Key, Timestamp)>,
 }
 
-/// What a node has deleted, ever; a ghost that only properties see.
+/// Ghost state: the latest tombstone that each site has had on disk for each key.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
-pub struct Deleted(SortedMap<(NodeId, Key), Stamp>);
+pub struct Ghost(SortedMap<(NodeId, Key), Timestamp>);
 
 type Ctx<'a> = Cx<'a, Gossip>;
 
 impl Gossip {
     fn disk(&self) -> Disk {
-        self.store.iter().map(|(&key, item)| (key, (item.value.clone(), item.stamp))).collect()
+        self.store.iter().map(|(&key, entry)| (key, (entry.value.clone(), entry.timestamp))).collect()
     }
 
-    /// The tombstones that it holds.
-    fn tombstones(&self) -> impl Iterator<Item = (Key, Stamp)> {
-        self.store.iter().filter(|(_, item)| item.value.is_none()).map(|(&key, item)| (key, item.stamp))
+    /// Returns the key and timestamp of each tombstone.
+    fn tombstones(&self) -> impl Iterator<Item = (Key, Timestamp)> {
+        self.store
+            .iter()
+            .filter(|(_, entry)| entry.value.is_none())
+            .map(|(&key, entry)| (key, entry.timestamp))
     }
 
-    /// Notes that a site holds this very tombstone.
-    fn note_holder(&mut self, key: Key, stamp: Stamp, by: NodeId) {
-        if let Some(item) = self.store.get_mut(&key)
-            && item.value.is_none()
-            && item.stamp == stamp
+    /// Records that `site` has this exact tombstone.
+    fn record_holder(&mut self, key: Key, timestamp: Timestamp, site: NodeId) {
+        if let Some(entry) = self.store.get_mut(&key)
+            && entry.value.is_none()
+            && entry.timestamp == timestamp
         {
-            item.held_by.insert(by);
+            entry.held_by.insert(site);
         }
     }
 
-    /// The tree of hashes with `leaves` leaves (a power of two): the root at 1, the children of i at 2i and
-    /// 2i + 1.
-    fn tree(&self, leaves: usize) -> Vec<u64> {
-        let mut tree = vec![0u64; 2 * leaves];
-        for (&key, item) in &self.store {
+    /// Builds the Merkle tree as an implicit binary tree: the root is at index 1, and the children of `i` are
+    /// at `2i` and `2i + 1`. `leaf_count` must be a power of two.
+    fn merkle_tree(&self, leaf_count: usize) -> Vec<u64> {
+        let mut tree = vec![0u64; 2 * leaf_count];
+        for (&key, entry) in &self.store {
             let mut hasher = StableHasher::new();
-            (key.0, item.stamp).hash(&mut hasher);
-            let leaf = &mut tree[leaf(key, leaves) as usize];
-            // The order in which a leaf's entries are met makes no difference.
+            (key.0, entry.timestamp).hash(&mut hasher);
+            let leaf = &mut tree[leaf_index(key, leaf_count) as usize];
+            // Addition commutes, so a leaf's hash doesn't depend on the order of its entries.
             *leaf = leaf.wrapping_add(hasher.state());
         }
-        for node in (1..leaves).rev() {
+        for node in (1..leaf_count).rev() {
             let mut hasher = StableHasher::new();
-            hasher.word(tree[2 * node]);
-            hasher.word(tree[2 * node + 1]);
+            hasher.write_word(tree[2 * node]);
+            hasher.write_word(tree[2 * node + 1]);
             tree[node] = hasher.state();
         }
         tree
     }
 
-    /// Another site, each as likely; `None` when there is no other.
-    fn partner(cx: &mut Ctx<'_>) -> Option<NodeId> {
-        let others = cx.cast().len().checked_sub(2)? as u64;
+    /// Returns another site chosen uniformly at random, or `None` if this is the only site.
+    fn random_partner(cx: &mut Ctx<'_>) -> Option<NodeId> {
+        let max_index = cx.cast().len().checked_sub(2)? as u64;
         let me = cx.me().0;
-        let pick = cx.pick(PARTNER, 0, others) as u16;
-        Some(NodeId(pick + u16::from(pick >= me)))
+        let index = cx.random_between(PARTNER, 0, max_index) as u16;
+        Some(NodeId(index + u16::from(index >= me)))
     }
 
-    /// A new version of a key begins here.
-    fn update(&mut self, key: Key, value: Option<Word>, cx: &mut Ctx<'_>) {
-        let before = self.store.get(&key).map_or(0, |item| item.stamp.time.0 + 1);
-        let stamp = Stamp { time: Time(cx.now().0.max(before)), by: cx.me() };
-        self.keep(key, Item::new(value, stamp, self.round, &[cx.me()]), cx);
+    /// Writes a new version of `key`, or a tombstone if `value` is `None`.
+    fn write_local(&mut self, key: Key, value: Option<Symbol>, cx: &mut Ctx<'_>) {
+        let min_time = self.store.get(&key).map_or(0, |entry| entry.timestamp.time.0 + 1);
+        let timestamp = Timestamp { time: Time(cx.now().0.max(min_time)), site: cx.me() };
+        self.store_entry(key, Entry::new(value, timestamp, self.round, &[cx.me()]), cx);
     }
 
-    /// Takes a version into the database and makes it a hot rumor.
-    fn keep(&mut self, key: Key, item: Item, cx: &mut Ctx<'_>) {
-        if item.value.is_none() {
-            Gossip::wait_for_grace(key, item.stamp, cx);
+    /// Stores an entry and, if rumor mongering is on, makes it a hot rumor.
+    fn store_entry(&mut self, key: Key, entry: Entry, cx: &mut Ctx<'_>) {
+        if entry.value.is_none() {
+            Gossip::schedule_collection(key, entry.timestamp, cx);
         }
-        self.store.insert(key, item);
+        self.store.insert(key, entry);
         if cx.params().mode != Mode::Off {
             self.hot.insert(key, 0);
-            self.wait_for_round(cx);
+            self.schedule_round(cx);
         }
         cx.persist(self.disk());
     }
 
-    /// The grace of a tombstone counts from the delete, so that it is over everywhere at about the same time.
-    fn wait_for_grace(key: Key, stamp: Stamp, cx: &mut Ctx<'_>) {
+    /// Schedules a tombstone's collection. The grace period starts at the time of the delete, so it ends at
+    /// about the same time on every site.
+    fn schedule_collection(key: Key, timestamp: Timestamp, cx: &mut Ctx<'_>) {
         let grace = cx.params().grace;
-        if grace > Span::ZERO {
-            cx.arm(Timer::Collect(key), (stamp.time + grace).since(cx.now()));
+        if grace > Duration::ZERO {
+            cx.set_timer(Timer::Collect(key), (timestamp.time + grace).since(cx.now()));
         }
     }
 
-    /// Whether a tombstone of what this site does not hold need not be taken over: everybody has held it, or
-    /// its grace is over and that is all that counts.
-    fn is_over(update: &Update, cx: &Ctx<'_>) -> bool {
+    /// Returns `true` if `update` is a tombstone that a site without the key can ignore, either because every
+    /// site has had it, or because its grace period has ended and `wait-for-all` is off.
+    fn is_expired_tombstone(update: &Update, cx: &Ctx<'_>) -> bool {
         let Knobs { grace, wait_for_all, .. } = *cx.params();
-        let aged = grace > Span::ZERO && !wait_for_all && update.stamp.time + grace <= cx.now();
-        update.value.is_none() && (update.settled || aged)
+        let grace_ended =
+            grace > Duration::ZERO && !wait_for_all && update.timestamp.time + grace <= cx.now();
+        update.value.is_none() && (update.settled || grace_ended)
     }
 
-    /// The next round begins at the next multiple of its length, if there is anything to do in it.
-    fn wait_for_round(&self, cx: &mut Ctx<'_>) {
-        let asks = matches!(cx.params().mode, Mode::Pull | Mode::PushPull);
-        if asks || !self.hot.is_empty() {
+    /// Schedules the next round for the next multiple of the round length, unless there is nothing to do.
+    fn schedule_round(&self, cx: &mut Ctx<'_>) {
+        let pulls = matches!(cx.params().mode, Mode::Pull | Mode::PushPull);
+        if pulls || !self.hot.is_empty() {
             let round = cx.params().round.0;
-            cx.arm(Timer::Round, Span(round - cx.now().0 % round));
+            cx.set_timer(Timer::Round, Duration(round - cx.now().0 % round));
         }
     }
 
-    /// A round begins.
     fn on_round(&mut self, cx: &mut Ctx<'_>) {
         self.round += 1;
         let mode = cx.params().mode;
         if mode == Mode::Push && self.hot.is_empty() {
-            return cx.because(REST);
+            return cx.because(IDLE);
         }
         cx.because(match mode {
-            Mode::Push => TELL,
-            Mode::Pull => ASK,
-            Mode::PushPull | Mode::Off => EXCHANGE,
+            Mode::Push => PUSH,
+            Mode::Pull => PULL,
+            Mode::PushPull | Mode::Off => PUSH_PULL,
         });
         for _ in 0..cx.params().fan_out {
-            let Some(partner) = Gossip::partner(cx) else { return };
+            let Some(partner) = Gossip::random_partner(cx) else { return };
             match mode {
                 Mode::Push => {
-                    let updates = self.rumors(&[], cx);
+                    let updates = self.take_rumors(&[], cx);
                     if updates.is_empty() {
                         break;
                     }
@@ -386,28 +403,31 @@ impl Gossip {
                 }
                 Mode::Pull => cx.send(partner, Msg::Pull(vec![])),
                 Mode::PushPull => {
-                    let updates = self.rumors(&[], cx);
+                    let updates = self.take_rumors(&[], cx);
                     cx.send(partner, Msg::Pull(updates));
                 }
                 Mode::Off => return,
             }
         }
-        self.wait_for_round(cx);
+        self.schedule_round(cx);
     }
 
-    /// The hot rumors that count as known and are not among `but`. Without feedback, telling them is what
-    /// wears them out.
-    fn rumors(&mut self, but: &[Update], cx: &mut Ctx<'_>) -> Vec<Update> {
-        let sites = cx.cast().len();
-        let ripe =
-            |&key: &Key| self.store.get(&key).filter(|item| item.ripe <= self.round).map(|item| (key, item));
-        let fresh = |(key, item): &(Key, &Item)| !but.iter().any(|b| (b.key, b.stamp) == (*key, item.stamp));
-        let hot = self.hot.keys().filter_map(ripe).filter(fresh);
-        let updates: Vec<Update> = hot.map(|(key, item)| item.update(key, sites)).collect();
+    /// Returns the hot rumors that are ready to spread, other than those in `exclude`. Without feedback, each
+    /// send counts toward losing interest.
+    fn take_rumors(&mut self, exclude: &[Update], cx: &mut Ctx<'_>) -> Vec<Update> {
+        let site_count = cx.cast().len();
+        let ready = |&key: &Key| {
+            self.store.get(&key).filter(|entry| entry.known_from <= self.round).map(|entry| (key, entry))
+        };
+        let is_included = |(key, entry): &(Key, &Entry)| {
+            !exclude.iter().any(|excluded| (excluded.key, excluded.timestamp) == (*key, entry.timestamp))
+        };
+        let hot = self.hot.keys().filter_map(ready).filter(is_included);
+        let updates: Vec<Update> = hot.map(|(key, entry)| entry.to_update(key, site_count)).collect();
         self.sent += updates.len() as u64;
-        if !cx.params().feedback && cx.params().stop != Stop::Never {
+        if !cx.params().feedback && cx.params().stop != StopRule::Never {
             for update in &updates {
-                self.wear(update.key, cx);
+                self.count_unnecessary_contact(update.key, cx);
             }
         }
         updates
@@ -415,50 +435,50 @@ impl Gossip {
 
     fn on_push(&mut self, from: NodeId, updates: Vec<Update>, cx: &mut Ctx<'_>) {
         cx.because(KNOWN);
-        let useless: Vec<(Key, bool)> =
-            updates.into_iter().map(|u| (u.key, self.hear(from, u, cx))).collect();
-        if cx.params().feedback && cx.params().stop != Stop::Never {
-            cx.send(from, Msg::Feedback(useless));
+        let feedback: Vec<(Key, bool)> =
+            updates.into_iter().map(|update| (update.key, self.receive_rumor(from, update, cx))).collect();
+        if cx.params().feedback && cx.params().stop != StopRule::Never {
+            cx.send(from, Msg::Feedback(feedback));
         }
     }
 
     fn on_pull(&mut self, from: NodeId, updates: Vec<Update>, cx: &mut Ctx<'_>) {
-        let answer = self.rumors(&updates, cx);
+        let rumors = self.take_rumors(&updates, cx);
         if updates.is_empty() {
-            cx.because(if answer.is_empty() { NOTHING_HOT } else { ANSWER });
+            cx.because(if rumors.is_empty() { NO_RUMORS } else { REPLY });
         } else {
             self.on_push(from, updates, cx);
         }
-        if !answer.is_empty() {
-            cx.send(from, Msg::Push(answer));
+        if !rumors.is_empty() {
+            cx.send(from, Msg::Push(rumors));
         }
     }
 
-    /// Hears one rumor; true when it was known before this round.
-    fn hear(&mut self, from: NodeId, update: Update, cx: &mut Ctx<'_>) -> bool {
-        let known = self.store.get(&update.key).is_some_and(|held| held.stamp >= update.stamp);
+    /// Handles one rumor. Returns `true` if it was known before this round.
+    fn receive_rumor(&mut self, from: NodeId, update: Update, cx: &mut Ctx<'_>) -> bool {
+        let known = self.store.get(&update.key).is_some_and(|local| local.timestamp >= update.timestamp);
         if known {
-            self.note_holder(update.key, update.stamp, from);
-            return self.store.get(&update.key).is_some_and(|held| held.ripe <= self.round);
+            self.record_holder(update.key, update.timestamp, from);
+            return self.store.get(&update.key).is_some_and(|local| local.known_from <= self.round);
         }
-        if self.store.get(&update.key).is_some() || !Gossip::is_over(&update, cx) {
+        if self.store.get(&update.key).is_some() || !Gossip::is_expired_tombstone(&update, cx) {
             self.adopt(from, update, cx);
         }
         false
     }
 
-    /// Takes over a version that is newer than what is held.
+    /// Stores an update that is newer than the local entry.
     fn adopt(&mut self, from: NodeId, update: Update, cx: &mut Ctx<'_>) {
         cx.because(LEARN);
-        let Update { key, value, stamp, .. } = update;
-        self.keep(key, Item::new(value, stamp, self.round + 1, &[cx.me(), from]), cx);
+        let Update { key, value, timestamp, .. } = update;
+        self.store_entry(key, Entry::new(value, timestamp, self.round + 1, &[cx.me(), from]), cx);
     }
 
-    fn on_feedback(&mut self, useless: &[(Key, bool)], cx: &mut Ctx<'_>) {
+    fn on_feedback(&mut self, feedback: &[(Key, bool)], cx: &mut Ctx<'_>) {
         cx.because(USELESS);
-        for &(key, knew) in useless {
-            if knew {
-                self.wear(key, cx);
+        for &(key, already_known) in feedback {
+            if already_known {
+                self.count_unnecessary_contact(key, cx);
             } else if let Some(count) = self.hot.get_mut(&key) {
                 cx.because(USEFUL);
                 *count = 0;
@@ -466,36 +486,35 @@ impl Gossip {
         }
     }
 
-    /// A contact that counts towards losing interest.
-    fn wear(&mut self, key: Key, cx: &mut Ctx<'_>) {
+    /// Counts an unnecessary contact and applies the rule for losing interest.
+    fn count_unnecessary_contact(&mut self, key: Key, cx: &mut Ctx<'_>) {
         let k = cx.params().k;
         let Some(count) = self.hot.get_mut(&key) else { return };
         *count += 1;
-        let over = match cx.params().stop {
-            Stop::Never => false,
-            Stop::Counter => *count >= k,
-            Stop::Coin => cx.pick(COIN, 1, k) == 1,
+        let loses_interest = match cx.params().stop {
+            StopRule::Never => false,
+            StopRule::Counter => *count >= k,
+            StopRule::Coin => cx.random_between(COIN, 1, k) == 1,
         };
-        if over {
+        if loses_interest {
             cx.because(LOSE_INTEREST);
             self.hot.remove(&key);
         }
     }
 }
 
-// Anti-entropy: databases are compared and mended; tombstones are thrown away (Demers et al. 1987, §1.3, §2).
+// Anti-entropy and tombstone collection (Demers et al. 1987, §1.3 and §2).
 impl Gossip {
-    fn leaves(cx: &Ctx<'_>) -> usize {
+    fn leaf_count(cx: &Ctx<'_>) -> usize {
         1 << cx.params().depth
     }
 
     fn on_compare(&mut self, cx: &mut Ctx<'_>) {
-        cx.because(COMPARE);
-        cx.arm(Timer::Compare, cx.params().anti_entropy);
-        let Some(partner) = Gossip::partner(cx) else { return };
-        cx.flush();
+        cx.because(ANTI_ENTROPY);
+        cx.set_timer(Timer::Compare, cx.params().anti_entropy);
+        let Some(partner) = Gossip::random_partner(cx) else { return };
         if cx.params().merkle {
-            let root = self.tree(Gossip::leaves(cx))[1];
+            let root = self.merkle_tree(Gossip::leaf_count(cx))[1];
             cx.send(partner, Msg::Hashes(vec![(1, root)]));
         } else {
             self.send_entries(partner, vec![], |_, _| true, false, cx);
@@ -503,110 +522,111 @@ impl Gossip {
     }
 
     fn on_hashes(&mut self, from: NodeId, nodes: Vec<(u32, u64)>, cx: &mut Ctx<'_>) {
-        let leaves = Gossip::leaves(cx);
-        let mine = self.tree(leaves);
+        let leaf_count = Gossip::leaf_count(cx);
+        let tree = self.merkle_tree(leaf_count);
         self.compared += nodes.len() as u64;
         cx.measure("compared", self.compared as i64);
-        let mut differ = vec![];
+        let mut mismatched = vec![];
         for (node, hash) in nodes {
-            if mine.get(node as usize).is_some_and(|own| *own != hash) {
-                differ.push(node);
+            if tree.get(node as usize).is_some_and(|local_hash| *local_hash != hash) {
+                mismatched.push(node);
             } else {
-                self.same_below(node, from, leaves);
+                self.record_matching_subtree(node, from, leaf_count);
             }
         }
-        cx.flush();
-        match differ.first() {
-            None => cx.because(SAME),
-            Some(&node) if node as usize >= leaves => {
+        match mismatched.first() {
+            None => cx.because(HASHES_MATCH),
+            Some(&node) if node as usize >= leaf_count => {
                 cx.because(EXCHANGE_LEAVES);
-                let within = differ.clone();
-                let wanted = |key, _: &Item| within.contains(&leaf(key, leaves));
-                self.send_entries(from, differ, wanted, false, cx);
+                let covered = mismatched.clone();
+                let filter = |key, _: &Entry| covered.contains(&leaf_index(key, leaf_count));
+                self.send_entries(from, mismatched, filter, false, cx);
             }
             Some(_) => {
                 cx.because(DESCEND);
-                let children = differ.into_iter().flat_map(|node| [2 * node, 2 * node + 1]);
-                let nodes = children.map(|node| (node, mine[node as usize])).collect();
+                let children = mismatched.into_iter().flat_map(|node| [2 * node, 2 * node + 1]);
+                let nodes = children.map(|node| (node, tree[node as usize])).collect();
                 cx.send(from, Msg::Hashes(nodes));
             }
         }
     }
 
-    /// Equal hashes mean that the other site holds every tombstone below that node, too.
-    fn same_below(&mut self, node: u32, from: NodeId, leaves: usize) {
-        let held = self.tombstones().filter(|&(key, _)| below(leaf(key, leaves), node));
-        for (key, stamp) in held.collect::<Vec<_>>() {
-            self.note_holder(key, stamp, from);
+    /// Records that `from` has every tombstone under `node`, as implied by a matching hash.
+    fn record_matching_subtree(&mut self, node: u32, from: NodeId, leaf_count: usize) {
+        let tombstones = self.tombstones().filter(|&(key, _)| in_subtree(leaf_index(key, leaf_count), node));
+        for (key, timestamp) in tombstones.collect::<Vec<_>>() {
+            self.record_holder(key, timestamp, from);
         }
     }
 
-    /// Sends the entries of these leaves of which `wanted` says so.
+    /// Sends the entries that match `filter`, labeled as covering `leaves`.
     fn send_entries(
         &mut self,
         to: NodeId,
         leaves: Vec<u32>,
-        wanted: impl Fn(Key, &Item) -> bool,
-        answer: bool,
+        filter: impl Fn(Key, &Entry) -> bool,
+        is_reply: bool,
         cx: &mut Ctx<'_>,
     ) {
-        let sites = cx.cast().len();
-        let entries = self.store.iter().filter(|&(&key, item)| wanted(key, item));
-        let updates: Vec<Update> = entries.map(|(&key, item)| item.update(key, sites)).collect();
-        self.told_at = Time(cx.now().0.max(self.told_at.0 + 1));
+        let site_count = cx.cast().len();
+        let entries = self.store.iter().filter(|&(&key, entry)| filter(key, entry));
+        let updates: Vec<Update> = entries.map(|(&key, entry)| entry.to_update(key, site_count)).collect();
+        self.last_sent_at = Time(cx.now().0.max(self.last_sent_at.0 + 1));
         self.sent += updates.len() as u64;
-        cx.send(to, Msg::Entries { at: self.told_at, leaves, updates, answer });
+        cx.send(to, Msg::Entries { sent_at: self.last_sent_at, leaves, updates, is_reply });
     }
 
     fn on_entries(
         &mut self,
         from: NodeId,
-        at: Time,
+        sent_at: Time,
         leaves: Vec<u32>,
         updates: Vec<Update>,
-        answer: bool,
+        is_reply: bool,
         cx: &mut Ctx<'_>,
     ) {
-        if self.heard.get(&from).is_some_and(|&last| last > at) {
-            return cx.because(OVERTAKEN);
+        if self.last_received.get(&from).is_some_and(|&last| last > sent_at) {
+            return cx.because(STALE_ENTRIES);
         }
-        self.heard.insert(from, at);
+        self.last_received.insert(from, sent_at);
         if leaves.is_empty() {
             self.compared += updates.len() as u64;
             cx.measure("compared", self.compared as i64);
         }
-        let theirs: SortedMap<Key, Stamp> = updates.iter().map(|u| (u.key, u.stamp)).collect();
+        let remote_versions: SortedMap<Key, Timestamp> =
+            updates.iter().map(|update| (update.key, update.timestamp)).collect();
         for update in updates {
             match self.store.get(&update.key) {
-                Some(held) if held.stamp >= update.stamp => {
-                    self.note_holder(update.key, update.stamp, from);
+                Some(local) if local.timestamp >= update.timestamp => {
+                    self.record_holder(update.key, update.timestamp, from);
                 }
-                None if Gossip::is_over(&update, cx) => {}
+                None if Gossip::is_expired_tombstone(&update, cx) => {}
                 _ => self.adopt(from, update, cx),
             }
         }
-        cx.because(if answer { MERGE_ANSWER } else { MERGE });
-        if answer {
+        cx.because(if is_reply { MERGE_REPLY } else { MERGE });
+        if is_reply {
             return;
         }
-        let tree = Gossip::leaves(cx);
-        // What it lacks; and tombstones, so that it knows they are held.
-        let within = leaves.clone();
-        let wanted = |key: Key, item: &Item| {
-            (within.is_empty() || within.contains(&leaf(key, tree)))
-                && (item.value.is_none() || theirs.get(&key).is_none_or(|&their| their < item.stamp))
+        let leaf_count = Gossip::leaf_count(cx);
+        // Reply with the entries that the sender lacks. Include all tombstones, so that the sender learns
+        // that this site holds them.
+        let covered = leaves.clone();
+        let filter = |key: Key, entry: &Entry| {
+            (covered.is_empty() || covered.contains(&leaf_index(key, leaf_count)))
+                && (entry.value.is_none()
+                    || remote_versions.get(&key).is_none_or(|&remote| remote < entry.timestamp))
         };
-        cx.flush();
-        self.send_entries(from, leaves, wanted, true, cx);
+        self.send_entries(from, leaves, filter, true, cx);
     }
 
-    /// A tombstone is as old as it must be at least.
+    /// Collects a tombstone whose grace period has ended, unless some site may still need it.
     fn on_collect(&mut self, key: Key, cx: &mut Ctx<'_>) {
         match self.store.get(&key) {
-            Some(item) if item.value.is_none() => {
-                if cx.params().wait_for_all && item.held_by.len() < cx.cast().len() {
+            Some(entry) if entry.value.is_none() => {
+                if cx.params().wait_for_all && entry.held_by.len() < cx.cast().len() {
                     cx.because(KEEP_TOMBSTONE);
-                    cx.arm(Timer::Collect(key), cx.params().grace);
+                    cx.set_timer(Timer::Collect(key), cx.params().grace);
                 } else {
                     cx.because(COLLECT);
                     self.store.remove(&key);
@@ -625,17 +645,17 @@ impl Protocol for Gossip {
     type Op = Op;
     type Ret = Ret;
     type Durable = Disk;
-    type Witness = Deleted;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "gossip",
         name: "Gossip",
-        claim: "Rumors reach nearly everyone fast; comparing databases reaches everyone in the end.",
+        claim: "Rumor mongering reaches most sites quickly, and anti-entropy eventually reaches all of them.",
         source: "Demers, Greene, Hauser, Irish, Larson, Shenker, Sturgis, Swinehart, Terry: Epidemic Algorithms \
                  for Replicated Database Maintenance. PODC 1987. Hash trees: DeCandia et al.: Dynamo: Amazon's \
                  Highly Available Key-value Store. SOSP 2007, §4.7.",
-        servers: 16,
+        default_servers: 16,
         rules: RULES,
     };
 
@@ -643,43 +663,47 @@ impl Protocol for Gossip {
         Environment { fifo: true, ..Environment::default() }
     }
 
-    /// Keys k1, k2, … were there before the run began.
+    /// Preloads every site with the keys `k1`, `k2` and so on.
     fn initial_disk(_: NodeId, cast: &Cast, knobs: &Knobs) -> Option<Disk> {
-        let count = (knobs.keys as usize).min(MAX_ENTRIES / cast.len().max(1)) as u16;
-        let old = (Some(Word::from("old")), Stamp { time: Time::ZERO, by: NodeId(0) });
+        let count = (knobs.keys as usize).min(MAX_INITIAL_ENTRIES / cast.len().max(1)) as u16;
+        let old = (Some(Symbol::from("old")), Timestamp { time: Time::ZERO, site: NodeId(0) });
         Some((1..=count).map(|number| (Key(number), old.clone())).collect())
     }
 
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
-        let item = |(key, (value, stamp))| (key, Item::new(value, stamp, 0, &[cx.me()]));
-        let store = saved.unwrap_or_default().into_iter().map(item).collect();
-        let site = Gossip { store, ..Gossip::default() };
-        for (key, stamp) in site.tombstones() {
-            Gossip::wait_for_grace(key, stamp, cx);
+    fn boot(disk: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
+        let entry = |(key, (value, timestamp))| (key, Entry::new(value, timestamp, 0, &[cx.me()]));
+        let store = disk.unwrap_or_default().into_iter().map(entry).collect();
+        let mut site = Gossip { store, ..Gossip::default() };
+        site.durable_tombstones = site.tombstones().collect();
+        for (key, timestamp) in site.tombstones() {
+            Gossip::schedule_collection(key, timestamp, cx);
         }
-        site.wait_for_round(cx);
+        site.schedule_round(cx);
         let period = cx.params().anti_entropy;
-        if period > Span::ZERO {
-            // Not all at once.
-            let phase = cx.pick(PHASE, 1, period.0);
-            cx.arm(Timer::Compare, Span(phase));
+        if period > Duration::ZERO {
+            // Stagger the sites' first exchanges.
+            let phase = cx.random_between(PHASE, 1, period.0);
+            cx.set_timer(Timer::Compare, Duration(phase));
         }
         site
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        // Other sites must not count this one as holding a tombstone that a crash could still undo.
+        cx.flush();
         match msg {
             Msg::Push(updates) => self.on_push(from, updates, cx),
             Msg::Pull(updates) => self.on_pull(from, updates, cx),
-            Msg::Feedback(useless) => self.on_feedback(&useless, cx),
+            Msg::Feedback(feedback) => self.on_feedback(&feedback, cx),
             Msg::Hashes(nodes) => self.on_hashes(from, nodes, cx),
-            Msg::Entries { at, leaves, updates, answer } => {
-                self.on_entries(from, at, leaves, updates, answer, cx);
+            Msg::Entries { sent_at, leaves, updates, is_reply } => {
+                self.on_entries(from, sent_at, leaves, updates, is_reply, cx);
             }
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
+        cx.flush();
         match timer {
             Timer::Round => self.on_round(cx),
             Timer::Compare => self.on_compare(cx),
@@ -687,21 +711,26 @@ impl Protocol for Gossip {
         }
     }
 
+    fn on_persisted(&mut self, disk: &Disk, _: &mut Ctx<'_>) {
+        let tombstones = disk.iter().filter(|(_, (value, _))| value.is_none());
+        self.durable_tombstones = tombstones.map(|(&key, &(_, timestamp))| (key, timestamp)).collect();
+    }
+
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         let ret = match op {
             Op::Read(key) => {
                 cx.because(READ);
                 cx.flush();
-                Ret::Value(self.store.get(&key).and_then(|item| item.value.clone()))
+                Ret::Value(self.store.get(&key).and_then(|entry| entry.value.clone()))
             }
             Op::Write(key, value) => {
                 cx.because(WRITE);
-                self.update(key, Some(value), cx);
+                self.write_local(key, Some(value), cx);
                 Ret::Ok
             }
             Op::Delete(key) => {
                 cx.because(DELETE);
-                self.update(key, None, cx);
+                self.write_local(key, None, cx);
                 Ret::Ok
             }
         };
@@ -709,53 +738,53 @@ impl Protocol for Gossip {
     }
 
     fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
-        // Databases that were there before are replicas; a rumor among empty ones is an epidemic.
-        let site = match (knobs.keys > 0, self.store.is_empty(), self.hot.is_empty()) {
+        // With preloaded keys, show plain replicas. Otherwise use the paper's epidemic states.
+        let summary = match (knobs.keys > 0, self.store.is_empty(), self.hot.is_empty()) {
             (true, _, _) => NodeSummary::new("replica", Shape::Circle, Hue::Teal),
-            (false, true, _) => NodeSummary::new("susceptible", Shape::Circle, Hue::Grey),
+            (false, true, _) => NodeSummary::new("susceptible", Shape::Circle, Hue::Gray),
             (false, false, false) => NodeSummary::new("infective", Shape::Hexagon, Hue::Rose),
             (false, false, true) => NodeSummary::new("removed", Shape::Ringed, Hue::Green),
         };
-        let site = if self.store.len() > 2 {
-            site.cell("keys", self.store.len())
+        let summary = if self.store.len() > 2 {
+            summary.cell("keys", self.store.len())
         } else {
-            let card = |item: &Item| Card::new(text(&item.value)).firm(item.value.is_some());
-            site.cells(self.store.iter().map(|(key, item)| Cell::row(&key.to_string(), [card(item)])))
+            let card = |entry: &Entry| Card::new(display_value(&entry.value)).solid(entry.value.is_some());
+            summary.cells(self.store.iter().map(|(key, entry)| Cell::row(&key.to_string(), [card(entry)])))
         };
-        if self.compared > 0 { site.cell("compared", self.compared) } else { site }
+        if self.compared > 0 { summary.cell("compared", self.compared) } else { summary }
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
-        let all = |updates: &[Update]| match updates {
+        let describe = |updates: &[Update]| match updates {
             [] => String::new(),
             [Update { key, value: Some(value), .. }] => format!("{key}={value}"),
             [Update { key, value: None, .. }] => format!("{key} deleted"),
             many => format!("{} updates", many.len()),
         };
         match msg {
-            Msg::Push(updates) => MessageLabel::new("push", all(updates), Hue::Amber),
-            Msg::Pull(updates) => MessageLabel::new("pull", all(updates), Hue::Sky),
-            Msg::Feedback(useless) => {
-                let knew = useless.iter().all(|(_, knew)| *knew);
-                MessageLabel::new(if knew { "knew it" } else { "news" }, "", Hue::Grey).reply()
+            Msg::Push(updates) => MessageLabel::new("push", describe(updates), Hue::Amber),
+            Msg::Pull(updates) => MessageLabel::new("pull", describe(updates), Hue::Sky),
+            Msg::Feedback(feedback) => {
+                let already_known = feedback.iter().all(|(_, already_known)| *already_known);
+                MessageLabel::new(if already_known { "knew it" } else { "news" }, "", Hue::Gray).reply()
             }
             Msg::Hashes(nodes) => {
                 let level = nodes.first().map_or(0, |(node, _)| node.ilog2());
                 let label = MessageLabel::new("hashes", format!("level {level}"), Hue::Violet);
                 MessageLabel { reply: level > 0, ..label }
             }
-            Msg::Entries { updates, answer, .. } => {
-                let text = if updates.is_empty() { "none".to_owned() } else { all(updates) };
-                let verb = if *answer { "newer entries" } else { "entries" };
-                MessageLabel { reply: *answer, ..MessageLabel::new(verb, text, Hue::Teal) }
+            Msg::Entries { updates, is_reply, .. } => {
+                let text = if updates.is_empty() { "none".to_owned() } else { describe(updates) };
+                let verb = if *is_reply { "newer entries" } else { "entries" };
+                MessageLabel { reply: *is_reply, ..MessageLabel::new(verb, text, Hue::Teal) }
             }
         }
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Deleted>) {
-        for (key, stamp) in self.tombstones() {
-            if seen.0.get(&(me, key)) != Some(&stamp) {
-                Rc::make_mut(seen).0.insert((me, key), stamp);
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Ghost>) {
+        for &(key, timestamp) in &self.durable_tombstones {
+            if ghost.0.get(&(me, key)) != Some(&timestamp) {
+                Rc::make_mut(ghost).0.insert((me, key), timestamp);
             }
         }
     }
@@ -763,87 +792,104 @@ impl Protocol for Gossip {
     fn properties() -> Vec<Property<Self>> {
         vec![
             Property::eventually(
-                "everybody-knows",
-                "Every site that is up holds the latest update",
+                "full-dissemination",
+                "Every live site eventually has the latest update",
                 "Demers et al. 1987 §1.4",
-                everybody_knows,
+                check_full_dissemination,
             ),
             Property::always(
                 "convergence",
-                "When no rumor is hot, nothing is in flight and nothing will be compared, all databases agree",
+                "Without anti-entropy, all replicas agree once no rumor is hot and no message is in flight",
                 "Demers et al. 1987 §1.4",
-                convergence,
+                check_convergence,
             )
-            .is("K11"),
+            .checker(Checker::Convergence),
             Property::always(
                 "no-resurrection",
-                "What a site has deleted does not come back to it without a later write",
+                "A deleted key never reappears unless it is written again",
                 "Demers et al. 1987 §2",
-                no_resurrection,
+                check_no_resurrection,
             ),
         ]
     }
 }
 
-fn text(value: &Option<Word>) -> &str {
+fn display_value(value: &Option<Symbol>) -> &str {
     value.as_deref().unwrap_or("deleted")
 }
 
-type View<'a, 'b> = &'a GlobalState<'b, Gossip>;
+type GlobalRef<'a, 'b> = &'a GlobalState<'b, Gossip>;
 
-/// How many of the sites these are, what they do, and up to three names.
-fn some(global: View<'_, '_>, ids: &[NodeId], what: &str) -> String {
+/// Formats the names of up to three sites, followed by an ellipsis if there are more.
+fn format_names(global: GlobalRef<'_, '_>, ids: &[NodeId]) -> String {
     let names: Vec<&str> = ids.iter().take(3).map(|&id| global.name(id)).collect();
-    let more = if ids.len() > 3 { ", …" } else { "" };
-    format!("{} of {} sites {what}: {}{more}", ids.len(), global.up().count(), names.join(", "))
+    let ellipsis = if ids.len() > 3 { ", …" } else { "" };
+    format!("{}{ellipsis}", names.join(", "))
 }
 
-fn everybody_knows(global: View<'_, '_>) -> Verdict {
-    let all = global.up().flat_map(|(_, site)| site.store.iter());
-    let Some((key, newest)) = all.max_by_key(|&(key, item)| (item.stamp, *key)) else {
-        return broken("there is no update yet", &[]);
+fn check_full_dissemination(global: GlobalRef<'_, '_>) -> Verdict {
+    let entries = global.live_nodes().flat_map(|(_, site)| site.store.iter());
+    let Some((key, newest)) = entries.max_by_key(|&(key, entry)| (entry.timestamp, *key)) else {
+        return violation(tr!("nothing has been written yet"), &[]);
     };
-    let knows = |site: &Gossip| site.store.get(key).is_some_and(|item| item.stamp >= newest.stamp);
-    let ignorant: Vec<NodeId> = global.up().filter(|(_, site)| !knows(site)).map(|(id, _)| id).collect();
-    if ignorant.is_empty() {
+    let has_update =
+        |site: &Gossip| site.store.get(key).is_some_and(|entry| entry.timestamp >= newest.timestamp);
+    let missing: Vec<NodeId> =
+        global.live_nodes().filter(|(_, site)| !has_update(site)).map(|(id, _)| id).collect();
+    if missing.is_empty() {
         return Ok(());
     }
-    broken(some(global, &ignorant, &format!("do not know of {key} = {}", text(&newest.value))), &ignorant)
+    let reason = tr!(
+        "{count} of {total} sites haven't received {key} = {value}: {sites}",
+        count = missing.len(),
+        total = global.live_nodes().count(),
+        value = display_value(&newest.value),
+        sites = format_names(global, &missing)
+    );
+    violation(reason, &missing)
 }
 
-/// Judged when nothing goes on that could still mend it.
-fn convergence(global: View<'_, '_>) -> Verdict {
-    let hot = || global.up().any(|(_, site)| !site.hot.is_empty());
-    if !global.quiet || global.params.anti_entropy > Span::ZERO || hot() {
+/// Checks that all replicas agree, once nothing remains that could reconcile them.
+fn check_convergence(global: GlobalRef<'_, '_>) -> Verdict {
+    let any_hot = || global.live_nodes().any(|(_, site)| !site.hot.is_empty());
+    if !global.is_quiescent || global.params.anti_entropy > Duration::ZERO || any_hot() {
         return Ok(());
     }
-    let Some((one, first)) = global.up().next() else { return Ok(()) };
-    let differ: Vec<NodeId> = global.up().filter(|(_, site)| !agree(site, first)).map(|(id, _)| id).collect();
-    if differ.is_empty() {
+    let Some((first_id, first)) = global.live_nodes().next() else { return Ok(()) };
+    let mismatched: Vec<NodeId> =
+        global.live_nodes().filter(|(_, site)| !agree(site, first)).map(|(id, _)| id).collect();
+    if mismatched.is_empty() {
         return Ok(());
     }
-    let what = some(global, &differ, &format!("hold something else than {}", global.name(one)));
-    broken(format!("nothing is on its way any more, and {what}"), &differ)
+    let reason = tr!(
+        "no messages are in flight, but {count} of {total} sites disagree with {site}: {sites}",
+        count = mismatched.len(),
+        total = global.live_nodes().count(),
+        site = global.name(first_id),
+        sites = format_names(global, &mismatched)
+    );
+    violation(reason, &mismatched)
 }
 
-/// Whether readers see the same keys and values at both.
-fn agree(one: &Gossip, other: &Gossip) -> bool {
-    let [one, other] = [one, other].map(|site| site.store.iter().filter(|(_, item)| item.value.is_some()));
-    one.map(|(key, item)| (key, &item.value)).eq(other.map(|(key, item)| (key, &item.value)))
+/// Returns `true` if both sites have the same live keys and values.
+fn agree(a: &Gossip, b: &Gossip) -> bool {
+    let [a, b] = [a, b].map(|site| site.store.iter().filter(|(_, entry)| entry.value.is_some()));
+    a.map(|(key, entry)| (key, &entry.value)).eq(b.map(|(key, entry)| (key, &entry.value)))
 }
 
-fn no_resurrection(global: View<'_, '_>) -> Verdict {
-    for (&(id, key), deleted) in &global.witness.0 {
+fn check_no_resurrection(global: GlobalRef<'_, '_>) -> Verdict {
+    for (&(id, key), deleted) in &global.ghost.0 {
         let (site, up) = (global.node)(id);
-        if let Some(Item { value: Some(value), stamp, .. }) = site.store.get(&key).filter(|_| up)
-            && stamp < deleted
+        if let Some(Entry { value: Some(value), timestamp, .. }) = site.store.get(&key).filter(|_| up)
+            && timestamp < deleted
         {
-            let name = global.name(id);
-            let why = format!(
-                "{name} deleted {key} at {} and holds {key} = {value} again, which was written at {}",
-                deleted.time, stamp.time
+            let reason = tr!(
+                "{site} deleted {key} at {deleted_at}, but again holds {key} = {value}, written at {written_at}",
+                site = global.name(id),
+                deleted_at = deleted.time,
+                written_at = timestamp.time
             );
-            return broken(why, &[id]);
+            return violation(reason, &[id]);
         }
     }
     Ok(())
@@ -854,24 +900,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn one_different_entry_shows_in_its_leaf_and_above_it_and_nowhere_else() {
-        let item = |time| Item::new(None, Stamp { time: Time(time), by: NodeId(1) }, 0, &[]);
-        let store = (1..=1_024).map(|number| (Key(number), item(0))).collect();
-        let one = Gossip { store, ..Gossip::default() };
-        let mut two = one.clone();
-        two.store.insert(Key(7), item(1));
-        let (first, second) = (one.tree(1_024), two.tree(1_024));
-        let differ: Vec<u32> = (1..2_048).filter(|&i| first[i as usize] != second[i as usize]).collect();
-        let place = leaf(Key(7), 1_024);
-        assert_eq!(differ.len(), 11);
-        assert!(differ.iter().all(|&node| below(place, node)), "{differ:?}");
+    fn changed_entry_affects_only_its_leaf_and_ancestors() {
+        let entry = |time| Entry::new(None, Timestamp { time: Time(time), site: NodeId(1) }, 0, &[]);
+        let store = (1..=1_024).map(|number| (Key(number), entry(0))).collect();
+        let original = Gossip { store, ..Gossip::default() };
+        let mut modified = original.clone();
+        modified.store.insert(Key(7), entry(1));
+        let (before, after) = (original.merkle_tree(1_024), modified.merkle_tree(1_024));
+        let mismatched: Vec<u32> = (1..2_048).filter(|&i| before[i as usize] != after[i as usize]).collect();
+        let changed_leaf = leaf_index(Key(7), 1_024);
+        assert_eq!(mismatched.len(), 11);
+        assert!(mismatched.iter().all(|&node| in_subtree(changed_leaf, node)), "{mismatched:?}");
     }
 
     #[test]
-    fn keys_are_read_and_written() {
-        assert_eq!(Key::read("k12").map(|key| key.to_string()).as_deref(), Some("k12"));
+    fn parses_and_formats_keys() {
+        assert_eq!(Key::parse("k12").map(|key| key.to_string()).as_deref(), Some("k12"));
         for text in ["k0", "k", "12", "k-1", "k65536", "K1"] {
-            assert_eq!(Key::read(text), None, "{text}");
+            assert_eq!(Key::parse(text), None, "{text}");
         }
     }
 }

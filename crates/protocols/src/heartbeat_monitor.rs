@@ -1,14 +1,14 @@
-//! A monitor that takes silence for death, and a network that is cut here and not there.
+//! A heartbeat monitor under partial failure.
 //!
-//! The monitor pings every server and declares dead whoever does not answer in time. But on a network, unlike
-//! on one machine, parts fail alone, and nobody is left who could say which (Waldo, Wyant, Wollrath and
-//! Kendall, *A Note on Distributed Computing*, 1994, §4). A server that does not answer may have crashed, may
-//! be cut off from the monitor alone, may hear and not be heard, or may stand still for a while: "unreachable"
-//! is a property of two nodes, not of one. Partitions that leave some nodes in reach of both sides are common
-//! (Alquraan and others, *An Analysis of Network-Partitioning Failures in Cloud Systems*, 2018).
+//! The monitor pings every server and declares a server dead if it doesn't respond in time. In a
+//! distributed system, components fail independently and no central authority knows which one has failed
+//! (Waldo, Wyant, Wollrath and Kendall, *A Note on Distributed Computing*, 1994, §4). A silent server may
+//! have crashed, be partitioned from the monitor alone, be able to receive but not send, or be paused.
+//! Reachability is a property of a pair of nodes, and partial partitions are common in practice (Alquraan
+//! et al., *An Analysis of Network-Partitioning Failures in Cloud Systems*, 2018).
 //!
-//! Servers keep a value each, for clients of their own, so that one sees whether the dead go on working. If
-//! asked to, servers watch each other by the same rules.
+//! Each server stores a value for its own clients, which shows whether a server that was declared dead is
+//! still working. Optionally, the servers also monitor each other.
 
 use std::rc::Rc;
 
@@ -16,46 +16,51 @@ use faultline_model::{Annotation, prelude::*};
 
 rules! {
     clients once "Bailis and Kingsbury 2014";
-    PING = "ping", "pings everybody whom it watches, also those whom it holds to be dead", "Waldo et al. 1994, §4";
-    ANSWER = "answer", "answers the ping: it is alive", "Waldo et al. 1994, §4";
-    HEAR = "hear", "hears an answer, and waits anew", "Waldo et al. 1994, §4";
-    DECLARE_DEAD = "declare-dead",
-        "has heard nothing for too long, and declares it dead: a guess", "Waldo et al. 1994, §4";
-    ALIVE_AGAIN = "alive-again", "hears from one whom it had declared dead: it was wrong, or it is back",
+    PING = "ping", "pings every server it monitors, including those it considers dead",
         "Waldo et al. 1994, §4";
-    WRITE = "write", "stores the value and acknowledges it, whatever others believe of it", "Bailis and Kingsbury 2014";
-    TELL = "tell", "says whom it holds to be dead", "Alquraan et al. 2018";
-    RECOVER = "recover", "recovers the value that was on its disk", "Bailis and Kingsbury 2014";
-    NOT_ADDRESSED = "not-addressed", "ignores what is not meant for its role", "Waldo et al. 1994, §4";
+    PONG = "pong", "responds to the ping", "Waldo et al. 1994, §4";
+    RESET_TIMEOUT = "reset-timeout", "resets the failure timeout for that server", "Waldo et al. 1994, §4";
+    DECLARE_DEAD = "declare-dead", "declares the server dead because it hasn't responded in time",
+        "Waldo et al. 1994, §4";
+    DECLARE_ALIVE = "declare-alive",
+        "marks the server as alive again, since it has either recovered or never failed",
+        "Waldo et al. 1994, §4";
+    WRITE = "write", "stores the value and acknowledges the write, even if others consider it dead",
+        "Bailis and Kingsbury 2014";
+    LIST_DEAD = "list-dead", "replies with the servers it considers dead", "Alquraan et al. 2018";
+    RECOVER = "recover", "recovers its value from disk", "Bailis and Kingsbury 2014";
+    UNEXPECTED = "unexpected", "ignores a message that doesn't apply to its role",
+        "Waldo et al. 1994, §4";
 }
 
 choice! {
-    pub enum Who {
+    /// The nodes that monitor the servers.
+    pub enum Watchers {
         Monitor = "monitor",
         All = "all",
     }
 }
 
-const SPAN: KnobKind = KnobKind::span(Span::millis(1), Span::secs(600));
+const DURATION: KnobKind = KnobKind::duration(Duration::millis(1), Duration::secs(600));
 
 params! {
     pub struct Knobs {
-        /// How often whoever watches pings the others.
-        "period" period: Span = Span::millis(500), SPAN;
-        /// How long somebody may be silent before it is declared dead.
-        "timeout" timeout: Span = Span::millis(1_200), SPAN;
-        /// How long a client waits for its server.
-        "patience" patience: Span = Span::secs(1), SPAN;
-        /// Who watches: only the monitor, or every server as well.
-        "watch" watch: Who = Who::Monitor, KnobKind::Choice { options: Who::WORDS };
-        /// How many clients there are; the first writes to the first server, and so on in turn.
+        /// Time between pings.
+        "period" period: Duration = Duration::millis(500), DURATION;
+        /// Time without a response after which a server is declared dead.
+        "timeout" timeout: Duration = Duration::millis(1_200), DURATION;
+        /// Time a client waits for a reply.
+        "client-timeout" client_timeout: Duration = Duration::secs(1), DURATION;
+        /// Whether only the monitor sends pings, or every server does too.
+        "watch" watch: Watchers = Watchers::Monitor, KnobKind::Choice { options: Watchers::OPTIONS };
+        /// Number of clients, which are assigned to servers round-robin.
         "clients" clients: u64 = 2, KnobKind::count(0, 32);
     }
 }
 
 operations! {
     pub enum Op for "client" {
-        Write(value: Word) = "write {value}", "write red";
+        Write(value: Symbol) = "write {value}", "write red";
         Dead = "dead", "dead", "Who is dead?";
     }
 }
@@ -64,21 +69,21 @@ operations! {
 pub enum Msg {
     Ping,
     Pong,
-    Write(OpId, Word),
+    Write(OpId, Symbol),
     Written(OpId),
-    /// A client asks whom its server holds to be dead.
-    Ask(OpId),
-    Dead(OpId, Vec<NodeId>),
+    /// A client's request for the servers that its own server considers dead.
+    ListDead(OpId),
+    DeadList(OpId, Vec<NodeId>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Ping,
-    Silent(NodeId),
-    Patience(OpId),
+    Failure(NodeId),
+    Timeout(OpId),
 }
 
-/// What one node holds another to be.
+/// One node's belief about whether another is alive.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Belief {
@@ -86,70 +91,73 @@ pub enum Belief {
     Dead,
 }
 
-/// Everything that a node knows of others: by what it has heard, and by nothing else.
+/// A node's beliefs about the servers it monitors, based only on their responses to pings.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(transparent)]
-pub struct Watch(pub SortedMap<NodeId, Belief>);
+pub struct View(pub SortedMap<NodeId, Belief>);
 
-/// What a server keeps on disk.
+/// A server's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Store {
-    pub value: Word,
-    /// How many writes it has acknowledged.
+    pub value: Symbol,
+    /// The number of writes acknowledged.
     pub writes: u64,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
-    pub value: Word,
+    pub value: Symbol,
     pub writes: u64,
-    /// What it holds the other servers to be, if it watches.
-    pub sees: Watch,
+    /// Beliefs about the other servers. Empty unless `watch` is `all`.
+    pub view: View,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub enum HeartbeatMonitor {
-    Monitor { sees: Watch },
+    Monitor { view: View },
     Server(Server),
-    Client { calls: Calls<Op> },
+    Client { pending: PendingRequests<Op> },
 }
 
-/// What an all-seeing observer notes.
+/// Ghost state for detecting writes by servers that were declared dead.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
-    /// Whom the monitor holds to be dead.
+pub struct Ghost {
+    /// The servers that the monitor considers dead.
     pub dead: Vec<NodeId>,
-    /// How many writes each server has acknowledged.
+    /// The number of writes acknowledged by each server.
     pub writes: SortedMap<NodeId, u64>,
-    /// The first server that acknowledged a write while the monitor held it to be dead.
-    pub undead: Option<NodeId>,
+    /// The first server to acknowledge a write while the monitor considered it dead.
+    pub zombie: Option<NodeId>,
 }
 
 type Ctx<'a> = Cx<'a, HeartbeatMonitor>;
 
-const ASKING: Asking<HeartbeatMonitor> =
-    Asking { unknown: Answer::Unknown, timer: Timer::Patience, patience: |knobs| (knobs.patience, 1) };
+const CLIENT_CONFIG: ClientConfig<HeartbeatMonitor> = ClientConfig {
+    timeout_result: Response::Unknown,
+    timer: Timer::Timeout,
+    retry_policy: |knobs| (knobs.client_timeout, 1),
+};
 
-/// The server of a client: the first client's is the first, and so on in turn.
-fn home(cast: &Cast, client: NodeId) -> Option<NodeId> {
-    let servers = cast.of_role("server").count().max(1);
-    cast.of_role("server").nth(cast.rank(client) % servers)
+/// Returns the server assigned to `client`. Clients are assigned round-robin.
+fn assigned_server(cast: &Cast, client: NodeId) -> Option<NodeId> {
+    let server_count = cast.of_role("server").count().max(1);
+    cast.of_role("server").nth(cast.rank(client) % server_count)
 }
 
-impl Watch {
-    fn begin(cx: &mut Ctx<'_>) -> Watch {
+impl View {
+    fn start(cx: &mut Ctx<'_>) -> View {
         let me = cx.me();
         let others = cx.cast().of_role("server").filter(|&node| node != me);
-        let watch = Watch(others.map(|node| (node, Belief::Alive)).collect());
-        // The last answer of one that crashes may have been on its way for a period.
-        let within = cx.params().timeout + cx.params().period;
-        for &node in watch.0.keys() {
-            cx.annotate(Annotation::Watches(node, within));
-            cx.arm(Timer::Silent(node), cx.params().timeout);
+        let view = View(others.map(|node| (node, Belief::Alive)).collect());
+        // Allow one extra period for a pong that was still in flight when the server crashed.
+        let detection_bound = cx.params().timeout + cx.params().period;
+        for &node in view.0.keys() {
+            cx.annotate(Annotation::Monitors(node, detection_bound));
+            cx.set_timer(Timer::Failure(node), cx.params().timeout);
         }
-        watch.ping(cx);
-        watch
+        view.ping(cx);
+        view
     }
 
     fn ping(&self, cx: &mut Ctx<'_>) {
@@ -157,30 +165,30 @@ impl Watch {
         for &node in self.0.keys() {
             cx.send(node, Msg::Ping);
         }
-        cx.arm(Timer::Ping, cx.params().period);
+        cx.set_timer(Timer::Ping, cx.params().period);
     }
 
     fn on_pong(&mut self, from: NodeId, cx: &mut Ctx<'_>) {
         let Some(belief) = self.0.get_mut(&from) else {
-            return cx.because(NOT_ADDRESSED);
+            return cx.because(UNEXPECTED);
         };
         if *belief == Belief::Dead {
             cx.annotate(Annotation::Trusts(from));
         }
-        cx.because(if *belief == Belief::Dead { ALIVE_AGAIN } else { HEAR });
+        cx.because(if *belief == Belief::Dead { DECLARE_ALIVE } else { RESET_TIMEOUT });
         *belief = Belief::Alive;
-        cx.arm(Timer::Silent(from), cx.params().timeout);
+        cx.set_timer(Timer::Failure(from), cx.params().timeout);
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match timer {
             Timer::Ping => self.ping(cx),
-            Timer::Silent(node) => {
+            Timer::Failure(node) => {
                 cx.because(DECLARE_DEAD);
                 cx.annotate(Annotation::Suspects(node));
                 self.0.insert(node, Belief::Dead);
             }
-            Timer::Patience(_) => unreachable!("only clients are patient"),
+            Timer::Timeout(_) => unreachable!("only clients have request timeouts"),
         }
     }
 
@@ -188,32 +196,33 @@ impl Watch {
         self.0.iter().filter(|(_, belief)| **belief == Belief::Dead).map(|(&node, _)| node).collect()
     }
 
-    /// A light for each whom it watches, green or red. Of many only the red ones are shown.
-    fn lights(&self, cast: &Cast) -> Cell {
+    /// Returns a green or red status light for each server, or only the red ones if there are many servers.
+    fn status_cell(&self, cast: &Cast) -> Cell {
         const MAX_LIGHTS: usize = 5;
-        let shown =
+        let visible =
             self.0.iter().filter(|(_, belief)| self.0.len() <= MAX_LIGHTS || **belief == Belief::Dead);
-        let lights = shown.map(|(&node, belief)| match belief {
-            Belief::Alive => Card::new(cast.name(node)).tag("up").hue(Hue::Green).firm(true),
-            Belief::Dead => Card::new(cast.name(node)).tag("down").hue(Hue::Red).firm(true),
+        let lights = visible.map(|(&node, belief)| match belief {
+            Belief::Alive => Card::new(cast.name(node)).tag("up").hue(Hue::Green).solid(true),
+            Belief::Dead => Card::new(cast.name(node)).tag("down").hue(Hue::Red).solid(true),
         });
         let lights: Vec<Card> = lights.collect();
-        let words: Vec<String> = lights.iter().map(|light| format!("{} {}", light.text, light.tag)).collect();
-        Cell::cards("sees", if words.is_empty() { "all up".to_owned() } else { words.join(", ") }, lights)
+        let labels: Vec<String> =
+            lights.iter().map(|light| format!("{} {}", light.text, light.tag)).collect();
+        Cell::cards("sees", if labels.is_empty() { "all up".to_owned() } else { labels.join(", ") }, lights)
     }
 }
 
 impl Server {
-    fn boot(saved: Option<Store>, cx: &mut Ctx<'_>) -> Server {
-        let sees = if cx.params().watch == Who::All { Watch::begin(cx) } else { Watch::default() };
-        if saved.is_some() {
+    fn boot(disk: Option<Store>, cx: &mut Ctx<'_>) -> Server {
+        let view = if cx.params().watch == Watchers::All { View::start(cx) } else { View::default() };
+        if disk.is_some() {
             cx.because(RECOVER);
         }
-        let Store { value, writes } = saved.unwrap_or_default();
-        Server { value, writes, sees }
+        let Store { value, writes } = disk.unwrap_or_default();
+        Server { value, writes, view }
     }
 
-    fn on_write(&mut self, from: NodeId, op: OpId, value: Word, cx: &mut Ctx<'_>) {
+    fn on_write(&mut self, from: NodeId, op: OpId, value: Symbol, cx: &mut Ctx<'_>) {
         cx.because(WRITE);
         self.value = value;
         self.writes += 1;
@@ -226,105 +235,109 @@ impl Protocol for HeartbeatMonitor {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = Store;
-    type Witness = Witness;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "heartbeat-monitor",
-        name: "Monitor with heartbeats",
-        claim: "Whoever has crashed is declared dead in the end; whoever is declared dead need not have crashed.",
-        source: "Waldo, Wyant, Wollrath, Kendall: A Note on Distributed Computing. 1994, §4. Alquraan, Takruri, \
-                 Alfatafta, Al-Kiswany: An Analysis of Network-Partitioning Failures in Cloud Systems. OSDI 2018. \
-                 Bailis, Kingsbury: The Network is Reliable. ACM Queue, 2014.",
-        servers: 3,
+        name: "Heartbeat monitor",
+        claim: "Every crashed server is eventually declared dead, but a server declared dead may still be \
+                running.",
+        source: "Waldo, Wyant, Wollrath, Kendall: A Note on Distributed Computing. 1994, §4. Alquraan, \
+                 Takruri, Alfatafta, Al-Kiswany: An Analysis of Network-Partitioning Failures in Cloud \
+                 Systems. OSDI 2018. Bailis, Kingsbury: The Network is Reliable. ACM Queue, 2014.",
+        default_servers: 3,
         rules: RULES,
     };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        Cast::default().one("M", "monitor").many("S", servers, "server").clients("C", knobs.clients as usize)
+        Cast::default()
+            .with_node("M", "monitor")
+            .with_nodes("S", servers, "server")
+            .with_clients("C", knobs.clients as usize)
     }
 
-    /// A client talks to its own server only.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links all servers and the monitor to each other, and each client to its assigned server.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         match (cast.kind(from), cast.kind(to)) {
             (Kind::Server, Kind::Server) => from != to,
-            (Kind::Client, Kind::Server) => home(cast, from) == Some(to),
-            (Kind::Server, Kind::Client) => home(cast, to) == Some(from),
+            (Kind::Client, Kind::Server) => assigned_server(cast, from) == Some(to),
+            (Kind::Server, Kind::Client) => assigned_server(cast, to) == Some(from),
             (Kind::Client, Kind::Client) => false,
         }
     }
 
-    fn boot(saved: Option<Store>, cx: &mut Ctx<'_>) -> HeartbeatMonitor {
+    fn boot(disk: Option<Store>, cx: &mut Ctx<'_>) -> HeartbeatMonitor {
         match cx.role() {
-            "monitor" => HeartbeatMonitor::Monitor { sees: Watch::begin(cx) },
-            "server" => HeartbeatMonitor::Server(Server::boot(saved, cx)),
-            _ => HeartbeatMonitor::Client { calls: Calls::default() },
+            "monitor" => HeartbeatMonitor::Monitor { view: View::start(cx) },
+            "server" => HeartbeatMonitor::Server(Server::boot(disk, cx)),
+            _ => HeartbeatMonitor::Client { pending: PendingRequests::default() },
         }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match (self, msg) {
             (HeartbeatMonitor::Server(_), Msg::Ping) => {
-                cx.because(ANSWER);
+                cx.because(PONG);
                 cx.send(from, Msg::Pong);
             }
-            (HeartbeatMonitor::Monitor { sees }, Msg::Pong) => sees.on_pong(from, cx),
-            (HeartbeatMonitor::Server(server), Msg::Pong) => server.sees.on_pong(from, cx),
+            (HeartbeatMonitor::Monitor { view }, Msg::Pong) => view.on_pong(from, cx),
+            (HeartbeatMonitor::Server(server), Msg::Pong) => server.view.on_pong(from, cx),
             (HeartbeatMonitor::Server(server), Msg::Write(op, value)) => server.on_write(from, op, value, cx),
-            (HeartbeatMonitor::Server(server), Msg::Ask(op)) => {
-                cx.because(TELL);
-                cx.send(from, Msg::Dead(op, server.sees.dead()));
+            (HeartbeatMonitor::Server(server), Msg::ListDead(op)) => {
+                cx.because(LIST_DEAD);
+                cx.send(from, Msg::DeadList(op, server.view.dead()));
             }
-            (HeartbeatMonitor::Client { calls }, Msg::Written(op)) => {
-                calls.answered(op, Answer::Done("ok".into()), &ASKING, cx);
+            (HeartbeatMonitor::Client { pending }, Msg::Written(op)) => {
+                pending.on_response(op, Response::Done("ok".into()), &CLIENT_CONFIG, cx);
             }
-            (HeartbeatMonitor::Client { calls }, Msg::Dead(op, dead)) => {
-                let names = cx.cast().names(&dead).replace(' ', ", ");
-                calls.answered(op, Answer::Done(names.into()), &ASKING, cx);
+            (HeartbeatMonitor::Client { pending }, Msg::DeadList(op, dead)) => {
+                let names = cx.cast().format_names(&dead).replace(' ', ", ");
+                pending.on_response(op, Response::Done(names.into()), &CLIENT_CONFIG, cx);
             }
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(UNEXPECTED),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (HeartbeatMonitor::Client { calls }, Timer::Patience(op)) => {
-                calls.impatient(op, &ASKING, cx, |_, _| {});
+            (HeartbeatMonitor::Client { pending }, Timer::Timeout(op)) => {
+                pending.on_timeout(op, &CLIENT_CONFIG, cx, |_, _| {});
             }
-            (HeartbeatMonitor::Monitor { sees } | HeartbeatMonitor::Server(Server { sees, .. }), timer) => {
-                sees.on_timer(timer, cx);
+            (HeartbeatMonitor::Monitor { view } | HeartbeatMonitor::Server(Server { view, .. }), timer) => {
+                view.on_timer(timer, cx);
             }
             (node, timer) => unreachable!("{timer:?} fires at {node:?}"),
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let HeartbeatMonitor::Client { calls } = self else { return };
-        calls.ask((id, op), &ASKING, cx, |call, cx| {
-            let msg = match &call.op {
-                Op::Write(value) => Msg::Write(call.id, value.clone()),
-                Op::Dead => Msg::Ask(call.id),
+        let HeartbeatMonitor::Client { pending } = self else { return };
+        pending.start((id, op), &CLIENT_CONFIG, cx, |request, cx| {
+            let msg = match &request.op {
+                Op::Write(value) => Msg::Write(request.id, value.clone()),
+                Op::Dead => Msg::ListDead(request.id),
             };
-            home(cx.cast(), cx.me()).into_iter().for_each(|server| cx.send(server, msg.clone()));
+            assigned_server(cx.cast(), cx.me()).into_iter().for_each(|server| cx.send(server, msg.clone()));
         });
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Witness>) {
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Ghost>) {
         match self {
-            HeartbeatMonitor::Monitor { sees } if seen.dead != sees.dead() => {
-                Rc::make_mut(seen).dead = sees.dead();
+            HeartbeatMonitor::Monitor { view } if ghost.dead != view.dead() => {
+                Rc::make_mut(ghost).dead = view.dead();
             }
             HeartbeatMonitor::Server(server) => {
-                let before = seen.writes.get(&me).copied().unwrap_or(0);
+                let before = ghost.writes.get(&me).copied().unwrap_or(0);
                 if server.writes == before {
                     return;
                 }
-                let seen = Rc::make_mut(seen);
-                seen.writes.insert(me, server.writes);
-                if server.writes > before && seen.dead.contains(&me) {
-                    seen.undead.get_or_insert(me);
+                let ghost = Rc::make_mut(ghost);
+                ghost.writes.insert(me, server.writes);
+                if server.writes > before && ghost.dead.contains(&me) {
+                    ghost.zombie.get_or_insert(me);
                 }
             }
             _ => {}
@@ -333,18 +346,18 @@ impl Protocol for HeartbeatMonitor {
 
     fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
-            HeartbeatMonitor::Monitor { sees } => NodeSummary::new("monitor", Shape::Ringed, Hue::Amber)
-                .cells([sees.lights(cast)])
-                .arc("ping")
-                .suspects(sees.dead()),
-            HeartbeatMonitor::Server(Server { value, sees, .. }) => {
+            HeartbeatMonitor::Monitor { view } => NodeSummary::new("monitor", Shape::Ringed, Hue::Amber)
+                .cells([view.status_cell(cast)])
+                .timer_arc("ping")
+                .suspects(view.dead()),
+            HeartbeatMonitor::Server(Server { value, view, .. }) => {
                 NodeSummary::new("server", Shape::Circle, Hue::Sky)
                     .cell_if(!value.is_empty(), "value", value)
-                    .cells((knobs.watch == Who::All).then(|| sees.lights(cast)))
-                    .arc("ping")
-                    .suspects(sees.dead())
+                    .cells((knobs.watch == Watchers::All).then(|| view.status_cell(cast)))
+                    .timer_arc("ping")
+                    .suspects(view.dead())
             }
-            HeartbeatMonitor::Client { calls } => calls.summary().arc("patience"),
+            HeartbeatMonitor::Client { pending } => pending.summary().timer_arc("timeout"),
         }
     }
 
@@ -354,82 +367,94 @@ impl Protocol for HeartbeatMonitor {
             Msg::Pong => MessageLabel::new("pong", "", Hue::Green).reply(),
             Msg::Write(_, value) => MessageLabel::new("write", value, Hue::Teal),
             Msg::Written(_) => MessageLabel::new("written", "", Hue::Green).reply(),
-            Msg::Ask(_) => MessageLabel::new("who is dead?", "", Hue::Violet),
-            Msg::Dead(_, dead) => MessageLabel::new("dead", cast.names(dead), Hue::Violet).reply(),
+            Msg::ListDead(_) => MessageLabel::new("who is dead?", "", Hue::Violet),
+            Msg::DeadList(_, dead) => MessageLabel::new("dead", cast.format_names(dead), Hue::Violet).reply(),
         }
     }
 
     fn properties() -> Vec<Property<HeartbeatMonitor>> {
         vec![
-            // A server that stands still is up.
+            // A paused server counts as up.
             Property::always(
                 "accuracy",
-                "The monitor holds nobody to be dead who is up",
+                "The monitor never considers a running server dead",
                 "Waldo et al. 1994, §4",
-                |global| judged(global, (true, true), "is up, and the monitor holds it to be dead"),
+                |global| {
+                    check_monitor(global, (true, true), |server| {
+                        tr!("{server} is up, but the monitor considers it dead")
+                    })
+                },
             )
-            .is("K20"),
+            .checker(Checker::FailureDetection),
             Property::always(
-                "the-dead-are-silent",
-                "Nobody acknowledges a write while the monitor holds it to be dead",
+                "no-zombie-writes",
+                "No server acknowledges a write while the monitor considers it dead",
                 "Bailis and Kingsbury 2014",
                 |global| {
-                    let Some(node) = global.witness.undead else { return Ok(()) };
-                    let name = global.name(node);
-                    let why = format!("{name} acknowledged a write while the monitor held it to be dead");
-                    broken(why, &[global.cast.the("monitor"), node])
+                    let Some(node) = global.ghost.zombie else { return Ok(()) };
+                    let server = global.name(node);
+                    let reason = tr!("{server} acknowledged a write while the monitor considered it dead");
+                    violation(reason, &[global.cast.node_with_role("monitor"), node])
                 },
             ),
             Property::always(
-                "one-view",
-                "All who watch a server agree whether it is dead",
+                "consistent-views",
+                "All nodes that monitor a server agree on whether it is dead",
                 "Alquraan et al. 2018",
-                one_view,
+                consistent_views,
             ),
             Property::eventually(
                 "completeness",
-                "Everybody who has crashed is held to be dead by the monitor",
+                "The monitor considers every crashed server dead",
                 "Waldo et al. 1994, §4",
-                |global| judged(global, (false, false), "has crashed, and the monitor does not know it"),
+                |global| {
+                    check_monitor(global, (false, false), |server| {
+                        tr!("{server} has crashed, but the monitor hasn't detected it")
+                    })
+                },
             )
-            .is("K20"),
+            .checker(Checker::FailureDetection),
         ]
     }
 }
 
-/// What a node sees, if it watches and is up.
-fn watch<'w>(global: &GlobalState<'w, HeartbeatMonitor>, node: NodeId) -> Option<&'w Watch> {
+/// Returns the view of `node`, or `None` if it is down or is a client.
+fn view_of<'w>(global: &GlobalState<'w, HeartbeatMonitor>, node: NodeId) -> Option<&'w View> {
     match (global.node)(node) {
-        (HeartbeatMonitor::Monitor { sees } | HeartbeatMonitor::Server(Server { sees, .. }), true) => {
-            Some(sees)
+        (HeartbeatMonitor::Monitor { view } | HeartbeatMonitor::Server(Server { view, .. }), true) => {
+            Some(view)
         }
         _ => None,
     }
 }
 
-/// Broken by the first server of which that is so: whether it is up, and whether the monitor holds it to be dead.
-fn judged(global: &GlobalState<'_, HeartbeatMonitor>, wrong: (bool, bool), how: &str) -> Verdict {
-    let monitor = global.cast.the("monitor");
-    let Some(dead) = watch(global, monitor).map(Watch::dead) else { return Ok(()) };
+/// Reports a violation for the first server whose `(is up, is considered dead)` pair equals `mistake`.
+fn check_monitor(
+    global: &GlobalState<'_, HeartbeatMonitor>,
+    mistake: (bool, bool),
+    explain: fn(&str) -> String,
+) -> Verdict {
+    let monitor = global.cast.node_with_role("monitor");
+    let Some(dead) = view_of(global, monitor).map(View::dead) else { return Ok(()) };
     let mut servers = global.cast.of_role("server");
-    match servers.find(|&node| ((global.node)(node).1, dead.contains(&node)) == wrong) {
+    match servers.find(|&node| ((global.node)(node).1, dead.contains(&node)) == mistake) {
         None => Ok(()),
-        Some(node) => broken(format!("{} {how}", global.name(node)), &[monitor, node]),
+        Some(node) => violation(explain(global.name(node)), &[monitor, node]),
     }
 }
 
-fn one_view(global: &GlobalState<'_, HeartbeatMonitor>) -> Verdict {
+fn consistent_views(global: &GlobalState<'_, HeartbeatMonitor>) -> Verdict {
     for node in global.cast.of_role("server") {
         let mut first = None;
         for (observer, _) in global.cast.iter() {
-            let Some(&belief) = watch(global, observer).and_then(|watch| watch.0.get(&node)) else {
+            let Some(&belief) = view_of(global, observer).and_then(|view| view.0.get(&node)) else {
                 continue;
             };
-            let &mut (other, seen) = first.get_or_insert((observer, belief));
-            if seen != belief {
-                let names = [observer, other, node].map(|node| global.name(node));
-                let why = format!("{} and {} do not agree whether {} is dead", names[0], names[1], names[2]);
-                return broken(why, &[observer, other, node]);
+            let &mut (other, other_belief) = first.get_or_insert((observer, belief));
+            if other_belief != belief {
+                let [first, second, server] = [observer, other, node].map(|node| global.name(node));
+                let reason = tr!("{first} and {second} disagree about whether {server} is dead");
+                return violation(reason, &[observer, other, node]);
             }
         }
     }

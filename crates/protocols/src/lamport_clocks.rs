@@ -1,16 +1,16 @@
-//! Logical clocks: order without time, and a lock that is built on it.
+//! Lamport clocks, and the mutual exclusion algorithm built on them.
 //!
-//! An event *happened before* another if it came earlier at the same process, or if a chain of messages leads
-//! from the one to the other. Lamport's clocks count such that what happened before has the smaller timestamp
-//! (the Clock Condition): a process moves its clock with every event (IR1), a message carries the timestamp of
-//! its sending, and its receiver moves its clock beyond that (IR2). The converse does not hold: the smaller
-//! timestamp may belong to an event that is concurrent.
+//! One event *happened before* another if it came earlier in the same process or if a chain of messages
+//! leads from the first to the second. Lamport clocks satisfy the Clock Condition: if `a` happened before
+//! `b`, then `a` has the smaller timestamp. Each process increments its clock on every event (IR1), and a
+//! receiver advances its clock past the message's timestamp (IR2). The converse doesn't hold, since
+//! concurrent events can also have different timestamps.
 //!
-//! Timestamps, with ties broken by the process, put all events in one order that everybody can compute. With
-//! it processes give each other a critical section without a server, in five rules. The algorithm assumes
-//! that messages between two processes arrive in the order of sending, that all arrive, and that no process
-//! fails (L. Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM 21(7), 1978).
-//! Ricart and Agrawala's algorithm (CACM 24(1), 1981), which needs fewer messages and no order, is a knob.
+//! Breaking ties by process ID gives a total order that every process can compute. Lamport's five rules use
+//! this order to grant a critical section without a central server. They assume reliable FIFO channels and
+//! no process failures (Lamport, "Time, Clocks, and the Ordering of Events in a Distributed System", CACM
+//! 21(7), 1978). The `algorithm` knob switches to Ricart and Agrawala's variant (CACM 24(1), 1981), which
+//! needs fewer messages and tolerates reordering.
 
 use std::fmt;
 use std::rc::Rc;
@@ -20,67 +20,66 @@ use faultline_model::{Member, Reply, prelude::*};
 use crate::ordered_channels::{Arrival, Channels};
 
 rules! {
-    TICK = "tick", "has an event: its clock moves on (rule IR1)", "Lamport 1978, IR1";
-    SEND = "send", "sends a message with the timestamp of the sending (rule IR2a)", "Lamport 1978, IR2";
-    RECEIVE = "receive-rule",
-        "gets a message: its clock moves on, and beyond the message’s timestamp (rule IR2b)", "Lamport 1978, IR2";
-    RECEIVE_ANYHOW = "receive-anyhow", "gets a message: its clock moves on and takes no notice of the timestamp",
-        "against Lamport 1978, IR2";
-    HOLD_BACK = "ordered-channels", "holds the message back: one that was sent before it has not come",
+    TICK = "tick", "increments its clock for a local event (rule IR1)", "Lamport 1978, IR1";
+    SEND = "send", "increments its clock and sends a message with that timestamp (rule IR2a)",
+        "Lamport 1978, IR2";
+    RECEIVE = "receive-rule", "advances its clock past the message's timestamp (rule IR2b)",
+        "Lamport 1978, IR2";
+    IGNORE_TIMESTAMP = "ignore-timestamp", "increments its clock but ignores the message's timestamp",
+        "contrary to Lamport 1978, IR2";
+    HOLD_BACK = "ordered-channels", "buffers the message until an earlier one on the same channel arrives",
         "Lamport 1978, mutual exclusion";
-    COPY = "copy", "ignores a second copy of a message", "Lamport 1978, mutual exclusion";
-    REQUEST = "request",
-        "asks all others for the critical section and puts its request on its own queue (rule 1)",
+    DUPLICATE = "duplicate", "ignores a duplicate message", "Lamport 1978, mutual exclusion";
+    REQUEST = "request", "requests the critical section from all other processes (rule 1)",
         "Lamport 1978, mutual exclusion, rule 1";
-    ACKNOWLEDGE = "acknowledge", "puts the request on its queue and acknowledges it (rule 2)",
+    ACKNOWLEDGE = "acknowledge", "adds the request to its queue and acknowledges it (rule 2)",
         "Lamport 1978, mutual exclusion, rule 2";
-    RELEASE = "release",
-        "leaves the critical section, takes its request off its queue and tells all others (rule 3)",
+    RELEASE = "release", "leaves the critical section, dequeues its request and broadcasts a release (rule 3)",
         "Lamport 1978, mutual exclusion, rule 3";
-    HEAR_RELEASE = "hear-release", "takes the other’s request off its queue (rule 4)",
+    DEQUEUE = "dequeue", "removes the sender's request from its queue (rule 4)",
         "Lamport 1978, mutual exclusion, rule 4";
     ENTER = "enter",
-        "enters the critical section: its request is the first on its queue, and from everyone it has heard \
-         something later (rule 5)",
+        "enters the critical section because its request is first in its queue and it has received a later \
+         message from every other process (rule 5)",
         "Lamport 1978, mutual exclusion, rule 5";
-    PERMIT = "permit", "replies at once: it does not want the critical section, or its own request is later",
+    PERMIT = "permit", "replies immediately because it has no earlier request", "Ricart and Agrawala 1981";
+    DEFER = "defer", "defers its reply because its own request is earlier", "Ricart and Agrawala 1981";
+    ENTER_PERMITTED = "enter-permitted", "enters the critical section because every other process has replied",
         "Ricart and Agrawala 1981";
-    DEFER = "defer", "defers its reply: its own request is earlier", "Ricart and Agrawala 1981";
-    ENTER_PERMITTED = "enter-permitted", "enters the critical section: everyone has replied",
+    PERMIT_DEFERRED = "permit-deferred", "leaves the critical section and sends its deferred replies",
         "Ricart and Agrawala 1981";
-    PERMIT_DEFERRED = "permit-deferred", "leaves the critical section and replies to all whom it had put off",
-        "Ricart and Agrawala 1981";
-    REFUSE = "refuse", "does nothing: that cannot be asked of it now", "Lamport 1978";
-    NO_EFFECT = "no-effect", "takes the timestamp; the message changes nothing else", "Lamport 1978, IR2";
+    REFUSE = "refuse", "rejects the operation because it isn't valid in this state", "Lamport 1978";
+    NO_EFFECT = "no-effect", "updates its clock and otherwise ignores the message", "Lamport 1978, IR2";
 }
 
 choice! {
+    /// The mutual exclusion algorithm.
     pub enum Algorithm {
-        /// Lamport 1978: requests, acknowledgements, releases; every process keeps the queue.
+        /// Lamport 1978. Every process maintains a copy of the request queue.
         Lamport = "lamport",
-        /// Ricart and Agrawala 1981: a reply is permission, and is deferred while one's own request is earlier.
+        /// Ricart and Agrawala 1981. A reply grants permission, and an earlier requester defers its reply.
         RicartAgrawala = "ricart-agrawala",
     }
 }
 
-const STEP: KnobKind = KnobKind::count(1, 1_000);
+const INCREMENT: KnobKind = KnobKind::count(1, 1_000);
 
 params! {
     pub struct Knobs {
-        /// A received message moves the clock beyond its timestamp (rule IR2).
+        /// Whether a receiver advances its clock past the message's timestamp (rule IR2).
         "receive-rule" receive_rule: bool = true, KnobKind::rule("receive-rule");
-        /// A channel hands messages over in the order in which they were sent.
+        /// Whether channels deliver messages in FIFO order.
         "ordered-channels" ordered_channels: bool = true, KnobKind::rule("ordered-channels");
-        /// How processes agree who may enter the critical section.
-        "algorithm" algorithm: Algorithm = Algorithm::Lamport, KnobKind::Choice { options: Algorithm::WORDS };
-        /// How far the first process's clock moves with each of its events.
-        "tick-p" tick_p: u64 = 1, STEP;
-        /// How far the second process's clock moves with each of its events.
-        "tick-q" tick_q: u64 = 1, STEP;
-        /// How far the clock of every other process moves with each of its events.
-        "tick-r" tick_r: u64 = 1, STEP;
-        /// How long a process stays in the critical section; 0 is until it is told to release it.
-        "hold" hold: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(60));
+        /// Mutual exclusion algorithm.
+        "algorithm" algorithm: Algorithm = Algorithm::Lamport, KnobKind::Choice { options: Algorithm::OPTIONS };
+        /// Clock increment per event for the first process.
+        "tick-p" tick_p: u64 = 1, INCREMENT;
+        /// Clock increment per event for the second process.
+        "tick-q" tick_q: u64 = 1, INCREMENT;
+        /// Clock increment per event for all remaining processes.
+        "tick-r" tick_r: u64 = 1, INCREMENT;
+        /// Time a process stays in the critical section, or 0 to stay until it is released manually.
+        "hold" hold: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(60));
     }
 }
 
@@ -88,49 +87,47 @@ operations! {
     pub enum Op for "process" {
         Request = "request", "request";
         Release = "release", "release";
-        /// Nobody else hears of it.
+        /// Performs a local event.
         Event = "event", "event";
-        /// To the next process.
+        /// Sends a message to the next process.
         Send = "send", "send";
-        SendTo(to: Word) = "send {to}", "send Q", "Send to";
+        SendTo(to: Symbol) = "send {to}", "send Q", "Send to";
     }
 }
 
-/// A timestamp made unique by the process that gave it: Lamport's total order of events compares clocks first
-/// and processes then.
+/// A clock value paired with its process. The derived ordering is Lamport's total order of events.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Stamp {
-    pub at: u64,
-    pub by: NodeId,
+pub struct Timestamp {
+    pub time: u64,
+    pub process: NodeId,
 }
 
-/// What every message carries: the timestamp of its sending, and which message it is from its sender to its
-/// receiver.
+/// The fields common to all messages: the send timestamp and the channel's sequence number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Sent {
-    pub at: u64,
-    pub number: u32,
+pub struct Header {
+    pub time: u64,
+    pub sequence: u32,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// Something that does not concern the critical section.
-    Message(Sent),
-    Request(Sent),
-    Ack(Sent),
-    Release(Sent),
-    /// The sender permits a request (Ricart and Agrawala).
-    Reply(Sent),
+    /// An application message, unrelated to mutual exclusion.
+    Message(Header),
+    Request(Header),
+    Ack(Header),
+    Release(Header),
+    /// Permission to enter the critical section (Ricart and Agrawala).
+    Reply(Header),
 }
 
 impl Msg {
-    fn sent(&self) -> Sent {
-        let (Msg::Message(sent)
-        | Msg::Request(sent)
-        | Msg::Ack(sent)
-        | Msg::Release(sent)
-        | Msg::Reply(sent)) = *self;
-        sent
+    fn header(&self) -> Header {
+        let (Msg::Message(header)
+        | Msg::Request(header)
+        | Msg::Ack(header)
+        | Msg::Release(header)
+        | Msg::Reply(header)) = *self;
+        header
     }
 }
 
@@ -139,7 +136,7 @@ pub enum Timer {
     Leave,
 }
 
-/// Numbers are timestamps.
+/// The result of an operation. `At` holds the event's timestamp, and `Entered` holds the request's.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ret {
     At(u64),
@@ -151,8 +148,8 @@ pub enum Ret {
 impl fmt::Display for Ret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Ret::At(at) => write!(f, "at {at}"),
-            Ret::Entered(at) => write!(f, "entered, asked at {at}"),
+            Ret::At(time) => write!(f, "at {time}"),
+            Ret::Entered(time) => write!(f, "entered, requested at {time}"),
             Ret::Left => f.write_str("left"),
             Ret::Refused => f.write_str("refused"),
         }
@@ -160,87 +157,89 @@ impl fmt::Display for Ret {
 }
 
 impl Reply for Ret {
-    fn failed(&self) -> bool {
+    fn is_failure(&self) -> bool {
         *self == Ret::Refused
     }
 }
 
+/// An event in a process's history.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Happened {
-    pub at: u64,
-    /// For the receipt of a message: the sending.
-    pub heard: Option<Stamp>,
+pub struct Event {
+    pub time: u64,
+    /// The matching send event, if this is a receive event.
+    pub send: Option<Timestamp>,
 }
 
+/// A process's own request for the critical section.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Want {
+pub struct LockRequest {
     pub op: OpId,
-    /// The timestamp of its request.
-    pub at: u64,
-    pub inside: bool,
+    /// The timestamp of the request.
+    pub time: u64,
+    pub granted: bool,
 }
 
-/// A process. It keeps nothing on disk: the algorithms assume that processes do not fail.
+/// The state of a process. All of it is volatile, because both algorithms assume that processes don't fail.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct LamportClocks {
     pub clock: u64,
-    /// Its last events, oldest first.
-    pub events: Vec<Happened>,
-    /// The requests that it knows of and that are not released, its own included.
-    pub queue: SortedSet<Stamp>,
-    /// The latest timestamp that it has heard from each other process.
+    /// The most recent events, oldest first.
+    pub events: Vec<Event>,
+    /// All known requests that have not been released, including this process's own.
+    pub queue: SortedSet<Timestamp>,
+    /// The latest timestamp received from each other process.
     pub latest: SortedMap<NodeId, u64>,
-    /// What it wants, or has.
-    pub want: Option<Want>,
-    /// Who has permitted its request (Ricart and Agrawala).
+    /// This process's pending or granted request.
+    pub request: Option<LockRequest>,
+    /// The processes that have replied to the request (Ricart and Agrawala).
     pub permits: SortedSet<NodeId>,
-    /// Whom it has put off (Ricart and Agrawala).
+    /// The processes that are owed a deferred reply (Ricart and Agrawala).
     pub deferred: SortedSet<NodeId>,
-    /// What it has numbered, and what it holds back.
     pub channels: Channels<Msg>,
 }
 
 type Ctx<'a> = Cx<'a, LamportClocks>;
 
-/// How many of its last events a process remembers.
-const REMEMBERED: usize = 8;
+/// The number of recent events that a process keeps, assuming one event per handler.
+const EVENT_HISTORY_LEN: usize = 8;
 
 impl LamportClocks {
-    fn is_inside(&self) -> bool {
-        self.want.is_some_and(|want| want.inside)
+    fn in_critical_section(&self) -> bool {
+        self.request.is_some_and(|request| request.granted)
     }
 
-    /// A new input: of the events before it only the last few are remembered.
-    fn begin(&mut self) {
-        let forgotten = self.events.len().saturating_sub(REMEMBERED - 1);
-        self.events.drain(..forgotten);
+    /// Discards old events. This runs at the start of a handler so that the ghost state sees every new event.
+    fn trim_events(&mut self) {
+        let excess = self.events.len().saturating_sub(EVENT_HISTORY_LEN - 1);
+        self.events.drain(..excess);
     }
 
-    /// IR1 and IR2: the clock moves with every event, and beyond the timestamp of what was heard.
-    fn tick(&mut self, heard: Option<Stamp>, cx: &Ctx<'_>) -> u64 {
+    /// Records an event and returns its timestamp (IR1 and IR2). For a receive event, `send` is the timestamp
+    /// of the matching send.
+    fn tick(&mut self, send: Option<Timestamp>, cx: &Ctx<'_>) -> u64 {
         let knobs = cx.params();
-        let size = match cx.cast().rank(cx.me()) {
+        let increment = match cx.cast().rank(cx.me()) {
             0 => knobs.tick_p,
             1 => knobs.tick_q,
             _ => knobs.tick_r,
         };
-        self.clock += size;
-        if let Some(Stamp { at, .. }) = heard.filter(|_| knobs.receive_rule) {
-            self.clock = self.clock.max(at + 1);
+        self.clock += increment;
+        if let Some(Timestamp { time, .. }) = send.filter(|_| knobs.receive_rule) {
+            self.clock = self.clock.max(time + 1);
         }
-        self.events.push(Happened { at: self.clock, heard });
+        self.events.push(Event { time: self.clock, send });
         self.clock
     }
 
-    fn send(&mut self, to: NodeId, kind: fn(Sent) -> Msg, at: u64, cx: &mut Ctx<'_>) {
-        let number = self.channels.number(to);
-        cx.send(to, kind(Sent { at, number }));
+    fn send(&mut self, to: NodeId, make_msg: fn(Header) -> Msg, time: u64, cx: &mut Ctx<'_>) {
+        let sequence = self.channels.next_sequence(to);
+        cx.send(to, make_msg(Header { time, sequence }));
     }
 
-    /// One event: the same timestamp to everyone.
-    fn send_to_all(&mut self, kind: fn(Sent) -> Msg, at: u64, cx: &mut Ctx<'_>) {
+    /// Sends a message to every peer as a single event, with a single timestamp.
+    fn broadcast(&mut self, make_msg: fn(Header) -> Msg, time: u64, cx: &mut Ctx<'_>) {
         for to in cx.peers() {
-            self.send(to, kind, at, cx);
+            self.send(to, make_msg, time, cx);
         }
     }
 
@@ -256,158 +255,166 @@ impl LamportClocks {
             return Ret::Refused;
         };
         cx.because(SEND);
-        let at = self.tick(None, cx);
-        self.send(to, Msg::Message, at, cx);
-        Ret::At(at)
+        let time = self.tick(None, cx);
+        self.send(to, Msg::Message, time, cx);
+        Ret::At(time)
     }
 
-    /// Rule 1.
-    fn ask(&mut self, op: OpId, cx: &mut Ctx<'_>) {
+    /// Requests the critical section (rule 1).
+    fn acquire(&mut self, op: OpId, cx: &mut Ctx<'_>) {
         cx.because(REQUEST);
-        let at = self.tick(None, cx);
-        self.want = Some(Want { op, at, inside: false });
+        let time = self.tick(None, cx);
+        self.request = Some(LockRequest { op, time, granted: false });
         self.permits.clear();
         if cx.params().algorithm == Algorithm::Lamport {
-            self.queue.insert(Stamp { at, by: cx.me() });
+            self.queue.insert(Timestamp { time, process: cx.me() });
         }
-        self.send_to_all(Msg::Request, at, cx);
-        // A process that is alone has nobody to wait for.
+        self.broadcast(Msg::Request, time, cx);
+        // With no peers, there are no replies to wait for.
         if cx.peers().next().is_none() {
-            self.enter_if_it_may(cx);
+            self.try_enter(cx);
         }
     }
 
-    /// Rule 3, or the replies that were put off.
-    fn leave(&mut self, cx: &mut Ctx<'_>) {
-        let Some(want) = self.want.take() else { return };
-        cx.disarm(Timer::Leave);
-        let at = self.tick(None, cx);
+    /// Leaves the critical section and sends the releases (rule 3) or the deferred replies.
+    fn release(&mut self, cx: &mut Ctx<'_>) {
+        let Some(request) = self.request.take() else { return };
+        cx.cancel_timer(Timer::Leave);
+        let time = self.tick(None, cx);
         match cx.params().algorithm {
             Algorithm::Lamport => {
                 cx.because(RELEASE);
-                self.queue.remove(&Stamp { at: want.at, by: cx.me() });
-                self.send_to_all(Msg::Release, at, cx);
+                self.queue.remove(&Timestamp { time: request.time, process: cx.me() });
+                self.broadcast(Msg::Release, time, cx);
             }
             Algorithm::RicartAgrawala => {
                 cx.because(PERMIT_DEFERRED);
                 for to in std::mem::take(&mut self.deferred) {
-                    self.send(to, Msg::Reply, at, cx);
+                    self.send(to, Msg::Reply, time, cx);
                 }
             }
         }
     }
 
     fn receive(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        let heard = Stamp { at: msg.sent().at, by: from };
-        cx.because(if cx.params().receive_rule { RECEIVE } else { RECEIVE_ANYHOW });
-        self.tick(Some(heard), cx);
+        let send = Timestamp { time: msg.header().time, process: from };
+        cx.because(if cx.params().receive_rule { RECEIVE } else { IGNORE_TIMESTAMP });
+        self.tick(Some(send), cx);
         let latest = self.latest.entry(from).or_default();
-        *latest = heard.at.max(*latest);
+        *latest = send.time.max(*latest);
         match (msg, cx.params().algorithm) {
             (Msg::Message(_), _) => return,
             (Msg::Request(_), Algorithm::Lamport) => {
                 cx.because(ACKNOWLEDGE);
-                self.queue.insert(heard);
-                let at = self.tick(None, cx);
-                self.send(from, Msg::Ack, at, cx);
+                self.queue.insert(send);
+                let time = self.tick(None, cx);
+                self.send(from, Msg::Ack, time, cx);
             }
-            (Msg::Request(_), Algorithm::RicartAgrawala) => return self.permit_or_defer(heard, cx),
+            (Msg::Request(_), Algorithm::RicartAgrawala) => return self.permit_or_defer(send, cx),
             (Msg::Release(_), Algorithm::Lamport) => {
-                cx.because(HEAR_RELEASE);
-                // A process has one request at a time, so this is the one.
-                self.queue.retain(|request| request.by != from);
+                cx.because(DEQUEUE);
+                // Each process has at most one request in the queue.
+                self.queue.retain(|request| request.process != from);
             }
             (Msg::Reply(_), Algorithm::RicartAgrawala) => {
                 self.permits.insert(from);
             }
             (Msg::Ack(_), Algorithm::Lamport) => {}
-            // A run keeps to one algorithm.
+            // These messages belong to the other algorithm.
             (Msg::Ack(_) | Msg::Release(_) | Msg::Reply(_), _) => return cx.because(NO_EFFECT),
         }
-        self.enter_if_it_may(cx);
+        self.try_enter(cx);
     }
 
-    fn permit_or_defer(&mut self, request: Stamp, cx: &mut Ctx<'_>) {
-        let mine_is_earlier = self.want.is_some_and(|want| Stamp { at: want.at, by: cx.me() } < request);
-        if mine_is_earlier {
+    fn permit_or_defer(&mut self, request: Timestamp, cx: &mut Ctx<'_>) {
+        let has_priority =
+            self.request.is_some_and(|own| Timestamp { time: own.time, process: cx.me() } < request);
+        if has_priority {
             cx.because(DEFER);
-            self.deferred.insert(request.by);
+            self.deferred.insert(request.process);
             return;
         }
         cx.because(PERMIT);
-        let at = self.tick(None, cx);
-        self.send(request.by, Msg::Reply, at, cx);
+        let time = self.tick(None, cx);
+        self.send(request.process, Msg::Reply, time, cx);
     }
 
-    /// Rule 5, with Lamport's footnote: a process that comes later in the order of processes need only have
-    /// said something with the same timestamp.
-    fn enter_if_it_may(&mut self, cx: &mut Ctx<'_>) {
-        let Some(want) = self.want.filter(|want| !want.inside) else { return };
-        let own = Stamp { at: want.at, by: cx.me() };
-        let later = |peer| self.latest.get(&peer).is_some_and(|&at| Stamp { at, by: peer } > own);
-        let (may, rule) = match cx.params().algorithm {
-            Algorithm::Lamport => (self.queue.first() == Some(&own) && cx.peers().all(later), ENTER),
+    /// Enters the critical section if the algorithm allows it (rule 5). As in Lamport's footnote, a message
+    /// with an equal timestamp counts as later if its sender has a higher process ID.
+    fn try_enter(&mut self, cx: &mut Ctx<'_>) {
+        let Some(request) = self.request.filter(|request| !request.granted) else { return };
+        let own = Timestamp { time: request.time, process: cx.me() };
+        let has_later_message =
+            |peer| self.latest.get(&peer).is_some_and(|&time| Timestamp { time, process: peer } > own);
+        let (can_enter, rule) = match cx.params().algorithm {
+            Algorithm::Lamport => {
+                (self.queue.first() == Some(&own) && cx.peers().all(has_later_message), ENTER)
+            }
             Algorithm::RicartAgrawala => {
                 (cx.peers().all(|peer| self.permits.contains(&peer)), ENTER_PERMITTED)
             }
         };
-        if !may {
+        if !can_enter {
             return;
         }
         cx.because(rule);
-        self.want = Some(Want { inside: true, ..want });
-        cx.reply(want.op, Ret::Entered(want.at));
+        self.request = Some(LockRequest { granted: true, ..request });
+        cx.reply(request.op, Ret::Entered(request.time));
         let hold = cx.params().hold;
-        if hold > Span::ZERO {
-            cx.arm(Timer::Leave, hold);
+        if hold > Duration::ZERO {
+            cx.set_timer(Timer::Leave, hold);
         }
     }
 }
 
-/// How many of each process's events happened before an event, itself included.
-type Past = SortedMap<NodeId, u32>;
+/// An event's vector clock, which counts the events of each process in its causal past, including itself.
+type VectorClock = SortedMap<NodeId, u32>;
 
-/// What an observer who knows every message's way notes.
+/// Ghost state that tracks the true happened-before relation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
-    /// The past of every event, as long as no two concurrent ones with different timestamps have been seen.
-    pub pasts: SortedMap<Stamp, Past>,
-    /// The latest event of each process.
+pub struct Ghost {
+    /// The vector clock of every event. Cleared and no longer updated once `concurrent` is set.
+    pub vectors: SortedMap<Timestamp, VectorClock>,
+    /// The timestamp of each process's latest event.
     pub latest: SortedMap<NodeId, u64>,
-    /// Two concurrent events, that with the smaller timestamp first.
-    pub concurrent: Option<(Stamp, Stamp)>,
-    /// A message's sending and its receipt, which does not have the greater timestamp.
-    pub backwards: Option<(Stamp, Stamp)>,
+    /// The first pair of concurrent events with different timestamps, in timestamp order.
+    pub concurrent: Option<(Timestamp, Timestamp)>,
+    /// The first send and receive events that violate the Clock Condition.
+    pub inversion: Option<(Timestamp, Timestamp)>,
 }
 
-impl Witness {
-    fn note(&mut self, me: NodeId, event: Happened) {
-        let this = Stamp { at: event.at, by: me };
-        let before = self.latest.insert(me, event.at).map(|at| Stamp { at, by: me });
-        if let Some(sending) = event.heard.filter(|sending| sending.at >= event.at) {
-            self.backwards.get_or_insert((sending, this));
+impl Ghost {
+    fn record(&mut self, me: NodeId, event: Event) {
+        let current = Timestamp { time: event.time, process: me };
+        let previous = self.latest.insert(me, event.time).map(|time| Timestamp { time, process: me });
+        if let Some(send) = event.send.filter(|send| send.time >= event.time) {
+            self.inversion.get_or_insert((send, current));
         }
         if self.concurrent.is_some() {
             return;
         }
-        let mut past = Past::new();
-        for known in before.iter().chain(&event.heard).filter_map(|earlier| self.pasts.get(earlier)) {
-            for (&node, &count) in known {
-                let own = past.entry(node).or_default();
-                *own = count.max(*own);
+        let mut vector = VectorClock::new();
+        for predecessor in previous.iter().chain(&event.send).filter_map(|earlier| self.vectors.get(earlier))
+        {
+            for (&node, &count) in predecessor {
+                let entry = vector.entry(node).or_default();
+                *entry = count.max(*entry);
             }
         }
-        *past.entry(me).or_default() += 1;
-        let knows = |past: &Past, of: NodeId, count: u32| past.get(&of).is_some_and(|&own| own >= count);
-        // Whatever is new happened before nothing that is known, so one direction is enough.
-        let concurrent = self.pasts.iter().find(|(other, its)| {
-            other.by != me && other.at != this.at && !knows(&past, other.by, its[&other.by])
+        *vector.entry(me).or_default() += 1;
+        let includes =
+            |vector: &VectorClock, node: NodeId, count: u32| vector.get(&node).is_some_and(|&n| n >= count);
+        // The new event can't have happened before a recorded one, so only one direction needs checking.
+        let concurrent = self.vectors.iter().find(|(other, other_vector)| {
+            other.process != me
+                && other.time != current.time
+                && !includes(&vector, other.process, other_vector[&other.process])
         });
         if let Some((&other, _)) = concurrent {
-            self.concurrent = Some((this.min(other), this.max(other)));
-            self.pasts.clear();
+            self.concurrent = Some((current.min(other), current.max(other)));
+            self.vectors.clear();
         } else {
-            self.pasts.insert(this, past);
+            self.vectors.insert(current, vector);
         }
     }
 }
@@ -418,20 +425,22 @@ impl Protocol for LamportClocks {
     type Op = Op;
     type Ret = Ret;
     type Durable = ();
-    type Witness = Witness;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "lamport-clocks",
         name: "Lamport clocks and mutual exclusion",
-        claim: "What happened before has the smaller timestamp, and a lock can be built on that order.",
-        source: "Lamport: Time, Clocks, and the Ordering of Events in a Distributed System. CACM 21(7), 1978. \
-                 Ricart, Agrawala: An Optimal Algorithm for Mutual Exclusion in Computer Networks. CACM 24(1), 1981.",
-        servers: 3,
+        claim: "If one event happened before another, it has the smaller timestamp, which is enough to build \
+                a distributed lock.",
+        source: "Lamport: Time, Clocks, and the Ordering of Events in a Distributed System. CACM 21(7), \
+                 1978. Ricart, Agrawala: An Optimal Algorithm for Mutual Exclusion in Computer Networks. \
+                 CACM 24(1), 1981.",
+        default_servers: 3,
         rules: RULES,
     };
 
-    /// P, Q … Z, then P12, P13 …
+    /// Names the processes P through Z, then P12, P13 and so on.
     fn cast(_: &Knobs, servers: usize) -> Cast {
         let name = |index: usize| match index {
             0..=10 => char::from(b'P' + index as u8).to_string(),
@@ -445,28 +454,28 @@ impl Protocol for LamportClocks {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        self.begin();
+        self.trim_events();
         if !cx.params().ordered_channels {
             return self.receive(from, msg, cx);
         }
-        match self.channels.arrive(from, msg.sent().number, msg) {
-            Arrival::Copy => cx.because(COPY),
-            Arrival::Early => cx.because(HOLD_BACK),
-            Arrival::Ready(all) => all.into_iter().for_each(|msg| self.receive(from, msg, cx)),
+        match self.channels.receive(from, msg.header().sequence, msg) {
+            Arrival::Duplicate => cx.because(DUPLICATE),
+            Arrival::Buffered => cx.because(HOLD_BACK),
+            Arrival::Ready(ready) => ready.into_iter().for_each(|msg| self.receive(from, msg, cx)),
         }
     }
 
     fn on_timer(&mut self, Timer::Leave: Timer, cx: &mut Ctx<'_>) {
-        self.begin();
-        if self.is_inside() {
-            self.leave(cx);
+        self.trim_events();
+        if self.in_critical_section() {
+            self.release(cx);
         } else {
             cx.because(REFUSE);
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        self.begin();
+        self.trim_events();
         let ret = match op {
             Op::Event => {
                 cx.because(TICK);
@@ -474,12 +483,12 @@ impl Protocol for LamportClocks {
             }
             Op::Send => Some(self.on_send(None, cx)),
             Op::SendTo(to) => Some(self.on_send(Some(&to), cx)),
-            Op::Request if self.want.is_none() => {
-                self.ask(id, cx);
+            Op::Request if self.request.is_none() => {
+                self.acquire(id, cx);
                 None
             }
-            Op::Release if self.is_inside() => {
-                self.leave(cx);
+            Op::Release if self.in_critical_section() => {
+                self.release(cx);
                 Some(Ret::Left)
             }
             Op::Request | Op::Release => {
@@ -494,77 +503,82 @@ impl Protocol for LamportClocks {
 
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         const MAX_EVENTS: usize = 4;
-        let summary = match self.want {
-            Some(want) if want.inside => NodeSummary::new("inside", Shape::Ringed, Hue::Amber).arc("leave"),
+        let summary = match self.request {
+            Some(request) if request.granted => {
+                NodeSummary::new("inside", Shape::Ringed, Hue::Amber).timer_arc("leave")
+            }
             Some(_) => NodeSummary::new("waiting", Shape::Hexagon, Hue::Violet),
             None => NodeSummary::new("process", Shape::Circle, Hue::Sky),
         };
-        let queue = self.queue.iter().map(|stamp| Card::new(format!("{} {}", stamp.at, cast.name(stamp.by))));
-        let last = self.events.len().saturating_sub(MAX_EVENTS);
-        let events = self.events[last..].iter().map(|event| Card::new(event.at).firm(true));
-        // What it keeps of the others' requests says more than its events, once there are any.
+        let queue = self
+            .queue
+            .iter()
+            .map(|request| Card::new(format!("{} {}", request.time, cast.name(request.process))));
+        let start = self.events.len().saturating_sub(MAX_EVENTS);
+        let events = self.events[start..].iter().map(|event| Card::new(event.time).solid(true));
+        // Show the request queue if it is nonempty, and recent events otherwise.
         let row = match (self.queue.is_empty(), self.events.is_empty()) {
             (false, _) => Some(Cell::row("queue", queue)),
             (true, false) => Some(Cell::row("events", events)),
             (true, true) => None,
         };
-        let held_back = self.channels.held_back();
+        let held_back = self.channels.buffered_count();
         summary.epoch("clock", self.clock).cells(row).cell_if(held_back > 0, "held back", held_back)
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
-        let at = format!("at {}", msg.sent().at);
+        let text = format!("at {}", msg.header().time);
         match msg {
-            Msg::Message(_) => MessageLabel::new("message", at, Hue::Teal),
-            Msg::Request(_) => MessageLabel::new("request", at, Hue::Violet),
-            Msg::Ack(_) => MessageLabel::new("ack", at, Hue::Sky).reply(),
-            Msg::Release(_) => MessageLabel::new("release", at, Hue::Amber),
-            Msg::Reply(_) => MessageLabel::new("reply", at, Hue::Green).reply(),
+            Msg::Message(_) => MessageLabel::new("message", text, Hue::Teal),
+            Msg::Request(_) => MessageLabel::new("request", text, Hue::Violet),
+            Msg::Ack(_) => MessageLabel::new("ack", text, Hue::Sky).reply(),
+            Msg::Release(_) => MessageLabel::new("release", text, Hue::Amber),
+            Msg::Reply(_) => MessageLabel::new("reply", text, Hue::Green).reply(),
         }
     }
 
     fn epoch(msg: &Msg) -> Option<u64> {
-        Some(msg.sent().at)
+        Some(msg.header().time)
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Witness>) {
-        let noted = seen.latest.get(&me).copied().unwrap_or(0);
-        let new = self.events.iter().filter(|event| event.at > noted);
-        new.for_each(|&event| Rc::make_mut(seen).note(me, event));
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Ghost>) {
+        let last_recorded = ghost.latest.get(&me).copied().unwrap_or(0);
+        let unrecorded = self.events.iter().filter(|event| event.time > last_recorded);
+        unrecorded.for_each(|&event| Rc::make_mut(ghost).record(me, event));
     }
 
     fn properties() -> Vec<Property<LamportClocks>> {
         vec![
             Property::always(
                 "clock-condition",
-                "What happened before something else has the smaller timestamp",
+                "If one event happened before another, it has the smaller timestamp",
                 "Lamport 1978, Clock Condition",
                 clock_condition,
             ),
             Property::sometimes(
-                "smaller-yet-concurrent",
-                "Two events have different timestamps, and neither happened before the other",
+                "concurrent-events",
+                "Two events have different timestamps even though neither happened before the other",
                 "Lamport 1978: the converse of the Clock Condition is not true",
-                smaller_yet_concurrent,
+                concurrent_events,
             ),
             Property::always(
-                "exclusion",
+                "mutual-exclusion",
                 "At most one process is in the critical section",
                 "Lamport 1978, condition I",
-                exclusion,
+                mutual_exclusion,
             )
-            .is("K10a"),
+            .checker(Checker::MutualExclusion),
             Property::always(
                 "queues-agree",
-                "At rest all processes have the same queue of requests",
+                "When no messages are in flight, all processes have the same request queue",
                 "Lamport 1978, mutual exclusion, rules 1 to 4",
                 queues_agree,
             ),
             Property::eventually(
-                "nobody-waits",
-                "No process waits for the critical section",
+                "no-starvation",
+                "Every request for the critical section is granted",
                 "Lamport 1978, condition III",
-                nobody_waits,
+                no_starvation,
             ),
         ]
     }
@@ -573,56 +587,66 @@ impl Protocol for LamportClocks {
 type Global<'a> = GlobalState<'a, LamportClocks>;
 
 fn clock_condition(global: &Global<'_>) -> Verdict {
-    let Some((sending, receipt)) = global.witness.backwards else {
+    let Some((send, receive)) = global.ghost.inversion else {
         return Ok(());
     };
-    let event = |stamp: Stamp| format!("{}’s event at {}", global.name(stamp.by), stamp.at);
-    let (one, other) = (event(sending), event(receipt));
-    broken(format!("{one} sent a message, and {other} received it"), &[sending.by, receipt.by])
+    let reason = tr!(
+        "{sender} sent a message at timestamp {sent}, but {receiver} received it at timestamp {received}",
+        sender = global.name(send.process),
+        sent = send.time,
+        receiver = global.name(receive.process),
+        received = receive.time,
+    );
+    violation(reason, &[send.process, receive.process])
 }
 
-fn smaller_yet_concurrent(global: &Global<'_>) -> Verdict {
-    match global.witness.concurrent {
+fn concurrent_events(global: &Global<'_>) -> Verdict {
+    match global.ghost.concurrent {
         Some(_) => Ok(()),
-        None => broken("of all events so far one of each two happened before the other", &[]),
+        None => violation(tr!("all events with different timestamps are causally ordered so far"), &[]),
     }
 }
 
-fn exclusion(global: &Global<'_>) -> Verdict {
-    let inside: Vec<NodeId> =
-        global.up().filter(|(_, process)| process.is_inside()).map(|(id, _)| id).collect();
-    if inside.len() <= 1 {
+fn mutual_exclusion(global: &Global<'_>) -> Verdict {
+    let holders: Vec<NodeId> =
+        global.live_nodes().filter(|(_, process)| process.in_critical_section()).map(|(id, _)| id).collect();
+    if holders.len() <= 1 {
         return Ok(());
     }
-    let names: Vec<&str> = inside.iter().map(|&id| global.name(id)).collect();
-    broken(format!("{} are in the critical section at once", names.join(" and ")), &inside)
+    let names: Vec<&str> = holders.iter().map(|&id| global.name(id)).collect();
+    violation(
+        tr!("more than one process is in the critical section ({nodes})", nodes = names.join(", ")),
+        &holders,
+    )
 }
 
 fn queues_agree(global: &Global<'_>) -> Verdict {
-    if !global.quiet || global.params.algorithm != Algorithm::Lamport {
+    if !global.is_quiescent || global.params.algorithm != Algorithm::Lamport {
         return Ok(());
     }
-    let mut all = global.up();
-    let Some((first, process)) = all.next() else {
+    let mut processes = global.live_nodes();
+    let Some((first, process)) = processes.next() else {
         return Ok(());
     };
-    match all.find(|(_, other)| other.queue != process.queue) {
+    match processes.find(|(_, other)| other.queue != process.queue) {
         None => Ok(()),
         Some((other, _)) => {
-            let why = format!(
-                "nothing is in flight, and {} and {} have different queues",
-                global.name(first),
-                global.name(other)
+            let reason = tr!(
+                "no messages are in flight, but {first} and {second} have different queues",
+                first = global.name(first),
+                second = global.name(other),
             );
-            broken(why, &[first, other])
+            violation(reason, &[first, other])
         }
     }
 }
 
-fn nobody_waits(global: &Global<'_>) -> Verdict {
-    let waits = |process: &LamportClocks| process.want.is_some_and(|want| !want.inside);
-    match global.up().find(|(_, process)| waits(process)) {
+fn no_starvation(global: &Global<'_>) -> Verdict {
+    let is_waiting = |process: &LamportClocks| process.request.is_some_and(|request| !request.granted);
+    match global.live_nodes().find(|(_, process)| is_waiting(process)) {
         None => Ok(()),
-        Some((id, _)) => broken(format!("{} waits for the critical section", global.name(id)), &[id]),
+        Some((id, _)) => {
+            violation(tr!("{node} is waiting for the critical section", node = global.name(id)), &[id])
+        }
     }
 }

@@ -1,114 +1,120 @@
-//! Last writer wins: the write with the later timestamp stays, whatever happened first.
+//! A replicated register with last-writer-wins conflict resolution.
 //!
-//! Every replica accepts writes to one register `x`, stamps them with its own clock, acknowledges them
-//! at once and tells its peers. Of two writes the one with the later timestamp survives (Johnson and
-//! Thomas, RFC 677, 1975). The replicas agree in the end, provided that equal timestamps are told apart
-//! by a rule that all of them apply alike. What nobody promises is that the survivor was written last:
-//! a write that was acknowledged, and later in real time, disappears without an error when the clock
-//! that stamped it is behind (Kleppmann, *Designing Data-Intensive Applications*, ch. 8, "Timestamps
-//! for ordering events").
+//! Every replica accepts writes to the register `x`, timestamps them with its own clock, acknowledges them
+//! without waiting for its peers and replicates them asynchronously. The write with the greatest timestamp
+//! wins (Johnson and Thomas, RFC 677, 1975). The replicas converge as long as they all break ties the same
+//! way, but the winner isn't necessarily the most recent write. An acknowledged write can be silently lost
+//! if its timestamp came from a lagging clock (Kleppmann, *Designing Data-Intensive Applications*, ch. 8,
+//! "Timestamps for ordering events").
 
 use std::cmp::Ordering;
 use std::collections::VecDeque;
-use std::hash::{Hash, Hasher};
 
 use faultline_model::prelude::*;
-use faultline_model::{Member, Membership, OpRecord, RuleId, time_of_day};
+use faultline_model::{Member, Membership, OpRecord, RuleId, format_time_of_day};
 
-use crate::register::{Ret, shown};
+use crate::register::{Ret, display_value};
 
-use crate::shown::Shown;
+use crate::display_only::DisplayOnly;
 
 rules! {
-    ACCEPT = "accept", "stamps its client's write, keeps it, acknowledges it and tells its peers: no other write \
-        it knows has a later timestamp", "Johnson & Thomas 1975, RFC 677";
-    OUTDATED_ON_ARRIVAL = "outdated-on-arrival", "acknowledges its client's write and drops it: what it holds has a \
-        later timestamp", "Kleppmann 2017, ch. 8";
-    ADOPT = "adopt", "takes over the write: its timestamp is later", "Johnson & Thomas 1975, RFC 677";
-    REJECT = "reject", "drops the write: what it holds has a later timestamp", "Johnson & Thomas 1975, RFC 677";
-    KNOWN = "known", "has this very write", "Johnson & Thomas 1975, RFC 677";
-    TIE_UNNOTICED = "tie-unnoticed", "takes the write for the one that it has: the timestamps are equal",
+    ACCEPT = "accept", "timestamps the write, stores it, acknowledges it and replicates it to its peers",
+        "Johnson & Thomas 1975, RFC 677";
+    DISCARD_CLIENT_WRITE = "discard-client-write",
+        "acknowledges the write but discards it because the stored value has a later timestamp",
         "Kleppmann 2017, ch. 8";
-    TIE_KEEP = "tie-keep", "keeps what it has: the timestamps are equal", "Kleppmann 2017, ch. 8";
-    TIE_INCOMING = "tie-incoming", "takes what comes: the timestamps are equal", "Kleppmann 2017, ch. 8";
-    TIE_HIGHER = "tie-higher", "takes over the write: the timestamps are equal, and its writer's id, or else its \
-        value, is greater", "Johnson & Thomas 1975, RFC 677";
-    TIE_LOWER = "tie-lower", "keeps what it has: the timestamps are equal, and its writer's id, or else its value, \
-        is greater", "Johnson & Thomas 1975, RFC 677";
-    TIE_BOTH = "tie-both", "keeps both, for somebody to choose: the timestamps are equal",
+    ADOPT = "adopt", "applies the write because it has the latest timestamp",
+        "Johnson & Thomas 1975, RFC 677";
+    REJECT = "reject", "discards the write because the stored value has a later timestamp",
+        "Johnson & Thomas 1975, RFC 677";
+    DUPLICATE = "duplicate", "ignores the write because it already has it", "Johnson & Thomas 1975, RFC 677";
+    TIE_UNDETECTED = "tie-undetected",
+        "mistakes the write for a duplicate because the timestamps are equal", "Kleppmann 2017, ch. 8";
+    TIE_KEEP = "tie-keep", "breaks the timestamp tie by keeping the stored value", "Kleppmann 2017, ch. 8";
+    TIE_INCOMING = "tie-incoming", "breaks the timestamp tie by applying the incoming write",
+        "Kleppmann 2017, ch. 8";
+    TIE_HIGHER = "tie-higher", "applies the write, which wins the timestamp tie on node ID or value",
+        "Johnson & Thomas 1975, RFC 677";
+    TIE_LOWER = "tie-lower", "discards the write, which loses the timestamp tie on node ID or value",
+        "Johnson & Thomas 1975, RFC 677";
+    TIE_BOTH = "tie-both", "keeps both writes as siblings because their timestamps are equal",
         "DeCandia et al. 2007 §4.4";
-    KEEP_TOMBSTONE = "keep-tombstone", "keeps the delete with its timestamp, so that an earlier write cannot undo it",
+    KEEP_TOMBSTONE = "keep-tombstone", "stores a tombstone so that an older write can't undo the delete",
         "Johnson & Thomas 1975, RFC 677";
-    FORGET = "forget", "deletes the value and forgets when: an earlier write that comes later will bring it back",
+    DELETE_WITHOUT_TOMBSTONE = "delete-without-tombstone",
+        "deletes the value without a tombstone, so a delayed write can resurrect it",
         "Johnson & Thomas 1975, RFC 677";
-    READ = "read", "answers from its own copy", "DeCandia et al. 2007 §4.5";
-    ANSWER_AGAIN = "answer-again", "has carried out this request and answers again", "Birrell & Nelson 1984 §3";
-    REPAIR = "repair", "tells its peers again what it holds", "DeCandia et al. 2007 §4.7";
-    NOTHING_TO_REPAIR = "nothing-to-repair", "holds nothing that it could tell its peers",
-        "DeCandia et al. 2007 §4.7";
-    ASK = "ask", "asks its replica", "Birrell & Nelson 1984 §3";
-    QUEUE = "queue", "keeps the operation until the one before it is over", "Birrell & Nelson 1984 §3";
-    DONE = "done", "has its answer", "Birrell & Nelson 1984 §3";
-    LATE_ANSWER = "late-answer", "ignores the answer: that operation is over", "Birrell & Nelson 1984 §3";
-    RETRY = "retry", "asks again: no answer came in time", "Birrell & Nelson 1984 §3";
-    GIVE_UP = "give-up", "gives up: whether the operation took effect it cannot know", "Birrell & Nelson 1984 §3";
-    JOIN = "join", "asks all replicas for what they hold", "DeCandia et al. 2007 §4.9";
-    TELL_NEWCOMER = "tell-newcomer", "tells the newcomer what it holds", "DeCandia et al. 2007 §4.9";
+    READ = "read", "serves the read from its local copy", "DeCandia et al. 2007 §4.5";
+    RESEND_RESPONSE = "resend-response", "recognizes a duplicate request and acknowledges it again",
+        "Birrell & Nelson 1984 §3";
+    REPAIR = "repair", "resends its value to all peers", "DeCandia et al. 2007 §4.7";
+    NOTHING_TO_REPAIR = "nothing-to-repair", "has no value to send", "DeCandia et al. 2007 §4.7";
+    REQUEST = "request", "sends the request to its replica", "Birrell & Nelson 1984 §3";
+    QUEUE = "queue", "queues the operation behind the one in progress", "Birrell & Nelson 1984 §3";
+    COMPLETE = "complete", "completes the operation", "Birrell & Nelson 1984 §3";
+    LATE_RESPONSE = "late-response", "ignores a response to an operation that has already finished",
+        "Birrell & Nelson 1984 §3";
+    RETRY = "retry", "times out and resends the request", "Birrell & Nelson 1984 §3";
+    GIVE_UP = "give-up", "gives up without knowing whether the operation took effect",
+        "Birrell & Nelson 1984 §3";
+    JOIN = "join", "requests the current value from all replicas", "DeCandia et al. 2007 §4.9";
+    SERVE_PULL = "serve-pull", "sends its value to the new replica", "DeCandia et al. 2007 §4.9";
 }
 
 choice! {
-    /// Which of two different writes with the same timestamp survives.
-    pub enum Tie {
-        /// No rule: the same timestamp is taken for the same write, and nobody notices.
-        SameWrite = "none",
-        /// The one that is there stays.
+    /// The policy for two different writes with the same timestamp.
+    pub enum TieBreak {
+        /// Treat the incoming write as a duplicate, without detecting the tie.
+        Undetected = "none",
+        /// Keep the stored write.
         Keep = "keep",
-        /// The one that comes replaces it.
+        /// Apply the incoming write.
         Incoming = "incoming",
-        /// The one that the node with the higher id stamped; from the same node, the greater value.
+        /// Prefer the higher node ID, then the greater value.
         NodeId = "node-id",
-        /// Neither: both are kept, side by side, until a later write replaces them.
+        /// Keep both as siblings until a later write replaces them.
         Both = "both",
     }
 }
 
 choice! {
-    /// Whose clock stamps a write.
-    pub enum Stamp {
-        /// The clock of the replica that takes it.
+    /// The node whose clock timestamps a write.
+    pub enum TimestampSource {
+        /// The replica that accepts the write.
         Replica = "replica",
-        /// The clock of the client that writes.
+        /// The client that issues the write.
         Client = "client",
     }
 }
 
 params! {
     pub struct Knobs {
-        /// Which of two different writes with the same timestamp survives.
-        "tie" tie: Tie = Tie::NodeId, KnobKind::Choice { options: Tie::WORDS };
-        /// Whether people write through clients of their own; else each replica is asked itself.
+        /// Policy for two different writes with the same timestamp.
+        "tie" tie: TieBreak = TieBreak::NodeId, KnobKind::Choice { options: TieBreak::OPTIONS };
+        /// Whether each replica has a client, as opposed to taking operations directly.
         "clients" clients: bool = true, KnobKind::Flag;
-        /// Whose clock stamps a write.
-        "stamped-by" stamped_by: Stamp = Stamp::Replica, KnobKind::Choice { options: Stamp::WORDS };
-        /// How coarse timestamps are: readings of the clock are rounded down to a multiple of it.
-        "resolution" resolution: Span = Span::micros(1),
-            KnobKind::span(Span::micros(1), Span::secs(10));
-        /// Whether a delete leaves a mark with its timestamp, so that an earlier write cannot undo it.
+        /// Whether the replica's or the client's clock timestamps a write.
+        "timestamp-source" timestamp_source: TimestampSource = TimestampSource::Replica,
+            KnobKind::Choice { options: TimestampSource::OPTIONS };
+        /// Granularity of timestamps, to which clock readings are rounded down.
+        "resolution" resolution: Duration = Duration::micros(1),
+            KnobKind::duration(Duration::micros(1), Duration::secs(10));
+        /// Whether a delete leaves a tombstone, so that an older write can't undo it.
         "tombstones" tombstones: bool = true, KnobKind::rule("keep-tombstone");
-        /// How often a replica tells its peers again what it holds; 0s never.
-        "anti-entropy" anti_entropy: Span = Span::ZERO,
-            KnobKind::span(Span::ZERO, Span::secs(60));
-        /// How long a client waits for an answer.
-        "client-timeout" client_timeout: Span = Span::millis(200),
-            KnobKind::span(Span::millis(1), Span::secs(60));
-        /// How many more times a client asks when no answer comes.
+        /// Interval at which a replica resends its value to its peers, or 0 for never.
+        "anti-entropy" anti_entropy: Duration = Duration::ZERO,
+            KnobKind::duration(Duration::ZERO, Duration::secs(60));
+        /// Time a client waits for a response before retrying.
+        "client-timeout" client_timeout: Duration = Duration::millis(200),
+            KnobKind::duration(Duration::millis(1), Duration::secs(60));
+        /// Maximum number of retries per operation.
         "client-retries" client_retries: u64 = 3, KnobKind::count(0, 10);
     }
 }
 
 operations! {
     pub enum Op for "client" | "site" {
-        Write(value: Word) = "write x={value}", "write x=red";
+        Write(value: Symbol) = "write x={value}", "write x=red";
         Read = "read x", "read x";
         Delete = "delete x", "delete x";
     }
@@ -116,53 +122,52 @@ operations! {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// A client asks its replica. A repeated request is known by its operation; it has a timestamp when clients
-    /// give it.
+    /// A client request. Retries reuse the same `id`. The timestamp is set only if clients assign timestamps.
     Request {
         id: OpId,
         op: Op,
-        stamp: Option<Time>,
+        timestamp: Option<Time>,
     },
     Response {
         id: OpId,
         ret: Ret,
     },
-    /// A replica tells a peer of a write, with the timestamp that it was given once and for all.
+    /// A write sent to a peer, with its original timestamp.
     Replicate {
         version: Version,
     },
-    /// A replica that has just joined asks a peer for what it holds.
+    /// A newly joined replica's request for the current value.
     Pull,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// A client's answer is overdue.
+    /// A client's request has timed out.
     Retry,
-    /// A replica tells its peers again what it holds.
+    /// An anti-entropy round is due.
     Repair,
 }
 
-/// A write with its timestamp, which never changes again.
+/// A write and its immutable timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
-    /// The value; `None` marks a delete.
-    pub value: Option<Word>,
-    /// What the clock of `writer` read, rounded down to the resolution.
+    /// The value, or `None` for a delete.
+    pub value: Option<Symbol>,
+    /// The reading of the writer's clock, rounded down to the resolution.
     pub timestamp: Time,
-    /// The node whose clock stamped it.
+    /// The node that assigned the timestamp.
     pub writer: NodeId,
 }
 
 impl Version {
-    /// The value for people.
+    /// Returns the value for display.
     pub fn text(&self) -> &str {
         self.value.as_deref().unwrap_or("deleted")
     }
 
-    /// With its timestamp, and in its colour if the value is one.
+    /// Returns a card tagged with the timestamp, and colored if the value names a color.
     fn card(&self) -> Card {
-        let card = Card::new(self.text()).tag(time_of_day(self.timestamp.0 as i64));
+        let card = Card::new(self.text()).tag(format_time_of_day(self.timestamp.0 as i64));
         match self.text() {
             "red" => card.hue(Hue::Red),
             "blue" => card.hue(Hue::Sky),
@@ -171,15 +176,15 @@ impl Version {
         }
     }
 
-    /// Timestamp, then node id as in RFC 677, then the value: a node can stamp two writes alike when the
-    /// resolution is coarse, and only a total order lets all replicas choose the same one.
+    /// Compares by timestamp, then by node ID as in RFC 677, then by value. The value is needed for a total
+    /// order because, at a coarse resolution, one node can give two writes the same timestamp.
     fn total_order(&self, other: &Version) -> Ordering {
         (self.timestamp, self.writer, &self.value).cmp(&(other.timestamp, other.writer, &other.value))
     }
 }
 
-/// Writes with the same timestamp as the one that is there, which are kept beside it.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+/// Writes that are kept alongside the stored version because they share its timestamp.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Siblings(pub Vec<Version>);
 
 impl Siblings {
@@ -188,154 +193,146 @@ impl Siblings {
     }
 }
 
-impl Hash for Siblings {
-    /// Where there are none it adds nothing: digests are older than siblings.
-    fn hash<H: Hasher>(&self, state: &mut H) {
-        self.0.iter().for_each(|version| version.hash(state));
-    }
-}
-
-/// What a replica keeps through a crash.
+/// A replica's durable state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Disk {
     pub x: Option<Version>,
     #[serde(skip_serializing_if = "Siblings::is_empty")]
     pub siblings: Siblings,
-    /// The last write of each client, so that a repeated request is not a new write.
-    pub answered: SortedMap<NodeId, OpId>,
+    /// The ID of each client's latest write, for detecting duplicate requests.
+    pub last_write: SortedMap<NodeId, OpId>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
-    /// The register; `None` before the first write, and after a delete without a tombstone.
+    /// The register. It is `None` before the first write and after a delete without a tombstone.
     pub x: Option<Version>,
     #[serde(skip_serializing_if = "Siblings::is_empty")]
     pub siblings: Siblings,
-    /// The last write that had to give way here, whether it came or was there.
-    pub beaten: Shown<Option<Version>>,
-    /// How many ties this replica has noticed.
+    /// The most recent write that was rejected or overwritten.
+    pub discarded: DisplayOnly<Option<Version>>,
+    /// The number of timestamp ties detected.
     pub ties: u64,
-    /// The last write of each client that was acknowledged.
-    pub answered: SortedMap<NodeId, OpId>,
+    /// The ID of each client's latest write, for detecting duplicate requests.
+    pub last_write: SortedMap<NodeId, OpId>,
 }
 
-/// An operation that the client is to carry out.
+/// A client operation that is queued or in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Call {
+pub struct PendingOp {
     pub id: OpId,
     pub op: Op,
-    /// The timestamp, when clients give it: what the client's clock read when it was asked.
-    pub stamp: Option<Time>,
-    /// How many times the replica has been asked.
-    pub copies: u64,
+    /// The client's clock reading at invocation, if clients assign timestamps.
+    pub timestamp: Option<Time>,
+    /// The number of times the request has been sent.
+    pub attempts: u64,
 }
 
-/// A client: one operation at a time, in order.
+/// A client that runs its operations one at a time, in order.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
-    /// Whom it asks.
+    /// The replica that receives this client's requests.
     pub replica: NodeId,
-    /// Its operations; the first is under way.
-    pub calls: VecDeque<Call>,
-    pub last: Option<Ret>,
-    /// How many operations it has given up; whether they took effect it does not know.
-    pub given_up: u64,
+    /// Unfinished operations. The first one is in progress.
+    pub pending: VecDeque<PendingOp>,
+    pub last_result: Option<Ret>,
+    /// The number of operations that ran out of retries. Their outcome is unknown.
+    pub abandoned: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub enum LastWriterWins {
     Replica(Replica),
-    /// Asks one replica.
     Client(Client),
 }
 
 type Ctx<'a> = Cx<'a, LastWriterWins>;
 
-/// Where a write comes from.
+/// The origin of an incoming write.
 #[derive(Clone, Copy)]
 enum Source {
-    OwnClient,
+    Client,
     Peer,
 }
 
-/// Whether a write that comes replaces the one that is there, and by which rule.
-fn judge(present: Option<&Version>, incoming: &Version, tie: Tie) -> (bool, RuleId) {
-    let Some(present) = present else { return (true, ADOPT) };
-    match incoming.timestamp.cmp(&present.timestamp) {
+/// Returns whether `incoming` should be stored, and the rule that decides it.
+fn resolve_conflict(current: Option<&Version>, incoming: &Version, tie: TieBreak) -> (bool, RuleId) {
+    let Some(current) = current else { return (true, ADOPT) };
+    match incoming.timestamp.cmp(&current.timestamp) {
         Ordering::Greater => (true, ADOPT),
         Ordering::Less => (false, REJECT),
-        Ordering::Equal if incoming == present => (false, KNOWN),
+        Ordering::Equal if incoming == current => (false, DUPLICATE),
         Ordering::Equal => match tie {
-            Tie::SameWrite => (false, TIE_UNNOTICED),
-            Tie::Keep => (false, TIE_KEEP),
-            Tie::Incoming => (true, TIE_INCOMING),
-            Tie::NodeId if incoming.total_order(present) == Ordering::Greater => (true, TIE_HIGHER),
-            Tie::NodeId => (false, TIE_LOWER),
-            Tie::Both => (true, TIE_BOTH),
+            TieBreak::Undetected => (false, TIE_UNDETECTED),
+            TieBreak::Keep => (false, TIE_KEEP),
+            TieBreak::Incoming => (true, TIE_INCOMING),
+            TieBreak::NodeId if incoming.total_order(current) == Ordering::Greater => (true, TIE_HIGHER),
+            TieBreak::NodeId => (false, TIE_LOWER),
+            TieBreak::Both => (true, TIE_BOTH),
         },
     }
 }
 
-/// Rounds a reading down to a multiple of the resolution.
-fn rounded(reading: Time, resolution: Span) -> Time {
+/// Rounds a clock reading down to a multiple of `resolution`.
+fn round_down(reading: Time, resolution: Duration) -> Time {
     Time(reading.0 - reading.0 % resolution.0.max(1))
 }
 
 impl Replica {
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Replica {
-        let Disk { x, siblings, answered } = saved.unwrap_or_default();
-        if cx.params().anti_entropy > Span::ZERO {
-            cx.arm(Timer::Repair, cx.params().anti_entropy);
+    fn boot(disk: Option<Disk>, cx: &mut Ctx<'_>) -> Replica {
+        let Disk { x, siblings, last_write } = disk.unwrap_or_default();
+        if cx.params().anti_entropy > Duration::ZERO {
+            cx.set_timer(Timer::Repair, cx.params().anti_entropy);
         }
-        Replica { x, siblings, answered, ..Replica::default() }
+        Replica { x, siblings, last_write, ..Replica::default() }
     }
 
-    fn on_request(&mut self, client: NodeId, id: OpId, op: Op, stamp: Option<Time>, cx: &mut Ctx<'_>) {
+    fn on_request(&mut self, client: NodeId, id: OpId, op: Op, timestamp: Option<Time>, cx: &mut Ctx<'_>) {
         let value = match op {
             Op::Read => {
                 cx.because(READ);
-                // A write that is still on its way to the disk can be lost, and must not have been seen.
+                // Don't reveal a write that isn't durable yet, since a crash could still lose it.
                 cx.flush();
-                return answer(client, id, Ret::Value(self.value()), cx);
+                return respond(client, id, Ret::Value(self.value()), cx);
             }
             Op::Write(value) => Some(value),
             Op::Delete => None,
         };
-        // Ids grow, and a client has one operation at a time: an older one is a copy that came late.
-        if self.answered.get(&client).is_some_and(|&last| id <= last) {
-            cx.because(ANSWER_AGAIN);
+        // IDs increase and clients run one operation at a time, so an old ID means a duplicate.
+        if self.last_write.get(&client).is_some_and(|&last| id <= last) {
+            cx.because(RESEND_RESPONSE);
             cx.flush();
-            return answer(client, id, Ret::Ok, cx);
+            return respond(client, id, Ret::Ok, cx);
         }
-        let (writer, reading) = stamp.map_or((cx.me(), cx.now()), |stamp| (client, stamp));
-        let version = Version { value, timestamp: rounded(reading, cx.params().resolution), writer };
-        self.answered.insert(client, id);
-        let stays = self.merge(&version, Source::OwnClient, cx);
-        cx.persist(self.disk());
-        answer(client, id, Ret::Ok, cx);
-        if stays {
+        let (writer, reading) = timestamp.map_or((cx.me(), cx.now()), |reading| (client, reading));
+        let version = Version { value, timestamp: round_down(reading, cx.params().resolution), writer };
+        self.last_write.insert(client, id);
+        let accepted = self.merge(&version, Source::Client, cx);
+        cx.persist(self.durable_state());
+        respond(client, id, Ret::Ok, cx);
+        if accepted {
             cx.broadcast(&Msg::Replicate { version });
         }
     }
 
     fn on_replicate(&mut self, version: Version, cx: &mut Ctx<'_>) {
         if self.merge(&version, Source::Peer, cx) {
-            cx.persist(self.disk());
+            cx.persist(self.durable_state());
         }
     }
 
-    fn disk(&self) -> Disk {
-        Disk { x: self.x.clone(), siblings: self.siblings.clone(), answered: self.answered.clone() }
+    fn durable_state(&self) -> Disk {
+        Disk { x: self.x.clone(), siblings: self.siblings.clone(), last_write: self.last_write.clone() }
     }
 
-    /// The writes that it keeps; more than one only where a tie is left to be settled.
+    /// Returns the stored version and any siblings.
     fn versions(&self) -> impl Iterator<Item = &Version> {
         self.siblings.0.iter().chain(&self.x)
     }
 
-    /// What a reader gets: all values, where there are several to choose from.
-    fn value(&self) -> Option<Word> {
+    /// Returns the result of a read, which lists every value if there are siblings.
+    fn value(&self) -> Option<Symbol> {
         if self.siblings.is_empty() {
             return self.x.as_ref()?.value.clone();
         }
@@ -343,46 +340,46 @@ impl Replica {
         Some(texts.join(" or ").into())
     }
 
-    /// A newcomer asks. It may hear the same from others, too.
-    fn on_pull(&self, newcomer: NodeId, cx: &mut Ctx<'_>) {
+    /// Sends the stored versions to a replica that has just joined.
+    fn on_pull(&self, from: NodeId, cx: &mut Ctx<'_>) {
         if self.x.is_none() {
             return cx.because(NOTHING_TO_REPAIR);
         }
-        cx.because(TELL_NEWCOMER);
+        cx.because(SERVE_PULL);
         cx.flush();
         for version in self.versions().cloned() {
-            cx.send(newcomer, Msg::Replicate { version });
+            cx.send(from, Msg::Replicate { version });
         }
     }
 
-    /// Lets a write take its place, or not; true when it stays.
+    /// Merges a write into the register. Returns `true` if it was accepted.
     fn merge(&mut self, incoming: &Version, source: Source, cx: &mut Ctx<'_>) -> bool {
-        let (stays, rule) = if self.siblings.0.contains(incoming) {
-            (false, KNOWN)
+        let (accepted, rule) = if self.siblings.0.contains(incoming) {
+            (false, DUPLICATE)
         } else {
-            judge(self.x.as_ref(), incoming, cx.params().tie)
+            resolve_conflict(self.x.as_ref(), incoming, cx.params().tie)
         };
         cx.because(match (source, rule) {
-            (Source::OwnClient, ADOPT) => ACCEPT,
-            (Source::OwnClient, REJECT) => OUTDATED_ON_ARRIVAL,
+            (Source::Client, ADOPT) => ACCEPT,
+            (Source::Client, REJECT) => DISCARD_CLIENT_WRITE,
             _ => rule,
         });
         self.ties += u64::from(matches!(rule, TIE_KEEP | TIE_INCOMING | TIE_HIGHER | TIE_LOWER | TIE_BOTH));
         if rule == TIE_BOTH {
-            self.keep_beside(incoming);
+            self.add_sibling(incoming);
             return true;
         }
-        if !stays {
-            if !matches!(rule, KNOWN | TIE_UNNOTICED) {
-                self.beaten = Shown(Some(incoming.clone()));
+        if !accepted {
+            if !matches!(rule, DUPLICATE | TIE_UNDETECTED) {
+                self.discarded = DisplayOnly(Some(incoming.clone()));
             }
             return false;
         }
         self.siblings = Siblings::default();
-        self.beaten = Shown(self.x.take());
+        self.discarded = DisplayOnly(self.x.take());
         if incoming.value.is_none() {
             let keep = cx.params().tombstones;
-            cx.because(if keep { KEEP_TOMBSTONE } else { FORGET });
+            cx.because(if keep { KEEP_TOMBSTONE } else { DELETE_WITHOUT_TOMBSTONE });
             self.x = keep.then(|| incoming.clone());
         } else {
             self.x = Some(incoming.clone());
@@ -390,18 +387,18 @@ impl Replica {
         true
     }
 
-    /// Takes a write to those of the same timestamp. All replicas keep them in the same order.
-    fn keep_beside(&mut self, incoming: &Version) {
-        let mut all = std::mem::take(&mut self.siblings).0;
-        all.extend(self.x.take());
-        let place = all.partition_point(|kept| kept.total_order(incoming).is_lt());
-        all.insert(place, incoming.clone());
-        self.x = all.pop();
-        self.siblings = Siblings(all);
+    /// Adds a sibling, keeping the versions sorted so that all replicas store them in the same order.
+    fn add_sibling(&mut self, incoming: &Version) {
+        let mut versions = std::mem::take(&mut self.siblings).0;
+        versions.extend(self.x.take());
+        let index = versions.partition_point(|version| version.total_order(incoming).is_lt());
+        versions.insert(index, incoming.clone());
+        self.x = versions.pop();
+        self.siblings = Siblings(versions);
     }
 
     fn on_repair(&mut self, cx: &mut Ctx<'_>) {
-        cx.arm(Timer::Repair, cx.params().anti_entropy);
+        cx.set_timer(Timer::Repair, cx.params().anti_entropy);
         if self.x.is_none() {
             return cx.because(NOTHING_TO_REPAIR);
         }
@@ -413,20 +410,21 @@ impl Replica {
     }
 
     fn summary(&self, cast: &Cast) -> NodeSummary {
-        let replica = NodeSummary::new("replica", Shape::Cylinder, Hue::Teal);
-        let Some(version) = &self.x else { return replica };
-        let kept = self.versions().map(|version| version.card().firm(true));
-        let cards = kept.chain(self.beaten.0.iter().map(|version| version.card().struck(true))).collect();
+        let summary = NodeSummary::new(msg!("replica"), Shape::Cylinder, Hue::Teal);
+        let Some(version) = &self.x else { return summary };
+        let stored = self.versions().map(|version| version.card().solid(true));
+        let cards =
+            stored.chain(self.discarded.0.iter().map(|version| version.card().struck_out(true))).collect();
         let texts = self.value().unwrap_or_else(|| version.text().into());
-        replica
-            .cells([Cell::cards("x", texts, cards)])
-            .cell("at", version.timestamp)
-            .cell("by", cast.name(version.writer))
+        summary
+            .cells([Cell::cards(msg!("x"), texts, cards)])
+            .cell(msg!("at"), version.timestamp)
+            .cell(msg!("by"), cast.name(version.writer))
     }
 }
 
-/// Answers a client, or whoever has asked at this replica itself.
-fn answer(client: NodeId, id: OpId, ret: Ret, cx: &mut Ctx<'_>) {
+/// Responds to a client, or completes the operation locally if it was invoked on this replica.
+fn respond(client: NodeId, id: OpId, ret: Ret, cx: &mut Ctx<'_>) {
     if client == cx.me() {
         cx.reply(id, ret);
     } else {
@@ -435,69 +433,73 @@ fn answer(client: NodeId, id: OpId, ret: Ret, cx: &mut Ctx<'_>) {
 }
 
 impl Client {
-    /// A client asks the replica of its own rank.
+    /// Creates a client for the replica with the same rank.
     fn boot(cx: &Ctx<'_>) -> Client {
         let (cast, rank) = (cx.cast(), cx.cast().rank(cx.me()));
         let replica = cast.iter().find(|&(id, member)| member.role == "replica" && cast.rank(id) == rank);
-        let (replica, _) = replica.expect("there are as many clients as replicas");
-        Client { replica, calls: VecDeque::new(), last: None, given_up: 0 }
+        let (replica, _) = replica.expect("every client should have a replica of the same rank");
+        Client { replica, pending: VecDeque::new(), last_result: None, abandoned: 0 }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let stamp = (cx.params().stamped_by == Stamp::Client && op != Op::Read).then(|| cx.now());
-        self.calls.push_back(Call { id, op, stamp, copies: 0 });
-        if self.calls.len() == 1 {
-            cx.because(ASK);
-            self.ask(cx);
+        let timestamp =
+            (cx.params().timestamp_source == TimestampSource::Client && op != Op::Read).then(|| cx.now());
+        self.pending.push_back(PendingOp { id, op, timestamp, attempts: 0 });
+        if self.pending.len() == 1 {
+            cx.because(REQUEST);
+            self.send_request(cx);
         } else {
             cx.because(QUEUE);
         }
     }
 
-    /// Asks the replica for the first operation in line.
-    fn ask(&mut self, cx: &mut Ctx<'_>) {
-        let Some(call) = self.calls.front_mut() else { return };
-        call.copies += 1;
-        cx.send(self.replica, Msg::Request { id: call.id, op: call.op.clone(), stamp: call.stamp });
-        cx.arm(Timer::Retry, cx.params().client_timeout);
+    /// Sends the first pending operation to the replica.
+    fn send_request(&mut self, cx: &mut Ctx<'_>) {
+        let Some(current) = self.pending.front_mut() else { return };
+        current.attempts += 1;
+        cx.send(
+            self.replica,
+            Msg::Request { id: current.id, op: current.op.clone(), timestamp: current.timestamp },
+        );
+        cx.set_timer(Timer::Retry, cx.params().client_timeout);
     }
 
     fn on_response(&mut self, id: OpId, ret: Ret, cx: &mut Ctx<'_>) {
-        if self.calls.front().is_none_or(|call| call.id != id) {
-            return cx.because(LATE_ANSWER);
+        if self.pending.front().is_none_or(|current| current.id != id) {
+            return cx.because(LATE_RESPONSE);
         }
-        cx.because(DONE);
-        self.calls.pop_front();
-        cx.disarm(Timer::Retry);
-        self.last = Some(ret.clone());
+        cx.because(COMPLETE);
+        self.pending.pop_front();
+        cx.cancel_timer(Timer::Retry);
+        self.last_result = Some(ret.clone());
         cx.reply(id, ret);
-        self.ask(cx);
+        self.send_request(cx);
     }
 
     fn on_retry(&mut self, cx: &mut Ctx<'_>) {
-        let Some(call) = self.calls.front() else { return };
-        if call.copies <= cx.params().client_retries {
+        let Some(current) = self.pending.front() else { return };
+        if current.attempts <= cx.params().client_retries {
             cx.because(RETRY);
-            return self.ask(cx);
+            return self.send_request(cx);
         }
-        // The operation stays open in the history: it may have taken effect, and may still.
+        // Leave the operation open in the history, because it may have taken effect or may still do so.
         cx.because(GIVE_UP);
-        self.calls.pop_front();
-        self.given_up += 1;
-        self.ask(cx);
+        self.pending.pop_front();
+        self.abandoned += 1;
+        self.send_request(cx);
     }
 
     fn summary(&self) -> NodeSummary {
-        let client = NodeSummary::new("client", Shape::Square, Hue::Grey).arc("retry");
-        match (self.calls.front(), &self.last) {
-            (Some(call), _) => client.cell("asks", &call.op),
-            (None, Some(ret)) => client.cell("got", ret),
-            (None, None) => client,
+        let summary = NodeSummary::new(msg!("client"), Shape::Square, Hue::Gray).timer_arc(msg!("retry"));
+        match (self.pending.front(), &self.last_result) {
+            (Some(current), _) => summary.cell(msg!("asks"), &current.op),
+            (None, Some(ret)) => summary.cell(msg!("got"), ret),
+            (None, None) => summary,
         }
     }
 }
 
-/// A, B … Z, AA, AB …
+/// Returns a spreadsheet-style name: A, B, …, Z, AA, AB and so on.
 fn replica_name(index: usize) -> String {
     let letter = char::from(b'A' + (index % 26) as u8);
     match index / 26 {
@@ -512,26 +514,26 @@ impl Protocol for LastWriterWins {
     type Op = Op;
     type Ret = Ret;
     type Durable = Disk;
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "last-writer-wins",
         name: "Last writer wins",
-        claim: "The replicas agree in the end; whose write survives, the clocks decide.",
-        source: "Johnson, Thomas: The Maintenance of Duplicate Databases. RFC 677, 1975. DeCandia et al.: Dynamo: \
-                 Amazon's Highly Available Key-value Store. SOSP 2007. Kleppmann: Designing Data-Intensive \
-                 Applications. 2017, ch. 8.",
-        servers: 2,
+        claim: "The replicas converge, but their clocks decide which write survives.",
+        source: "Johnson, Thomas: The Maintenance of Duplicate Databases. RFC 677, 1975. DeCandia et al.: \
+                 Dynamo: Amazon's Highly Available Key-value Store. SOSP 2007. Kleppmann: Designing \
+                 Data-Intensive Applications. 2017, ch. 8.",
+        default_servers: 2,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<LastWriterWins> =
+    const SEARCH_HINTS: SearchHints<LastWriterWins> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
-    /// One more replica, without a client of its own.
+    /// Replicas can join at run time. A new replica has no client.
     const MEMBERSHIP: Option<Membership<LastWriterWins>> = Some(Membership {
-        newcomer: |cast| {
+        next_member: |cast| {
             let mut replicas = cast.iter().filter(|(_, member)| member.kind == Kind::Server).peekable();
             let role = replicas.peek().map_or("replica", |(_, member)| member.role);
             Member::new(replica_name(replicas.count()), role)
@@ -542,15 +544,15 @@ impl Protocol for LastWriterWins {
         },
     });
 
-    /// A replica that is asked itself is a "site".
+    /// Without clients, replicas have the role "site" and accept operations directly.
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let (role, clients) = if knobs.clients { ("replica", servers) } else { ("site", 0) };
         let replicas = (0..servers).map(|index| Member::new(replica_name(index), role));
-        replicas.collect::<Cast>().clients("C", clients)
+        replicas.collect::<Cast>().with_clients("C", clients)
     }
 
-    /// Replicas reach each other; a client reaches its own replica only.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links all replicas to each other, and each client to its own replica.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         match (cast.kind(from), cast.kind(to)) {
             (Kind::Server, Kind::Server) => from != to,
             (Kind::Client, Kind::Client) => false,
@@ -558,24 +560,24 @@ impl Protocol for LastWriterWins {
         }
     }
 
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
+    fn boot(disk: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
         match cx.role() {
             "client" => LastWriterWins::Client(Client::boot(cx)),
-            _ => LastWriterWins::Replica(Replica::boot(saved, cx)),
+            _ => LastWriterWins::Replica(Replica::boot(disk, cx)),
         }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match (self, msg) {
-            (LastWriterWins::Replica(replica), Msg::Request { id, op, stamp }) => {
-                replica.on_request(from, id, op, stamp, cx);
+            (LastWriterWins::Replica(replica), Msg::Request { id, op, timestamp }) => {
+                replica.on_request(from, id, op, timestamp, cx);
             }
             (LastWriterWins::Replica(replica), Msg::Replicate { version }) => {
                 replica.on_replicate(version, cx);
             }
             (LastWriterWins::Replica(replica), Msg::Pull) => replica.on_pull(from, cx),
             (LastWriterWins::Client(client), Msg::Response { id, ret }) => client.on_response(id, ret, cx),
-            (node, msg) => unreachable!("{node:?} got {msg:?}"),
+            (node, msg) => unreachable!("{node:?} received unexpected {msg:?}"),
         }
     }
 
@@ -604,16 +606,16 @@ impl Protocol for LastWriterWins {
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Request { op: Op::Write(value), .. } => {
-                MessageLabel::new("write", format!("x={value}"), Hue::Amber)
+                MessageLabel::new(msg!("write"), format!("x={value}"), Hue::Amber)
             }
-            Msg::Request { op: Op::Delete, .. } => MessageLabel::new("delete", "x", Hue::Amber),
-            Msg::Request { op: Op::Read, .. } => MessageLabel::new("read", "x", Hue::Sky),
-            Msg::Response { ret, .. } => MessageLabel::new("answer", ret, Hue::Green).reply(),
+            Msg::Request { op: Op::Delete, .. } => MessageLabel::new(msg!("delete"), "x", Hue::Amber),
+            Msg::Request { op: Op::Read, .. } => MessageLabel::new(msg!("read"), "x", Hue::Sky),
+            Msg::Response { ret, .. } => MessageLabel::new(msg!("answer"), ret, Hue::Green).reply(),
             Msg::Replicate { version } => {
-                let text = format!("{} {}", version.text(), time_of_day(version.timestamp.0 as i64));
-                MessageLabel::new("replicate", text, Hue::Teal)
+                let text = format!("{} {}", version.text(), format_time_of_day(version.timestamp.0 as i64));
+                MessageLabel::new(msg!("replicate"), text, Hue::Teal)
             }
-            Msg::Pull => MessageLabel::new("pull", "x", Hue::Violet),
+            Msg::Pull => MessageLabel::new(msg!("pull"), "x", Hue::Violet),
         }
     }
 
@@ -621,70 +623,72 @@ impl Protocol for LastWriterWins {
         vec![
             Property::always(
                 "convergence",
-                "When nothing is in flight and every link is up, all replicas hold the same value",
+                "When no messages are in flight and all links are up, all replicas hold the same value",
                 "Johnson & Thomas 1975, RFC 677",
                 convergence,
             )
-            .is("K11"),
+            .checker(Checker::Convergence),
             Property::always(
                 "no-lost-acknowledged-write",
-                "An acknowledged write is not undone by one that had ended before it began",
+                "An acknowledged write is never lost to a write that completed before it started",
                 "Kleppmann 2017, ch. 8",
                 no_lost_acknowledged_write,
             )
-            .is("K16"),
+            .checker(Checker::Durability),
             Property::sometimes(
                 "tie",
-                "Two writes carry the same timestamp, and a replica notices",
+                "A replica detects two writes with the same timestamp",
                 "Kleppmann 2017, ch. 8",
                 |global| {
-                    let noticed = replicas(global).any(|(_, replica, _)| replica.ties > 0);
-                    let why = "No replica has noticed two writes with the same timestamp.";
-                    if noticed { Ok(()) } else { broken(why, &[]) }
+                    let detected = replicas(global).any(|(_, replica, _)| replica.ties > 0);
+                    if detected {
+                        Ok(())
+                    } else {
+                        violation(tr!("no replica has detected a timestamp tie"), &[])
+                    }
                 },
             ),
         ]
     }
 }
 
-type View<'a, 'b> = &'a GlobalState<'b, LastWriterWins>;
+type GlobalRef<'a, 'b> = &'a GlobalState<'b, LastWriterWins>;
 
-fn replicas<'a>(global: View<'_, 'a>) -> impl Iterator<Item = (NodeId, &'a Replica, bool)> {
+fn replicas<'a>(global: GlobalRef<'_, 'a>) -> impl Iterator<Item = (NodeId, &'a Replica, bool)> {
     global.cast.of_kind(Kind::Server).filter_map(|id| match (global.node)(id) {
         (LastWriterWins::Replica(replica), up) => Some((id, replica, up)),
         (LastWriterWins::Client(_), _) => None,
     })
 }
 
-/// Whether a replica still holds what an operation has written.
-fn holds(replica: &Replica, op: &Op) -> bool {
-    let Some(value) = written(op) else { return false };
+/// Returns `true` if `replica` still holds the value that `op` wrote.
+fn holds_write(replica: &Replica, op: &Op) -> bool {
+    let Some(value) = written_value(op) else { return false };
     replica.versions().any(|version| version.value.as_ref() == value)
         || replica.x.is_none() && value.is_none()
 }
 
-/// Judged at rest, when every replica is up.
-fn convergence(global: View<'_, '_>) -> Verdict {
-    let all: Vec<_> = replicas(global).collect();
-    if !global.quiet || all.iter().any(|&(_, _, up)| !up) {
+/// Checks that the replicas agree once the network is quiet and all of them are up.
+fn convergence(global: GlobalRef<'_, '_>) -> Verdict {
+    let states: Vec<_> = replicas(global).collect();
+    if !global.is_quiescent || states.iter().any(|&(_, _, up)| !up) {
         return Ok(());
     }
-    let differ = all.windows(2).find(|pair| pair[0].1.value() != pair[1].1.value());
-    differ.map_or(Ok(()), |pair| {
-        let [(one, held), (other, different)] =
-            [&pair[0], &pair[1]].map(|&(id, replica, _)| (id, shown(replica.value().as_ref()).to_owned()));
-        let (one_name, other_name) = (global.name(one), global.name(other));
-        broken(
-            format!(
-                "Nothing is in flight, and yet {one_name} holds {held} while {other_name} holds {different}."
-            ),
-            &[one, other],
-        )
+    let mismatch = states.windows(2).find(|pair| pair[0].1.value() != pair[1].1.value());
+    mismatch.map_or(Ok(()), |pair| {
+        let [(a, left), (b, right)] = [&pair[0], &pair[1]]
+            .map(|&(id, replica, _)| (id, display_value(replica.value().as_ref()).to_owned()));
+        let reason = tr!(
+            "no messages are in flight, but {first} holds {left} and {second} holds {right}",
+            first = global.name(a),
+            second = global.name(b),
+        );
+        violation(reason, &[a, b])
     })
 }
 
-/// What a write makes of x; `None` for an operation that writes nothing.
-fn written(op: &Op) -> Option<Option<&Word>> {
+/// Returns the value of `x` after `op` (`Some(None)` for a delete), or `None` for a read.
+fn written_value(op: &Op) -> Option<Option<&Symbol>> {
     match op {
         Op::Write(value) => Some(Some(value)),
         Op::Delete => Some(None),
@@ -692,42 +696,49 @@ fn written(op: &Op) -> Option<Option<&Word>> {
     }
 }
 
-/// The real-time lost-update detector: an acknowledged write is lost when every replica holds the value
-/// of a write that had ended before it began. By value: of equal values any write that fits counts. By the
-/// numbers of events, for many can happen at one moment.
-fn no_lost_acknowledged_write(global: View<'_, '_>) -> Verdict {
-    // The latest end of a write whose value some replica still holds; an open one has not ended.
-    let ended = |record: &OpRecord<_>| record.returned_event.unwrap_or(u32::MAX);
+/// Checks for an acknowledged write that every replica has discarded in favor of a write that completed
+/// before it started.
+///
+/// Writes are matched by value, so any write of the same value counts. They are ordered by event number,
+/// because several events can share a time.
+fn no_lost_acknowledged_write(global: GlobalRef<'_, '_>) -> Verdict {
+    // Find the latest completion among the surviving writes. An open write counts as completing last.
+    let completed_at = |record: &OpRecord<_>| record.returned_event.unwrap_or(u32::MAX);
     let latest = replicas(global).filter_map(|(_, replica, _)| {
-        let writes = global.history.iter().filter(|record| holds(replica, &record.op));
-        writes.map(ended).max()
+        let writes = global.history.iter().filter(|record| holds_write(replica, &record.op));
+        writes.map(completed_at).max()
     });
     let latest = latest.max();
-    let acknowledged = |record: &&OpRecord<_>| {
-        written(&record.op).is_some() && matches!(record.returned, Some((Ret::Ok, _)))
+    let is_acknowledged_write = |record: &&OpRecord<_>| {
+        written_value(&record.op).is_some() && matches!(record.returned, Some((Ret::Ok, _)))
     };
-    let mut acknowledged = global.history.iter().filter(acknowledged);
+    let mut acknowledged = global.history.iter().filter(is_acknowledged_write);
     acknowledged
         .find(|write| latest.is_none_or(|latest| latest < write.invoked_event))
-        .map_or(Ok(()), |write| lost(global, write))
+        .map_or(Ok(()), |write| report_lost_write(global, write))
 }
 
-fn lost(global: View<'_, '_>, write: &OpRecord<LastWriterWins>) -> Verdict {
+fn report_lost_write(global: GlobalRef<'_, '_>, write: &OpRecord<LastWriterWins>) -> Verdict {
     let mut nodes = vec![write.client];
     let mut holders = vec![];
     for (id, replica, _) in replicas(global) {
         nodes.push(id);
-        holders.push(format!("{} holds {}", global.name(id), shown(replica.value().as_ref())));
+        holders.push(tr!(
+            "{node} holds {value}",
+            node = global.name(id),
+            value = display_value(replica.value().as_ref())
+        ));
     }
-    let acknowledged = write.returned.as_ref().map_or(write.invoked, |&(_, at)| at);
-    let why = format!(
-        "{}'s `{}` was acknowledged at {acknowledged} and is gone: {}, which was written before {}, when it began.",
-        global.name(write.client),
-        write.op,
-        holders.join(" and "),
-        write.invoked,
+    let acknowledged = write.returned.as_ref().map_or(write.invoked, |&(_, time)| time);
+    let reason = tr!(
+        "{client}'s `{op}` started at {started} and was acknowledged at {acknowledged}, but was lost to an \
+         earlier write ({replicas})",
+        client = global.name(write.client),
+        op = write.op,
+        started = write.invoked,
+        replicas = holders.join(", "),
     );
-    broken(why, &nodes)
+    violation(reason, &nodes)
 }
 
 #[cfg(test)]
@@ -738,50 +749,52 @@ mod tests {
         Version { value: Some(value.into()), timestamp: Time(timestamp), writer: NodeId(writer) }
     }
 
-    fn stays(present: &Version, incoming: &Version, tie: Tie) -> (bool, RuleId) {
-        judge(Some(present), incoming, tie)
+    fn resolve(current: &Version, incoming: &Version, tie: TieBreak) -> (bool, RuleId) {
+        resolve_conflict(Some(current), incoming, tie)
     }
 
     #[test]
-    fn a_later_timestamp_wins_whatever_the_tie_rule_is() {
+    fn later_timestamp_wins_under_every_policy() {
         let (early, late) = (version("a", 7, 1), version("b", 8, 0));
-        for tie in [Tie::SameWrite, Tie::Keep, Tie::Incoming, Tie::NodeId, Tie::Both] {
-            assert_eq!(stays(&early, &late, tie), (true, ADOPT), "{tie:?}");
-            assert_eq!(stays(&late, &early, tie), (false, REJECT), "{tie:?}");
-            assert_eq!(stays(&late, &late, tie), (false, KNOWN), "{tie:?}");
-            assert!(judge(None, &early, tie).0, "{tie:?}");
+        for tie in
+            [TieBreak::Undetected, TieBreak::Keep, TieBreak::Incoming, TieBreak::NodeId, TieBreak::Both]
+        {
+            assert_eq!(resolve(&early, &late, tie), (true, ADOPT), "{tie:?}");
+            assert_eq!(resolve(&late, &early, tie), (false, REJECT), "{tie:?}");
+            assert_eq!(resolve(&late, &late, tie), (false, DUPLICATE), "{tie:?}");
+            assert!(resolve_conflict(None, &early, tie).0, "{tie:?}");
         }
     }
 
     #[test]
-    fn each_tie_rule_decides_as_it_says() {
+    fn ties_follow_the_policy() {
         let (red, blue) = (version("red", 7, 0), version("blue", 7, 1));
-        assert_eq!(stays(&red, &blue, Tie::SameWrite), (false, TIE_UNNOTICED));
-        assert_eq!(stays(&red, &blue, Tie::Keep), (false, TIE_KEEP));
-        assert_eq!(stays(&red, &blue, Tie::Incoming), (true, TIE_INCOMING));
-        assert_eq!(stays(&red, &blue, Tie::NodeId), (true, TIE_HIGHER));
-        assert_eq!(stays(&blue, &red, Tie::NodeId), (false, TIE_LOWER));
-        assert_eq!(stays(&red, &blue, Tie::Both), (true, TIE_BOTH));
+        assert_eq!(resolve(&red, &blue, TieBreak::Undetected), (false, TIE_UNDETECTED));
+        assert_eq!(resolve(&red, &blue, TieBreak::Keep), (false, TIE_KEEP));
+        assert_eq!(resolve(&red, &blue, TieBreak::Incoming), (true, TIE_INCOMING));
+        assert_eq!(resolve(&red, &blue, TieBreak::NodeId), (true, TIE_HIGHER));
+        assert_eq!(resolve(&blue, &red, TieBreak::NodeId), (false, TIE_LOWER));
+        assert_eq!(resolve(&red, &blue, TieBreak::Both), (true, TIE_BOTH));
     }
 
     #[test]
-    fn the_order_by_node_id_is_total_so_that_any_two_replicas_choose_alike() {
+    fn node_id_policy_is_a_total_order() {
         let mut versions = vec![];
         for (timestamp, writer) in [(7, 0), (7, 1), (8, 0)] {
             versions.extend(["a", "b"].map(|value| version(value, timestamp, writer)));
         }
         versions.push(Version { value: None, ..version("", 7, 1) });
-        for one in &versions {
-            for two in versions.iter().filter(|&two| two != one) {
-                let wins = |present, incoming| judge(Some(present), incoming, Tie::NodeId).0;
-                assert_ne!(wins(one, two), wins(two, one), "{one:?} {two:?}");
+        for a in &versions {
+            for b in versions.iter().filter(|&b| b != a) {
+                let wins = |current, incoming| resolve_conflict(Some(current), incoming, TieBreak::NodeId).0;
+                assert_ne!(wins(a, b), wins(b, a), "{a:?} {b:?}");
             }
         }
     }
 
     #[test]
-    fn readings_are_rounded_down_to_the_resolution() {
-        assert_eq!(rounded(Time(7_999_999), Span::secs(1)), Time(7_000_000));
-        assert_eq!(rounded(Time(7_999_999), Span::micros(1)), Time(7_999_999));
+    fn rounds_down_to_resolution() {
+        assert_eq!(round_down(Time(7_999_999), Duration::secs(1)), Time(7_000_000));
+        assert_eq!(round_down(Time(7_999_999), Duration::micros(1)), Time(7_999_999));
     }
 }

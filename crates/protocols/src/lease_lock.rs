@@ -1,17 +1,17 @@
-//! A lock with leases and fencing tokens: what a lock protects, and what only the resource can.
+//! A distributed lock with leases and fencing tokens.
 //!
-//! The lock service gives the lock to one client at a time, for a limited time: a lease (Gray and
-//! Cheriton, *Leases*, 1989), so that a client that has crashed does not hold it for ever. But a client
-//! cannot know that its lease is over at the moment when it acts: it may stand still between looking at
-//! its clock and writing, its clock may be slow, its write may be late. So two clients can believe at once
-//! that they hold the lock, however good the service is.
+//! The lock service grants the lock to one client at a time for a limited period, called a lease, so that a
+//! crashed client can't hold it forever (Gray and Cheriton, *Leases*, 1989). However, a client can never be
+//! sure that its lease is still valid when its write takes effect. It may be paused after checking its clock,
+//! its clock may run slow, or the write may be delayed. Two clients can therefore both believe that they hold
+//! the lock, even if the service is correct.
 //!
-//! What helps is to number the grants: each has a higher token, every write carries it, and the storage
-//! refuses a token that is lower than one it has seen (Burrows, *The Chubby Lock Service*, 2006, §2.4,
-//! "sequencers"; Kleppmann, *How to do distributed locking*, 2016, "fencing tokens").
+//! The solution is to number the grants. Each grant has a higher token, every write carries its token, and
+//! storage rejects any token lower than the highest it has seen (Burrows, *The Chubby Lock Service*, 2006,
+//! §2.4, "sequencers"; Kleppmann, *How to do distributed locking*, 2016, "fencing tokens").
 //!
-//! Leases are timed by timers on each node's own clock; in a search timers fire in any order, which is
-//! what pauses, slow clocks and late messages come to.
+//! Each node times leases on its local clock. In a search, timers can fire in any order, which models pauses,
+//! slow clocks and delayed messages.
 
 use std::fmt;
 use std::rc::Rc;
@@ -20,70 +20,79 @@ use faultline_model::{Reply, prelude::*};
 
 rules! {
     GRANT = "grant",
-        "gives the lock away for one lease, with a token higher than every one before",
-        "Gray and Cheriton 1989; Chubby §2.4";
-    NOT_FREE = "not-free",
-        "does not answer: another client holds the lock, and who wants it will ask again", "Chubby §2.4";
-    GRANT_AGAIN = "grant-again",
-        "has given this client the lock already: says so again and begins the lease anew", "Gray and Cheriton 1989";
-    EXPIRE = "expire", "takes the lock back: the lease is over, whatever its holder believes", "Gray and Cheriton 1989";
-    RELEASED = "released", "has the lock back before the lease is over", "Chubby §2.4";
-    RELEASE_IGNORED = "release-ignored", "ignores it: that token is not the holder's", "Chubby §2.4";
-    RENEW = "renew", "begins the lease anew", "Gray and Cheriton 1989";
-    REFUSE_RENEWAL = "refuse-renewal", "does not renew: that token is no longer the holder's", "Gray and Cheriton 1989";
+        "grants a lease on the lock with a new, higher token", "Gray and Cheriton 1989; Chubby §2.4";
+    LOCK_HELD = "lock-held", "ignores the request because the lock is already held", "Chubby §2.4";
+    REPEAT_GRANT = "repeat-grant",
+        "has already granted this request, so it resends the grant and restarts the lease",
+        "Gray and Cheriton 1989";
+    EXPIRE = "expire",
+        "reclaims the lock because the lease has expired, whether or not the holder knows it",
+        "Gray and Cheriton 1989";
+    RELEASED = "released", "frees the lock before the lease expires", "Chubby §2.4";
+    RELEASE_IGNORED = "release-ignored",
+        "ignores the release because the token isn't the current holder's", "Chubby §2.4";
+    RENEW = "renew", "renews the lease", "Gray and Cheriton 1989";
+    REJECT_RENEWAL = "reject-renewal",
+        "rejects the renewal because the token is no longer current", "Gray and Cheriton 1989";
     RECOVER_SERVICE = "recover-service",
-        "recovers who holds the lock and the last token; the lease begins anew, so that it does not end early",
+        "recovers the last token and the lock holder, and restarts any lease so that it can't expire early",
         "Gray and Cheriton 1989";
 
     ACCEPT_WRITE = "accept-write", "stores the value", "Kleppmann 2016";
-    FENCE = "fencing",
-        "refuses the write: it has seen a higher token, so this client has lost the lock", "Chubby §2.4; Kleppmann 2016";
+    FENCE = "fencing", "rejects the write because it has seen a higher token", "Chubby §2.4; Kleppmann 2016";
     UNFENCED = "unfenced",
-        "stores the value, although a client with a higher token has written since", "against Kleppmann 2016";
-    WRITTEN_ALREADY = "written-already", "has stored this write already, and says so again", "Kleppmann 2016";
-    RECOVER_STORAGE = "recover-storage", "recovers the value and the highest token that it has seen", "Kleppmann 2016";
+        "stores the value even though a client with a higher token has already written",
+        "contrary to Kleppmann 2016";
+    DUPLICATE_WRITE = "duplicate-write",
+        "has already stored this write and acknowledges it again", "Kleppmann 2016";
+    RECOVER_STORAGE = "recover-storage",
+        "recovers the value and the highest token from disk", "Kleppmann 2016";
 
-    ASK = "ask-for-lock", "asks for the lock", "Chubby §2.4";
-    HOLD = "hold", "holds the lock until the lease, counted from when it asked, is over", "Gray and Cheriton 1989";
+    REQUEST_LOCK = "request-lock", "requests the lock", "Chubby §2.4";
+    HOLD = "hold",
+        "acquires the lock and times the lease from when it sent the request", "Gray and Cheriton 1989";
     GRANT_TOO_LATE = "grant-too-late",
-        "gives the lock back: the lease was over before it heard of it", "Gray and Cheriton 1989";
-    GIVE_BACK = "give-back", "gives back a lock that it no longer asks for", "Chubby §2.4";
-    KNOWN_GRANT = "known-grant", "holds the lock under that token already", "Chubby §2.4";
-    LEASE_OVER = "lease-over",
-        "no longer believes that it holds the lock: by its clock the lease is over", "Gray and Cheriton 1989";
-    ASK_RENEWAL = "ask-renewal", "asks for a longer lease", "Gray and Cheriton 1989";
-    HOLD_LONGER = "hold-longer", "holds the lock for another lease, counted from when it asked", "Gray and Cheriton 1989";
-    HEAR_LOSS = "hear-loss", "hears that it has lost the lock", "Gray and Cheriton 1989";
-    WRITE = "write", "writes, and sends its token along: it believes that it holds the lock", "Kleppmann 2016";
-    NOT_HELD = "not-held", "does nothing: it does not believe that it holds the lock", "Chubby §2.4";
-    BUSY = "busy", "does nothing: it has not finished what it was asked before", "Chubby §2.4";
-    RELEASE = "release", "gives the lock back", "Chubby §2.4";
-    WRITE_DONE = "write-done", "knows that its write is stored", "Kleppmann 2016";
-    WRITE_REFUSED = "write-refused", "learns from the storage that it has lost the lock", "Kleppmann 2016";
-    RETRY = "retry", "has had no answer, and asks again", "Chubby §2.4";
-    LATE_ANSWER = "late-answer", "ignores an answer to what is over", "Chubby §2.4";
-    TIMER_OVERTAKEN = "timer-overtaken",
-        "need not do anything: what it waited for has come meanwhile", "Gray and Cheriton 1989";
-    NOT_ADDRESSED = "not-addressed", "ignores what is not meant for its role", "Chubby §2.4";
+        "releases the lock because the lease expired before the response arrived", "Gray and Cheriton 1989";
+    RELEASE_UNWANTED = "release-unwanted", "releases a lock it is no longer waiting for", "Chubby §2.4";
+    DUPLICATE_GRANT = "duplicate-grant", "already holds the lock with this token", "Chubby §2.4";
+    LEASE_EXPIRED = "lease-expired",
+        "gives up the lock because its own clock shows that the lease has expired", "Gray and Cheriton 1989";
+    REQUEST_RENEWAL = "request-renewal", "asks to renew the lease", "Gray and Cheriton 1989";
+    EXTEND_LEASE = "extend-lease",
+        "extends its lease, timed from when it requested the renewal", "Gray and Cheriton 1989";
+    LOCK_LOST = "lock-lost", "learns that it has lost the lock", "Gray and Cheriton 1989";
+    WRITE = "write", "believes it holds the lock, so it sends the write with its token", "Kleppmann 2016";
+    NOT_HELD = "not-held", "rejects the operation because it doesn't hold the lock", "Chubby §2.4";
+    BUSY = "busy",
+        "rejects the operation because another is in progress or it already holds the lock", "Chubby §2.4";
+    RELEASE = "release", "releases the lock", "Chubby §2.4";
+    WRITE_DONE = "write-done", "learns that its write was stored", "Kleppmann 2016";
+    WRITE_REJECTED = "write-rejected",
+        "learns from the rejected write that it has lost the lock", "Kleppmann 2016";
+    RETRY = "retry", "times out and resends the request", "Chubby §2.4";
+    IGNORE_STALE_RESPONSE = "ignore-stale-response",
+        "ignores a response that is no longer relevant", "Chubby §2.4";
+    STALE_TIMER = "stale-timer", "ignores a timer that is no longer relevant", "Gray and Cheriton 1989";
+    WRONG_ROLE = "wrong-role", "ignores a message that doesn't apply to its role", "Chubby §2.4";
 }
 
-const OR_NEVER: KnobKind = KnobKind::span(Span::ZERO, Span::secs(600));
+const OPTIONAL_DURATION: KnobKind = KnobKind::duration(Duration::ZERO, Duration::secs(600));
 
 params! {
     pub struct Knobs {
-        /// For how long the lock is given.
-        "lease" lease: Span = Span::secs(10), KnobKind::span(Span::millis(1), Span::secs(600));
-        /// How much earlier than the lock service a client takes its lease to be over, against clocks that differ (Gray and Cheriton 1989).
-        "margin" margin: Span = Span::ZERO, OR_NEVER;
-        /// How often a client asks for a longer lease; 0 is never.
-        "renew" renew: Span = Span::ZERO, OR_NEVER;
-        /// How long a client waits for an answer before it asks again; 0 is for ever.
-        "retry" retry: Span = Span::secs(1), OR_NEVER;
-        /// How many clients there are.
+        /// Duration of a lease.
+        "lease" lease: Duration = Duration::secs(10), KnobKind::duration(Duration::millis(1), Duration::secs(600));
+        /// Safety margin that a client subtracts from its lease to allow for clock drift.
+        "margin" margin: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Interval between lease renewals; 0 disables renewal.
+        "renew" renew: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Time a client waits for a response before retrying; 0 disables retries.
+        "retry" retry: Duration = Duration::secs(1), OPTIONAL_DURATION;
+        /// Number of clients.
         "clients" clients: u64 = 2, KnobKind::count(1, 16);
-        /// The first token that is given.
+        /// Value of the first fencing token.
         "first-token" first_token: u64 = 33, KnobKind::count(1, 1_000_000);
-        /// Whether the storage refuses a write with an older token than one that it has seen.
+        /// Whether storage rejects writes whose token is lower than the highest it has seen.
         "fencing" fencing: bool = true, KnobKind::Rule { rule: "fencing" };
     }
 }
@@ -91,7 +100,7 @@ params! {
 operations! {
     pub enum Op for "client" {
         Lock = "lock", "lock";
-        Write(value: Word) = "write {value}", "write red";
+        Write(value: Symbol) = "write {value}", "write red";
         Unlock = "unlock", "unlock";
     }
 }
@@ -99,13 +108,13 @@ operations! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ret {
     Token(u64),
-    /// The write is stored, or the lock given back.
+    /// The write was stored or the lock was released.
     Ok,
-    /// The storage did not take the write: its token is too old.
+    /// Storage rejected the write because its token is stale.
     Rejected,
-    /// The client does not believe that it holds the lock.
+    /// The client doesn't believe that it holds the lock.
     NotHeld,
-    /// The client has the lock or is waiting for it, or its last write is not answered.
+    /// The client has an operation in progress, or tried to acquire a lock it already holds.
     Busy,
 }
 
@@ -122,42 +131,43 @@ impl fmt::Display for Ret {
 }
 
 impl Reply for Ret {
-    fn failed(&self) -> bool {
+    fn is_failure(&self) -> bool {
         !matches!(self, Ret::Token(_) | Ret::Ok)
     }
 }
 
-/// A request is the operation that asks: repeated ones are known by it. `asked` is when the client asked, on its own
-/// clock: its lease cannot have begun before that.
+/// A protocol message. `request` identifies the client operation, so that retries can be detected.
+/// `requested_at` is the client's local time when it sent the request, a lower bound on the lease's start.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all_fields = "camelCase")]
 pub enum Msg {
-    Acquire { request: OpId, asked: Time },
-    Granted { request: OpId, token: u64, asked: Time },
-    Renew { token: u64, asked: Time },
-    Renewed { token: u64, asked: Time },
+    Acquire { request: OpId, requested_at: Time },
+    Granted { request: OpId, token: u64, requested_at: Time },
+    Renew { token: u64, requested_at: Time },
+    Renewed { token: u64, requested_at: Time },
     Lost { token: u64 },
     Release { token: u64 },
-    Write { request: OpId, token: u64, value: Word },
+    Write { request: OpId, token: u64, value: Symbol },
     Written { request: OpId, token: u64, accepted: bool },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// The lock service takes the lock back, if the lease of that number is still the one that runs.
+    /// Expires the lease with this generation number at the lock service, if it is still current.
     Expiry(u64),
-    /// The client gives up the belief that it holds the lock, if it is still that one.
-    Lease(Holding),
+    /// Expires this lease at the client, if it is still current.
+    Lease(Lease),
     Renew,
     Retry,
 }
 
-/// What a node keeps through a crash: the lock service the last token that it gave, for none is given twice, and the
-/// storage the highest that it has seen.
+/// A node's persistent state. The lock service stores its last token so that it never reissues one, and
+/// storage keeps the highest token it has seen.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
-pub enum Disk {
+pub enum Durable {
     Service { last_token: u64, grant: Option<Grant> },
-    Storage { write: Option<Write>, highest: u64 },
+    Storage { write: Option<Write>, highest_token: u64 },
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -168,7 +178,7 @@ pub struct Holder {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Grant {
-    pub to: Holder,
+    pub holder: Holder,
     pub token: u64,
 }
 
@@ -177,186 +187,192 @@ pub struct Grant {
 pub struct Service {
     pub last_token: u64,
     pub grant: Option<Grant>,
-    /// How many leases have begun since it started: a timer that ran out while the service stood still
-    /// must not end a lease that began meanwhile.
-    pub leases: u64,
+    /// Number of leases started since boot. This keeps a timer that expired during a pause from ending a
+    /// newer lease.
+    pub generation: u64,
 }
 
 impl Service {
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Service {
-        let (last_token, grant) = match saved {
-            Some(Disk::Service { last_token, grant }) => {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Service {
+        let (last_token, grant) = match durable {
+            Some(Durable::Service { last_token, grant }) => {
                 cx.because(RECOVER_SERVICE);
                 (last_token, grant)
             }
             _ => (cx.params().first_token - 1, None),
         };
-        let mut service = Service { last_token, grant, leases: 0 };
+        let mut service = Service { last_token, grant, generation: 0 };
         if grant.is_some() {
-            service.begin_lease(cx);
+            service.start_lease(cx);
         }
         service
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Acquire { request, asked } => self.on_acquire(Holder { client: from, request }, asked, cx),
+            Msg::Acquire { request, requested_at } => {
+                self.on_acquire(Holder { client: from, request }, requested_at, cx)
+            }
             Msg::Release { token } => self.on_release(token, cx),
-            Msg::Renew { token, asked } if self.holds(token) => {
+            Msg::Renew { token, requested_at } if self.is_current_token(token) => {
                 cx.because(RENEW);
-                self.begin_lease(cx);
+                self.start_lease(cx);
                 cx.flush();
-                cx.send(from, Msg::Renewed { token, asked });
+                cx.send(from, Msg::Renewed { token, requested_at });
             }
             Msg::Renew { token, .. } => {
-                cx.send_by(REFUSE_RENEWAL, from, Msg::Lost { token });
+                cx.send_because(REJECT_RENEWAL, from, Msg::Lost { token });
             }
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(WRONG_ROLE),
         }
     }
 
-    fn holds(&self, token: u64) -> bool {
+    fn is_current_token(&self, token: u64) -> bool {
         self.grant.is_some_and(|grant| grant.token == token)
     }
 
-    fn on_acquire(&mut self, from: Holder, asked: Time, cx: &mut Ctx<'_>) {
+    fn on_acquire(&mut self, requester: Holder, requested_at: Time, cx: &mut Ctx<'_>) {
         match self.grant {
-            Some(grant) if grant.to == from => {
-                cx.because(GRANT_AGAIN);
+            Some(grant) if grant.holder == requester => {
+                cx.because(REPEAT_GRANT);
                 cx.flush();
             }
             Some(_) => {
-                return cx.because(NOT_FREE);
+                return cx.because(LOCK_HELD);
             }
             None => {
                 cx.because(GRANT);
                 self.last_token += 1;
-                self.grant = Some(Grant { to: from, token: self.last_token });
-                // The token is on disk before it is said, so that it is never given twice.
-                self.save(cx);
+                self.grant = Some(Grant { holder: requester, token: self.last_token });
+                // Persist the token before sending it, so that it is never issued twice.
+                self.persist(cx);
             }
         }
-        self.begin_lease(cx);
-        cx.send(from.client, Msg::Granted { request: from.request, token: self.last_token, asked });
+        self.start_lease(cx);
+        cx.send(
+            requester.client,
+            Msg::Granted { request: requester.request, token: self.last_token, requested_at },
+        );
     }
 
-    fn begin_lease(&mut self, cx: &mut Ctx<'_>) {
-        cx.disarm(Timer::Expiry(self.leases));
-        self.leases += 1;
-        cx.arm(Timer::Expiry(self.leases), cx.params().lease);
+    fn start_lease(&mut self, cx: &mut Ctx<'_>) {
+        cx.cancel_timer(Timer::Expiry(self.generation));
+        self.generation += 1;
+        cx.set_timer(Timer::Expiry(self.generation), cx.params().lease);
     }
 
-    fn save(&self, cx: &mut Ctx<'_>) {
-        cx.persist(Disk::Service { last_token: self.last_token, grant: self.grant });
+    fn persist(&self, cx: &mut Ctx<'_>) {
+        cx.persist(Durable::Service { last_token: self.last_token, grant: self.grant });
     }
 
-    fn on_expiry(&mut self, lease: u64, cx: &mut Ctx<'_>) {
-        if lease != self.leases || self.grant.is_none() {
-            return cx.because(TIMER_OVERTAKEN);
+    fn on_expiry(&mut self, generation: u64, cx: &mut Ctx<'_>) {
+        if generation != self.generation || self.grant.is_none() {
+            return cx.because(STALE_TIMER);
         }
         cx.because(EXPIRE);
         self.grant = None;
-        self.save(cx);
+        self.persist(cx);
     }
 
     fn on_release(&mut self, token: u64, cx: &mut Ctx<'_>) {
-        if !self.holds(token) {
+        if !self.is_current_token(token) {
             return cx.because(RELEASE_IGNORED);
         }
         cx.because(RELEASED);
-        cx.disarm(Timer::Expiry(self.leases));
+        cx.cancel_timer(Timer::Expiry(self.generation));
         self.grant = None;
-        self.save(cx);
+        self.persist(cx);
     }
 }
 
-/// A write that the storage has taken.
+/// A write accepted by storage.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Write {
     pub client: NodeId,
     pub request: OpId,
     pub token: u64,
-    pub value: Word,
+    pub value: Symbol,
 }
 
-/// The resource that the lock is to protect.
+/// The resource that the lock protects.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Storage {
     pub write: Option<Write>,
-    /// The highest token that it has seen.
-    pub highest: u64,
-    /// What has reached its disk.
+    /// The highest token seen so far.
+    pub highest_token: u64,
+    /// The latest write that has reached disk.
     pub on_disk: Option<Write>,
 }
 
 impl Storage {
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Storage {
-        match saved {
-            Some(Disk::Storage { write, highest }) => {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Storage {
+        match durable {
+            Some(Durable::Storage { write, highest_token }) => {
                 cx.because(RECOVER_STORAGE);
-                Storage { on_disk: write.clone(), write, highest }
+                Storage { on_disk: write.clone(), write, highest_token }
             }
             _ => Storage::default(),
         }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        let Msg::Write { request, token, value } = msg else { return cx.because(NOT_ADDRESSED) };
-        let answer = |accepted| Msg::Written { request, token, accepted };
-        // One client has one write open at a time, so an earlier one of the same grant is a late copy.
-        let copy = |write: &Write| write.token == token && request <= write.request;
-        if self.write.as_ref().is_some_and(copy) {
-            cx.because(WRITTEN_ALREADY);
+        let Msg::Write { request, token, value } = msg else { return cx.because(WRONG_ROLE) };
+        let reply = |accepted| Msg::Written { request, token, accepted };
+        // A client has only one write outstanding, so an earlier request with the same token is a duplicate.
+        let is_duplicate = |write: &Write| write.token == token && request <= write.request;
+        if self.write.as_ref().is_some_and(is_duplicate) {
+            cx.because(DUPLICATE_WRITE);
             cx.flush();
-            return cx.send(from, answer(true));
+            return cx.send(from, reply(true));
         }
-        let older = token < self.highest;
-        if older && cx.params().fencing {
-            return cx.send_by(FENCE, from, answer(false));
+        let is_stale = token < self.highest_token;
+        if is_stale && cx.params().fencing {
+            return cx.send_because(FENCE, from, reply(false));
         }
-        cx.because(if older { UNFENCED } else { ACCEPT_WRITE });
-        self.highest = self.highest.max(token);
+        cx.because(if is_stale { UNFENCED } else { ACCEPT_WRITE });
+        self.highest_token = self.highest_token.max(token);
         self.write = Some(Write { client: from, request, token, value });
-        cx.persist(Disk::Storage { write: self.write.clone(), highest: self.highest });
-        cx.send(from, answer(true));
+        cx.persist(Durable::Storage { write: self.write.clone(), highest_token: self.highest_token });
+        cx.send(from, reply(true));
     }
 }
 
-/// It asks for the lock, again and again until it has it.
+/// A `lock` operation in progress. The client retries until the lock is granted.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Waiting {
+pub struct PendingLock {
     pub op: OpId,
 }
 
-/// It believes that it holds the lock.
+/// A lease that the client believes it holds.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Holding {
+pub struct Lease {
     pub token: u64,
-    /// How often its lease has begun: 1, and 1 more for each renewal.
-    pub leases: u64,
+    /// Starts at 1 and increases with each renewal.
+    pub generation: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Writing {
+pub struct PendingWrite {
     pub op: OpId,
     pub token: u64,
-    pub value: Word,
+    pub value: Symbol,
 }
 
-/// It keeps nothing on disk: after a crash it holds nothing.
+/// A client's state. Nothing is persisted, so a restarted client doesn't hold the lock.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Client {
-    pub waiting: Option<Waiting>,
-    /// What it believes.
-    pub holding: Option<Holding>,
-    pub writing: Option<Writing>,
+    pub pending_lock: Option<PendingLock>,
+    /// The lease this client believes it holds, which may already have expired at the service.
+    pub lease: Option<Lease>,
+    pub pending_write: Option<PendingWrite>,
 }
 
 impl Client {
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let busy = self.waiting.is_some() || self.writing.is_some();
-        match (op, self.holding) {
+        let busy = self.pending_lock.is_some() || self.pending_write.is_some();
+        match (op, self.lease) {
             (_, _) if busy => {
                 cx.because(BUSY);
                 cx.reply(id, Ret::Busy);
@@ -366,19 +382,19 @@ impl Client {
                 cx.reply(id, Ret::Busy);
             }
             (Op::Lock, None) => {
-                cx.because(ASK);
-                self.waiting = Some(Waiting { op: id });
-                self.ask(cx);
+                cx.because(REQUEST_LOCK);
+                self.pending_lock = Some(PendingLock { op: id });
+                self.send_pending(cx);
             }
-            (Op::Write(value), Some(Holding { token, .. })) => {
+            (Op::Write(value), Some(Lease { token, .. })) => {
                 cx.because(WRITE);
-                self.writing = Some(Writing { op: id, token, value });
-                self.ask(cx);
+                self.pending_write = Some(PendingWrite { op: id, token, value });
+                self.send_pending(cx);
             }
-            (Op::Unlock, Some(Holding { token, .. })) => {
+            (Op::Unlock, Some(Lease { token, .. })) => {
                 cx.because(RELEASE);
-                self.stop_believing(cx);
-                cx.send(cx.cast().the("service"), Msg::Release { token });
+                self.drop_lease(cx);
+                cx.send(cx.cast().node_with_role("service"), Msg::Release { token });
                 cx.reply(id, Ret::Ok);
             }
             (Op::Write(_) | Op::Unlock, None) => {
@@ -388,131 +404,144 @@ impl Client {
         }
     }
 
-    /// Sends what is under way, for the first time or again.
-    fn ask(&self, cx: &mut Ctx<'_>) {
-        if let Some(waiting) = self.waiting {
-            cx.send(cx.cast().the("service"), Msg::Acquire { request: waiting.op, asked: cx.now() });
-        }
-        if let Some(Writing { op, token, value }) = &self.writing {
+    /// Sends or resends the pending request and sets the retry timer.
+    fn send_pending(&self, cx: &mut Ctx<'_>) {
+        if let Some(pending) = self.pending_lock {
             cx.send(
-                cx.cast().the("storage"),
+                cx.cast().node_with_role("service"),
+                Msg::Acquire { request: pending.op, requested_at: cx.now() },
+            );
+        }
+        if let Some(PendingWrite { op, token, value }) = &self.pending_write {
+            cx.send(
+                cx.cast().node_with_role("storage"),
                 Msg::Write { request: *op, token: *token, value: value.clone() },
             );
         }
         let retry = cx.params().retry;
-        if retry > Span::ZERO {
-            cx.arm(Timer::Retry, retry);
+        if retry > Duration::ZERO {
+            cx.set_timer(Timer::Retry, retry);
         }
     }
 
     fn on_retry(&self, cx: &mut Ctx<'_>) {
-        if self.waiting.is_none() && self.writing.is_none() {
-            return cx.because(TIMER_OVERTAKEN);
+        if self.pending_lock.is_none() && self.pending_write.is_none() {
+            return cx.because(STALE_TIMER);
         }
         cx.because(RETRY);
-        self.ask(cx);
+        self.send_pending(cx);
     }
 
-    fn stop_believing(&mut self, cx: &mut Ctx<'_>) {
-        if let Some(holding) = self.holding.take() {
-            cx.disarm(Timer::Lease(holding));
+    fn drop_lease(&mut self, cx: &mut Ctx<'_>) {
+        if let Some(lease) = self.lease.take() {
+            cx.cancel_timer(Timer::Lease(lease));
         }
-        cx.disarm(Timer::Renew);
+        cx.cancel_timer(Timer::Renew);
     }
 
     fn on_message(&mut self, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Granted { request, token, asked } => self.on_granted(request, token, asked, cx),
-            Msg::Renewed { token, asked } if self.believes(token) => {
-                cx.because(HOLD_LONGER);
-                self.believe_from(asked, cx);
+            Msg::Granted { request, token, requested_at } => {
+                self.on_granted(request, token, requested_at, cx)
             }
-            Msg::Lost { token } if self.believes(token) => {
-                cx.because(HEAR_LOSS);
-                self.stop_believing(cx);
+            Msg::Renewed { token, requested_at } if self.holds_token(token) => {
+                cx.because(EXTEND_LEASE);
+                self.start_lease_timer(requested_at, cx);
             }
-            Msg::Renewed { .. } | Msg::Lost { .. } => cx.because(LATE_ANSWER),
+            Msg::Lost { token } if self.holds_token(token) => {
+                cx.because(LOCK_LOST);
+                self.drop_lease(cx);
+            }
+            Msg::Renewed { .. } | Msg::Lost { .. } => cx.because(IGNORE_STALE_RESPONSE),
             Msg::Written { request, token, accepted } => self.on_written(request, token, accepted, cx),
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(WRONG_ROLE),
         }
     }
 
-    fn believes(&self, token: u64) -> bool {
-        self.holding.is_some_and(|holding| holding.token == token)
+    fn holds_token(&self, token: u64) -> bool {
+        self.lease.is_some_and(|lease| lease.token == token)
     }
 
-    fn on_granted(&mut self, request: OpId, token: u64, asked: Time, cx: &mut Ctx<'_>) {
-        if self.believes(token) {
-            return cx.because(KNOWN_GRANT);
+    fn on_granted(&mut self, request: OpId, token: u64, requested_at: Time, cx: &mut Ctx<'_>) {
+        if self.holds_token(token) {
+            return cx.because(DUPLICATE_GRANT);
         }
-        let Some(waiting) = self.waiting.filter(|waiting| waiting.op == request) else {
-            return cx.send_by(GIVE_BACK, cx.cast().the("service"), Msg::Release { token });
+        let Some(pending) = self.pending_lock.filter(|pending| pending.op == request) else {
+            return cx.send_because(
+                RELEASE_UNWANTED,
+                cx.cast().node_with_role("service"),
+                Msg::Release { token },
+            );
         };
         cx.because(HOLD);
-        cx.disarm(Timer::Retry);
-        self.waiting = None;
-        self.holding = Some(Holding { token, leases: 0 });
-        cx.reply(waiting.op, Ret::Token(token));
-        // When the service began the lease the client cannot know, only that it was not before it asked.
-        self.believe_from(asked, cx);
+        cx.cancel_timer(Timer::Retry);
+        self.pending_lock = None;
+        self.lease = Some(Lease { token, generation: 0 });
+        cx.reply(pending.op, Ret::Token(token));
+        // The client doesn't know when the lease started, only that it was no earlier than the request.
+        self.start_lease_timer(requested_at, cx);
         let renew = cx.params().renew;
-        if renew > Span::ZERO && self.holding.is_some() {
-            cx.arm(Timer::Renew, renew);
+        if renew > Duration::ZERO && self.lease.is_some() {
+            cx.set_timer(Timer::Renew, renew);
         }
     }
 
-    /// Believes that it holds the lock for one lease from `start` on its own clock, less the margin.
-    fn believe_from(&mut self, start: Time, cx: &mut Ctx<'_>) {
-        let whole = cx.params().lease.0.saturating_sub(cx.params().margin.0);
-        let left = whole.saturating_sub(cx.now().since(start).0);
-        let Some(holding) = &mut self.holding else { return };
-        if left > 0 {
-            cx.disarm(Timer::Lease(*holding));
-            holding.leases += 1;
-            cx.arm(Timer::Lease(*holding), Span(left));
+    /// Times the lease from local time `start`, less the margin. Releases the lock if no time remains.
+    fn start_lease_timer(&mut self, start: Time, cx: &mut Ctx<'_>) {
+        let duration = cx.params().lease.0.saturating_sub(cx.params().margin.0);
+        let remaining = duration.saturating_sub(cx.now().since(start).0);
+        let Some(lease) = &mut self.lease else { return };
+        if remaining > 0 {
+            cx.cancel_timer(Timer::Lease(*lease));
+            lease.generation += 1;
+            cx.set_timer(Timer::Lease(*lease), Duration(remaining));
             return;
         }
         cx.because(GRANT_TOO_LATE);
-        let token = holding.token;
-        self.stop_believing(cx);
-        cx.send(cx.cast().the("service"), Msg::Release { token });
+        let token = lease.token;
+        self.drop_lease(cx);
+        cx.send(cx.cast().node_with_role("service"), Msg::Release { token });
     }
 
-    fn on_lease_over(&mut self, belief: Holding, cx: &mut Ctx<'_>) {
-        if self.holding != Some(belief) {
-            return cx.because(TIMER_OVERTAKEN);
+    fn on_lease_expired(&mut self, lease: Lease, cx: &mut Ctx<'_>) {
+        if self.lease != Some(lease) {
+            return cx.because(STALE_TIMER);
         }
-        cx.because(LEASE_OVER);
-        self.stop_believing(cx);
+        cx.because(LEASE_EXPIRED);
+        self.drop_lease(cx);
     }
 
     fn on_renew(&mut self, cx: &mut Ctx<'_>) {
-        if let Some(Holding { token, .. }) = self.holding {
-            cx.send_by(ASK_RENEWAL, cx.cast().the("service"), Msg::Renew { token, asked: cx.now() });
-            cx.arm(Timer::Renew, cx.params().renew);
+        if let Some(Lease { token, .. }) = self.lease {
+            cx.send_because(
+                REQUEST_RENEWAL,
+                cx.cast().node_with_role("service"),
+                Msg::Renew { token, requested_at: cx.now() },
+            );
+            cx.set_timer(Timer::Renew, cx.params().renew);
         }
     }
 
     fn on_written(&mut self, request: OpId, token: u64, accepted: bool, cx: &mut Ctx<'_>) {
-        if self.writing.as_ref().is_none_or(|writing| writing.op != request) {
-            return cx.because(LATE_ANSWER);
+        if self.pending_write.as_ref().is_none_or(|pending| pending.op != request) {
+            return cx.because(IGNORE_STALE_RESPONSE);
         }
-        cx.because(if accepted { WRITE_DONE } else { WRITE_REFUSED });
-        self.writing = None;
-        cx.disarm(Timer::Retry);
-        if !accepted && self.believes(token) {
-            self.stop_believing(cx);
+        cx.because(if accepted { WRITE_DONE } else { WRITE_REJECTED });
+        self.pending_write = None;
+        cx.cancel_timer(Timer::Retry);
+        if !accepted && self.holds_token(token) {
+            self.drop_lease(cx);
         }
         cx.reply(request, if accepted { Ret::Ok } else { Ret::Rejected });
     }
 }
 
-/// What the storage has accepted, ever; noted when it is on its disk.
+/// Ghost state: tracks the writes that have reached the storage node's disk.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
+pub struct Ghost {
     /// The write with the highest token so far.
     pub newest: Option<Write>,
-    /// The first write with an older token that overwrote it: what was overwritten, and by what.
+    /// The first violation, as the overwritten write and the stale write that replaced it.
     pub overwritten: Option<(Write, Write)>,
 }
 
@@ -531,35 +560,38 @@ impl Protocol for LeaseLock {
     type Timer = Timer;
     type Op = Op;
     type Ret = Ret;
-    type Durable = Disk;
-    type Witness = Witness;
+    type Durable = Durable;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "lease-lock",
         name: "Locks, leases and fencing tokens",
-        claim: "With fencing, storage takes no write of a client that has lost the lock; that client may still \
-                believe that it holds it.",
+        claim: "With fencing, a client that has lost the lock can't overwrite a newer holder's writes, even if it \
+                still believes it holds the lock.",
         source: "Gray, Cheriton: Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache \
                  Consistency. SOSP 1989. Burrows: The Chubby Lock Service for Loosely-Coupled Distributed Systems. \
                  OSDI 2006, §2.4. Kleppmann: How to do distributed locking. 2016.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
     fn cast(knobs: &Knobs, _: usize) -> Cast {
-        Cast::default().one("Lock", "service").one("Storage", "storage").clients("C", knobs.clients as usize)
+        Cast::default()
+            .with_node("Lock", "service")
+            .with_node("Storage", "storage")
+            .with_clients("C", knobs.clients as usize)
     }
 
-    /// Clients talk to the lock service and to the storage, which do not know each other.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links clients to the lock service and to storage. Those two never communicate.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.kind(from) != cast.kind(to)
     }
 
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Self {
         match cx.role() {
-            "service" => Self::Service(Service::boot(saved, cx)),
-            "storage" => Self::Storage(Storage::boot(saved, cx)),
+            "service" => Self::Service(Service::boot(durable, cx)),
+            "storage" => Self::Storage(Storage::boot(durable, cx)),
             _ => Self::Client(Client::default()),
         }
     }
@@ -574,8 +606,8 @@ impl Protocol for LeaseLock {
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (Self::Service(service), Timer::Expiry(lease)) => service.on_expiry(lease, cx),
-            (Self::Client(client), Timer::Lease(belief)) => client.on_lease_over(belief, cx),
+            (Self::Service(service), Timer::Expiry(generation)) => service.on_expiry(generation, cx),
+            (Self::Client(client), Timer::Lease(lease)) => client.on_lease_expired(lease, cx),
             (Self::Client(client), Timer::Renew) => client.on_renew(cx),
             (Self::Client(client), Timer::Retry) => client.on_retry(cx),
             (node, timer) => unreachable!("{timer:?} fired at {node:?}"),
@@ -588,23 +620,23 @@ impl Protocol for LeaseLock {
         }
     }
 
-    fn on_saved(&mut self, saved: &Disk, _: &mut Ctx<'_>) {
-        if let (Self::Storage(storage), Disk::Storage { write, .. }) = (self, saved) {
+    fn on_persisted(&mut self, durable: &Durable, _: &mut Ctx<'_>) {
+        if let (Self::Storage(storage), Durable::Storage { write, .. }) = (self, durable) {
             storage.on_disk.clone_from(write);
         }
     }
 
-    fn witness(&self, _: NodeId, seen: &mut Rc<Witness>) {
+    fn update_ghost(&self, _: NodeId, ghost: &mut Rc<Ghost>) {
         let Self::Storage(Storage { on_disk: Some(write), .. }) = self else { return };
-        match &seen.newest {
+        match &ghost.newest {
             Some(newest) if write.token < newest.token => {
-                if seen.overwritten.is_none() {
-                    let both = (newest.clone(), write.clone());
-                    Rc::make_mut(seen).overwritten = Some(both);
+                if ghost.overwritten.is_none() {
+                    let pair = (newest.clone(), write.clone());
+                    Rc::make_mut(ghost).overwritten = Some(pair);
                 }
             }
             Some(newest) if newest == write => {}
-            _ => Rc::make_mut(seen).newest = Some(write.clone()),
+            _ => Rc::make_mut(ghost).newest = Some(write.clone()),
         }
     }
 
@@ -624,26 +656,26 @@ impl Protocol for LeaseLock {
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
             Self::Service(service) => {
-                let holder = service.grant.map_or("nobody", |grant| cast.name(grant.to.client));
+                let holder = service.grant.map_or("nobody", |grant| cast.name(grant.holder.client));
                 let summary = NodeSummary::new("service", Shape::Ringed, Hue::Amber)
                     .epoch("token", service.last_token)
                     .cell("holder", holder);
-                if service.grant.is_some() { summary.arc("expiry") } else { summary }
+                if service.grant.is_some() { summary.timer_arc("expiry") } else { summary }
             }
             Self::Storage(storage) => NodeSummary::new("storage", Shape::Cylinder, Hue::Teal)
-                .epoch("token", storage.highest)
+                .epoch("token", storage.highest_token)
                 .cell("value", storage.write.as_ref().map_or("nothing", |write| &write.value)),
             Self::Client(client) => {
-                let writes = client.writing.as_ref().map(|writing| Cell::new("writes", &writing.value));
-                let role = |role, hue| NodeSummary::new(role, Shape::Square, hue).cells(writes);
-                match (client.holding, client.waiting) {
-                    // What it believes stands beneath it, too: of one that stands still its place says only that.
-                    (Some(holding), _) => role("holder", Hue::Green)
-                        .epoch("token", holding.token)
+                let writes = client.pending_write.as_ref().map(|pending| Cell::new("writes", &pending.value));
+                let summary = |role, hue| NodeSummary::new(role, Shape::Square, hue).cells(writes);
+                match (client.lease, client.pending_lock) {
+                    // Also show the lock in a cell, because a paused node doesn't display its role.
+                    (Some(lease), _) => summary("holder", Hue::Green)
+                        .epoch("token", lease.token)
                         .cell("has the lock", "")
-                        .arc("lease"),
-                    (None, Some(_)) => role("waiting", Hue::Violet).arc("retry"),
-                    (None, None) => role("client", Hue::Grey).arc("retry"),
+                        .timer_arc("lease"),
+                    (None, Some(_)) => summary("waiting", Hue::Violet).timer_arc("retry"),
+                    (None, None) => summary("client", Hue::Gray).timer_arc("retry"),
                 }
             }
         }
@@ -659,7 +691,7 @@ impl Protocol for LeaseLock {
             Msg::Renew { .. } => ("renew", Hue::Violet),
             Msg::Renewed { .. } => ("renewed", Hue::Green),
             Msg::Lost { .. } => ("lost", Hue::Red),
-            Msg::Release { .. } => ("release", Hue::Grey),
+            Msg::Release { .. } => ("release", Hue::Gray),
             Msg::Written { accepted: true, .. } => ("written", Hue::Green),
             Msg::Written { accepted: false, .. } => ("rejected", Hue::Red),
         };
@@ -671,26 +703,28 @@ impl Protocol for LeaseLock {
     fn properties() -> Vec<Property<Self>> {
         vec![
             Property::always(
-                "exclusion-of-belief",
-                "At most one client believes that it holds the lock",
-                "Kleppmann 2016: no lock service can promise this; Chubby §2.4",
-                exclusion_of_belief,
+                "single-lock-holder",
+                "At most one client believes it holds the lock",
+                "Kleppmann 2016 (no lock service can guarantee this); Chubby §2.4",
+                single_lock_holder,
             )
-            .is("K10a"),
+            .checker(Checker::MutualExclusion),
             Property::always(
-                "exclusion-of-effect",
-                "No write under an older token overwrites one under a newer token",
+                "no-stale-write",
+                "A write with an older token never overwrites a write with a newer token",
                 "Kleppmann 2016; Chubby §2.4",
-                exclusion_of_effect,
+                no_stale_write,
             )
-            .is("K10b"),
+            .checker(Checker::Fencing),
             Property::eventually(
-                "nobody-waits",
-                "No client waits for the lock",
+                "no-client-waiting",
+                "No client is waiting for the lock",
                 "Gray and Cheriton 1989",
-                |global| match clients(global).find(|(_, client)| client.waiting.is_some()) {
+                |global| match clients(global).find(|(_, client)| client.pending_lock.is_some()) {
                     None => Ok(()),
-                    Some((id, _)) => broken(format!("{} waits for the lock", global.name(id)), &[id]),
+                    Some((id, _)) => {
+                        violation(tr!("{node} is waiting for the lock", node = global.name(id)), &[id])
+                    }
                 },
             ),
         ]
@@ -699,37 +733,41 @@ impl Protocol for LeaseLock {
 
 type Global<'a> = GlobalState<'a, LeaseLock>;
 
-/// The clients that are up; a paused one believes what it believed before.
+/// Returns the clients that haven't crashed, including paused ones.
 fn clients<'l, 'w>(global: &'l Global<'w>) -> impl Iterator<Item = (NodeId, &'w Client)> + 'l {
-    global.up().filter_map(|(id, node)| match node {
+    global.live_nodes().filter_map(|(id, node)| match node {
         LeaseLock::Client(client) => Some((id, client)),
         LeaseLock::Service(_) | LeaseLock::Storage(_) => None,
     })
 }
 
-fn exclusion_of_belief(global: &Global<'_>) -> Verdict {
-    let believers: Vec<(NodeId, u64)> =
-        clients(global).filter_map(|(id, client)| Some((id, client.holding?.token))).collect();
-    if believers.len() <= 1 {
+fn single_lock_holder(global: &Global<'_>) -> Verdict {
+    let holders: Vec<(NodeId, u64)> =
+        clients(global).filter_map(|(id, client)| Some((id, client.lease?.token))).collect();
+    if holders.len() <= 1 {
         return Ok(());
     }
-    let each = |&(id, token): &(NodeId, u64)| format!("{} under token {token}", global.name(id));
-    let named: Vec<String> = believers.iter().map(each).collect();
-    let nodes: Vec<NodeId> = believers.iter().map(|&(id, _)| id).collect();
-    broken(format!("{} believe that they hold the lock", named.join(" and ")), &nodes)
+    let describe = |&(id, token): &(NodeId, u64)| tr!("{node} (token {token})", node = global.name(id));
+    let descriptions: Vec<String> = holders.iter().map(describe).collect();
+    let nodes: Vec<NodeId> = holders.iter().map(|&(id, _)| id).collect();
+    violation(
+        tr!("multiple clients believe they hold the lock: {clients}", clients = descriptions.join(", ")),
+        &nodes,
+    )
 }
 
-/// By what the storage has accepted, whether it looks at tokens or not.
-fn exclusion_of_effect(global: &Global<'_>) -> Verdict {
-    let Some((newer, older)) = &global.witness.overwritten else { return Ok(()) };
-    let why = format!(
-        "{}'s `{}` under token {} was overwritten by {}'s `{}` under the older token {}",
-        global.name(newer.client),
-        newer.value,
-        newer.token,
-        global.name(older.client),
-        older.value,
-        older.token
+/// Checks the writes that storage accepted, whether or not fencing is enabled.
+fn no_stale_write(global: &Global<'_>) -> Verdict {
+    let Some((newer, older)) = &global.ghost.overwritten else { return Ok(()) };
+    let reason = tr!(
+        "{client}'s `{value}` (token {token}) was overwritten by {stale_client}'s `{stale_value}` \
+         (stale token {stale_token})",
+        client = global.name(newer.client),
+        value = newer.value,
+        token = newer.token,
+        stale_client = global.name(older.client),
+        stale_value = older.value,
+        stale_token = older.token
     );
-    broken(why, &[newer.client, older.client, global.cast.the("storage")])
+    violation(reason, &[newer.client, older.client, global.cast.node_with_role("storage")])
 }

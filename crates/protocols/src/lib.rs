@@ -1,14 +1,13 @@
-//! The protocols: one file each, written as its paper states it.
+//! Distributed protocols, each implemented as its paper describes it.
 //!
-//! This crate owns the rules: for every protocol the state of one node, its handlers, its knobs, what
-//! the stage draws of it and the properties that it is judged by. Its golden runs are the scripts under
-//! `scripts/<slug>/`.
+//! A protocol module defines the node state, event handlers, knobs, stage summary and properties. Its
+//! golden scripts are in `scripts/<slug>/`.
 //!
-//! It must never know of a simulator, a scheduler, a network model, a lesson or a screen: a protocol
-//! speaks to the world only through [`faultline_model::Cx`], so that the same rules run under a seeded
-//! schedule, under an exhaustive search and under a learner's hand.
+//! This crate must not depend on the simulator, the lessons or the UI. Protocols perform all side effects
+//! through [`faultline_model::Cx`], so the same code runs in a seeded simulation, in an exhaustive search
+//! and under a learner's manual control.
 
-// Fields are the paper's variables: what a name says already needs no second sentence.
+// Many fields are named after the paper's variables and need no further documentation.
 #![allow(missing_docs)]
 
 pub mod abd_register;
@@ -17,8 +16,9 @@ pub mod ben_or;
 pub mod cache_aside;
 pub mod causal_broadcast;
 pub mod chain_replication;
-pub mod clock_synchronisation;
+pub mod clock_synchronization;
 pub mod crdt;
+pub mod display_only;
 pub mod dynamo_versions;
 pub mod failure_detector;
 pub mod gossip;
@@ -36,7 +36,6 @@ pub mod remote_procedure_call;
 pub mod replica_lag;
 pub mod request_chain;
 pub mod service;
-pub mod shown;
 pub mod snapshot;
 pub mod state_machine;
 pub mod swim;
@@ -44,8 +43,9 @@ pub mod two_phase_commit;
 pub mod two_sites;
 pub mod unreliable_link;
 
-/// Every protocol that there is, in the order in which the course meets them: calls the macro of that name with
-/// `module Type "slug";` for each. The catalogue, the digests and the golden runs are made from it.
+/// Invokes the given macro with a `module Type "slug";` entry for every protocol, in course order.
+///
+/// The catalog, the digest tests and the golden script tests are all generated from this list.
 #[macro_export]
 macro_rules! every_protocol {
     ($with:ident) => {
@@ -55,7 +55,7 @@ macro_rules! every_protocol {
             heartbeat_monitor HeartbeatMonitor "heartbeat-monitor";
             request_chain RequestChain "request-chain";
             last_writer_wins LastWriterWins "last-writer-wins";
-            clock_synchronisation ClockSynchronisation "clock-synchronisation";
+            clock_synchronization ClockSynchronization "clock-synchronization";
             lamport_clocks LamportClocks "lamport-clocks";
             dynamo_versions DynamoVersions "dynamo-versions";
             causal_broadcast CausalBroadcast "causal-broadcast";

@@ -1,76 +1,76 @@
-//! Channels that deliver in the order of sending, on a network that does not.
+//! FIFO channels on top of a network that reorders messages.
 //!
-//! Lamport's algorithm and Chandy and Lamport's assume such channels. Lamport adds that the assumption can be
-//! avoided by numbering messages, and this is how: the sender numbers what it sends to each process, and the
-//! receiver holds back what has overtaken an earlier message until that has come. A message that never comes
-//! keeps back everything behind it: both algorithms also assume that every message is received.
+//! Lamport's mutual exclusion algorithm and the Chandy-Lamport snapshot both assume FIFO channels. As
+//! Lamport suggests, the sender numbers its messages to each process, and the receiver buffers a message
+//! until all earlier ones have arrived. A lost message blocks the channel forever; both algorithms also
+//! assume reliable delivery.
 
 use faultline_model::prelude::*;
 
-/// One process's ends of the channels to and from all others.
+/// One process's endpoints of its channels to and from every other process.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Channels<M> {
-    /// How many messages it has sent to each process.
+    /// The number of messages sent to each process.
     pub sent: SortedMap<NodeId, u32>,
-    /// How many messages it has taken from each process.
-    pub taken: SortedMap<NodeId, u32>,
-    /// What has come before its turn, by sender and number.
-    pub early: SortedMap<NodeId, SortedMap<u32, M>>,
+    /// The number of messages delivered from each process.
+    pub delivered: SortedMap<NodeId, u32>,
+    /// Messages that arrived out of order, by sender and sequence number.
+    pub buffered: SortedMap<NodeId, SortedMap<u32, M>>,
 }
 
 impl<M> Default for Channels<M> {
     fn default() -> Channels<M> {
-        Channels { sent: SortedMap::new(), taken: SortedMap::new(), early: SortedMap::new() }
+        Channels { sent: SortedMap::new(), delivered: SortedMap::new(), buffered: SortedMap::new() }
     }
 }
 
-/// What a message that arrives is to its receiver.
+/// The result of [`Channels::receive`].
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum Arrival<M> {
-    /// A copy of one that has come before.
-    Copy,
-    /// It has overtaken another and is held back.
-    Early,
-    /// Its turn has come, and with it perhaps the turn of some that were held back: all, in order.
+    /// The message has been received before.
+    Duplicate,
+    /// The message is held back until an earlier one arrives.
+    Buffered,
+    /// The message can be delivered, followed by any buffered messages that it unblocked.
     Ready(Vec<M>),
 }
 
 impl<M> Channels<M> {
-    /// The number of the next message to that process, from 1.
-    pub fn number(&mut self, to: NodeId) -> u32 {
+    /// Allocates the sequence number for the next message to `to`. Numbers start at 1.
+    pub fn next_sequence(&mut self, to: NodeId) -> u32 {
         let sent = self.sent.entry(to).or_default();
         *sent += 1;
         *sent
     }
 
-    /// A message of that number arrives.
-    pub fn arrive(&mut self, from: NodeId, number: u32, msg: M) -> Arrival<M> {
-        let taken = self.taken.entry(from).or_default();
-        let waiting = self.early.get(&from);
-        if number <= *taken || waiting.is_some_and(|early| early.contains_key(&number)) {
-            return Arrival::Copy;
+    /// Records the arrival of a message and returns the messages that can now be delivered, if any.
+    pub fn receive(&mut self, from: NodeId, sequence: u32, msg: M) -> Arrival<M> {
+        let delivered = self.delivered.entry(from).or_default();
+        let buffer = self.buffered.get(&from);
+        if sequence <= *delivered || buffer.is_some_and(|buffer| buffer.contains_key(&sequence)) {
+            return Arrival::Duplicate;
         }
-        if number > *taken + 1 {
-            self.early.entry(from).or_default().insert(number, msg);
-            return Arrival::Early;
+        if sequence > *delivered + 1 {
+            self.buffered.entry(from).or_default().insert(sequence, msg);
+            return Arrival::Buffered;
         }
         let mut ready = vec![msg];
-        *taken = number;
-        if let Some(early) = self.early.get_mut(&from) {
-            while let Some(msg) = early.remove(&(*taken + 1)) {
+        *delivered = sequence;
+        if let Some(buffer) = self.buffered.get_mut(&from) {
+            while let Some(msg) = buffer.remove(&(*delivered + 1)) {
                 ready.push(msg);
-                *taken += 1;
+                *delivered += 1;
             }
-            if early.is_empty() {
-                self.early.remove(&from);
+            if buffer.is_empty() {
+                self.buffered.remove(&from);
             }
         }
         Arrival::Ready(ready)
     }
 
-    /// How many messages are held back.
-    pub fn held_back(&self) -> usize {
-        self.early.values().map(SortedMap::len).sum()
+    /// Returns the number of buffered messages across all channels.
+    pub fn buffered_count(&self) -> usize {
+        self.buffered.values().map(SortedMap::len).sum()
     }
 }
 
@@ -79,17 +79,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn messages_come_out_in_the_order_of_sending_and_once() {
+    fn delivers_in_order_exactly_once() {
         let (mut sender, mut receiver) = (Channels::<&str>::default(), Channels::default());
-        let (here, there) = (NodeId(0), NodeId(1));
-        let mut send = |word: &'static str| (sender.number(there), word);
+        let (sender_id, receiver_id) = (NodeId(0), NodeId(1));
+        let mut send = |payload: &'static str| (sender.next_sequence(receiver_id), payload);
         let (one, two, three) = (send("one"), send("two"), send("three"));
-        let mut arrive = |(number, word)| receiver.arrive(here, number, word);
-        assert_eq!(arrive(three), Arrival::Early);
-        assert_eq!(arrive(two), Arrival::Early);
-        assert_eq!(arrive(two), Arrival::Copy);
+        let mut arrive = |(sequence, payload)| receiver.receive(sender_id, sequence, payload);
+        assert_eq!(arrive(three), Arrival::Buffered);
+        assert_eq!(arrive(two), Arrival::Buffered);
+        assert_eq!(arrive(two), Arrival::Duplicate);
         assert_eq!(arrive(one), Arrival::Ready(vec!["one", "two", "three"]));
-        assert_eq!(arrive(three), Arrival::Copy);
-        assert_eq!((receiver.held_back(), receiver.taken[&here]), (0, 3));
+        assert_eq!(arrive(three), Arrival::Duplicate);
+        assert_eq!((receiver.buffered_count(), receiver.delivered[&sender_id]), (0, 3));
     }
 }

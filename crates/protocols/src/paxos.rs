@@ -1,121 +1,133 @@
-//! Paxos, one decree: several proposers, and at most one of their values is ever chosen (Lamport, *Paxos
-//! Made Simple*, 2001, §2; *The Part-Time Parliament*, 1998).
+//! Single-decree Paxos: several proposers compete, and at most one of their values is ever chosen (Lamport,
+//! *Paxos Made Simple*, 2001, §2; *The Part-Time Parliament*, 1998).
 //!
-//! A value is chosen when a majority of acceptors has accepted it in one ballot. A proposer first asks for
-//! promises (phase 1): an acceptor that promises accepts nothing of a lower ballot any more, and says what
-//! it has accepted last. From a majority of promises the proposer must take up the value of the highest
-//! ballot among them; only if there is none is it free to propose its own (phase 2). Learners hear what is
-//! accepted and tell the proposers what is chosen (§2.3).
+//! A value is chosen once a majority of acceptors has accepted it in the same ballot. In phase 1, a proposer
+//! collects promises. Each acceptor promises to reject lower ballots and reports the last proposal it
+//! accepted. In phase 2, with promises from a majority, the proposer must propose the value of the highest
+//! reported ballot; it may propose its own value only if none was reported. Learners count acceptances and
+//! notify the proposers once a value is chosen (§2.3).
 //!
-//! With `two-phases` off there is no first phase, and an acceptor keeps the first value that it hears: the plain vote
-//! from which §2.2 sets out. It never chooses two values, and one acceptor that is missing can leave it without any.
+//! With `two-phases` off, phase 1 is skipped and each acceptor keeps the first value it receives. This is the
+//! simple vote that §2.2 starts from. It never chooses two values, but a single failed acceptor can prevent
+//! any value from being chosen.
 //!
-//! Acceptors are the servers. Proposers and learners are nodes of their own, drawn like clients: crashing
-//! one for good is no different from losing its messages.
+//! Acceptors are modeled as servers. Proposers and learners are modeled as clients, since crashing one
+//! permanently is equivalent to losing its messages.
 
 use std::rc::Rc;
 
-use faultline_model::{Lie, Purpose, prelude::*, renamed, sort};
+use faultline_model::{ByzantineBehavior, Purpose, prelude::*, renamed, sort};
 
 rules! {
     PREPARE = "prepare",
-        "begins a ballot higher than all it has heard of, and asks the acceptors for promises",
+        "starts a ballot higher than any it has seen and asks the acceptors for promises",
         "Paxos Made Simple §2.2, phase 1(a)";
-    PREPARE_AGAIN = "prepare-again", "has heard of nothing chosen: begins a higher ballot", "Paxos Made Simple §2.4";
-    PROPOSE_AT_ONCE = "propose-at-once", "proposes its own value without asking first", "Paxos Made Simple §2.2, P1";
-    WAIT_TURN = "wait-turn",
-        "proposes one value at a time, and will answer with what is chosen", "Paxos Made Simple §2.1";
-    KNOWN_ALREADY = "known-already", "knows already what is chosen", "Paxos Made Simple §2.1";
+    RETRY_PREPARE = "retry-prepare",
+        "hasn't learned a chosen value in time, so it starts a higher ballot", "Paxos Made Simple §2.4";
+    SKIP_PREPARE = "skip-prepare",
+        "proposes its own value without running phase 1", "Paxos Made Simple §2.2, P1";
+    AWAIT_CHOSEN = "await-chosen",
+        "is already proposing a value and will respond once one is chosen", "Paxos Made Simple §2.1";
+    ALREADY_CHOSEN = "already-chosen", "already knows the chosen value", "Paxos Made Simple §2.1";
 
     PROMISE = "promise",
-        "promises to accept nothing of a lower ballot, and says what it has accepted last",
+        "promises to reject lower ballots and reports the last proposal it accepted",
         "Paxos Made Simple §2.2, phase 1(b)";
-    REFUSE_PROMISE = "refuse-promise",
-        "promises nothing: it has promised a ballot that is higher", "Paxos Made Simple §2.2, phase 1(b)";
-    ACCEPT = "accept", "accepts the proposal: it has promised no higher ballot", "Paxos Made Simple §2.2, phase 2(b)";
+    REJECT_PREPARE = "reject-prepare",
+        "rejects the request because it has promised a higher ballot", "Paxos Made Simple §2.2, phase 1(b)";
+    ACCEPT = "accept",
+        "accepts the proposal because it hasn't promised a higher ballot",
+        "Paxos Made Simple §2.2, phase 2(b)";
     KEEP_PROMISE = "keep-promise",
-        "does not accept: it has promised a ballot that is higher", "Paxos Made Simple §2.2, P1a";
+        "rejects the proposal because it has promised a higher ballot", "Paxos Made Simple §2.2, P1a";
     BREAK_PROMISE = "break-promise",
-        "accepts, although it has promised a ballot that is higher", "against Paxos Made Simple §2.2, P1a";
+        "accepts the proposal even though it has promised a higher ballot",
+        "contrary to Paxos Made Simple §2.2, P1a";
     KEEP_FIRST = "keep-first",
-        "does not accept: it keeps the first value that it has heard", "Paxos Made Simple §2.2, P1";
-    RECOVER = "persist-acceptor", "recovers its promise and what it has accepted from disk", "Paxos Made Simple §2.5";
-    START = "start-acceptor", "has promised nothing and accepted nothing", "Paxos Made Simple §2.2";
+        "rejects the proposal and keeps the first value it received", "Paxos Made Simple §2.2, P1";
+    RECOVER = "persist-acceptor",
+        "recovers its promise and its accepted proposal from disk", "Paxos Made Simple §2.5";
+    START = "start-acceptor", "starts with no promises and no accepted proposal", "Paxos Made Simple §2.2";
 
-    COUNT_PROMISE = "count-promise", "counts the promise; it has no majority yet", "Paxos Made Simple §2.2, phase 2(a)";
+    COUNT_PROMISE = "count-promise",
+        "counts the promise but doesn't have a majority yet", "Paxos Made Simple §2.2, phase 2(a)";
     PROPOSE_OWN = "propose-own",
-        "has a majority of promises, and none tells of an accepted value: proposes its own",
+        "proposes its own value because a majority has promised and none reported an accepted value",
         "Paxos Made Simple §2.2, phase 2(a)";
     ADOPT_HIGHEST = "adopt-highest",
-        "has a majority of promises: must propose the value of the highest ballot that they tell of, for it may be chosen",
+        "has promises from a majority and proposes the value from the highest reported ballot, which may \
+         already be chosen",
         "Paxos Made Simple §2.2, P2c";
     IGNORE_ACCEPTED = "ignore-accepted",
-        "has a majority of promises and proposes its own value, whatever has been accepted",
-        "against Paxos Made Simple §2.2, P2c";
-    LATE_PROMISE = "late-promise", "needs this promise no more", "Paxos Made Simple §2.2, phase 2(a)";
-    ABANDON = "abandon", "abandons its ballot: somebody has begun a higher one", "Paxos Made Simple §2.2";
-    LATE_REFUSAL = "late-refusal", "has left that ballot already", "Paxos Made Simple §2.2";
+        "has promises from a majority and proposes its own value, ignoring the accepted values they reported",
+        "contrary to Paxos Made Simple §2.2, P2c";
+    LATE_PROMISE = "late-promise",
+        "ignores a promise it no longer needs", "Paxos Made Simple §2.2, phase 2(a)";
+    ABANDON = "abandon", "abandons its ballot after a rejection", "Paxos Made Simple §2.2";
+    LATE_REJECTION = "late-rejection",
+        "ignores the rejection because it has already abandoned that ballot", "Paxos Made Simple §2.2";
 
     COUNT_ACCEPTED = "count-accepted",
-        "notes who has accepted what; no majority in one ballot yet", "Paxos Made Simple §2.3";
+        "records the vote, but that ballot doesn't have a majority yet", "Paxos Made Simple §2.3";
     LEARN = "learn",
-        "learns the chosen value: a majority has accepted it in one ballot, and tells the proposers",
+        "learns that a majority accepted the value in one ballot and notifies the proposers",
         "Paxos Made Simple §2.3";
-    HEAR_CHOSEN = "hear-chosen", "hears what is chosen, and stops proposing", "Paxos Made Simple §2.3";
+    STOP_PROPOSING = "stop-proposing",
+        "learns the chosen value and stops proposing", "Paxos Made Simple §2.3";
     RECOVER_PROPOSER = "recover-proposer",
-        "recovers the highest ballot that it has begun, and proposes nothing until it is asked", "Paxos Made Simple §2.5";
-    NOT_ADDRESSED = "not-addressed", "ignores what is not meant for its role", "Paxos Made Simple §2.2";
+        "recovers its highest ballot from disk and waits for a new request", "Paxos Made Simple §2.5";
+    WRONG_ROLE = "wrong-role", "ignores a message that doesn't apply to its role", "Paxos Made Simple §2.2";
 }
 
-const TIMEOUT: KnobKind = KnobKind::span(Span::millis(1), Span::secs(60));
+const TIMEOUT_RANGE: KnobKind = KnobKind::duration(Duration::millis(1), Duration::secs(60));
 
 params! {
     pub struct Knobs {
-        /// How many proposers there are.
+        /// Number of proposers.
         "proposers" proposers: u64 = 2, KnobKind::count(1, 16);
-        /// How many learners there are; without one a value may be chosen and nobody knows, which keeps searches small.
+        /// Number of learners. A value can be chosen without any, which keeps searches small.
         "learners" learners: u64 = 1, KnobKind::count(0, 16);
-        /// The shortest time after which a proposer that has heard of nothing chosen begins another ballot.
-        "retry-min" retry_min: Span = Span::millis(100), TIMEOUT;
-        /// The longest such time; each is drawn between the two, so that proposers do not duel for ever (§2.4).
-        "retry-max" retry_max: Span = Span::millis(300), TIMEOUT;
-        /// Whether a proposer asks before it proposes. If not, an acceptor keeps the first value that it hears (§2.2, P1).
+        /// Minimum time a proposer waits for a decision before starting a new ballot.
+        "retry-min" retry_min: Duration = Duration::millis(100), TIMEOUT_RANGE;
+        /// Maximum time before a new ballot. Randomizing the wait keeps proposers from dueling (§2.4).
+        "retry-max" retry_max: Duration = Duration::millis(300), TIMEOUT_RANGE;
+        /// Whether proposers run phase 1. If not, each acceptor keeps the first value it receives (§2.2, P1).
         "two-phases" two_phases: bool = true, KnobKind::Flag;
-        /// Whether an acceptor tells a proposer that it has promised a higher ballot (§2.2).
+        /// Whether an acceptor notifies a proposer when it rejects a request (§2.2).
         "reject" reject: bool = true, KnobKind::Flag;
-        /// Whether an acceptor tells the learners what it accepts; without that searches are small, as without learners.
+        /// Whether acceptors notify the learners. Turning this off keeps searches small.
         "announce" announce: bool = true, KnobKind::Flag;
-        /// Whether a proposer takes up the value of the highest ballot that its promises tell of (§2.2, P2c).
+        /// Whether a proposer adopts the value of the highest ballot reported in its promises (§2.2, P2c).
         "adopt-highest" adopt_highest: bool = true, KnobKind::Rule { rule: "adopt-highest" };
-        /// Whether an acceptor that has promised a higher ballot refuses to accept (§2.2, P1a).
+        /// Whether an acceptor rejects proposals below the ballot it has promised (§2.2, P1a).
         "keep-promise" keep_promise: bool = true, KnobKind::Rule { rule: "keep-promise" };
-        /// Whether promises and what is accepted are on disk before they are sent (§2.5).
+        /// Whether an acceptor persists its promises and votes before responding (§2.5).
         "persist-acceptor" persist_acceptor: bool = true, KnobKind::Rule { rule: "persist-acceptor" };
     }
 }
 
 operations! {
     pub enum Op for "proposer" {
-        /// Have this value chosen, or another.
-        Propose(value: Word) = "propose {value}", "propose A";
+        /// Proposes a value. The result is the chosen value, which may be a different one.
+        Propose(value: Symbol) = "propose {value}", "propose A";
     }
 }
 
-/// A value accepted in a ballot. The higher ballot is the greater vote.
+/// A value accepted in a ballot. Votes are ordered by ballot first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Vote {
     pub ballot: u64,
-    pub value: Word,
+    pub value: Symbol,
 }
 
 impl Vote {
-    fn text(&self) -> String {
+    fn label(&self) -> String {
         format!("{}: {}", self.ballot, self.value)
     }
 }
 
-/// A `Promise` tells what the acceptor has accepted last. That an acceptor has promised a higher ballot it need not
-/// say: `Rejected` is an optimization (§2.2).
+/// A Paxos message. `Promise` reports the acceptor's last vote. `Rejected` is only an optimization, since an
+/// acceptor may silently ignore a lower ballot (§2.2).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Prepare { ballot: u64 },
@@ -123,17 +135,16 @@ pub enum Msg {
     Accept(Vote),
     Accepted(Vote),
     Rejected { ballot: u64, promised: u64 },
-    Chosen { value: Word },
+    Chosen { value: Symbol },
 }
 
-/// A proposer has heard of nothing chosen.
+/// A proposer's timer for starting a new ballot if no value has been chosen.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Retry,
 }
 
-/// What a node keeps through a crash (§2.5): a proposer the highest ballot that it has begun, so that it never begins it
-/// again.
+/// A node's persistent state (§2.5). A proposer stores its highest ballot so that it never reuses one.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub enum Durable {
@@ -141,20 +152,20 @@ pub enum Durable {
     Proposer { ballot: u64 },
 }
 
-/// The memory of the system.
+/// An acceptor's state.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Acceptor {
-    /// The highest ballot that it has promised or accepted; 0 is none. On disk.
+    /// The highest ballot promised or accepted, or 0 if none. Persisted.
     pub promised: u64,
-    /// What it has accepted last. On disk.
+    /// The most recently accepted proposal. Persisted.
     pub accepted: Option<Vote>,
-    /// What it has told the learners that it accepted: that which has reached its disk.
+    /// The most recent vote that has reached disk and is therefore visible to other nodes.
     pub announced: Option<Vote>,
 }
 
 impl Acceptor {
-    fn boot(saved: Option<Durable>, cx: &mut Ctx<'_>) -> Acceptor {
-        match saved {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Acceptor {
+        match durable {
             Some(Durable::Acceptor { promised, accepted }) => {
                 cx.because(RECOVER);
                 Acceptor { promised, announced: accepted.clone(), accepted }
@@ -170,12 +181,12 @@ impl Acceptor {
         match msg {
             Msg::Prepare { ballot } => self.on_prepare(from, ballot, cx),
             Msg::Accept(vote) => self.on_accept(from, vote, cx),
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(WRONG_ROLE),
         }
     }
 
-    /// What it has to remember goes to stable storage before it answers (§2.5).
-    fn save(&mut self, cx: &mut Ctx<'_>) {
+    /// Writes the acceptor's state to stable storage, which must happen before it responds (§2.5).
+    fn persist(&mut self, cx: &mut Ctx<'_>) {
         if cx.params().persist_acceptor {
             let (promised, accepted) = (self.promised, self.accepted.clone());
             cx.persist(Durable::Acceptor { promised, accepted });
@@ -184,21 +195,21 @@ impl Acceptor {
         }
     }
 
-    /// A ballot that is promised already is promised again: the first answer may be lost.
+    /// Handles phase 1(b). A repeated `Prepare` is promised again, since the first reply may have been lost.
     fn on_prepare(&mut self, from: NodeId, ballot: u64, cx: &mut Ctx<'_>) {
         if ballot < self.promised {
-            cx.because(REFUSE_PROMISE);
+            cx.because(REJECT_PREPARE);
             return self.reject(from, ballot, cx);
         }
         cx.because(PROMISE);
         self.promised = ballot;
-        self.save(cx);
+        self.persist(cx);
         cx.send(from, Msg::Promise { ballot, accepted: self.accepted.clone() });
     }
 
     fn on_accept(&mut self, from: NodeId, vote: Vote, cx: &mut Ctx<'_>) {
-        let another = self.accepted.as_ref().is_some_and(|first| first.value != vote.value);
-        if another && !cx.params().two_phases {
+        let accepted_other_value = self.accepted.as_ref().is_some_and(|first| first.value != vote.value);
+        if accepted_other_value && !cx.params().two_phases {
             cx.because(KEEP_FIRST);
             return self.reject(from, vote.ballot, cx);
         }
@@ -210,7 +221,7 @@ impl Acceptor {
         cx.because(if promised_higher { BREAK_PROMISE } else { ACCEPT });
         self.promised = self.promised.max(vote.ballot);
         self.accepted = Some(vote.clone());
-        self.save(cx);
+        self.persist(cx);
         if cx.params().announce {
             for learner in cx.cast().of_role("learner") {
                 cx.send(learner, Msg::Accepted(vote.clone()));
@@ -225,79 +236,81 @@ impl Acceptor {
     }
 }
 
-const RETRY: Purpose = Purpose::new("paxos retry");
+const RETRY_DELAY: Purpose = Purpose::new("paxos retry");
 
-/// How far a proposer has come in its ballot.
+/// A proposer's progress in its current ballot.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Phase {
     #[default]
     Idle,
-    /// Phase 1: waits for promises.
+    /// Phase 1: waiting for promises.
     Preparing,
-    /// Phase 2: has proposed a value.
+    /// Phase 2: a value has been proposed.
     Proposing,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[serde(rename_all = "camelCase")]
 pub struct Proposer {
-    /// Its number, from 1. Its ballots are those that leave this remainder, so that no other has them.
-    pub number: u64,
-    /// The value that it would like to have chosen.
-    pub wish: Option<Word>,
-    /// The operations that wait for an answer.
-    pub waiting: Vec<OpId>,
-    /// Its ballot; 0 is none. On disk before it is said.
+    /// The lowest ballot that this proposer owns. It owns every nth ballot after that, given n proposers.
+    #[serde(rename = "number")]
+    pub first_ballot: u64,
+    /// The value this proposer was asked to propose.
+    pub input: Option<Symbol>,
+    /// Operations waiting for a value to be chosen.
+    pub pending_ops: Vec<OpId>,
+    /// The current ballot, or 0 if none. Persisted before it is used.
     pub ballot: u64,
-    /// The highest ballot that it has heard of.
-    pub heard: u64,
+    /// The highest ballot seen so far.
+    pub highest_seen: u64,
     pub phase: Phase,
-    /// Who has promised, and what each has accepted last.
+    /// The promises received, each with that acceptor's last vote.
     pub promises: SortedMap<NodeId, Option<Vote>>,
-    /// What it has proposed in its ballot.
-    pub proposal: Option<Word>,
-    /// What it knows to be chosen.
-    pub chosen: Option<Word>,
+    /// The value proposed in the current ballot.
+    pub proposal: Option<Symbol>,
+    /// The chosen value, once known.
+    pub chosen: Option<Symbol>,
 }
 
 impl Proposer {
-    fn boot(saved: Option<Durable>, cx: &mut Ctx<'_>) -> Proposer {
-        // Proposers are the first of the clients.
-        let number = cx.cast().rank(cx.me()) as u64 + 1;
-        let mut proposer = Proposer { number, ..Proposer::default() };
-        if let Some(Durable::Proposer { ballot }) = saved {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Proposer {
+        // Proposers come first among the clients, so their ranks start at 0.
+        let first_ballot = cx.cast().rank(cx.me()) as u64 + 1;
+        let mut proposer = Proposer { first_ballot, ..Proposer::default() };
+        if let Some(Durable::Proposer { ballot }) = durable {
             cx.because(RECOVER_PROPOSER);
             proposer.ballot = ballot;
-            proposer.heard = ballot;
+            proposer.highest_seen = ballot;
         }
         proposer
     }
 
     fn on_request(&mut self, id: OpId, Op::Propose(value): Op, cx: &mut Ctx<'_>) {
         if let Some(chosen) = &self.chosen {
-            cx.because(KNOWN_ALREADY);
-            cx.reply(id, Answer::Done(chosen.clone()));
+            cx.because(ALREADY_CHOSEN);
+            cx.reply(id, Response::Done(chosen.clone()));
             return;
         }
-        self.waiting.push(id);
-        if self.wish.is_some() {
-            return cx.because(WAIT_TURN);
+        self.pending_ops.push(id);
+        if self.input.is_some() {
+            return cx.because(AWAIT_CHOSEN);
         }
-        self.wish = Some(value);
+        self.input = Some(value);
         cx.because(PREPARE);
         self.prepare(cx);
     }
 
-    /// Its lowest ballot above all that it has heard of. "The different proposers choose their numbers from
-    /// disjoint sets of numbers" (§2.5).
+    /// Starts this proposer's lowest ballot above any it has seen. "The different proposers choose their
+    /// numbers from disjoint sets of numbers" (§2.5).
     fn prepare(&mut self, cx: &mut Ctx<'_>) {
-        let (every, highest) = (cx.params().proposers, self.heard.max(self.ballot));
-        let mut ballot = highest / every * every + self.number;
+        let (stride, highest) = (cx.params().proposers, self.highest_seen.max(self.ballot));
+        let mut ballot = highest / stride * stride + self.first_ballot;
         if ballot <= highest {
-            ballot += every;
+            ballot += stride;
         }
         self.ballot = ballot;
-        self.heard = ballot;
+        self.highest_seen = ballot;
         self.phase = Phase::Preparing;
         self.promises.clear();
         self.proposal = None;
@@ -305,20 +318,20 @@ impl Proposer {
         if cx.params().two_phases {
             cx.broadcast(&Msg::Prepare { ballot });
         } else {
-            cx.because(PROPOSE_AT_ONCE);
-            self.propose(self.wish.clone(), cx);
+            cx.because(SKIP_PREPARE);
+            self.propose(self.input.clone(), cx);
         }
-        let (low, high) = (cx.params().retry_min.0, cx.params().retry_max.0);
-        let wait = cx.pick(RETRY, low, high.max(low));
-        cx.arm(Timer::Retry, Span(wait));
+        let (min, max) = (cx.params().retry_min.0, cx.params().retry_max.0);
+        let delay = cx.random_between(RETRY_DELAY, min, max.max(min));
+        cx.set_timer(Timer::Retry, Duration(delay));
     }
 
     fn on_retry(&mut self, cx: &mut Ctx<'_>) {
-        // A timer that ran out while the node stood still comes after what has arrived before it.
+        // A timer that expired during a pause is handled after earlier messages, which may include `Chosen`.
         if self.chosen.is_some() {
-            return cx.because(KNOWN_ALREADY);
+            return cx.because(ALREADY_CHOSEN);
         }
-        cx.because(PREPARE_AGAIN);
+        cx.because(RETRY_PREPARE);
         self.prepare(cx);
     }
 
@@ -327,7 +340,7 @@ impl Proposer {
             Msg::Promise { ballot, accepted } => self.on_promise(from, ballot, accepted, cx),
             Msg::Rejected { ballot, promised } => self.on_rejected(ballot, promised, cx),
             Msg::Chosen { value } => self.on_chosen(&value, cx),
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(WRONG_ROLE),
         }
     }
 
@@ -343,7 +356,7 @@ impl Proposer {
         let value = match highest {
             Some(_) if !cx.params().adopt_highest => {
                 cx.because(IGNORE_ACCEPTED);
-                self.wish.clone()
+                self.input.clone()
             }
             Some(vote) => {
                 cx.because(ADOPT_HIGHEST);
@@ -351,38 +364,38 @@ impl Proposer {
             }
             None => {
                 cx.because(PROPOSE_OWN);
-                self.wish.clone()
+                self.input.clone()
             }
         };
         self.propose(value, cx);
     }
 
-    fn propose(&mut self, value: Option<Word>, cx: &mut Ctx<'_>) {
-        // There is a wish, or no ballot would have been begun.
+    fn propose(&mut self, value: Option<Symbol>, cx: &mut Ctx<'_>) {
+        // A ballot only starts once there is an input, so this never returns early.
         let Some(value) = value else { return };
         self.phase = Phase::Proposing;
         self.proposal = Some(value.clone());
         cx.broadcast(&Msg::Accept(Vote { ballot: self.ballot, value }));
     }
 
-    /// The next ballot begins when the timer fires: two proposers that outbid each other at once would
-    /// never get anything chosen (§2.4).
+    /// Abandons the ballot and waits for the retry timer. Two proposers that preempted each other immediately
+    /// would never get a value chosen (§2.4).
     fn on_rejected(&mut self, ballot: u64, promised: u64, cx: &mut Ctx<'_>) {
-        self.heard = self.heard.max(promised);
+        self.highest_seen = self.highest_seen.max(promised);
         if ballot != self.ballot || self.phase == Phase::Idle {
-            return cx.because(LATE_REFUSAL);
+            return cx.because(LATE_REJECTION);
         }
         cx.because(ABANDON);
         self.phase = Phase::Idle;
         self.promises.clear();
     }
 
-    fn on_chosen(&mut self, value: &Word, cx: &mut Ctx<'_>) {
-        cx.because(HEAR_CHOSEN);
-        cx.disarm(Timer::Retry);
+    fn on_chosen(&mut self, value: &Symbol, cx: &mut Ctx<'_>) {
+        cx.because(STOP_PROPOSING);
+        cx.cancel_timer(Timer::Retry);
         self.chosen = Some(value.clone());
-        for op in std::mem::take(&mut self.waiting) {
-            cx.reply(op, Answer::Done(value.clone()));
+        for op in std::mem::take(&mut self.pending_ops) {
+            cx.reply(op, Response::Done(value.clone()));
         }
     }
 
@@ -393,66 +406,67 @@ impl Proposer {
             (None, Phase::Preparing) => "preparing",
             (None, Phase::Proposing) => "proposing",
         };
-        // One look until it knows the end: a proposer stays who it is from phase to phase.
+        // Use one color for all phases so that a proposer stays recognizable until it learns the result.
         let hue = if self.chosen.is_some() { Hue::Green } else { Hue::Amber };
-        let values = [("chosen", &self.chosen), ("proposes", &self.proposal), ("wishes", &self.wish)];
+        let values = [("chosen", &self.chosen), ("proposes", &self.proposal), ("wishes", &self.input)];
         let value = values.into_iter().find_map(|(label, value)| Some(Cell::new(label, value.as_ref()?)));
         let promises = format!("{}/{}", self.promises.len(), cast.majority());
         let promises = (self.phase == Phase::Preparing).then(|| Cell::new("promises", promises));
-        // What the promises tell, and who told it: the acceptor that its majority shares with another.
-        let told = self.promises.iter().filter_map(|(from, told)| Some((told.as_ref()?, from)));
-        let heard = told.max().filter(|_| self.chosen.is_none() && self.phase != Phase::Idle);
-        let heard =
-            heard.map(|(vote, from)| Cell::new("heard", format!("{} ({})", vote.text(), cast.name(*from))));
-        let summary = NodeSummary::new(role, Shape::Square, hue).epoch("ballot", self.ballot).arc("retry");
-        summary.cells(value).cells(promises).cells(heard)
+        // Show the highest reported vote and its acceptor, which is where two majorities overlap.
+        let reported = self.promises.iter().filter_map(|(from, vote)| Some((vote.as_ref()?, from)));
+        let highest = reported.max().filter(|_| self.chosen.is_none() && self.phase != Phase::Idle);
+        let highest = highest
+            .map(|(vote, from)| Cell::new("heard", format!("{} ({})", vote.label(), cast.name(*from))));
+        let summary =
+            NodeSummary::new(role, Shape::Square, hue).epoch("ballot", self.ballot).timer_arc("retry");
+        summary.cells(value).cells(promises).cells(highest)
     }
 }
 
-/// It needs no disk: what is chosen can always be learned again.
+/// A learner's state. Nothing is persisted, because the chosen value can always be learned again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Learner {
-    /// The highest vote of each acceptor that it has heard of.
+    /// The highest vote received from each acceptor.
     pub accepted: SortedMap<NodeId, Vote>,
-    /// The chosen value. Two of them only with a rule switched off.
-    pub learned: Vec<Word>,
+    /// The values learned. More than one indicates a safety violation.
+    pub learned: Vec<Symbol>,
 }
 
 impl Learner {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        let Msg::Accepted(vote) = msg else { return cx.because(NOT_ADDRESSED) };
-        let higher = self.accepted.get(&from).is_none_or(|known| known.ballot < vote.ballot);
-        if higher {
+        let Msg::Accepted(vote) = msg else { return cx.because(WRONG_ROLE) };
+        let is_newer = self.accepted.get(&from).is_none_or(|previous| previous.ballot < vote.ballot);
+        if is_newer {
             self.accepted.insert(from, vote.clone());
         }
-        let votes = self.accepted.values().filter(|other| **other == vote).count();
-        if votes < cx.majority() {
+        let vote_count = self.accepted.values().filter(|other| **other == vote).count();
+        if vote_count < cx.majority() {
             return cx.because(COUNT_ACCEPTED);
         }
         cx.because(LEARN);
         if !self.learned.contains(&vote.value) {
             self.learned.push(vote.value.clone());
         }
-        // Also when it is known already: a proposer that asks again has not heard it.
+        // Notify even if the value was already learned, since a retrying proposer missed the notification.
         for proposer in cx.cast().of_role("proposer") {
             cx.send(proposer, Msg::Chosen { value: vote.value.clone() });
         }
     }
 }
 
-/// The history of a run as far as the properties need it.
+/// Ghost state: the parts of a run's history needed to check the properties.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
-    pub wishes: SortedSet<Word>,
-    /// The ballots that were begun.
+pub struct Ghost {
+    pub inputs: SortedSet<Symbol>,
+    /// Every ballot that has been started.
     pub ballots: SortedSet<u64>,
-    /// What was proposed in each ballot, and by whom.
-    pub proposals: SortedMap<u64, (Word, NodeId)>,
-    /// Which acceptors have said that they accepted a vote. From what is **sent**: a value is chosen as
-    /// soon as a majority has, whether or not anybody learns it.
+    /// The value and proposer of each ballot that reached phase 2.
+    pub proposals: SortedMap<u64, (Symbol, NodeId)>,
+    /// The acceptors that have cast each vote. A value is chosen as soon as a majority has voted for it,
+    /// whether or not a learner finds out.
     pub votes: SortedMap<Vote, SortedSet<NodeId>>,
-    /// What each learner has learned, in order.
-    pub learned: SortedMap<NodeId, Vec<Word>>,
+    /// The values each learner has learned, in order.
+    pub learned: SortedMap<NodeId, Vec<Symbol>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -464,7 +478,7 @@ pub enum Paxos {
 }
 
 renamed!(nameless Durable, Acceptor, Vote, Msg, Timer, Op, Phase);
-renamed!(struct Proposer { number, wish, waiting, ballot, heard, phase, promises, proposal, chosen });
+renamed!(struct Proposer { first_ballot, input, pending_ops, ballot, highest_seen, phase, promises, proposal, chosen });
 renamed!(struct Learner { accepted, learned });
 renamed!(
     enum Paxos {
@@ -473,60 +487,60 @@ renamed!(
         Learner(learner),
     }
 );
-renamed!(struct Witness { wishes, ballots, proposals, votes, learned });
+renamed!(struct Ghost { inputs, ballots, proposals, votes, learned });
 
 type Ctx<'a> = Cx<'a, Paxos>;
 
-/// What a liar makes up.
+/// The value that Byzantine acceptors fabricate.
 const FORGED: &str = "forged";
 
 impl Protocol for Paxos {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
+    type Ret = Response<Symbol>;
     type Durable = Durable;
-    type Witness = Witness;
+    type Ghost = Ghost;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "paxos",
-        name: "Paxos, one decree",
-        claim: "At most one of the proposed values is ever chosen, whatever is lost, late or crashed.",
+        name: "Single-decree Paxos",
+        claim: "At most one proposed value is ever chosen, despite lost messages, delays and crashes.",
         source: "Leslie Lamport: Paxos Made Simple. ACM SIGACT News 32(4), 2001, §2. Leslie Lamport: The Part-Time \
                  Parliament. ACM TOCS 16(2), 1998.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
-    /// Acceptors are interchangeable; proposers differ in their ballots. What is witnessed are sets, or belongs to one
-    /// node or to one ballot, which is one proposer's.
-    const SEARCH: SearchHints<Self> = SearchHints {
+    /// Acceptors are symmetric, but proposers aren't, because each owns different ballots. Ghost updates
+    /// commute, since each adds to a set or touches an entry owned by a single node.
+    const SEARCH_HINTS: SearchHints<Self> = SearchHints {
         interchangeable: Some(|cast, _| cast.of_role("acceptor").collect()),
-        hash_renamed: |piece, names, state| piece.renamed(names, state),
-        witness_commutes: true,
+        hash_renamed: |part, renaming, hasher| part.hash_renamed(renaming, hasher),
+        ghost_commutes: true,
         ..SearchHints::NONE
     };
 
-    /// Paxos tolerates acceptors that stop, not acceptors that lie ("non-Byzantine", §2.1): with one liar among three,
-    /// two values can be chosen.
-    const LIES: &'static [Lie<Self>] = &[
-        Lie {
+    /// Paxos assumes "non-Byzantine" faults (§2.1). One Byzantine acceptor out of three is enough to get two
+    /// values chosen.
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = &[
+        ByzantineBehavior {
             id: "forget-promises",
-            sentence: "promises every ballot, and says that it has accepted nothing",
+            sentence: "promises every ballot and claims to have accepted nothing",
             role: "acceptor",
-            tell: |msg, _, _| match *msg {
+            rewrite: |msg, _, _| match *msg {
                 Msg::Promise { ballot, .. } | Msg::Rejected { ballot, .. } => {
                     Some(Msg::Promise { ballot, accepted: None })
                 }
                 _ => None,
             },
         },
-        Lie {
+        ByzantineBehavior {
             id: "invent-vote",
-            sentence: "says that in the ballot before it accepted a value that nobody proposed",
+            sentence: "claims that in the previous ballot it accepted a value that was never proposed",
             role: "acceptor",
-            tell: |msg, _, _| match *msg {
+            rewrite: |msg, _, _| match *msg {
                 Msg::Promise { ballot, .. } => {
                     let vote = Vote { ballot: ballot.saturating_sub(1), value: FORGED.into() };
                     Some(Msg::Promise { ballot, accepted: Some(vote) })
@@ -534,12 +548,12 @@ impl Protocol for Paxos {
                 _ => None,
             },
         },
-        Lie {
+        ByzantineBehavior {
             id: "two-faced",
-            sentence: "tells the first learner, and every second one after it, that it has accepted another value",
+            sentence: "tells the odd-numbered learners that it accepted a different value",
             role: "acceptor",
-            tell: |msg, to, cast| match msg {
-                Msg::Accepted(vote) if cast.of_role("learner").step_by(2).any(|fooled| fooled == to) => {
+            rewrite: |msg, to, cast| match msg {
+                Msg::Accepted(vote) if cast.of_role("learner").step_by(2).any(|learner| learner == to) => {
                     Some(Msg::Accepted(Vote { ballot: vote.ballot, value: FORGED.into() }))
                 }
                 _ => None,
@@ -549,20 +563,20 @@ impl Protocol for Paxos {
 
     fn cast(knobs: &Knobs, acceptors: usize) -> Cast {
         Cast::default()
-            .many("A", acceptors, "acceptor")
-            .clients_as("P", knobs.proposers as usize, "proposer")
-            .clients_as("L", knobs.learners as usize, "learner")
+            .with_nodes("A", acceptors, "acceptor")
+            .with_clients_as("P", knobs.proposers as usize, "proposer")
+            .with_clients_as("L", knobs.learners as usize, "learner")
     }
 
-    /// Nodes of different roles reach each other.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links only nodes with different roles.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.role(from) != cast.role(to)
     }
 
-    fn boot(saved: Option<Durable>, cx: &mut Ctx<'_>) -> Self {
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Self {
         match cx.role() {
-            "acceptor" => Self::Acceptor(Acceptor::boot(saved, cx)),
-            "proposer" => Self::Proposer(Proposer::boot(saved, cx)),
+            "acceptor" => Self::Acceptor(Acceptor::boot(durable, cx)),
+            "proposer" => Self::Proposer(Proposer::boot(durable, cx)),
             _ => Self::Learner(Learner::default()),
         }
     }
@@ -587,40 +601,40 @@ impl Protocol for Paxos {
         }
     }
 
-    fn on_saved(&mut self, saved: &Durable, _: &mut Ctx<'_>) {
-        if let (Self::Acceptor(acceptor), Durable::Acceptor { accepted, .. }) = (self, saved) {
+    fn on_persisted(&mut self, durable: &Durable, _: &mut Ctx<'_>) {
+        if let (Self::Acceptor(acceptor), Durable::Acceptor { accepted, .. }) = (self, durable) {
             acceptor.announced.clone_from(accepted);
         }
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Witness>) {
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Ghost>) {
         match self {
             Self::Acceptor(Acceptor { announced, .. }) => {
                 if let Some(vote) = announced
-                    && !seen.votes.get(vote).is_some_and(|by| by.contains(&me))
+                    && !ghost.votes.get(vote).is_some_and(|voters| voters.contains(&me))
                 {
-                    Rc::make_mut(seen).votes.entry(vote.clone()).or_default().insert(me);
+                    Rc::make_mut(ghost).votes.entry(vote.clone()).or_default().insert(me);
                 }
             }
-            Self::Proposer(Proposer { wish, ballot, proposal, .. }) => {
-                if let Some(wish) = wish
-                    && !seen.wishes.contains(wish)
+            Self::Proposer(Proposer { input, ballot, proposal, .. }) => {
+                if let Some(input) = input
+                    && !ghost.inputs.contains(input)
                 {
-                    Rc::make_mut(seen).wishes.insert(wish.clone());
+                    Rc::make_mut(ghost).inputs.insert(input.clone());
                 }
-                if *ballot > 0 && !seen.ballots.contains(ballot) {
-                    Rc::make_mut(seen).ballots.insert(*ballot);
+                if *ballot > 0 && !ghost.ballots.contains(ballot) {
+                    Rc::make_mut(ghost).ballots.insert(*ballot);
                 }
                 if let Some(value) = proposal
-                    && !seen.proposals.contains_key(ballot)
+                    && !ghost.proposals.contains_key(ballot)
                 {
-                    Rc::make_mut(seen).proposals.insert(*ballot, (value.clone(), me));
+                    Rc::make_mut(ghost).proposals.insert(*ballot, (value.clone(), me));
                 }
             }
             Self::Learner(Learner { learned, .. }) => {
                 for value in learned {
-                    if !seen.learned.get(&me).is_some_and(|known| known.contains(value)) {
-                        Rc::make_mut(seen).learned.entry(me).or_default().push(value.clone());
+                    if !ghost.learned.get(&me).is_some_and(|values| values.contains(value)) {
+                        Rc::make_mut(ghost).learned.entry(me).or_default().push(value.clone());
                     }
                 }
             }
@@ -640,20 +654,20 @@ impl Protocol for Paxos {
     fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
             Self::Acceptor(Acceptor { promised, accepted, .. }) => {
-                // Whose ballot a promise belongs to: the first proposer has 1, the second 2, and so on, over and over.
-                let kept = promised.checked_sub(1).filter(|_| knobs.two_phases && knobs.keep_promise);
-                let to =
-                    kept.and_then(|last| cast.of_role("proposer").nth((last % knobs.proposers) as usize));
-                let to = to.map(|proposer| Cell::new("to", cast.name(proposer)));
-                let card = |vote: &Vote| Card::new(vote.text()).full(&vote.value);
+                // Ballots are assigned round-robin, so the promised ballot identifies its proposer.
+                let ballot_index = promised.checked_sub(1).filter(|_| knobs.two_phases && knobs.keep_promise);
+                let owner = ballot_index
+                    .and_then(|index| cast.of_role("proposer").nth((index % knobs.proposers) as usize));
+                let owner = owner.map(|proposer| Cell::new("to", cast.name(proposer)));
+                let card = |vote: &Vote| Card::new(vote.label()).detail(&vote.value);
                 let accepted = Cell::row("accepted", accepted.iter().map(card));
                 let summary = NodeSummary::new("acceptor", Shape::Cylinder, Hue::Sky);
-                summary.epoch("promised", *promised).cells(to).cells([accepted])
+                summary.epoch("promised", *promised).cells(owner).cells([accepted])
             }
             Self::Proposer(proposer) => proposer.summary(cast),
             Self::Learner(Learner { learned, .. }) => {
-                let hue = if learned.is_empty() { Hue::Grey } else { Hue::Green };
-                let learned = Cell::row("chosen", learned.iter().map(|value| Card::new(value).firm(true)));
+                let hue = if learned.is_empty() { Hue::Gray } else { Hue::Green };
+                let learned = Cell::row("chosen", learned.iter().map(|value| Card::new(value).solid(true)));
                 NodeSummary::new("learner", Shape::Square, hue).cells([learned])
             }
         }
@@ -666,11 +680,11 @@ impl Protocol for Paxos {
                 MessageLabel::new("promise", format!("{ballot}, nothing accepted"), Hue::Violet).reply()
             }
             Msg::Promise { ballot, accepted: Some(vote) } => {
-                let text = format!("{ballot}, accepted {}", vote.text());
+                let text = format!("{ballot}, accepted {}", vote.label());
                 MessageLabel::new("promise and tell", text, Hue::Violet).reply()
             }
-            Msg::Accept(vote) => MessageLabel::new("accept", vote.text(), Hue::Amber),
-            Msg::Accepted(vote) => MessageLabel::new("accepted", vote.text(), Hue::Teal).reply(),
+            Msg::Accept(vote) => MessageLabel::new("accept", vote.label(), Hue::Amber),
+            Msg::Accepted(vote) => MessageLabel::new("accepted", vote.label(), Hue::Teal).reply(),
             Msg::Rejected { promised, .. } => {
                 MessageLabel::new("reject", format!("promised {promised}"), Hue::Red).reply()
             }
@@ -686,58 +700,60 @@ impl Protocol for Paxos {
                 "Paxos Made Simple §2.1",
                 agreement,
             )
-            .is("K5"),
+            .checker(Checker::Consensus),
             Property::always(
                 "validity",
-                "Only a value that somebody wished for is chosen",
+                "Only a value that has been proposed can be chosen",
                 "Paxos Made Simple §2.1",
-                |global| match chosen(global).find(|(vote, _)| !global.witness.wishes.contains(&vote.value)) {
+                |global| match chosen_votes(global)
+                    .find(|(vote, _)| !global.ghost.inputs.contains(&vote.value))
+                {
                     None => Ok(()),
-                    Some((vote, by)) => {
-                        broken(format!("{} was chosen, and nobody wished for it", vote.value), &by)
+                    Some((vote, voters)) => {
+                        violation(tr!("{value} was chosen but never proposed", value = vote.value), &voters)
                     }
                 },
             )
-            .is("K5"),
+            .checker(Checker::Consensus),
             Property::always(
                 "learned-is-chosen",
-                "A learner learns a value only when it has been chosen, and never a second one",
+                "A learner learns at most one value, and only after it has been chosen",
                 "Paxos Made Simple §2.1",
                 learned_is_chosen,
             )
-            .is("K5"),
+            .checker(Checker::Consensus),
             Property::always(
-                "chosen-value-stays",
-                "Once a value is chosen, every proposal of a higher ballot has that value",
+                "chosen-value-stable",
+                "Once a value is chosen, every proposal in a higher ballot has that value",
                 "Paxos Made Simple §2.2, P2b",
-                chosen_value_stays,
+                chosen_value_stable,
             )
-            .is("K5"),
+            .checker(Checker::Consensus),
             Property::always(
                 "p2c",
-                "Behind each proposal stands a majority that had accepted nothing of a lower ballot, or whose \
-                 highest such ballot had the same value",
+                "For every proposal, some majority either accepted nothing in a lower ballot or accepted the \
+                 same value in the highest such ballot",
                 "Paxos Made Simple §2.2, P2c",
                 p2c,
             ),
             Property::eventually(
                 "learned",
-                "Every learner that is up has learned a value",
+                "Every running learner has learned a value",
                 "Paxos Made Simple §2.4",
                 learned,
             ),
             Property::sometimes(
                 "chosen",
-                "A majority of acceptors has accepted one value in one ballot",
+                "A majority of acceptors has accepted the same value in the same ballot",
                 "Paxos Made Simple §2.1",
-                |global| match chosen(global).next() {
+                |global| match chosen_votes(global).next() {
                     Some(_) => Ok(()),
-                    None => broken("no majority has accepted the same value in one ballot", &[]),
+                    None => violation(tr!("no majority has accepted the same value in the same ballot"), &[]),
                 },
             ),
             Property::sometimes(
                 "duel",
-                "Four ballots have been begun, and nothing is chosen",
+                "At least four ballots have started and no value has been chosen",
                 "Paxos Made Simple §2.4",
                 duel,
             ),
@@ -747,126 +763,135 @@ impl Protocol for Paxos {
 
 type Global<'a> = GlobalState<'a, Paxos>;
 
-/// The votes that a majority of acceptors has sent, lowest ballot first.
-fn chosen<'w>(global: &Global<'w>) -> impl Iterator<Item = (&'w Vote, Vec<NodeId>)> + use<'w> {
+/// Returns the votes cast by a majority of acceptors, with their voters, in ballot order.
+fn chosen_votes<'w>(global: &Global<'w>) -> impl Iterator<Item = (&'w Vote, Vec<NodeId>)> + use<'w> {
     let majority = global.cast.majority();
-    let votes = global.witness.votes.iter().filter(move |(_, by)| by.len() >= majority);
-    votes.map(|(vote, by)| (vote, by.iter().copied().collect()))
+    let votes = global.ghost.votes.iter().filter(move |(_, voters)| voters.len() >= majority);
+    votes.map(|(vote, voters)| (vote, voters.iter().copied().collect()))
 }
 
-fn names(global: &Global<'_>, nodes: &[NodeId]) -> String {
-    nodes.iter().map(|&node| global.name(node)).collect::<Vec<_>>().join(" and ")
+fn join_names(global: &Global<'_>, nodes: &[NodeId]) -> String {
+    nodes.iter().map(|&node| global.name(node)).collect::<Vec<_>>().join(", ")
 }
 
 fn agreement(global: &Global<'_>) -> Verdict {
-    let mut all = chosen(global);
-    let Some((first, by)) = all.next() else { return Ok(()) };
-    let Some((other, then)) = all.find(|(other, _)| other.value != first.value) else { return Ok(()) };
-    let why = format!(
-        "{} was chosen in ballot {} by {}, and {} in ballot {} by {}",
-        first.value,
-        first.ballot,
-        names(global, &by),
-        other.value,
-        other.ballot,
-        names(global, &then)
+    let mut votes = chosen_votes(global);
+    let Some((first, first_voters)) = votes.next() else { return Ok(()) };
+    let Some((second, second_voters)) = votes.find(|(vote, _)| vote.value != first.value) else {
+        return Ok(());
+    };
+    let reason = tr!(
+        "{first} was chosen in ballot {first_ballot} ({first_voters}), but {second} was chosen in ballot \
+         {second_ballot} ({second_voters})",
+        first = first.value,
+        first_ballot = first.ballot,
+        first_voters = join_names(global, &first_voters),
+        second = second.value,
+        second_ballot = second.ballot,
+        second_voters = join_names(global, &second_voters)
     );
-    let mut nodes = by;
-    nodes.extend(then);
+    let mut nodes = first_voters;
+    nodes.extend(second_voters);
     sort(&mut nodes);
     nodes.dedup();
-    broken(why, &nodes)
+    violation(reason, &nodes)
 }
 
 fn learned_is_chosen(global: &Global<'_>) -> Verdict {
-    for (&learner, values) in &global.witness.learned {
+    for (&learner, values) in &global.ghost.learned {
         if let [first, second, ..] = &values[..] {
-            return broken(format!("{} learned {first} and then {second}", global.name(learner)), &[learner]);
-        }
-        let known = |value: &Word| chosen(global).any(|(vote, _)| vote.value == *value);
-        if let Some(value) = values.iter().find(|value| !known(value)) {
-            let why = format!("{} learned {value}, which was never chosen", global.name(learner));
-            return broken(why, &[learner]);
-        }
-    }
-    Ok(())
-}
-
-fn chosen_value_stays(global: &Global<'_>) -> Verdict {
-    for (vote, mut by) in chosen(global) {
-        let later = global.witness.proposals.range(vote.ballot + 1..);
-        if let Some((ballot, (value, proposer))) = later.into_iter().find(|(_, (v, _))| *v != vote.value) {
-            let why = format!(
-                "{} was chosen in ballot {}, and {} proposed {value} in ballot {ballot}",
-                vote.value,
-                vote.ballot,
-                global.name(*proposer)
+            return violation(
+                tr!("{node} learned {first} and then {second}", node = global.name(learner)),
+                &[learner],
             );
-            by.push(*proposer);
-            return broken(why, &by);
+        }
+        let is_chosen = |value: &Symbol| chosen_votes(global).any(|(vote, _)| vote.value == *value);
+        if let Some(value) = values.iter().find(|value| !is_chosen(value)) {
+            let reason = tr!("{node} learned {value}, which was never chosen", node = global.name(learner));
+            return violation(reason, &[learner]);
         }
     }
     Ok(())
 }
 
-/// By what acceptors have said that they accepted, whenever they did: with every rule on, a majority that
-/// has promised a ballot accepts nothing lower any more.
+fn chosen_value_stable(global: &Global<'_>) -> Verdict {
+    for (vote, mut nodes) in chosen_votes(global) {
+        let later = global.ghost.proposals.range(vote.ballot + 1..);
+        if let Some((ballot, (value, proposer))) = later.into_iter().find(|(_, (v, _))| *v != vote.value) {
+            let reason = tr!(
+                "{chosen} was chosen in ballot {chosen_ballot}, but {node} proposed {value} in ballot \
+                 {ballot}",
+                chosen = vote.value,
+                chosen_ballot = vote.ballot,
+                node = global.name(*proposer)
+            );
+            nodes.push(*proposer);
+            return violation(reason, &nodes);
+        }
+    }
+    Ok(())
+}
+
+/// Checks P2c against all votes, regardless of when they were cast. This is sound because, with every rule
+/// enabled, a majority that has promised a ballot never accepts a lower one afterward.
 fn p2c(global: &Global<'_>) -> Verdict {
     let majority = global.cast.majority();
-    for (&ballot, (value, proposer)) in &global.witness.proposals {
-        // The highest vote below the ballot, acceptor by acceptor.
-        let last = |acceptor: NodeId| {
+    for (&ballot, (value, proposer)) in &global.ghost.proposals {
+        // An acceptor's highest vote below this ballot.
+        let last_vote = |acceptor: NodeId| {
             let below = global
-                .witness
+                .ghost
                 .votes
                 .iter()
-                .filter(|(vote, by)| vote.ballot < ballot && by.contains(&acceptor));
+                .filter(|(vote, voters)| vote.ballot < ballot && voters.contains(&acceptor));
             below.map(|(vote, _)| vote).next_back()
         };
-        let all: Vec<(NodeId, Option<&Vote>)> =
-            global.cast.of_role("acceptor").map(|acceptor| (acceptor, last(acceptor))).collect();
-        // The majority may be any that had accepted nothing above a vote for this value, or nothing at all.
-        let own = all.iter().filter_map(|(_, vote)| *vote).filter(|vote| vote.value == *value);
-        let tops = own.map(|vote| vote.ballot).chain([0]);
-        let stands = |top: u64| {
-            all.iter().filter(|(_, vote)| vote.is_none_or(|vote| vote.ballot <= top)).count() >= majority
+        let last_votes: Vec<(NodeId, Option<&Vote>)> =
+            global.cast.of_role("acceptor").map(|acceptor| (acceptor, last_vote(acceptor))).collect();
+        // Look for a majority whose highest vote is for this value, or that hasn't voted at all.
+        let matching = last_votes.iter().filter_map(|(_, vote)| *vote).filter(|vote| vote.value == *value);
+        let bounds = matching.map(|vote| vote.ballot).chain([0]);
+        let has_majority = |bound: u64| {
+            last_votes.iter().filter(|(_, vote)| vote.is_none_or(|vote| vote.ballot <= bound)).count()
+                >= majority
         };
-        if tops.into_iter().any(stands) {
+        if bounds.into_iter().any(has_majority) {
             continue;
         }
-        let other = all.iter().filter_map(|&(acceptor, vote)| Some((acceptor, vote?)));
-        let Some((acceptor, vote)) = other.max_by_key(|(_, vote)| vote.ballot) else { continue };
-        let why = format!(
-            "{} proposed {value} in ballot {ballot}, although {} has accepted {} in ballot {} and no majority \
-             allows it",
-            global.name(*proposer),
-            global.name(acceptor),
-            vote.value,
-            vote.ballot
+        let cast_votes = last_votes.iter().filter_map(|&(acceptor, vote)| Some((acceptor, vote?)));
+        let Some((acceptor, vote)) = cast_votes.max_by_key(|(_, vote)| vote.ballot) else { continue };
+        let reason = tr!(
+            "{proposer} proposed {value} in ballot {ballot} without a majority that permits it; {acceptor} \
+             accepted {accepted} in ballot {accepted_ballot}",
+            proposer = global.name(*proposer),
+            acceptor = global.name(acceptor),
+            accepted = vote.value,
+            accepted_ballot = vote.ballot
         );
-        return broken(why, &[acceptor, *proposer]);
+        return violation(reason, &[acceptor, *proposer]);
     }
     Ok(())
 }
 
 fn learned(global: &Global<'_>) -> Verdict {
-    let waits = |node: &Paxos| matches!(node, Paxos::Learner(learner) if learner.learned.is_empty());
-    match global.up().find(|(_, node)| waits(node)) {
+    let is_waiting = |node: &Paxos| matches!(node, Paxos::Learner(learner) if learner.learned.is_empty());
+    match global.live_nodes().find(|(_, node)| is_waiting(node)) {
         None => Ok(()),
-        Some((id, _)) => broken(format!("{} has learned nothing", global.name(id)), &[id]),
+        Some((id, _)) => violation(tr!("{node} hasn't learned a value", node = global.name(id)), &[id]),
     }
 }
 
 fn duel(global: &Global<'_>) -> Verdict {
-    let begun = global.witness.ballots.len();
-    if begun >= 4 && chosen(global).next().is_none() {
+    let ballot_count = global.ghost.ballots.len();
+    if ballot_count >= 4 && chosen_votes(global).next().is_none() {
         return Ok(());
     }
-    let active = |node: &Paxos| matches!(node, Paxos::Proposer(proposer) if proposer.phase != Phase::Idle);
-    let nodes: Vec<NodeId> = global.up().filter(|(_, node)| active(node)).map(|(id, _)| id).collect();
-    let why = match chosen(global).next() {
-        Some((vote, _)) => format!("{} is chosen", vote.value),
-        None => format!("{begun} ballots have been begun"),
+    let is_active = |node: &Paxos| matches!(node, Paxos::Proposer(proposer) if proposer.phase != Phase::Idle);
+    let nodes: Vec<NodeId> =
+        global.live_nodes().filter(|(_, node)| is_active(node)).map(|(id, _)| id).collect();
+    let reason = match chosen_votes(global).next() {
+        Some((vote, _)) => tr!("{value} has been chosen", value = vote.value),
+        None => trn!("{n} ballot has started", "{n} ballots have started", ballot_count),
     };
-    broken(why, &nodes)
+    violation(reason, &nodes)
 }

@@ -1,60 +1,76 @@
-//! One server works, another does the same after it, and takes over when the first is silent (Scales, Nelson and
-//! Venkitachalam, *The Design of a Practical System for Fault-Tolerant Virtual Machines*, 2010, §2).
+//! Primary-backup replication in the style of VMware FT (Scales, Nelson and Venkitachalam, *The Design of a
+//! Practical System for Fault-Tolerant Virtual Machines*, 2010, §2).
 //!
-//! The primary sends all that it is asked over a logging channel, so that the backup comes to the same state. By the
-//! Output Rule an answer leaves only when the backup has what led to it. Whoever misses the other wants to go on
-//! alone; since it may only be the channel that is cut, a mark on the disk that both share lets one of them.
+//! The primary sends every request over a logging channel, and the backup replays the log to reach the same
+//! state. Under the *Output Rule*, the primary holds each reply until the backup has acknowledged the log
+//! entry that produced it.
+//!
+//! A server that stops receiving heartbeats tries to *go live* and continue alone. Since the cause may be a
+//! partition rather than a crash, an atomic test-and-set on a shared disk ensures that only one succeeds.
 
 use faultline_model::prelude::*;
 
-use crate::register::heard;
+use crate::register::last_result_cell;
 
 rules! {
     clients "Scales et al. 2010 §2.1";
-    HOLD = "output-rule", "does it, logs it for the backup, and keeps the answer until the backup has it", "Scales et al. 2010 §2.2";
-    AT_ONCE = "answer-at-once", "answers before the backup has what led to that", "against Scales et al. 2010 §2.2";
-    RELEASE = "release", "hears that the backup has it: the answer leaves", "Scales et al. 2010 §2.2";
-    REPLAY = "replay", "does the same, keeps the answer to itself, and says that it has it", "Scales et al. 2010 §2.1";
-    GAP = "gap", "lacks what came before that, and waits for it", "Scales et al. 2010 §2.1";
-    SEND_LOG = "send-log", "sends what the backup may lack", "Scales et al. 2010 §3.2";
-    BEAT = "heartbeat", "says that it is there, and logs again what the backup may lack", "Scales et al. 2010 §2.3";
-    ALIVE = "alive", "hears the other, and waits anew", "Scales et al. 2010 §2.3";
-    ASK_DISK = "test-and-set", "misses the other: asks the shared disk whether it may go on alone", "Scales et al. 2010 §2.3";
-    UNASKED = "go-live-unasked", "misses the other, and goes on alone", "against Scales et al. 2010 §2.3";
-    MARK = "mark", "is marked for the first who asks: that one may go on", "Scales et al. 2010 §2.3";
-    MARKED = "marked", "is marked for the other already, and says no", "Scales et al. 2010 §2.3";
-    GO_LIVE = "go-live", "may go on alone, and answers what had to wait", "Scales et al. 2010 §2.3";
-    HALT = "halt", "may not go on, because the other does: it halts", "Scales et al. 2010 §2.3";
-    ALONE = "alone", "is alone, and answers at once", "Scales et al. 2010 §2.3";
-    LEARN = "learn", "hears who goes on, and asks there", "Scales et al. 2010 §3.1";
-    LATE = "late", "ignores what is over, or not meant for it", "Scales et al. 2010 §2.1";
+    OUTPUT_RULE = "output-rule", "logs the request and holds the reply until the backup acknowledges it",
+        "Scales et al. 2010 §2.2";
+    REPLY_IMMEDIATELY = "reply-immediately", "replies before the backup has acknowledged the log entry",
+        "violates Scales et al. 2010 §2.2";
+    RELEASE = "release", "releases any held replies now that the backup has the log entry",
+        "Scales et al. 2010 §2.2";
+    REPLAY = "replay", "replays the log entry and acknowledges it, without replying to the client",
+        "Scales et al. 2010 §2.1";
+    GAP = "gap", "ignores the log entry because an earlier one is missing", "Scales et al. 2010 §2.1";
+    SEND_LOG = "send-log", "sends its unacknowledged log entries", "Scales et al. 2010 §3.2";
+    HEARTBEAT = "heartbeat", "sends a heartbeat and resends any unacknowledged log entries",
+        "Scales et al. 2010 §2.3";
+    ALIVE = "alive", "resets its failure timeout", "Scales et al. 2010 §2.3";
+    TEST_AND_SET = "test-and-set",
+        "suspects the other server and attempts a test-and-set on the shared disk",
+        "Scales et al. 2010 §2.3";
+    GO_LIVE_UNCHECKED = "go-live-unchecked",
+        "suspects the other server and goes live without a test-and-set", "violates Scales et al. 2010 §2.3";
+    GRANT = "grant", "grants the test-and-set because the other server hasn't claimed the flag",
+        "Scales et al. 2010 §2.3";
+    DENY = "deny", "denies the test-and-set because the other server already holds the flag",
+        "Scales et al. 2010 §2.3";
+    GO_LIVE = "go-live", "wins the test-and-set, goes live and releases any held replies",
+        "Scales et al. 2010 §2.3";
+    HALT = "halt", "halts because the other server won the test-and-set", "Scales et al. 2010 §2.3";
+    REPLY = "reply", "replies immediately because it doesn't need to wait for a backup",
+        "Scales et al. 2010 §2.3";
+    REDIRECT = "redirect", "switches to the server that went live", "Scales et al. 2010 §3.1";
+    IGNORE = "ignore", "ignores the event because it is stale or meant for another role",
+        "Scales et al. 2010 §2.1";
 }
 
 params! {
     pub struct Knobs {
-        /// Whether an answer waits until the backup has what led to it.
+        /// Whether the primary holds each reply until the backup acknowledges its log entry.
         "output-rule" output_rule: bool = true, KnobKind::rule("output-rule");
-        /// Whether a mark on the shared disk decides who may go on alone; without it there is no such disk.
+        /// Whether a test-and-set on a shared disk decides which server goes live.
         "test-and-set" test_and_set: bool = true, KnobKind::rule("test-and-set");
-        /// How long the primary collects what is to be logged before it sends it.
-        "log-delay" log_delay: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(60));
-        /// How long one server may be silent before the other takes it to have stopped.
-        "silence" silence: Span = Span::millis(200), KnobKind::span(Span::millis(3), Span::secs(3_600));
-        /// How long a client waits before it asks again, at the other server.
-        "patience" patience: Span = Span::millis(500), KnobKind::span(Span::millis(1), Span::secs(3_600));
-        /// How many clients there are.
+        /// Time the primary buffers log entries before sending them.
+        "log-delay" log_delay: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(60));
+        /// Time without a message after which a server suspects the other.
+        "failure-timeout" failure_timeout: Duration = Duration::millis(200), KnobKind::duration(Duration::millis(3), Duration::secs(3_600));
+        /// Time a client waits for a reply before retrying at the other server.
+        "client-timeout" client_timeout: Duration = Duration::millis(500), KnobKind::duration(Duration::millis(1), Duration::secs(3_600));
+        /// Number of clients.
         "clients" clients: u64 = 1, KnobKind::count(0, 9);
     }
 }
 
 operations! {
     pub enum Op for "client" {
-        Write(key: Word, value: Word) = "write {key}={value}", "write x=red";
-        Read(key: Word) = "read {key}", "read x";
+        Write(key: Symbol, value: Symbol) = "write {key}={value}", "write x=red";
+        Read(key: Symbol) = "read {key}", "read x";
     }
 }
 
-/// Something that a client has asked, in the order in which it was done.
+/// A client request in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
     pub client: NodeId,
@@ -62,26 +78,27 @@ pub struct Entry {
     pub op: Op,
 }
 
-/// Numbers are those of entries, from 1.
+/// A protocol message. Log entries are identified by sequence numbers, which start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Request(OpId, Op),
-    Answer(OpId, Version),
+    Reply(OpId, Version),
     Log(u64, Entry),
     Ack(u64),
     Heartbeat,
-    MayI,
-    YouMay,
-    YouMayNot,
-    Here,
+    TestAndSet,
+    Granted,
+    Denied,
+    /// Tells a client that the sender has gone live.
+    Redirect,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Heartbeat,
     Log,
-    Silent,
-    Patience(OpId),
+    Suspicion,
+    Timeout(OpId),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -89,9 +106,10 @@ pub enum Timer {
 pub enum Mode {
     Primary,
     Backup,
-    /// Misses the other, and has asked the disk.
-    Asks,
-    Alone,
+    /// Suspects the other server and is waiting for the result of its test-and-set.
+    Claiming,
+    /// Has gone live and runs without a backup.
+    Live,
     Halted,
 }
 
@@ -99,167 +117,169 @@ pub enum Mode {
 pub struct Server {
     pub mode: Mode,
     pub log: Vec<Entry>,
-    /// Both have that many entries.
-    pub both: u64,
+    /// The number of log entries known to be on both servers.
+    pub replicated: u64,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
-    pub calls: Calls<Op>,
-    /// Whom it asks.
-    pub asks: NodeId,
-    /// What it was told last.
-    pub told: Option<Word>,
+    pub pending: PendingRequests<Op>,
+    /// The server that receives this client's requests.
+    pub server: NodeId,
+    /// The result of the last operation.
+    pub last_result: Option<Symbol>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(untagged)]
 pub enum PrimaryBackup {
     Server(Server),
-    Disk { mark: Option<NodeId> },
+    Disk { flag: Option<NodeId> },
     Client(Client),
 }
 
-/// A server that starts again has lost its memory, and stays out.
+/// Durable state. A restarted server has lost its log, so it doesn't rejoin.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Saved {
-    pub is_new: bool,
-    pub mark: Option<NodeId>,
+pub struct DurableState {
+    pub is_first_boot: bool,
+    pub flag: Option<NodeId>,
 }
 
 type Ctx<'a> = Cx<'a, PrimaryBackup>;
 
-const ASKING: Asking<PrimaryBackup> =
-    Asking { unknown: Answer::Unknown, timer: Timer::Patience, patience: |knobs| (knobs.patience, 5) };
+const CLIENT_CONFIG: ClientConfig<PrimaryBackup> = ClientConfig {
+    timeout_result: Response::Unknown,
+    timer: Timer::Timeout,
+    retry_policy: |knobs| (knobs.client_timeout, 5),
+};
 
-/// The first server, or the one that is not this.
-fn other(cx: &Ctx<'_>, this: Option<NodeId>) -> NodeId {
-    cx.cast().of_role("server").find(|&node| Some(node) != this).unwrap_or(cx.me())
+/// Returns the first server other than `except`.
+fn other_server(cx: &Ctx<'_>, except: Option<NodeId>) -> NodeId {
+    cx.cast().of_role("server").find(|&node| Some(node) != except).unwrap_or(cx.me())
 }
 
 impl Server {
-    fn last(&self) -> u64 {
+    fn last_seq(&self) -> u64 {
         self.log.len() as u64
     }
 
-    /// What follows from an entry: the answer that a client gets, or does not.
-    fn answer(&self, number: u64, cx: &mut Ctx<'_>) {
-        let done = &self.log[..number as usize];
-        let Entry { client, id, op } = done[done.len() - 1].clone();
-        let found = match &op {
-            Op::Write(..) => Version::written(number),
-            Op::Read(key) => {
-                value(done, key).map_or_else(Version::none, |(at, it)| Version::new(at, it.clone()))
-            }
+    /// Sends the client its reply for log entry `seq`.
+    fn reply(&self, seq: u64, cx: &mut Ctx<'_>) {
+        let prefix = &self.log[..seq as usize];
+        let Entry { client, id, op } = prefix[prefix.len() - 1].clone();
+        let version = match &op {
+            Op::Write(..) => Version::write_ack(seq),
+            Op::Read(key) => latest_write(prefix, key)
+                .map_or_else(Version::initial, |(write_seq, value)| Version::new(write_seq, value.clone())),
         };
-        cx.send(client, Msg::Answer(id, found));
+        cx.send(client, Msg::Reply(id, version));
     }
 
     fn on_request(&mut self, entry: Entry, cx: &mut Ctx<'_>) {
-        if !matches!(self.mode, Mode::Primary | Mode::Alone) {
-            return cx.because(LATE);
+        if !matches!(self.mode, Mode::Primary | Mode::Live) {
+            return cx.because(IGNORE);
         }
-        let known = self.log.iter().position(|known| known.id == entry.id);
-        let number = known.map_or(self.last(), |place| place as u64) + 1;
-        if known.is_none() {
+        let existing = self.log.iter().position(|logged| logged.id == entry.id);
+        let seq = existing.map_or(self.last_seq(), |index| index as u64) + 1;
+        if existing.is_none() {
             self.log.push(entry.clone());
         }
-        let waits = self.mode == Mode::Primary && number > self.both;
+        let needs_backup = self.mode == Mode::Primary && seq > self.replicated;
         match cx.params().log_delay {
-            Span::ZERO if waits => cx.send(other(cx, Some(cx.me())), Msg::Log(number, entry)),
-            delay if waits => cx.arm(Timer::Log, delay),
+            Duration::ZERO if needs_backup => cx.send(other_server(cx, Some(cx.me())), Msg::Log(seq, entry)),
+            delay if needs_backup => cx.set_timer(Timer::Log, delay),
             _ => {}
         }
-        if waits && cx.params().output_rule {
-            return cx.because(HOLD);
+        if needs_backup && cx.params().output_rule {
+            return cx.because(OUTPUT_RULE);
         }
-        self.answer(number, cx);
-        cx.because(if waits { AT_ONCE } else { ALONE });
+        self.reply(seq, cx);
+        cx.because(if needs_backup { REPLY_IMMEDIATELY } else { REPLY });
     }
 
-    fn on_log(&mut self, number: u64, entry: Entry, cx: &mut Ctx<'_>) {
+    fn on_log(&mut self, seq: u64, entry: Entry, cx: &mut Ctx<'_>) {
         if self.mode != Mode::Backup {
-            return cx.because(LATE);
+            return cx.because(IGNORE);
         }
-        cx.arm(Timer::Silent, cx.params().silence);
-        if number > self.last() + 1 {
+        cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
+        if seq > self.last_seq() + 1 {
             return cx.because(GAP);
         }
-        if number > self.last() {
+        if seq > self.last_seq() {
             self.log.push(entry);
-            self.both = number;
+            self.replicated = seq;
         }
-        cx.send_by(REPLAY, other(cx, Some(cx.me())), Msg::Ack(number));
+        cx.send_because(REPLAY, other_server(cx, Some(cx.me())), Msg::Ack(seq));
     }
 
-    fn on_ack(&mut self, number: u64, cx: &mut Ctx<'_>) {
+    fn on_ack(&mut self, seq: u64, cx: &mut Ctx<'_>) {
         if self.mode != Mode::Primary {
-            return cx.because(LATE);
+            return cx.because(IGNORE);
         }
-        cx.arm(Timer::Silent, cx.params().silence);
+        cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
         cx.because(RELEASE);
-        self.release(number, cx);
+        self.release(seq, cx);
     }
 
-    /// Answers that had to wait leave.
-    fn release(&mut self, number: u64, cx: &mut Ctx<'_>) {
+    /// Marks the entries through `seq` as replicated and sends any replies held for them.
+    fn release(&mut self, seq: u64, cx: &mut Ctx<'_>) {
         if cx.params().output_rule {
-            (self.both + 1..=number).for_each(|number| self.answer(number, cx));
+            (self.replicated + 1..=seq).for_each(|seq| self.reply(seq, cx));
         }
-        self.both = self.both.max(number);
+        self.replicated = self.replicated.max(seq);
     }
 
-    fn on_silence(&mut self, cx: &mut Ctx<'_>) {
+    fn on_failure_timeout(&mut self, cx: &mut Ctx<'_>) {
         if !cx.params().test_and_set {
             self.go_live(cx);
-            return cx.because(UNASKED);
+            return cx.because(GO_LIVE_UNCHECKED);
         }
-        self.mode = Mode::Asks;
-        cx.send_by(ASK_DISK, cx.cast().the("disk"), Msg::MayI);
-        cx.arm(Timer::Silent, cx.params().silence);
+        self.mode = Mode::Claiming;
+        cx.send_because(TEST_AND_SET, cx.cast().node_with_role("disk"), Msg::TestAndSet);
+        cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
     }
 
     fn go_live(&mut self, cx: &mut Ctx<'_>) {
-        self.mode = Mode::Alone;
+        self.mode = Mode::Live;
         cx.because(GO_LIVE);
-        self.release(self.last(), cx);
-        cx.cast().of_role("client").for_each(|client| cx.send(client, Msg::Here));
-        cx.disarm(Timer::Silent);
-        cx.disarm(Timer::Heartbeat);
+        self.release(self.last_seq(), cx);
+        cx.cast().of_role("client").for_each(|client| cx.send(client, Msg::Redirect));
+        cx.cancel_timer(Timer::Suspicion);
+        cx.cancel_timer(Timer::Heartbeat);
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Request(id, op) => self.on_request(Entry { client: from, id, op }, cx),
-            Msg::Log(number, entry) => self.on_log(number, entry, cx),
-            Msg::Ack(number) => self.on_ack(number, cx),
+            Msg::Log(seq, entry) => self.on_log(seq, entry, cx),
+            Msg::Ack(seq) => self.on_ack(seq, cx),
             Msg::Heartbeat if matches!(self.mode, Mode::Primary | Mode::Backup) => {
                 cx.because(ALIVE);
-                cx.arm(Timer::Silent, cx.params().silence);
+                cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
             }
-            Msg::YouMay if self.mode == Mode::Asks => self.go_live(cx),
-            Msg::YouMayNot if self.mode == Mode::Asks => {
+            Msg::Granted if self.mode == Mode::Claiming => self.go_live(cx),
+            Msg::Denied if self.mode == Mode::Claiming => {
                 cx.because(HALT);
                 self.mode = Mode::Halted;
-                cx.disarm(Timer::Silent);
-                cx.disarm(Timer::Heartbeat);
+                cx.cancel_timer(Timer::Suspicion);
+                cx.cancel_timer(Timer::Heartbeat);
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
     fn on_heartbeat(&self, cx: &mut Ctx<'_>) {
-        self.log_again(cx);
-        cx.send_by(BEAT, other(cx, Some(cx.me())), Msg::Heartbeat);
-        cx.arm(Timer::Heartbeat, Span(cx.params().silence.0 / 3));
+        self.send_unacked_entries(cx);
+        cx.send_because(HEARTBEAT, other_server(cx, Some(cx.me())), Msg::Heartbeat);
+        cx.set_timer(Timer::Heartbeat, Duration(cx.params().failure_timeout.0 / 3));
     }
 
-    /// Sends what the backup may lack.
-    fn log_again(&self, cx: &mut Ctx<'_>) {
+    /// Sends the log entries that the backup hasn't acknowledged.
+    fn send_unacked_entries(&self, cx: &mut Ctx<'_>) {
         if self.mode == Mode::Primary {
-            let to = other(cx, Some(cx.me()));
-            (self.both..self.last())
-                .for_each(|at| cx.send(to, Msg::Log(at + 1, self.log[at as usize].clone())));
+            let to = other_server(cx, Some(cx.me()));
+            (self.replicated..self.last_seq())
+                .for_each(|index| cx.send(to, Msg::Log(index + 1, self.log[index as usize].clone())));
         }
         cx.because(SEND_LOG);
     }
@@ -268,54 +288,56 @@ impl Server {
         let (role, shape, hue) = match self.mode {
             Mode::Primary => ("primary", Shape::Ringed, Hue::Amber),
             Mode::Backup => ("backup", Shape::Circle, Hue::Sky),
-            Mode::Asks => ("asks the disk", Shape::Circle, Hue::Violet),
-            Mode::Alone => ("alone", Shape::Ringed, Hue::Amber),
-            Mode::Halted => ("halted", Shape::Circle, Hue::Grey),
+            Mode::Claiming => ("asks the disk", Shape::Circle, Hue::Violet),
+            Mode::Live => ("alone", Shape::Ringed, Hue::Amber),
+            Mode::Halted => ("halted", Shape::Circle, Hue::Gray),
         };
-        let latest = |key: &Word| value(&self.log, key).map(|(at, _)| at);
-        let cards = (1..).zip(&self.log).filter_map(|(number, entry)| match &entry.op {
-            Op::Write(key, value) if latest(key) == Some(number) => {
+        let latest = |key: &Symbol| latest_write(&self.log, key).map(|(seq, _)| seq);
+        let cards = (1..).zip(&self.log).filter_map(|(seq, entry)| match &entry.op {
+            Op::Write(key, value) if latest(key) == Some(seq) => {
                 let is_other = |entry: &Entry| matches!(&entry.op, Op::Write(other, _) if other != key);
                 let tag = if self.log.iter().any(is_other) { &**key } else { "" };
                 Some(Card::value(value).tag(tag))
             }
             _ => None,
         });
-        let holds = knobs.output_rule && self.mode == Mode::Primary && self.both < self.last();
-        let summary = NodeSummary::new(role, shape, hue).arc("silent");
-        summary.cells([Cell::row("has", cards)]).cell_if(holds, "waits", "to answer")
+        let is_holding_reply =
+            knobs.output_rule && self.mode == Mode::Primary && self.replicated < self.last_seq();
+        let summary = NodeSummary::new(role, shape, hue).timer_arc("suspicion");
+        summary.cells([Cell::row("has", cards)]).cell_if(is_holding_reply, "waits", "to answer")
     }
 }
 
-/// The latest value of a key, and the number of the entry that wrote it.
-fn value<'l>(log: &'l [Entry], key: &Word) -> Option<(u64, &'l Word)> {
-    let latest = |(place, entry): (usize, &'l Entry)| Some((place as u64 + 1, written(&entry.op, key)?));
+/// Returns the sequence number and value of the latest write to `key`.
+fn latest_write<'l>(log: &'l [Entry], key: &Symbol) -> Option<(u64, &'l Symbol)> {
+    let latest =
+        |(index, entry): (usize, &'l Entry)| Some((index as u64 + 1, written_value(&entry.op, key)?));
     log.iter().enumerate().rev().find_map(latest)
 }
 
-fn written<'o>(op: &'o Op, wanted: &Word) -> Option<&'o Word> {
-    if let Op::Write(key, value) = op { Some(value).filter(|_| key == wanted) } else { None }
+fn written_value<'o>(op: &'o Op, key: &Symbol) -> Option<&'o Symbol> {
+    if let Op::Write(op_key, value) = op { Some(value).filter(|_| op_key == key) } else { None }
 }
 
 impl Client {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Answer(id, found) => {
-                if self.calls.awaits(id) {
-                    self.told = Some(found.told());
+            Msg::Reply(id, version) => {
+                if self.pending.is_pending(id) {
+                    self.last_result = Some(version.client_result());
                 }
-                self.calls.answered(id, found, &ASKING, cx);
+                self.pending.on_response(id, version, &CLIENT_CONFIG, cx);
             }
-            Msg::Here => {
-                cx.because(LEARN);
-                self.asks = from;
+            Msg::Redirect => {
+                cx.because(REDIRECT);
+                self.server = from;
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
-    fn send(to: NodeId, call: &Call<Op>, cx: &mut Ctx<'_>) {
-        cx.send(to, Msg::Request(call.id, call.op.clone()));
+    fn send(to: NodeId, request: &PendingRequest<Op>, cx: &mut Ctx<'_>) {
+        cx.send(to, Msg::Request(request.id, request.op.clone()));
     }
 }
 
@@ -323,76 +345,78 @@ impl Protocol for PrimaryBackup {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Version>;
-    type Durable = Saved;
-    type Witness = ();
+    type Ret = Response<Version>;
+    type Durable = DurableState;
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "primary-backup",
-        name: "Primary and backup",
-        claim: "Whatever a client was told, whoever goes on knows it; and only one goes on.",
+        name: "Primary-backup replication",
+        claim: "At most one server goes live, and it has every write that was acknowledged to a client.",
         source: "Scales, Nelson, Venkitachalam: The Design of a Practical System for Fault-Tolerant Virtual Machines. \
                  ACM SIGOPS Operating Systems Review 44(4), 2010.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<PrimaryBackup> =
+    const SEARCH_HINTS: SearchHints<PrimaryBackup> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
     fn cast(knobs: &Knobs, _: usize) -> Cast {
-        let cast = Cast::default().many("S", 2, "server").clients("C", knobs.clients as usize);
-        if knobs.test_and_set { cast.one("D", "disk") } else { cast }
+        let cast = Cast::default().with_nodes("S", 2, "server").with_clients("C", knobs.clients as usize);
+        if knobs.test_and_set { cast.with_node("D", "disk") } else { cast }
     }
 
     fn environment() -> Environment {
         Environment { fifo: true, ..Environment::default() }
     }
 
-    fn initial_disk(_: NodeId, _: &Cast, _: &Knobs) -> Option<Saved> {
-        Some(Saved { is_new: true, mark: None })
+    fn initial_disk(_: NodeId, _: &Cast, _: &Knobs) -> Option<DurableState> {
+        Some(DurableState { is_first_boot: true, flag: None })
     }
 
-    fn boot(saved: Option<Saved>, cx: &mut Ctx<'_>) -> PrimaryBackup {
-        let saved = saved.unwrap_or(Saved { is_new: false, mark: None });
+    fn boot(disk: Option<DurableState>, cx: &mut Ctx<'_>) -> PrimaryBackup {
+        let disk = disk.unwrap_or(DurableState { is_first_boot: false, flag: None });
         match cx.role() {
-            "client" => {
-                PrimaryBackup::Client(Client { calls: Calls::default(), asks: other(cx, None), told: None })
-            }
-            "disk" => PrimaryBackup::Disk { mark: saved.mark },
+            "client" => PrimaryBackup::Client(Client {
+                pending: PendingRequests::default(),
+                server: other_server(cx, None),
+                last_result: None,
+            }),
+            "disk" => PrimaryBackup::Disk { flag: disk.flag },
             _ => {
-                cx.persist(Saved { is_new: false, mark: None });
-                let mode = match (saved.is_new, other(cx, None) == cx.me()) {
+                cx.persist(DurableState { is_first_boot: false, flag: None });
+                let mode = match (disk.is_first_boot, other_server(cx, None) == cx.me()) {
                     (false, _) => Mode::Halted,
                     (true, true) => Mode::Primary,
                     (true, false) => Mode::Backup,
                 };
-                if saved.is_new {
-                    cx.arm(Timer::Silent, cx.params().silence);
-                    cx.arm(Timer::Heartbeat, Span(cx.params().silence.0 / 3));
+                if disk.is_first_boot {
+                    cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
+                    cx.set_timer(Timer::Heartbeat, Duration(cx.params().failure_timeout.0 / 3));
                 }
-                PrimaryBackup::Server(Server { mode, log: vec![], both: 0 })
+                PrimaryBackup::Server(Server { mode, log: vec![], replicated: 0 })
             }
         }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        // A server stays silent until its disk records that it has run. Otherwise it could restart as if it were new.
+        // Send nothing until the first boot is on disk, or a restart could look like another first boot.
         cx.flush();
         match (self, msg) {
             (PrimaryBackup::Server(server), msg) => server.on_message(from, msg, cx),
             (PrimaryBackup::Client(client), msg) => client.on_message(from, msg, cx),
-            (PrimaryBackup::Disk { mark }, Msg::MayI) => {
-                let free = mark.is_none_or(|marked| marked == from);
-                if free {
-                    *mark = Some(from);
-                    cx.persist(Saved { is_new: false, mark: *mark });
+            (PrimaryBackup::Disk { flag }, Msg::TestAndSet) => {
+                let granted = flag.is_none_or(|owner| owner == from);
+                if granted {
+                    *flag = Some(from);
+                    cx.persist(DurableState { is_first_boot: false, flag: *flag });
                 }
-                let (rule, answer) = if free { (MARK, Msg::YouMay) } else { (MARKED, Msg::YouMayNot) };
-                cx.send_by(rule, from, answer);
+                let (rule, reply) = if granted { (GRANT, Msg::Granted) } else { (DENY, Msg::Denied) };
+                cx.send_because(rule, from, reply);
             }
-            (PrimaryBackup::Disk { .. }, _) => cx.because(LATE),
+            (PrimaryBackup::Disk { .. }, _) => cx.because(IGNORE),
         }
     }
 
@@ -400,104 +424,109 @@ impl Protocol for PrimaryBackup {
         cx.flush();
         match (self, timer) {
             (PrimaryBackup::Server(server), Timer::Heartbeat) => server.on_heartbeat(cx),
-            (PrimaryBackup::Server(server), Timer::Log) => server.log_again(cx),
-            (PrimaryBackup::Server(server), Timer::Silent) => server.on_silence(cx),
-            (PrimaryBackup::Client(client), Timer::Patience(id)) => {
-                let to = other(cx, Some(client.asks));
-                client.asks = to;
-                client.calls.impatient(id, &ASKING, cx, |call, cx| Client::send(to, call, cx));
+            (PrimaryBackup::Server(server), Timer::Log) => server.send_unacked_entries(cx),
+            (PrimaryBackup::Server(server), Timer::Suspicion) => server.on_failure_timeout(cx),
+            (PrimaryBackup::Client(client), Timer::Timeout(id)) => {
+                let to = other_server(cx, Some(client.server));
+                client.server = to;
+                client
+                    .pending
+                    .on_timeout(id, &CLIENT_CONFIG, cx, |request, cx| Client::send(to, request, cx));
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         if let PrimaryBackup::Client(client) = self {
-            let to = client.asks;
-            client.told = None;
-            client.calls.ask((id, op), &ASKING, cx, |call, cx| Client::send(to, call, cx));
+            let to = client.server;
+            client.last_result = None;
+            client.pending.start((id, op), &CLIENT_CONFIG, cx, |request, cx| Client::send(to, request, cx));
         }
     }
 
     fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
             PrimaryBackup::Server(server) => server.summary(knobs),
-            PrimaryBackup::Client(Client { calls, told, .. }) => {
-                calls.summary().arc("patience").cells(heard(told.as_ref()))
+            PrimaryBackup::Client(Client { pending, last_result, .. }) => {
+                pending.summary().timer_arc("timeout").cells(last_result_cell(last_result.as_ref()))
             }
-            PrimaryBackup::Disk { mark } => {
-                let mark = mark.iter().map(|&node| Card::new(cast.name(node)).hue(Hue::Amber).firm(true));
-                NodeSummary::new("shared disk", Shape::Cylinder, Hue::Violet).cells([Cell::row("mark", mark)])
+            PrimaryBackup::Disk { flag } => {
+                let flag = flag.iter().map(|&node| Card::new(cast.name(node)).hue(Hue::Amber).solid(true));
+                NodeSummary::new("shared disk", Shape::Cylinder, Hue::Violet).cells([Cell::row("mark", flag)])
             }
         }
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
-        let entry = |verb: &str, op: &Op| match op {
+        let op_label = |verb: &str, op: &Op| match op {
             Op::Write(key, value) => MessageLabel::new(verb, format!("{key}={value}"), Hue::Amber),
             Op::Read(key) => MessageLabel::new(&verb.replace("write", "read"), key, Hue::Sky),
         };
         match msg {
-            Msg::Request(_, op) => entry("write", op),
-            Msg::Answer(_, found) => found.label(),
-            Msg::Log(_, logged) => entry("log write", &logged.op),
-            Msg::Ack(number) => MessageLabel::new("has", number, Hue::Green).reply(),
-            Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Grey),
-            Msg::MayI => MessageLabel::new("may I go on?", "", Hue::Violet),
-            Msg::YouMay => MessageLabel::new("yes", "", Hue::Green).reply(),
-            Msg::YouMayNot => MessageLabel::new("no", "", Hue::Red).reply(),
-            Msg::Here => MessageLabel::new("ask me", "", Hue::Amber),
+            Msg::Request(_, op) => op_label("write", op),
+            Msg::Reply(_, version) => version.label(),
+            Msg::Log(_, logged) => op_label("log write", &logged.op),
+            Msg::Ack(seq) => MessageLabel::new("has", seq, Hue::Green).reply(),
+            Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Gray),
+            Msg::TestAndSet => MessageLabel::new("may I go on?", "", Hue::Violet),
+            Msg::Granted => MessageLabel::new("yes", "", Hue::Green).reply(),
+            Msg::Denied => MessageLabel::new("no", "", Hue::Red).reply(),
+            Msg::Redirect => MessageLabel::new("ask me", "", Hue::Amber),
         }
     }
 
     fn properties() -> Vec<Property<PrimaryBackup>> {
         vec![
             Property::always(
-                "answers-last",
-                "Whoever goes on alone has everything that a client was told is saved",
+                "acknowledged-writes-durable",
+                "A server that goes live has every acknowledged write",
                 "Scales et al. 2010 §2.2, Output Requirement",
-                answers_last,
+                check_acknowledged_writes,
             )
-            .is("K16"),
+            .checker(Checker::Durability),
             Property::always(
-                "one-goes-on",
-                "Never do both go on alone",
+                "no-split-brain",
+                "At most one server goes live",
                 "Scales et al. 2010 §2.3",
-                |global| match alone(global)[..] {
-                    [(one, _), (other, _), ..] => {
-                        let names = (global.name(one), global.name(other));
-                        broken(format!("{} and {} both go on alone", names.0, names.1), &[one, other])
-                    }
+                |global| match live_servers(global)[..] {
+                    [(a, _), (b, _), ..] => violation(
+                        tr!("{a} and {b} have both gone live", a = global.name(a), b = global.name(b)),
+                        &[a, b],
+                    ),
                     _ => Ok(()),
                 },
             )
-            .is("K6"),
+            .checker(Checker::ElectionSafety),
             Property::linearizable("Herlihy & Wing 1990 §2", |global| {
-                nothing_older(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
+                check_monotonic_versions(global, |(Op::Write(key, _) | Op::Read(key))| key.clone())
             }),
         ]
     }
 }
 
-fn alone<'a>(global: &GlobalState<'a, PrimaryBackup>) -> Vec<(NodeId, &'a Server)> {
-    let alone = |(id, node): (NodeId, &'a PrimaryBackup)| match node {
-        PrimaryBackup::Server(server) if server.mode == Mode::Alone => Some((id, server)),
+/// Returns the running servers that have gone live.
+fn live_servers<'a>(global: &GlobalState<'a, PrimaryBackup>) -> Vec<(NodeId, &'a Server)> {
+    let as_live = |(id, node): (NodeId, &'a PrimaryBackup)| match node {
+        PrimaryBackup::Server(server) if server.mode == Mode::Live => Some((id, server)),
         _ => None,
     };
-    global.up().filter_map(alone).collect()
+    global.live_nodes().filter_map(as_live).collect()
 }
 
-fn answers_last(global: &GlobalState<'_, PrimaryBackup>) -> Verdict {
-    for (id, server) in alone(global) {
-        let told =
-            global.history.iter().filter(|record| matches!(record.returned, Some((Answer::Done(_), _))));
-        let mut writes = told.filter(|record| matches!(record.op, Op::Write(..)));
+fn check_acknowledged_writes(global: &GlobalState<'_, PrimaryBackup>) -> Verdict {
+    for (id, server) in live_servers(global) {
+        let acknowledged =
+            global.history.iter().filter(|record| matches!(record.returned, Some((Response::Done(_), _))));
+        let mut writes = acknowledged.filter(|record| matches!(record.op, Op::Write(..)));
         if let Some(lost) = writes.find(|record| !server.log.iter().any(|entry| entry.id == record.id)) {
-            let (client, name) = (global.name(lost.client), global.name(id));
-            return broken(
-                format!("{client} was told that “{}” is saved, and {name} lacks it", lost.op),
-                &[id],
+            let reason = tr!(
+                "“{operation}” was acknowledged to {client}, but {server} doesn't have it",
+                operation = lost.op,
+                client = global.name(lost.client),
+                server = global.name(id)
             );
+            return violation(reason, &[id]);
         }
     }
     Ok(())

@@ -1,115 +1,124 @@
-//! A register kept by quorums: of N replicas W must take a write, and R must answer a read.
+//! A quorum register: a write needs acknowledgments from W of N replicas, and a read needs replies from R.
 //!
-//! Gifford, *Weighted Voting for Replicated Data*, SOSP 1979: if R + W > N, every read asks a replica that
-//! has the latest completed write. DeCandia et al., *Dynamo*, SOSP 2007, gave that up for availability:
-//! R and W are chosen freely (§4.5), and a *sloppy* quorum counts a standby for a replica that does not
-//! answer (§4.6); it keeps the write with a hint for whom it is and hands it over later. Clients drive
-//! their operations themselves (§6.4).
+//! If R + W > N, every read quorum includes a replica with the latest completed write (Gifford, *Weighted
+//! Voting for Replicated Data*, SOSP 1979). Dynamo (DeCandia et al., SOSP 2007) trades that guarantee for
+//! availability. R and W are configurable (§4.5), and a *sloppy quorum* lets a standby substitute for an
+//! unresponsive replica and deliver the write later, which is called *hinted handoff* (§4.6). Clients
+//! coordinate their own operations (§6.4).
 //!
-//! Even strict quorums with R + W > N are no register that looks like one copy: a read that overlaps a
-//! write may find it, and a later read may not. See [`crate::abd_register`]; what both share is in
-//! [`crate::register`].
+//! Even strict quorums with R + W > N aren't linearizable: a read that overlaps a write may return the new
+//! value while a later read returns the old one. [`crate::abd_register`] fixes that. The code that the two
+//! protocols share is in [`crate::register`].
 
 use std::rc::Rc;
 
-use faultline_model::Lie;
+use faultline_model::ByzantineBehavior;
 use faultline_model::prelude::*;
 
-use crate::register::{self, Client, Judge, Op, Phase, Quorums, Replica, Ret, Stamp, Version};
+use crate::register::{
+    self, Client, Op, Phase, QuorumProtocol, RegisterChecker, Replica, Ret, Timestamp, Version,
+};
 
 rules! {
-    NUMBER = "number", "numbers its write, notes the number on disk and sends the write to all N replicas",
-        "Gifford 1979 §3";
-    ASK_FIRST = "ask-first", "asks for the latest number: others write too", "Gifford 1979 §3";
-    HIGHER = "higher", "takes a number above all that R replicas know and sends its write to all N", "Gifford 1979 §3";
-    READ = "read", "asks all N replicas what they hold", "DeCandia et al. 2007 §4.5";
-    WAIT = "wait", "notes the answer; it is not yet a quorum", "DeCandia et al. 2007 §4.5";
-    WRITTEN = "written", "has W acknowledgements: the write is done", "DeCandia et al. 2007 §4.5";
-    READ_DONE = "read-done", "has R answers and returns the one with the highest number", "DeCandia et al. 2007 §4.5";
-    LATE = "late", "ignores the answer: it has a quorum already", "DeCandia et al. 2007 §4.5";
-    NOTHING_TO_RETRY = "nothing-to-retry", "waits for nothing", "DeCandia et al. 2007 §4.5";
-    QUEUE = "queue", "keeps the operation until the one before it is over", "Herlihy & Wing 1990 §2";
-    NOT_FOR_ME = "not-for-me", "refuses: this node does not take that operation", "DeCandia et al. 2007 §6.4";
-    ANSWER = "answer", "tells what it holds", "DeCandia et al. 2007 §4.5";
-    ADOPT = "adopt", "takes the value over, as its number is higher", "Gifford 1979 §3";
-    KEEP = "keep", "holds something as late or later", "Gifford 1979 §3";
-    READ_REPAIR = "read-repair", "sends what it returns to replicas that answered with something older",
+    WRITE = "write", "persists a new timestamp and sends the write to all N replicas", "Gifford 1979 §3";
+    QUERY_TIMESTAMP = "query-timestamp",
+        "queries the replicas for the latest timestamp because there are other writers", "Gifford 1979 §3";
+    WRITE_AFTER_QUERY = "write-after-query",
+        "picks a timestamp higher than those of R replicas and sends the write to all N", "Gifford 1979 §3";
+    READ = "read", "queries all N replicas", "DeCandia et al. 2007 §4.5";
+    WAIT = "wait", "records the reply and keeps waiting for a quorum", "DeCandia et al. 2007 §4.5";
+    WRITE_DONE = "write-done", "completes the write after W acknowledgments", "DeCandia et al. 2007 §4.5";
+    READ_DONE = "read-done", "returns the newest value among R replies", "DeCandia et al. 2007 §4.5";
+    LATE_REPLY = "late-reply", "ignores the reply because it already has a quorum",
+        "DeCandia et al. 2007 §4.5";
+    NOTHING_TO_RETRY = "nothing-to-retry", "has nothing to retry", "DeCandia et al. 2007 §4.5";
+    QUEUE = "queue", "queues the operation until the previous one completes", "Herlihy & Wing 1990 §2";
+    REFUSE = "refuse", "refuses the write because it is a read-only client", "DeCandia et al. 2007 §6.4";
+    REPLY = "reply", "replies with its current version", "DeCandia et al. 2007 §4.5";
+    ADOPT = "adopt", "stores the value because its timestamp is higher", "Gifford 1979 §3";
+    KEEP = "keep", "keeps its current version, which is at least as new", "Gifford 1979 §3";
+    READ_REPAIR = "read-repair", "sends the newest version to the replica that replied with a stale one",
         "DeCandia et al. 2007 §5";
-    STRICT_QUORUM = "strict-quorum", "asks the silent replicas again: nobody else counts", "Gifford 1979 §2";
-    SLOPPY_QUORUM = "sloppy-quorum", "asks the silent replicas again, and the standby in their stead",
+    STRICT_QUORUM = "strict-quorum", "retries the replicas that haven't replied", "Gifford 1979 §2";
+    SLOPPY_QUORUM = "sloppy-quorum",
+        "retries the replicas that haven't replied and falls back on the standby",
         "DeCandia et al. 2007 §4.6";
-    ANSWER_FOR_OTHERS = "answer-for-others", "tells the latest that it keeps for others", "DeCandia et al. 2007 §4.6";
-    HINT = "hint", "keeps the write with a hint for whom it is, and acknowledges it", "DeCandia et al. 2007 §4.6";
-    HANDOFF = "handoff", "hands over what it keeps to those whom it is for", "DeCandia et al. 2007 §4.6";
-    HANDOFF_DONE = "handoff-done", "forgets what has been taken over", "DeCandia et al. 2007 §4.6";
-    HANDOFF_LATE = "handoff-late", "keeps what it has: it is later than what was taken over, or gone",
+    REPLY_FROM_HINTS = "reply-from-hints", "replies with its newest hinted write",
+        "DeCandia et al. 2007 §4.6";
+    HINT = "hint", "stores the write with a hint naming the intended replicas, and acknowledges it",
+        "DeCandia et al. 2007 §4.6";
+    HANDOFF = "handoff", "sends its hinted writes to the intended replicas", "DeCandia et al. 2007 §4.6";
+    HANDOFF_DONE = "handoff-done", "deletes the hint now that the replica has the write",
+        "DeCandia et al. 2007 §4.6";
+    HANDOFF_STALE = "handoff-stale",
+        "ignores the acknowledgment because that hint was already deleted or replaced",
         "DeCandia et al. 2007 §4.6";
 }
 
 params! {
     pub struct Knobs {
-        /// How many replicas must answer a read (R); more than there are count as all.
+        /// Read quorum size R, capped at the number of replicas.
         "r" r: u64 = 2, KnobKind::count(1, 9);
-        /// How many replicas must take a write (W); more than there are count as all.
+        /// Write quorum size W, capped at the number of replicas.
         "w" w: u64 = 2, KnobKind::count(1, 9);
-        /// Whether only the replicas themselves count; off, the standby stands in for a silent one.
+        /// Whether only replicas count toward a quorum; if off, the standby can substitute for one.
         "strict-quorum" strict: bool = true, KnobKind::rule("strict-quorum");
-        /// Whether a reader sends what it returns to replicas whose answers were older.
+        /// Whether a reader sends the newest version to replicas that replied with a stale one.
         "read-repair" read_repair: bool = true, KnobKind::rule("read-repair");
-        /// How often the standby tries to hand over what it keeps for others; 0s never.
-        "handoff-every" handoff_every: Span = Span::secs(1), KnobKind::span(Span::ZERO, Span::secs(3_600));
-        /// Whether there is a standby.
+        /// Interval between the standby's hinted handoff attempts; 0s disables handoff.
+        "handoff-interval" handoff_interval: Duration = Duration::secs(1), KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
+        /// Whether to include a standby node.
         "standby" standby: bool = true, KnobKind::Flag;
-        /// How many clients there are.
+        /// Number of clients.
         "clients" clients: u64 = 2, KnobKind::count(1, 6);
-        /// How many of them may write; if more than one, a writer first asks R replicas for the latest number.
+        /// Number of clients that may write; with several, each write first queries R replicas.
         "writers" writers: u64 = 1, KnobKind::count(1, 6);
-        /// How long a client waits before it takes a replica for silent; 0s for ever.
-        "retry-after" retry_after: Span = Span::millis(200), KnobKind::span(Span::ZERO, Span::secs(60));
+        /// Time a client waits before retrying unresponsive replicas; 0s disables retries.
+        "retry-after" retry_after: Duration = Duration::millis(200), KnobKind::duration(Duration::ZERO, Duration::secs(60));
     }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    /// What do you hold?
+    /// A request for the recipient's current version.
     Query(OpId),
-    Answer(OpId, Version),
-    /// Hold this, unless you hold something later. The hint says for whom the standby is to keep it; it is empty
-    /// for a replica.
+    Reply(OpId, Version),
+    /// A request to store the version if it is newer. The hint lists the intended replicas when the message
+    /// goes to the standby, and is empty otherwise.
     Update(OpId, Version, Vec<NodeId>),
     Ack(OpId),
-    /// A reader found this replica behind.
+    /// A read repair for a stale replica.
     Repair(Version),
-    /// The standby hands over what it has kept.
+    /// A hinted write, sent by the standby to its intended replica.
     Handoff(Version),
-    HandoffAck(Stamp),
+    HandoffAck(Timestamp),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// A client's answers are overdue.
+    /// A client's current phase has timed out.
     Retry,
-    /// The standby tries to hand over.
+    /// The standby's next handoff attempt is due.
     Handoff,
 }
 
-/// What a replica holds, or of a client the stamp of its last write; what the standby keeps, and for whom.
+/// Durable state: a replica's version, a client's last write timestamp, or the standby's hints.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Disk {
-    pub held: Version,
+    pub version: Version,
     pub hints: SortedMap<NodeId, Version>,
 }
 
 impl From<Version> for Disk {
-    fn from(held: Version) -> Disk {
-        Disk { held, hints: SortedMap::new() }
+    fn from(version: Version) -> Disk {
+        Disk { version, hints: SortedMap::new() }
     }
 }
 
-/// Stands in for replicas that do not answer.
+/// A node that substitutes for unresponsive replicas in a sloppy quorum.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Standby {
-    /// What it keeps, and for whom.
+    /// The newest undelivered write for each replica.
     pub hints: SortedMap<NodeId, Version>,
 }
 
@@ -123,109 +132,116 @@ pub enum QuorumRegister {
 
 type Ctx<'a> = Cx<'a, QuorumRegister>;
 
-impl Quorums for QuorumRegister {
+impl QuorumProtocol for QuorumRegister {
     const QUERY: fn(OpId) -> Msg = Msg::Query;
-    const ANSWER: fn(OpId, Version) -> Msg = Msg::Answer;
+    const REPLY: fn(OpId, Version) -> Msg = Msg::Reply;
     const UPDATE: fn(OpId, Version) -> Msg = |op, version| Msg::Update(op, version, vec![]);
     const RETRY: Timer = Timer::Retry;
 
-    fn clients(knobs: &Knobs) -> (u64, Span) {
+    fn client_config(knobs: &Knobs) -> (u64, Duration) {
         (knobs.writers, knobs.retry_after)
     }
 
-    fn sizes(replicas: usize, knobs: &Knobs) -> (usize, usize) {
+    fn quorum_sizes(replicas: usize, knobs: &Knobs) -> (usize, usize) {
         (replicas.min(knobs.r as usize), replicas.min(knobs.w as usize))
     }
 
-    fn found(client: &mut Client, heard: SortedMap<NodeId, Stamp>, newest: Version, cx: &mut Ctx<'_>) {
+    fn on_read_quorum(
+        client: &mut Client,
+        replies: SortedMap<NodeId, Timestamp>,
+        newest: Version,
+        cx: &mut Ctx<'_>,
+    ) {
         if cx.params().read_repair {
-            for (&node, _) in heard.iter().filter(|&(_, &stamp)| stamp < newest.stamp) {
-                repair(node, &newest, cx);
+            for (&node, _) in replies.iter().filter(|&(_, &timestamp)| timestamp < newest.timestamp) {
+                send_repair(node, &newest, cx);
             }
-            client.last_read = client.calls.front().map(|call| (call.id, newest.clone()));
+            client.last_read = client.pending.front().map(|request| (request.id, newest.clone()));
         }
-        client.done(Ret::Value(newest.value), READ_DONE, cx);
+        client.complete(Ret::Value(newest.value), READ_DONE, cx);
     }
 
-    fn answered(msg: &Msg) -> Option<(OpId, &Version)> {
-        if let Msg::Answer(op, version) = msg { Some((*op, version)) } else { None }
+    fn as_reply(msg: &Msg) -> Option<(OpId, &Version)> {
+        if let Msg::Reply(op, version) = msg { Some((*op, version)) } else { None }
     }
 }
 
-/// The standby's answer is what it keeps for others; they are told themselves.
-fn repair(node: NodeId, newest: &Version, cx: &mut Ctx<'_>) {
+/// Sends a read repair to `node` if it is a replica. The standby only holds hints, so it is never repaired.
+fn send_repair(node: NodeId, newest: &Version, cx: &mut Ctx<'_>) {
     if cx.cast().role(node) == "replica" {
         cx.send(node, Msg::Repair(newest.clone()));
     }
 }
 
-/// An answer to a read that is over shows whether that replica is behind.
-fn on_late_answer(client: &Client, from: NodeId, op: OpId, version: &Version, cx: &mut Ctx<'_>) {
+/// Handles a reply to a completed read, repairing the sender if it is stale.
+fn on_late_reply(client: &Client, from: NodeId, op: OpId, version: &Version, cx: &mut Ctx<'_>) {
     match &client.last_read {
-        Some((read, newest)) if *read == op && version.stamp < newest.stamp => {
+        Some((read, newest)) if *read == op && version.timestamp < newest.timestamp => {
             cx.because(READ_REPAIR);
-            repair(from, newest, cx);
+            send_repair(from, newest, cx);
         }
-        _ => cx.because(LATE),
+        _ => cx.because(LATE_REPLY),
     }
 }
 
-/// Asks the silent replicas again, and if they need not answer themselves the standby in their stead.
+/// Retries the unresponsive replicas and, with a sloppy quorum, also contacts the standby.
 fn on_retry(client: &Client, cx: &mut Ctx<'_>) {
     let strict = cx.params().strict;
-    let silent = client.on_retry(if strict { STRICT_QUORUM } else { SLOPPY_QUORUM }, cx);
-    let (Some(call), Some(phase)) = (client.calls.front(), &client.phase) else { return };
-    for standby in cx.cast().of_role("standby").filter(|&standby| !strict && !phase.has_heard(standby)) {
+    let unresponsive = client.on_retry(if strict { STRICT_QUORUM } else { SLOPPY_QUORUM }, cx);
+    let (Some(request), Some(phase)) = (client.pending.front(), &client.phase) else { return };
+    for standby in cx.cast().of_role("standby").filter(|&standby| !strict && !phase.has_replied(standby)) {
         cx.send(
             standby,
             match phase {
-                Phase::Query { .. } => Msg::Query(call.id),
-                Phase::Update { version, .. } => Msg::Update(call.id, version.clone(), silent.clone()),
+                Phase::Query { .. } => Msg::Query(request.id),
+                Phase::Update { version, .. } => {
+                    Msg::Update(request.id, version.clone(), unresponsive.clone())
+                }
             },
         );
     }
 }
 
 impl Standby {
-    fn wait(&self, cx: &mut Ctx<'_>) {
-        let every = cx.params().handoff_every;
-        if !self.hints.is_empty() && every > Span::ZERO {
-            cx.arm(Timer::Handoff, every);
+    fn schedule_handoff(&self, cx: &mut Ctx<'_>) {
+        let interval = cx.params().handoff_interval;
+        if !self.hints.is_empty() && interval > Duration::ZERO {
+            cx.set_timer(Timer::Handoff, interval);
         }
     }
 
-    fn save(&self, cx: &mut Ctx<'_>) {
-        cx.persist(Disk { held: Version::default(), hints: self.hints.clone() });
+    fn persist(&self, cx: &mut Ctx<'_>) {
+        cx.persist(Disk { version: Version::default(), hints: self.hints.clone() });
     }
 
     fn on_query(&self, from: NodeId, op: OpId, cx: &mut Ctx<'_>) {
-        cx.because(ANSWER_FOR_OTHERS);
-        let latest = self.hints.values().max_by_key(|version| version.stamp);
-        cx.send(from, Msg::Answer(op, latest.cloned().unwrap_or_default()));
+        cx.because(REPLY_FROM_HINTS);
+        let latest = self.hints.values().max_by_key(|version| version.timestamp);
+        cx.send(from, Msg::Reply(op, latest.cloned().unwrap_or_default()));
     }
 
-    fn keep(&mut self, version: &Version, meant_for: &[NodeId], cx: &mut Ctx<'_>) {
+    fn store_hint(&mut self, version: &Version, intended: &[NodeId], cx: &mut Ctx<'_>) {
         cx.because(HINT);
-        for &replica in meant_for {
-            let kept = self.hints.entry(replica).or_default();
-            if version.stamp > kept.stamp {
-                *kept = version.clone();
+        for &replica in intended {
+            let hint = self.hints.entry(replica).or_default();
+            if version.timestamp > hint.timestamp {
+                *hint = version.clone();
             }
         }
-        self.save(cx);
-        self.wait(cx);
+        self.persist(cx);
+        self.schedule_handoff(cx);
     }
 
-    fn forget(&mut self, replica: NodeId, stamp: Stamp, cx: &mut Ctx<'_>) {
-        // What is later than what was handed over is still to be handed over.
-        if self.hints.get(&replica).is_none_or(|kept| kept.stamp > stamp) {
-            return cx.because(HANDOFF_LATE);
+    fn on_handoff_ack(&mut self, replica: NodeId, timestamp: Timestamp, cx: &mut Ctx<'_>) {
+        // A newer hint than the acknowledged one still has to be delivered.
+        if self.hints.get(&replica).is_none_or(|hint| hint.timestamp > timestamp) {
+            return cx.because(HANDOFF_STALE);
         }
         cx.because(HANDOFF_DONE);
         self.hints.remove(&replica);
-        self.save(cx);
+        self.persist(cx);
         if self.hints.is_empty() {
-            cx.disarm(Timer::Handoff);
+            cx.cancel_timer(Timer::Handoff);
         }
     }
 
@@ -234,7 +250,7 @@ impl Standby {
         for (&replica, version) in &self.hints {
             cx.send(replica, Msg::Handoff(version.clone()));
         }
-        self.wait(cx);
+        self.schedule_handoff(cx);
     }
 }
 
@@ -244,22 +260,22 @@ impl Protocol for QuorumRegister {
     type Op = Op;
     type Ret = Ret;
     type Durable = Disk;
-    type Witness = Judge;
+    type Ghost = RegisterChecker;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "quorum-register",
         name: "Quorum register",
-        claim: "If R + W > N, a read finds every write that was acknowledged before it; else it is a gamble.",
+        claim: "If R + W > N, a read sees every write acknowledged before it began. Otherwise it may be stale.",
         source: "Gifford: Weighted Voting for Replicated Data. SOSP 1979. DeCandia et al.: Dynamo: Amazon's Highly \
                  Available Key-value Store. SOSP 2007.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<QuorumRegister> = SearchHints { is_obsolete, ..SearchHints::NONE };
+    const SEARCH_HINTS: SearchHints<QuorumRegister> = SearchHints { is_obsolete, ..SearchHints::NONE };
 
-    const LIES: &'static [Lie<QuorumRegister>] = &[
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<QuorumRegister>] = &[
         register::old_value("replica"),
         register::forged_value("replica"),
         register::old_value("standby"),
@@ -267,26 +283,26 @@ impl Protocol for QuorumRegister {
     ];
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        let replicas = Cast::default().many("S", servers, "replica");
-        let cast = if knobs.standby { replicas.one("H", "standby") } else { replicas };
-        cast.clients("C", knobs.clients as usize)
+        let replicas = Cast::default().with_nodes("S", servers, "replica");
+        let cast = if knobs.standby { replicas.with_node("H", "standby") } else { replicas };
+        cast.with_clients("C", knobs.clients as usize)
     }
 
-    /// Clients reach every server, and the standby reaches the replicas.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+    /// Links clients to every server, and the standby to the replicas.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         cast.role(from) != cast.role(to)
     }
 
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
-        let Disk { held, hints } = saved.unwrap_or_default();
+    fn boot(disk: Option<Disk>, cx: &mut Ctx<'_>) -> Self {
+        let disk = disk.unwrap_or_default();
         match cx.role() {
-            "replica" => QuorumRegister::Replica(Replica { held }),
+            "replica" => QuorumRegister::Replica(Replica { version: disk.version }),
             "standby" => {
-                let standby = Standby { hints };
-                standby.wait(cx);
+                let standby = Standby { hints: disk.hints };
+                standby.schedule_handoff(cx);
                 QuorumRegister::Standby(standby)
             }
-            _ => QuorumRegister::Client(Client::boot(held.stamp.number, cx)),
+            _ => QuorumRegister::Client(Client::boot(disk.version.timestamp.sequence, cx)),
         }
     }
 
@@ -294,29 +310,31 @@ impl Protocol for QuorumRegister {
         match (self, msg) {
             (QuorumRegister::Replica(replica), Msg::Query(op)) => replica.on_query(from, op, cx),
             (QuorumRegister::Replica(replica), Msg::Update(op, version, _)) => {
-                replica.take(version, cx);
+                replica.store_if_newer(version, cx);
                 cx.send(from, Msg::Ack(op));
             }
-            (QuorumRegister::Replica(replica), Msg::Repair(version)) => replica.take(version, cx),
+            (QuorumRegister::Replica(replica), Msg::Repair(version)) => replica.store_if_newer(version, cx),
             (QuorumRegister::Replica(replica), Msg::Handoff(version)) => {
-                let stamp = version.stamp;
-                replica.take(version, cx);
-                cx.send(from, Msg::HandoffAck(stamp));
+                let timestamp = version.timestamp;
+                replica.store_if_newer(version, cx);
+                cx.send(from, Msg::HandoffAck(timestamp));
             }
             (QuorumRegister::Standby(standby), Msg::Query(op)) => standby.on_query(from, op, cx),
-            (QuorumRegister::Standby(standby), Msg::Update(op, version, meant_for)) => {
-                standby.keep(&version, &meant_for, cx);
+            (QuorumRegister::Standby(standby), Msg::Update(op, version, intended)) => {
+                standby.store_hint(&version, &intended, cx);
                 cx.send(from, Msg::Ack(op));
             }
-            (QuorumRegister::Standby(standby), Msg::HandoffAck(stamp)) => standby.forget(from, stamp, cx),
-            (QuorumRegister::Client(client), Msg::Answer(op, version)) if client.queries(op) => {
-                client.on_answer(from, op, version, cx);
+            (QuorumRegister::Standby(standby), Msg::HandoffAck(timestamp)) => {
+                standby.on_handoff_ack(from, timestamp, cx)
             }
-            (QuorumRegister::Client(client), Msg::Answer(op, version)) => {
-                on_late_answer(client, from, op, &version, cx);
+            (QuorumRegister::Client(client), Msg::Reply(op, version)) if client.is_querying(op) => {
+                client.on_reply(from, op, version, cx);
+            }
+            (QuorumRegister::Client(client), Msg::Reply(op, version)) => {
+                on_late_reply(client, from, op, &version, cx);
             }
             (QuorumRegister::Client(client), Msg::Ack(op)) => client.on_ack(from, op, cx),
-            (node, msg) => unreachable!("{node:?} got {msg:?}"),
+            (node, msg) => unreachable!("{node:?} received unexpected message {msg:?}"),
         }
     }
 
@@ -324,7 +342,7 @@ impl Protocol for QuorumRegister {
         match (self, timer) {
             (QuorumRegister::Client(client), Timer::Retry) => on_retry(client, cx),
             (QuorumRegister::Standby(standby), Timer::Handoff) => standby.on_handoff(cx),
-            (node, timer) => unreachable!("{timer:?} fired at {node:?}"),
+            (node, timer) => unreachable!("unexpected timer {timer:?} at {node:?}"),
         }
     }
 
@@ -342,7 +360,7 @@ impl Protocol for QuorumRegister {
                 let hint = |(&id, version): (&NodeId, &Version)| Cell::new(cast.name(id), version);
                 NodeSummary::new("standby", Shape::Cylinder, Hue::Violet)
                     .cells(hints.iter().take(3).map(hint))
-                    .arc("handoff")
+                    .timer_arc("handoff")
             }
         }
     }
@@ -350,37 +368,41 @@ impl Protocol for QuorumRegister {
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         match msg {
             Msg::Query(_) => MessageLabel::new("query", "x", Hue::Sky),
-            Msg::Answer(_, version) => MessageLabel::new("holds", version.shown(), Hue::Sky).reply(),
-            Msg::Update(_, version, meant_for) if meant_for.is_empty() => {
-                MessageLabel::new("update", version.shown(), Hue::Teal)
+            Msg::Reply(_, version) => MessageLabel::new("holds", version.display_value(), Hue::Sky).reply(),
+            Msg::Update(_, version, intended) if intended.is_empty() => {
+                MessageLabel::new("update", version.display_value(), Hue::Teal)
             }
-            Msg::Update(_, version, meant_for) => {
-                let text = format!("{} for {}", version.shown(), cast.names(meant_for).replace(' ', ", "));
+            Msg::Update(_, version, intended) => {
+                let text = format!(
+                    "{} for {}",
+                    version.display_value(),
+                    cast.format_names(intended).replace(' ', ", ")
+                );
                 MessageLabel::new("keep", text, Hue::Violet)
             }
             Msg::Ack(_) => MessageLabel::new("ack", "", Hue::Green).reply(),
-            Msg::Repair(version) => MessageLabel::new("repair", version.shown(), Hue::Rose),
-            Msg::Handoff(version) => MessageLabel::new("hand over", version.shown(), Hue::Violet),
-            Msg::HandoffAck(stamp) => {
-                MessageLabel::new("taken", format!("#{}", stamp.number), Hue::Green).reply()
+            Msg::Repair(version) => MessageLabel::new("repair", version.display_value(), Hue::Rose),
+            Msg::Handoff(version) => MessageLabel::new("hand over", version.display_value(), Hue::Violet),
+            Msg::HandoffAck(timestamp) => {
+                MessageLabel::new("taken", format!("#{}", timestamp.sequence), Hue::Green).reply()
             }
         }
     }
 
     fn epoch(msg: &Msg) -> Option<u64> {
         match msg {
-            Msg::Answer(_, version)
+            Msg::Reply(_, version)
             | Msg::Update(_, version, _)
             | Msg::Repair(version)
-            | Msg::Handoff(version) => Some(version.stamp.number),
-            Msg::HandoffAck(stamp) => Some(stamp.number),
+            | Msg::Handoff(version) => Some(version.timestamp.sequence),
+            Msg::HandoffAck(timestamp) => Some(timestamp.sequence),
             Msg::Query(_) | Msg::Ack(_) => None,
         }
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Judge>) {
+    fn update_ghost(&self, me: NodeId, checker: &mut Rc<RegisterChecker>) {
         if let QuorumRegister::Client(client) = self {
-            Judge::note(seen, me, client);
+            RegisterChecker::observe(checker, me, client);
         }
     }
 
@@ -390,43 +412,52 @@ impl Protocol for QuorumRegister {
             register::linearizable("Herlihy & Wing 1990 §2"),
             Property::eventually(
                 "converged",
-                "All replicas that are up hold the same value in the end",
+                "All live replicas eventually hold the same value",
                 "DeCandia et al. 2007 §4.6, §4.7",
                 |global| {
-                    let held = |(id, node)| match node {
-                        &QuorumRegister::Replica(Replica { ref held }) => Some((id, held)),
+                    let mut versions = global.live_nodes().filter_map(|(id, node)| match node {
+                        QuorumRegister::Replica(replica) => Some((id, &replica.version)),
                         _ => None,
+                    });
+                    let Some((a, a_version)) = versions.next() else { return Ok(()) };
+                    let Some((b, b_version)) = versions.find(|&(_, version)| version != a_version) else {
+                        return Ok(());
                     };
-                    let mut all = global.up().filter_map(held);
-                    let Some((one, first)) = all.next() else { return Ok(()) };
-                    let Some((other, second)) = all.find(|&(_, held)| held != first) else { return Ok(()) };
-                    let (names, nodes) = ((global.name(one), global.name(other)), [one, other]);
-                    broken(format!("{} holds {first}, and {} holds {second}", names.0, names.1), &nodes)
+                    let reason = tr!(
+                        "{a} holds {a_version}, but {b} holds {b_version}",
+                        a = global.name(a),
+                        b = global.name(b)
+                    );
+                    violation(reason, &[a, b])
                 },
             )
-            .is("K11"),
+            .checker(Checker::Convergence),
         ]
     }
 }
 
-/// An operation goes through its phases once, so what belongs to a phase that is over is ignored for
-/// ever, unless a late answer shows that a replica needs repair. What a replica holds only gets later.
+/// Returns `true` if delivering `msg` can no longer affect the run.
+///
+/// An operation never re-enters a phase, so messages from a finished phase stay irrelevant unless they can
+/// trigger read repair. A replica's timestamp never decreases, so an update that isn't newer never will be.
 fn is_obsolete<'a>(msg: &Msg, from: NodeId, to: NodeId, node: &dyn Fn(NodeId) -> &'a QuorumRegister) -> bool {
-    let client = |id, is_over: &dyn Fn(&Client) -> bool| matches!(node(id), QuorumRegister::Client(client) if is_over(client));
-    let is_later = |version: &Version| match node(to) {
-        QuorumRegister::Replica(replica) => version.stamp > replica.held.stamp,
-        // The standby forgets, so what it kept once it may keep again.
+    let client_satisfies = |id, predicate: &dyn Fn(&Client) -> bool| matches!(node(id), QuorumRegister::Client(client) if predicate(client));
+    let is_newer = |version: &Version| match node(to) {
+        QuorumRegister::Replica(replica) => version.timestamp > replica.version.timestamp,
+        // The standby deletes delivered hints, so it may store the same version again.
         _ => true,
     };
-    let has_read = |client: &Client, op| {
-        !client.queries(op) && client.last_read.as_ref().is_none_or(|&(read, _)| read != op)
+    let is_read_finished = |client: &Client, op| {
+        !client.is_querying(op) && client.last_read.as_ref().is_none_or(|&(read, _)| read != op)
     };
     match msg {
-        Msg::Query(op) => client(from, &|client| has_read(client, *op)),
-        Msg::Answer(op, _) => client(to, &|client| has_read(client, *op)),
-        Msg::Ack(op) => client(to, &|client| !client.updates(*op)),
-        Msg::Update(op, version, _) => client(from, &|client| !client.updates(*op)) && !is_later(version),
-        Msg::Repair(version) => !is_later(version),
+        Msg::Query(op) => client_satisfies(from, &|client| is_read_finished(client, *op)),
+        Msg::Reply(op, _) => client_satisfies(to, &|client| is_read_finished(client, *op)),
+        Msg::Ack(op) => client_satisfies(to, &|client| !client.is_updating(*op)),
+        Msg::Update(op, version, _) => {
+            client_satisfies(from, &|client| !client.is_updating(*op)) && !is_newer(version)
+        }
+        Msg::Repair(version) => !is_newer(version),
         Msg::Handoff(_) | Msg::HandoffAck(_) => false,
     }
 }

@@ -1,25 +1,25 @@
-//! A shared register that quorums of replicas keep: what its protocols have in common.
+//! Clients and replicas shared by the quorum-based register protocols.
 //!
-//! A client asks the replicas what they hold (*query*) and has them hold something later (*update*); it goes on
-//! as soon as a quorum has answered. [`Judge`] decides from what clients asked and got whether all this behaves
-//! like one register.
+//! An operation has up to two phases. In the *query* phase the client collects the replicas' versions, and in
+//! the *update* phase it asks them to store a version. Each phase ends when a quorum has replied.
+//! [`RegisterChecker`] checks the resulting history for linearizability.
 
-mod judge;
+mod checker;
 
 use std::collections::VecDeque;
 use std::fmt::{self, Display};
 
 use faultline_model::prelude::*;
-use faultline_model::{Lie, Reply, RuleId, renamed};
+use faultline_model::{ByzantineBehavior, Reply, RuleId, renamed};
 
-use crate::shown::Shown;
+use crate::display_only::DisplayOnly;
 
-pub use judge::{Judge, NotOne, Stale};
-pub(crate) use judge::{linearizable, no_new_old_inversion, no_stale_read};
+pub use checker::{LinearizabilityViolation, RegisterChecker, StaleRead};
+pub(crate) use checker::{linearizable, no_new_old_inversion, no_stale_read};
 
 operations! {
     pub enum Op for "client" {
-        Write(value: Word) = "write x={value}", "write x=red";
+        Write(value: Symbol) = "write x={value}", "write x=red";
         Read = "read x", "read x";
     }
 }
@@ -27,229 +27,240 @@ operations! {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Ret {
     Ok,
-    /// This client does not take that operation.
+    /// The client isn't allowed to perform this operation.
     Refused,
-    /// The value of x; `None` when it was never written.
+    /// The value of `x`, or `None` if it has never been written.
     #[serde(untagged)]
-    Value(Option<Word>),
+    Value(Option<Symbol>),
 }
 
 impl Display for Ret {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(match self {
             Ret::Ok => "ok",
-            Ret::Value(value) => shown(value.as_ref()),
+            Ret::Value(value) => display_value(value.as_ref()),
             Ret::Refused => "refused",
         })
     }
 }
 
 impl Reply for Ret {
-    fn failed(&self) -> bool {
+    fn is_failure(&self) -> bool {
         *self == Ret::Refused
     }
 }
 
-/// What a client was told last, as it stands beneath it.
-pub(crate) fn heard(told: Option<&Word>) -> Option<Cell> {
-    told.map(|told| Cell::row("told", [Card::value(told)]))
+/// Returns the cell that shows a client's last result, if it has one.
+pub(crate) fn last_result_cell(result: Option<&Symbol>) -> Option<Cell> {
+    result.map(|result| Cell::row("told", [Card::value(result)]))
 }
 
-/// A value for people.
-pub fn shown(value: Option<&Word>) -> &str {
-    value.map_or("nothing", |word| word)
+/// Returns the display text for a register value.
+pub fn display_value(value: Option<&Symbol>) -> &str {
+    value.map_or("nothing", |value| value)
 }
 
-/// Which write is later: by number, and of equal numbers by the writer's id.
+/// A logical timestamp. Writes are ordered by sequence number, with ties broken by writer ID.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Stamp {
-    /// Counts writes; 0 stands for the register as it was before the first.
-    pub number: u64,
+pub struct Timestamp {
+    /// The write's sequence number, or 0 for the initial value.
+    pub sequence: u64,
     pub writer: NodeId,
 }
 
-/// What a replica holds: a value, `None` before the first write, and which write it comes from.
+/// A value and the timestamp of its write. The value is `None` before the first write.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Version {
-    pub stamp: Stamp,
-    pub value: Option<Word>,
+    pub timestamp: Timestamp,
+    pub value: Option<Symbol>,
 }
 
 impl Version {
-    /// Its value for people; its number is drawn as a colour.
-    pub fn shown(&self) -> &str {
-        shown(self.value.as_ref())
+    /// Returns the display text for the value. The stage shows the sequence number as a color.
+    pub fn display_value(&self) -> &str {
+        display_value(self.value.as_ref())
     }
 }
 
 impl Default for Version {
     fn default() -> Version {
-        Version { stamp: Stamp { number: 0, writer: NodeId(0) }, value: None }
+        Version { timestamp: Timestamp { sequence: 0, writer: NodeId(0) }, value: None }
     }
 }
 
 impl Display for Version {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} #{}", shown(self.value.as_ref()), self.stamp.number)
+        write!(f, "{} #{}", display_value(self.value.as_ref()), self.timestamp.sequence)
     }
 }
 
-// Rules that clients and replicas name. Each protocol words them itself, first and in this order.
-pub(crate) const NUMBER: RuleId = RuleId(0);
-pub(crate) const ASK_FIRST: RuleId = RuleId(1);
-pub(crate) const HIGHER: RuleId = RuleId(2);
+// The rules cited by the shared code. Each protocol must declare these first, in this order.
+pub(crate) const WRITE: RuleId = RuleId(0);
+pub(crate) const QUERY_TIMESTAMP: RuleId = RuleId(1);
+pub(crate) const WRITE_AFTER_QUERY: RuleId = RuleId(2);
 pub(crate) const READ: RuleId = RuleId(3);
 pub(crate) const WAIT: RuleId = RuleId(4);
-pub(crate) const WRITTEN: RuleId = RuleId(5);
+pub(crate) const WRITE_DONE: RuleId = RuleId(5);
 pub(crate) const READ_DONE: RuleId = RuleId(6);
-pub(crate) const LATE: RuleId = RuleId(7);
+pub(crate) const LATE_REPLY: RuleId = RuleId(7);
 pub(crate) const NOTHING_TO_RETRY: RuleId = RuleId(8);
 pub(crate) const QUEUE: RuleId = RuleId(9);
-pub(crate) const NOT_FOR_ME: RuleId = RuleId(10);
-pub(crate) const ANSWER: RuleId = RuleId(11);
+pub(crate) const REFUSE: RuleId = RuleId(10);
+pub(crate) const REPLY: RuleId = RuleId(11);
 pub(crate) const ADOPT: RuleId = RuleId(12);
 pub(crate) const KEEP: RuleId = RuleId(13);
 
-/// What a protocol decides for its clients and replicas; the latter have the role "replica". On a client's disk
-/// is the stamp of its last write.
-pub(crate) trait Quorums: Protocol<Op = Op, Ret = Ret, Durable: From<Version>> {
+/// The protocol-specific parts of a quorum register.
+///
+/// Replicas must have the role `"replica"`. A client persists the timestamp of its last write.
+pub(crate) trait QuorumProtocol: Protocol<Op = Op, Ret = Ret, Durable: From<Version>> {
     const QUERY: fn(OpId) -> Self::Msg;
-    const ANSWER: fn(OpId, Version) -> Self::Msg;
+    const REPLY: fn(OpId, Version) -> Self::Msg;
     const UPDATE: fn(OpId, Version) -> Self::Msg;
     const RETRY: Self::Timer;
 
-    /// How many clients may write, and how long one waits before it asks the silent replicas again; 0s for ever.
-    fn clients(knobs: &Self::Params) -> (u64, Span);
+    /// Returns the number of writers and the retry timeout. A zero timeout disables retries.
+    fn client_config(knobs: &Self::Params) -> (u64, Duration);
 
-    /// How many of the replicas must answer a query, and how many must acknowledge an update.
-    fn sizes(replicas: usize, knobs: &Self::Params) -> (usize, usize);
+    /// Returns the quorum sizes for the query phase and the update phase.
+    fn quorum_sizes(replicas: usize, knobs: &Self::Params) -> (usize, usize);
 
-    /// A read has enough answers: who has answered what, and the latest of it.
-    fn found(client: &mut Client, heard: SortedMap<NodeId, Stamp>, newest: Version, cx: &mut Cx<'_, Self>);
+    /// Handles a read whose query has reached a quorum, given each replica's timestamp and the newest
+    /// version.
+    fn on_read_quorum(
+        client: &mut Client,
+        replies: SortedMap<NodeId, Timestamp>,
+        newest: Version,
+        cx: &mut Cx<'_, Self>,
+    );
 
-    /// The operation and the version of an [`Quorums::ANSWER`].
-    fn answered(msg: &Self::Msg) -> Option<(OpId, &Version)>;
+    /// Returns the operation ID and version if `msg` is a [`QuorumProtocol::REPLY`].
+    fn as_reply(msg: &Self::Msg) -> Option<(OpId, &Version)>;
 
-    /// As whom a client signs its writes.
-    fn writer(cx: &Cx<'_, Self>) -> NodeId {
+    /// Returns the ID that this client puts in its timestamps.
+    fn writer_id(cx: &Cx<'_, Self>) -> NodeId {
         cx.me()
     }
 }
 
+/// An operation that is queued or in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Call {
+pub struct PendingOp {
     pub id: OpId,
     pub op: Op,
 }
 
-/// An operation that is over.
+/// A completed operation and its result.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Done {
+pub struct CompletedOp {
     pub id: OpId,
     pub ret: Ret,
 }
 
-/// A client: one operation at a time, in order.
+/// A client, which runs its operations one at a time, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
-    /// Whether it may write.
-    pub writes: bool,
-    /// The number of its last write.
-    pub number: u64,
-    /// Its operations; the first is under way.
-    pub calls: VecDeque<Call>,
+    /// Whether this client may write.
+    pub is_writer: bool,
+    /// The sequence number of this client's last write.
+    pub last_sequence: u64,
+    /// Outstanding operations. The first is in progress and the rest are queued.
+    pub pending: VecDeque<PendingOp>,
     pub phase: Option<Phase>,
-    pub last: Option<Done>,
-    /// The last read that is over and what it returned, where late answers to it still matter.
+    pub last_op: Option<CompletedOp>,
+    /// The last completed read and its result, kept so that late replies can trigger read repair.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub last_read: Option<(OpId, Version)>,
-    /// Whose answers have counted for its latest quorum.
+    /// The replicas in the most recent quorum, for display only.
     #[serde(skip)]
-    pub quorum: Shown<Vec<NodeId>>,
+    pub quorum: DisplayOnly<Vec<NodeId>>,
 }
 
-/// What the client waits for.
+/// The phase of the operation in progress.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Phase {
-    /// A quorum says what it holds: who has said how late a version, and the latest.
-    Query { heard: SortedMap<NodeId, Stamp>, newest: Version },
-    /// A quorum holds a version: who does.
-    Update { heard: SortedSet<NodeId>, version: Version },
+    /// Collecting versions: the timestamp from each replica that has replied, and the newest version so far.
+    Query { replies: SortedMap<NodeId, Timestamp>, newest: Version },
+    /// Storing `version`: the replicas that have acknowledged it.
+    Update { replies: SortedSet<NodeId>, version: Version },
 }
 
-// A stamp names its writer, a verdict its reader. Both are clients, and only replicas are interchangeable.
-renamed!(nameless Op, Ret, Stamp, Version, Call, Done, Judge, Replica, Shown<Vec<NodeId>>);
-renamed!(enum Phase { Query { heard, newest }, Update { heard, version } });
-renamed!(struct Client { writes, number, calls, phase, last, last_read, quorum });
+// Only replicas are interchangeable. The node IDs in timestamps and violations belong to clients.
+renamed!(nameless Op, Ret, Timestamp, Version, PendingOp, CompletedOp, RegisterChecker, Replica, DisplayOnly<Vec<NodeId>>);
+renamed!(enum Phase { Query { replies, newest }, Update { replies, version } });
+renamed!(struct Client { is_writer, last_sequence, pending, phase, last_op, last_read, quorum });
 
 impl Phase {
-    pub(crate) fn has_heard(&self, node: NodeId) -> bool {
+    pub(crate) fn has_replied(&self, node: NodeId) -> bool {
         match self {
-            Phase::Query { heard, .. } => heard.contains_key(&node),
-            Phase::Update { heard, .. } => heard.contains(&node),
+            Phase::Query { replies, .. } => replies.contains_key(&node),
+            Phase::Update { replies, .. } => replies.contains(&node),
         }
     }
 }
 
 impl Client {
-    /// The first clients of the cast write; `number` is that of this one's last write.
-    pub(crate) fn boot<P: Quorums>(number: u64, cx: &Cx<'_, P>) -> Client {
-        let writes = (cx.cast().rank(cx.me()) as u64) < P::clients(cx.params()).0;
-        Client { writes, number, ..Client::default() }
+    /// Creates a client. The first clients in the cast are the writers.
+    pub(crate) fn boot<P: QuorumProtocol>(last_sequence: u64, cx: &Cx<'_, P>) -> Client {
+        let is_writer = (cx.cast().rank(cx.me()) as u64) < P::client_config(cx.params()).0;
+        Client { is_writer, last_sequence, ..Client::default() }
     }
 
-    pub(crate) fn on_request<P: Quorums>(&mut self, id: OpId, op: Op, cx: &mut Cx<'_, P>) {
-        if op != Op::Read && !self.writes {
-            cx.because(NOT_FOR_ME);
+    pub(crate) fn on_request<P: QuorumProtocol>(&mut self, id: OpId, op: Op, cx: &mut Cx<'_, P>) {
+        if op != Op::Read && !self.is_writer {
+            cx.because(REFUSE);
             return cx.reply(id, Ret::Refused);
         }
-        self.calls.push_back(Call { id, op });
-        if self.calls.len() == 1 {
-            self.begin(cx);
+        self.pending.push_back(PendingOp { id, op });
+        if self.pending.len() == 1 {
+            self.start_next(cx);
         } else {
             cx.because(QUEUE);
         }
     }
 
-    /// Begins the first operation in line.
-    fn begin<P: Quorums>(&mut self, cx: &mut Cx<'_, P>) {
-        if !self.calls.is_empty() {
+    /// Starts the next queued operation, if any.
+    fn start_next<P: QuorumProtocol>(&mut self, cx: &mut Cx<'_, P>) {
+        if !self.pending.is_empty() {
             self.quorum.0.clear();
         }
-        match self.calls.front().map(|call| call.op.clone()) {
+        match self.pending.front().map(|request| request.op.clone()) {
             None => {}
-            Some(Op::Write(value)) if P::clients(cx.params()).0 == 1 => {
-                cx.because(NUMBER);
+            Some(Op::Write(value)) if P::client_config(cx.params()).0 == 1 => {
+                cx.because(WRITE);
                 self.write(value, 0, cx);
             }
             Some(op) => {
-                cx.because(if op == Op::Read { READ } else { ASK_FIRST });
-                self.phase = Some(Phase::Query { heard: SortedMap::new(), newest: Version::default() });
-                self.ask_the_silent(cx);
+                cx.because(if op == Op::Read { READ } else { QUERY_TIMESTAMP });
+                self.phase = Some(Phase::Query { replies: SortedMap::new(), newest: Version::default() });
+                self.send_requests(cx);
             }
         }
     }
 
-    /// Writes with a number above its own last one and above `known`.
-    fn write<P: Quorums>(&mut self, value: Word, known: u64, cx: &mut Cx<'_, P>) {
-        self.number = self.number.max(known) + 1;
-        let stamp = Stamp { number: self.number, writer: P::writer(cx) };
-        // A number must not be used again after a crash, when what was written may be half written.
-        cx.persist(Version { stamp, value: None }.into());
-        self.update(Version { stamp, value: Some(value) }, cx);
+    /// Starts a write whose sequence number exceeds both `highest_seen` and this client's last one.
+    fn write<P: QuorumProtocol>(&mut self, value: Symbol, highest_seen: u64, cx: &mut Cx<'_, P>) {
+        self.last_sequence = self.last_sequence.max(highest_seen) + 1;
+        let timestamp = Timestamp { sequence: self.last_sequence, writer: P::writer_id(cx) };
+        // Persist the timestamp first: after a crash, a partial write's timestamp must not be reused.
+        cx.persist(Version { timestamp, value: None }.into());
+        self.start_update(Version { timestamp, value: Some(value) }, cx);
     }
 
-    pub(crate) fn update<P: Quorums>(&mut self, version: Version, cx: &mut Cx<'_, P>) {
-        self.phase = Some(Phase::Update { heard: SortedSet::new(), version });
-        self.ask_the_silent(cx);
+    /// Starts the update phase for `version`.
+    pub(crate) fn start_update<P: QuorumProtocol>(&mut self, version: Version, cx: &mut Cx<'_, P>) {
+        self.phase = Some(Phase::Update { replies: SortedSet::new(), version });
+        self.send_requests(cx);
     }
 
-    /// Sends what this phase says to the replicas that have not answered it, which it returns.
-    fn ask_the_silent<P: Quorums>(&self, cx: &mut Cx<'_, P>) -> Vec<NodeId> {
-        let (Some(Call { id, .. }), Some(phase)) = (self.calls.front(), &self.phase) else { return vec![] };
-        let silent = cx.cast().of_role("replica").filter(|&replica| !phase.has_heard(replica));
-        let silent: Vec<NodeId> = silent.collect();
-        for &replica in &silent {
+    /// Sends the current phase's request to the replicas that haven't replied, and returns them.
+    fn send_requests<P: QuorumProtocol>(&self, cx: &mut Cx<'_, P>) -> Vec<NodeId> {
+        let (Some(PendingOp { id, .. }), Some(phase)) = (self.pending.front(), &self.phase) else {
+            return vec![];
+        };
+        let targets = cx.cast().of_role("replica").filter(|&replica| !phase.has_replied(replica));
+        let targets: Vec<NodeId> = targets.collect();
+        for &replica in &targets {
             cx.send(
                 replica,
                 match phase {
@@ -258,135 +269,137 @@ impl Client {
                 },
             );
         }
-        let (_, patience) = P::clients(cx.params());
-        if patience > Span::ZERO {
-            cx.arm(P::RETRY, patience);
+        let (_, timeout) = P::client_config(cx.params());
+        if timeout > Duration::ZERO {
+            cx.set_timer(P::RETRY, timeout);
         }
-        silent
+        targets
     }
 
-    /// Answers are overdue: names that rule, and returns the replicas that it has asked again.
-    pub(crate) fn on_retry<P: Quorums>(&self, rule: RuleId, cx: &mut Cx<'_, P>) -> Vec<NodeId> {
+    /// Retries the current phase, citing `rule`, and returns the replicas that were contacted.
+    pub(crate) fn on_retry<P: QuorumProtocol>(&self, rule: RuleId, cx: &mut Cx<'_, P>) -> Vec<NodeId> {
         cx.because(if self.phase.is_some() { rule } else { NOTHING_TO_RETRY });
         // A retry must not overtake the disk write that reserves the version number.
         cx.flush();
-        self.ask_the_silent(cx)
+        self.send_requests(cx)
     }
 
-    /// The phase that an operation is in; `None` when it is not under way.
+    /// Returns the phase of `op`, or `None` if it isn't in progress.
     pub(crate) fn phase_of(&self, op: OpId) -> Option<&Phase> {
-        self.phase.as_ref().filter(|_| self.calls.front().is_some_and(|call| call.id == op))
+        self.phase.as_ref().filter(|_| self.pending.front().is_some_and(|request| request.id == op))
     }
 
-    /// Whether it waits for answers to that operation's query.
-    pub(crate) fn queries(&self, op: OpId) -> bool {
+    /// Returns `true` if `op` is in its query phase.
+    pub(crate) fn is_querying(&self, op: OpId) -> bool {
         matches!(self.phase_of(op), Some(Phase::Query { .. }))
     }
 
-    /// Whether it waits for acknowledgements of that operation's update.
-    pub(crate) fn updates(&self, op: OpId) -> bool {
+    /// Returns `true` if `op` is in its update phase.
+    pub(crate) fn is_updating(&self, op: OpId) -> bool {
         matches!(self.phase_of(op), Some(Phase::Update { .. }))
     }
 
-    pub(crate) fn on_answer<P: Quorums>(
+    pub(crate) fn on_reply<P: QuorumProtocol>(
         &mut self,
         from: NodeId,
         op: OpId,
         version: Version,
         cx: &mut Cx<'_, P>,
     ) {
-        let queries = self.queries(op);
-        let Some(Phase::Query { heard, newest }) = self.phase.as_mut().filter(|_| queries) else {
-            return cx.because(LATE);
+        let is_current = self.is_querying(op);
+        let Some(Phase::Query { replies, newest }) = self.phase.as_mut().filter(|_| is_current) else {
+            return cx.because(LATE_REPLY);
         };
-        heard.insert(from, version.stamp);
-        self.quorum.0 = heard.keys().copied().collect();
-        if version.stamp > newest.stamp {
+        replies.insert(from, version.timestamp);
+        self.quorum.0 = replies.keys().copied().collect();
+        if version.timestamp > newest.timestamp {
             *newest = version;
         }
-        if heard.len() < P::sizes(cx.cast().of_role("replica").count(), cx.params()).0 {
+        if replies.len() < P::quorum_sizes(cx.cast().of_role("replica").count(), cx.params()).0 {
             return cx.because(WAIT);
         }
-        let (heard, newest) = (std::mem::take(heard), newest.clone());
-        match self.calls.front().map(|call| call.op.clone()) {
+        let (replies, newest) = (std::mem::take(replies), newest.clone());
+        match self.pending.front().map(|request| request.op.clone()) {
             Some(Op::Write(value)) => {
-                cx.because(HIGHER);
-                self.write(value, newest.stamp.number, cx);
+                cx.because(WRITE_AFTER_QUERY);
+                self.write(value, newest.timestamp.sequence, cx);
             }
-            _ => P::found(self, heard, newest, cx),
+            _ => P::on_read_quorum(self, replies, newest, cx),
         }
     }
 
-    pub(crate) fn on_ack<P: Quorums>(&mut self, from: NodeId, op: OpId, cx: &mut Cx<'_, P>) {
-        let updates = self.updates(op);
-        let Some(Phase::Update { heard, version }) = self.phase.as_mut().filter(|_| updates) else {
-            return cx.because(LATE);
+    pub(crate) fn on_ack<P: QuorumProtocol>(&mut self, from: NodeId, op: OpId, cx: &mut Cx<'_, P>) {
+        let is_current = self.is_updating(op);
+        let Some(Phase::Update { replies, version }) = self.phase.as_mut().filter(|_| is_current) else {
+            return cx.because(LATE_REPLY);
         };
-        heard.insert(from);
-        self.quorum.0 = heard.iter().copied().collect();
-        if heard.len() < P::sizes(cx.cast().of_role("replica").count(), cx.params()).1 {
+        replies.insert(from);
+        self.quorum.0 = replies.iter().copied().collect();
+        if replies.len() < P::quorum_sizes(cx.cast().of_role("replica").count(), cx.params()).1 {
             return cx.because(WAIT);
         }
-        let read = Ret::Value(version.value.clone());
-        match self.calls.front() {
-            Some(Call { op: Op::Read, .. }) => self.done(read, READ_DONE, cx),
-            _ => self.done(Ret::Ok, WRITTEN, cx),
+        let read_result = Ret::Value(version.value.clone());
+        match self.pending.front() {
+            Some(PendingOp { op: Op::Read, .. }) => self.complete(read_result, READ_DONE, cx),
+            _ => self.complete(Ret::Ok, WRITE_DONE, cx),
         }
     }
 
-    /// Answers the first operation and begins the next; the event is named after the first.
-    pub(crate) fn done<P: Quorums>(&mut self, ret: Ret, rule: RuleId, cx: &mut Cx<'_, P>) {
+    /// Completes the current operation and starts the next. The event cites `rule` even if another starts.
+    pub(crate) fn complete<P: QuorumProtocol>(&mut self, ret: Ret, rule: RuleId, cx: &mut Cx<'_, P>) {
         self.phase = None;
-        cx.disarm(P::RETRY);
-        if let Some(Call { id, .. }) = self.calls.pop_front() {
+        cx.cancel_timer(P::RETRY);
+        if let Some(PendingOp { id, .. }) = self.pending.pop_front() {
             cx.reply(id, ret.clone());
-            self.last = Some(Done { id, ret });
+            self.last_op = Some(CompletedOp { id, ret });
         }
-        self.begin(cx);
+        self.start_next(cx);
         cx.because(rule);
     }
 
     pub(crate) fn summary(&self) -> NodeSummary {
-        let (role, hue) = if self.writes { ("writer", Hue::Amber) } else { ("reader", Hue::Grey) };
-        let client = NodeSummary::new(role, Shape::Square, hue).arc("retry");
-        let client = self.quorum.0.iter().fold(client, |client, &node| client.tie("listened to", node));
-        let client = match (self.calls.front(), &self.last) {
-            (Some(call), _) => client.cell("asks", &call.op),
-            (None, Some(done)) => {
-                let got = if done.ret == Ret::Ok { "saved".to_owned() } else { done.ret.to_string() };
-                client.cells([Cell::row("got", [Card::value(&got)])])
+        let (role, hue) = if self.is_writer { ("writer", Hue::Amber) } else { ("reader", Hue::Gray) };
+        let summary = NodeSummary::new(role, Shape::Square, hue).timer_arc("retry");
+        let summary = self.quorum.0.iter().fold(summary, |acc, &node| acc.edge("listened to", node));
+        let summary = match (self.pending.front(), &self.last_op) {
+            (Some(request), _) => summary.cell("asks", &request.op),
+            (None, Some(completed)) => {
+                let result =
+                    if completed.ret == Ret::Ok { "saved".to_owned() } else { completed.ret.to_string() };
+                summary.cells([Cell::row("got", [Card::value(&result)])])
             }
-            (None, None) => client,
+            (None, None) => summary,
         };
         match &self.phase {
-            None => client,
-            Some(Phase::Query { heard, newest }) => {
-                client.cell("answers", heard.len()).cell("newest", newest)
+            None => summary,
+            Some(Phase::Query { replies, newest }) => {
+                summary.cell("answers", replies.len()).cell("newest", newest)
             }
-            Some(Phase::Update { heard, version }) => {
-                client.cell("acks", heard.len()).cell("update", version)
+            Some(Phase::Update { replies, version }) => {
+                summary.cell("acks", replies.len()).cell("update", version)
             }
         }
     }
 }
 
+/// A replica, which stores the newest version it has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
-    pub held: Version,
+    pub version: Version,
 }
 
 impl Replica {
-    pub(crate) fn on_query<P: Quorums>(&self, from: NodeId, op: OpId, cx: &mut Cx<'_, P>) {
-        cx.because(ANSWER);
-        cx.send(from, P::ANSWER(op, self.held.clone()));
+    pub(crate) fn on_query<P: QuorumProtocol>(&self, from: NodeId, op: OpId, cx: &mut Cx<'_, P>) {
+        cx.because(REPLY);
+        cx.send(from, P::REPLY(op, self.version.clone()));
     }
 
-    /// Takes a version over if it is later. What is said after this waits until it is on disk.
-    pub(crate) fn take<P: Quorums>(&mut self, version: Version, cx: &mut Cx<'_, P>) {
-        if version.stamp > self.held.stamp {
+    /// Stores `version` if it is newer. Messages sent afterward are held until the state is durable.
+    pub(crate) fn store_if_newer<P: QuorumProtocol>(&mut self, version: Version, cx: &mut Cx<'_, P>) {
+        if version.timestamp > self.version.timestamp {
             cx.because(ADOPT);
-            self.held = version;
-            cx.persist(self.held.clone().into());
+            self.version = version;
+            cx.persist(self.version.clone().into());
         } else {
             cx.because(KEEP);
             cx.flush();
@@ -395,32 +408,34 @@ impl Replica {
 
     pub(crate) fn summary(&self) -> NodeSummary {
         NodeSummary::new("replica", Shape::Circle, Hue::Sky)
-            .epoch("write", self.held.stamp.number)
-            .cells([Cell::row("x", self.held.value.iter().map(|value| Card::value(value)))])
+            .epoch("write", self.version.timestamp.sequence)
+            .cells([Cell::row("x", self.version.value.iter().map(|value| Card::value(value)))])
     }
 }
 
-// Quorums that meet in one replica bear replicas that stop, not ones that lie: for those they must meet in more
-// (Malkhi, Reiter: Byzantine Quorum Systems. 1998).
+// Quorums that intersect in a single replica tolerate crashes but not Byzantine faults, which require larger
+// intersections (Malkhi and Reiter, *Byzantine Quorum Systems*, 1998).
 
-pub(crate) const fn old_value<P: Quorums>(role: &'static str) -> Lie<P> {
-    Lie {
+/// Returns the Byzantine behavior of always reporting the initial version.
+pub(crate) const fn old_value<P: QuorumProtocol>(role: &'static str) -> ByzantineBehavior<P> {
+    ByzantineBehavior {
         id: "old-value",
-        sentence: "answers every query as if nothing had ever been written",
+        sentence: "replies to every query with the initial value",
         role,
-        tell: |msg, _, _| P::answered(msg).map(|(op, _)| P::ANSWER(op, Version::default())),
+        rewrite: |msg, _, _| P::as_reply(msg).map(|(op, _)| P::REPLY(op, Version::default())),
     }
 }
 
-pub(crate) const fn forged_value<P: Quorums>(role: &'static str) -> Lie<P> {
-    Lie {
+/// Returns the Byzantine behavior of reporting a forged value with a higher timestamp.
+pub(crate) const fn forged_value<P: QuorumProtocol>(role: &'static str) -> ByzantineBehavior<P> {
+    ByzantineBehavior {
         id: "forged-value",
-        sentence: "answers every query with a value that nobody wrote, as the latest",
+        sentence: "replies to every query with a forged value and a higher timestamp",
         role,
-        tell: |msg, _, _| {
-            let (op, &Version { stamp, .. }) = P::answered(msg)?;
-            let stamp = Stamp { number: stamp.number + 1, ..stamp };
-            Some(P::ANSWER(op, Version { stamp, value: Some("forged".into()) }))
+        rewrite: |msg, _, _| {
+            let (op, version) = P::as_reply(msg)?;
+            let forged = Timestamp { sequence: version.timestamp.sequence + 1, ..version.timestamp };
+            Some(P::REPLY(op, Version { timestamp: forged, value: Some("forged".into()) }))
         },
     }
 }

@@ -1,12 +1,13 @@
 //! Single-leader replication with lag and manual failover.
 //!
-//! The primary acknowledges a write before the replicas have it, so a read from a replica can miss it, even if the
-//! reader is the client that wrote it. Session tokens prevent that: the client says how far it has seen, and a replica
-//! that is behind waits or forwards the read to the primary (Terry et al., *Session Guarantees for Weakly Consistent
-//! Replicated Data*, PDIS 1994).
+//! The primary acknowledges a write before the replicas have it, so a read from a replica can miss it, even
+//! if the reader is the client that wrote it. Session tokens prevent that. Each read carries the latest
+//! position that the client has seen, and a replica that is behind waits or forwards the read to the primary
+//! (Terry et al., *Session Guarantees for Weakly Consistent Replicated Data*, PDIS 1994).
 //!
-//! Failover is manual. Each promotion starts a new [`Timeline`], as in PostgreSQL, and every message carries one. The
-//! latest timeline wins: its primary's log replaces all others, and writes missing from that log are lost.
+//! Failover is manual. Each promotion starts a new [`Timeline`], as in PostgreSQL, and every message carries
+//! the sender's timeline. The latest timeline wins: its primary's log replaces all others, and writes missing
+//! from that log are lost.
 
 use faultline_model::prelude::*;
 
@@ -63,13 +64,13 @@ choice! {
 params! {
     pub struct Knobs {
         /// How long the primary waits before sending a write to its asynchronous replicas.
-        "lag" lag: Span = Span::secs(2), KnobKind::span(Span::ZERO, Span::secs(3_600));
+        "lag" lag: Duration = Duration::secs(2), KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
         /// How many replicas must have a write before the primary acknowledges it. These get it without lag.
         "synchronous" synchronous: u64 = 0, KnobKind::count(0, 8);
         /// What a replica does when it is behind the client's session: answer anyway, wait, or forward to the primary.
-        "behind" behind: LagPolicy = LagPolicy::Answer, KnobKind::Choice { options: LagPolicy::WORDS };
+        "behind" behind: LagPolicy = LagPolicy::Answer, KnobKind::Choice { options: LagPolicy::OPTIONS };
         /// How long clients and servers wait for a response before they retry.
-        "timeout" timeout: Span = Span::secs(10), KnobKind::span(Span::millis(1), Span::secs(3_600));
+        "timeout" timeout: Duration = Duration::secs(10), KnobKind::duration(Duration::millis(1), Duration::secs(3_600));
         /// The number of clients.
         "clients" clients: u64 = 1, KnobKind::count(0, 32);
     }
@@ -77,34 +78,34 @@ params! {
 
 operations! {
     pub enum Op for "client" {
-        Write(key: Word, value: Word) = "write {key}={value}", "write x=red";
-        Read(key: Word, at: Word) = "read {key} at {at}", "read x at S2";
+        Write(key: Symbol, value: Symbol) = "write {key}={value}", "write x=red";
+        Read(key: Symbol, at: Symbol) = "read {key} at {at}", "read x at S2";
         /// Makes a server the primary.
-        Promote(at: Word) = "promote {at}", "promote S2", "Promote";
+        Promote(at: Symbol) = "promote {at}", "promote S2", "Promote";
     }
 }
 
-/// One primary's tenure. Within a timeline the log only grows, so any two copies of it are prefixes of one another.
+/// One primary's tenure. Within a timeline the log only grows, so each copy is a prefix of the primary's.
 ///
 /// Timelines are totally ordered by their fields, in declaration order.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Timeline {
-    /// The number of the `promote` operation that chose the primary, or 0 for the initial one. It acts as a fencing
-    /// token: the operator's latest decision wins, even if the promoted server never heard of the previous one.
+    /// The ID of the `promote` operation that chose the primary, or 0 for the initial primary. It acts as a
+    /// fencing token, so the operator's latest decision wins even if the promoted server missed earlier ones.
     pub promotion: u32,
-    /// How many timelines came before this one, as far as its primary knew.
+    /// The number of earlier timelines known to the primary when it started this timeline.
     pub epoch: u64,
-    /// Random. Tells apart timelines started by a primary that lost its disk in between and so reused an epoch.
+    /// A random value that distinguishes timelines when a primary loses its disk and reuses an epoch.
     pub nonce: u32,
     pub primary: NodeId,
 }
 
 impl Timeline {
-    /// The timeline that a run starts on, with the first server as primary.
+    /// The timeline at the start of a run, with the first server as primary.
     const INITIAL: Timeline = Timeline { promotion: 0, epoch: 0, nonce: 0, primary: NodeId(0) };
 }
 
-/// A point in the replicated history: a timeline and a log length. Clients keep one as their session token.
+/// A point in the replicated history, given by a timeline and a log length. Used as a session token.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Position {
     pub timeline: Timeline,
@@ -116,14 +117,14 @@ pub struct Position {
 pub struct Write {
     pub client: NodeId,
     pub op: OpId,
-    pub key: Word,
-    pub value: Word,
+    pub key: Symbol,
+    pub value: Symbol,
 }
 
 /// A write in the log.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
-    /// The epoch in which a primary accepted it.
+    /// The epoch in which the write was accepted.
     pub epoch: u64,
     #[serde(flatten)]
     pub write: Write,
@@ -134,28 +135,28 @@ pub struct Entry {
 pub struct Read {
     pub client: NodeId,
     pub op: OpId,
-    pub key: Word,
+    pub key: Symbol,
     /// The client's session token.
     pub seen: Position,
 }
 
-/// Every message starts with the latest timeline that its sender knows. Log indexes start at 1.
+/// A protocol message. The first field is the sender's latest known timeline. Log indexes start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Write(Timeline, Write),
     Read(Timeline, Read),
     Promote(Timeline, OpId),
     /// The result of an operation, and the position that the client has now seen.
-    Answer(Timeline, OpId, Answer<Version>, Position),
+    Answer(Timeline, OpId, Response<Version>, Position),
     /// One log entry and its index.
     Replicate(Timeline, u64, Entry),
     /// The length of the replica's log.
     Ack(Timeline, u64),
-    /// Asks for the log if the sender is behind. Carries the length of its log, or `None` if that has diverged.
+    /// A request for the log if the sender is behind. Carries its log length, or `None` if it has diverged.
     CatchUp(Timeline, Option<u64>),
     /// The primary's log.
     Snapshot(Timeline, Vec<Entry>),
-    /// Announces a timeline, and with it the primary.
+    /// An announcement of a timeline and its primary.
     Announce(Timeline),
 }
 
@@ -179,7 +180,7 @@ impl Msg {
 pub enum Timer {
     /// The lag of the write at this index has elapsed.
     Ship(u64),
-    /// A server checks on its primary or its replicas.
+    /// A server's periodic check on its primary or its replicas is due.
     Heartbeat,
     /// A client's request has timed out.
     Timeout(OpId),
@@ -198,40 +199,40 @@ impl Protocol for ReplicaLag {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Version>;
+    type Ret = Response<Version>;
     type Durable = Durable;
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "replica-lag",
         name: "Replication lag",
         claim: "Session tokens prevent stale reads, but a failover loses writes that only the primary had.",
         source: "Terry, Demers, Petersen, Spreitzer, Theimer, Welch: Session Guarantees for Weakly Consistent \
                  Replicated Data. PDIS 1994. Vogels: Eventually Consistent. ACM Queue 6(6), 2008.",
-        servers: 3,
+        default_servers: 3,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<ReplicaLag> =
+    const SEARCH_HINTS: SearchHints<ReplicaLag> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "replica").clients("C", knobs.clients as usize)
+        Cast::default().with_nodes("S", servers, "replica").with_clients("C", knobs.clients as usize)
     }
 
     fn environment() -> Environment {
         Environment { fifo: true, ..Environment::default() }
     }
 
-    /// Servers start with an initialized disk, so a server that finds none knows that it has lost its data.
+    /// Gives each server an initialized disk, so that an empty disk at boot signals data loss.
     fn initial_disk(node: NodeId, cast: &Cast, _: &Knobs) -> Option<Durable> {
         (cast.kind(node) == Kind::Server).then_some(Durable::INITIAL)
     }
 
-    fn boot(saved: Option<Durable>, cx: &mut Ctx<'_>) -> ReplicaLag {
+    fn boot(disk: Option<Durable>, cx: &mut Ctx<'_>) -> ReplicaLag {
         match cx.kind() {
-            Kind::Server => ReplicaLag::Server(Server::boot(saved, cx)),
+            Kind::Server => ReplicaLag::Server(Server::boot(disk, cx)),
             Kind::Client => ReplicaLag::Client(Client::boot()),
         }
     }
@@ -271,7 +272,7 @@ impl Protocol for ReplicaLag {
             Msg::Write(_, write) => MessageLabel::new("write", assignment(write), Hue::Amber),
             Msg::Read(_, read) => MessageLabel::new("read", &read.key, Hue::Sky),
             Msg::Promote(..) => MessageLabel::new("promote", "", Hue::Rose),
-            Msg::Answer(_, _, Answer::Done(version), _) => version.label(),
+            Msg::Answer(_, _, Response::Done(version), _) => version.label(),
             Msg::Answer(..) => MessageLabel::new("refuse", "", Hue::Red).reply(),
             Msg::Replicate(_, _, entry) => {
                 MessageLabel::new("replicate", assignment(&entry.write), Hue::Teal)

@@ -1,111 +1,115 @@
-//! A page that is put together by several machines, written as if the network were none: eight dials for the
-//! eight fallacies.
+//! A web page assembled by several services, illustrating the eight fallacies of distributed computing.
 //!
-//! L. Peter Deutsch and others at Sun listed what programmers falsely assume of a network: it is reliable;
-//! latency is zero; bandwidth is infinite; it is secure; topology does not change; there is one administrator;
-//! transport cost is zero; and, added by James Gosling, it is homogeneous (Rotem-Gal-Oz, *Fallacies of
-//! Distributed Computing Explained*). Each is an assumption of one line of code here; the rules name the line.
-//! As long as all dials are at their ideals, every line is right.
+//! L. Peter Deutsch and others at Sun listed the false assumptions that programmers make about networks:
+//! the network is reliable; latency is zero; bandwidth is infinite; the network is secure; topology doesn't
+//! change; there is one administrator; transport cost is zero; and (added by James Gosling) the network is
+//! homogeneous. See Rotem-Gal-Oz, *Fallacies of Distributed Computing Explained*. Each fallacy corresponds
+//! to a line of pseudocode, quoted in a rule, and to a knob that makes the assumption false.
 //!
-//! A browser asks a gateway for a page. The gateway asks the user service for a number and the photo service
-//! for photos, one after the other; both services ask a database.
+//! A browser requests a page from a gateway. The gateway fetches a like count from the user service and
+//! then fetches photos from the photo service, one at a time. Both services query a database.
 
 use faultline_model::{Member, OpRecord, Reply, prelude::*};
 
 rules! {
-    WAIT = "wait",
-        "“page = await get(url)”: waits for the page, however long it takes", "fallacy 1: the network is reliable";
-    LOOP = "loop",
-        "“for photo in photos { await get(photo) }”: asks for one photo after the other",
+    WAIT = "wait", "runs “page = await get(url)” and waits with no timeout",
+        "fallacy 1: the network is reliable";
+    LOOP = "loop", "runs “for photo in photos { await get(photo) }”, fetching one photo at a time",
         "fallacy 2: latency is zero";
-    BATCH = "batch", "“await get(photos)”: asks for all photos at once", "against fallacy 2: latency is zero";
-    SEND_ORIGINAL = "send-original",
-        "“send(photo.original)”: sends all of it, whatever the line carries", "fallacy 3: bandwidth is infinite";
-    READ_ALONG = "read-along",
-        "“send(token)”: reads the token, which was sent as it is", "fallacy 4: the network is secure";
-    READ_NOTHING = "read-nothing",
-        "sees that something passes, and cannot read it", "against fallacy 4: the network is secure";
-    NOT_HERE = "not-here",
-        "“PHOTOS = resolve(\"photos\")”: the service that was here has moved", "fallacy 5: topology does not change";
-    TIME_OUT = "time-out",
-        "“timeout = config.timeout”: gives up, while everybody is still at work",
+    BATCH = "batch", "runs “await get(photos)”, fetching all photos in one request",
+        "against fallacy 2: latency is zero";
+    SEND_ORIGINAL = "send-original", "runs “send(photo.original)” regardless of the available bandwidth",
+        "fallacy 3: bandwidth is infinite";
+    INTERCEPT_PLAINTEXT = "intercept-plaintext", "reads the token that “send(token)” sent in plaintext",
+        "fallacy 4: the network is secure";
+    INTERCEPT_ENCRYPTED = "intercept-encrypted", "intercepts the request but can't decrypt it",
+        "against fallacy 4: the network is secure";
+    STALE_ADDRESS = "stale-address",
+        "rejects the call because the service has moved since “PHOTOS = resolve(\"photos\")” ran",
+        "fallacy 5: topology does not change";
+    TIME_OUT = "time-out", "gives up after “timeout = config.timeout” while the services are still working",
         "fallacy 6: there is one administrator";
-    PARSE = "parse", "“parse(message)”: takes the message apart, which keeps it busy", "fallacy 7: transport cost is zero";
-    DECODE = "decode",
-        "“u32::from_be_bytes(field)”: takes the bytes for a number as it writes numbers itself",
+    PARSE = "parse", "spends time in “parse(message)”", "fallacy 7: transport cost is zero";
+    DECODE = "decode", "runs “u32::from_be_bytes(field)”, assuming that the sender uses the same byte order",
         "fallacy 8: the network is homogeneous";
-    CHECK_END_TO_END = "check-end-to-end",
-        "compares the number with its checksum, and refuses it", "against fallacy 8: the network is homogeneous";
-    ASK_USERS = "ask-users", "begins a page: asks the user service first", "Rotem-Gal-Oz";
-    ASK_DATABASE = "ask-database", "looks into the database", "Rotem-Gal-Oz";
-    FIND = "find", "finds the row", "Rotem-Gal-Oz";
-    GATHER = "gather", "gathers reads for a while, to answer them together", "fallacy 6: there is one administrator";
-    ANSWER = "answer", "answers the gateway", "Rotem-Gal-Oz";
-    PAGE = "page", "has all parts, and sends the page", "Rotem-Gal-Oz";
-    FAIL = "fail", "cannot have a part of the page, and says so", "Rotem-Gal-Oz";
+    REJECT_CORRUPT = "reject-corrupt", "rejects the like count because its checksum doesn't match",
+        "against fallacy 8: the network is homogeneous";
+    CALL_USER_SERVICE = "call-user-service", "starts building the page by calling the user service",
+        "Rotem-Gal-Oz";
+    QUERY_DATABASE = "query-database", "queries the database", "Rotem-Gal-Oz";
+    FIND = "find", "returns the query result", "Rotem-Gal-Oz";
+    BATCH_READS = "batch-reads", "delays the read so that it can be served in a batch",
+        "fallacy 6: there is one administrator";
+    REPLY = "reply", "replies to the gateway", "Rotem-Gal-Oz";
+    SEND_PAGE = "send-page", "sends the completed page", "Rotem-Gal-Oz";
+    FAIL = "fail", "returns an error because part of the page is unavailable", "Rotem-Gal-Oz";
     SHOW_ERROR = "show-error", "shows an error instead of the page", "Rotem-Gal-Oz";
-    LATE = "late", "ignores what comes for a page that is over", "Rotem-Gal-Oz";
-    MOVE = "move", "moves to another address, and has it written into the address book", "fallacy 5: topology does not change";
-    REGISTER = "register", "writes the new address into the address book", "Rotem-Gal-Oz";
-    LOOK_UP = "look-up", "looks the address up again", "against fallacy 5: topology does not change";
-    GIVE_ADDRESS = "give-address", "gives the address that is in the address book", "Rotem-Gal-Oz";
-    UPGRADE = "upgrade",
-        "runs a new version, on a machine that writes numbers the other way round", "fallacy 8: the network is homogeneous";
-    NOT_ADDRESSED = "not-addressed", "ignores what is not meant for its role", "Rotem-Gal-Oz";
+    LATE_REPLY = "late-reply", "ignores a reply that it is no longer waiting for", "Rotem-Gal-Oz";
+    MOVE = "move", "moves to a new address and updates the service registry",
+        "fallacy 5: topology does not change";
+    REGISTER = "register", "records the new address in the service registry", "Rotem-Gal-Oz";
+    LOOK_UP = "look-up", "refreshes its cached address for the photo service",
+        "against fallacy 5: topology does not change";
+    RESOLVE = "resolve", "replies with the address in the service registry", "Rotem-Gal-Oz";
+    UPGRADE = "upgrade", "is upgraded to a machine with the opposite byte order",
+        "fallacy 8: the network is homogeneous";
+    UNEXPECTED = "unexpected", "ignores an event that doesn't apply to its role", "Rotem-Gal-Oz";
 }
 
 choice! {
-    pub enum Order {
+    /// The user service's number encoding.
+    pub enum ByteOrder {
+        /// Big-endian, like every other node.
         Same = "same",
-        /// The user service writes the least significant byte first.
+        /// Little-endian.
         Mixed = "mixed",
-        /// The user service writes the last digit first: 12 as 21.
+        /// Decimal digits in reverse order, so that 12 becomes 21.
         Mirrored = "mirrored",
     }
 }
 
-const OR_NEVER: KnobKind = KnobKind::span(Span::ZERO, Span::secs(600));
+const OPTIONAL_DURATION: KnobKind = KnobKind::duration(Duration::ZERO, Duration::secs(600));
 
 params! {
     pub struct Knobs {
-        /// How many photos a page has.
+        /// Number of photos per page.
         "photos" photos: u64 = 40, KnobKind::count(1, 500);
-        /// How large a photo is, bytes.
+        /// Size of each photo, in bytes.
         "photo-size" photo_size: u64 = 20_000, KnobKind::count(0, 10_000_000);
-        /// Whether the gateway asks for all photos at once.
+        /// Whether the gateway fetches all photos in one request.
         "batching" batching: bool = false, KnobKind::Flag;
-        /// Within what time 99 of 100 pages are to be there.
-        "objective" objective: Span = Span::millis(200), KnobKind::span(Span::millis(1), Span::secs(600));
-        /// How many pages may be under way at the gateway before it counts as flooded.
-        "room" room: u64 = 20, KnobKind::count(1, 100_000);
-        /// Whether somebody on the way sees what the browser sends.
-        "onlooker" onlooker: bool = false, KnobKind::Flag;
-        /// Whether the browser encrypts what it sends.
+        /// Target for the 99th percentile of page load time.
+        "objective" objective: Duration = Duration::millis(200), KnobKind::duration(Duration::millis(1), Duration::secs(600));
+        /// Number of pending pages above which the gateway counts as overloaded.
+        "max-pending" max_pending: u64 = 20, KnobKind::count(1, 100_000);
+        /// Whether an eavesdropper intercepts the browser's requests.
+        "eavesdropper" eavesdropper: bool = false, KnobKind::Flag;
+        /// Whether the browser encrypts its requests.
         "encryption" encryption: bool = false, KnobKind::Flag;
-        /// When the photo service moves to another address; 0 is never.
-        "move-after" move_after: Span = Span::ZERO, OR_NEVER;
-        /// How long the gateway keeps an address before it looks it up again; 0 is for ever.
-        "address-lifetime" address_lifetime: Span = Span::ZERO, OR_NEVER;
-        /// How many administrators there are. The second one lets the database gather reads for 80 ms; the first one lets the gateway wait for 50 ms.
+        /// Time after which the photo service moves to a new address, or 0 for never.
+        "move-after" move_after: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Time the gateway caches an address, or 0 to cache it forever.
+        "address-lifetime" address_lifetime: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Number of administrators (with two, a 50 ms gateway timeout clashes with 80 ms read batching).
         "administrators" administrators: u64 = 1, KnobKind::count(1, 2);
-        /// How long a machine works on each message that it reads, to take it apart.
-        "parsing" parsing: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(1));
-        /// Whether all machines write numbers alike.
-        "byte-order" byte_order: Order = Order::Same, KnobKind::Choice { options: Order::WORDS };
-        /// Whether the browser checks what the user service has sent, end to end.
+        /// Time a server spends parsing each message.
+        "parse-time" parse_time: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(1));
+        /// Whether the user service encodes numbers like the other nodes, or reverses bytes or digits.
+        "byte-order" byte_order: ByteOrder = ByteOrder::Same, KnobKind::Choice { options: ByteOrder::OPTIONS };
+        /// Whether the browser verifies an end-to-end checksum on the like count.
         "checksum" checksum: bool = false, KnobKind::Flag;
-        /// Whether a database, a second photo service and somebody on the way are there, too. Without them services know all by themselves.
-        "supporting-cast" supporting_cast: bool = true, KnobKind::Flag;
+        /// Whether to include the database, the replacement photo service and the eavesdropper.
+        "extra-nodes" extra_nodes: bool = true, KnobKind::Flag;
     }
 }
 
-/// How long the database gathers reads under a second administrator.
-const GATHERING: Span = Span::millis(80);
-/// How long the gateway waits for a page under two administrators who have not talked to each other.
-const DEADLINE: Span = Span::millis(50);
-/// The browser's secret.
+/// The database's read batching delay when there are two administrators.
+const BATCH_DELAY: Duration = Duration::millis(80);
+/// The gateway's page timeout when there are two administrators.
+const PAGE_TIMEOUT: Duration = Duration::millis(50);
+/// The browser's secret access token.
 const TOKEN: u32 = 7_341;
-/// The number that the user service has for every page.
+/// The correct like count for every page.
 const LIKES: u32 = 12;
 
 operations! {
@@ -116,73 +120,74 @@ operations! {
     }
 }
 
-/// A number as it travels: four bytes, and a checksum of the number that was meant.
+/// A number in wire format, with a checksum of the original value.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Field {
     pub bytes: [u8; 4],
-    /// The sum of the bytes, each weighed by its place: it changes when they change places.
-    pub sum: u16,
+    /// The sum of the big-endian bytes, weighted by position so that it detects reordering.
+    pub checksum: u16,
 }
 
-fn weighed(number: u32) -> u16 {
-    number.to_be_bytes().into_iter().zip(1..).map(|(byte, place)| u16::from(byte) * place).sum()
+fn checksum(number: u32) -> u16 {
+    number.to_be_bytes().into_iter().zip(1..).map(|(byte, weight)| u16::from(byte) * weight).sum()
 }
 
 impl Field {
-    /// Writes a number; `reversed` with the least significant byte first.
-    pub fn encode(number: u32, reversed: bool) -> Field {
-        let bytes = if reversed { number.to_le_bytes() } else { number.to_be_bytes() };
-        Field { bytes, sum: weighed(number) }
+    /// Encodes `number` in the given byte order.
+    pub fn encode(number: u32, little_endian: bool) -> Field {
+        let bytes = if little_endian { number.to_le_bytes() } else { number.to_be_bytes() };
+        Field { bytes, checksum: checksum(number) }
     }
 
-    /// Writes a number with its last digit first.
+    /// Encodes `number` with its decimal digits reversed.
     pub fn mirrored(number: u32) -> Field {
-        let (mut left, mut written) = (number, 0);
-        while left > 0 {
-            written = written * 10 + left % 10;
-            left /= 10;
+        let (mut remaining, mut reversed) = (number, 0);
+        while remaining > 0 {
+            reversed = reversed * 10 + remaining % 10;
+            remaining /= 10;
         }
-        Field { sum: weighed(number), ..Field::encode(written, false) }
+        Field { checksum: checksum(number), ..Field::encode(reversed, false) }
     }
 
-    /// Reads it, the most significant byte first.
+    /// Decodes the bytes as a big-endian number.
     pub fn decode(self) -> u32 {
         u32::from_be_bytes(self.bytes)
     }
 
-    /// Whether what is read is what was meant, as far as the checksum says.
-    pub fn is_sound(self) -> bool {
-        weighed(self.decode()) == self.sum
+    /// Returns `true` if the decoded value matches the checksum.
+    pub fn is_valid(self) -> bool {
+        checksum(self.decode()) == self.checksum
     }
 }
 
-/// Photos are numbered from 1; number 0 is the call of the user service. Where all are asked for at once, it says
-/// how many. Passing is what an onlooker sees of a message, with its token if that can be read.
+/// A protocol message. `number` is 0 for the call to the user service and otherwise identifies a photo,
+/// starting at 1. In a batch, it is the photo count. `Intercepted` is the eavesdropper's copy of a request,
+/// and includes the token unless the request was encrypted.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Get { page: OpId, token: u32 },
-    Passing(Option<u32>),
+    Intercepted(Option<u32>),
     Call { page: OpId, number: u64 },
     Find { page: OpId, number: u64 },
     Found { page: OpId, number: u64 },
-    Answer { page: OpId, number: u64, field: Field, bytes: u32 },
+    Reply { page: OpId, number: u64, field: Field, bytes: u32 },
     Gone(OpId),
     Page { page: OpId, outcome: Result<Field, Ret>, bytes: u32 },
     Register(NodeId),
     Lookup,
     Address(NodeId),
-    CallAll { page: OpId, number: u64 },
-    AnswerAll { page: OpId, number: u64, field: Field, bytes: u32 },
+    BatchCall { page: OpId, number: u64 },
+    BatchReply { page: OpId, number: u64, field: Field, bytes: u32 },
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    /// The gateway has waited long enough for that page.
+    /// The gateway's timeout for this page has expired.
     Deadline(OpId),
     Lookup,
     Move,
-    /// The database answers what it has gathered.
-    Together,
+    /// The database serves its batch of reads.
+    Flush,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -190,7 +195,7 @@ pub enum Ret {
     Likes(u32),
     Gone,
     TimedOut,
-    Damaged,
+    Corrupt,
     Done,
     Refused,
 }
@@ -201,7 +206,7 @@ impl std::fmt::Display for Ret {
             Ret::Likes(likes) => write!(f, "{likes} likes"),
             Ret::Gone => f.write_str("gone"),
             Ret::TimedOut => f.write_str("timed out"),
-            Ret::Damaged => f.write_str("damaged"),
+            Ret::Corrupt => f.write_str("corrupt"),
             Ret::Done => f.write_str("done"),
             Ret::Refused => f.write_str("refused"),
         }
@@ -209,39 +214,39 @@ impl std::fmt::Display for Ret {
 }
 
 impl Reply for Ret {
-    fn failed(&self) -> bool {
+    fn is_failure(&self) -> bool {
         !matches!(self, Ret::Likes(_) | Ret::Done)
     }
 }
 
-/// A page under way.
+/// A page that the gateway is building.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Job {
+pub struct PendingPage {
     pub page: OpId,
     pub browser: NodeId,
-    /// Which call is under way: 0 the user service's, then the photos.
+    /// The `number` of the call that is awaiting a reply.
     pub call: u64,
     pub field: Option<Field>,
 }
 
-/// It keeps nothing on disk.
+/// The web server that assembles pages. Its state is volatile.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Gateway {
-    /// Where it takes the photo service to be.
-    pub photos_at: NodeId,
-    pub pages: Vec<Job>,
+    /// The cached address of the photo service.
+    pub photo_service: NodeId,
+    pub pages: Vec<PendingPage>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Service {
     pub moved: bool,
-    /// Whether it writes the least significant byte of a number first.
-    pub least_first: bool,
+    /// Whether this service encodes numbers as little-endian.
+    pub little_endian: bool,
 }
 
-/// A read that the database has not answered.
+/// A read that is waiting in the database's batch.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Query {
     pub from: NodeId,
@@ -252,9 +257,9 @@ pub struct Query {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Database {
-    /// The address book: where the photo service is.
-    pub photos_at: NodeId,
-    pub gathered: Vec<Query>,
+    /// The registered address of the photo service. The database doubles as the service registry.
+    pub photo_service: NodeId,
+    pub batch: Vec<Query>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -263,152 +268,155 @@ pub enum RequestChain {
     Gateway(Gateway),
     Service(Service),
     Database(Database),
-    Onlooker { token: Option<u32> },
-    Browser { waiting: Vec<OpId> },
+    Eavesdropper { token: Option<u32> },
+    Browser { pending: Vec<OpId> },
 }
 
 type Ctx<'a> = Cx<'a, RequestChain>;
 
 impl Gateway {
     fn boot(cx: &mut Ctx<'_>) -> Gateway {
-        if cx.params().address_lifetime > Span::ZERO && cx.params().supporting_cast {
-            cx.arm(Timer::Lookup, cx.params().address_lifetime);
+        if cx.params().address_lifetime > Duration::ZERO && cx.params().extra_nodes {
+            cx.set_timer(Timer::Lookup, cx.params().address_lifetime);
         }
-        Gateway { photos_at: cx.cast().the("photo service"), pages: vec![] }
+        Gateway { photo_service: cx.cast().node_with_role("photo service"), pages: vec![] }
     }
 
-    /// Asks the address book, and will ask again.
+    /// Queries the service registry and schedules the next lookup.
     fn look_up(cx: &mut Ctx<'_>) {
         cx.because(LOOK_UP);
-        cx.send(cx.cast().the("database"), Msg::Lookup);
-        cx.arm(Timer::Lookup, cx.params().address_lifetime);
+        cx.send(cx.cast().node_with_role("database"), Msg::Lookup);
+        cx.set_timer(Timer::Lookup, cx.params().address_lifetime);
     }
 
-    fn find(&mut self, page: OpId) -> Option<&mut Job> {
-        self.pages.iter_mut().find(|job| job.page == page)
+    fn find(&mut self, page: OpId) -> Option<&mut PendingPage> {
+        self.pages.iter_mut().find(|pending| pending.page == page)
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Get { page, .. } => {
-                cx.because(ASK_USERS);
-                self.pages.push(Job { page, browser: from, call: 0, field: None });
-                cx.send(cx.cast().the("user service"), Msg::Call { page, number: 0 });
+                cx.because(CALL_USER_SERVICE);
+                self.pages.push(PendingPage { page, browser: from, call: 0, field: None });
+                cx.send(cx.cast().node_with_role("user service"), Msg::Call { page, number: 0 });
                 if cx.params().administrators > 1 {
-                    cx.arm(Timer::Deadline(page), DEADLINE);
+                    cx.set_timer(Timer::Deadline(page), PAGE_TIMEOUT);
                 }
             }
-            Msg::Answer { page, number, field, .. } | Msg::AnswerAll { page, number, field, .. } => {
-                self.on_answer(page, number, field, cx);
+            Msg::Reply { page, number, field, .. } | Msg::BatchReply { page, number, field, .. } => {
+                self.on_reply(page, number, field, cx);
             }
             Msg::Gone(page) => {
                 cx.because(FAIL);
-                self.end(page, Err(Ret::Gone), 0, cx);
+                self.finish(page, Err(Ret::Gone), 0, cx);
             }
             Msg::Address(address) => {
                 cx.because(LOOK_UP);
-                self.photos_at = address;
+                self.photo_service = address;
             }
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(UNEXPECTED),
         }
     }
 
-    fn on_answer(&mut self, page: OpId, number: u64, field: Field, cx: &mut Ctx<'_>) {
+    fn on_reply(&mut self, page: OpId, number: u64, field: Field, cx: &mut Ctx<'_>) {
         let (photos, batching) = (cx.params().photos, cx.params().batching);
-        let at = self.photos_at;
-        let Some(job) = self.find(page).filter(|job| job.call == number) else {
-            return cx.because(LATE);
+        let photo_service = self.photo_service;
+        let Some(pending) = self.find(page).filter(|pending| pending.call == number) else {
+            return cx.because(LATE_REPLY);
         };
-        let first = *job.field.get_or_insert(field);
+        let likes = *pending.field.get_or_insert(field);
         if number == photos {
-            cx.because(PAGE);
+            cx.because(SEND_PAGE);
             let bytes = photos.saturating_mul(cx.params().photo_size);
-            return self.end(page, Ok(first), u32::try_from(bytes).unwrap_or(u32::MAX), cx);
+            return self.finish(page, Ok(likes), u32::try_from(bytes).unwrap_or(u32::MAX), cx);
         }
         if batching {
             cx.because(BATCH);
-            job.call = photos;
-            cx.send(at, Msg::CallAll { page, number: photos });
+            pending.call = photos;
+            cx.send(photo_service, Msg::BatchCall { page, number: photos });
         } else {
             cx.because(LOOP);
-            job.call = number + 1;
-            cx.send(at, Msg::Call { page, number: job.call });
+            pending.call = number + 1;
+            cx.send(photo_service, Msg::Call { page, number: pending.call });
         }
     }
 
-    /// The page is over, well or badly.
-    fn end(&mut self, page: OpId, outcome: Result<Field, Ret>, bytes: u32, cx: &mut Ctx<'_>) {
-        let Some(place) = self.pages.iter().position(|job| job.page == page) else {
-            return cx.because(LATE);
+    /// Sends the page or an error to the browser.
+    fn finish(&mut self, page: OpId, outcome: Result<Field, Ret>, bytes: u32, cx: &mut Ctx<'_>) {
+        let Some(index) = self.pages.iter().position(|pending| pending.page == page) else {
+            return cx.because(LATE_REPLY);
         };
-        let job = self.pages.remove(place);
-        cx.disarm(Timer::Deadline(page));
-        cx.send(job.browser, Msg::Page { page, outcome, bytes });
+        let pending = self.pages.remove(index);
+        cx.cancel_timer(Timer::Deadline(page));
+        cx.send(pending.browser, Msg::Page { page, outcome, bytes });
     }
 
     fn on_deadline(&mut self, page: OpId, cx: &mut Ctx<'_>) {
         cx.because(TIME_OUT);
-        self.end(page, Err(Ret::TimedOut), 0, cx);
+        self.finish(page, Err(Ret::TimedOut), 0, cx);
     }
 }
 
 impl Service {
     fn boot(cx: &mut Ctx<'_>) -> Service {
-        if cx.role() == "photo service" && cx.params().move_after > Span::ZERO {
-            cx.arm(Timer::Move, cx.params().move_after);
+        if cx.role() == "photo service" && cx.params().move_after > Duration::ZERO {
+            cx.set_timer(Timer::Move, cx.params().move_after);
         }
-        let least_first = cx.role() == "user service" && cx.params().byte_order == Order::Mixed;
-        Service { moved: false, least_first }
+        let little_endian = cx.role() == "user service" && cx.params().byte_order == ByteOrder::Mixed;
+        Service { moved: false, little_endian }
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Call { page, .. } | Msg::CallAll { page, .. } if self.moved => {
-                cx.because(NOT_HERE);
+            Msg::Call { page, .. } | Msg::BatchCall { page, .. } if self.moved => {
+                cx.because(STALE_ADDRESS);
                 cx.send(from, Msg::Gone(page));
             }
-            // The first call of a page looks into the database; the photos themselves are here.
-            Msg::Call { page, number } | Msg::CallAll { page, number }
-                if cx.params().supporting_cast && (number <= 1 || cx.params().batching) =>
+            // Only the first call to each service queries the database. Photos are stored locally.
+            Msg::Call { page, number } | Msg::BatchCall { page, number }
+                if cx.params().extra_nodes && (number <= 1 || cx.params().batching) =>
             {
-                cx.because(ASK_DATABASE);
-                cx.send(cx.cast().the("database"), Msg::Find { page, number });
+                cx.because(QUERY_DATABASE);
+                cx.send(cx.cast().node_with_role("database"), Msg::Find { page, number });
             }
-            Msg::Call { page, number } | Msg::CallAll { page, number } | Msg::Found { page, number } => {
-                self.answer(page, number, cx);
+            Msg::Call { page, number } | Msg::BatchCall { page, number } | Msg::Found { page, number } => {
+                self.reply(page, number, cx);
             }
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(UNEXPECTED),
         }
     }
 
-    fn answer(&self, page: OpId, number: u64, cx: &mut Ctx<'_>) {
-        cx.because(if number == 0 { ANSWER } else { SEND_ORIGINAL });
-        let all = number > 0 && cx.params().batching;
-        let photos = if all { number } else { number.min(1) };
-        let bytes = u32::try_from(photos.saturating_mul(cx.params().photo_size)).unwrap_or(u32::MAX);
+    fn reply(&self, page: OpId, number: u64, cx: &mut Ctx<'_>) {
+        cx.because(if number == 0 { REPLY } else { SEND_ORIGINAL });
+        let is_batch = number > 0 && cx.params().batching;
+        let photo_count = if is_batch { number } else { number.min(1) };
+        let bytes = u32::try_from(photo_count.saturating_mul(cx.params().photo_size)).unwrap_or(u32::MAX);
         let field = match cx.params().byte_order {
-            Order::Mirrored if cx.role() == "user service" => Field::mirrored(LIKES),
-            _ => Field::encode(LIKES, self.least_first),
+            ByteOrder::Mirrored if cx.role() == "user service" => Field::mirrored(LIKES),
+            _ => Field::encode(LIKES, self.little_endian),
         };
-        let answer = if all {
-            Msg::AnswerAll { page, number, field, bytes }
+        let reply = if is_batch {
+            Msg::BatchReply { page, number, field, bytes }
         } else {
-            Msg::Answer { page, number, field, bytes }
+            Msg::Reply { page, number, field, bytes }
         };
-        cx.send(cx.cast().the("gateway"), answer);
+        cx.send(cx.cast().node_with_role("gateway"), reply);
     }
 
     fn upgrade(&mut self, cx: &mut Ctx<'_>) -> Ret {
         cx.because(UPGRADE);
-        self.least_first = true;
+        self.little_endian = true;
         Ret::Done
     }
 
-    fn move_away(&mut self, cx: &mut Ctx<'_>) {
+    fn relocate(&mut self, cx: &mut Ctx<'_>) {
         cx.because(MOVE);
         self.moved = true;
-        if cx.params().supporting_cast {
-            cx.send(cx.cast().the("database"), Msg::Register(cx.cast().the("new photo service")));
+        if cx.params().extra_nodes {
+            cx.send(
+                cx.cast().node_with_role("database"),
+                Msg::Register(cx.cast().node_with_role("new photo service")),
+            );
         }
     }
 }
@@ -417,11 +425,11 @@ impl Database {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
             Msg::Find { page, number } if cx.params().administrators > 1 => {
-                cx.because(GATHER);
-                if self.gathered.is_empty() {
-                    cx.arm(Timer::Together, GATHERING);
+                cx.because(BATCH_READS);
+                if self.batch.is_empty() {
+                    cx.set_timer(Timer::Flush, BATCH_DELAY);
                 }
-                self.gathered.push(Query { from, page, number });
+                self.batch.push(Query { from, page, number });
             }
             Msg::Find { page, number } => {
                 cx.because(FIND);
@@ -429,64 +437,64 @@ impl Database {
             }
             Msg::Register(address) => {
                 cx.because(REGISTER);
-                self.photos_at = address;
+                self.photo_service = address;
             }
             Msg::Lookup => {
-                cx.because(GIVE_ADDRESS);
-                cx.send(from, Msg::Address(self.photos_at));
+                cx.because(RESOLVE);
+                cx.send(from, Msg::Address(self.photo_service));
             }
-            _ => cx.because(NOT_ADDRESSED),
+            _ => cx.because(UNEXPECTED),
         }
     }
 
-    fn on_together(&mut self, cx: &mut Ctx<'_>) {
+    fn flush_batch(&mut self, cx: &mut Ctx<'_>) {
         cx.because(FIND);
-        for Query { from, page, number } in self.gathered.drain(..) {
+        for Query { from, page, number } in self.batch.drain(..) {
             cx.send(from, Msg::Found { page, number });
         }
     }
 }
 
-/// The browser asks for a page.
-fn load(waiting: &mut Vec<OpId>, page: OpId, cx: &mut Ctx<'_>) {
+/// Requests a page on behalf of the browser.
+fn load_page(pending: &mut Vec<OpId>, page: OpId, cx: &mut Ctx<'_>) {
     cx.because(WAIT);
-    waiting.push(page);
-    cx.send(cx.cast().the("gateway"), Msg::Get { page, token: TOKEN });
-    if cx.params().onlooker && cx.params().supporting_cast {
+    pending.push(page);
+    cx.send(cx.cast().node_with_role("gateway"), Msg::Get { page, token: TOKEN });
+    if cx.params().eavesdropper && cx.params().extra_nodes {
         let token = (!cx.params().encryption).then_some(TOKEN);
-        cx.send(cx.cast().the("onlooker"), Msg::Passing(token));
+        cx.send(cx.cast().node_with_role("eavesdropper"), Msg::Intercepted(token));
     }
 }
 
-/// What passes the onlooker.
-fn overhear(token: &mut Option<u32>, msg: &Msg, cx: &mut Ctx<'_>) {
+/// Handles a message at the eavesdropper.
+fn eavesdrop(token: &mut Option<u32>, msg: &Msg, cx: &mut Ctx<'_>) {
     match msg {
-        Msg::Passing(Some(read)) => {
-            cx.because(READ_ALONG);
-            *token = Some(*read);
+        Msg::Intercepted(Some(plaintext)) => {
+            cx.because(INTERCEPT_PLAINTEXT);
+            *token = Some(*plaintext);
         }
-        Msg::Passing(None) => cx.because(READ_NOTHING),
-        _ => cx.because(NOT_ADDRESSED),
+        Msg::Intercepted(None) => cx.because(INTERCEPT_ENCRYPTED),
+        _ => cx.because(UNEXPECTED),
     }
 }
 
-/// A page, or what came instead.
-fn show(waiting: &mut Vec<OpId>, msg: Msg, cx: &mut Ctx<'_>) {
+/// Handles the gateway's response at the browser.
+fn on_page(pending: &mut Vec<OpId>, msg: Msg, cx: &mut Ctx<'_>) {
     let Msg::Page { page, outcome, .. } = msg else {
-        return cx.because(NOT_ADDRESSED);
+        return cx.because(UNEXPECTED);
     };
-    let Some(place) = waiting.iter().position(|other| *other == page) else {
-        return cx.because(LATE);
+    let Some(index) = pending.iter().position(|other| *other == page) else {
+        return cx.because(LATE_REPLY);
     };
-    waiting.remove(place);
+    pending.remove(index);
     let ret = match outcome {
         Err(error) => {
             cx.because(SHOW_ERROR);
             error
         }
-        Ok(field) if cx.params().checksum && !field.is_sound() => {
-            cx.because(CHECK_END_TO_END);
-            Ret::Damaged
+        Ok(field) if cx.params().checksum && !field.is_valid() => {
+            cx.because(REJECT_CORRUPT);
+            Ret::Corrupt
         }
         Ok(field) => {
             cx.because(DECODE);
@@ -502,54 +510,57 @@ impl Protocol for RequestChain {
     type Op = Op;
     type Ret = Ret;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "request-chain",
-        name: "Request chain with eight dials",
-        claim: "Every page is right, in time and private, as long as eight assumptions about the network hold.",
-        source: "Deutsch: The Eight Fallacies of Distributed Computing. 1994; the eighth by Gosling. Rotem-Gal-Oz: \
-                 Fallacies of Distributed Computing Explained.",
-        servers: 6,
+        name: "Fallacies of distributed computing",
+        claim: "Pages are correct, fast and private only while eight assumptions about the network hold.",
+        source: "Deutsch: The Eight Fallacies of Distributed Computing. 1994; the eighth by Gosling. \
+                 Rotem-Gal-Oz: Fallacies of Distributed Computing Explained.",
+        default_servers: 6,
         rules: RULES,
     };
 
     fn cast(knobs: &Knobs, _: usize) -> Cast {
         let mut cast = Cast::default()
-            .one("Gateway", "gateway")
-            .one("Users", "user service")
-            .one("Photos", "photo service");
-        if knobs.supporting_cast {
-            cast = cast.one("Photos2", "new photo service").one("DB", "database").one("Eve", "onlooker");
+            .with_node("Gateway", "gateway")
+            .with_node("Users", "user service")
+            .with_node("Photos", "photo service");
+        if knobs.extra_nodes {
+            cast = cast
+                .with_node("Photos2", "new photo service")
+                .with_node("DB", "database")
+                .with_node("Eve", "eavesdropper");
         }
         cast.join(Member::client("Browser", "browser"));
         cast
     }
 
     fn environment() -> Environment {
-        Environment { latency: Latency::Constant(Span::millis(1)), ..Environment::default() }
+        Environment { latency: Latency::Constant(Duration::millis(1)), ..Environment::default() }
     }
 
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
-        let service = |role| ["user service", "photo service", "new photo service"].contains(&role);
-        let asks = |from, to| match (cast.role(from), cast.role(to)) {
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+        let is_service = |role| ["user service", "photo service", "new photo service"].contains(&role);
+        let calls = |from, to| match (cast.role(from), cast.role(to)) {
             ("browser", to) => to == "gateway",
-            ("gateway", to) => to == "database" || service(to),
-            (from, to) => service(from) && to == "database",
+            ("gateway", to) => to == "database" || is_service(to),
+            (from, to) => is_service(from) && to == "database",
         };
-        asks(from, to) || asks(to, from) || (cast.role(from), cast.role(to)) == ("browser", "onlooker")
+        calls(from, to) || calls(to, from) || (cast.role(from), cast.role(to)) == ("browser", "eavesdropper")
     }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> RequestChain {
         match cx.role() {
             "gateway" => RequestChain::Gateway(Gateway::boot(cx)),
             "database" => RequestChain::Database(Database {
-                photos_at: cx.cast().the("photo service"),
-                gathered: vec![],
+                photo_service: cx.cast().node_with_role("photo service"),
+                batch: vec![],
             }),
-            "onlooker" => RequestChain::Onlooker { token: None },
-            "browser" => RequestChain::Browser { waiting: vec![] },
+            "eavesdropper" => RequestChain::Eavesdropper { token: None },
+            "browser" => RequestChain::Browser { pending: vec![] },
             _ => RequestChain::Service(Service::boot(cx)),
         }
     }
@@ -559,33 +570,33 @@ impl Protocol for RequestChain {
             RequestChain::Gateway(gateway) => gateway.on_message(from, msg, cx),
             RequestChain::Service(service) => service.on_message(from, msg, cx),
             RequestChain::Database(database) => database.on_message(from, msg, cx),
-            RequestChain::Onlooker { token } => return overhear(token, &msg, cx),
-            RequestChain::Browser { waiting } => return show(waiting, msg, cx),
+            RequestChain::Eavesdropper { token } => return eavesdrop(token, &msg, cx),
+            RequestChain::Browser { pending } => return on_page(pending, msg, cx),
         }
-        // What comes next waits until the message has been read.
-        cx.work(cx.params().parsing);
+        // Parsing keeps the server busy, so later messages queue up.
+        cx.work(cx.params().parse_time);
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
             (RequestChain::Gateway(gateway), Timer::Deadline(page)) => gateway.on_deadline(page, cx),
             (RequestChain::Gateway(_), Timer::Lookup) => Gateway::look_up(cx),
-            (RequestChain::Service(service), Timer::Move) => service.move_away(cx),
-            (RequestChain::Database(database), Timer::Together) => database.on_together(cx),
+            (RequestChain::Service(service), Timer::Move) => service.relocate(cx),
+            (RequestChain::Database(database), Timer::Flush) => database.flush_batch(cx),
             (node, timer) => unreachable!("{timer:?} fires at {node:?}"),
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         let ret = match (self, op) {
-            (RequestChain::Browser { waiting }, Op::Load) => return load(waiting, id, cx),
+            (RequestChain::Browser { pending }, Op::Load) => return load_page(pending, id, cx),
             (RequestChain::Service(service), Op::Upgrade) => service.upgrade(cx),
             (RequestChain::Service(service), Op::Move) if cx.role() == "photo service" => {
-                service.move_away(cx);
+                service.relocate(cx);
                 Ret::Done
             }
             _ => {
-                cx.because(NOT_ADDRESSED);
+                cx.because(UNEXPECTED);
                 Ret::Refused
             }
         };
@@ -595,33 +606,34 @@ impl Protocol for RequestChain {
     fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
         match self {
             RequestChain::Gateway(Gateway { pages, .. }) => {
-                // Photos that are asked for together are all there or none.
-                let there = |job: &Job| if knobs.batching { 0 } else { job.call.saturating_sub(1) };
-                let photos = pages.first().map(|job| Cell::level("photos", there(job), knobs.photos));
+                // Batched photos all arrive together, so there is no partial progress.
+                let fetched =
+                    |page: &PendingPage| if knobs.batching { 0 } else { page.call.saturating_sub(1) };
+                let photos = pages.first().map(|page| Cell::level("photos", fetched(page), knobs.photos));
                 NodeSummary::new("web server", Shape::Ringed, Hue::Amber)
-                    .cells([Cell::level("pages", pages.len() as u64, knobs.room)])
+                    .cells([Cell::level("pages", pages.len() as u64, knobs.max_pending)])
                     .cells(photos)
-                    .arc("deadline")
+                    .timer_arc("deadline")
             }
             RequestChain::Service(service) => {
                 let (role, hue) =
-                    if service.moved { ("moved away", Hue::Grey) } else { ("service", Hue::Sky) };
-                let reversed = service.least_first.then(|| Cell::new("bytes", "reversed"));
-                NodeSummary::new(role, Shape::Circle, hue).cells(reversed).arc("move")
+                    if service.moved { ("moved away", Hue::Gray) } else { ("service", Hue::Sky) };
+                let reversed = service.little_endian.then(|| Cell::new("bytes", "reversed"));
+                NodeSummary::new(role, Shape::Circle, hue).cells(reversed).timer_arc("move")
             }
-            RequestChain::Database(Database { gathered, .. }) => {
-                let gathers = (!gathered.is_empty()).then(|| Cell::new("gathers", gathered.len()));
-                NodeSummary::new("database", Shape::Cylinder, Hue::Teal).cells(gathers).arc("together")
+            RequestChain::Database(Database { batch, .. }) => {
+                let batched = (!batch.is_empty()).then(|| Cell::new("batched", batch.len()));
+                NodeSummary::new("database", Shape::Cylinder, Hue::Teal).cells(batched).timer_arc("flush")
             }
-            RequestChain::Onlooker { token } => {
+            RequestChain::Eavesdropper { token } => {
                 let (role, hue) =
-                    if knobs.onlooker { ("onlooker", Hue::Rose) } else { ("absent", Hue::Grey) };
+                    if knobs.eavesdropper { ("eavesdropper", Hue::Rose) } else { ("absent", Hue::Gray) };
                 NodeSummary::new(role, Shape::Hexagon, hue)
                     .cells(token.map(|token| Cell::new("token", token)))
             }
-            RequestChain::Browser { waiting } => {
-                let role = if waiting.is_empty() { "client" } else { "spinner" };
-                NodeSummary::new(role, Shape::Square, Hue::Grey)
+            RequestChain::Browser { pending } => {
+                let role = if pending.is_empty() { "client" } else { "spinner" };
+                NodeSummary::new(role, Shape::Square, Hue::Gray)
             }
         }
     }
@@ -629,18 +641,20 @@ impl Protocol for RequestChain {
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         match msg {
             Msg::Get { token, .. } => MessageLabel::new("get page", format!("token {token}"), Hue::Amber),
-            Msg::Passing(Some(token)) => MessageLabel::new("passes", format!("token {token}"), Hue::Rose),
-            Msg::Passing(None) => MessageLabel::new("passes", "unreadable", Hue::Grey),
+            Msg::Intercepted(Some(token)) => MessageLabel::new("passes", format!("token {token}"), Hue::Rose),
+            Msg::Intercepted(None) => MessageLabel::new("passes", "unreadable", Hue::Gray),
             Msg::Call { number: 0, .. } => MessageLabel::new("get", "likes", Hue::Sky),
             Msg::Call { number, .. } => MessageLabel::new("get", format!("photo {number}"), Hue::Sky),
-            Msg::CallAll { number, .. } => MessageLabel::new("get all", format!("{number} photos"), Hue::Sky),
+            Msg::BatchCall { number, .. } => {
+                MessageLabel::new("get all", format!("{number} photos"), Hue::Sky)
+            }
             Msg::Find { .. } => MessageLabel::new("find", "", Hue::Teal),
             Msg::Found { .. } => MessageLabel::new("found", "", Hue::Teal).reply(),
-            Msg::Answer { number: 0, field: Field { bytes: [a, b, c, d], .. }, .. } => {
+            Msg::Reply { number: 0, field: Field { bytes: [a, b, c, d], .. }, .. } => {
                 MessageLabel::new("likes", format!("{a} {b} {c} {d}"), Hue::Green).reply()
             }
-            Msg::Answer { number, .. } => MessageLabel::new("photo", number, Hue::Green).reply(),
-            Msg::AnswerAll { number, .. } => MessageLabel::new("photos", number, Hue::Green).reply(),
+            Msg::Reply { number, .. } => MessageLabel::new("photo", number, Hue::Green).reply(),
+            Msg::BatchReply { number, .. } => MessageLabel::new("photos", number, Hue::Green).reply(),
             Msg::Gone(_) => MessageLabel::new("not here", "", Hue::Red).reply(),
             Msg::Page { outcome: Ok(field), .. } => {
                 MessageLabel::new("page", Ret::Likes(field.decode()), Hue::Green).reply()
@@ -652,9 +666,10 @@ impl Protocol for RequestChain {
         }
     }
 
+    /// Returns the size in bytes, which is the payload plus 200 bytes of headers.
     fn size(msg: &Msg) -> Option<u32> {
         match msg {
-            Msg::Answer { bytes, .. } | Msg::AnswerAll { bytes, .. } | Msg::Page { bytes, .. } => {
+            Msg::Reply { bytes, .. } | Msg::BatchReply { bytes, .. } | Msg::Page { bytes, .. } => {
                 Some(bytes.saturating_add(200))
             }
             _ => Some(200),
@@ -666,33 +681,36 @@ impl Protocol for RequestChain {
         vec![
             Property::always(
                 "service-level",
-                "99 of 100 pages come within the objective",
+                "99% of pages load within the latency objective",
                 SOURCE,
                 service_level,
             ),
-            Property::always("no-error", "No page is an error", SOURCE, |global| {
-                for record in pages(global) {
+            Property::always("no-errors", "No page load fails", SOURCE, |global| {
+                for record in page_loads(global) {
                     if let Some((ret, _)) = &record.returned
-                        && ret.failed()
+                        && ret.is_failure()
                     {
-                        let why = format!("{} got an error: {ret}", global.name(record.client));
-                        return broken(why, &[record.client]);
+                        let client = global.name(record.client);
+                        return violation(
+                            tr!("{client} got an error ({error})", error = ret),
+                            &[record.client],
+                        );
                     }
                 }
                 Ok(())
             }),
             Property::always(
-                "right-pages",
-                "Every page shows the number that the user service has",
+                "correct-pages",
+                "Every page shows the user service's like count",
                 SOURCE,
                 |global| {
-                    for record in pages(global) {
+                    for record in page_loads(global) {
                         if let Some((Ret::Likes(likes), _)) = record.returned
                             && likes != LIKES
                         {
-                            let name = global.name(record.client);
-                            return broken(
-                                format!("{name} shows {likes} likes; there are {LIKES}"),
+                            let client = global.name(record.client);
+                            return violation(
+                                tr!("{client} shows {likes} likes instead of {expected}", expected = LIKES),
                                 &[record.client],
                             );
                         }
@@ -700,68 +718,76 @@ impl Protocol for RequestChain {
                     Ok(())
                 },
             ),
-            Property::always("token-is-secret", "Nobody on the way has read the token", SOURCE, |global| {
-                for onlooker in global.cast.of_role("onlooker") {
-                    if let RequestChain::Onlooker { token: Some(token) } = (global.node)(onlooker).0 {
-                        return broken(format!("the onlooker has read token {token}"), &[onlooker]);
+            Property::always(
+                "token-is-secret",
+                "The eavesdropper never learns the token",
+                SOURCE,
+                |global| {
+                    for node in global.cast.of_role("eavesdropper") {
+                        if let RequestChain::Eavesdropper { token: Some(token) } = (global.node)(node).0 {
+                            return violation(tr!("the eavesdropper has read token {token}"), &[node]);
+                        }
                     }
-                }
-                Ok(())
-            }),
+                    Ok(())
+                },
+            ),
             Property::always(
                 "bounded-queue",
-                "No more pages are under way than there is room for",
+                "The number of pending pages stays within the gateway's limit",
                 SOURCE,
                 bounded_queue,
             )
-            .is("K18"),
-            Property::eventually(
-                "every-page-comes",
-                "Nobody waits for a page",
-                SOURCE,
-                |global| match pages(global).find(|record| record.returned.is_none()) {
+            .checker(Checker::BoundedResources),
+            Property::eventually("all-pages-load", "Every page request completes", SOURCE, |global| {
+                match page_loads(global).find(|record| record.returned.is_none()) {
                     None => Ok(()),
-                    Some(OpRecord { client, .. }) => {
-                        broken(format!("{} waits for a page", global.name(*client)), &[*client])
-                    }
-                },
-            ),
+                    Some(OpRecord { client, .. }) => violation(
+                        tr!("{client} is still waiting for a page", client = global.name(*client)),
+                        &[*client],
+                    ),
+                }
+            }),
         ]
     }
 }
 
-fn pages<'l>(global: &GlobalState<'l, RequestChain>) -> impl Iterator<Item = &'l OpRecord<RequestChain>> {
+fn page_loads<'l>(
+    global: &GlobalState<'l, RequestChain>,
+) -> impl Iterator<Item = &'l OpRecord<RequestChain>> {
     global.history.iter().filter(|record| record.op == Op::Load)
 }
 
-/// Of 100 pages one may be late.
+/// Checks that at most 1% of completed page loads exceeded the objective.
 fn service_level(global: &GlobalState<'_, RequestChain>) -> Verdict {
-    let (mut done, mut late, mut slowest) = (0, 0, None);
-    for record in pages(global) {
+    let (mut completed, mut late, mut slowest) = (0, 0, None);
+    for record in page_loads(global) {
         let Some((_, returned)) = record.returned else {
             continue;
         };
-        done += 1;
-        let took = returned.since(record.invoked);
-        if took > global.params.objective {
+        completed += 1;
+        let latency = returned.since(record.invoked);
+        if latency > global.params.objective {
             late += 1;
-            slowest = slowest.max(Some((took, record.client)));
+            slowest = slowest.max(Some((latency, record.client)));
         }
     }
     match slowest {
-        Some((took, client)) if late * 100 > done => {
-            broken(format!("{late} of {done} pages are late; the slowest took {took}"), &[client])
+        Some((latency, client)) if late * 100 > completed => {
+            let reason =
+                tr!("{late} of {total} pages were late, and the slowest took {latency}", total = completed);
+            violation(reason, &[client])
         }
         _ => Ok(()),
     }
 }
 
 fn bounded_queue(global: &GlobalState<'_, RequestChain>) -> Verdict {
-    let (id, room) = (global.cast.the("gateway"), global.params.room);
+    let (id, limit) = (global.cast.node_with_role("gateway"), global.params.max_pending);
     match (global.node)(id).0 {
-        RequestChain::Gateway(Gateway { pages, .. }) if pages.len() as u64 > room => {
-            broken(format!("{} pages are under way; there is room for {room}", pages.len()), &[id])
-        }
+        RequestChain::Gateway(Gateway { pages, .. }) if pages.len() as u64 > limit => violation(
+            tr!("{count} pages are pending, but the limit is {limit}", count = pages.len(), limit = limit),
+            &[id],
+        ),
         _ => Ok(()),
     }
 }
@@ -771,14 +797,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_number_written_the_other_way_round_is_another_number_and_the_checksum_says_so() {
+    fn checksum_detects_reversed_bytes_and_digits() {
         assert_eq!(Field::encode(12, false).decode(), 12);
-        assert!(Field::encode(12, false).is_sound());
+        assert!(Field::encode(12, false).is_valid());
         let reversed = Field::encode(12, true);
         assert_eq!(reversed.decode(), 12 << 24);
-        assert!(!reversed.is_sound());
+        assert!(!reversed.is_valid());
         let mirrored = Field::mirrored(12);
         assert_eq!(mirrored.decode(), 21);
-        assert!(!mirrored.is_sound());
+        assert!(!mirrored.is_valid());
     }
 }

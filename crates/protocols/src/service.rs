@@ -1,173 +1,184 @@
-//! A service under load: requests wait in queues, are worked on, and ask whoever stands behind.
+//! A multi-tier service under load: queueing, load balancing, retries and overload.
 //!
-//! The nodes stand in tiers: clients, a balancer, servers in up to five layers, a cache, a database. All of them do the
-//! same. A request waits until a worker is free (Kleinrock, *Queueing Systems*, 1975). When it has been worked on, the
-//! node asks the next tier, if there is one, and answers once it has been answered. Where the next tier has several
-//! nodes, the request goes to one of them (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*,
-//! TPDS 2001), or a part of it to each of many (Dean and Barroso, *The Tail at Scale*, CACM 2013).
+//! Nodes are arranged in tiers: clients, a load balancer, up to five layers of servers, a cache and a
+//! database. Every tier runs the same logic. A request waits in a queue for a free worker (Kleinrock,
+//! *Queueing Systems*, 1975). After processing it, the node calls the next tier, if there is one, and replies
+//! when that call returns. If the next tier has several nodes, the request either goes to one of them
+//! (Mitzenmacher, *The Power of Two Choices in Randomized Load Balancing*, TPDS 2001) or fans out to many
+//! (Dean and Barroso, *The Tail at Scale*, CACM 2013).
 //!
-//! What the systems differ in is what happens when no answer comes, or a refusal: how long one waits, how often one
-//! asks again, and after what pause (*Site Reliability Engineering*, 2016, ch. 21 and 22; Brooker, *Exponential Backoff
-//! and Jitter*, AWS Architecture Blog 2015). Those are the knobs.
+//! The knobs also control how callers handle timeouts and errors: retries, backoff, budgets and circuit
+//! breakers (*Site Reliability Engineering*, 2016, ch. 21 and 22; Brooker, *Exponential Backoff and Jitter*,
+//! AWS Architecture Blog, 2015).
 
-use faultline_model::{Chance, Inbox, Purpose, QueueOrder, prelude::*};
+use faultline_model::{InboxConfig, Probability, Purpose, QueueOrder, prelude::*};
 
-use crate::shown::Shown;
+use crate::display_only::DisplayOnly;
 
 rules! {
-    ARRIVE = "arrive", "has a request, and asks", "Kleinrock 1975, ch. 1";
-    SERVE = "serve", "works on the request, and answers", "Kleinrock 1975, ch. 1";
-    PASS_ON = "pass-on", "asks the next tier for what it needs", "SRE ch. 22";
-    ANSWERED = "answered", "has its answer", "Kleinrock 1975, ch. 1";
-    PART = "part", "has a part of the answer, and waits for the rest", "Tail at Scale, p. 75";
-    TIME_OUT = "time-out", "has heard nothing for too long, and gives up", "SRE ch. 22";
-    ASK_AGAIN = "ask-again", "asks again", "SRE ch. 22";
-    PAUSE = "pause", "will ask again, but not at once", "Brooker 2015";
-    GIVE_UP = "give-up", "has asked often enough, and gives up", "SRE ch. 22";
-    HEDGE = "hedge", "asks another one, too, and takes the first answer", "Tail at Scale, hedged requests";
-    LATE = "late", "ignores an answer that nobody waits for any more", "SRE ch. 22";
-    REFUSE = "refuse", "cannot do anything now, and says so at once", "SRE ch. 22";
-    HOLD_BACK = "hold-back", "has been refused so often that it does not even ask", "SRE ch. 21";
-    SKIP = "skip", "drops a request that nobody waits for any more", "SRE ch. 22, deadline propagation";
-    HIT = "hit", "has a fresh copy, and answers at once", "Nishtala et al. 2013, §3.2.1";
-    JOIN = "join", "is fetching that already: the request waits for the same answer", "Nishtala et al. 2013, §3.2.1";
-    OVERWHELMED = "overwhelmed", "has more waiting than it can hold, and fails", "SRE ch. 22, cascading failures";
-    FAIL = "fail", "fails", "Gray and Siewiorek 1991";
-    RECOVER = "recover", "works again", "Gray and Siewiorek 1991";
-    READ = "read", "says at which version the row is", "Brooker 2015";
-    CHANGE = "change", "has read the row, and changes it", "Brooker 2015";
-    OUTDATED = "outdated", "refuses a change of a row that somebody else has changed since", "Brooker 2015";
-    CHOSEN = "chosen", "gets what comes next", "by hand";
-    FORGET = "forget", "throws all copies away", "by hand";
-    BREAKER_OPEN = "breaker-open", "has failed so often in a row that it refuses without asking", "Nygard 2007, §5.2";
-    NO_SESSION = "no-session", "does not know this user, who has to begin anew", "Tanenbaum and van Steen, §3.4";
-    CALL_OFF = "call-off", "hears that one has begun, so that no other needs to", "Tail at Scale, tied requests";
-    CALLED_OFF = "called-off", "will not work on what another has begun", "Tail at Scale, tied requests";
+    ARRIVE = "arrive", "sends a new request", "Kleinrock 1975, ch. 1";
+    SERVE = "serve", "processes the request and replies", "Kleinrock 1975, ch. 1";
+    FORWARD = "forward", "calls the next tier", "SRE ch. 22";
+    COMPLETE = "complete", "completes the request", "Kleinrock 1975, ch. 1";
+    PARTIAL_REPLY = "partial-reply", "has one of the replies it needs and waits for the rest",
+        "Tail at Scale, p. 75";
+    TIMEOUT = "timeout", "stops waiting for a reply because the request timed out", "SRE ch. 22";
+    RETRY = "retry", "retries the request", "SRE ch. 22";
+    BACK_OFF = "back-off", "backs off before retrying", "Brooker 2015";
+    GIVE_UP = "give-up", "gives up because no more retries are allowed", "SRE ch. 22";
+    HEDGE = "hedge", "sends a hedged request to another server and will use the first reply",
+        "Tail at Scale, hedged requests";
+    IGNORE = "ignore", "ignores the message because its request is no longer pending", "SRE ch. 22";
+    REFUSE = "refuse", "rejects the request because it is failing", "SRE ch. 22";
+    THROTTLE_REQUEST = "throttle", "rejects the request locally because too many earlier ones failed",
+        "SRE ch. 21";
+    DROP_EXPIRED = "drop-expired", "drops the request because its deadline has passed",
+        "SRE ch. 22, deadline propagation";
+    HIT = "hit", "replies from the cache", "Nishtala et al. 2013, §3.2.1";
+    COALESCE = "coalesce", "adds the request to a fetch that is already in progress for that key",
+        "Nishtala et al. 2013, §3.2.1";
+    OUT_OF_MEMORY = "out-of-memory", "runs out of memory and fails because its queue is too long",
+        "SRE ch. 22, cascading failures";
+    FAIL = "fail", "starts failing", "Gray and Siewiorek 1991";
+    RECOVER = "recover", "recovers", "Gray and Siewiorek 1991";
+    READ = "read", "replies with the row's current version", "Brooker 2015";
+    WRITE = "write", "sends a write conditional on the version it read", "Brooker 2015";
+    CONFLICT = "conflict", "rejects the write because the row has changed since it was read", "Brooker 2015";
+    ROUTE = "route", "updates the manual choice of server", "user action";
+    FLUSH = "flush", "flushes the cache", "user action";
+    BREAKER_OPEN = "breaker-open", "fails fast because its circuit breaker is open", "Nygard 2007, §5.2";
+    SESSION_MISS = "session-miss", "has no session for this user, who has to start over",
+        "Tanenbaum and van Steen, §3.4";
+    CANCEL_TWIN = "cancel-twin", "cancels any duplicate of the request now that a server has started it",
+        "Tail at Scale, tied requests";
+    CANCELED = "canceled", "skips the request because another server has started it",
+        "Tail at Scale, tied requests";
 }
 
 choice! {
-    /// Who of several gets a request.
-    pub enum Choice {
+    /// The policy for choosing a server in the next tier.
+    pub enum BalancingPolicy {
         Random = "random",
-        /// One after the other.
-        Turns = "turns",
-        /// Of two at random, the one that has fewer requests from here.
-        Two = "two",
-        /// The one that has the fewest requests from here.
-        Fewest = "fewest",
-        /// The one that took the word last.
-        Hand = "by-hand",
-        /// Always the same one for a key, and for a retry the next.
+        /// Each server in turn.
+        RoundRobin = "round-robin",
+        /// The less loaded of two random servers.
+        TwoChoices = "two-choices",
+        /// The server with the fewest outstanding requests from this node.
+        LeastLoaded = "least-loaded",
+        /// The server on which `take` was last invoked.
+        Manual = "manual",
+        /// A fixed server per key. Retries go to the next server.
         Sticky = "sticky",
     }
 }
 
 choice! {
-    /// How much of a pause is left to chance.
+    /// The way backoff delays are randomized (Brooker 2015).
     pub enum Jitter { None = "none", Equal = "equal", Full = "full", Decorrelated = "decorrelated", }
 }
 
 choice! {
+    /// The order in which a server takes requests from its queue.
     pub enum Order { Oldest = "oldest", Newest = "newest", Deadline = "deadline", }
 }
 
-const OR_NONE: KnobKind = KnobKind::span(Span::ZERO, Span::secs(3_600));
+const OPTIONAL_DURATION: KnobKind = KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
 
 params! {
     pub struct Knobs {
         ["Tiers"]
-        /// How many crowds of clients there are. Each asks by itself.
+        /// Number of client nodes, each an independent source of requests.
         "clients" clients: u64 = 1, KnobKind::count(1, 100);
-        /// Whether a balancer stands in front of the servers. Else the clients choose.
+        /// Whether a load balancer sits in front of the servers; if off, clients pick a server themselves.
         "balancer" balancer: bool = false, KnobKind::Flag;
-        /// How many layers of servers stand behind each other, each with as many servers. Without any there is a database.
+        /// Number of equally sized server layers; with 0, requests go straight to the cache or database.
         "layers" layers: u64 = 1, KnobKind::count(0, 5);
-        /// Whether a cache stands behind the servers.
+        /// Whether there is a cache behind the servers.
         "cache" cache: bool = false, KnobKind::Flag;
-        /// Whether a database stands behind everything.
+        /// Whether there is a database as the last tier.
         "database" database: bool = false, KnobKind::Flag;
         ["Requests"]
-        /// How much time passes between two requests of a crowd; 0 is no requests but those that are asked for by hand.
-        "every" every: Latency = Latency::Exponential(Span::millis(20)), KnobKind::Latency;
-        /// How many different things are asked for, all equally often.
+        /// Time between requests at each client node; a constant 0 disables automatic requests.
+        "arrival-interval" arrival_interval: Latency = Latency::Exponential(Duration::millis(20)), KnobKind::Latency;
+        /// Number of distinct keys, requested uniformly at random.
         "keys" keys: u64 = 1, KnobKind::count(1, 1_000_000);
-        /// How many servers one request needs. It is answered when all of them have answered.
+        /// Number of servers that must all reply to complete one request.
         "fan-out" fan_out: u64 = 1, KnobKind::count(1, 10_000);
-        /// Who of several servers gets a request.
-        "choice" choice: Choice = Choice::Random, KnobKind::Choice { options: Choice::WORDS };
-        /// How often whoever chooses looks how many requests the servers have; 0 is for each request.
-        "look-every" look_every: Span = Span::ZERO, OR_NONE;
-        /// Within what time an answer is promised.
-        "promise" promise: Span = Span::millis(100), OR_NONE;
+        /// Load-balancing policy.
+        "balancing" balancing: BalancingPolicy = BalancingPolicy::Random, KnobKind::Choice { options: BalancingPolicy::OPTIONS };
+        /// Interval between refreshes of the load figures used for balancing; 0s always uses current ones.
+        "load-refresh" load_refresh: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Response time objective; slower replies count as late.
+        "slo" slo: Duration = Duration::millis(100), OPTIONAL_DURATION;
         ["Servers"]
-        /// How long a server works on a request.
-        "work" work: Latency = Latency::Exponential(Span::millis(10)), KnobKind::Latency;
-        /// How many requests a server works on at the same time.
+        /// Service time of a request at a server.
+        "work" work: Latency = Latency::Exponential(Duration::millis(10)), KnobKind::Latency;
+        /// Number of requests a server processes concurrently.
         "workers" workers: u64 = 1, KnobKind::count(1, 1_000);
-        /// How many processors the workers of a server share; 0 is one for each.
+        /// Number of CPU cores shared by a server's workers; 0 gives each worker its own.
         "cores" cores: u64 = 0, KnobKind::count(0, 1_000);
-        /// How long a worker waits for its disk after the work. It needs no processor meanwhile.
-        "io-wait" io_wait: Span = Span::ZERO, OR_NONE;
-        /// By how much each other worker makes the work longer, for they take turns at what they share (Gunther’s σ).
-        "contention" contention: Chance = Chance(0), KnobKind::Chance;
-        /// By how much the work gets longer for each worker that keeps each other one up to date (Gunther’s κ).
-        "coherence" coherence: Chance = Chance(0), KnobKind::Chance;
-        /// Whether each key is a user whose session only one server knows. Else it comes with each request.
+        /// Time a worker waits for I/O after processing a request, without occupying a core.
+        "io-wait" io_wait: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Slowdown per additional worker from contention for shared resources (Gunther's σ).
+        "contention" contention: Probability = Probability(0), KnobKind::Probability;
+        /// Slowdown per pair of workers from keeping shared data coherent (Gunther's κ).
+        "coherence" coherence: Probability = Probability(0), KnobKind::Probability;
+        /// Whether each key is a user with a session on one server; if off, servers are stateless.
         "sessions" sessions: bool = false, KnobKind::Flag;
-        /// How many requests may wait at a server; one that finds no room is lost. 0 is no limit.
+        /// Maximum queue length, beyond which requests are dropped; 0 for no limit.
         "queue-limit" queue_limit: u64 = 0, KnobKind::count(0, 100_000);
-        /// With how many requests waiting a server runs out of memory and fails. 0 is never.
+        /// Queue length beyond which a server runs out of memory and fails; 0 for no limit.
         "memory" memory: u64 = 0, KnobKind::count(0, 100_000);
-        /// Which request a free worker takes: the oldest, the newest, or the one whose time is up first.
-        "order" order: Order = Order::Oldest, KnobKind::Choice { options: Order::WORDS };
-        /// Whether requests that nobody waits for any more are dropped without work.
+        /// Queue discipline: oldest first, newest first or earliest deadline first.
+        "order" order: Order = Order::Oldest, KnobKind::Choice { options: Order::OPTIONS };
+        /// Whether requests past their deadline are dropped without being processed.
         "drop-late" drop_late: bool = false, KnobKind::Flag;
         ["Cache"]
-        /// How long a copy in the cache is fresh.
-        "fresh" fresh: Latency = Latency::Constant(Span::secs(10)), KnobKind::Latency;
-        /// Whether the cache has a copy of everything at first.
+        /// Time to live of a cache entry.
+        "ttl" ttl: Latency = Latency::Constant(Duration::secs(10)), KnobKind::Latency;
+        /// Whether the cache starts with an entry for every key.
         "warm" warm: bool = false, KnobKind::Flag;
-        /// Whether the cache fetches each thing only once at a time.
+        /// Whether concurrent misses for the same key share a single fetch.
         "single-flight" single_flight: bool = false, KnobKind::Flag;
         ["Database"]
-        /// How long the database works on a request.
-        "database-work" database_work: Latency = Latency::Constant(Span::millis(3)), KnobKind::Latency;
-        /// How many requests the database works on at the same time.
+        /// Service time of a request at the database.
+        "database-work" database_work: Latency = Latency::Constant(Duration::millis(3)), KnobKind::Latency;
+        /// Number of requests the database processes concurrently.
         "database-workers" database_workers: u64 = 1, KnobKind::count(1, 1_000);
-        /// Whether every request changes the same row of the database: it reads the row first, and is refused if somebody else changes it meanwhile.
-        "one-row" one_row: bool = false, KnobKind::Flag;
-        ["Waiting and asking again"]
-        /// How long everybody who asks waits for an answer; 0 is for ever.
-        "timeout" timeout: Span = Span::ZERO, OR_NONE;
-        /// How often everybody who asks asks again, after silence or a refusal.
+        /// Whether all requests update the same row, using optimistic concurrency control.
+        "hot-row" hot_row: bool = false, KnobKind::Flag;
+        ["Timeouts and retries"]
+        /// Time a caller waits for a reply; 0s waits forever.
+        "timeout" timeout: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Maximum number of retries after a timeout or rejection, at every tier.
         "retries" retries: u64 = 0, KnobKind::count(0, 100);
-        /// How many retries there may be for a hundred requests.
-        "retry-budget" retry_budget: Chance = Chance(1_000_000), KnobKind::Chance;
-        /// How many requests there may be for each answer before clients hold some back; 0 is no limit.
+        /// Maximum retries as a fraction of requests; 100% for no limit.
+        "retry-budget" retry_budget: Probability = Probability(1_000_000), KnobKind::Probability;
+        /// Ratio of requests to successes above which clients throttle themselves; 0 disables throttling.
         "throttle" throttle: u64 = 0, KnobKind::count(0, 100);
-        /// After how many failures in a row the circuit breaker opens: the next tier is not asked any more. 0 is never.
+        /// Number of consecutive failures that opens the circuit breaker; 0 disables it.
         "breaker" breaker: u64 = 0, KnobKind::count(0, 1_000);
-        /// How often an open breaker lets one request through, to see whether the next tier is back.
-        "probe-every" probe_every: Span = Span::millis(500), OR_NONE;
-        /// The pause before the first retry; it doubles with each. 0 is no pause.
-        "backoff" backoff: Span = Span::ZERO, OR_NONE;
-        /// The longest pause.
-        "longest-backoff" longest_backoff: Span = Span::secs(2), OR_NONE;
-        /// How much of the pause is left to chance.
-        "jitter" jitter: Jitter = Jitter::None, KnobKind::Choice { options: Jitter::WORDS };
-        /// After what time another server is asked, too; 0 is never.
-        "hedge-after" hedge_after: Span = Span::ZERO, OR_NONE;
-        /// Whether a request that waits at two servers is called off at one as soon as the other begins it.
+        /// Interval between the probe requests that an open circuit breaker lets through.
+        "probe-interval" probe_interval: Duration = Duration::millis(500), OPTIONAL_DURATION;
+        /// Delay before the first retry, doubled for each later one; 0s retries immediately.
+        "backoff" backoff: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Maximum delay before a retry.
+        "max-backoff" max_backoff: Duration = Duration::secs(2), OPTIONAL_DURATION;
+        /// Randomization applied to the backoff delay.
+        "jitter" jitter: Jitter = Jitter::None, KnobKind::Choice { options: Jitter::OPTIONS };
+        /// Delay before sending a hedged request to a second server; 0s disables hedging.
+        "hedge-after" hedge_after: Duration = Duration::ZERO, OPTIONAL_DURATION;
+        /// Whether a request queued at two servers is canceled at one when the other starts it.
         "tied" tied: bool = false, KnobKind::Flag;
         ["Failures"]
-        /// How long a server or a database works before it fails by itself, on average; 0 is for ever.
-        "time-to-failure" time_to_failure: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(100_000_000));
-        /// How long it refuses everything then.
-        "time-to-recovery" time_to_recovery: Latency = Latency::Constant(Span::secs(2)), KnobKind::Latency;
+        /// Mean time to failure of a server or database; 0s disables random failures.
+        "time-to-failure" time_to_failure: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(100_000_000));
+        /// Time a failed node rejects all requests before it recovers.
+        "time-to-recovery" time_to_recovery: Latency = Latency::Constant(Duration::secs(2)), KnobKind::Latency;
     }
 }
 
-/// The tiers, in the order in which a request meets them.
+/// The roles of the tiers, from front to back.
 const TIERS: [&str; 9] = [
     "clients",
     "balancer",
@@ -179,6 +190,7 @@ const TIERS: [&str; 9] = [
     "cache",
     "database",
 ];
+/// The indexes of the server layers in `TIERS`.
 const LAYERS: std::ops::Range<usize> = 2..7;
 
 const ARRIVAL: Purpose = Purpose::new("arrival of a request");
@@ -191,449 +203,477 @@ const FAILURE: Purpose = Purpose::new("failure of a server");
 
 operations! {
     pub enum Op for "clients" {
-        Ask(requests: u64[1..=10_000]) = "ask {requests}", "ask 1";
-        Take = "take", "take", "Take what comes next"
+        Send(requests: u64[1..=10_000]) = "ask {requests}", "ask 1", "Send requests";
+        Take = "take", "take", "Route requests here"
             for "server" | "second layer" | "third layer" | "fourth layer" | "fifth layer";
         Fail = "fail", "fail" for "server" | "second layer" | "third layer" | "fourth layer" | "fifth layer" | "database";
-        Forget = "forget", "forget", "Throw all copies away" for "cache";
+        Flush = "flush", "flush", "Flush the cache" for "cache";
     }
 }
 
-/// What is asked of the next tier.
+/// A request to a node in the next tier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Request {
-    /// Its number at whoever asks.
-    pub number: u64,
+    /// The caller's ID for this call.
+    pub id: u64,
     pub key: u64,
-    pub work: Span,
-    /// Whether it has been asked before.
-    pub again: bool,
-    /// When whoever asks gives up.
-    pub until: Option<Time>,
-    /// The version of the row that it changes, once it has been read.
-    pub seen: Option<u64>,
+    pub work: Duration,
+    /// Whether this is a retry or a hedged request.
+    pub is_retry: bool,
+    /// The time at which the caller stops waiting.
+    pub deadline: Option<Time>,
+    /// The row version that this write is conditional on, once the row has been read.
+    pub read_version: Option<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Request(Request),
-    /// To the request of that number: whether it has been done, or refused; and whether its time is over.
-    Answer(u64, bool, Shown<bool>),
-    /// To the request of that number: the version of the row that it wants to change.
+    /// A reply: the call ID, whether the call succeeded, and (for display) whether its deadline has passed.
+    Reply(u64, bool, DisplayOnly<bool>),
+    /// The first step of a row update: the call ID and the row's current version.
     Version(u64, u64),
-    /// What comes next shall go to the sender.
-    Next,
-    /// Work on the request of that number begins.
-    Begun(u64),
-    /// The request of that number is not needed any more.
+    /// Asks the recipient to route future requests to the sender.
+    RouteHere,
+    /// Reports that the sender has started processing this call.
+    Started(u64),
+    /// Cancels a queued call.
     Cancel(u64),
 }
 
-/// Timers of requests bear their numbers.
+/// A timer. `Timeout`, `Hedge` and `Retry` carry a call ID.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Arrival,
-    Patience(u64),
+    Timeout(u64),
     Hedge(u64),
-    Again(u64),
+    Retry(u64),
     Fail,
     Recover,
 }
 
-/// Who waits for an answer.
+/// The originator of a request, to which the reply is owed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub enum Asker {
-    /// One of the crowd.
+pub enum Caller {
+    /// An anonymous user of a client node.
     Client,
-    /// Whoever asked by hand, if it was he.
-    Hand(OpId),
-    /// A node of the tier in front, its number there, and when it gives up.
-    Node(NodeId, u64, Shown<Option<Time>>),
+    /// An operation invoked by the user or a script.
+    Operation(OpId),
+    /// A node in the previous tier, with its call ID and deadline.
+    Node(NodeId, u64, DisplayOnly<Option<Time>>),
 }
 
-/// A request that has been taken and needs answers from the next tier.
+/// An accepted request that is waiting for replies from the next tier.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Job {
-    pub asker: Asker,
-    /// Others who wait for the same.
-    pub others: Vec<Asker>,
+    pub caller: Caller,
+    /// Further callers waiting on the same cache fetch.
+    pub coalesced: Vec<Caller>,
     pub key: u64,
-    pub since: Time,
-    /// How many answers are missing.
-    pub missing: u64,
-    pub refused: bool,
+    pub started_at: Time,
+    /// The number of replies still needed.
+    pub remaining: u64,
+    pub failed: bool,
 }
 
-/// What one node of the next tier has been asked.
+/// A call to one node in the next tier.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Call {
-    /// The number of the job that needs it.
+    /// The ID of the job that this call belongs to.
     pub job: u64,
-    /// Who was asked: the place in the next tier.
-    pub of: u64,
-    pub work: Span,
+    /// The index of the target in `backends`.
+    pub backend: u64,
+    pub work: Duration,
     pub attempt: u64,
-    /// The pause before it.
-    pub pause: Span,
-    /// The number of the same request to another node, of which the first answer counts.
+    /// The backoff delay that preceded this attempt.
+    pub backoff: Duration,
+    /// The ID of the other call in a hedged pair. The first reply wins.
     pub twin: Option<u64>,
 }
 
-/// A node of the next tier, and how many requests from here it has not answered.
+/// A node in the next tier, and its load as seen by the caller.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Behind {
+pub struct Backend {
     pub node: NodeId,
-    pub open: u64,
-    /// How many it had at the last look.
-    pub seen: u64,
+    /// The number of calls from this node that are awaiting a reply.
+    pub outstanding: u64,
+    /// The value of `outstanding` at the last load refresh.
+    pub sampled_load: u64,
 }
 
-/// Any node.
+/// The state of a node in any tier.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Service {
     pub role: &'static str,
-    /// The next tier.
-    pub behind: Vec<Behind>,
+    /// The nodes in the next tier.
+    pub backends: Vec<Backend>,
     pub jobs: SortedMap<u64, Job>,
     pub calls: SortedMap<u64, Call>,
-    /// What it will ask again after a pause.
-    pub paused: SortedMap<u64, Call>,
-    /// How many numbers it has given.
-    pub numbers: u64,
-    /// How many requests were asked for by hand.
-    pub by_hand: u64,
-    /// How many requests there have been here, how many were answered, and how many refused or given up.
-    pub asked: u64,
-    pub answered: u64,
+    /// Calls that are backing off before a retry.
+    pub backing_off: SortedMap<u64, Call>,
+    /// The number of job and call IDs allocated.
+    pub last_id: u64,
+    /// The number of requests created by the `ask` operation.
+    pub manual_requests: u64,
+    /// The number of requests that have arrived at this node.
+    pub requests: u64,
+    /// The number of requests that succeeded.
+    pub succeeded: u64,
+    /// The number of requests that were rejected, dropped or abandoned.
     pub failed: u64,
-    /// How long all that were answered took, and one on average.
-    pub took: Span,
-    pub average: Span,
-    /// How many were answered within the promised time, and how many of a thousand that are over.
-    pub in_time: u64,
-    pub in_time_per_mille: u64,
-    /// How many requests waited when it last took one.
-    pub waiting: u64,
-    /// The place in the next tier of whoever had the last request, or took the word.
-    pub turn: u64,
-    /// The place of the other one of the last two that were compared, until their counts have changed.
-    pub passed_over: Option<u64>,
-    /// The waiting requests that were called off: by whom, and their numbers there.
-    pub cancelled: SortedSet<(NodeId, u64)>,
-    /// What may still be spent on retries, in millionths of one.
-    pub budget: u64,
+    /// The total response time of the successful requests.
+    pub total_response_time: Duration,
+    /// The mean response time of the successful requests.
+    pub mean_response_time: Duration,
+    /// The number of requests that succeeded within the SLO.
+    pub within_slo: u64,
+    /// `within_slo` per thousand finished requests.
+    pub within_slo_per_mille: u64,
+    /// The queue length when a request was last dequeued.
+    pub queue_length: u64,
+    /// The index of the most recently chosen backend.
+    pub last_choice: u64,
+    /// The backend that lost the last two-choices comparison. Cleared when a call finishes.
+    pub runner_up: Option<u64>,
+    /// The caller and call ID of each queued request that has been canceled.
+    pub canceled: SortedSet<(NodeId, u64)>,
+    /// The remaining retry budget, in millionths of a retry.
+    pub retry_tokens: u64,
     pub failing: bool,
-    /// How often the row of the database has been changed.
+    /// The version of the database's hot row.
     pub version: u64,
-    /// Until when each key's copy is fresh.
-    pub copies: SortedMap<u64, Time>,
-    /// When it next looks how many requests the next tier has.
-    pub next_look: Time,
-    /// Until when each processor is taken.
+    /// The expiry time of each cached key.
+    pub cache_expiry: SortedMap<u64, Time>,
+    /// The time of the next load refresh.
+    pub next_load_refresh: Time,
+    /// The time until which each core is busy.
     pub cores: Vec<Time>,
-    /// The users whom it knows, and how many came whom it did not.
+    /// The users with a session on this server.
     pub sessions: SortedSet<u64>,
-    pub strangers: u64,
-    /// How many calls have failed since the last that did not, and until when the breaker lets none through.
-    pub failures_in_a_row: u64,
+    /// The number of requests from users without a session here.
+    pub session_misses: u64,
+    /// The number of failed calls since the last success.
+    pub consecutive_failures: u64,
+    /// The earliest time at which an open circuit breaker lets a probe through.
     pub next_probe: Time,
 }
 
 type Ctx<'a> = Cx<'a, Service>;
 
-/// The place of a role among the tiers.
-fn tier(role: &str) -> usize {
+/// Returns the index of `role` in `TIERS`.
+fn tier_index(role: &str) -> usize {
     TIERS.iter().position(|tier| *tier == role).unwrap_or_default()
 }
 
-/// The nearest tier in front of a node or behind it that has nodes.
-fn next_tier(cast: &Cast, node: NodeId, behind: bool) -> Vec<NodeId> {
-    let own = tier(cast.role(node));
+/// Returns the nodes of the nearest non-empty tier downstream or upstream of `node`.
+fn adjacent_tier(cast: &Cast, node: NodeId, downstream: bool) -> Vec<NodeId> {
+    let index = tier_index(cast.role(node));
     let nodes = |role: &&str| Some(cast.of_role(role).collect::<Vec<_>>()).filter(|nodes| !nodes.is_empty());
-    let found = if behind {
-        TIERS[own + 1..].iter().find_map(nodes)
+    let tier_nodes = if downstream {
+        TIERS[index + 1..].iter().find_map(nodes)
     } else {
-        TIERS[..own].iter().rev().find_map(nodes)
+        TIERS[..index].iter().rev().find_map(nodes)
     };
-    found.unwrap_or_default()
+    tier_nodes.unwrap_or_default()
 }
 
 impl Service {
-    /// One of the crowd needs something.
-    fn arrive(&mut self, asker: Asker, ordinal: u64, cx: &mut Ctx<'_>) {
+    /// Handles a new request at a client node.
+    fn on_arrival(&mut self, caller: Caller, ordinal: u64, cx: &mut Ctx<'_>) {
         cx.because(ARRIVE);
         cx.measure("requests", 1);
-        let (throttle, asked) = (cx.params().throttle, self.asked);
-        self.asked += 1;
-        if throttle > 0 && cx.pick(THROTTLE, 0, asked) < asked.saturating_sub(throttle * self.answered) {
-            self.answer(asker, cx.now(), false, cx);
-            return cx.because(HOLD_BACK);
+        let (throttle, requests) = (cx.params().throttle, self.requests);
+        self.requests += 1;
+        // Adaptive throttling (SRE ch. 21) starts when the success rate falls below 1/`throttle`.
+        if throttle > 0
+            && cx.random_between(THROTTLE, 0, requests) < requests.saturating_sub(throttle * self.succeeded)
+        {
+            self.reply(caller, cx.now(), false, cx);
+            return cx.because(THROTTLE_REQUEST);
         }
-        let key = cx.draw(KEY, ordinal).between(1, cx.params().keys);
-        let work = self.work_behind(ordinal, cx);
-        self.take_up(asker, key, work, cx);
+        let key = cx.rng(KEY, ordinal).between(1, cx.params().keys);
+        let work = self.sample_backend_work(ordinal, cx);
+        self.start_job(caller, key, work, cx);
     }
 
-    /// How long the next tier will work on a request.
-    fn work_behind(&self, ordinal: u64, cx: &Ctx<'_>) -> Span {
-        let is_database = self.behind.first().is_some_and(|next| cx.cast().role(next.node) == "database");
+    /// Samples the service time of a request at the next tier.
+    fn sample_backend_work(&self, ordinal: u64, cx: &Ctx<'_>) -> Duration {
+        let is_database = self.backends.first().is_some_and(|first| cx.cast().role(first.node) == "database");
         let work = if is_database { cx.params().database_work } else { cx.params().work };
-        work.draw(&mut cx.draw(WORK, ordinal))
+        work.sample(&mut cx.rng(WORK, ordinal))
     }
 
-    fn number(&mut self) -> u64 {
-        self.numbers += 1;
-        self.numbers
+    fn next_id(&mut self) -> u64 {
+        self.last_id += 1;
+        self.last_id
     }
 
-    /// Asks the next tier for what a request needs: one node for all of it, or several for a part each.
-    fn take_up(&mut self, asker: Asker, key: u64, work: Span, cx: &mut Ctx<'_>) {
+    /// Starts a job by calling one backend, or several if the request fans out.
+    fn start_job(&mut self, caller: Caller, key: u64, work: Duration, cx: &mut Ctx<'_>) {
         if self.breaker_is_open(cx.params()) {
             if cx.now() < self.next_probe {
                 cx.because(BREAKER_OPEN);
-                return self.answer(asker, cx.now(), false, cx);
+                return self.reply(caller, cx.now(), false, cx);
             }
-            self.next_probe = cx.now() + cx.params().probe_every;
+            self.next_probe = cx.now() + cx.params().probe_interval;
         }
-        let all = self.behind.len() as u64;
-        let in_front = matches!(cx.role(), "clients" | "balancer");
-        let parts = if in_front { cx.params().fan_out.min(all) } else { 1 };
-        let job = self.number();
-        let others = vec![];
-        self.jobs.insert(job, Job { asker, others, key, since: cx.now(), missing: parts, refused: false });
-        let first = if parts == all { 0 } else { self.choose(key, cx) };
+        let backend_count = self.backends.len() as u64;
+        let fans_out = matches!(cx.role(), "clients" | "balancer");
+        let parts = if fans_out { cx.params().fan_out.min(backend_count) } else { 1 };
+        let job = self.next_id();
+        let coalesced = vec![];
+        self.jobs.insert(
+            job,
+            Job { caller, coalesced, key, started_at: cx.now(), remaining: parts, failed: false },
+        );
+        let first = if parts == backend_count { 0 } else { self.choose_backend(key, cx) };
         for part in 0..parts {
-            let work = if parts > 1 { self.work_behind(self.numbers, cx) } else { work };
-            let of = (first + part) % all;
-            self.budget = (self.budget + u64::from(cx.params().retry_budget.0)).min(10_000_000);
-            self.ask(Call { job, of, work, attempt: 1, pause: Span::ZERO, twin: None }, cx);
+            let work = if parts > 1 { self.sample_backend_work(self.last_id, cx) } else { work };
+            let backend = (first + part) % backend_count;
+            // The retry budget holds at most ten retries.
+            self.retry_tokens = (self.retry_tokens + u64::from(cx.params().retry_budget.0)).min(10_000_000);
+            self.start_call(Call { job, backend, work, attempt: 1, backoff: Duration::ZERO, twin: None }, cx);
         }
     }
 
     fn breaker_is_open(&self, knobs: &Knobs) -> bool {
-        (1..=self.failures_in_a_row).contains(&knobs.breaker)
+        (1..=self.consecutive_failures).contains(&knobs.breaker)
     }
 
-    /// Who of the next tier gets a request; `sticky` counts round them to the one that it belongs to.
-    fn choose(&mut self, sticky: u64, cx: &mut Ctx<'_>) -> u64 {
-        let last = self.behind.len() as u64 - 1;
-        let seldom = cx.params().look_every > Span::ZERO;
-        if seldom && cx.now() >= self.next_look {
-            self.next_look = cx.now() + cx.params().look_every;
-            self.behind.iter_mut().for_each(|next| next.seen = next.open);
+    /// Returns the index of the backend for a call. The sticky policy uses `affinity` modulo the backend
+    /// count.
+    fn choose_backend(&mut self, affinity: u64, cx: &mut Ctx<'_>) -> u64 {
+        let max_index = self.backends.len() as u64 - 1;
+        let uses_samples = cx.params().load_refresh > Duration::ZERO;
+        if uses_samples && cx.now() >= self.next_load_refresh {
+            self.next_load_refresh = cx.now() + cx.params().load_refresh;
+            self.backends.iter_mut().for_each(|backend| backend.sampled_load = backend.outstanding);
         }
-        let open =
-            |of: u64| if seldom { self.behind[of as usize].seen } else { self.behind[of as usize].open };
-        let of = match cx.params().choice {
-            _ if last == 0 => 0,
-            Choice::Random => cx.pick(CHOICE, 0, last),
-            Choice::Turns => (self.turn + 1) % (last + 1),
-            Choice::Two => {
-                let one = cx.pick(CHOICE, 0, last);
-                let other = (one + cx.pick(CHOICE, 1, last)) % (last + 1);
-                let (better, worse) = if open(other) < open(one) { (other, one) } else { (one, other) };
-                self.passed_over = Some(worse);
+        let load = |backend: u64| {
+            if uses_samples {
+                self.backends[backend as usize].sampled_load
+            } else {
+                self.backends[backend as usize].outstanding
+            }
+        };
+        let backend = match cx.params().balancing {
+            _ if max_index == 0 => 0,
+            BalancingPolicy::Random => cx.random_between(CHOICE, 0, max_index),
+            BalancingPolicy::RoundRobin => (self.last_choice + 1) % (max_index + 1),
+            BalancingPolicy::TwoChoices => {
+                let a = cx.random_between(CHOICE, 0, max_index);
+                let b = (a + cx.random_between(CHOICE, 1, max_index)) % (max_index + 1);
+                let (better, worse) = if load(b) < load(a) { (b, a) } else { (a, b) };
+                self.runner_up = Some(worse);
                 better
             }
-            Choice::Fewest => (0..=last).min_by_key(|&of| open(of)).unwrap_or_default(),
-            Choice::Hand => self.turn,
-            Choice::Sticky => sticky % (last + 1),
+            BalancingPolicy::LeastLoaded => {
+                (0..=max_index).min_by_key(|&backend| load(backend)).unwrap_or_default()
+            }
+            BalancingPolicy::Manual => self.last_choice,
+            BalancingPolicy::Sticky => affinity % (max_index + 1),
         };
-        self.turn = of;
-        of
+        self.last_choice = backend;
+        backend
     }
 
-    fn ask(&mut self, call: Call, cx: &mut Ctx<'_>) -> u64 {
-        let (number, knobs) = (self.number(), cx.params());
-        self.send(number, &call, None, cx);
-        if cx.cast().role(self.behind[call.of as usize].node) == "database" {
+    /// Sends a call, arms its timers and returns its ID.
+    fn start_call(&mut self, call: Call, cx: &mut Ctx<'_>) -> u64 {
+        let (id, knobs) = (self.next_id(), cx.params());
+        self.send_request(id, &call, None, cx);
+        if cx.cast().role(self.backends[call.backend as usize].node) == "database" {
             cx.measure("sent to the database", 1);
         }
-        self.behind[call.of as usize].open += 1;
-        if knobs.timeout > Span::ZERO {
-            cx.arm(Timer::Patience(number), knobs.timeout);
+        self.backends[call.backend as usize].outstanding += 1;
+        if knobs.timeout > Duration::ZERO {
+            cx.set_timer(Timer::Timeout(id), knobs.timeout);
         }
-        let first = call.attempt == 1 && call.twin.is_none();
-        if knobs.hedge_after > Span::ZERO && self.behind.len() > 1 && first {
-            cx.arm(Timer::Hedge(number), knobs.hedge_after);
+        let is_original = call.attempt == 1 && call.twin.is_none();
+        if knobs.hedge_after > Duration::ZERO && self.backends.len() > 1 && is_original {
+            cx.set_timer(Timer::Hedge(id), knobs.hedge_after);
         }
-        self.calls.insert(number, call);
-        number
+        self.calls.insert(id, call);
+        id
     }
 
-    fn send(&self, number: u64, call: &Call, seen: Option<u64>, cx: &mut Ctx<'_>) {
+    fn send_request(&self, id: u64, call: &Call, read_version: Option<u64>, cx: &mut Ctx<'_>) {
         let timeout = cx.params().timeout;
         let request = Request {
-            number,
+            id,
             key: self.jobs.get(&call.job).map_or(0, |job| job.key),
             work: call.work,
-            again: call.attempt > 1 || call.twin.is_some(),
-            until: (timeout > Span::ZERO).then(|| cx.now() + timeout),
-            seen,
+            is_retry: call.attempt > 1 || call.twin.is_some(),
+            deadline: (timeout > Duration::ZERO).then(|| cx.now() + timeout),
+            read_version,
         };
-        cx.send(self.behind[call.of as usize].node, Msg::Request(request));
+        cx.send(self.backends[call.backend as usize].node, Msg::Request(request));
     }
 
-    /// Nobody waits any longer for the answer to that call.
-    fn close(&mut self, number: u64, cx: &mut Ctx<'_>) -> Option<Call> {
-        let call = self.calls.remove(&number)?;
-        self.behind[call.of as usize].open -= 1;
-        self.passed_over = None;
-        if cx.params().timeout > Span::ZERO {
-            cx.disarm(Timer::Patience(number));
+    /// Stops waiting for a call. Returns `None` if it was already closed.
+    fn close_call(&mut self, id: u64, cx: &mut Ctx<'_>) -> Option<Call> {
+        let call = self.calls.remove(&id)?;
+        self.backends[call.backend as usize].outstanding -= 1;
+        self.runner_up = None;
+        if cx.params().timeout > Duration::ZERO {
+            cx.cancel_timer(Timer::Timeout(id));
         }
-        if cx.params().hedge_after > Span::ZERO {
-            cx.disarm(Timer::Hedge(number));
+        if cx.params().hedge_after > Duration::ZERO {
+            cx.cancel_timer(Timer::Hedge(id));
         }
         Some(call)
     }
 
-    fn on_answer(&mut self, number: u64, done: bool, cx: &mut Ctx<'_>) {
-        let Some(call) = self.close(number, cx) else { return cx.because(LATE) };
-        if !done {
-            return self.again(call, cx);
+    fn on_reply(&mut self, id: u64, success: bool, cx: &mut Ctx<'_>) {
+        let Some(call) = self.close_call(id, cx) else { return cx.because(IGNORE) };
+        if !success {
+            return self.retry_or_give_up(call, cx);
         }
-        self.failures_in_a_row = 0;
+        self.consecutive_failures = 0;
         if let Some(twin) = call.twin {
-            self.close(twin, cx);
+            self.close_call(twin, cx);
         }
-        self.finish(call.job, true, cx);
+        self.finish_call(call.job, true, cx);
     }
 
-    /// No answer came, or a refusal: asks again, at once or after a pause, or gives up.
-    fn again(&mut self, call: Call, cx: &mut Ctx<'_>) {
-        const ONE: u64 = 1_000_000;
+    /// Handles a timeout or rejection by retrying, possibly after a backoff, or by giving up.
+    fn retry_or_give_up(&mut self, call: Call, cx: &mut Ctx<'_>) {
+        const RETRY_COST: u64 = 1_000_000;
         let knobs = cx.params();
         if call.twin.is_some_and(|twin| self.calls.contains_key(&twin)) {
             return;
         }
-        self.failures_in_a_row += 1;
-        self.next_probe = cx.now() + knobs.probe_every;
-        if call.attempt > knobs.retries || self.budget < ONE || self.breaker_is_open(knobs) {
-            self.finish(call.job, false, cx);
+        self.consecutive_failures += 1;
+        self.next_probe = cx.now() + knobs.probe_interval;
+        if call.attempt > knobs.retries || self.retry_tokens < RETRY_COST || self.breaker_is_open(knobs) {
+            self.finish_call(call.job, false, cx);
             return cx.because(GIVE_UP);
         }
-        if knobs.retry_budget.0 < ONE as u32 {
-            self.budget -= ONE;
+        if knobs.retry_budget.0 < RETRY_COST as u32 {
+            self.retry_tokens -= RETRY_COST;
         }
-        let (pause, of) = (pause(&call, cx), self.choose(call.of + 1, cx));
-        let again = Call { of, attempt: call.attempt + 1, pause, twin: None, ..call };
-        if pause == Span::ZERO {
-            cx.because(ASK_AGAIN);
-            self.ask(again, cx);
+        let (delay, backend) = (backoff_delay(&call, cx), self.choose_backend(call.backend + 1, cx));
+        let retry = Call { backend, attempt: call.attempt + 1, backoff: delay, twin: None, ..call };
+        if delay == Duration::ZERO {
+            cx.because(RETRY);
+            self.start_call(retry, cx);
         } else {
-            cx.because(PAUSE);
-            let number = self.number();
-            self.paused.insert(number, again);
-            cx.arm(Timer::Again(number), pause);
+            cx.because(BACK_OFF);
+            let id = self.next_id();
+            self.backing_off.insert(id, retry);
+            cx.set_timer(Timer::Retry(id), delay);
         }
     }
 
-    /// Another node is asked, too.
-    fn hedge(&mut self, number: u64, cx: &mut Ctx<'_>) {
-        let Some(call) = self.calls.get(&number).copied() else { return };
+    /// Sends a hedged copy of a call to another backend.
+    fn hedge(&mut self, id: u64, cx: &mut Ctx<'_>) {
+        let Some(call) = self.calls.get(&id).copied() else { return };
         cx.because(HEDGE);
-        let last = self.behind.len() as u64 - 1;
-        let of = (call.of + cx.pick(CHOICE, 1, last)) % (last + 1);
-        let work = self.work_behind(self.numbers, cx);
-        let twin = self.ask(Call { of, work, twin: Some(number), ..call }, cx);
-        if let Some(call) = self.calls.get_mut(&number) {
+        let max_index = self.backends.len() as u64 - 1;
+        let backend = (call.backend + cx.random_between(CHOICE, 1, max_index)) % (max_index + 1);
+        let work = self.sample_backend_work(self.last_id, cx);
+        let twin = self.start_call(Call { backend, work, twin: Some(id), ..call }, cx);
+        if let Some(call) = self.calls.get_mut(&id) {
             call.twin = Some(twin);
         }
     }
 
-    /// Of two that both begin, the one that is heard first goes on: so they are never both called off.
-    fn on_begun(&mut self, number: u64, cx: &mut Ctx<'_>) {
-        let Some(call) = self.calls.get(&number) else { return cx.because(LATE) };
-        cx.because(CALL_OFF);
-        cx.disarm(Timer::Hedge(number));
+    /// Cancels the twin of a call that has started. If both have started, only the first report has any
+    /// effect, so they are never both canceled.
+    fn on_started(&mut self, id: u64, cx: &mut Ctx<'_>) {
+        let Some(call) = self.calls.get(&id) else { return cx.because(IGNORE) };
+        cx.because(CANCEL_TWIN);
+        cx.cancel_timer(Timer::Hedge(id));
         if let Some(twin) = call.twin
-            && let Some(other) = self.close(twin, cx)
+            && let Some(twin_call) = self.close_call(twin, cx)
         {
-            cx.send(self.behind[other.of as usize].node, Msg::Cancel(twin));
+            cx.send(self.backends[twin_call.backend as usize].node, Msg::Cancel(twin));
         }
     }
 
-    /// A part of a job is done or given up. With the last one everybody who waits for it is answered.
-    fn finish(&mut self, number: u64, done: bool, cx: &mut Ctx<'_>) {
-        cx.because(PART);
-        let Some(job) = self.jobs.get_mut(&number) else { return };
-        job.missing -= 1;
-        job.refused |= !done;
-        if job.missing > 0 {
+    /// Records the outcome of one of a job's calls. After the last one, replies to everyone waiting on the
+    /// job.
+    fn finish_call(&mut self, job_id: u64, success: bool, cx: &mut Ctx<'_>) {
+        cx.because(PARTIAL_REPLY);
+        let Some(job) = self.jobs.get_mut(&job_id) else { return };
+        job.remaining -= 1;
+        job.failed |= !success;
+        if job.remaining > 0 {
             return;
         }
-        let Some(job) = self.jobs.remove(&number) else { return };
-        cx.because(ANSWERED);
-        if cx.role() == "cache" && !job.refused {
-            let fresh = cx.params().fresh.draw(&mut cx.draw(KEY, number));
-            self.copies.insert(job.key, cx.now() + fresh);
+        let Some(job) = self.jobs.remove(&job_id) else { return };
+        cx.because(COMPLETE);
+        if cx.role() == "cache" && !job.failed {
+            let ttl = cx.params().ttl.sample(&mut cx.rng(KEY, job_id));
+            self.cache_expiry.insert(job.key, cx.now() + ttl);
         }
-        self.answer(job.asker, job.since, !job.refused, cx);
-        job.others.iter().for_each(|&asker| self.answer(asker, job.since, !job.refused, cx));
+        self.reply(job.caller, job.started_at, !job.failed, cx);
+        job.coalesced.iter().for_each(|&caller| self.reply(caller, job.started_at, !job.failed, cx));
     }
 
-    fn answer(&mut self, asker: Asker, since: Time, done: bool, cx: &mut Ctx<'_>) {
-        let took = cx.now().since(since);
-        if done {
-            self.answered += 1;
-            self.took = self.took + took;
-            self.average = Span(self.took.0 / self.answered);
+    fn reply(&mut self, caller: Caller, started_at: Time, success: bool, cx: &mut Ctx<'_>) {
+        let elapsed = cx.now().since(started_at);
+        if success {
+            self.succeeded += 1;
+            self.total_response_time = self.total_response_time + elapsed;
+            self.mean_response_time = Duration(self.total_response_time.0 / self.succeeded);
         } else {
             self.failed += 1;
         }
-        if let Asker::Node(node, number, Shown(until)) = asker {
-            let late = until.is_some_and(|until| until < cx.now());
-            return cx.send(node, Msg::Answer(number, done, Shown(late)));
+        if let Caller::Node(node, id, DisplayOnly(deadline)) = caller {
+            let late = deadline.is_some_and(|deadline| deadline < cx.now());
+            return cx.send(node, Msg::Reply(id, success, DisplayOnly(late)));
         }
-        self.in_time += u64::from(done && took <= cx.params().promise);
-        self.in_time_per_mille = 1_000 * self.in_time / (self.answered + self.failed);
-        if done {
-            cx.measure("response time, µs", took.0 as i64);
+        self.within_slo += u64::from(success && elapsed <= cx.params().slo);
+        self.within_slo_per_mille = 1_000 * self.within_slo / (self.succeeded + self.failed);
+        if success {
+            cx.measure("response time, µs", elapsed.0 as i64);
         } else {
             cx.measure("given up", 1);
         }
-        if let Asker::Hand(op) = asker {
-            cx.reply(op, if done { Answer::Done(took) } else { Answer::Refused });
+        if let Caller::Operation(op) = caller {
+            cx.reply(op, if success { Response::Done(elapsed) } else { Response::Refused });
         }
     }
 
-    /// A server, a cache or a database takes a request.
-    fn take(&mut self, from: NodeId, request: Request, cx: &mut Ctx<'_>) {
-        if self.cancelled.remove(&(from, request.number)) {
-            return cx.because(CALLED_OFF);
+    /// Processes a request from the previous tier.
+    fn process(&mut self, from: NodeId, request: Request, cx: &mut Ctx<'_>) {
+        if self.canceled.remove(&(from, request.id)) {
+            return cx.because(CANCELED);
         }
-        let asker = Asker::Node(from, request.number, Shown(request.until));
-        let changes = cx.params().one_row && cx.role() == "database" && !self.failing;
-        if changes && request.seen.is_none() {
-            return cx.send_by(READ, from, Msg::Version(request.number, self.version));
+        let caller = Caller::Node(from, request.id, DisplayOnly(request.deadline));
+        let updates_row = cx.params().hot_row && cx.role() == "database" && !self.failing;
+        if updates_row && request.read_version.is_none() {
+            return cx.send_because(READ, from, Msg::Version(request.id, self.version));
         }
-        self.asked += 1;
-        self.waiting = cx.waiting() as u64;
+        self.requests += 1;
+        self.queue_length = cx.queue_len() as u64;
         if cx.role() == "database" {
             cx.measure("requests at the database", 1);
         }
         let memory = cx.params().memory;
-        let full = memory > 0 && self.waiting > memory && !self.failing && LAYERS.contains(&tier(cx.role()));
-        if full {
+        let out_of_memory = memory > 0
+            && self.queue_length > memory
+            && !self.failing
+            && LAYERS.contains(&tier_index(cx.role()));
+        if out_of_memory {
             self.fail(cx);
         }
         if self.failing {
             self.failed += 1;
-            let why = if full { OVERWHELMED } else { REFUSE };
-            return cx.send_by(why, from, Msg::Answer(request.number, false, Shown(false)));
+            let rule = if out_of_memory { OUT_OF_MEMORY } else { REFUSE };
+            return cx.send_because(rule, from, Msg::Reply(request.id, false, DisplayOnly(false)));
         }
-        if cx.params().drop_late && request.until.is_some_and(|until| until < cx.now()) {
+        if cx.params().drop_late && request.deadline.is_some_and(|deadline| deadline < cx.now()) {
             self.failed += 1;
-            return cx.because(SKIP);
+            return cx.because(DROP_EXPIRED);
         }
-        if changes && request.seen != Some(self.version) {
+        if updates_row && request.read_version != Some(self.version) {
             self.failed += 1;
-            return cx.send_by(OUTDATED, from, Msg::Answer(request.number, false, Shown(false)));
+            return cx.send_because(CONFLICT, from, Msg::Reply(request.id, false, DisplayOnly(false)));
         }
-        self.version += u64::from(changes);
-        if cx.role() == "cache" && self.is_kept(asker, request.key, cx) {
+        self.version += u64::from(updates_row);
+        if cx.role() == "cache" && self.try_cache(caller, request.key, cx) {
             return;
         }
         match cx.role() {
@@ -641,55 +681,60 @@ impl Service {
             "database" => cx.work(request.work),
             _ => {
                 if cx.params().tied {
-                    cx.send(from, Msg::Begun(request.number));
+                    cx.send(from, Msg::Started(request.id));
                 }
-                self.work(request.work, cx);
+                self.occupy_worker(request.work, cx);
             }
         }
-        cx.because(if self.behind.is_empty() { SERVE } else { PASS_ON });
+        cx.because(if self.backends.is_empty() { SERVE } else { FORWARD });
         if cx.params().sessions && cx.role() == "server" && self.sessions.insert(request.key) {
-            self.strangers += 1;
+            self.session_misses += 1;
             cx.measure("sessions lost", 1);
-            cx.because(NO_SESSION);
+            cx.because(SESSION_MISS);
         }
-        if self.behind.is_empty() {
-            return self.answer(asker, cx.now(), true, cx);
+        if self.backends.is_empty() {
+            return self.reply(caller, cx.now(), true, cx);
         }
-        let work = if cx.role() == "balancer" { request.work } else { self.work_behind(self.numbers, cx) };
-        self.take_up(asker, request.key, work, cx);
+        let work =
+            if cx.role() == "balancer" { request.work } else { self.sample_backend_work(self.last_id, cx) };
+        self.start_job(caller, request.key, work, cx);
     }
 
-    /// A server's worker waits for a processor, works, and waits for its disk. The work is longer by what the workers
-    /// cost each other (Gunther, *Guerrilla Capacity Planning*, 2007, ch. 4).
-    fn work(&mut self, alone: Span, cx: &mut Ctx<'_>) {
+    /// Occupies a worker while it waits for a core, computes and then waits for I/O. Contention and coherence
+    /// costs inflate the service time (Gunther, *Guerrilla Capacity Planning*, 2007, ch. 4).
+    fn occupy_worker(&mut self, base: Duration, cx: &mut Ctx<'_>) {
         let Knobs { workers, cores, io_wait, contention, coherence, .. } = *cx.params();
-        let millionths = (workers - 1) * (u64::from(contention.0) + workers * u64::from(coherence.0));
-        let mut work = alone + Span(alone.0.saturating_mul(millionths) / 1_000_000);
+        let overhead_ppm = (workers - 1) * (u64::from(contention.0) + workers * u64::from(coherence.0));
+        let mut work = base + Duration(base.0.saturating_mul(overhead_ppm) / 1_000_000);
         self.cores.resize(cores as usize, Time::ZERO);
-        if let Some(taken_until) = self.cores.iter_mut().min() {
-            work = work + taken_until.since(cx.now());
-            *taken_until = cx.now() + work;
+        if let Some(busy_until) = self.cores.iter_mut().min() {
+            work = work + busy_until.since(cx.now());
+            *busy_until = cx.now() + work;
         }
         cx.work(work + io_wait);
     }
 
-    /// Whether the cache has what is asked for, or is fetching it.
-    fn is_kept(&mut self, asker: Asker, key: u64, cx: &mut Ctx<'_>) -> bool {
-        if self.copies.get(&key).is_some_and(|until| *until > cx.now()) {
+    /// Serves a request from the cache, or joins it to a fetch in progress. Returns `false` if neither
+    /// applies.
+    fn try_cache(&mut self, caller: Caller, key: u64, cx: &mut Ctx<'_>) -> bool {
+        if self.cache_expiry.get(&key).is_some_and(|expiry| *expiry > cx.now()) {
             cx.because(HIT);
-            self.answer(asker, cx.now(), true, cx);
+            self.reply(caller, cx.now(), true, cx);
             return true;
         }
-        let fetched = self.jobs.values_mut().find(|job| cx.params().single_flight && job.key == key);
-        fetched.map(|job| job.others.push(asker)).inspect(|()| cx.because(JOIN)).is_some()
+        let fetch = self.jobs.values_mut().find(|job| cx.params().single_flight && job.key == key);
+        let Some(job) = fetch else { return false };
+        job.coalesced.push(caller);
+        cx.because(COALESCE);
+        true
     }
 
-    /// Whoever can fail by itself will do so again.
-    fn will_fail(&self, cx: &mut Ctx<'_>) {
+    /// Schedules the next random failure, if this node is subject to them.
+    fn schedule_failure(&self, cx: &mut Ctx<'_>) {
         let mean = cx.params().time_to_failure;
-        if mean > Span::ZERO && !matches!(cx.role(), "clients" | "balancer" | "cache") {
-            let ordinal = self.numbers + self.asked;
-            cx.arm(Timer::Fail, Latency::Exponential(mean).draw(&mut cx.draw(FAILURE, ordinal)));
+        if mean > Duration::ZERO && !matches!(cx.role(), "clients" | "balancer" | "cache") {
+            let ordinal = self.last_id + self.requests;
+            cx.set_timer(Timer::Fail, Latency::Exponential(mean).sample(&mut cx.rng(FAILURE, ordinal)));
         }
     }
 
@@ -697,20 +742,20 @@ impl Service {
         cx.because(FAIL);
         self.failing = true;
         self.sessions = SortedSet::default();
-        cx.disarm(Timer::Fail);
-        let ordinal = !(self.numbers + self.asked);
-        cx.arm(Timer::Recover, cx.params().time_to_recovery.draw(&mut cx.draw(FAILURE, ordinal)));
+        cx.cancel_timer(Timer::Fail);
+        let ordinal = !(self.last_id + self.requests);
+        cx.set_timer(Timer::Recover, cx.params().time_to_recovery.sample(&mut cx.rng(FAILURE, ordinal)));
     }
 
-    /// How many requests it has taken and not answered.
-    fn open(&self) -> u64 {
-        self.jobs.values().map(|job| 1 + job.others.len() as u64).sum()
+    /// Returns the number of requests accepted but not yet replied to.
+    fn pending_count(&self) -> u64 {
+        self.jobs.values().map(|job| 1 + job.coalesced.len() as u64).sum()
     }
 }
 
-/// A length of time as people say it.
-fn length(span: Span) -> String {
-    let millis = span.0 as f64 / 1e3;
+/// Formats a duration in milliseconds or seconds.
+fn format_duration(duration: Duration) -> String {
+    let millis = duration.0 as f64 / 1e3;
     match millis {
         _ if millis < 10.0 => format!("{millis:.1} ms"),
         _ if millis < 1_000.0 => format!("{millis:.0} ms"),
@@ -718,29 +763,30 @@ fn length(span: Span) -> String {
     }
 }
 
-/// The pause before a call is repeated.
-fn pause(call: &Call, cx: &mut Ctx<'_>) -> Span {
-    let Knobs { backoff, longest_backoff, jitter, .. } = *cx.params();
-    let doubled = backoff.times(1 << call.attempt.min(32).saturating_sub(1)).min(longest_backoff);
-    let mut between = |low: Span, high: Span| Span(cx.pick(BACKOFF, low.0, high.0.max(low.0)));
+/// Returns the delay before retrying `call`.
+fn backoff_delay(call: &Call, cx: &mut Ctx<'_>) -> Duration {
+    let Knobs { backoff, max_backoff, jitter, .. } = *cx.params();
+    let exponential = backoff.times(1 << call.attempt.min(32).saturating_sub(1)).min(max_backoff);
+    let mut between =
+        |low: Duration, high: Duration| Duration(cx.random_between(BACKOFF, low.0, high.0.max(low.0)));
     match jitter {
-        Jitter::None => doubled,
-        Jitter::Equal => between(Span(doubled.0 / 2), doubled),
-        Jitter::Full => between(Span::ZERO, doubled),
-        Jitter::Decorrelated => between(backoff, call.pause.max(backoff).times(3)).min(longest_backoff),
+        Jitter::None => exponential,
+        Jitter::Equal => between(Duration(exponential.0 / 2), exponential),
+        Jitter::Full => between(Duration::ZERO, exponential),
+        Jitter::Decorrelated => between(backoff, call.backoff.max(backoff).times(3)).min(max_backoff),
     }
 }
 
-/// Whether a distribution can only produce zero. Requests at such intervals would keep time from ever passing.
+/// Returns `true` if a distribution only produces zero. Arrivals at such intervals would stall virtual time.
 fn is_always_zero(interval: Latency) -> bool {
     match interval {
         Latency::Constant(scale) | Latency::Exponential(scale) | Latency::Pareto(scale, _) => {
-            scale == Span::ZERO
+            scale == Duration::ZERO
         }
-        Latency::Uniform(one, other) | Latency::Normal(one, other) => one.max(other) == Span::ZERO,
-        Latency::Mixture(Chance(share), first, second) => {
-            (share == 0 || is_always_zero(first.latency()))
-                && (share == 1_000_000 || is_always_zero(second.latency()))
+        Latency::Uniform(a, b) | Latency::Normal(a, b) => a.max(b) == Duration::ZERO,
+        Latency::Mixture(Probability(share), first, second) => {
+            (share == 0 || is_always_zero(first.to_latency()))
+                && (share == 1_000_000 || is_always_zero(second.to_latency()))
         }
     }
 }
@@ -749,17 +795,17 @@ impl Protocol for Service {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Span>;
+    type Ret = Response<Duration>;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "service",
         name: "Service under load",
-        claim: "Every request is answered, as long as more can be done than is asked for.",
+        claim: "Every request gets a reply, as long as capacity exceeds demand.",
         source: "Kleinrock: Queueing Systems. 1975. Beyer et al.: Site Reliability Engineering. 2016.",
-        servers: 1,
+        default_servers: 1,
         rules: RULES,
     };
 
@@ -770,31 +816,31 @@ impl Protocol for Service {
             Order::Deadline => QueueOrder::Deadline,
         };
         let limit = Some(knobs.queue_limit as u32).filter(|&limit| limit > 0);
-        let inbox = Inbox { workers: knobs.workers as u16, limit, order };
-        let mut cast = Cast::default().clients_as("C", knobs.clients as usize, TIERS[0]);
+        let inbox = InboxConfig { workers: knobs.workers as u16, limit, order };
+        let mut cast = Cast::default().with_clients_as("C", knobs.clients as usize, TIERS[0]);
         if knobs.balancer {
-            cast = cast.one("B", "balancer");
+            cast = cast.with_node("B", "balancer");
         }
         for (role, letter) in TIERS[LAYERS].iter().zip(["S", "T", "U", "V", "W"]).take(knobs.layers as usize)
         {
-            cast = cast.many(letter, servers, role).inbox(role, inbox);
+            cast = cast.with_nodes(letter, servers, role).with_inbox(role, inbox);
         }
         if knobs.cache {
-            cast = cast.one("K", "cache");
+            cast = cast.with_node("K", "cache");
         }
         if knobs.database || knobs.layers == 0 {
             let workers = knobs.database_workers as u16;
-            cast = cast.one("D", "database").inbox("database", Inbox { workers, ..inbox });
+            cast = cast.with_node("D", "database").with_inbox("database", InboxConfig { workers, ..inbox });
         }
         cast
     }
 
     fn environment() -> Environment {
-        Environment { latency: Latency::Constant(Span::millis(1)), fifo: true, ..Environment::default() }
+        Environment { latency: Latency::Constant(Duration::millis(1)), fifo: true, ..Environment::default() }
     }
 
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
-        next_tier(cast, from, true).contains(&to) || next_tier(cast, from, false).contains(&to)
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+        adjacent_tier(cast, from, true).contains(&to) || adjacent_tier(cast, from, false).contains(&to)
     }
 
     fn needs_worker(msg: Option<&Msg>) -> bool {
@@ -802,54 +848,55 @@ impl Protocol for Service {
     }
 
     fn deadline(msg: &Msg) -> Option<Time> {
-        if let Msg::Request(request) = msg { request.until } else { None }
+        if let Msg::Request(request) = msg { request.deadline } else { None }
     }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Service {
-        let next = next_tier(cx.cast(), cx.me(), true);
-        let behind = next.into_iter().map(|node| Behind { node, open: 0, seen: 0 }).collect();
-        let mut service = Service { role: cx.role(), behind, ..Service::default() };
+        let next = adjacent_tier(cx.cast(), cx.me(), true);
+        let backends =
+            next.into_iter().map(|node| Backend { node, outstanding: 0, sampled_load: 0 }).collect();
+        let mut service = Service { role: cx.role(), backends, ..Service::default() };
         if cx.role() == "cache" && cx.params().warm {
-            let fresh = |key: u64| (key, cx.now() + cx.params().fresh.draw(&mut cx.draw(KEY, !key)));
-            service.copies = (1..=cx.params().keys).map(fresh).collect();
+            let entry = |key: u64| (key, cx.now() + cx.params().ttl.sample(&mut cx.rng(KEY, !key)));
+            service.cache_expiry = (1..=cx.params().keys).map(entry).collect();
         }
         if cx.role() == "server" && cx.params().sessions && cx.now() == Time::ZERO {
             let servers: Vec<NodeId> = cx.cast().of_role("server").collect();
-            let is_own = |key: &u64| servers[*key as usize % servers.len()] == cx.me();
-            service.sessions = (1..=cx.params().keys).filter(is_own).collect();
+            let is_local = |key: &u64| servers[*key as usize % servers.len()] == cx.me();
+            service.sessions = (1..=cx.params().keys).filter(is_local).collect();
         }
-        if cx.role() == "clients" && !is_always_zero(cx.params().every) {
-            cx.arm(Timer::Arrival, cx.params().every.draw(&mut cx.draw(ARRIVAL, 0)));
+        if cx.role() == "clients" && !is_always_zero(cx.params().arrival_interval) {
+            cx.set_timer(Timer::Arrival, cx.params().arrival_interval.sample(&mut cx.rng(ARRIVAL, 0)));
         }
-        service.will_fail(cx);
+        service.schedule_failure(cx);
         service
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Request(request) => self.take(from, request, cx),
-            Msg::Answer(number, done, _) => self.on_answer(number, done, cx),
-            Msg::Version(number, version) => match self.calls.get(&number) {
+            Msg::Request(request) => self.process(from, request, cx),
+            Msg::Reply(id, success, _) => self.on_reply(id, success, cx),
+            Msg::Version(id, version) => match self.calls.get(&id) {
                 Some(call) => {
-                    cx.because(CHANGE);
-                    self.send(number, call, Some(version), cx);
+                    cx.because(WRITE);
+                    self.send_request(id, call, Some(version), cx);
                 }
-                None => cx.because(LATE),
+                None => cx.because(IGNORE),
             },
-            Msg::Begun(number) => self.on_begun(number, cx),
-            // Whatever has been called off so far is over.
-            Msg::Cancel(_) if cx.waiting() == 0 => {
-                cx.because(LATE);
-                self.cancelled = SortedSet::default();
+            Msg::Started(id) => self.on_started(id, cx),
+            // The queue is empty, so every recorded cancellation is obsolete.
+            Msg::Cancel(_) if cx.queue_len() == 0 => {
+                cx.because(IGNORE);
+                self.canceled = SortedSet::default();
             }
-            Msg::Cancel(number) => {
-                cx.because(CALLED_OFF);
-                self.cancelled.insert((from, number));
+            Msg::Cancel(id) => {
+                cx.because(CANCELED);
+                self.canceled.insert((from, id));
             }
-            Msg::Next => {
-                cx.because(CHOSEN);
-                let place = self.behind.iter().position(|next| next.node == from);
-                self.turn = place.map_or(self.turn, |place| place as u64);
+            Msg::RouteHere => {
+                cx.because(ROUTE);
+                let index = self.backends.iter().position(|backend| backend.node == from);
+                self.last_choice = index.map_or(self.last_choice, |index| index as u64);
             }
         }
     }
@@ -857,63 +904,68 @@ impl Protocol for Service {
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match timer {
             Timer::Arrival => {
-                // By hand there may have been others: they have numbers of their own.
-                let ordinal = self.asked - self.by_hand;
-                cx.arm(Timer::Arrival, cx.params().every.draw(&mut cx.draw(ARRIVAL, ordinal + 1)));
-                self.arrive(Asker::Client, ordinal, cx);
+                // Exclude manual requests so that they don't shift the random draws of automatic ones.
+                let ordinal = self.requests - self.manual_requests;
+                cx.set_timer(
+                    Timer::Arrival,
+                    cx.params().arrival_interval.sample(&mut cx.rng(ARRIVAL, ordinal + 1)),
+                );
+                self.on_arrival(Caller::Client, ordinal, cx);
             }
-            Timer::Patience(number) => {
-                let call = self.close(number, cx);
-                cx.because(TIME_OUT);
-                call.into_iter().for_each(|call| self.again(call, cx));
+            Timer::Timeout(id) => {
+                let call = self.close_call(id, cx);
+                cx.because(TIMEOUT);
+                call.into_iter().for_each(|call| self.retry_or_give_up(call, cx));
             }
-            Timer::Again(number) => {
-                cx.because(ASK_AGAIN);
-                if let Some(call) = self.paused.remove(&number) {
-                    self.ask(call, cx);
+            Timer::Retry(id) => {
+                cx.because(RETRY);
+                if let Some(call) = self.backing_off.remove(&id) {
+                    self.start_call(call, cx);
                 }
             }
-            Timer::Hedge(number) => self.hedge(number, cx),
+            Timer::Hedge(id) => self.hedge(id, cx),
             Timer::Fail => self.fail(cx),
             Timer::Recover => {
                 cx.because(RECOVER);
                 self.failing = false;
-                self.will_fail(cx);
+                self.schedule_failure(cx);
             }
         }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         match op {
-            Op::Ask(requests) => {
-                self.by_hand += requests;
+            Op::Send(requests) => {
+                self.manual_requests += requests;
                 let ordinal = !(u64::from(id.0) << 16);
-                (0..requests).for_each(|number| {
-                    let asker = if number == 0 { Asker::Hand(id) } else { Asker::Client };
-                    self.arrive(asker, ordinal - number, cx);
+                (0..requests).for_each(|index| {
+                    let caller = if index == 0 { Caller::Operation(id) } else { Caller::Client };
+                    self.on_arrival(caller, ordinal - index, cx);
                 });
             }
             Op::Take => {
-                cx.because(CHOSEN);
-                next_tier(cx.cast(), cx.me(), false).into_iter().for_each(|node| cx.send(node, Msg::Next));
-                cx.reply(id, Answer::Done(Span::ZERO));
+                cx.because(ROUTE);
+                adjacent_tier(cx.cast(), cx.me(), false)
+                    .into_iter()
+                    .for_each(|node| cx.send(node, Msg::RouteHere));
+                cx.reply(id, Response::Done(Duration::ZERO));
             }
-            Op::Forget => {
-                self.copies = SortedMap::new();
-                cx.because(FORGET);
-                cx.reply(id, Answer::Done(Span::ZERO));
+            Op::Flush => {
+                self.cache_expiry = SortedMap::new();
+                cx.because(FLUSH);
+                cx.reply(id, Response::Done(Duration::ZERO));
             }
             Op::Fail => {
                 self.fail(cx);
-                cx.reply(id, Answer::Done(Span::ZERO));
+                cx.reply(id, Response::Done(Duration::ZERO));
             }
         }
     }
 
     fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
-        let waiting = Cell::new("waiting", self.open());
+        let pending = Cell::new("waiting", self.pending_count());
         let (shape, hue) = match self.role {
-            "clients" => (Shape::Square, Hue::Grey),
+            "clients" => (Shape::Square, Hue::Gray),
             "balancer" => (Shape::Hexagon, Hue::Violet),
             "cache" => (Shape::Cylinder, Hue::Amber),
             "database" => (Shape::Cylinder, Hue::Teal),
@@ -922,43 +974,51 @@ impl Protocol for Service {
         let (role, hue) = match self.role {
             _ if self.failing => ("failing", Hue::Red),
             _ if self.breaker_is_open(knobs) => ("breaker open", Hue::Amber),
-            "cache" if self.copies.is_empty() => ("cold cache", Hue::Grey),
+            "cache" if self.cache_expiry.is_empty() => ("cold cache", Hue::Gray),
             "cache" => ("warm cache", hue),
             role => (role, hue),
         };
         let summary = NodeSummary::new(role, shape, hue);
         let summary = match self.role {
-            "clients" | "balancer" => summary.cells([waiting]),
-            "cache" => summary.cells([waiting]).cell("copies", self.copies.len()),
+            "clients" | "balancer" => summary.cells([pending]),
+            "cache" => summary.cells([pending]).cell("copies", self.cache_expiry.len()),
             _ => summary.cells([Cell::queue("queue")]),
         };
-        let node = |place: u64| self.behind.get(place as usize).map(|next| next.node);
-        let summary = match (self.passed_over, self.behind.len()) {
-            (_, 2..) if knobs.choice == Choice::Hand => summary.tie("next", node(self.turn)),
-            // Among more, arrows would only flicker.
-            (Some(other), ..=4) => summary.tie("this one", node(self.turn)).tie("not this", node(other)),
+        let node = |index: u64| self.backends.get(index as usize).map(|backend| backend.node);
+        let summary = match (self.runner_up, self.backends.len()) {
+            (_, 2..) if knobs.balancing == BalancingPolicy::Manual => {
+                summary.edge("next", node(self.last_choice))
+            }
+            // With more backends than this, the arrows would just flicker.
+            (Some(other), ..=4) => {
+                summary.edge("this one", node(self.last_choice)).edge("not this", node(other))
+            }
             _ => summary,
         };
         summary
-            .cell(if self.role == "clients" { "requests" } else { "asked" }, self.asked)
-            .cell_if(self.role == "clients", "answered", self.answered)
-            .cell_if(self.role == "clients" && self.answered > 0, "on average", length(self.average))
+            .cell(if self.role == "clients" { "requests" } else { "asked" }, self.requests)
+            .cell_if(self.role == "clients", "answered", self.succeeded)
+            .cell_if(
+                self.role == "clients" && self.succeeded > 0,
+                "on average",
+                format_duration(self.mean_response_time),
+            )
             .cell_if(self.failed > 0, "in vain", self.failed)
             .cell_if(knobs.sessions && self.role == "server", "sessions", self.sessions.len())
-            .cell_if(self.strangers > 0, "strangers", self.strangers)
+            .cell_if(self.session_misses > 0, "strangers", self.session_misses)
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
-            Msg::Request(request) if request.again => MessageLabel::new("ask again", "", Hue::Amber),
+            Msg::Request(request) if request.is_retry => MessageLabel::new("ask again", "", Hue::Amber),
             Msg::Request(_) => MessageLabel::new("ask", "", Hue::Sky),
-            Msg::Answer(_, true, Shown(true)) => MessageLabel::new("late answer", "", Hue::Grey).reply(),
-            Msg::Answer(_, true, _) => MessageLabel::new("answer", "", Hue::Green).reply(),
-            Msg::Answer(_, false, _) => MessageLabel::new("refuse", "", Hue::Red).reply(),
+            Msg::Reply(_, true, DisplayOnly(true)) => MessageLabel::new("late answer", "", Hue::Gray).reply(),
+            Msg::Reply(_, true, _) => MessageLabel::new("answer", "", Hue::Green).reply(),
+            Msg::Reply(_, false, _) => MessageLabel::new("refuse", "", Hue::Red).reply(),
             Msg::Version(_, version) => MessageLabel::new("the row is at", version, Hue::Violet).reply(),
-            Msg::Begun(_) => MessageLabel::new("begun", "", Hue::Violet).reply(),
+            Msg::Started(_) => MessageLabel::new("begun", "", Hue::Violet).reply(),
             Msg::Cancel(_) => MessageLabel::new("call off", "", Hue::Violet),
-            Msg::Next => MessageLabel::new("next to me", "", Hue::Grey),
+            Msg::RouteHere => MessageLabel::new("next to me", "", Hue::Gray),
         }
     }
 
@@ -966,34 +1026,45 @@ impl Protocol for Service {
         vec![
             Property::always(
                 "accounted",
-                "Every request is waiting, answered, or given up",
+                "Every request is counted as pending, succeeded or failed",
                 "Kleinrock 1975, ch. 1",
-                accounted,
+                check_accounting,
             ),
             Property::always(
-                "few-wait",
-                "No more than 100 requests of a crowd wait for an answer",
+                "bounded-backlog",
+                "No client node has more than 100 pending requests",
                 "SRE ch. 22",
                 |global| {
-                    let wait = |(id, node): &(NodeId, &Service)| {
-                        global.cast.role(*id) == "clients" && node.open() > 100
+                    let is_backlogged = |(id, node): &(NodeId, &Service)| {
+                        global.cast.role(*id) == "clients" && node.pending_count() > 100
                     };
-                    global.up().find(wait).map_or(Ok(()), |(id, node)| {
-                        broken(format!("{} requests of {} wait", node.open(), global.name(id)), &[id])
+                    global.live_nodes().find(is_backlogged).map_or(Ok(()), |(id, node)| {
+                        let reason = tr!(
+                            "{client} has {count} pending requests",
+                            client = global.name(id),
+                            count = node.pending_count()
+                        );
+                        violation(reason, &[id])
                     })
                 },
             )
-            .is("K18"),
+            .checker(Checker::BoundedResources),
             Property::eventually(
-                "all-answered",
-                "Every request is answered in the end",
+                "all-succeed",
+                "Every request eventually succeeds",
                 "SRE ch. 22",
                 |global| {
-                    let vain = |(id, node): &(NodeId, &Service)| {
+                    let has_failures = |(id, node): &(NodeId, &Service)| {
                         global.cast.role(*id) == "clients" && node.failed > 0
                     };
-                    global.up().find(vain).map_or(Ok(()), |(id, node)| {
-                        broken(format!("{} has asked {} times in vain", global.name(id), node.failed), &[id])
+                    global.live_nodes().find(has_failures).map_or(Ok(()), |(id, node)| {
+                        let reason = trn!(
+                            "{n} request from {client} failed",
+                            "{n} requests from {client} failed",
+                            node.failed,
+                            client = global.name(id)
+                        );
+                        violation(reason, &[id])
                     })
                 },
             ),
@@ -1001,11 +1072,11 @@ impl Protocol for Service {
     }
 }
 
-/// What is open follows from what was counted.
-fn accounted(global: &GlobalState<'_, Service>) -> Verdict {
-    for (id, node) in global.up() {
-        if node.asked != node.answered + node.failed + node.open() {
-            return broken(format!("{} has lost sight of a request", global.name(id)), &[id]);
+/// Checks that each node's counters account for every request it has received.
+fn check_accounting(global: &GlobalState<'_, Service>) -> Verdict {
+    for (id, node) in global.live_nodes() {
+        if node.requests != node.succeeded + node.failed + node.pending_count() {
+            return violation(tr!("{node} has lost track of a request", node = global.name(id)), &[id]);
         }
     }
     Ok(())

@@ -1,75 +1,81 @@
-//! State machine replication: the same commands in the same order give the same state.
+//! State machine replication: applying the same commands in the same order produces the same state.
 //!
-//! Every replica holds one bank account. A command is applied to all copies; what differs is the order
-//! in which a replica may apply what it hears: as it comes, in the order of each sender, in causal order,
-//! or in the one order that a sequencer gives out (Lamport, *Time, Clocks, and the Ordering of Events*,
-//! CACM 1978; Schneider, *Implementing Fault-Tolerant Services Using the State Machine Approach*, ACM
-//! Computing Surveys 1990, §2–3). Only the last is a total order, and it lasts as long as its sequencer.
+//! Every replica holds a copy of one bank account and applies every command. The `order` knob selects the
+//! delivery order: arrival order, FIFO order per sender, causal order, or the order assigned by a sequencer
+//! (Lamport, *Time, Clocks, and the Ordering of Events*, CACM 1978; Schneider, *Implementing Fault-Tolerant
+//! Services Using the State Machine Approach*, ACM Computing Surveys 1990, §2–3). Only the sequencer provides
+//! a total order, and it is a single point of failure.
 //!
-//! Links are taken to deliver what they carry: without the sequencer nothing is sent twice.
+//! The other three modes assume reliable links and never retransmit.
 
 use faultline_model::{Reply, prelude::*, sort_by_key};
 
 rules! {
     START = "start", "starts with the opening balance", "Schneider 1990 §2";
-    RECOVER = "recover", "applies the commands of its log again, in their order, and has its state back",
-        "Schneider 1990 §2";
-    APPLY_OWN = "apply-own", "applies its own command at once, answers, and tells the others",
+    RECOVER = "recover", "rebuilds its state by replaying its log", "Schneider 1990 §2";
+    APPLY_OWN = "apply-own",
+        "applies its own command immediately, responds and broadcasts it to the other replicas",
         "Lamport 1978, without its total order";
-    APPLY = "apply", "applies the command as it comes", "Lamport 1978, without its total order";
-    APPLY_FIFO = "apply-fifo", "applies the command: it has applied all that its issuer issued before",
+    APPLY = "apply", "applies the command on arrival", "Lamport 1978, without its total order";
+    APPLY_FIFO = "apply-fifo",
+        "applies the command because it has applied all of the issuer's earlier commands",
         "Schneider 1990 §3, FIFO order";
     APPLY_CAUSAL = "apply-causal",
-        "applies the command: it has applied all that its issuer had applied before issuing it",
+        "applies the command because it has applied every command that causally precedes it",
         "Schneider 1990 §3, causal order";
-    APPLY_ORDERED = "apply-ordered", "applies the command: its place is the next", "Schneider 1990 §3.1, order";
-    HOLD_BACK = "hold-back", "holds the command back: another has to come before it",
-        "Schneider 1990 §3.1.1, stability";
-    KNOWN = "known", "has this command already", "Schneider 1990 §3";
-    SUBMIT = "submit", "asks the sequencer for a place in the order", "Schneider 1990 §3.2.3";
-    GIVE_PLACE = "give-place", "gives the command the next place in the order, applies it, and tells the others",
+    APPLY_ORDERED = "apply-ordered",
+        "applies the command because it has the next sequence number", "Schneider 1990 §3.1, order";
+    HOLD_BACK = "hold-back",
+        "holds the command back until an earlier one arrives", "Schneider 1990 §3.1.1, stability";
+    DUPLICATE_COMMAND = "duplicate-command", "ignores a command it has already received", "Schneider 1990 §3";
+    SUBMIT = "submit", "submits the command to the sequencer", "Schneider 1990 §3.2.3";
+    ASSIGN_SEQUENCE = "assign-sequence",
+        "assigns the next sequence number to the command, applies it and broadcasts it",
         "Schneider 1990 §3.2.3";
-    HAS_A_PLACE = "has-a-place", "has given this command a place already and says which", "Schneider 1990 §3.2.3";
-    TELL_AGAIN = "tell-again", "says again what it has ordered from that place on", "Schneider 1990 §3.2.3";
-    SUBMIT_AGAIN = "submit-again", "has heard nothing of its command and asks the sequencer again",
-        "Schneider 1990 §3.2.3";
-    NOT_THE_SEQUENCER = "not-the-sequencer", "is not the sequencer and ignores it", "Schneider 1990 §3.2.3";
-    READ = "read", "answers from its own copy", "Schneider 1990 §2";
+    ALREADY_SEQUENCED = "already-sequenced",
+        "has already ordered this command and resends its sequence number", "Schneider 1990 §3.2.3";
+    RETRANSMIT = "retransmit",
+        "resends its log, starting at the requested sequence number", "Schneider 1990 §3.2.3";
+    RESUBMIT = "resubmit",
+        "times out and resubmits its pending commands to the sequencer", "Schneider 1990 §3.2.3";
+    NOT_SEQUENCER = "not-sequencer",
+        "ignores the command because it isn't the sequencer", "Schneider 1990 §3.2.3";
+    READ = "read", "serves the read from its local copy", "Schneider 1990 §2";
 }
 
 choice! {
     pub enum Order {
         Arrival = "none",
-        /// Commands of one replica as that one issued them.
+        /// Each replica's commands are applied in the order it issued them.
         Fifo = "fifo",
-        /// A command after all that its issuer had applied before it.
+        /// A command is applied after every command its issuer had already applied.
         Causal = "causal",
-        /// As the sequencer, the first replica, numbers them.
+        /// Commands are applied in the order assigned by the sequencer, which is the first replica.
         Sequencer = "sequencer",
     }
 }
 
 params! {
     pub struct Knobs {
-        /// In which order commands are applied.
-        "order" order: Order = Order::Arrival, KnobKind::Choice { options: Order::WORDS };
-        /// After how long a replica asks the sequencer again.
-        "retry" retry: Span = Span::millis(200), KnobKind::span(Span::millis(1), Span::secs(60));
+        /// Order in which replicas apply commands.
+        "order" order: Order = Order::Arrival, KnobKind::Choice { options: Order::OPTIONS };
+        /// Time a replica waits before resubmitting a command to the sequencer.
+        "retry" retry: Duration = Duration::millis(200), KnobKind::duration(Duration::millis(1), Duration::secs(60));
     }
 }
 
 operations! {
     pub enum Op for "replica" {
-        /// In whole units.
+        /// Deposits an amount, in whole currency units.
         Deposit(value: u32[0..=1_000_000]) = "deposit {value}", "deposit 100";
-        /// In per cent. Workloads add little, or every account would soon be full.
+        /// Adds interest, in percent. Workloads use a low rate so that the balance doesn't saturate.
         Interest(rate: u32[0..=100]) = "interest {rate}", "interest 10", "Add interest" workload "interest 1";
-        /// No command: each replica answers from its own copy.
+        /// Reads the local balance. Reads aren't replicated.
         Read = "read", "read";
     }
 }
 
-/// The balance at this replica, in cents.
+/// An account balance, in cents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Balance(pub u64);
 
@@ -82,8 +88,8 @@ impl std::fmt::Display for Balance {
 impl Reply for Balance {}
 
 impl Balance {
-    /// Without cents where there are none.
-    fn short(self) -> String {
+    /// Formats the balance, omitting the cents if they are zero.
+    fn to_compact_string(self) -> String {
         if self.0.is_multiple_of(100) { (self.0 / 100).to_string() } else { self.to_string() }
     }
 }
@@ -91,15 +97,15 @@ impl Balance {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Command {
     pub issuer: NodeId,
-    /// Counts the commands of that replica, from 1.
+    /// The command's 1-based position among its issuer's commands.
     pub number: u64,
     pub op: Op,
-    /// How many commands of each replica the issuer had applied when it issued this one.
-    pub after: SortedMap<NodeId, u64>,
+    /// A vector clock: the number of commands from each replica that the issuer had already applied.
+    pub dependencies: SortedMap<NodeId, u64>,
 }
 
-/// What a command does to the balance: "+100", "+10%".
-fn change(op: &Op) -> String {
+/// Formats an operation's effect on the balance, such as `+100` or `+10%`.
+fn format_op(op: &Op) -> String {
     match op {
         Op::Deposit(amount) => format!("+{amount}"),
         Op::Interest(rate) => format!("+{rate}%"),
@@ -107,23 +113,23 @@ fn change(op: &Op) -> String {
     }
 }
 
-fn changes<'c>(commands: impl Iterator<Item = &'c Command>) -> String {
-    commands.map(|command| change(&command.op)).collect::<Vec<_>>().join(" ")
+fn format_commands<'c>(commands: impl Iterator<Item = &'c Command>) -> String {
+    commands.map(|command| format_op(&command.op)).collect::<Vec<_>>().join(" ")
 }
 
 impl Command {
-    fn is(&self, other: &Command) -> bool {
+    fn has_same_id(&self, other: &Command) -> bool {
         (self.issuer, self.number) == (other.issuer, other.number)
     }
 }
 
-/// Places in the sequencer's order count from 1.
+/// A message between replicas. Sequence numbers start at 1.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Apply(Command),
     Submit(Command),
     Ordered(u64, Command),
-    /// To the sequencer: what stands from this place on has not come.
+    /// Asks the sequencer to resend all commands starting at this sequence number.
     Missing(u64),
 }
 
@@ -133,7 +139,7 @@ pub enum Timer {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Disk {
+pub struct Durable {
     pub log: Vec<Command>,
     pub issued: u64,
 }
@@ -141,33 +147,33 @@ pub struct Disk {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Replica {
-    /// In cents.
+    /// The account balance, in cents.
     pub balance: u64,
-    /// What it has applied, in that order, on disk.
+    /// The commands applied so far, in order. Persisted.
     pub log: Vec<Command>,
-    /// How many commands it has issued, on disk.
+    /// Number of commands this replica has issued. Persisted.
     pub issued: u64,
-    /// How many commands of each replica it has applied.
+    /// Number of commands applied from each replica.
     pub applied: SortedMap<NodeId, u64>,
-    /// What has come too early, with its place if it has one.
+    /// Commands that arrived out of order, with their sequence numbers (0 without a sequencer).
     pub held_back: Vec<(u64, Command)>,
-    /// Its own commands that have no place yet, and which operations wait for them.
+    /// Local commands awaiting a sequence number, with the operations to complete.
     pub submitted: Vec<(Command, OpId)>,
-    pub sequencer: bool,
+    pub is_sequencer: bool,
 }
 
 type Ctx<'a> = Cx<'a, Replica>;
 
-/// What stands on every account when the run begins, in cents.
-const OPENING: u64 = 100_000;
+/// The initial account balance.
+const OPENING_BALANCE_CENTS: u64 = 100_000;
 
-/// The first replica gives out the order.
+/// Returns the sequencer, which is always the first replica.
 fn sequencer(cx: &Ctx<'_>) -> NodeId {
     cx.cast().of_role("replica").next().unwrap_or(cx.me())
 }
 
 impl Replica {
-    /// Applies a command to the state machine: the same to the same state gives the same, everywhere.
+    /// Applies a command to the state machine. This must be deterministic.
     fn execute(&mut self, command: Command) {
         self.balance = match command.op {
             Op::Deposit(amount) => self.balance.saturating_add(u64::from(amount) * 100),
@@ -180,94 +186,96 @@ impl Replica {
         self.log.push(command);
     }
 
-    fn disk(&self) -> Disk {
-        Disk { log: self.log.clone(), issued: self.issued }
+    fn durable(&self) -> Durable {
+        Durable { log: self.log.clone(), issued: self.issued }
     }
 
-    fn applied(&self, issuer: NodeId) -> u64 {
+    fn applied_count(&self, issuer: NodeId) -> u64 {
         self.applied.get(&issuer).copied().unwrap_or(0)
     }
 
-    /// Somebody asks this replica for a command.
+    /// Issues a command for a client operation.
     fn issue(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
         self.issued += 1;
-        let command = Command { issuer: cx.me(), number: self.issued, op, after: self.applied.clone() };
+        let command =
+            Command { issuer: cx.me(), number: self.issued, op, dependencies: self.applied.clone() };
         if cx.params().order != Order::Sequencer {
             cx.because(APPLY_OWN);
             self.execute(command.clone());
-            cx.persist(self.disk());
+            cx.persist(self.durable());
             cx.reply(id, Balance(self.balance));
             cx.broadcast(&Msg::Apply(command));
             return;
         }
         self.submitted.push((command.clone(), id));
-        if self.sequencer {
-            return self.give_place(cx.me(), command, cx);
+        if self.is_sequencer {
+            return self.assign_sequence(cx.me(), command, cx);
         }
         cx.because(SUBMIT);
-        cx.persist(self.disk());
+        cx.persist(self.durable());
         cx.send(sequencer(cx), Msg::Submit(command));
-        cx.arm(Timer::Retry, cx.params().retry);
+        cx.set_timer(Timer::Retry, cx.params().retry);
     }
 
-    /// The sequencer gives a command the next place, or finds the one that it has.
-    fn give_place(&mut self, from: NodeId, command: Command, cx: &mut Ctx<'_>) {
-        if !self.sequencer {
-            return cx.because(NOT_THE_SEQUENCER);
+    /// Assigns the next sequence number to a command, or resends its existing one.
+    fn assign_sequence(&mut self, from: NodeId, command: Command, cx: &mut Ctx<'_>) {
+        if !self.is_sequencer {
+            return cx.because(NOT_SEQUENCER);
         }
-        if let Some(place) = self.log.iter().position(|known| known.is(&command)) {
-            cx.because(HAS_A_PLACE);
+        if let Some(index) = self.log.iter().position(|logged| logged.has_same_id(&command)) {
+            cx.because(ALREADY_SEQUENCED);
             cx.flush();
-            cx.send(from, Msg::Ordered(place as u64 + 1, self.log[place].clone()));
+            cx.send(from, Msg::Ordered(index as u64 + 1, self.log[index].clone()));
             return;
         }
-        cx.because(GIVE_PLACE);
+        cx.because(ASSIGN_SEQUENCE);
         self.execute(command.clone());
-        cx.persist(self.disk());
-        self.answer(&command, cx);
+        cx.persist(self.durable());
+        self.complete(&command, cx);
         cx.broadcast(&Msg::Ordered(self.log.len() as u64, command));
     }
 
-    /// A replica lacks what stands from that place on.
-    fn tell_again(&mut self, from: NodeId, place: u64, cx: &mut Ctx<'_>) {
-        cx.because(TELL_AGAIN);
+    /// Resends the log starting at `sequence` to a replica that has a gap.
+    fn retransmit(&mut self, from: NodeId, sequence: u64, cx: &mut Ctx<'_>) {
+        cx.because(RETRANSMIT);
         cx.flush();
-        let first = usize::try_from(place).unwrap_or(usize::MAX).saturating_sub(1);
+        let first = usize::try_from(sequence).unwrap_or(usize::MAX).saturating_sub(1);
         for (index, command) in self.log.iter().enumerate().skip(first) {
             cx.send(from, Msg::Ordered(index as u64 + 1, command.clone()));
         }
     }
 
-    /// Whether a command's turn has come.
-    fn is_due(&self, place: u64, command: &Command, order: Order) -> bool {
-        let next_of_issuer = command.number == self.applied(command.issuer) + 1;
+    /// Returns `true` if `order` allows the command to be applied now.
+    fn is_deliverable(&self, sequence: u64, command: &Command, order: Order) -> bool {
+        let is_next_from_issuer = command.number == self.applied_count(command.issuer) + 1;
         match order {
             Order::Arrival => true,
-            Order::Fifo => next_of_issuer,
+            Order::Fifo => is_next_from_issuer,
             Order::Causal => {
-                let seen =
-                    |(&node, &count): (&NodeId, &u64)| node == command.issuer || count <= self.applied(node);
-                next_of_issuer && command.after.iter().all(seen)
+                let is_satisfied = |(&node, &count): (&NodeId, &u64)| {
+                    node == command.issuer || count <= self.applied_count(node)
+                };
+                is_next_from_issuer && command.dependencies.iter().all(is_satisfied)
             }
-            Order::Sequencer => place == self.log.len() as u64 + 1,
+            Order::Sequencer => sequence == self.log.len() as u64 + 1,
         }
     }
 
-    fn knows(&self, command: &Command) -> bool {
-        let is = |known: &Command| known.is(command);
-        self.log.iter().any(is) || self.held_back.iter().any(|(_, held)| is(held))
+    fn has_received(&self, command: &Command) -> bool {
+        let is_same = |other: &Command| other.has_same_id(command);
+        self.log.iter().any(is_same) || self.held_back.iter().any(|(_, held)| is_same(held))
     }
 
-    /// A command has come: it is applied when its turn is, and with it what waited for it.
-    fn take(&mut self, place: u64, command: Command, cx: &mut Ctx<'_>) {
+    /// Applies a received command and any commands it unblocks, or holds it back if it arrived early.
+    fn receive(&mut self, sequence: u64, command: Command, cx: &mut Ctx<'_>) {
         let order = cx.params().order;
-        if self.knows(&command) {
-            return cx.because(KNOWN);
+        if self.has_received(&command) {
+            return cx.because(DUPLICATE_COMMAND);
         }
-        if !self.is_due(place, &command, order) {
+        if !self.is_deliverable(sequence, &command, order) {
             cx.because(HOLD_BACK);
-            self.held_back.push((place, command));
-            sort_by_key(&mut self.held_back, |(place, held)| (*place, held.issuer, held.number));
+            self.held_back.push((sequence, command));
+            sort_by_key(&mut self.held_back, |(sequence, held)| (*sequence, held.issuer, held.number));
             if order == Order::Sequencer {
                 cx.send(sequencer(cx), Msg::Missing(self.log.len() as u64 + 1));
             }
@@ -279,42 +287,45 @@ impl Replica {
             Order::Causal => APPLY_CAUSAL,
             Order::Sequencer => APPLY_ORDERED,
         });
-        let mut next = Some((place, command));
+        let mut next = Some((sequence, command));
         while let Some((_, command)) = next.take() {
             self.execute(command.clone());
-            self.answer(&command, cx);
-            let due = self.held_back.iter().position(|(place, held)| self.is_due(*place, held, order));
-            next = due.map(|at| self.held_back.remove(at));
+            self.complete(&command, cx);
+            let ready = self
+                .held_back
+                .iter()
+                .position(|(sequence, held)| self.is_deliverable(*sequence, held, order));
+            next = ready.map(|index| self.held_back.remove(index));
         }
-        cx.persist(self.disk());
+        cx.persist(self.durable());
     }
 
-    /// Answers the operation that waits for this command here.
-    fn answer(&mut self, command: &Command, cx: &mut Ctx<'_>) {
-        if let Some(at) = self.submitted.iter().position(|(waiting, _)| waiting.is(command)) {
-            let (_, id) = self.submitted.remove(at);
+    /// Completes the local operation waiting on `command`, if any.
+    fn complete(&mut self, command: &Command, cx: &mut Ctx<'_>) {
+        if let Some(index) = self.submitted.iter().position(|(submitted, _)| submitted.has_same_id(command)) {
+            let (_, id) = self.submitted.remove(index);
             cx.reply(id, Balance(self.balance));
         }
         if self.submitted.is_empty() {
-            cx.disarm(Timer::Retry);
+            cx.cancel_timer(Timer::Retry);
         }
     }
 
-    /// After a start: what was ordered meanwhile is asked for.
+    /// Asks the sequencer for any commands that were ordered while this replica was down.
     fn catch_up(&self, cx: &mut Ctx<'_>) {
         cx.because(if self.log.is_empty() { START } else { RECOVER });
-        if cx.params().order == Order::Sequencer && !self.sequencer && !self.log.is_empty() {
+        if cx.params().order == Order::Sequencer && !self.is_sequencer && !self.log.is_empty() {
             cx.send(sequencer(cx), Msg::Missing(self.log.len() as u64 + 1));
         }
     }
 
-    /// No word from the sequencer.
-    fn submit_again(&self, cx: &mut Ctx<'_>) {
-        cx.because(SUBMIT_AGAIN);
+    /// Resubmits all pending commands after a timeout.
+    fn resubmit(&self, cx: &mut Ctx<'_>) {
+        cx.because(RESUBMIT);
         for (command, _) in &self.submitted {
             cx.send(sequencer(cx), Msg::Submit(command.clone()));
         }
-        cx.arm(Timer::Retry, cx.params().retry);
+        cx.set_timer(Timer::Retry, cx.params().retry);
     }
 }
 
@@ -323,35 +334,35 @@ impl Protocol for Replica {
     type Timer = Timer;
     type Op = Op;
     type Ret = Balance;
-    type Durable = Disk;
-    type Witness = ();
+    type Durable = Durable;
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "state-machine",
-        name: "Replicated state machine",
-        claim: "The same commands in the same order give the same state at every replica.",
+        name: "State machine replication",
+        claim: "Replicas that apply the same commands in the same order reach the same state.",
         source: "Schneider: Implementing Fault-Tolerant Services Using the State Machine Approach: A Tutorial. ACM \
                  Computing Surveys 22(4), 1990. Lamport: Time, Clocks, and the Ordering of Events in a \
                  Distributed System. CACM 21(7), 1978.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "replica")
+        Cast::default().with_nodes("S", servers, "replica")
     }
 
-    fn boot(saved: Option<Disk>, cx: &mut Ctx<'_>) -> Replica {
-        let Disk { log, issued } = saved.unwrap_or_default();
+    fn boot(durable: Option<Durable>, cx: &mut Ctx<'_>) -> Replica {
+        let Durable { log, issued } = durable.unwrap_or_default();
         let mut replica = Replica {
-            balance: OPENING,
+            balance: OPENING_BALANCE_CENTS,
             log: vec![],
             issued,
             applied: SortedMap::new(),
             held_back: vec![],
             submitted: vec![],
-            sequencer: cx.params().order == Order::Sequencer && cx.me() == sequencer(cx),
+            is_sequencer: cx.params().order == Order::Sequencer && cx.me() == sequencer(cx),
         };
         for command in log {
             replica.execute(command);
@@ -362,15 +373,15 @@ impl Protocol for Replica {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Apply(command) => self.take(0, command, cx),
-            Msg::Submit(command) => self.give_place(from, command, cx),
-            Msg::Ordered(place, command) => self.take(place, command, cx),
-            Msg::Missing(place) => self.tell_again(from, place, cx),
+            Msg::Apply(command) => self.receive(0, command, cx),
+            Msg::Submit(command) => self.assign_sequence(from, command, cx),
+            Msg::Ordered(sequence, command) => self.receive(sequence, command, cx),
+            Msg::Missing(sequence) => self.retransmit(from, sequence, cx),
         }
     }
 
     fn on_timer(&mut self, Timer::Retry: Timer, cx: &mut Ctx<'_>) {
-        self.submit_again(cx);
+        self.resubmit(cx);
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
@@ -384,36 +395,36 @@ impl Protocol for Replica {
     }
 
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
-        const MAX: usize = 10;
-        let last = &self.log[self.log.len().saturating_sub(MAX)..];
-        // What the boxes show: which replica's command it is by its colour, and what it does.
-        let entry = |command: &Command| {
+        const MAX_CARDS: usize = 10;
+        let recent = &self.log[self.log.len().saturating_sub(MAX_CARDS)..];
+        // A card's color identifies the issuer, and its symbol identifies the operation.
+        let card = |command: &Command| {
             let text = if matches!(command.op, Op::Interest(_)) { "%" } else { "+" };
-            Card::new(text).full(change(&command.op)).epoch(u64::from(command.issuer.0) + 1).firm(true)
+            Card::new(text).detail(format_op(&command.op)).epoch(u64::from(command.issuer.0) + 1).solid(true)
         };
-        let log = (!last.is_empty())
-            .then(|| Cell::cards("log", changes(last.iter()), last.iter().map(entry).collect()));
-        let summary = if self.sequencer {
+        let log = (!recent.is_empty())
+            .then(|| Cell::cards("log", format_commands(recent.iter()), recent.iter().map(card).collect()));
+        let summary = if self.is_sequencer {
             NodeSummary::new("sequencer", Shape::Ringed, Hue::Amber)
         } else {
             NodeSummary::new("replica", Shape::Circle, Hue::Sky)
         };
-        let held_back = changes(self.held_back.iter().map(|(_, command)| command));
+        let held_back = format_commands(self.held_back.iter().map(|(_, command)| command));
         summary
-            .cell("balance", Balance(self.balance).short())
+            .cell("balance", Balance(self.balance).to_compact_string())
             .cells(log)
             .cell_if(!held_back.is_empty(), "held back", held_back)
-            .arc("retry")
+            .timer_arc("retry")
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
-            Msg::Apply(command) => MessageLabel::new("apply", change(&command.op), Hue::Teal),
-            Msg::Submit(command) => MessageLabel::new("submit", change(&command.op), Hue::Violet),
-            Msg::Ordered(place, command) => {
-                MessageLabel::new("order", format!("{place}: {}", change(&command.op)), Hue::Amber)
+            Msg::Apply(command) => MessageLabel::new("apply", format_op(&command.op), Hue::Teal),
+            Msg::Submit(command) => MessageLabel::new("submit", format_op(&command.op), Hue::Violet),
+            Msg::Ordered(sequence, command) => {
+                MessageLabel::new("order", format!("{sequence}: {}", format_op(&command.op)), Hue::Amber)
             }
-            Msg::Missing(place) => MessageLabel::new("missing", format!("from {place}"), Hue::Red),
+            Msg::Missing(sequence) => MessageLabel::new("missing", format!("from {sequence}"), Hue::Red),
         }
     }
 
@@ -421,34 +432,34 @@ impl Protocol for Replica {
         vec![
             Property::always(
                 "convergence",
-                "When nothing is in flight and every link is up, all replicas have the same balance",
+                "When no messages are in flight and every link is up, all replicas have the same balance",
                 "Schneider 1990 §2",
                 convergence,
             )
-            .is("K11"),
+            .checker(Checker::Convergence),
             Property::always(
                 "state-machine-safety",
-                "No two replicas apply different commands at one place",
+                "No two replicas apply different commands at the same position",
                 "Schneider 1990 §3, order",
-                same_order,
+                state_machine_safety,
             )
-            .is("K9"),
+            .checker(Checker::StateMachineSafety),
             Property::always(
                 "fifo-order",
-                "The commands of a replica are applied in the order in which it issued them",
+                "Each replica's commands are applied in the order it issued them",
                 "Schneider 1990 §3",
-                fifo,
+                fifo_order,
             ),
             Property::always(
                 "causal-order",
-                "A command is applied after all that its issuer had applied before it",
+                "A command is applied after every command its issuer had already applied",
                 "Lamport 1978",
-                causal,
+                causal_order,
             )
-            .is("K3"),
+            .checker(Checker::CausalConsistency),
             Property::sometimes(
                 "same-balance",
-                "All replicas have applied the same number of commands, at least two, to the same balance",
+                "All replicas have applied the same number of commands (two or more) and agree on the balance",
                 "Schneider 1990 §2",
                 same_balance,
             ),
@@ -458,50 +469,62 @@ impl Protocol for Replica {
 
 type Global<'a> = GlobalState<'a, Replica>;
 
-/// Judged at rest, when every replica is up.
+/// Checks convergence, but only when the system is quiescent and every replica is up.
 fn convergence(global: &Global<'_>) -> Verdict {
-    let all: Vec<_> = global.all().collect();
-    if !global.quiet || all.iter().any(|&(_, _, up)| !up) {
+    let replicas: Vec<_> = global.nodes().collect();
+    if !global.is_quiescent || replicas.iter().any(|&(_, _, up)| !up) {
         return Ok(());
     }
-    let Some(&[(one, a, _), (other, b, _)]) = all.array_windows().find(|[a, b]| a.1.balance != b.1.balance)
+    let Some(&[(id_a, a, _), (id_b, b, _)]) =
+        replicas.array_windows().find(|[a, b]| a.1.balance != b.1.balance)
     else {
         return Ok(());
     };
-    let (left, right) = (global.name(one), global.name(other));
-    let (a, b) = (Balance(a.balance), Balance(b.balance));
-    broken(format!("Nothing is in flight, and yet {left} has {a} and {right} has {b}."), &[one, other])
+    let (left, right) = (global.name(id_a), global.name(id_b));
+    let (left_balance, right_balance) = (Balance(a.balance), Balance(b.balance));
+    violation(
+        tr!("no messages are in flight, but {left} has {left_balance} and {right} has {right_balance}"),
+        &[id_a, id_b],
+    )
 }
 
-fn same_order(global: &Global<'_>) -> Verdict {
-    let all: Vec<_> = global.all().collect();
-    for (at, &(one, a, _)) in all.iter().enumerate() {
-        for &(other, b, _) in &all[at + 1..] {
-            let Some(place) = a.log.iter().zip(&b.log).position(|(left, right)| !left.is(right)) else {
+fn state_machine_safety(global: &Global<'_>) -> Verdict {
+    let replicas: Vec<_> = global.nodes().collect();
+    for (i, &(id_a, a, _)) in replicas.iter().enumerate() {
+        for &(id_b, b, _) in &replicas[i + 1..] {
+            let Some(index) = a.log.iter().zip(&b.log).position(|(left, right)| !left.has_same_id(right))
+            else {
                 continue;
             };
-            let applied = |id: NodeId, command: &Command| {
-                format!("{} applied {} of {}", global.name(id), command.op, global.name(command.issuer))
-            };
-            let (left, right) = (applied(one, &a.log[place]), applied(other, &b.log[place]));
-            return broken(format!("At place {} {left} and {right}.", place + 1), &[one, other]);
+            let reason = tr!(
+                "at position {position}, {left} applied {left_issuer}'s `{left_op}`, but {right} applied \
+                 {right_issuer}'s `{right_op}`",
+                position = index + 1,
+                left = global.name(id_a),
+                left_issuer = global.name(a.log[index].issuer),
+                left_op = a.log[index].op,
+                right = global.name(id_b),
+                right_issuer = global.name(b.log[index].issuer),
+                right_op = b.log[index].op
+            );
+            return violation(reason, &[id_a, id_b]);
         }
     }
     Ok(())
 }
 
-/// The first command of a log that came too early by that rule.
-fn early(global: &Global<'_>, due: fn(&Command, &SortedMap<NodeId, u64>) -> bool) -> Verdict {
-    for (id, replica, _) in global.all() {
+/// Checks that `is_ready` held for every command at the time it was applied.
+fn check_order(global: &Global<'_>, is_ready: fn(&Command, &SortedMap<NodeId, u64>) -> bool) -> Verdict {
+    for (id, replica, _) in global.nodes() {
         let mut applied: SortedMap<NodeId, u64> = SortedMap::new();
         for command in &replica.log {
-            if !due(command, &applied) {
-                let (name, issuer) = (global.name(id), global.name(command.issuer));
-                let why = format!(
-                    "{name} applied {} of {issuer} before something that comes before it.",
-                    command.op
+            if !is_ready(command, &applied) {
+                let (node, issuer) = (global.name(id), global.name(command.issuer));
+                let reason = tr!(
+                    "{node} applied {issuer}'s `{op}` before a command that precedes it",
+                    op = command.op
                 );
-                return broken(why, &[id, command.issuer]);
+                return violation(reason, &[id, command.issuer]);
             }
             *applied.entry(command.issuer).or_default() += 1;
         }
@@ -509,22 +532,25 @@ fn early(global: &Global<'_>, due: fn(&Command, &SortedMap<NodeId, u64>) -> bool
     Ok(())
 }
 
-fn fifo(global: &Global<'_>) -> Verdict {
-    early(global, |command, applied| command.number == applied.get(&command.issuer).copied().unwrap_or(0) + 1)
+fn fifo_order(global: &Global<'_>) -> Verdict {
+    check_order(global, |command, applied| {
+        command.number == applied.get(&command.issuer).copied().unwrap_or(0) + 1
+    })
 }
 
-fn causal(global: &Global<'_>) -> Verdict {
-    early(global, |command, applied| {
-        command.after.iter().all(|(node, &count)| count <= applied.get(node).copied().unwrap_or(0))
+fn causal_order(global: &Global<'_>) -> Verdict {
+    check_order(global, |command, applied| {
+        command.dependencies.iter().all(|(node, &count)| count <= applied.get(node).copied().unwrap_or(0))
     })
 }
 
 fn same_balance(global: &Global<'_>) -> Verdict {
-    let all: Vec<_> = global.all().collect();
-    let first = all.first().map(|&(_, replica, _)| (replica.log.len(), replica.balance));
-    let alike = all.iter().all(|&(_, replica, _)| Some((replica.log.len(), replica.balance)) == first);
-    if alike && first.is_some_and(|(count, _)| count >= 2) {
+    let replicas: Vec<_> = global.nodes().collect();
+    let first = replicas.first().map(|&(_, replica, _)| (replica.log.len(), replica.balance));
+    let all_equal =
+        replicas.iter().all(|&(_, replica, _)| Some((replica.log.len(), replica.balance)) == first);
+    if all_equal && first.is_some_and(|(count, _)| count >= 2) {
         return Ok(());
     }
-    broken("The replicas have not yet applied the same two commands.", &[])
+    violation(tr!("the replicas haven't yet reached the same balance after two or more commands"), &[])
 }

@@ -1,100 +1,106 @@
-//! SWIM: who is in the group, asked one at a time, and told in passing.
+//! SWIM group membership (Das, Gupta and Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process
+//! Group Membership Protocol*, DSN 2002).
 //!
-//! Das, Gupta, Motivala, *SWIM: Scalable Weakly-consistent Infection-style Process Group Membership Protocol*,
-//! DSN 2002. Once a protocol period every member pings one other. When no answer comes in time, it asks k
-//! others to ping for it, and only if that fails too, declares it faulty (§3.1). News travels piggybacked on
-//! these messages (§4.1). With suspicion (§4.2) a member is suspected first and may refute that with a higher
-//! incarnation number, which only itself may raise. With round-robin (§4.3) targets come in turn. For
-//! contrast there is the detector where everybody sends heartbeats to everybody.
+//! In each protocol period, every member pings one other member. If no ack arrives in time, it asks k others
+//! to ping the target on its behalf, and declares the target faulty only if that also fails (§3.1).
+//! Membership updates are piggybacked on these messages (§4.1).
+//!
+//! With the suspicion mechanism (§4.2), an unresponsive member is first marked as a suspect, and can refute
+//! the suspicion by incrementing its incarnation number. Round-robin target selection (§4.3) bounds the
+//! detection time. All-to-all heartbeating is included as a baseline.
 
 use faultline_model::{Annotation, Purpose, prelude::*, sort};
 
 rules! {
-    PING = "ping", "begins a protocol period: pings one member", "SWIM §3.1";
-    ANSWER = "answer", "answers the ping", "SWIM §3.1";
-    ASK_OTHERS = "ask-others", "has no answer in time: asks k others to ping for it", "SWIM §3.1";
-    HELP = "help", "pings the member for somebody else", "SWIM §3.1";
-    PASS_ON = "pass-on", "passes the answer on to who asked for the ping", "SWIM §3.1";
-    ANSWERED = "answered", "knows that the member is alive", "SWIM §3.1";
-    LATE_ANSWER = "late-answer", "ignores the answer: that period is over", "SWIM §3.1";
-    DECLARE = "declare", "has had no answer by any way: declares the member faulty, and pings the next",
+    PING = "ping", "starts a protocol period by pinging one member", "SWIM §3.1";
+    ACK = "ack", "acknowledges the ping", "SWIM §3.1";
+    PING_REQ = "ping-req", "got no ack in time, so it asks k other members to ping the target", "SWIM §3.1";
+    INDIRECT_PING = "indirect-ping", "pings the target on another member's behalf", "SWIM §3.1";
+    RELAY_ACK = "relay-ack", "relays the ack to the member that requested the ping", "SWIM §3.1";
+    PROBE_ACKED = "probe-acked", "records that the target is alive", "SWIM §3.1";
+    LATE_ACK = "late-ack", "ignores the ack because its protocol period has ended", "SWIM §3.1";
+    DECLARE = "declare",
+        "got no direct or indirect ack, so it declares the target faulty and pings the next one",
         "SWIM §3.1";
-    SUSPECT = "suspect", "has had no answer by any way: suspects the member, and pings the next", "SWIM §4.2";
-    CONFIRM = "confirm", "has heard nothing from the suspect: confirms that it is faulty", "SWIM §4.2";
-    HEAR_SUSPICION = "hear-suspicion", "hears that the member is suspected, and passes it on", "SWIM §4.2";
-    HEAR_FAULTY = "hear-faulty", "hears that the member is faulty, and passes it on", "SWIM §4.1";
-    TRUST_AGAIN = "trust-again", "hears of a higher incarnation: the member is alive, and that is passed on",
+    SUSPECT = "suspect", "got no direct or indirect ack, so it suspects the target and pings the next one",
         "SWIM §4.2";
-    REFUTE = "refute", "hears that it is suspected itself: raises its incarnation number and says that it is alive",
+    CONFIRM = "confirm", "declares the member faulty because the suspicion timeout expired", "SWIM §4.2";
+    LEARN_SUSPECT = "learn-suspect", "learns that a member is suspected and spreads the update", "SWIM §4.2";
+    LEARN_FAULTY = "learn-faulty", "learns that a member is faulty and spreads the update", "SWIM §4.1";
+    LEARN_ALIVE = "learn-alive",
+        "learns that a member is alive in a higher incarnation and spreads the update", "SWIM §4.2";
+    REFUTE = "refute", "refutes the suspicion against it by incrementing its incarnation number",
         "SWIM §4.2";
     HEARTBEAT = "heartbeat", "sends a heartbeat to every other member", "SWIM §1";
-    HEAR = "hear", "hears the member, and counts its silence from now", "SWIM §1";
-    RECONNECT = "reconnect", "pings a member that it holds to be faulty: the network may have healed",
+    RECEIVE_HEARTBEAT = "receive-heartbeat", "resets the member's timeout", "SWIM §1";
+    RECONNECT = "reconnect", "pings a member it considers faulty, in case a partition has healed",
         "Serf, reconnect_interval";
 }
 
 choice! {
-    /// How members find out who has failed.
+    /// The failure detection strategy.
     pub enum Detector {
-        /// Each pings one other a period.
+        /// Each member pings one other member per period.
         Swim = "swim",
-        /// Each sends a heartbeat to each other a period.
+        /// Each member sends a heartbeat to every other member per period.
         AllToAll = "all-to-all",
     }
 }
 
-const SPAN: KnobKind = KnobKind::span(Span::millis(1), Span::secs(3_600));
+const DURATION_RANGE: KnobKind = KnobKind::duration(Duration::millis(1), Duration::secs(3_600));
 
 params! {
     pub struct Knobs {
-        /// How members find out who has failed: by SWIM, or by heartbeats from everybody to everybody.
-        "detector" detector: Detector = Detector::Swim, KnobKind::Choice { options: Detector::WORDS };
-        /// The protocol period T.
-        "period" period: Span = Span::secs(1), SPAN;
-        /// How long a direct ping may take before others are asked.
-        "ping-timeout" ping_timeout: Span = Span::millis(200), SPAN;
-        /// How many others are asked to ping: k.
+        /// Failure detector: SWIM or all-to-all heartbeats.
+        "detector" detector: Detector = Detector::Swim, KnobKind::Choice { options: Detector::OPTIONS };
+        /// Length T of a protocol period.
+        "period" period: Duration = Duration::secs(1), DURATION_RANGE;
+        /// Time to wait for a direct ack before trying indirect pings.
+        "ping-timeout" ping_timeout: Duration = Duration::millis(200), DURATION_RANGE;
+        /// Number k of members asked to ping indirectly.
         "helpers" helpers: u64 = 3, KnobKind::count(0, 16);
-        /// Whether a member that does not answer is suspected first, and may refute that.
+        /// Whether an unresponsive member is suspected first, giving it a chance to refute.
         "suspicion" suspicion: bool = true, KnobKind::rule("suspect");
-        /// How long a suspect has to refute; with heartbeats, how much silence is too much.
-        "suspicion-timeout" suspicion_timeout: Span = Span::secs(3), SPAN;
-        /// Whether members are pinged in turn, and not at random.
+        /// Time a suspect has to refute; with all-to-all heartbeats, the failure timeout.
+        "suspicion-timeout" suspicion_timeout: Duration = Duration::secs(3), DURATION_RANGE;
+        /// Whether ping targets are chosen in round-robin order rather than at random.
         "round-robin" round_robin: bool = false, KnobKind::Flag;
-        /// How often a piece of news is passed on: λ times the logarithm to base 2 of the number of members.
+        /// Retransmission multiplier λ; each update is piggybacked λ log₂ n times.
         "lambda" lambda: u64 = 3, KnobKind::count(1, 10);
-        /// How many pieces of news a message carries at most.
+        /// Maximum number of updates piggybacked on a message.
         "piggyback" piggyback: u64 = 6, KnobKind::count(0, 64);
-        /// How often a member tries one that it holds to be faulty; 0 is never, as in the paper.
-        "reconnect" reconnect: Span = Span::ZERO, KnobKind::span(Span::ZERO, Span::secs(3_600));
+        /// Interval between attempts to reach a faulty member; 0s disables them, as in the paper.
+        "reconnect" reconnect: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
     }
 }
 
 const CHOICE: Purpose = Purpose::new("swim choice");
 
-/// What a member thinks of another.
+/// A member's health, as seen by another member.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 #[serde(rename_all = "lowercase")]
 pub enum Health {
     #[default]
     Alive,
-    /// It has not answered; it may say otherwise.
+    /// Failed a probe, but can still refute the suspicion.
     Suspect,
-    /// It is out of the group. The paper's word is Confirm.
+    /// Removed from the group (`Confirm` in the paper).
     Faulty,
 }
 
-/// What is said of a member.
+/// An entry in a membership list.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Opinion {
+pub struct MemberState {
     pub health: Health,
     pub incarnation: u64,
 }
 
-impl Opinion {
-    /// Whether this replaces `old` (§4.2). Beyond the paper, who was declared faulty and is alive may come
-    /// back in a higher incarnation, as in HashiCorp's memberlist.
-    fn overrides(self, old: Opinion) -> bool {
+impl MemberState {
+    /// Returns `true` if this state supersedes `old` (§4.2).
+    ///
+    /// Unlike in the paper, a faulty member can rejoin with a higher incarnation, as in HashiCorp's
+    /// memberlist.
+    fn overrides(self, old: MemberState) -> bool {
         match (self.health, old.health) {
             (Health::Faulty, Health::Faulty) | (Health::Alive, _) => self.incarnation > old.incarnation,
             (Health::Suspect, Health::Suspect) => self.incarnation > old.incarnation,
@@ -105,79 +111,80 @@ impl Opinion {
     }
 }
 
-/// An opinion as it travels.
+/// A piggybacked membership update.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Update {
-    pub about: NodeId,
-    pub opinion: Opinion,
+    pub member: NodeId,
+    pub state: MemberState,
 }
 
-/// What members say to each other; but for heartbeats, each message carries news.
+/// A protocol message. All except `Heartbeat` carry piggybacked updates.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
-    Ping { news: Vec<Update> },
-    PingReq { target: NodeId, news: Vec<Update> },
-    Ack { of: NodeId, news: Vec<Update> },
+    Ping { updates: Vec<Update> },
+    PingReq { target: NodeId, updates: Vec<Update> },
+    Ack { target: NodeId, updates: Vec<Update> },
     Heartbeat,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
     Period,
-    /// The direct ping has not been answered.
-    Late,
-    /// That suspect has had its time; or, with heartbeats, that member has been silent for too long.
+    /// The direct ping has timed out.
+    Ping,
+    /// This member's suspicion timeout has expired or, with all-to-all heartbeats, its failure timeout has.
     Expire(NodeId),
-    /// Time to try somebody who was declared faulty.
+    /// The next attempt to reach a faulty member is due.
     Reconnect,
 }
 
-/// The ping of this period.
+/// The probe of the current protocol period.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Probe {
     pub target: NodeId,
-    /// Whether an answer has come, by whatever way.
-    pub answered: bool,
+    /// Whether a direct or indirect ack has arrived.
+    pub acked: bool,
 }
 
+/// The state of a group member.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Swim {
-    /// Its own incarnation; only itself raises it.
+    /// This member's incarnation number, which no other member may increment.
     pub incarnation: u64,
     pub probe: Option<Probe>,
-    /// What it thinks of others; of whom nothing stands here, that they are alive in incarnation 0.
-    pub members: SortedMap<NodeId, Opinion>,
-    /// News that it still passes on: about whom, and how often it has.
-    pub news: SortedMap<NodeId, u64>,
-    /// Whom it has pinged for whom.
-    pub helping: SortedMap<NodeId, SortedSet<NodeId>>,
-    /// How many messages it has sent in this period.
+    /// The membership list. A member without an entry is alive in incarnation 0.
+    pub members: SortedMap<NodeId, MemberState>,
+    /// The members with an update still being disseminated, and how many times each has been piggybacked.
+    pub piggyback_counts: SortedMap<NodeId, u64>,
+    /// The members waiting on an indirect ping, by target.
+    pub ping_requesters: SortedMap<NodeId, SortedSet<NodeId>>,
+    /// The number of messages sent in this period.
     pub load: u64,
-    /// Whom it pings in turn, from the last to the first.
+    /// The remaining round-robin targets, taken from the back.
     #[serde(skip)]
-    pub turn: Vec<NodeId>,
+    pub probe_order: Vec<NodeId>,
 }
 
 type Ctx<'a> = Cx<'a, Swim>;
 
 impl Swim {
-    /// What this member thinks of another.
-    pub fn opinion(&self, of: NodeId) -> Opinion {
-        self.members.get(&of).copied().unwrap_or_default()
+    /// Returns this member's view of `member`.
+    pub fn member_state(&self, member: NodeId) -> MemberState {
+        self.members.get(&member).copied().unwrap_or_default()
     }
 
-    /// At most `count` different peers that are not declared faulty, but `except`, at random.
-    fn choose(&self, count: usize, except: Option<NodeId>, cx: &mut Ctx<'_>) -> Vec<NodeId> {
-        let mut rest = Vec::with_capacity(cx.cast().len());
+    /// Returns up to `count` distinct random peers, excluding `except` and faulty members.
+    fn choose_peers(&self, count: usize, except: Option<NodeId>, cx: &mut Ctx<'_>) -> Vec<NodeId> {
+        let mut candidates = Vec::with_capacity(cx.cast().len());
         for peer in cx.peers() {
-            if Some(peer) != except && self.opinion(peer).health != Health::Faulty {
-                rest.push(peer);
+            if Some(peer) != except && self.member_state(peer).health != Health::Faulty {
+                candidates.push(peer);
             }
         }
         let mut chosen = vec![];
-        while chosen.len() < count && !rest.is_empty() {
-            let place = cx.pick(CHOICE, 0, rest.len() as u64 - 1);
-            chosen.push(rest.swap_remove(place as usize));
+        while chosen.len() < count && !candidates.is_empty() {
+            let index = cx.random_between(CHOICE, 0, candidates.len() as u64 - 1);
+            chosen.push(candidates.swap_remove(index as usize));
         }
         chosen
     }
@@ -188,7 +195,7 @@ impl Swim {
     }
 
     fn on_period(&mut self, cx: &mut Ctx<'_>) {
-        cx.arm(Timer::Period, cx.params().period);
+        cx.set_timer(Timer::Period, cx.params().period);
         cx.measure("messages in a period", self.load as i64);
         self.load = 0;
         if cx.params().detector == Detector::AllToAll {
@@ -199,173 +206,174 @@ impl Swim {
             return;
         }
         cx.because(PING);
-        if let Some(Probe { target, answered: false }) = self.probe {
-            self.no_answer(target, cx);
+        if let Some(Probe { target, acked: false }) = self.probe {
+            self.on_probe_failed(target, cx);
         }
-        self.helping.clear();
-        self.probe = self.next_target(cx).map(|target| Probe { target, answered: false });
+        self.ping_requesters.clear();
+        self.probe = self.next_target(cx).map(|target| Probe { target, acked: false });
         if let Some(Probe { target, .. }) = self.probe {
-            let news = self.tell(cx);
-            self.send(target, Msg::Ping { news }, cx);
-            cx.arm(Timer::Late, cx.params().ping_timeout);
+            let updates = self.take_updates(cx);
+            self.send(target, Msg::Ping { updates }, cx);
+            cx.set_timer(Timer::Ping, cx.params().ping_timeout);
         }
     }
 
     fn next_target(&mut self, cx: &mut Ctx<'_>) -> Option<NodeId> {
         if !cx.params().round_robin {
-            return self.choose(1, None, cx).pop();
+            return self.choose_peers(1, None, cx).pop();
         }
-        while let Some(target) = self.turn.pop() {
-            if self.opinion(target).health != Health::Faulty {
+        while let Some(target) = self.probe_order.pop() {
+            if self.member_state(target).health != Health::Faulty {
                 return Some(target);
             }
         }
-        self.turn = self.choose(usize::MAX, None, cx);
-        self.turn.pop()
+        self.probe_order = self.choose_peers(usize::MAX, None, cx);
+        self.probe_order.pop()
     }
 
-    /// The target of the period that ends has not answered, by whatever way.
-    fn no_answer(&mut self, target: NodeId, cx: &mut Ctx<'_>) {
-        let old = self.opinion(target);
+    /// Suspects `target`, or declares it faulty, after its probe failed.
+    fn on_probe_failed(&mut self, target: NodeId, cx: &mut Ctx<'_>) {
+        let old = self.member_state(target);
         let (health, rule) = match (cx.params().suspicion, old.health) {
             (true, Health::Alive) => (Health::Suspect, SUSPECT),
             (false, Health::Alive | Health::Suspect) => (Health::Faulty, DECLARE),
             _ => return,
         };
-        let opinion = Opinion { health, incarnation: old.incarnation };
-        self.accept(Update { about: target, opinion }, cx);
+        let state = MemberState { health, incarnation: old.incarnation };
+        self.apply_update(Update { member: target, state }, cx);
         cx.because(rule);
     }
 
-    fn on_late(&mut self, cx: &mut Ctx<'_>) {
-        cx.because(ASK_OTHERS);
-        let Some(Probe { target, answered: false }) = self.probe else {
+    fn on_ping_timeout(&mut self, cx: &mut Ctx<'_>) {
+        cx.because(PING_REQ);
+        let Some(Probe { target, acked: false }) = self.probe else {
             return;
         };
-        for helper in self.choose(cx.params().helpers as usize, Some(target), cx) {
-            let news = self.tell(cx);
-            self.send(helper, Msg::PingReq { target, news }, cx);
+        for helper in self.choose_peers(cx.params().helpers as usize, Some(target), cx) {
+            let updates = self.take_updates(cx);
+            self.send(helper, Msg::PingReq { target, updates }, cx);
         }
     }
 
-    fn on_ack(&mut self, of: NodeId, cx: &mut Ctx<'_>) {
-        cx.because(LATE_ANSWER);
-        if let Some(probe) = self.probe.as_mut().filter(|probe| probe.target == of) {
-            cx.because(ANSWERED);
-            probe.answered = true;
-            cx.disarm(Timer::Late);
+    fn on_ack(&mut self, target: NodeId, cx: &mut Ctx<'_>) {
+        cx.because(LATE_ACK);
+        if let Some(probe) = self.probe.as_mut().filter(|probe| probe.target == target) {
+            cx.because(PROBE_ACKED);
+            probe.acked = true;
+            cx.cancel_timer(Timer::Ping);
         }
-        for asker in self.helping.remove(&of).unwrap_or_default() {
-            cx.because(PASS_ON);
-            let news = self.tell(cx);
-            self.send(asker, Msg::Ack { of, news }, cx);
+        for requester in self.ping_requesters.remove(&target).unwrap_or_default() {
+            cx.because(RELAY_ACK);
+            let updates = self.take_updates(cx);
+            self.send(requester, Msg::Ack { target, updates }, cx);
         }
     }
 
     fn on_expire(&mut self, member: NodeId, cx: &mut Ctx<'_>) {
-        let opinion = Opinion { health: Health::Faulty, ..self.opinion(member) };
-        self.accept(Update { about: member, opinion }, cx);
+        let state = MemberState { health: Health::Faulty, ..self.member_state(member) };
+        self.apply_update(Update { member, state }, cx);
         cx.because(CONFIRM);
     }
 
-    /// Beyond the paper, as HashiCorp's Serf does: halves that have declared each other faulty would else never
-    /// speak again.
+    /// Pings a random faulty member, as HashiCorp's Serf does. In the paper's protocol, the two sides of a
+    /// partition never talk again once they have declared each other faulty.
     fn on_reconnect(&mut self, cx: &mut Ctx<'_>) {
         cx.because(RECONNECT);
-        cx.arm(Timer::Reconnect, cx.params().reconnect);
-        let faulty = |id: &NodeId| self.opinion(*id).health == Health::Faulty;
+        cx.set_timer(Timer::Reconnect, cx.params().reconnect);
+        let faulty = |id: &NodeId| self.member_state(*id).health == Health::Faulty;
         let faulty: Vec<NodeId> = cx.peers().filter(faulty).collect();
         if let Some(last) = faulty.len().checked_sub(1) {
-            let target = faulty[cx.pick(CHOICE, 0, last as u64) as usize];
-            let news = self.tell_to(target, cx);
-            self.send(target, Msg::Ping { news }, cx);
+            let target = faulty[cx.random_between(CHOICE, 0, last as u64) as usize];
+            let updates = self.take_updates_for(target, cx);
+            self.send(target, Msg::Ping { updates }, cx);
         }
     }
 
     fn on_heartbeat(&mut self, from: NodeId, cx: &mut Ctx<'_>) {
-        cx.because(HEAR);
+        cx.because(RECEIVE_HEARTBEAT);
         if self.members.remove(&from).is_some() {
             cx.annotate(Annotation::Trusts(from));
         }
-        cx.arm(Timer::Expire(from), cx.params().suspicion_timeout);
+        cx.set_timer(Timer::Expire(from), cx.params().suspicion_timeout);
     }
 
-    /// The news for one message: what has been passed on least.
-    fn tell(&mut self, cx: &Ctx<'_>) -> Vec<Update> {
-        if self.news.is_empty() {
+    /// Returns the updates to piggyback on one message, preferring those sent the fewest times.
+    fn take_updates(&mut self, cx: &Ctx<'_>) -> Vec<Update> {
+        if self.piggyback_counts.is_empty() {
             return vec![];
         }
-        let mut fresh: Vec<(u64, NodeId)> = self.news.iter().map(|(&about, &told)| (told, about)).collect();
-        sort(&mut fresh);
-        fresh.truncate(cx.params().piggyback as usize);
-        // λ log₂ n.
-        let members = cx.cast().len().max(2) as u64;
-        let enough = cx.params().lambda * u64::from(members.next_power_of_two().ilog2());
-        let mut updates = vec![];
-        for (told, about) in fresh {
-            let opinion = match about == cx.me() {
-                true => Opinion { health: Health::Alive, incarnation: self.incarnation },
-                false => self.opinion(about),
+        let mut queued: Vec<(u64, NodeId)> =
+            self.piggyback_counts.iter().map(|(&member, &count)| (count, member)).collect();
+        sort(&mut queued);
+        queued.truncate(cx.params().piggyback as usize);
+        // Each update is sent λ⌈log₂ n⌉ times.
+        let member_count = cx.cast().len().max(2) as u64;
+        let max_sends = cx.params().lambda * u64::from(member_count.next_power_of_two().ilog2());
+        let mut selected = vec![];
+        for (send_count, member) in queued {
+            let state = match member == cx.me() {
+                true => MemberState { health: Health::Alive, incarnation: self.incarnation },
+                false => self.member_state(member),
             };
-            updates.push(Update { about, opinion });
-            if told + 1 >= enough {
-                self.news.remove(&about);
+            selected.push(Update { member, state });
+            if send_count + 1 >= max_sends {
+                self.piggyback_counts.remove(&member);
             } else {
-                self.news.insert(about, told + 1);
+                self.piggyback_counts.insert(member, send_count + 1);
             }
+        }
+        selected
+    }
+
+    /// Like `take_updates`, but if reconnection is on and `to` is considered faulty, puts that update first
+    /// so that `to` can refute it.
+    fn take_updates_for(&mut self, to: NodeId, cx: &Ctx<'_>) -> Vec<Update> {
+        let mut updates = self.take_updates(cx);
+        let state = self.member_state(to);
+        if cx.params().reconnect > Duration::ZERO && state.health == Health::Faulty {
+            updates.retain(|update| update.member != to);
+            updates.insert(0, Update { member: to, state });
         }
         updates
     }
 
-    /// The same for one member, which hears first that it is held to be faulty: only itself can refute that.
-    fn tell_to(&mut self, to: NodeId, cx: &Ctx<'_>) -> Vec<Update> {
-        let mut news = self.tell(cx);
-        let opinion = self.opinion(to);
-        if cx.params().reconnect > Span::ZERO && opinion.health == Health::Faulty {
-            news.retain(|update| update.about != to);
-            news.insert(0, Update { about: to, opinion });
-        }
-        news
-    }
-
-    fn learn(&mut self, news: &[Update], cx: &mut Ctx<'_>) {
-        for &update in news {
-            if update.about != cx.me() {
-                self.accept(update, cx);
-            } else if update.opinion.health != Health::Alive && update.opinion.incarnation >= self.incarnation
-            {
+    fn apply_updates(&mut self, updates: &[Update], cx: &mut Ctx<'_>) {
+        for &update in updates {
+            if update.member != cx.me() {
+                self.apply_update(update, cx);
+            } else if update.state.health != Health::Alive && update.state.incarnation >= self.incarnation {
                 cx.because(REFUTE);
-                self.incarnation = update.opinion.incarnation + 1;
-                self.news.insert(cx.me(), 0);
+                self.incarnation = update.state.incarnation + 1;
+                self.piggyback_counts.insert(cx.me(), 0);
             }
         }
     }
 
-    /// Takes over an opinion if it overrides what this member thinks, and passes it on.
-    fn accept(&mut self, update: Update, cx: &mut Ctx<'_>) {
-        let Update { about, opinion } = update;
-        let old = self.opinion(about);
-        if !opinion.overrides(old) {
+    /// Applies an update and queues it for dissemination, if it overrides the current state.
+    fn apply_update(&mut self, update: Update, cx: &mut Ctx<'_>) {
+        let Update { member, state } = update;
+        let old = self.member_state(member);
+        if !state.overrides(old) {
             return;
         }
-        self.members.insert(about, opinion);
-        match (old.health == Health::Faulty, opinion.health == Health::Faulty) {
-            (false, true) => cx.annotate(Annotation::Suspects(about)),
-            (true, false) => cx.annotate(Annotation::Trusts(about)),
+        self.members.insert(member, state);
+        match (old.health == Health::Faulty, state.health == Health::Faulty) {
+            (false, true) => cx.annotate(Annotation::Suspects(member)),
+            (true, false) => cx.annotate(Annotation::Trusts(member)),
             _ => {}
         }
         if cx.params().detector == Detector::AllToAll {
             return;
         }
-        self.news.insert(about, 0);
-        match opinion.health {
+        self.piggyback_counts.insert(member, 0);
+        match state.health {
             Health::Suspect => {
-                cx.because(HEAR_SUSPICION);
-                cx.arm(Timer::Expire(about), cx.params().suspicion_timeout);
+                cx.because(LEARN_SUSPECT);
+                cx.set_timer(Timer::Expire(member), cx.params().suspicion_timeout);
             }
             health => {
-                cx.because(if health == Health::Alive { TRUST_AGAIN } else { HEAR_FAULTY });
-                cx.disarm(Timer::Expire(about));
+                cx.because(if health == Health::Alive { LEARN_ALIVE } else { LEARN_FAULTY });
+                cx.cancel_timer(Timer::Expire(member));
             }
         }
     }
@@ -377,36 +385,36 @@ impl Protocol for Swim {
     type Op = Never;
     type Ret = Never;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "swim",
         name: "SWIM",
-        claim: "Two messages a member and period find who has failed, however large the group is.",
+        claim: "Failures are detected with about two messages per member per period, regardless of group size.",
         source: "Das, Gupta, Motivala: SWIM: Scalable Weakly-consistent Infection-style Process Group Membership \
                  Protocol. DSN 2002.",
-        servers: 12,
+        default_servers: 12,
         rules: RULES,
     };
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Self {
         let knobs = cx.params();
-        cx.arm(Timer::Period, knobs.period);
+        cx.set_timer(Timer::Period, knobs.period);
         if knobs.detector == Detector::AllToAll {
             for peer in cx.peers() {
-                cx.arm(Timer::Expire(peer), knobs.suspicion_timeout + knobs.period);
+                cx.set_timer(Timer::Expire(peer), knobs.suspicion_timeout + knobs.period);
             }
         }
-        if knobs.reconnect > Span::ZERO {
-            cx.arm(Timer::Reconnect, knobs.reconnect);
+        if knobs.reconnect > Duration::ZERO {
+            cx.set_timer(Timer::Reconnect, knobs.reconnect);
         }
-        // Of larger groups nobody says who watches whom: that would be one annotation for each pair.
+        // Skip these annotations in large groups, since there is one per pair of members.
         if cx.cast().len() <= 40 {
-            // In turn it takes two turns at most; at random it may, rarely, take longer.
-            let within = knobs.suspicion_timeout + knobs.period.times(2 * cx.cast().len() as u64);
+            // Round-robin probes every member within two passes. Random selection occasionally takes longer.
+            let detection_bound = knobs.suspicion_timeout + knobs.period.times(2 * cx.cast().len() as u64);
             for peer in cx.peers() {
-                cx.annotate(Annotation::Watches(peer, within));
+                cx.annotate(Annotation::Monitors(peer, detection_bound));
             }
         }
         Swim::default()
@@ -414,22 +422,22 @@ impl Protocol for Swim {
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match msg {
-            Msg::Ping { news } => {
-                cx.because(ANSWER);
-                self.learn(&news, cx);
-                let (of, news) = (cx.me(), self.tell_to(from, cx));
-                self.send(from, Msg::Ack { of, news }, cx);
+            Msg::Ping { updates } => {
+                cx.because(ACK);
+                self.apply_updates(&updates, cx);
+                let (target, updates) = (cx.me(), self.take_updates_for(from, cx));
+                self.send(from, Msg::Ack { target, updates }, cx);
             }
-            Msg::PingReq { target, news } => {
-                cx.because(HELP);
-                self.learn(&news, cx);
-                self.helping.entry(target).or_default().insert(from);
-                let news = self.tell(cx);
-                self.send(target, Msg::Ping { news }, cx);
+            Msg::PingReq { target, updates } => {
+                cx.because(INDIRECT_PING);
+                self.apply_updates(&updates, cx);
+                self.ping_requesters.entry(target).or_default().insert(from);
+                let updates = self.take_updates(cx);
+                self.send(target, Msg::Ping { updates }, cx);
             }
-            Msg::Ack { of, news } => {
-                self.on_ack(of, cx);
-                self.learn(&news, cx);
+            Msg::Ack { target, updates } => {
+                self.on_ack(target, cx);
+                self.apply_updates(&updates, cx);
             }
             Msg::Heartbeat => self.on_heartbeat(from, cx),
         }
@@ -438,130 +446,136 @@ impl Protocol for Swim {
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match timer {
             Timer::Period => self.on_period(cx),
-            Timer::Late => self.on_late(cx),
+            Timer::Ping => self.on_ping_timeout(cx),
             Timer::Expire(member) => self.on_expire(member, cx),
             Timer::Reconnect => self.on_reconnect(cx),
         }
     }
 
     fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
-        let of = |health| {
-            let those = self.members.iter().filter(move |(_, opinion)| opinion.health == health);
-            those.map(|(&id, _)| id).collect::<Vec<_>>()
+        let members_with = |health| {
+            let matching = self.members.iter().filter(move |(_, state)| state.health == health);
+            matching.map(|(&id, _)| id).collect::<Vec<_>>()
         };
-        let (suspects, faulty) = (of(Health::Suspect), of(Health::Faulty));
-        // Whoever thinks that another has failed is well itself, and not red.
+        let (suspects, faulty) = (members_with(Health::Suspect), members_with(Health::Faulty));
+        // Avoid red, which would suggest that this member has failed.
         let (role, shape, hue) = match (suspects.is_empty(), faulty.is_empty()) {
             (_, false) => ("confirming", Shape::Hexagon, Hue::Violet),
             (false, true) => ("suspecting", Shape::Hexagon, Hue::Amber),
             (true, true) => ("member", Shape::Circle, Hue::Sky),
         };
-        let names = |label, ids: &[NodeId]| match ids {
+        let names_cell = |label, ids: &[NodeId]| match ids {
             [] => None,
-            [a, b, more @ ..] if !more.is_empty() => {
-                Some(Cell::new(label, format!("{} +{}", cast.names(&[*a, *b]), more.len())))
+            [a, b, rest @ ..] if !rest.is_empty() => {
+                Some(Cell::new(label, format!("{} +{}", cast.format_names(&[*a, *b]), rest.len())))
             }
-            ids => Some(Cell::new(label, cast.names(ids))),
+            ids => Some(Cell::new(label, cast.format_names(ids))),
         };
         let summary = NodeSummary::new(role, shape, hue)
-            .cells(names("faulty", &faulty))
-            .cells(names("suspects", &suspects))
-            // While somebody is suspected, the time that is left to refute it matters most.
-            .arc(if suspects.is_empty() { "period" } else { "expire" });
-        let swim = knobs.detector == Detector::Swim && self.incarnation > 0;
-        if swim { summary.epoch("incarnation", self.incarnation) } else { summary }
+            .cells(names_cell("faulty", &faulty))
+            .cells(names_cell("suspects", &suspects))
+            // While there is a suspect, show the time it has left to refute.
+            .timer_arc(if suspects.is_empty() { "period" } else { "expire" });
+        let show_incarnation = knobs.detector == Detector::Swim && self.incarnation > 0;
+        if show_incarnation { summary.epoch("incarnation", self.incarnation) } else { summary }
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
-        let told = |news: &[Update]| {
-            let [Update { about, opinion }, rest @ ..] = news else { return String::new() };
-            let said = match opinion.health {
+        let describe = |updates: &[Update]| {
+            let [Update { member, state }, rest @ ..] = updates else { return String::new() };
+            let status = match state.health {
                 Health::Alive => "is alive",
                 Health::Suspect => "may be gone",
                 Health::Faulty => "is gone",
             };
-            format!("{} {said}{}", cast.name(*about), if rest.is_empty() { "" } else { " …" })
+            format!("{} {status}{}", cast.name(*member), if rest.is_empty() { "" } else { " …" })
         };
         match msg {
-            Msg::Ping { news } if news.is_empty() => MessageLabel::new("ping", "", Hue::Sky),
-            Msg::Ping { news } => MessageLabel::new("ping and tell", told(news), Hue::Sky),
+            Msg::Ping { updates } if updates.is_empty() => MessageLabel::new("ping", "", Hue::Sky),
+            Msg::Ping { updates } => MessageLabel::new("ping and tell", describe(updates), Hue::Sky),
             Msg::PingReq { target, .. } => MessageLabel::new("ping for me", cast.name(*target), Hue::Violet),
-            Msg::Ack { of, news } if news.is_empty() => {
-                MessageLabel::new("answer", cast.name(*of), Hue::Green).reply()
+            Msg::Ack { target, updates } if updates.is_empty() => {
+                MessageLabel::new("answer", cast.name(*target), Hue::Green).reply()
             }
-            Msg::Ack { news, .. } => MessageLabel::new("answer and tell", told(news), Hue::Green).reply(),
+            Msg::Ack { updates, .. } => {
+                MessageLabel::new("answer and tell", describe(updates), Hue::Green).reply()
+            }
             Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Amber),
         }
     }
 
-    /// In the paper's order of magnitude: a few bytes for a piece of news, and the headers of UDP.
+    /// Estimates the size in bytes: UDP/IP headers plus a few bytes per update, roughly as in the paper.
     fn size(msg: &Msg) -> Option<u32> {
-        let news = match msg {
-            Msg::Ping { news } | Msg::PingReq { news, .. } | Msg::Ack { news, .. } => news.len(),
+        let update_count = match msg {
+            Msg::Ping { updates } | Msg::PingReq { updates, .. } | Msg::Ack { updates, .. } => updates.len(),
             Msg::Heartbeat => 0,
         };
-        Some(50 + 6 * news as u32)
+        Some(50 + 6 * update_count as u32)
     }
 
-    /// Accuracy and completeness of the group's opinion.
+    /// Returns the accuracy and completeness properties of the group.
     fn properties() -> Vec<Property<Self>> {
         vec![
-            Property::always("accuracy", "No member declares faulty who is up", "SWIM §2", |global| {
-                let Some((judge, of)) = thinks_of_a_live_one(global, Health::Faulty) else { return Ok(()) };
-                let names = (global.name(of), global.name(judge));
-                broken(format!("{} is up, and {} has declared it faulty", names.0, names.1), &[judge, of])
+            Property::always("accuracy", "No live member is declared faulty", "SWIM §2", |global| {
+                let Some((observer, member)) = find_live_member_marked(global, Health::Faulty) else {
+                    return Ok(());
+                };
+                let reason = tr!(
+                    "{member} is up, but {observer} has declared it faulty",
+                    member = global.name(member),
+                    observer = global.name(observer)
+                );
+                violation(reason, &[observer, member])
             })
-            .is("K20"),
-            Property::sometimes(
-                "false-suspicion",
-                "A member that is up is suspected",
-                "SWIM §4.2",
-                |global| match thinks_of_a_live_one(global, Health::Suspect) {
+            .checker(Checker::FailureDetection),
+            Property::sometimes("false-suspicion", "A live member is suspected", "SWIM §4.2", |global| {
+                match find_live_member_marked(global, Health::Suspect) {
                     Some(_) => Ok(()),
-                    None => broken("nobody who is up is suspected", &[]),
-                },
-            ),
+                    None => violation(tr!("no live member is suspected"), &[]),
+                }
+            }),
             Property::eventually(
                 "detected",
-                "Somebody knows of every member that is down",
+                "Every crash is eventually detected by some member",
                 "SWIM §3.1",
-                |global| unaware(global, |members| members.saturating_sub(1)),
+                |global| check_detection(global, |members| members.saturating_sub(1)),
             ),
             Property::eventually(
                 "completeness",
-                "Every member that is up knows of every member that is down",
+                "Every crash is eventually detected by every live member",
                 "SWIM §2",
-                |global| unaware(global, |_| 0),
+                |global| check_detection(global, |_| 0),
             )
-            .is("K20"),
+            .checker(Checker::FailureDetection),
         ]
     }
 }
 
-/// The first pair of members that are up of whom one thinks so of the other.
-fn thinks_of_a_live_one(global: &GlobalState<'_, Swim>, health: Health) -> Option<(NodeId, NodeId)> {
-    global.up().find_map(|(judge, member)| {
-        let so =
-            member.members.iter().find(|&(&id, opinion)| opinion.health == health && (global.node)(id).1);
-        so.map(|(&id, _)| (judge, id))
+/// Returns the first `(observer, member)` pair of live nodes in which `observer` sees `member` as `health`.
+fn find_live_member_marked(global: &GlobalState<'_, Swim>, health: Health) -> Option<(NodeId, NodeId)> {
+    global.live_nodes().find_map(|(observer, member)| {
+        let marked =
+            member.members.iter().find(|&(&id, state)| state.health == health && (global.node)(id).1);
+        marked.map(|(&id, _)| (observer, id))
     })
 }
 
-/// Broken if more than `max` of the members that are up do not hold one for faulty that is down.
-fn unaware(global: &GlobalState<'_, Swim>, max: fn(usize) -> usize) -> Verdict {
+/// Checks that each crash is unknown to at most `max_unaware(n)` of the `n` live members.
+fn check_detection(global: &GlobalState<'_, Swim>, max_unaware: fn(usize) -> usize) -> Verdict {
     let down: Vec<NodeId> = global.cast.iter().map(|(id, _)| id).filter(|&id| !(global.node)(id).1).collect();
-    let members: Vec<(NodeId, &Swim)> = global.up().collect();
-    for dead in down {
-        let knows = |member: &Swim| member.opinion(dead).health == Health::Faulty;
-        let not: Vec<NodeId> = members.iter().filter(|(_, m)| !knows(m)).map(|&(id, _)| id).collect();
-        if not.len() > max(members.len()) {
-            let why = format!(
-                "{} is down, and {} of {} members do not know that",
-                global.name(dead),
-                not.len(),
-                members.len()
+    let members: Vec<(NodeId, &Swim)> = global.live_nodes().collect();
+    for crashed in down {
+        let has_detected = |member: &Swim| member.member_state(crashed).health == Health::Faulty;
+        let undetected: Vec<NodeId> =
+            members.iter().filter(|(_, m)| !has_detected(m)).map(|&(id, _)| id).collect();
+        if undetected.len() > max_unaware(members.len()) {
+            let reason = tr!(
+                "{member} is down, but {count} of {total} members haven't detected it",
+                member = global.name(crashed),
+                count = undetected.len(),
+                total = members.len()
             );
-            return broken(why, &not);
+            return violation(reason, &undetected);
         }
     }
     Ok(())
@@ -571,21 +585,32 @@ fn unaware(global: &GlobalState<'_, Swim>, max: fn(usize) -> usize) -> Verdict {
 mod tests {
     use super::*;
 
-    fn of(health: Health, incarnation: u64) -> Opinion {
-        Opinion { health, incarnation }
+    fn state(health: Health, incarnation: u64) -> MemberState {
+        MemberState { health, incarnation }
     }
 
-    /// §4.2, sentence by sentence.
+    /// Checks the precedence rules of §4.2.
     #[test]
-    fn what_overrides_what() {
+    fn updates_follow_precedence_rules() {
         use Health::{Alive, Faulty, Suspect};
-        assert!(of(Alive, 2).overrides(of(Suspect, 1)) && !of(Alive, 1).overrides(of(Suspect, 1)));
-        assert!(of(Alive, 2).overrides(of(Alive, 1)) && !of(Alive, 1).overrides(of(Alive, 1)));
-        assert!(of(Suspect, 2).overrides(of(Suspect, 1)) && !of(Suspect, 1).overrides(of(Suspect, 1)));
-        assert!(of(Suspect, 1).overrides(of(Alive, 1)) && !of(Suspect, 0).overrides(of(Alive, 1)));
-        assert!(of(Faulty, 1).overrides(of(Alive, 1)) && of(Faulty, 1).overrides(of(Suspect, 1)));
-        // Beyond the paper: a faulty member comes back in a higher incarnation only.
-        assert!(of(Alive, 2).overrides(of(Faulty, 1)) && !of(Suspect, 5).overrides(of(Faulty, 1)));
-        assert!(!of(Faulty, 1).overrides(of(Alive, 2)), "or it could not come back");
+        assert!(
+            state(Alive, 2).overrides(state(Suspect, 1)) && !state(Alive, 1).overrides(state(Suspect, 1))
+        );
+        assert!(state(Alive, 2).overrides(state(Alive, 1)) && !state(Alive, 1).overrides(state(Alive, 1)));
+        assert!(
+            state(Suspect, 2).overrides(state(Suspect, 1)) && !state(Suspect, 1).overrides(state(Suspect, 1))
+        );
+        assert!(
+            state(Suspect, 1).overrides(state(Alive, 1)) && !state(Suspect, 0).overrides(state(Alive, 1))
+        );
+        assert!(state(Faulty, 1).overrides(state(Alive, 1)) && state(Faulty, 1).overrides(state(Suspect, 1)));
+        // Unlike in the paper, a faulty member can rejoin, but only as alive with a higher incarnation.
+        assert!(
+            state(Alive, 2).overrides(state(Faulty, 1)) && !state(Suspect, 5).overrides(state(Faulty, 1))
+        );
+        assert!(
+            !state(Faulty, 1).overrides(state(Alive, 2)),
+            "a stale update must not evict a rejoined member"
+        );
     }
 }

@@ -1,74 +1,80 @@
-//! The same data at several sites, each of which answers its own clients: what a site does while it does not hear the
-//! others.
+//! A register replicated across sites, each with its own clients, that illustrates CAP and PACELC.
 //!
-//! Before it answers, a site tells or asks all others, so that the data looks like one copy. While the network is cut
-//! it can wait, and its clients with it, or answer alone, and be wrong. A third way there is none (Gilbert and Lynch,
-//! *Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services*, 2002, Theorem
-//! 1). Also without a cut the others' answers cost a round trip, or one goes without them, and is wrong now and then
-//! (Abadi, *Consistency Tradeoffs in Modern Distributed Database System Design*, 2012).
+//! To stay linearizable, a site contacts every other site before it replies. During a partition it must
+//! either wait, giving up availability, or reply from local state, giving up consistency (Gilbert and Lynch,
+//! *Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant Web Services*, 2002,
+//! Theorem 1). Even without a partition, it must either pay for a round trip or risk a stale read (Abadi,
+//! *Consistency Tradeoffs in Modern Distributed Database System Design*, 2012).
 
 use faultline_model::prelude::*;
 
-use crate::register::heard;
+use crate::register::last_result_cell;
 
 rules! {
     clients "Gilbert & Lynch 2002 §2";
-    ASK_OTHERS = "ask-first", "tells or asks the other sites before it answers", "Gilbert & Lynch 2002 §4.1";
-    AT_ONCE = "answer-at-once", "answers with what it has, and the others hear of it later", "Abadi 2012";
-    ANSWER = "answer", "has heard all others, and answers", "Gilbert & Lynch 2002 §4.1";
-    COUNT = "count", "has not heard all others yet", "Gilbert & Lynch 2002 §4.1";
-    KEEP_WAITING = "keep-waiting", "does not hear the others: asks again and lets its client wait", "Gilbert & Lynch 2002 §3.1";
-    ALONE = "answer-alone", "does not hear the others, and answers with what it has", "Gilbert & Lynch 2002 §3.1";
-    TELL_AGAIN = "tell-again", "tells those again who have not heard it", "Gilbert & Lynch 2002 §3.1";
-    TAKE = "take", "takes over what is later than its own, and says that it has it", "Gilbert & Lynch 2002 §4.1";
-    TELL = "tell", "says what it has", "Gilbert & Lynch 2002 §4.1";
-    LATE = "late", "ignores what is over", "Gilbert & Lynch 2002 §4.1";
+    COORDINATE = "coordinate", "contacts the other sites before replying", "Gilbert & Lynch 2002 §4.1";
+    REPLY_IMMEDIATELY = "reply-immediately", "replies from local state without waiting for the other sites",
+        "Abadi 2012";
+    REPLY = "reply", "replies to the client now that all other sites have responded",
+        "Gilbert & Lynch 2002 §4.1";
+    WAIT = "wait", "records the response and waits for the remaining sites", "Gilbert & Lynch 2002 §4.1";
+    KEEP_WAITING = "keep-waiting", "can't reach the other sites, so it retries and keeps the client waiting",
+        "Gilbert & Lynch 2002 §3.1";
+    REPLY_LOCALLY = "reply-locally", "can't reach the other sites, so it replies from local state",
+        "Gilbert & Lynch 2002 §3.1";
+    RESEND = "resend", "resends the write to the sites that haven't acknowledged it",
+        "Gilbert & Lynch 2002 §3.1";
+    APPLY = "apply", "applies the write if it is newer, and acknowledges it", "Gilbert & Lynch 2002 §4.1";
+    REPORT = "report", "responds with its current value", "Gilbert & Lynch 2002 §4.1";
+    IGNORE = "ignore", "ignores the event because its request has already completed",
+        "Gilbert & Lynch 2002 §4.1";
 }
 
 choice! {
-    pub enum CutOff { Wait = "wait", Answer = "answer", }
+    /// The behavior of a site that can't reach the others.
+    pub enum PartitionPolicy { Wait = "wait", Reply = "answer", }
 }
 
 params! {
     pub struct Knobs {
-        /// Whether a site hears the others before it answers.
-        "ask-first" ask_first: bool = true, KnobKind::rule("ask-first");
-        /// What the first site does while it does not hear the others.
-        "first-site" first: CutOff = CutOff::Wait, KnobKind::Choice { options: CutOff::WORDS };
-        /// What the other sites do then.
-        "other-sites" others: CutOff = CutOff::Wait, KnobKind::Choice { options: CutOff::WORDS };
-        /// How long a site waits for the others before it takes itself to be cut off.
-        "silence" silence: Span = Span::millis(300), KnobKind::span(Span::millis(1), Span::secs(3_600));
-        /// How long a client waits before it gives up.
-        "patience" patience: Span = Span::secs(10), KnobKind::span(Span::millis(1), Span::secs(86_400));
-        /// How many clients there are; the first asks the first site, the second the second, and so on.
+        /// Whether a site waits for the other sites before replying.
+        "coordinate" coordinate: bool = true, KnobKind::rule("coordinate");
+        /// Behavior of the first site during a partition.
+        "first-site" first_site: PartitionPolicy = PartitionPolicy::Wait, KnobKind::Choice { options: PartitionPolicy::OPTIONS };
+        /// Behavior of the other sites during a partition.
+        "other-sites" other_sites: PartitionPolicy = PartitionPolicy::Wait, KnobKind::Choice { options: PartitionPolicy::OPTIONS };
+        /// Time a site waits for the others before assuming a partition.
+        "failure-timeout" failure_timeout: Duration = Duration::millis(300), KnobKind::duration(Duration::millis(1), Duration::secs(3_600));
+        /// Time a client waits for a reply before giving up.
+        "client-timeout" client_timeout: Duration = Duration::secs(10), KnobKind::duration(Duration::millis(1), Duration::secs(86_400));
+        /// Number of clients, assigned to the sites in order.
         "clients" clients: u64 = 2, KnobKind::count(0, 9);
     }
 }
 
 operations! {
     pub enum Op for "client" {
-        Write(value: Word) = "write x={value}", "write x=red";
+        Write(value: Symbol) = "write x={value}", "write x=red";
         Read = "read x", "read x";
     }
 }
 
-/// What a site has, and which write it is from: the higher number is later, and of equal ones that of the later site.
+/// A versioned value. Versions are ordered by sequence number, with ties broken by site ID.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Held {
-    pub number: u64,
-    pub by: NodeId,
-    pub value: Word,
+pub struct Versioned {
+    pub sequence: u64,
+    pub site: NodeId,
+    pub value: Symbol,
 }
 
-impl Held {
-    /// Versions in the order in which they count, as one number each.
-    fn version(&self, value: &str) -> Version {
-        let none = self.number == 0;
-        if none {
-            Version::none()
+impl Versioned {
+    /// Pairs `value` with a version number that packs the sequence number and site ID, preserving their order.
+    fn to_version(&self, value: &str) -> Version {
+        let is_initial = self.sequence == 0;
+        if is_initial {
+            Version::initial()
         } else {
-            Version::new(self.number << 16 | u64::from(self.by.0), value.into())
+            Version::new(self.sequence << 16 | u64::from(self.site.0), value.into())
         }
     }
 }
@@ -76,45 +82,45 @@ impl Held {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Request(OpId, Op),
-    Answer(OpId, Version),
-    Update(OpId, Held),
+    Reply(OpId, Version),
+    Update(OpId, Versioned),
     Query(OpId),
-    Holds(OpId, Held),
+    Current(OpId, Versioned),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    Silent(OpId),
-    Patience(OpId),
+    Suspicion(OpId),
+    Timeout(OpId),
 }
 
-/// What a client has asked a site.
+/// A client request that a site is coordinating.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Open {
+pub struct ActiveRequest {
     pub client: NodeId,
     pub id: OpId,
-    /// What it writes; `None` for a read.
-    pub writes: Option<Held>,
-    /// For a read, the version that it will return once every site is known to hold it.
-    pub reads: Option<Held>,
-    pub heard: SortedSet<NodeId>,
-    /// A write that was answered alone stays here until all others have it.
-    pub answered: bool,
-    /// Whether it has taken too long already.
-    pub waits: bool,
+    /// The value being written, or `None` for a read.
+    pub write: Option<Versioned>,
+    /// For a read, the version to return once every site is known to hold it.
+    pub read: Option<Versioned>,
+    pub responded: SortedSet<NodeId>,
+    /// Whether the client has its reply. A write stays active until every site has acknowledged it.
+    pub replied: bool,
+    /// Whether the failure timeout has expired at least once.
+    pub timed_out: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Site {
-    pub held: Held,
-    pub open: Vec<Open>,
+    pub stored: Versioned,
+    pub active: Vec<ActiveRequest>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Client {
-    pub calls: Calls<Op>,
-    /// What it was told last.
-    pub told: Option<Word>,
+    pub pending: PendingRequests<Op>,
+    /// The result of the last operation.
+    pub last_result: Option<Symbol>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -126,121 +132,131 @@ pub enum TwoSites {
 
 type Ctx<'a> = Cx<'a, TwoSites>;
 
-const ASKING: Asking<TwoSites> =
-    Asking { unknown: Answer::Unknown, timer: Timer::Patience, patience: |knobs| (knobs.patience, 1) };
+const CLIENT_CONFIG: ClientConfig<TwoSites> = ClientConfig {
+    timeout_result: Response::Unknown,
+    timer: Timer::Timeout,
+    retry_policy: |knobs| (knobs.client_timeout, 1),
+};
 
 impl Site {
     fn on_request(&mut self, client: NodeId, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let writes = match op {
+        let write = match op {
             Op::Read => None,
-            Op::Write(value) => Some(Held { number: self.held.number + 1, by: cx.me(), value }),
+            Op::Write(value) => Some(Versioned { sequence: self.stored.sequence + 1, site: cx.me(), value }),
         };
-        writes.iter().for_each(|held| self.take(held, cx));
-        let reads = writes.is_none().then(|| self.held.clone());
-        self.open.push(Open {
+        write.iter().for_each(|version| self.store_if_newer(version, cx));
+        let read = write.is_none().then(|| self.stored.clone());
+        self.active.push(ActiveRequest {
             client,
             id,
-            writes,
-            reads,
-            heard: SortedSet::new(),
-            answered: false,
-            waits: false,
+            write,
+            read,
+            responded: SortedSet::new(),
+            replied: false,
+            timed_out: false,
         });
-        let place = self.open.len() - 1;
-        if cx.params().ask_first && cx.servers() > 1 {
-            self.ask(place, cx);
-            cx.because(ASK_OTHERS);
+        let index = self.active.len() - 1;
+        if cx.params().coordinate && cx.server_count() > 1 {
+            self.contact_peers(index, cx);
+            cx.because(COORDINATE);
         } else {
-            self.answer(place, cx);
-            cx.because(AT_ONCE);
+            self.reply(index, cx);
+            cx.because(REPLY_IMMEDIATELY);
         }
     }
 
-    /// What is later stays, on disk before anybody hears of it.
-    fn take(&mut self, held: &Held, cx: &mut Ctx<'_>) {
-        if *held > self.held {
-            self.held = held.clone();
-            cx.persist(self.held.clone());
+    /// Stores a version if it is newer. Messages sent afterward are held until it is durable.
+    fn store_if_newer(&mut self, version: &Versioned, cx: &mut Ctx<'_>) {
+        if *version > self.stored {
+            self.stored = version.clone();
+            cx.persist(self.stored.clone());
         }
     }
 
-    /// Tells or asks the sites that have not answered yet.
-    fn ask(&self, place: usize, cx: &mut Ctx<'_>) {
-        let Open { id, writes, heard, .. } = &self.open[place];
-        let msg = writes.clone().map_or(Msg::Query(*id), |held| Msg::Update(*id, held));
-        cx.peers().filter(|peer| !heard.contains(peer)).for_each(|peer| cx.send(peer, msg.clone()));
-        cx.arm(Timer::Silent(*id), cx.params().silence);
+    /// Sends the update or query to the sites that haven't responded.
+    fn contact_peers(&self, index: usize, cx: &mut Ctx<'_>) {
+        let ActiveRequest { id, write, responded, .. } = &self.active[index];
+        let msg = write.clone().map_or(Msg::Query(*id), |version| Msg::Update(*id, version));
+        cx.peers().filter(|peer| !responded.contains(peer)).for_each(|peer| cx.send(peer, msg.clone()));
+        cx.set_timer(Timer::Suspicion(*id), cx.params().failure_timeout);
     }
 
-    /// Answers its client; a write is told on until all have it.
-    fn answer(&mut self, place: usize, cx: &mut Ctx<'_>) {
-        let open = &mut self.open[place];
-        let (first, all) = (!open.answered, open.heard.len() == cx.servers() - 1);
-        open.answered = true;
-        if first {
-            let read = open.reads.as_ref().filter(|_| all).unwrap_or(&self.held);
-            let version =
-                open.writes.as_ref().map_or_else(|| read.version(&read.value), |it| it.version("ok"));
-            cx.send(open.client, Msg::Answer(open.id, version));
+    /// Replies to the client unless it already has. A write is resent until every site has acknowledged it.
+    fn reply(&mut self, index: usize, cx: &mut Ctx<'_>) {
+        let active = &mut self.active[index];
+        let (is_first_reply, all_responded) =
+            (!active.replied, active.responded.len() == cx.server_count() - 1);
+        active.replied = true;
+        if is_first_reply {
+            let read = active.read.as_ref().filter(|_| all_responded).unwrap_or(&self.stored);
+            let version = active
+                .write
+                .as_ref()
+                .map_or_else(|| read.to_version(&read.value), |write| write.to_version("ok"));
+            cx.send(active.client, Msg::Reply(active.id, version));
         }
-        if all || open.writes.is_none() {
-            cx.disarm(Timer::Silent(open.id));
-            self.open.remove(place);
+        if all_responded || active.write.is_none() {
+            cx.cancel_timer(Timer::Suspicion(active.id));
+            self.active.remove(index);
         } else {
-            self.ask(place, cx);
+            self.contact_peers(index, cx);
         }
     }
 
-    fn on_holds(&mut self, from: NodeId, id: OpId, held: Held, cx: &mut Ctx<'_>) {
-        self.take(&held, cx);
-        let Some(place) = self.open.iter().position(|open| open.id == id) else { return cx.because(LATE) };
-        // A read writes its result back first, or a later operation at another site could miss it (ABD 1995).
-        let Open { reads, heard, .. } = &mut self.open[place];
-        match reads {
-            Some(result) if held < *result => {
-                return cx.send_by(COUNT, from, Msg::Update(id, result.clone()));
+    fn on_current(&mut self, from: NodeId, id: OpId, remote: Versioned, cx: &mut Ctx<'_>) {
+        self.store_if_newer(&remote, cx);
+        let Some(index) = self.active.iter().position(|request| request.id == id) else {
+            return cx.because(IGNORE);
+        };
+        // A read writes its result back first, as in ABD, so that later reads elsewhere can't miss it.
+        let ActiveRequest { read, responded, .. } = &mut self.active[index];
+        match read {
+            Some(result) if remote < *result => {
+                return cx.send_because(WAIT, from, Msg::Update(id, result.clone()));
             }
-            Some(result) if held > *result => {
-                let behind = std::mem::take(heard);
-                behind.iter().for_each(|&site| cx.send(site, Msg::Update(id, held.clone())));
-                *result = held;
+            Some(result) if remote > *result => {
+                let outdated = std::mem::take(responded);
+                outdated.iter().for_each(|&site| cx.send(site, Msg::Update(id, remote.clone())));
+                *result = remote;
             }
             _ => {}
         }
-        self.open[place].heard.insert(from);
-        if self.open[place].heard.len() < cx.servers() - 1 {
-            return cx.because(COUNT);
+        self.active[index].responded.insert(from);
+        if self.active[index].responded.len() < cx.server_count() - 1 {
+            return cx.because(WAIT);
         }
-        self.answer(place, cx);
-        cx.because(ANSWER);
+        self.reply(index, cx);
+        cx.because(REPLY);
     }
 
-    fn on_silence(&mut self, id: OpId, cx: &mut Ctx<'_>) {
+    fn on_failure_timeout(&mut self, id: OpId, cx: &mut Ctx<'_>) {
         cx.flush();
-        let Some(place) = self.open.iter().position(|open| open.id == id) else { return cx.because(LATE) };
+        let Some(index) = self.active.iter().position(|request| request.id == id) else {
+            return cx.because(IGNORE);
+        };
         let is_first = cx.cast().rank(cx.me()) == 0;
-        let alone = if is_first { cx.params().first } else { cx.params().others };
-        self.open[place].waits = true;
-        if self.open[place].answered || alone == CutOff::Wait {
-            self.ask(place, cx);
-            return cx.because(if self.open[place].answered { TELL_AGAIN } else { KEEP_WAITING });
+        let policy = if is_first { cx.params().first_site } else { cx.params().other_sites };
+        self.active[index].timed_out = true;
+        if self.active[index].replied || policy == PartitionPolicy::Wait {
+            self.contact_peers(index, cx);
+            return cx.because(if self.active[index].replied { RESEND } else { KEEP_WAITING });
         }
-        self.answer(place, cx);
-        cx.because(ALONE);
+        self.reply(index, cx);
+        cx.because(REPLY_LOCALLY);
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        // Nothing may leave that a crash could still take back.
+        // Don't expose state that a crash could still undo.
         cx.flush();
         match msg {
             Msg::Request(id, op) => self.on_request(from, id, op, cx),
-            Msg::Update(id, held) => {
-                self.take(&held, cx);
-                cx.send_by(TAKE, from, Msg::Holds(id, self.held.clone()));
+            Msg::Update(id, stored) => {
+                self.store_if_newer(&stored, cx);
+                cx.send_because(APPLY, from, Msg::Current(id, self.stored.clone()));
             }
-            Msg::Query(id) => cx.send_by(TELL, from, Msg::Holds(id, self.held.clone())),
-            Msg::Holds(id, held) => self.on_holds(from, id, held, cx),
-            Msg::Answer(..) => cx.because(LATE),
+            Msg::Query(id) => cx.send_because(REPORT, from, Msg::Current(id, self.stored.clone())),
+            Msg::Current(id, stored) => self.on_current(from, id, stored, cx),
+            Msg::Reply(..) => cx.because(IGNORE),
         }
     }
 }
@@ -249,43 +265,44 @@ impl Protocol for TwoSites {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Version>;
-    type Durable = Held;
-    type Witness = ();
+    type Ret = Response<Version>;
+    type Durable = Versioned;
+    type Ghost = ();
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "two-sites",
-        name: "Two sites",
-        claim: "A site that does not hear the others can wait, or be wrong.",
+        name: "Two sites (CAP)",
+        claim: "During a partition, a site must either make its clients wait or risk inconsistency.",
         source: "Gilbert, Lynch: Brewer's Conjecture and the Feasibility of Consistent, Available, Partition-Tolerant \
                  Web Services. SIGACT News 33(2), 2002. Abadi: Consistency Tradeoffs in Modern Distributed Database \
                  System Design. IEEE Computer 45(2), 2012.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
-    const SEARCH: SearchHints<TwoSites> =
+    const SEARCH_HINTS: SearchHints<TwoSites> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
-        Cast::default().many("S", servers, "site").clients("C", knobs.clients as usize)
+        Cast::default().with_nodes("S", servers, "site").with_clients("C", knobs.clients as usize)
     }
 
-    /// Clients stand beside their own site.
-    fn linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
-        let (one, other) = (cast.kind(from), cast.kind(to));
-        let own =
+    /// Links the sites to each other, and each client to its own site.
+    fn is_linked(cast: &Cast, from: NodeId, to: NodeId) -> bool {
+        let (from_kind, to_kind) = (cast.kind(from), cast.kind(to));
+        let same_site =
             cast.rank(from) % cast.of_role("site").count() == cast.rank(to) % cast.of_role("site").count();
-        from != to && (one == Kind::Server && other == Kind::Server || one != other && own)
+        from != to
+            && (from_kind == Kind::Server && to_kind == Kind::Server || from_kind != to_kind && same_site)
     }
 
-    fn boot(saved: Option<Held>, cx: &mut Ctx<'_>) -> TwoSites {
+    fn boot(disk: Option<Versioned>, cx: &mut Ctx<'_>) -> TwoSites {
         if cx.role() == "client" {
             return TwoSites::Client(Client::default());
         }
-        let nothing = Held { number: 0, by: NodeId(0), value: "nothing".into() };
-        TwoSites::Site(Site { held: saved.unwrap_or(nothing), open: vec![] })
+        let initial = Versioned { sequence: 0, site: NodeId(0), value: "nothing".into() };
+        TwoSites::Site(Site { stored: disk.unwrap_or(initial), active: vec![] })
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
@@ -293,23 +310,23 @@ impl Protocol for TwoSites {
             (TwoSites::Site(site), msg) => {
                 site.on_message(from, msg, cx);
             }
-            (TwoSites::Client(client), Msg::Answer(id, found)) => {
-                if client.calls.awaits(id) {
-                    client.told = Some(found.told());
+            (TwoSites::Client(client), Msg::Reply(id, version)) => {
+                if client.pending.is_pending(id) {
+                    client.last_result = Some(version.client_result());
                 }
-                client.calls.answered(id, found, &ASKING, cx);
+                client.pending.on_response(id, version, &CLIENT_CONFIG, cx);
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (TwoSites::Site(site), Timer::Silent(id)) => site.on_silence(id, cx),
-            (TwoSites::Client(client), Timer::Patience(id)) => {
-                client.calls.impatient(id, &ASKING, cx, |_, _| {})
+            (TwoSites::Site(site), Timer::Suspicion(id)) => site.on_failure_timeout(id, cx),
+            (TwoSites::Client(client), Timer::Timeout(id)) => {
+                client.pending.on_timeout(id, &CLIENT_CONFIG, cx, |_, _| {})
             }
-            _ => cx.because(LATE),
+            _ => cx.because(IGNORE),
         }
     }
 
@@ -317,26 +334,30 @@ impl Protocol for TwoSites {
         let TwoSites::Client(client) = self else { return };
         let sites: Vec<NodeId> = cx.cast().of_role("site").collect();
         let site = sites[cx.cast().rank(cx.me()) % sites.len()];
-        client.told = None;
-        client
-            .calls
-            .ask((id, op), &ASKING, cx, |call, cx| cx.send(site, Msg::Request(call.id, call.op.clone())));
+        client.last_result = None;
+        client.pending.start((id, op), &CLIENT_CONFIG, cx, |request, cx| {
+            cx.send(site, Msg::Request(request.id, request.op.clone()))
+        });
     }
 
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
         match self {
-            TwoSites::Client(Client { calls, told }) => calls.summary().cells(heard(told.as_ref())),
-            TwoSites::Site(Site { held, open }) => {
-                let waits = open.iter().any(|open| !open.answered && open.waits);
-                let alone = open.iter().any(|open| open.answered);
-                let (role, hue) = match (waits, alone) {
+            TwoSites::Client(Client { pending, last_result }) => {
+                pending.summary().cells(last_result_cell(last_result.as_ref()))
+            }
+            TwoSites::Site(Site { stored, active }) => {
+                let timed_out = active.iter().any(|request| !request.replied && request.timed_out);
+                let has_diverged = active.iter().any(|request| request.replied);
+                let (role, hue) = match (timed_out, has_diverged) {
                     (true, _) => ("waits", Hue::Violet),
                     (false, true) => ("alone", Hue::Amber),
                     _ => ("site", Hue::Sky),
                 };
-                let unsaved = open.iter().any(|open| !open.answered && open.writes.as_ref() == Some(held));
-                let card =
-                    Some(held).filter(|held| held.number > 0).map(|it| Card::value(&it.value).firm(!unsaved));
+                let is_unconfirmed =
+                    active.iter().any(|request| !request.replied && request.write.as_ref() == Some(stored));
+                let card = Some(stored)
+                    .filter(|stored| stored.sequence > 0)
+                    .map(|stored| Card::value(&stored.value).solid(!is_unconfirmed));
                 NodeSummary::new(role, Shape::Circle, hue).cells([Cell::row("has", card)])
             }
         }
@@ -346,27 +367,27 @@ impl Protocol for TwoSites {
         match msg {
             Msg::Request(_, Op::Write(value)) => MessageLabel::new("write", value, Hue::Amber),
             Msg::Request(_, Op::Read) => MessageLabel::new("read", "", Hue::Sky),
-            Msg::Answer(_, found) => found.label(),
-            Msg::Update(_, held) => MessageLabel::new("update", &held.value, Hue::Teal),
+            Msg::Reply(_, version) => version.label(),
+            Msg::Update(_, stored) => MessageLabel::new("update", &stored.value, Hue::Teal),
             Msg::Query(_) => MessageLabel::new("query", "", Hue::Sky),
-            Msg::Holds(_, held) => MessageLabel::new("holds", &held.value, Hue::Green).reply(),
+            Msg::Current(_, stored) => MessageLabel::new("holds", &stored.value, Hue::Green).reply(),
         }
     }
 
     fn properties() -> Vec<Property<TwoSites>> {
         vec![
             Property::linearizable("Gilbert & Lynch 2002 §2.1, atomic consistency", |global| {
-                nothing_older(global, |_| ())
+                check_monotonic_versions(global, |_| ())
             }),
             Property::eventually(
-                "answered",
-                "Every request is answered in the end",
+                "availability",
+                "Every request eventually gets a reply",
                 "Gilbert & Lynch 2002 §2.2, availability",
                 |global| {
-                    let waits =
-                        |node: &_| matches!(node, TwoSites::Client(client) if !client.calls.0.is_empty());
-                    global.up().find(|(_, node)| waits(node)).map_or(Ok(()), |(id, _)| {
-                        broken(format!("{} waits for an answer", global.name(id)), &[id])
+                    let is_waiting =
+                        |node: &_| matches!(node, TwoSites::Client(client) if !client.pending.0.is_empty());
+                    global.live_nodes().find(|(_, node)| is_waiting(node)).map_or(Ok(()), |(id, _)| {
+                        violation(tr!("{client} is waiting for a reply", client = global.name(id)), &[id])
                     })
                 },
             ),

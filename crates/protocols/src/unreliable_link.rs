@@ -1,21 +1,20 @@
-//! An unreliable link between two nodes, and what either of them can know.
+//! Message loss on a link between two nodes, and the Two Generals' Problem.
 //!
-//! In `stream` mode A sends numbered or unnumbered messages to B, with acknowledgements to any depth
-//! and copies after a timeout. What B knows is B's state and nothing else: a message that was lost, one
-//! that is late and one that was never sent leave B in the same state.
+//! In `stream` mode, A sends messages to B, optionally with sequence numbers, nested acknowledgments and
+//! retransmission. B ends up in the same state whether a message was lost, is delayed or was never sent.
 //!
-//! In `generals` mode A and B agree on an attack by messengers that may be captured (Gray, *Notes on
-//! Data Base Operating Systems*, 1978; the impossibility is due to Akkoyunlu, Ekanadham and Huber, SOSP
-//! 1975). With `ack-depth` d the exchange has d+1 messages. Every message but the last is answered; a
-//! general who is owed an answer sends its message again. Therefore
+//! In `generals` mode, A and B try to coordinate an attack using messengers who may be captured (Gray,
+//! *Notes on Data Base Operating Systems*, 1978; the impossibility result is due to Akkoyunlu, Ekanadham
+//! and Huber, SOSP 1975). With `ack-depth` d, the exchange consists of d + 1 messages. Every message but
+//! the last is acknowledged, and is retransmitted if the acknowledgment doesn't arrive. As a result:
 //!
-//! - who sends the last message attacks without knowing whether it arrives, for nothing will tell, and
-//! - who is to receive it attacks only when it has arrived, and waits at its deadline otherwise.
+//! - the sender of the last message attacks without knowing whether it was delivered, and
+//! - the other general attacks only if it receives that message before its deadline.
 //!
-//! Make the exchange longer, and the new last message takes the place of the old one. With `retries` r
-//! every copy of the last message can be lost by r+1 drops, and one general attacks alone. Which one is
-//! set by `last-word`, so that the same ending (A attacks, B waits) can be reached at every depth: at an
-//! even depth the one who has the last word proposes, at an odd depth the other one does.
+//! A longer exchange only moves the problem to the new last message. With `retries` r, dropping r + 1
+//! copies of that message makes one general attack alone. The `last-sender` knob selects which one, so the
+//! same outcome can be reproduced at every depth. The last sender proposes the attack if the depth is even,
+//! and the other general proposes it if the depth is odd.
 
 use std::fmt;
 use std::rc::Rc;
@@ -24,44 +23,48 @@ use faultline_model::{Argument, ParamField, prelude::*};
 use serde::Serializer;
 
 rules! {
-    SEND = "send", "sends its next message and cannot see whether it arrives",
+    SEND = "send", "sends the next message", "Saltzer, Reed, Clark 1984, delivery guarantees";
+    SEND_REDUNDANT_COPY = "send-redundant-copy",
+        "sends a redundant copy because this message is never acknowledged",
         "Saltzer, Reed, Clark 1984, delivery guarantees";
-    BLIND_COPY = "blind-copy", "sends another copy, for no answer will ever come",
-        "Saltzer, Reed, Clark 1984, delivery guarantees";
-    RETRY = "retry", "sends another copy: no answer came in time, and silence does not say why",
+    RETRY = "retry", "retransmits because no acknowledgment arrived in time",
         "Akkoyunlu, Ekanadham, Huber 1975";
-    GIVE_UP = "give-up", "gives up: it will never know whether its message arrived",
+    GIVE_UP = "give-up", "gives up without knowing whether its message was delivered",
         "Akkoyunlu, Ekanadham, Huber 1975";
-    RECEIVE = "receive", "takes the message; nothing tells whether there were others",
+    RECEIVE = "receive", "accepts the message and sees no sign that any others are missing",
         "Saltzer, Reed, Clark 1984, delivery guarantees";
-    GAP = "gap", "takes the message and sees a gap before it: a number is missing",
+    DETECT_GAP = "detect-gap", "accepts the message and detects a gap in the sequence numbers",
         "Saltzer, Reed, Clark 1984, FIFO message delivery";
-    LATE_NOT_LOST = "late-not-lost", "takes the message that was missing: it was late, not lost",
+    FILL_GAP = "fill-gap", "accepts the missing message, which was delayed rather than lost",
         "Saltzer, Reed, Clark 1984, FIFO message delivery";
-    DUPLICATE = "duplicate", "drops the message: it has one with this number",
+    DUPLICATE = "duplicate", "discards the message because it has already seen this sequence number",
         "Saltzer, Reed, Clark 1984, duplicate message suppression";
-    ACK_THE_ACK = "ack-the-ack", "knows that it was heard, and says so", "Gray 1978, the generals paradox";
-    HEARD = "heard", "knows that it was heard; who told does not know that this is known",
+    ACK_THE_ACK = "ack-the-ack", "acknowledges the acknowledgment", "Gray 1978, the generals paradox";
+    FINAL_ACK = "final-ack",
+        "learns that its message was delivered, although the other node can't be sure of that",
         "Gray 1978, the generals paradox";
-    ANSWER_AGAIN = "answer-again", "answers again: its answer may have been lost",
+    RESEND_ACK = "resend-ack", "resends its acknowledgment, which may have been lost",
         "Akkoyunlu, Ekanadham, Huber 1975";
-    OLD_NEWS = "old-news", "ignores what a later message has already told, or what it no longer remembers",
+    IGNORE_STALE = "ignore-stale", "ignores a message that is outdated or predates its restart",
         "Akkoyunlu, Ekanadham, Huber 1975";
-    NOT_A_SENDER = "not-a-sender", "refuses: only the sender of a stream sends texts",
+    NOT_A_SENDER = "not-a-sender", "rejects the request because it is not the sender of a stream",
         "Saltzer, Reed, Clark 1984, delivery guarantees";
     PROPOSE = "propose", "proposes the attack", "Gray 1978, the generals paradox";
-    CONFIRM = "confirm", "sends the next messenger and waits for the answer", "Gray 1978, the generals paradox";
-    LAST_WORD = "last-word", "attacks and sends the last messenger: whether it arrives will never be known here",
+    CONFIRM = "confirm", "sends a confirmation and waits for it to be acknowledged",
         "Gray 1978, the generals paradox";
-    ATTACK = "attack", "attacks: the messenger that its rule demands has arrived",
+    SEND_LAST = "send-last",
+        "decides to attack and sends the last message, with no way to learn whether it arrives",
         "Gray 1978, the generals paradox";
-    WAIT = "wait", "waits: the messenger that its rule demands has not come", "Gray 1978, the generals paradox";
-    TOO_LATE = "too-late", "ignores the messenger: it has decided to wait, and a decision stands",
+    ATTACK = "attack", "decides to attack because the last message has arrived",
+        "Gray 1978, the generals paradox";
+    WAIT = "wait", "decides to wait because the message it needs didn't arrive by the deadline",
+        "Gray 1978, the generals paradox";
+    TOO_LATE = "too-late", "ignores the message because it has already decided to wait",
         "Gray 1978, the generals paradox";
 }
 
 choice! {
-    /// What A and B do.
+    /// The scenario that A and B run.
     pub enum Mode {
         /// A sends B a stream of messages.
         Stream = "stream",
@@ -71,75 +74,77 @@ choice! {
 }
 
 choice! {
-    /// Which general sends the last message of the exchange; the other one may be left waiting.
-    pub enum LastWord {
+    /// The general that sends the last message of the exchange.
+    pub enum LastSender {
         A = "A",
         B = "B",
     }
 }
 
-/// What is said, one text after the other.
+/// The payloads of the scheduled messages, in sending order.
 #[derive(Clone, Debug, Default, PartialEq, Serialize)]
-pub struct Texts(Vec<Word>);
+pub struct Payloads(Vec<Symbol>);
 
-impl Texts {
-    /// What stands between two of them where they are written.
-    const BETWEEN: &str = "|";
+impl Payloads {
+    const SEPARATOR: &str = "|";
 }
 
-impl ParamField for Texts {
-    fn read(text: &str, _: &KnobKind) -> Result<Texts, String> {
-        let texts = text.split(Texts::BETWEEN).map(str::trim).filter(|text| !text.is_empty());
-        let read =
-            |text| Word::read(text).ok_or_else(|| format!("each text has at most {} characters", Word::MAX));
-        texts.map(read).collect::<Result<_, _>>().map(Texts)
+impl ParamField for Payloads {
+    fn parse(text: &str, _: &KnobKind) -> Result<Payloads, String> {
+        let texts = text.split(Payloads::SEPARATOR).map(str::trim).filter(|text| !text.is_empty());
+        let parse = |text| {
+            Symbol::parse(text)
+                .ok_or_else(|| format!("each text must be at most {} characters", Symbol::MAX_CHARS))
+        };
+        texts.map(parse).collect::<Result<_, _>>().map(Payloads)
     }
-    fn write(&self) -> String {
+    fn format(&self) -> String {
         let texts: Vec<&str> = self.0.iter().map(|text| &**text).collect();
-        texts.join(Texts::BETWEEN)
+        texts.join(Payloads::SEPARATOR)
     }
 }
 
 params! {
     pub struct Knobs {
-        /// Whether A sends a stream of messages or the two are generals.
-        "mode" mode: Mode = Mode::Stream, KnobKind::Choice { options: Mode::WORDS };
-        /// How many messages A sends by itself.
+        /// Whether A streams messages to B or the two act as generals.
+        "mode" mode: Mode = Mode::Stream, KnobKind::Choice { options: Mode::OPTIONS };
+        /// Number of messages that A sends automatically.
         "messages" messages: u64 = 3, KnobKind::count(0, 100);
-        /// What its messages say, in order; those without a text are m1, m2, m3 and so on.
-        "texts" texts: Texts = Texts::default(), KnobKind::Texts;
-        /// How long A waits between two messages.
-        "interval" interval: Span = Span::millis(10),
-            KnobKind::span(Span::millis(1), Span::secs(10));
-        /// Whether messages carry a sequence number, so that B can see a gap.
+        /// Payloads of those messages, in order, defaulting to m1, m2, m3 and so on.
+        "texts" texts: Payloads = Payloads::default(), KnobKind::StringList;
+        /// Time between consecutive messages.
+        "interval" interval: Duration = Duration::millis(10),
+            KnobKind::duration(Duration::millis(1), Duration::secs(10));
+        /// Whether messages carry sequence numbers, which let B detect gaps.
         "sequence-numbers" sequence_numbers: bool = false, KnobKind::Flag;
-        /// How far a message is acknowledged: 0 not at all, 1 by B, 2 the acknowledgement by A too, and so on.
+        /// Levels of acknowledgment (0 for none, 1 if B acknowledges, 2 if A acknowledges that, and so on).
         "ack-depth" ack_depth: u64 = 0, KnobKind::count(0, 7);
-        /// How many more copies of a message are sent when its answer does not come.
+        /// Maximum number of retransmissions per message.
         "retries" retries: u64 = 0, KnobKind::count(0, 10);
-        /// How long an answer is waited for before the next copy is sent.
-        "retry-timeout" retry_timeout: Span = Span::millis(30),
-            KnobKind::span(Span::millis(1), Span::secs(10));
-        /// Which general sends the last message; who proposes follows from it and from the depth.
-        "last-word" last_word: LastWord = LastWord::A, KnobKind::Choice { options: LastWord::WORDS };
-        /// How long a general waits for the message that its rule demands.
-        "deadline" deadline: Span = Span::millis(500),
-            KnobKind::span(Span::millis(1), Span::secs(60));
+        /// Time to wait for an acknowledgment before retransmitting.
+        "retry-timeout" retry_timeout: Duration = Duration::millis(30),
+            KnobKind::duration(Duration::millis(1), Duration::secs(10));
+        /// The general that sends the last message of the exchange.
+        "last-sender" last_sender: LastSender = LastSender::A,
+            KnobKind::Choice { options: LastSender::OPTIONS };
+        /// Time after which an undecided general decides not to attack.
+        "deadline" deadline: Duration = Duration::millis(500),
+            KnobKind::duration(Duration::millis(1), Duration::secs(60));
     }
 }
 
 operations! {
     pub enum Op for "sender" | "receiver" | "general" {
-        Send(value: Word) = "send {value}", "send hello";
+        Send(value: Symbol) = "send {value}", "send hello";
     }
 }
 
-/// What a message is known by: its text and, with sequence numbers on, its number.
+/// The identity of a message, made up of its text and an optional sequence number.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
 pub struct Label {
-    /// The sequence number, counted from 1; `None` when messages carry none.
+    /// The sequence number, starting at 1, or `None` if sequence numbers are off.
     pub number: Option<u32>,
-    pub text: Word,
+    pub text: Symbol,
 }
 
 impl fmt::Display for Label {
@@ -157,8 +162,8 @@ impl Serialize for Label {
     }
 }
 
-/// An acknowledgement has its place in the exchange: at depth 1 it is of the message, beyond that of the
-/// acknowledgement before it. The generals' exchange is opened by a proposal to attack.
+/// A message on the link. An `Ack` at depth 1 acknowledges the original `Message` or `Attack` proposal,
+/// and a deeper one acknowledges the previous `Ack`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
     Message { label: Label },
@@ -168,52 +173,52 @@ pub enum Msg {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    Next,
-    /// The answer to what was said about this label is overdue, or the next blind copy is due.
+    Send,
+    /// The acknowledgment for this label is overdue, or the next redundant copy is due.
     Retry(Label),
-    /// A general decides with what it has.
+    /// An undecided general stops waiting for messages.
     Deadline,
 }
 
-/// What a node has said and is owed an answer for.
+/// A transmission that is awaiting acknowledgment.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Outstanding {
-    /// What it said: 0 the message itself, 1 its acknowledgement, 2 the acknowledgement of that …
+    /// The position in the exchange: 0 for the message, 1 for its acknowledgment, and so on.
     pub depth: u8,
-    /// How many copies of it have left.
+    /// The number of copies sent so far.
     pub copies: u64,
 }
 
-/// What a node has said and is owed an answer for, by label. Without sequence numbers two messages with
-/// the same text cannot be told apart and share an entry.
-type Open = SortedMap<Label, Outstanding>;
+/// Unacknowledged transmissions by label. Without sequence numbers, two messages with the same text are
+/// indistinguishable and share an entry.
+type OutstandingMap = SortedMap<Label, Outstanding>;
 
-/// A: the end that sends.
+/// The state of node A in `stream` mode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Sender {
-    /// What has left, in order.
+    /// All messages sent, in order, excluding retransmissions.
     pub sent: Vec<Label>,
-    /// How many of the planned messages have left.
-    pub planned: u64,
-    /// What has not been acknowledged; always empty without acknowledgements.
-    pub unacknowledged: Open,
-    /// Without acknowledgements: messages of which more copies will leave, and how many have left.
+    /// The number of scheduled messages sent so far, out of the `messages` knob's total.
+    pub scheduled_sent: u64,
+    /// Always empty if acknowledgments are off.
+    pub unacknowledged: OutstandingMap,
+    /// If acknowledgments are off, the messages with redundant copies left to send, and the copies sent.
     pub repeating: SortedMap<Label, u64>,
-    /// Requests that are answered when the acknowledgement comes.
-    pub calls: SortedMap<Label, Vec<OpId>>,
+    /// Requests that complete when the message is acknowledged.
+    pub pending: SortedMap<Label, Vec<OpId>>,
 }
 
-/// B: the end that listens. This is everything that B knows.
+/// The state of node B in `stream` mode.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Receiver {
-    /// What has arrived, in order of arrival.
+    /// All messages accepted, in order of arrival.
     pub received: Vec<Label>,
-    /// With sequence numbers: the highest that has arrived; 0 before the first.
+    /// The highest sequence number received, or 0 if there is none.
     pub highest: u32,
-    /// With sequence numbers: numbers below the highest that have not arrived.
+    /// Sequence numbers below `highest` that have not arrived.
     pub missing: SortedSet<u32>,
-    /// Its acknowledgements that have not been acknowledged in turn.
-    pub unacknowledged: Open,
+    /// Acknowledgments that are themselves awaiting acknowledgment.
+    pub unacknowledged: OutstandingMap,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
@@ -224,7 +229,7 @@ pub enum Decision {
 }
 
 impl Decision {
-    pub fn word(self) -> &'static str {
+    pub fn as_str(self) -> &'static str {
         match self {
             Decision::Attack => "attack",
             Decision::Wait => "wait",
@@ -232,18 +237,18 @@ impl Decision {
     }
 }
 
-/// A general. The messages of the exchange are numbered from 0, the proposal; the last is `ack-depth`.
+/// The state of a general. Messages are numbered by depth, from 0 (the proposal) to `ack-depth`.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct General {
-    /// The latest message of the exchange that has arrived here.
-    pub heard: Option<u8>,
-    /// The latest message of the exchange that this general has sent.
-    pub said: Option<u8>,
-    /// How many times it has sent that, unasked.
+    /// The depth of the latest message received.
+    pub last_received: Option<u8>,
+    /// The depth of the latest message sent.
+    pub last_sent: Option<u8>,
+    /// The number of copies of that message sent, excluding replies to duplicates.
     pub copies: u64,
-    /// The decision that is being written down.
+    /// The decision, which may not be durable yet.
     pub deciding: Option<Decision>,
-    /// The decision, once it is on disk. It stands.
+    /// The decision, once it is durable. It is final.
     pub decided: Option<Decision>,
 }
 
@@ -255,63 +260,64 @@ pub enum UnreliableLink {
     General(General),
 }
 
-/// What every general has ever decided, in order: known to the observer only.
+/// Ghost state that records every decision each general has made, in order.
 pub type Decisions = SortedMap<NodeId, Vec<Decision>>;
 
 type Ctx<'a> = Cx<'a, UnreliableLink>;
 
-fn message(depth: u8, label: Label) -> Msg {
+fn stream_message(depth: u8, label: Label) -> Msg {
     if depth == 0 { Msg::Message { label } } else { Msg::Ack { depth, label } }
 }
 
-/// Whether what is said at that depth is acknowledged.
-fn is_answered(depth: u8, cx: &Ctx<'_>) -> bool {
+/// Returns `true` if a message at `depth` gets acknowledged.
+fn expects_ack(depth: u8, cx: &Ctx<'_>) -> bool {
     u64::from(depth) < cx.params().ack_depth
 }
 
-/// Says something for the first time, and waits for the answer if there is to be one.
-fn say(open: &mut Open, depth: u8, label: Label, cx: &mut Ctx<'_>) {
-    cx.broadcast(&message(depth, label.clone()));
-    if is_answered(depth, cx) {
-        cx.arm(Timer::Retry(label.clone()), cx.params().retry_timeout);
-        open.insert(label, Outstanding { depth, copies: 1 });
+/// Sends the first copy of a message and starts the retry timer if an acknowledgment is expected.
+fn transmit(outstanding: &mut OutstandingMap, depth: u8, label: Label, cx: &mut Ctx<'_>) {
+    cx.broadcast(&stream_message(depth, label.clone()));
+    if expects_ack(depth, cx) {
+        cx.set_timer(Timer::Retry(label.clone()), cx.params().retry_timeout);
+        outstanding.insert(label, Outstanding { depth, copies: 1 });
     }
 }
 
-/// The answer is overdue: sends another copy; false when there are no copies left.
-fn say_again(open: &mut Open, label: Label, cx: &mut Ctx<'_>) -> bool {
-    let Some(said) = open.get_mut(&label).filter(|said| said.copies <= cx.params().retries) else {
+/// Sends another copy after a timeout. Returns `false` if no retries are left.
+fn retransmit(outstanding: &mut OutstandingMap, label: Label, cx: &mut Ctx<'_>) -> bool {
+    let Some(entry) = outstanding.get_mut(&label).filter(|entry| entry.copies <= cx.params().retries) else {
         cx.because(GIVE_UP);
         return false;
     };
     cx.because(RETRY);
-    said.copies += 1;
-    cx.broadcast(&message(said.depth, label.clone()));
-    cx.arm(Timer::Retry(label), cx.params().retry_timeout);
+    entry.copies += 1;
+    cx.broadcast(&stream_message(entry.depth, label.clone()));
+    cx.set_timer(Timer::Retry(label), cx.params().retry_timeout);
     true
 }
 
-/// An acknowledgement arrives; true when it answers what this node said last under that label.
-fn hear(open: &mut Open, depth: u8, label: &Label, cx: &mut Ctx<'_>) -> bool {
-    let said = open.get(label).map(|outstanding| outstanding.depth);
-    if said.is_some_and(|said| said + 1 == depth) {
-        open.remove(label);
-        cx.disarm(Timer::Retry(label.clone()));
-        if is_answered(depth, cx) {
+/// Handles an acknowledgment. Returns `true` if it acknowledges the latest transmission for `label`.
+fn handle_ack(outstanding: &mut OutstandingMap, depth: u8, label: &Label, cx: &mut Ctx<'_>) -> bool {
+    let sent_depth = outstanding.get(label).map(|entry| entry.depth);
+    if sent_depth.is_some_and(|sent| sent + 1 == depth) {
+        outstanding.remove(label);
+        cx.cancel_timer(Timer::Retry(label.clone()));
+        if expects_ack(depth, cx) {
             cx.because(ACK_THE_ACK);
-            say(open, depth + 1, label.clone(), cx);
+            transmit(outstanding, depth + 1, label.clone(), cx);
         } else {
-            cx.because(HEARD);
+            cx.because(FINAL_ACK);
         }
         return true;
     }
-    let answer = depth + 1;
-    let answered = said == Some(answer) || said.is_none() && u64::from(answer) == cx.params().ack_depth;
-    if answered {
-        cx.because(ANSWER_AGAIN);
-        cx.broadcast(&message(answer, label.clone()));
+    let reply_depth = depth + 1;
+    let already_acked = sent_depth == Some(reply_depth)
+        || sent_depth.is_none() && u64::from(reply_depth) == cx.params().ack_depth;
+    if already_acked {
+        cx.because(RESEND_ACK);
+        cx.broadcast(&stream_message(reply_depth, label.clone()));
     } else {
-        cx.because(OLD_NEWS);
+        cx.because(IGNORE_STALE);
     }
     false
 }
@@ -325,107 +331,107 @@ impl Sender {
         sender
     }
 
-    /// The next planned message.
+    /// Sends the next scheduled message.
     fn send_next(&mut self, cx: &mut Ctx<'_>) {
         cx.because(SEND);
-        let text = cx.params().texts.0.get(self.planned as usize).cloned();
-        self.planned += 1;
-        self.send(text.unwrap_or_else(|| format!("m{}", self.planned).into()), cx);
-        if self.planned < cx.params().messages {
-            cx.arm(Timer::Next, cx.params().interval);
+        let text = cx.params().texts.0.get(self.scheduled_sent as usize).cloned();
+        self.scheduled_sent += 1;
+        self.send(text.unwrap_or_else(|| format!("m{}", self.scheduled_sent).into()), cx);
+        if self.scheduled_sent < cx.params().messages {
+            cx.set_timer(Timer::Send, cx.params().interval);
         }
     }
 
-    fn send(&mut self, text: Word, cx: &mut Ctx<'_>) -> Label {
+    fn send(&mut self, text: Symbol, cx: &mut Ctx<'_>) -> Label {
         let number = cx.params().sequence_numbers.then_some(self.sent.len() as u32 + 1);
         let label = Label { number, text };
         self.sent.push(label.clone());
-        say(&mut self.unacknowledged, 0, label.clone(), cx);
-        if !is_answered(0, cx) && cx.params().retries > 0 {
+        transmit(&mut self.unacknowledged, 0, label.clone(), cx);
+        if !expects_ack(0, cx) && cx.params().retries > 0 {
             self.repeating.insert(label.clone(), 1);
-            cx.arm(Timer::Retry(label.clone()), cx.params().retry_timeout);
+            cx.set_timer(Timer::Retry(label.clone()), cx.params().retry_timeout);
         }
         label
     }
 
-    fn on_request(&mut self, id: OpId, text: Word, cx: &mut Ctx<'_>) {
+    fn on_request(&mut self, id: OpId, text: Symbol, cx: &mut Ctx<'_>) {
         cx.because(SEND);
         let label = self.send(text, cx);
-        if is_answered(0, cx) {
-            self.calls.entry(label).or_default().push(id);
+        if expects_ack(0, cx) {
+            self.pending.entry(label).or_default().push(id);
         } else {
-            cx.reply(id, Answer::Done("sent".into()));
+            cx.reply(id, Response::Done("sent".into()));
         }
     }
 
     fn on_ack(&mut self, depth: u8, label: Label, cx: &mut Ctx<'_>) {
-        // A restart has made this node forget what it sent.
+        // The message was sent before a restart, which erased the record of it.
         if !self.sent.contains(&label) {
-            cx.because(OLD_NEWS);
+            cx.because(IGNORE_STALE);
             return;
         }
-        if hear(&mut self.unacknowledged, depth, &label, cx) {
-            self.answer(&label, &Answer::Done("acknowledged".into()), cx);
+        if handle_ack(&mut self.unacknowledged, depth, &label, cx) {
+            self.complete_requests(&label, &Response::Done("acknowledged".into()), cx);
         }
     }
 
     fn on_retry(&mut self, label: Label, cx: &mut Ctx<'_>) {
-        if is_answered(0, cx) {
-            if !say_again(&mut self.unacknowledged, label.clone(), cx) {
-                self.answer(&label, &Answer::Unknown, cx);
+        if expects_ack(0, cx) {
+            if !retransmit(&mut self.unacknowledged, label.clone(), cx) {
+                self.complete_requests(&label, &Response::Unknown, cx);
             }
             return;
         }
         let Some(copies) = self.repeating.get_mut(&label) else {
             return;
         };
-        cx.because(BLIND_COPY);
+        cx.because(SEND_REDUNDANT_COPY);
         *copies += 1;
-        let more = *copies <= cx.params().retries;
-        cx.broadcast(&message(0, label.clone()));
-        if more {
-            cx.arm(Timer::Retry(label), cx.params().retry_timeout);
+        let has_more = *copies <= cx.params().retries;
+        cx.broadcast(&stream_message(0, label.clone()));
+        if has_more {
+            cx.set_timer(Timer::Retry(label), cx.params().retry_timeout);
         } else {
             self.repeating.remove(&label);
         }
     }
 
-    fn answer(&mut self, label: &Label, ret: &Answer<Word>, cx: &mut Ctx<'_>) {
-        for call in self.calls.remove(label).unwrap_or_default() {
-            cx.reply(call, ret.clone());
+    fn complete_requests(&mut self, label: &Label, response: &Response<Symbol>, cx: &mut Ctx<'_>) {
+        for id in self.pending.remove(label).unwrap_or_default() {
+            cx.reply(id, response.clone());
         }
     }
 }
 
 impl Receiver {
     fn on_message(&mut self, label: Label, cx: &mut Ctx<'_>) {
-        let again = label.number.is_some() && self.received.contains(&label);
-        if again {
+        let is_duplicate = label.number.is_some() && self.received.contains(&label);
+        if is_duplicate {
             cx.because(DUPLICATE);
-            // The sender repeats itself because the acknowledgement did not reach it.
-            if is_answered(0, cx) {
-                cx.because(ANSWER_AGAIN);
-                cx.broadcast(&message(1, label));
+            // The sender probably retransmitted because the acknowledgment was lost.
+            if expects_ack(0, cx) {
+                cx.because(RESEND_ACK);
+                cx.broadcast(&stream_message(1, label));
             }
             return;
         }
         cx.because(RECEIVE);
         if let Some(number) = label.number {
-            self.count(number, cx);
+            self.track_sequence(number, cx);
         }
         self.received.push(label.clone());
-        if is_answered(0, cx) {
-            say(&mut self.unacknowledged, 1, label, cx);
+        if expects_ack(0, cx) {
+            transmit(&mut self.unacknowledged, 1, label, cx);
         }
     }
 
-    /// Compares a number that arrives for the first time with those that arrived before.
-    fn count(&mut self, number: u32, cx: &mut Ctx<'_>) {
+    /// Updates `highest` and `missing` for a newly received sequence number.
+    fn track_sequence(&mut self, number: u32, cx: &mut Ctx<'_>) {
         if self.missing.remove(&number) {
-            cx.because(LATE_NOT_LOST);
+            cx.because(FILL_GAP);
         } else if number > self.highest {
             if number > self.highest + 1 {
-                cx.because(GAP);
+                cx.because(DETECT_GAP);
             }
             self.missing.extend(self.highest + 1..number);
             self.highest = number;
@@ -433,106 +439,107 @@ impl Receiver {
     }
 
     fn on_ack(&mut self, depth: u8, label: Label, cx: &mut Ctx<'_>) {
-        // A restart has made this node forget what it received.
+        // After a restart, there may be no record of the message.
         if self.received.contains(&label) {
-            hear(&mut self.unacknowledged, depth, &label, cx);
+            handle_ack(&mut self.unacknowledged, depth, &label, cx);
         } else {
-            cx.because(OLD_NEWS);
+            cx.because(IGNORE_STALE);
         }
     }
 
     fn on_retry(&mut self, label: Label, cx: &mut Ctx<'_>) {
-        say_again(&mut self.unacknowledged, label, cx);
+        retransmit(&mut self.unacknowledged, label, cx);
     }
 }
 
 impl General {
-    fn boot(saved: Option<Decision>, cx: &mut Ctx<'_>) -> General {
-        let mut general = General { heard: None, said: None, copies: 0, deciding: saved, decided: saved };
-        if saved.is_none() {
-            cx.arm(Timer::Deadline, cx.params().deadline);
-            if proposes(cx) {
+    fn boot(disk: Option<Decision>, cx: &mut Ctx<'_>) -> General {
+        let mut general =
+            General { last_received: None, last_sent: None, copies: 0, deciding: disk, decided: disk };
+        if disk.is_none() {
+            cx.set_timer(Timer::Deadline, cx.params().deadline);
+            if is_proposer(cx) {
                 cx.because(PROPOSE);
-                general.say(0, cx);
+                general.send(0, cx);
             }
         }
         general
     }
 
-    /// Sends that message of the exchange for the first time.
-    fn say(&mut self, level: u8, cx: &mut Ctx<'_>) {
-        self.said = Some(level);
+    /// Sends the first copy of the message at `depth`.
+    fn send(&mut self, depth: u8, cx: &mut Ctx<'_>) {
+        self.last_sent = Some(depth);
         self.copies = 1;
-        if is_last(level, cx) {
-            cx.because(LAST_WORD);
-            // The decision is on disk before the messenger leaves: what he says stays true.
+        if is_last(depth, cx) {
+            cx.because(SEND_LAST);
+            // Persist the decision first, so that a crash can't contradict the message.
             self.decide(Decision::Attack, cx);
         }
-        cx.broadcast(&messenger(level));
-        // Nobody answers the proposal at depth 0, and more copies are all that can be done. Otherwise the
-        // last message is sent again when the other general repeats the one before it.
-        let repeats_blindly = is_last(level, cx) && level == 0 && cx.params().retries > 0;
-        if repeats_blindly || !is_last(level, cx) {
-            cx.arm(Timer::Retry(attack()), cx.params().retry_timeout);
+        cx.broadcast(&generals_message(depth));
+        // At depth 0 the proposal is never acknowledged, so redundant copies are the only defense. At other
+        // depths, the last message is resent when the other general retransmits the previous one.
+        let sends_redundant_copies = is_last(depth, cx) && depth == 0 && cx.params().retries > 0;
+        if sends_redundant_copies || !is_last(depth, cx) {
+            cx.set_timer(Timer::Retry(attack_label()), cx.params().retry_timeout);
         }
     }
 
     fn decide(&mut self, decision: Decision, cx: &mut Ctx<'_>) {
         self.deciding = Some(decision);
-        cx.disarm(Timer::Deadline);
-        cx.disarm(Timer::Retry(attack()));
+        cx.cancel_timer(Timer::Deadline);
+        cx.cancel_timer(Timer::Retry(attack_label()));
         cx.persist(decision);
     }
 
-    fn on_saved(&mut self, saved: Decision) {
-        self.decided = Some(saved);
+    fn on_persisted(&mut self, decision: Decision) {
+        self.decided = Some(decision);
     }
 
-    /// A messenger arrives with that message of the exchange.
-    fn on_level(&mut self, level: u8, cx: &mut Ctx<'_>) {
+    /// Handles the message at `depth` from the other general.
+    fn on_message(&mut self, depth: u8, cx: &mut Ctx<'_>) {
         if self.deciding == Some(Decision::Wait) {
             cx.because(TOO_LATE);
-        } else if self.heard.is_some_and(|heard| level <= heard) {
-            self.hear_again(level, cx);
+        } else if self.last_received.is_some_and(|latest| depth <= latest) {
+            self.on_duplicate(depth, cx);
         } else if self.deciding.is_some() {
-            // Restarted with its decision and without its memory: it has nothing to add.
-            cx.because(OLD_NEWS);
+            // After a restart, only the decision survives, so the exchange can't continue.
+            cx.because(IGNORE_STALE);
         } else {
-            self.heard = Some(level);
-            cx.disarm(Timer::Retry(attack()));
-            if is_last(level, cx) {
+            self.last_received = Some(depth);
+            cx.cancel_timer(Timer::Retry(attack_label()));
+            if is_last(depth, cx) {
                 cx.because(ATTACK);
                 self.decide(Decision::Attack, cx);
             } else {
                 cx.because(CONFIRM);
-                self.say(level + 1, cx);
+                self.send(depth + 1, cx);
             }
         }
     }
 
-    /// The other general repeats itself, because it is owed an answer.
-    fn hear_again(&mut self, level: u8, cx: &mut Ctx<'_>) {
-        if self.said == Some(level + 1) {
-            cx.because(ANSWER_AGAIN);
+    /// Handles a retransmission, which suggests that the acknowledgment was lost.
+    fn on_duplicate(&mut self, depth: u8, cx: &mut Ctx<'_>) {
+        if self.last_sent == Some(depth + 1) {
+            cx.because(RESEND_ACK);
             cx.flush();
-            cx.broadcast(&messenger(level + 1));
+            cx.broadcast(&generals_message(depth + 1));
         } else {
-            cx.because(OLD_NEWS);
+            cx.because(IGNORE_STALE);
         }
     }
 
     fn on_retry(&mut self, cx: &mut Ctx<'_>) {
-        let Some(said) = self.said else { return };
+        let Some(depth) = self.last_sent else { return };
         if self.copies > cx.params().retries {
             cx.because(GIVE_UP);
             return;
         }
         self.copies += 1;
-        cx.because(if is_last(said, cx) { BLIND_COPY } else { RETRY });
+        cx.because(if is_last(depth, cx) { SEND_REDUNDANT_COPY } else { RETRY });
         cx.flush();
-        cx.broadcast(&messenger(said));
-        if !is_last(said, cx) || self.copies <= cx.params().retries {
-            cx.arm(Timer::Retry(attack()), cx.params().retry_timeout);
+        cx.broadcast(&generals_message(depth));
+        if !is_last(depth, cx) || self.copies <= cx.params().retries {
+            cx.set_timer(Timer::Retry(attack_label()), cx.params().retry_timeout);
         }
     }
 
@@ -542,43 +549,44 @@ impl General {
     }
 }
 
-/// Whether nobody answers that message.
-fn is_last(level: u8, cx: &Ctx<'_>) -> bool {
-    u64::from(level) >= cx.params().ack_depth
+/// Returns `true` if the message at `depth` ends the exchange.
+fn is_last(depth: u8, cx: &Ctx<'_>) -> bool {
+    u64::from(depth) >= cx.params().ack_depth
 }
 
-/// The messages alternate: with an even last number, who sends the last sent the first too.
-fn proposes(cx: &Ctx<'_>) -> bool {
-    let has_last_word = cx.cast().find(&cx.params().last_word.write()) == Some(cx.me());
-    has_last_word == cx.params().ack_depth.is_multiple_of(2)
+/// Returns `true` if this general sends the first message. The generals take turns, so at an even depth
+/// the last sender also goes first.
+fn is_proposer(cx: &Ctx<'_>) -> bool {
+    let is_last_sender = cx.cast().find(&cx.params().last_sender.format()) == Some(cx.me());
+    is_last_sender == cx.params().ack_depth.is_multiple_of(2)
 }
 
-fn attack() -> Label {
+fn attack_label() -> Label {
     Label { number: None, text: "attack".into() }
 }
 
-fn messenger(level: u8) -> Msg {
-    if level == 0 { Msg::Attack } else { Msg::Ack { depth: level, label: attack() } }
+fn generals_message(depth: u8) -> Msg {
+    if depth == 0 { Msg::Attack } else { Msg::Ack { depth, label: attack_label() } }
 }
 
 impl Protocol for UnreliableLink {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<Word>;
-    /// A general's decision, which a crash must not undo.
+    type Ret = Response<Symbol>;
+    /// A general's decision, which must survive a crash.
     type Durable = Decision;
-    type Witness = Decisions;
+    type Ghost = Decisions;
     type Params = Knobs;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "unreliable-link",
         name: "Unreliable link",
-        claim: "Silence carries no information: no number of acknowledgements makes both ends certain.",
+        claim: "If messages can be lost, no number of acknowledgments can make both ends certain.",
         source: "Akkoyunlu, Ekanadham, Huber: Some Constraints and Tradeoffs in the Design of Network \
                  Communications. SOSP 1975. Gray: Notes on Data Base Operating Systems. 1978. Saltzer, Reed, \
                  Clark: End-to-End Arguments in System Design. TOCS 1984.",
-        servers: 2,
+        default_servers: 2,
         rules: RULES,
     };
 
@@ -587,18 +595,21 @@ impl Protocol for UnreliableLink {
             Mode::Stream => ("sender", "receiver"),
             Mode::Generals => ("general", "general"),
         };
-        Cast::default().one("A", a).one("B", b)
+        Cast::default().with_node("A", a).with_node("B", b)
     }
 
     fn environment() -> Environment {
-        Environment { latency: Latency::Uniform(Span::millis(3), Span::millis(7)), ..Environment::default() }
+        Environment {
+            latency: Latency::Uniform(Duration::millis(3), Duration::millis(7)),
+            ..Environment::default()
+        }
     }
 
-    fn boot(saved: Option<Decision>, cx: &mut Ctx<'_>) -> Self {
+    fn boot(disk: Option<Decision>, cx: &mut Ctx<'_>) -> Self {
         match cx.role() {
             "sender" => UnreliableLink::Sender(Sender::boot(cx)),
             "receiver" => UnreliableLink::Receiver(Receiver::default()),
-            _ => UnreliableLink::General(General::boot(saved, cx)),
+            _ => UnreliableLink::General(General::boot(disk, cx)),
         }
     }
 
@@ -613,73 +624,73 @@ impl Protocol for UnreliableLink {
             (UnreliableLink::Receiver(receiver), Msg::Ack { depth, label }) => {
                 receiver.on_ack(depth, label, cx);
             }
-            (UnreliableLink::General(general), Msg::Attack) => general.on_level(0, cx),
+            (UnreliableLink::General(general), Msg::Attack) => general.on_message(0, cx),
             (UnreliableLink::General(general), Msg::Ack { depth, .. }) => {
-                general.on_level(depth, cx);
+                general.on_message(depth, cx);
             }
-            _ => unreachable!("a message for the other end"),
+            _ => unreachable!("unexpected message for this role"),
         }
     }
 
     fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (self, timer) {
-            (UnreliableLink::Sender(sender), Timer::Next) => sender.send_next(cx),
+            (UnreliableLink::Sender(sender), Timer::Send) => sender.send_next(cx),
             (UnreliableLink::Sender(sender), Timer::Retry(label)) => sender.on_retry(label, cx),
             (UnreliableLink::Receiver(receiver), Timer::Retry(label)) => {
                 receiver.on_retry(label, cx);
             }
             (UnreliableLink::General(general), Timer::Retry(_)) => general.on_retry(cx),
             (UnreliableLink::General(general), Timer::Deadline) => general.on_deadline(cx),
-            _ => unreachable!("a timer of the other end"),
+            _ => unreachable!("unexpected timer for this role"),
         }
     }
 
     fn on_request(&mut self, id: OpId, Op::Send(text): Op, cx: &mut Ctx<'_>) {
         let UnreliableLink::Sender(sender) = self else {
             cx.because(NOT_A_SENDER);
-            return cx.reply(id, Answer::Refused);
+            return cx.reply(id, Response::Refused);
         };
         sender.on_request(id, text, cx);
     }
 
-    fn on_saved(&mut self, saved: &Decision, _: &mut Ctx<'_>) {
+    fn on_persisted(&mut self, decision: &Decision, _: &mut Ctx<'_>) {
         if let UnreliableLink::General(general) = self {
-            general.on_saved(*saved);
+            general.on_persisted(*decision);
         }
     }
 
     fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
         match self {
             UnreliableLink::Sender(sender) => NodeSummary::new("sender", Shape::Ringed, Hue::Amber)
-                .cell("sent", short(sender.sent.iter()))
-                .cells(unanswered(&sender.unacknowledged))
-                .arc("retry"),
+                .cell("sent", format_labels(sender.sent.iter()))
+                .cells(unacked_cell(&sender.unacknowledged))
+                .timer_arc("retry"),
             UnreliableLink::Receiver(receiver) => {
-                let cards = receiver.received.iter().map(|label| Card::new(label).hue(Hue::Teal).firm(true));
-                let got = Cell::cards("got", short(receiver.received.iter()), cards.collect());
+                let cards = receiver.received.iter().map(|label| Card::new(label).hue(Hue::Teal).solid(true));
+                let received = Cell::cards("got", format_labels(receiver.received.iter()), cards.collect());
                 let missing: Vec<String> = receiver.missing.iter().take(5).map(u32::to_string).collect();
                 let missing = if missing.is_empty() { "–".to_owned() } else { missing.join(" ") };
                 NodeSummary::new("receiver", Shape::Circle, Hue::Sky)
-                    .cells((!receiver.received.is_empty()).then_some(got))
+                    .cells((!receiver.received.is_empty()).then_some(received))
                     .cells(knobs.sequence_numbers.then(|| Cell::new("missing", missing)))
-                    .cells(unanswered(&receiver.unacknowledged))
+                    .cells(unacked_cell(&receiver.unacknowledged))
             }
-            UnreliableLink::General(General { said, heard, decided, .. }) => {
+            UnreliableLink::General(General { last_sent, last_received, decided, .. }) => {
                 let (role, hue) = match decided {
                     None => ("general", Hue::Sky),
                     Some(Decision::Attack) => ("attacks", Hue::Green),
-                    Some(Decision::Wait) => ("waits", Hue::Grey),
+                    Some(Decision::Wait) => ("waits", Hue::Gray),
                 };
-                let level = |level: &Option<u8>| match level {
+                let format_depth = |depth: &Option<u8>| match depth {
                     None => "–".to_owned(),
                     Some(0) => "proposal".to_owned(),
                     Some(depth) => format!("ack {depth}"),
                 };
                 NodeSummary::new(role, Shape::Circle, hue)
-                    .cell("decided", decided.map_or("–", Decision::word))
-                    .cell("said", level(said))
-                    .cell("heard", level(heard))
-                    .arc("deadline")
+                    .cell("decided", decided.map_or("–", Decision::as_str))
+                    .cell("said", format_depth(last_sent))
+                    .cell("heard", format_depth(last_received))
+                    .timer_arc("deadline")
             }
         }
     }
@@ -695,10 +706,10 @@ impl Protocol for UnreliableLink {
         }
     }
 
-    fn witness(&self, me: NodeId, seen: &mut Rc<Decisions>) {
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<Decisions>) {
         let UnreliableLink::General(General { decided: Some(decided), .. }) = self else { return };
-        if seen.get(&me).and_then(|decisions| decisions.last()) != Some(decided) {
-            Rc::make_mut(seen).entry(me).or_default().push(*decided);
+        if ghost.get(&me).and_then(|decisions| decisions.last()) != Some(decided) {
+            Rc::make_mut(ghost).entry(me).or_default().push(*decided);
         }
     }
 
@@ -706,147 +717,159 @@ impl Protocol for UnreliableLink {
         const GENERALS: &str = "Gray 1978, the generals paradox";
         const DELIVERY: &str = "Saltzer, Reed, Clark 1984, delivery guarantees";
         vec![
-            // Over all decisions ever taken, so that a restart cannot hide one.
+            // Checks all past decisions, so that a restart can't hide a violation.
             Property::always(
-                "agreement-of-generals",
+                "agreement",
                 "No general attacks while the other has decided to wait",
                 GENERALS,
                 agreement,
             )
-            .is("K5"),
+            .checker(Checker::Consensus),
             Property::always("decided-once", "No general changes its decision", GENERALS, decided_once)
-                .is("K5"),
+                .checker(Checker::Consensus),
             Property::always(
-                "everything-noticed",
-                "When nothing is in flight, A or B knows of every message that did not arrive",
+                "losses-detected",
+                "When no messages are in flight, A or B has detected every lost message",
                 DELIVERY,
-                everything_noticed,
+                losses_detected,
             ),
             Property::sometimes(
-                "gap-noticed",
-                "B sees that a message is missing",
+                "gap-detected",
+                "B detects a missing message",
                 "Saltzer, Reed, Clark 1984, FIFO message delivery",
-                gap_noticed,
+                gap_detected,
             ),
             Property::eventually(
-                "all-arrived",
-                "Every message that A sent has arrived at B",
+                "all-delivered",
+                "Every message that A sent is delivered to B",
                 DELIVERY,
-                all_arrived,
+                all_delivered,
             ),
             Property::eventually("coordinated-attack", "Both generals attack", GENERALS, coordinated_attack),
         ]
     }
 }
 
-/// What a node has said and has heard nothing of, if there is any.
-fn unanswered(open: &Open) -> Option<Cell> {
-    let cards = open.keys().map(|label| Card::new(label).tag("no answer"));
-    (!open.is_empty()).then(|| Cell::cards("unacked", short(open.keys()), cards.collect()))
+/// Returns a cell that lists the unacknowledged transmissions, if there are any.
+fn unacked_cell(outstanding: &OutstandingMap) -> Option<Cell> {
+    let cards = outstanding.keys().map(|label| Card::new(label).tag("no answer"));
+    (!outstanding.is_empty())
+        .then(|| Cell::cards("unacked", format_labels(outstanding.keys()), cards.collect()))
 }
 
-/// A few labels for a cell under a node: all of them, or dots and the last ones.
-fn short<'a>(labels: impl DoubleEndedIterator<Item = &'a Label>) -> String {
-    const MAX: usize = 5;
-    let mut shown: Vec<String> = labels.rev().take(MAX + 1).map(ToString::to_string).collect();
-    if shown.len() > MAX {
-        shown.truncate(MAX - 1);
-        shown.push("…".to_owned());
+/// Formats labels for a cell, replacing the oldest with an ellipsis if there are too many.
+fn format_labels<'a>(labels: impl DoubleEndedIterator<Item = &'a Label>) -> String {
+    const MAX_LABELS: usize = 5;
+    let mut parts: Vec<String> = labels.rev().take(MAX_LABELS + 1).map(ToString::to_string).collect();
+    if parts.len() > MAX_LABELS {
+        parts.truncate(MAX_LABELS - 1);
+        parts.push("…".to_owned());
     }
-    shown.reverse();
-    if shown.is_empty() { "–".to_owned() } else { shown.join(", ") }
+    parts.reverse();
+    if parts.is_empty() { "–".to_owned() } else { parts.join(", ") }
 }
 
 fn agreement(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
-    let decided = |decision| global.witness.iter().filter(move |(_, all)| all.contains(&decision));
-    let alone = decided(Decision::Attack)
-        .find_map(|(&bold, _)| Some((bold, *decided(Decision::Wait).find(|&(&idle, _)| idle != bold)?.0)));
-    let Some((bold, idle)) = alone else { return Ok(()) };
-    let (attacks, waits) = (global.name(bold), global.name(idle));
-    let why = format!(
-        "{attacks} attacks and {waits} waits: the message that {waits}'s rule demands did not come in time, and \
-         nothing tells {attacks} so."
+    let decided = |decision| global.ghost.iter().filter(move |(_, history)| history.contains(&decision));
+    let conflict = decided(Decision::Attack).find_map(|(&attacker, _)| {
+        Some((attacker, *decided(Decision::Wait).find(|&(&node, _)| node != attacker)?.0))
+    });
+    let Some((attacker, waiter)) = conflict else { return Ok(()) };
+    let reason = tr!(
+        "{attacker} attacks and {waiter} waits, because a message to {waiter} didn't arrive in time",
+        attacker = global.name(attacker),
+        waiter = global.name(waiter),
     );
-    broken(why, &[bold, idle])
+    violation(reason, &[attacker, waiter])
 }
 
 fn decided_once(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
-    for (&node, decisions) in global.witness {
-        if let [first, then, ..] = decisions[..] {
-            let name = global.name(node);
-            let why = format!("{name} had decided to {} and then decided to {}.", first.word(), then.word());
-            return broken(why, &[node]);
+    for (&node, decisions) in global.ghost {
+        if let [first, _, ..] = decisions[..] {
+            let general = global.name(node);
+            let reason = match first {
+                Decision::Attack => tr!("{general} decided to attack and later decided to wait"),
+                Decision::Wait => tr!("{general} decided to wait and later decided to attack"),
+            };
+            return violation(reason, &[node]);
         }
     }
     Ok(())
 }
 
-/// A and B.
-fn ends(cast: &Cast) -> [NodeId; 2] {
+/// Returns the IDs of A and B.
+fn endpoints(cast: &Cast) -> [NodeId; 2] {
     let mut nodes = cast.of_kind(Kind::Server);
     [(); 2].map(|()| nodes.next().expect("a link has two ends"))
 }
 
-fn stream<'a>(global: &GlobalState<'a, UnreliableLink>) -> Option<(&'a Sender, &'a Receiver)> {
-    match ends(global.cast).map(|end| (global.node)(end).0) {
+fn stream_states<'a>(global: &GlobalState<'a, UnreliableLink>) -> Option<(&'a Sender, &'a Receiver)> {
+    match endpoints(global.cast).map(|end| (global.node)(end).0) {
         [UnreliableLink::Sender(sender), UnreliableLink::Receiver(receiver)] => Some((sender, receiver)),
         _ => None,
     }
 }
 
-/// Messages of which A sent more than B received. Copies count once: A sent `sent`, not its copies.
-fn not_arrived<'a>(sender: &'a Sender, receiver: &'a Receiver) -> impl Iterator<Item = &'a Label> {
-    let count = |labels: &[Label], label: &Label| labels.iter().filter(|&one| one == label).count();
+/// Returns the messages that A sent more often than B received them, ignoring retransmissions.
+fn undelivered<'a>(sender: &'a Sender, receiver: &'a Receiver) -> impl Iterator<Item = &'a Label> {
+    let count = |labels: &[Label], label: &Label| labels.iter().filter(|&other| other == label).count();
     sender.sent.iter().filter(move |label| count(&sender.sent, label) > count(&receiver.received, label))
 }
 
-fn everything_noticed(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
-    let Some((sender, receiver)) = stream(global).filter(|_| global.quiet) else { return Ok(()) };
-    let noticed = |label: &Label| {
+fn losses_detected(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
+    let Some((sender, receiver)) = stream_states(global).filter(|_| global.is_quiescent) else {
+        return Ok(());
+    };
+    let is_detected = |label: &Label| {
         sender.unacknowledged.contains_key(label)
             || sender.repeating.contains_key(label)
             || label.number.is_some_and(|number| receiver.missing.contains(&number))
     };
-    let Some(label) = not_arrived(sender, receiver).find(|label| !noticed(label)) else { return Ok(()) };
-    let holds: Vec<String> = receiver.received.iter().map(ToString::to_string).collect();
-    let holds = if holds.is_empty() { "nothing".to_owned() } else { holds.join(", ") };
-    let [a, b] = ends(global.cast).map(|end| global.name(end));
-    let why = format!(
-        "{a} sent {label}, it will never arrive, and neither {a} nor {b} can know: {b} holds {holds}."
+    let Some(label) = undelivered(sender, receiver).find(|label| !is_detected(label)) else { return Ok(()) };
+    let received: Vec<String> = receiver.received.iter().map(ToString::to_string).collect();
+    let received = if received.is_empty() { tr!("nothing").to_owned() } else { received.join(", ") };
+    let [a, b] = endpoints(global.cast).map(|end| global.name(end));
+    let reason = tr!(
+        "{sender} sent {message}, but it was lost and neither node can tell ({receiver} received {received})",
+        sender = a,
+        receiver = b,
+        message = label,
     );
-    broken(why, &ends(global.cast))
+    violation(reason, &endpoints(global.cast))
 }
 
-fn gap_noticed(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
-    let [_, b] = ends(global.cast);
-    let Some((_, receiver)) = stream(global) else {
-        return broken(format!("{} is a general and receives no stream.", global.name(b)), &[b]);
-    };
-    let name = global.name(b);
-    let why = match receiver.highest {
-        _ if !receiver.missing.is_empty() => return Ok(()),
-        0 => format!("No message with a number has arrived at {name}: it has no way to see a gap."),
-        highest => {
-            format!("{name} has every number up to {highest}; whether {} exists it cannot know.", highest + 1)
-        }
-    };
-    broken(why, &[b])
-}
-
-fn all_arrived(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
-    let [a, b] = ends(global.cast);
-    let Some((sender, receiver)) = stream(global) else {
-        return broken(format!("{} is a general and sends no stream.", global.name(a)), &[a]);
-    };
-    if sender.planned < global.params.messages {
-        return broken(
-            format!("{} has sent {} of {} messages.", global.name(a), sender.planned, global.params.messages),
-            &[a],
+fn gap_detected(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
+    let [_, b] = endpoints(global.cast);
+    let Some((_, receiver)) = stream_states(global) else {
+        return violation(
+            tr!("{node} is a general and doesn't receive a stream", node = global.name(b)),
+            &[b],
         );
+    };
+    let node = global.name(b);
+    let reason = match receiver.highest {
+        _ if !receiver.missing.is_empty() => return Ok(()),
+        0 => tr!("{node} has received no sequence numbers, so it can't detect a gap"),
+        highest => tr!(
+            "{node} has every message up to {highest} and can't tell whether {next} exists",
+            next = highest + 1,
+        ),
+    };
+    violation(reason, &[b])
+}
+
+fn all_delivered(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
+    let [a, b] = endpoints(global.cast);
+    let Some((sender, receiver)) = stream_states(global) else {
+        return violation(tr!("{node} is a general and doesn't send a stream", node = global.name(a)), &[a]);
+    };
+    if sender.scheduled_sent < global.params.messages {
+        let (sent, total) = (sender.scheduled_sent, global.params.messages);
+        return violation(tr!("{node} has sent {sent} of {total} messages", node = global.name(a)), &[a]);
     }
-    match not_arrived(sender, receiver).next() {
+    match undelivered(sender, receiver).next() {
         None => Ok(()),
-        Some(label) => broken(format!("{label} has not arrived at {}.", global.name(b)), &[b]),
+        Some(message) => violation(tr!("{message} has not reached {node}", node = global.name(b)), &[b]),
     }
 }
 
@@ -856,7 +879,7 @@ fn coordinated_attack(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
     };
     match global.cast.of_kind(Kind::Server).find(|&node| !attacks((global.node)(node).0)) {
         None => Ok(()),
-        Some(node) => broken(format!("{} has not decided to attack.", global.name(node)), &[node]),
+        Some(node) => violation(tr!("{node} has not decided to attack", node = global.name(node)), &[node]),
     }
 }
 
@@ -871,16 +894,16 @@ mod tests {
     }
 
     #[test]
-    fn a_cell_shows_the_last_labels_and_says_that_there_are_more() {
+    fn format_labels_elides_oldest() {
         let labels: Vec<Label> = (1..=7).map(|n| label(Some(n), &format!("m{n}"))).collect();
-        assert_eq!(short(labels[..4].iter()), "1 m1, 2 m2, 3 m3, 4 m4");
-        assert_eq!(short(labels[..5].iter()), "1 m1, 2 m2, 3 m3, 4 m4, 5 m5");
-        assert_eq!(short(labels.iter()), "…, 4 m4, 5 m5, 6 m6, 7 m7");
-        assert_eq!(short([].iter()), "–");
+        assert_eq!(format_labels(labels[..4].iter()), "1 m1, 2 m2, 3 m3, 4 m4");
+        assert_eq!(format_labels(labels[..5].iter()), "1 m1, 2 m2, 3 m3, 4 m4, 5 m5");
+        assert_eq!(format_labels(labels.iter()), "…, 4 m4, 5 m5, 6 m6, 7 m7");
+        assert_eq!(format_labels([].iter()), "–");
     }
 
     #[test]
-    fn texts_are_written_as_they_are_read() {
+    fn texts_round_trip() {
         let mut knobs = Knobs::default();
         knobs.set("texts", "Hi Bo | Party moved to 8|").unwrap();
         assert_eq!(knobs.get("texts").unwrap(), "Hi Bo|Party moved to 8");
@@ -888,9 +911,9 @@ mod tests {
     }
 
     #[test]
-    fn every_knob_has_a_sentence_and_reads_back_its_default() {
+    fn knobs_are_documented_and_round_trip() {
         for knob in Knobs::knobs() {
-            assert!(knob.about.ends_with('.'), "{}", knob.about);
+            assert!(knob.description.ends_with('.'), "{}", knob.description);
             let mut knobs = Knobs::default();
             knobs.set(knob.name, &Knobs::default().get(knob.name).unwrap()).unwrap();
             assert_eq!(knobs, Knobs::default(), "{}", knob.name);

@@ -1,7 +1,5 @@
-//! A server's log, and the state machine that executes it: named registers, and the sessions that keep a retried
-//! command from being executed twice.
-
-use std::hash::Hash;
+//! The replicated log and the state machine it drives: a set of named registers, plus client sessions that
+//! prevent a retried command from executing twice.
 
 use super::*;
 
@@ -9,33 +7,33 @@ use super::*;
 /// by the leader" (Raft §5.3).
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Entry {
-    /// The term in which a leader created it.
+    /// The term in which the leader created the entry.
     pub term: u64,
     pub command: Command,
 }
 
-/// Entries in one chunk.
-const CHUNK: u64 = 16;
+/// Number of entries per chunk.
+const CHUNK_LEN: u64 = 16;
 
-/// A server's log. Indices begin at 1; index 0 stands for the empty log and has term 0.
+/// A server's log. Indices start at 1; index 0 represents the empty log and has term 0.
 ///
-/// A log that is on disk or in an older checkpoint shares all but the last few entries with the log in
-/// memory: cloning costs two pointers, and appending to a shared log copies at most 16 entries (and every
-/// sixteenth time one pointer per chunk).
+/// The log is chunked so that copies on disk and in checkpoints share most of their entries with the copy in
+/// memory. Cloning copies two pointers. Appending to a shared log copies at most 16 entries, plus one pointer
+/// per chunk whenever a chunk fills up.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Log {
     base_index: u64,
     base_term: u64,
-    /// What lies between multiples of [`CHUNK`]; of the first chunk only what is still there.
+    /// Full chunks, aligned to multiples of [`CHUNK_LEN`]. Compaction may have shortened the first.
     chunks: Arc<Vec<Arc<Vec<Entry>>>>,
-    /// What lies behind the last multiple of [`CHUNK`]. So equal logs are stored alike.
+    /// Entries after the last full chunk. The fixed alignment gives equal logs identical representations.
     tail: Arc<Vec<Entry>>,
-    length: u64,
+    len: u64,
 }
 
 impl Log {
-    /// A log with these entries from index 1 on.
-    pub fn of(entries: impl IntoIterator<Item = Entry>) -> Log {
+    /// Creates a log whose first entry has index 1.
+    pub fn from_entries(entries: impl IntoIterator<Item = Entry>) -> Log {
         let mut log = Log::default();
         for entry in entries {
             log.push(entry);
@@ -43,41 +41,42 @@ impl Log {
         log
     }
 
-    /// The index of the last entry that a snapshot has replaced (lastIncludedIndex); 0 when none has.
+    /// Returns the index of the last compacted entry (lastIncludedIndex), or 0 if there is no snapshot.
     pub fn base_index(&self) -> u64 {
         self.base_index
     }
 
-    /// The index of the last entry; 0 for an empty log.
+    /// Returns the index of the last entry, or 0 for an empty log.
     #[inline]
     pub fn last_index(&self) -> u64 {
-        self.base_index + self.length
+        self.base_index + self.len
     }
 
-    /// The term of the last entry; 0 for an empty log.
+    /// Returns the term of the last entry, or 0 for an empty log.
     #[inline]
     pub fn last_term(&self) -> u64 {
         self.term(self.last_index()).unwrap_or(0)
     }
 
+    /// Returns the chunk number and the offset within that chunk for `index`.
     #[inline]
-    fn place(&self, index: u64) -> (usize, usize) {
-        let chunk = (index - 1) / CHUNK - self.base_index / CHUNK;
-        let offset = if chunk == 0 { index - 1 - self.base_index } else { (index - 1) % CHUNK };
+    fn locate(&self, index: u64) -> (usize, usize) {
+        let chunk = (index - 1) / CHUNK_LEN - self.base_index / CHUNK_LEN;
+        let offset = if chunk == 0 { index - 1 - self.base_index } else { (index - 1) % CHUNK_LEN };
         (chunk as usize, offset as usize)
     }
 
-    /// The entry at an index; `None` where the log does not reach or a snapshot has replaced it.
+    /// Returns the entry at `index`, or `None` if it is past the end or has been compacted.
     #[inline]
     pub fn get(&self, index: u64) -> Option<&Entry> {
         if index <= self.base_index || index > self.last_index() {
             return None;
         }
-        let (chunk, offset) = self.place(index);
+        let (chunk, offset) = self.locate(index);
         self.chunks.get(chunk).unwrap_or(&self.tail).get(offset)
     }
 
-    /// The term of the entry at an index, also of the last one that a snapshot has replaced.
+    /// Returns the term of the entry at `index`. Also works for the last compacted entry.
     #[inline]
     pub fn term(&self, index: u64) -> Option<u64> {
         if index == self.base_index {
@@ -86,19 +85,19 @@ impl Log {
         self.get(index).map(|entry| entry.term)
     }
 
-    /// At most `count` entries from `index` on; allocates nothing when there are none.
+    /// Returns up to `count` entries starting at `index`. Doesn't allocate if the result is empty.
     pub fn batch(&self, index: u64, count: u64) -> Vec<Entry> {
         let end = self.last_index().min(index.saturating_add(count).saturating_sub(1));
         (index..=end).filter_map(|i| self.get(i)).cloned().collect()
     }
 
-    /// All entries with their indices, ascending.
+    /// Iterates over the entries and their indices in log order.
     pub fn iter(&self) -> impl DoubleEndedIterator<Item = (u64, &Entry)> {
         (self.base_index + 1..=self.last_index()).filter_map(|i| self.get(i).map(|entry| (i, entry)))
     }
 
-    /// The first index at which the log holds an entry of the term that `index` has.
-    pub fn first_of_term_at(&self, index: u64) -> u64 {
+    /// Returns the first uncompacted index whose entry has the same term as the entry at `index`.
+    pub fn term_start_index(&self, index: u64) -> u64 {
         let term = self.term(index);
         let mut first = index;
         while first > self.base_index + 1 && self.term(first - 1) == term {
@@ -107,42 +106,43 @@ impl Log {
         first
     }
 
-    /// Whether a log whose last entry has that term and index is at least as up-to-date as this one: "If
-    /// the logs have last entries with different terms, then the log with the later term is more
+    /// Returns `true` if a log ending at `last_term` and `last_index` is at least as up to date as this one.
+    ///
+    /// "If the logs have last entries with different terms, then the log with the later term is more
     /// up-to-date. If the logs end with the same term, then whichever log is longer is more up-to-date"
     /// (Raft §5.4.1).
-    pub fn is_at_most(&self, last_term: u64, last_index: u64) -> bool {
+    pub fn is_no_newer_than(&self, last_term: u64, last_index: u64) -> bool {
         (last_term, last_index) >= (self.last_term(), self.last_index())
     }
 
     /// Appends an entry.
     pub fn push(&mut self, entry: Entry) {
         Arc::make_mut(&mut self.tail).push(entry);
-        self.length += 1;
-        if self.last_index().is_multiple_of(CHUNK) {
+        self.len += 1;
+        if self.last_index().is_multiple_of(CHUNK_LEN) {
             let full = std::mem::take(&mut self.tail);
             Arc::make_mut(&mut self.chunks).push(full);
         }
     }
 
-    /// Deletes the entry at `index` and all that follow it. What a snapshot has replaced stays.
+    /// Deletes the entry at `index` and all that follow it. Compacted entries are unaffected.
     pub fn truncate(&mut self, index: u64) {
         let index = index.max(self.base_index + 1);
         if index > self.last_index() {
             return;
         }
-        let (chunk, offset) = self.place(index);
+        let (chunk, offset) = self.locate(index);
         if chunk < self.chunks.len() {
             let chunks = Arc::make_mut(&mut self.chunks);
             self.tail = chunks.swap_remove(chunk);
             chunks.truncate(chunk);
         }
         Arc::make_mut(&mut self.tail).truncate(offset);
-        self.length = index - 1 - self.base_index;
+        self.len = index - 1 - self.base_index;
     }
 
-    /// Discards the entries up to `index`, which a snapshot has replaced and whose last one had `term`
-    /// (Raft §7). An index behind the end leaves an empty log that goes on from there.
+    /// Discards the entries through `index`, whose term is `term`, after a snapshot (Raft §7). If `index` is
+    /// past the end, the log becomes empty and continues from `index`.
     pub fn compact(&mut self, index: u64, term: u64) {
         if index <= self.base_index {
             return;
@@ -151,80 +151,81 @@ impl Log {
             *self = Log { base_index: index, base_term: term, ..Log::default() };
             return;
         }
-        let (chunk, offset) = self.place(index + 1);
+        let (chunk, offset) = self.locate(index + 1);
         let chunks = Arc::make_mut(&mut self.chunks);
         chunks.drain(..chunk);
         let first = chunks.first_mut().unwrap_or(&mut self.tail);
         Arc::make_mut(first).drain(..offset);
-        self.length = self.last_index() - index;
+        self.len = self.last_index() - index;
         self.base_index = index;
         self.base_term = term;
     }
 
-    /// The terms of the entries in a form short enough for a cell: `1×3 4×2 5`.
-    pub fn short(&self) -> String {
-        const RUNS: usize = 4;
-        let mut runs: Vec<(u64, u64)> = Vec::with_capacity(RUNS + 1);
+    /// Formats the most recent terms as a run-length summary, such as `1×3 4×2 5`.
+    pub fn summary(&self) -> String {
+        const MAX_RUNS: usize = 4;
+        let mut runs: Vec<(u64, u64)> = Vec::with_capacity(MAX_RUNS + 1);
         for (_, entry) in self.iter().rev() {
             match runs.last_mut() {
                 Some((term, count)) if *term == entry.term => *count += 1,
                 _ => runs.push((entry.term, 1)),
             }
-            if runs.len() > RUNS {
+            if runs.len() > MAX_RUNS {
                 break;
             }
         }
-        let cut = runs.len() > RUNS || self.base_index > 0;
-        let shown = runs.iter().take(RUNS).rev().map(|&(term, count)| match count {
+        let is_truncated = runs.len() > MAX_RUNS || self.base_index > 0;
+        let labels = runs.iter().take(MAX_RUNS).rev().map(|&(term, count)| match count {
             1 => term.to_string(),
             _ => format!("{term}×{count}"),
         });
-        let parts: Vec<String> = cut.then(|| "…".to_owned()).into_iter().chain(shown).collect();
+        let parts: Vec<String> = is_truncated.then(|| "…".to_owned()).into_iter().chain(labels).collect();
         if parts.is_empty() { "empty".to_owned() } else { parts.join(" ") }
     }
 }
 
-/// A map from index to entry, so that `log.3.term` is the term at index 3 also after a compaction.
+/// Serializes as a map from index to entry, so that `log.3.term` still means index 3 after compaction.
 impl Serialize for Log {
     fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
         serializer.collect_map(self.iter())
     }
 }
 
-/// Who asked for a command, and which of that client's commands it is: "the serial number" of Raft §8.
+/// Identifies a request by its client and serial number (Raft §8).
 ///
-/// The number is the operation's own ([`faultline_model::OpId`]): it grows with every command of a client
-/// and is never used again, not even by a client that has crashed and forgotten.
+/// The serial number is the operation's [`faultline_model::OpId`], so it increases with every request and is
+/// never reused, even after the client crashes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
-pub struct Ticket {
-    /// The client, or the server that an operation was handed to directly.
+pub struct RequestId {
+    /// The client, or the server itself for an operation submitted directly.
     pub client: NodeId,
     /// The serial number.
     pub serial: u32,
 }
 
-/// What a log entry asks the state machine to do.
+/// The state machine command in a log entry.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub enum Command {
-    /// Nothing: the blank entry with which a leader begins its term (Raft §8).
+    /// The blank entry that a leader appends at the start of its term (Raft §8).
     NoOp,
-    /// An operation. The ticket is missing only in logs that a staged run starts with.
-    Do(Op, Option<Ticket>),
+    /// An operation. The request ID is `None` for a scenario's initial entries and for the entry that ends
+    /// joint consensus.
+    Execute(Op, Option<RequestId>),
 }
 
-/// Short enough for a log's cell.
+/// Formats the command compactly enough to fit on a log card.
 impl fmt::Display for Command {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
             Command::NoOp => f.write_str("no-op"),
-            Command::Do(Op::Write(key, value), _) => write!(f, "{key}={value}"),
-            Command::Do(Op::Read(key), _) => write!(f, "{key}?"),
-            Command::Do(Op::Cas(key, old, value), _) => write!(f, "{key}:{old}→{value}"),
-            Command::Do(Op::Add(server), _) => write!(f, "+{server}"),
-            Command::Do(Op::Remove(server), _) => write!(f, "−{server}"),
-            Command::Do(Op::Transfer(server), _) => write!(f, "→{server}"),
-            Command::Do(Op::Learn(server), _) => write!(f, "…{server}"),
-            Command::Do(Op::Configure(servers), _) => write!(f, "={servers}"),
+            Command::Execute(Op::Write(key, value), _) => write!(f, "{key}={value}"),
+            Command::Execute(Op::Read(key), _) => write!(f, "{key}?"),
+            Command::Execute(Op::Cas(key, old, value), _) => write!(f, "{key}:{old}→{value}"),
+            Command::Execute(Op::Add(server), _) => write!(f, "+{server}"),
+            Command::Execute(Op::Remove(server), _) => write!(f, "−{server}"),
+            Command::Execute(Op::Transfer(server), _) => write!(f, "→{server}"),
+            Command::Execute(Op::Learn(server), _) => write!(f, "…{server}"),
+            Command::Execute(Op::Configure(servers), _) => write!(f, "={servers}"),
         }
     }
 }
@@ -235,55 +236,55 @@ impl Serialize for Command {
     }
 }
 
-/// The latest command of one client that was executed, and what it gave.
+/// The serial number and result of a client's most recently executed command.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Session {
     pub serial: u32,
     pub result: Ret,
 }
 
-/// The state machine. It is the same at all servers that have applied the same entries.
+/// The replicated state machine. Servers that have applied the same entries have identical copies.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Machine {
-    pub store: SortedMap<Word, Word>,
+pub struct StateMachine {
+    pub store: SortedMap<Symbol, Symbol>,
     /// "The state machine tracks the latest serial number processed for each client, along with the
-    /// associated response" (Raft §8). It is part of the replicated state, so that every server
-    /// recognises a duplicate at the same entry.
+    /// associated response" (Raft §8). Sessions are part of the replicated state, so every server detects the
+    /// same duplicates.
     pub sessions: SortedMap<NodeId, Session>,
 }
 
-impl Machine {
-    /// The result of a command that has been executed already, if it is the client's latest.
-    pub fn executed(&self, ticket: Ticket) -> Option<&Ret> {
+impl StateMachine {
+    /// Returns the saved result if `id` is its client's most recently executed request.
+    pub fn cached_result(&self, id: RequestId) -> Option<&Ret> {
         self.sessions
-            .get(&ticket.client)
-            .filter(|session| session.serial == ticket.serial)
+            .get(&id.client)
+            .filter(|session| session.serial == id.serial)
             .map(|session| &session.result)
     }
 
-    /// Whether this command, or a later one of its client, has been executed.
-    pub fn is_past(&self, ticket: Ticket) -> bool {
-        self.sessions.get(&ticket.client).is_some_and(|session| session.serial >= ticket.serial)
+    /// Returns `true` if this request, or a later one from the same client, has been executed.
+    pub fn is_duplicate(&self, id: RequestId) -> bool {
+        self.sessions.get(&id.client).is_some_and(|session| session.serial >= id.serial)
     }
 
-    /// Executes a command unless it has been executed before, and returns its result; `None` for the
-    /// blank entry, and for a command older than the client's latest, whose result nobody waits for.
+    /// Executes a command unless it is a duplicate, and returns its result. Returns `None` for a no-op and
+    /// for a request older than the client's latest, whose result is no longer needed.
     pub fn apply(&mut self, command: &Command) -> Option<Ret> {
-        let Command::Do(op, ticket) = command else { return None };
-        let Some(ticket) = *ticket else {
+        let Command::Execute(op, id) = command else { return None };
+        let Some(id) = *id else {
             return Some(self.execute(op));
         };
-        if self.is_past(ticket) {
-            return self.executed(ticket).cloned();
+        if self.is_duplicate(id) {
+            return self.cached_result(id).cloned();
         }
         let result = self.execute(op);
-        let session = Session { serial: ticket.serial, result: result.clone() };
-        self.sessions.insert(ticket.client, session);
+        let session = Session { serial: id.serial, result: result.clone() };
+        self.sessions.insert(id.client, session);
         Some(result)
     }
 
-    /// The value of a register.
-    pub fn read(&self, register: &Word) -> Ret {
+    /// Returns the value of a register, or [`Ret::Nil`] if it has never been written.
+    pub fn read(&self, register: &Symbol) -> Ret {
         self.store.get(register).cloned().map_or(Ret::Nil, Ret::Value)
     }
 
@@ -301,7 +302,7 @@ impl Machine {
                 }
                 _ => Ret::Failed,
             },
-            // A membership takes effect when it is in the log (dissertation §4.1); transfers never are.
+            // Membership changes take effect when appended (dissertation §4.1). Transfers aren't logged.
             Op::Add(_) | Op::Remove(_) | Op::Learn(_) | Op::Configure(_) | Op::Transfer(_) => Ret::Ok,
         }
     }
@@ -315,31 +316,31 @@ mod tests {
         Entry { term, command: Command::NoOp }
     }
 
-    /// A log of 40 entries, the term of entry `i` being `i`, with the first `base` compacted away.
-    fn numbered(base: u64) -> Log {
-        let mut log = Log::of((1..=40).map(entry));
+    /// Builds a 40-entry log in which entry `i` has term `i`, then compacts the first `base` entries.
+    fn numbered_log(base: u64) -> Log {
+        let mut log = Log::from_entries((1..=40).map(entry));
         log.compact(base, base);
         log
     }
 
     #[test]
-    fn entries_stay_at_their_indices_through_compaction() {
+    fn compaction_preserves_indices() {
         for base in 0..=40 {
-            let log = numbered(base);
+            let log = numbered_log(base);
             assert_eq!((log.base_index(), log.last_index(), log.last_term()), (base, 40, 40));
             for index in 0..=42 {
-                let there = (base + 1..=40).contains(&index);
-                assert_eq!(log.get(index).map(|e| e.term), there.then_some(index));
-                assert_eq!(log.term(index), (there || index == base).then_some(index));
+                let is_present = (base + 1..=40).contains(&index);
+                assert_eq!(log.get(index).map(|e| e.term), is_present.then_some(index));
+                assert_eq!(log.term(index), (is_present || index == base).then_some(index));
             }
         }
     }
 
     #[test]
-    fn truncating_deletes_the_entry_and_all_that_follow() {
+    fn truncate_deletes_suffix() {
         for base in [0, 1, 15, 16, 17, 31, 39] {
             for cut in 1..=41 {
-                let mut log = numbered(base);
+                let mut log = numbered_log(base);
                 log.truncate(cut);
                 let last = (cut - 1).max(base);
                 assert_eq!(log.last_index(), last);
@@ -351,58 +352,58 @@ mod tests {
     }
 
     #[test]
-    fn equal_logs_are_equal_however_they_came_about() {
+    fn equality_is_independent_of_history() {
         for base in [0, 3, 16, 20] {
             for last in 20..=40 {
-                let mut grown = Log::default();
-                grown.compact(base, base);
+                let mut appended = Log::default();
+                appended.compact(base, base);
                 for term in base + 1..=last {
-                    grown.push(entry(term));
+                    appended.push(entry(term));
                 }
-                let mut cut = numbered(base);
-                cut.truncate(last + 1);
-                assert_eq!(grown, cut, "base {base}, last {last}");
-                let mut late = Log::of((1..=last).map(entry));
-                late.compact(base, base);
-                assert_eq!(grown, late);
+                let mut truncated = numbered_log(base);
+                truncated.truncate(last + 1);
+                assert_eq!(appended, truncated, "base {base}, last {last}");
+                let mut compacted = Log::from_entries((1..=last).map(entry));
+                compacted.compact(base, base);
+                assert_eq!(appended, compacted);
             }
         }
     }
 
     #[test]
-    fn appending_copies_at_most_one_chunk() {
-        let mut log = numbered(0);
-        let saved = log.clone();
+    fn push_copies_at_most_one_chunk() {
+        let mut log = numbered_log(0);
+        let before = log.clone();
         log.push(entry(41));
-        assert!(Arc::ptr_eq(&log.chunks, &saved.chunks));
-        assert!(!Arc::ptr_eq(&log.tail, &saved.tail));
-        assert_eq!(saved.last_index(), 40);
+        assert!(Arc::ptr_eq(&log.chunks, &before.chunks));
+        assert!(!Arc::ptr_eq(&log.tail, &before.tail));
+        assert_eq!(before.last_index(), 40);
     }
 
     #[test]
-    fn the_later_last_term_wins_and_then_the_longer_log() {
-        let log = Log::of([entry(1), entry(2)]);
-        assert!(log.is_at_most(2, 2));
-        assert!(log.is_at_most(2, 3));
-        assert!(log.is_at_most(3, 1));
-        assert!(!log.is_at_most(2, 1));
-        assert!(!log.is_at_most(1, 9));
+    fn compares_last_term_then_length() {
+        let log = Log::from_entries([entry(1), entry(2)]);
+        assert!(log.is_no_newer_than(2, 2));
+        assert!(log.is_no_newer_than(2, 3));
+        assert!(log.is_no_newer_than(3, 1));
+        assert!(!log.is_no_newer_than(2, 1));
+        assert!(!log.is_no_newer_than(1, 9));
     }
 
     #[test]
-    fn the_short_form_counts_runs_of_terms() {
-        let log = |terms: &[u64]| Log::of(terms.iter().map(|&t| entry(t)));
-        assert_eq!(log(&[]).short(), "empty");
-        assert_eq!(log(&[1, 1, 1, 4]).short(), "1×3 4");
-        assert_eq!(log(&[1, 1, 1, 4, 4, 5, 5, 6, 6, 6]).short(), "1×3 4×2 5×2 6×3");
-        assert_eq!(log(&[1, 2, 3, 4, 5]).short(), "… 2 3 4 5");
+    fn summary_run_length_encodes_terms() {
+        let log = |terms: &[u64]| Log::from_entries(terms.iter().map(|&t| entry(t)));
+        assert_eq!(log(&[]).summary(), "empty");
+        assert_eq!(log(&[1, 1, 1, 4]).summary(), "1×3 4");
+        assert_eq!(log(&[1, 1, 1, 4, 4, 5, 5, 6, 6, 6]).summary(), "1×3 4×2 5×2 6×3");
+        assert_eq!(log(&[1, 2, 3, 4, 5]).summary(), "… 2 3 4 5");
     }
 
     #[test]
-    fn the_first_index_of_a_term_is_found() {
-        let log = Log::of([1, 1, 4, 4, 4].map(entry));
-        assert_eq!(log.first_of_term_at(5), 3);
-        assert_eq!(log.first_of_term_at(2), 1);
+    fn finds_first_index_of_term() {
+        let log = Log::from_entries([1, 1, 4, 4, 4].map(entry));
+        assert_eq!(log.term_start_index(5), 3);
+        assert_eq!(log.term_start_index(2), 1);
     }
 
     fn op(text: &str) -> Op {
@@ -410,16 +411,16 @@ mod tests {
     }
 
     #[test]
-    fn a_command_with_a_known_serial_number_is_not_executed_again() {
-        let mut machine = Machine::default();
-        let ticket = |serial| Some(Ticket { client: NodeId(9), serial });
-        assert_eq!(machine.apply(&Command::Do(op("write x=1"), ticket(1))), Some(Ret::Ok));
-        let cas = Command::Do(op("cas x 1 2"), ticket(4));
+    fn skips_duplicate_commands() {
+        let mut machine = StateMachine::default();
+        let id = |serial| Some(RequestId { client: NodeId(9), serial });
+        assert_eq!(machine.apply(&Command::Execute(op("write x=1"), id(1))), Some(Ret::Ok));
+        let cas = Command::Execute(op("cas x 1 2"), id(4));
         assert_eq!(machine.apply(&cas), Some(Ret::Ok));
-        assert_eq!(machine.apply(&cas), Some(Ret::Ok), "executed again it would have failed");
-        assert_eq!(machine.apply(&Command::Do(op("write x=1"), ticket(1))), None);
-        assert_eq!(machine.apply(&Command::Do(op("read x"), ticket(5))), Some(Ret::Value("2".into())));
-        assert_eq!(machine.apply(&Command::Do(op("read y"), ticket(6))), Some(Ret::Nil));
-        assert_eq!(machine.apply(&Command::Do(op("cas x 1 3"), ticket(7))), Some(Ret::Failed));
+        assert_eq!(machine.apply(&cas), Some(Ret::Ok), "a second execution would have failed");
+        assert_eq!(machine.apply(&Command::Execute(op("write x=1"), id(1))), None);
+        assert_eq!(machine.apply(&Command::Execute(op("read x"), id(5))), Some(Ret::Value("2".into())));
+        assert_eq!(machine.apply(&Command::Execute(op("read y"), id(6))), Some(Ret::Nil));
+        assert_eq!(machine.apply(&Command::Execute(op("cas x 1 3"), id(7))), Some(Ret::Failed));
     }
 }

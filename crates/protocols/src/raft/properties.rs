@@ -1,8 +1,8 @@
-//! What Raft promises (Raft Fig. 3), what an observer notes for it, and where its values name servers.
+//! Raft's properties (Fig. 3), the ghost state needed to check them, and hashing for symmetry reduction.
 
 use std::hash::Hash;
 
-use faultline_model::{Mark, OpRecord, Renamed, Renaming, StableHasher, renamed, sort, sort_by_key};
+use faultline_model::{MilestoneRef, OpRecord, Renamed, Renaming, StableHasher, renamed, sort, sort_by_key};
 
 use super::*;
 
@@ -12,118 +12,120 @@ pub fn all() -> Vec<Property<Raft>> {
     vec![
         Property::always(
             "election-safety",
-            "At most one leader is elected in a term",
+            "At most one leader is elected in any term",
             "Raft §5.2, Fig. 3",
             election_safety,
         )
-        .is("K6")
-        .marked(rivals),
+        .checker(Checker::ElectionSafety)
+        .with_milestones(election_safety_marks),
         Property::always(
             "log-matching",
-            "Logs with an entry of the same index and term are identical up to there",
+            "If two logs have an entry with the same index and term, they are identical up to that entry",
             "Raft §5.3, Fig. 3",
             log_matching,
         )
-        .is("K7"),
+        .checker(Checker::LogMatching),
         Property::always(
             "leader-completeness",
-            "An entry committed in a term is in the logs of the leaders of all later terms",
+            "An entry committed in one term appears in the log of every leader of a later term",
             "Raft §5.4, Fig. 3",
             leader_completeness,
         )
-        .is("K8")
-        .marked(incomplete),
+        .checker(Checker::LeaderCompleteness)
+        .with_milestones(leader_completeness_marks),
         Property::always(
             "state-machine-safety",
-            "No two servers apply different entries at one index",
+            "No two servers apply different entries at the same index",
             "Raft §5.4.3, Fig. 3",
             state_machine_safety,
         )
-        .is("K9"),
+        .checker(Checker::StateMachineSafety),
         Property::always(
             "no-stale-read",
-            "A read returns no value older than one acknowledged before the read began",
+            "A read never returns a value older than a write acknowledged before the read started",
             "Raft §8",
             no_stale_read,
         ),
         Property::eventually(
             "leader-elected",
-            "A leader has the latest term, and a majority follows it, so that entries can be committed",
+            "The latest term has a leader that a majority follows, so entries can be committed",
             "Raft §5.2, §5.3",
             leader_elected,
         ),
         Property::sometimes(
             "two-leaders",
-            "Two servers believe at once that they lead, in different terms",
+            "Two servers act as leader at the same time, in different terms",
             "Raft §5.2, §8",
             two_leaders,
         ),
     ]
 }
 
-/// What a server testifies when it is elected in a term, and when it commits entries in one.
+/// Annotation recorded when a server wins an election. Its number is the term.
 pub const LEADS: &str = "leads";
-/// See [`LEADS`].
+/// Annotation recorded when a leader commits entries. Its number is the term.
 pub const COMMITS: &str = "commits";
 
-fn leads(node: NodeId, number: u64) -> Mark {
-    Mark { node, did: LEADS, number }
+fn election_mark(node: NodeId, term: u64) -> MilestoneRef {
+    MilestoneRef { node, label: LEADS, number: term }
 }
 
-/// When the two leaders of one term came to power.
-fn rivals(global: &Global<'_>) -> Vec<Mark> {
-    let found = global.witness.rivals;
-    found.map_or(vec![], |found| vec![leads(found.first, found.term), leads(found.second, found.term)])
+/// Marks the elections of the two leaders that share a term.
+fn election_safety_marks(global: &Global<'_>) -> Vec<MilestoneRef> {
+    let violation = global.ghost.duplicate_leaders;
+    violation.map_or(vec![], |v| vec![election_mark(v.first, v.term), election_mark(v.second, v.term)])
 }
 
-/// When an entry was committed, and when a leader came to power that lacks it.
-fn incomplete(global: &Global<'_>) -> Vec<Mark> {
-    let Some(found) = global.witness.incomplete else { return vec![] };
-    let committed = Mark { node: found.committed_by, did: COMMITS, number: found.committed_in };
-    vec![committed, leads(found.leader, found.term)]
+/// Marks the commit of an entry and the election of the leader that is missing it.
+fn leader_completeness_marks(global: &Global<'_>) -> Vec<MilestoneRef> {
+    let Some(missing) = global.ghost.missing_entry else { return vec![] };
+    let committed = MilestoneRef { node: missing.committed_by, label: COMMITS, number: missing.committed_in };
+    vec![committed, election_mark(missing.leader, missing.term)]
 }
 
 fn servers<'l>(global: &'l Global<'_>) -> impl Iterator<Item = (NodeId, &'l Server)> {
-    global.up().filter_map(|(id, node)| match node {
+    global.live_nodes().filter_map(|(id, node)| match node {
         Raft::Server(server) => Some((id, &**server)),
         Raft::Halted(_) | Raft::Client(_) => None,
     })
 }
 
 fn election_safety(global: &Global<'_>) -> Verdict {
-    let Some(rivals) = global.witness.rivals else {
+    let Some(leaders) = global.ghost.duplicate_leaders else {
         return Ok(());
     };
-    let (first, second) = (global.name(rivals.first), global.name(rivals.second));
-    broken(
-        format!("{first} and {second} were both elected leader in term {}", rivals.term),
-        &[rivals.first, rivals.second],
+    let (first, second) = (global.name(leaders.first), global.name(leaders.second));
+    violation(
+        tr!("{first} and {second} were both elected leader in term {term}", term = leaders.term),
+        &[leaders.first, leaders.second],
     )
 }
 
-/// The first index at which two logs differ although they agree on index and term further on.
-fn mismatch(a: &Log, b: &Log) -> Option<(u64, u64)> {
+/// Finds a Log Matching violation. Returns the first index at which the entries differ and the last index at
+/// which the terms agree.
+fn find_mismatch(a: &Log, b: &Log) -> Option<(u64, u64)> {
     let last = a.last_index().min(b.last_index());
     let base = a.base_index().max(b.base_index());
-    let agreed = (base + 1..=last).rev().find(|&i| a.term(i) == b.term(i))?;
-    let differs = (base + 1..=agreed).find(|&i| a.get(i) != b.get(i))?;
-    Some((differs, agreed))
+    let last_match = (base + 1..=last).rev().find(|&i| a.term(i) == b.term(i))?;
+    let first_difference = (base + 1..=last_match).find(|&i| a.get(i) != b.get(i))?;
+    Some((first_difference, last_match))
 }
 
 fn log_matching(global: &Global<'_>) -> Verdict {
-    for (a, one) in servers(global) {
-        for (b, other) in servers(global).filter(|&(b, _)| b > a) {
-            if let Some((index, agreed)) = mismatch(&one.log, &other.log) {
+    for (a, server_a) in servers(global) {
+        for (b, server_b) in servers(global).filter(|&(b, _)| b > a) {
+            if let Some((index, match_index)) = find_mismatch(&server_a.log, &server_b.log) {
                 let (left, right) = (global.name(a), global.name(b));
-                let term = one.log.term(agreed).unwrap_or(0);
-                let why = if index == agreed {
-                    format!("{left} and {right} hold different commands at index {index} of term {term}")
+                let term = server_a.log.term(match_index).unwrap_or(0);
+                let reason = if index == match_index {
+                    tr!("{left} and {right} have different commands at index {index} in term {term}")
                 } else {
-                    format!(
-                        "{left} and {right} agree at index {agreed} (term {term}) but not at index {index}"
+                    tr!(
+                        "{left} and {right} match at index {match_index} (term {term}) but not at {index}",
+                        match_index = match_index
                     )
                 };
-                return broken(why, &[a, b]);
+                return violation(reason, &[a, b]);
             }
         }
     }
@@ -131,185 +133,203 @@ fn log_matching(global: &Global<'_>) -> Verdict {
 }
 
 fn leader_completeness(global: &Global<'_>) -> Verdict {
-    let Some(found) = global.witness.incomplete else {
+    let Some(missing) = global.ghost.missing_entry else {
         return Ok(());
     };
-    let (leader, by) = (global.name(found.leader), global.name(found.committed_by));
-    let why = format!(
-        "{leader}, leader of term {}, lacks the entry at index {} that {by} committed in term {}",
-        found.term, found.index, found.committed_in
+    let reason = tr!(
+        "{leader}, the leader of term {term}, is missing entry {index}, which {committer} committed in term \
+         {commit_term}",
+        leader = global.name(missing.leader),
+        term = missing.term,
+        index = missing.index,
+        committer = global.name(missing.committed_by),
+        commit_term = missing.committed_in
     );
-    broken(why, &[found.leader, found.committed_by])
+    violation(reason, &[missing.leader, missing.committed_by])
 }
 
 fn state_machine_safety(global: &Global<'_>) -> Verdict {
-    let Some(clash) = global.witness.clash else {
+    let Some(divergence) = global.ghost.divergence else {
         return Ok(());
     };
-    let (first, second) = (global.name(clash.first), global.name(clash.second));
-    broken(
-        format!("{second} applied another entry at index {} than {first}, which committed it", clash.index),
-        &[clash.first, clash.second],
+    let (first, second) = (global.name(divergence.first), global.name(divergence.second));
+    violation(
+        tr!(
+            "{second} applied an entry at index {index} that differs from the one {first} committed",
+            index = divergence.index
+        ),
+        &[divergence.first, divergence.second],
     )
 }
 
 fn leader_elected(global: &Global<'_>) -> Verdict {
-    let latest = servers(global).map(|(_, server)| server.current_term).max().unwrap_or(0);
-    let leads = |server: &Server| server.role == Role::Leader && server.current_term == latest;
-    let Some((leader, office)) = servers(global).find(|(_, server)| leads(server)) else {
-        return broken(format!("no server that is up leads term {latest}"), &[]);
+    let latest_term = servers(global).map(|(_, server)| server.current_term).max().unwrap_or(0);
+    let is_leader = |server: &Server| server.role == Role::Leader && server.current_term == latest_term;
+    let Some((leader, leader_state)) = servers(global).find(|(_, server)| is_leader(server)) else {
+        return violation(tr!("no running server is the leader of term {term}", term = latest_term), &[]);
     };
-    // A leader follows itself.
-    let follows = |server: &Server| server.current_term == latest && server.leader == Some(leader);
-    let members = office.members.as_ref().map(|members| &members.servers);
-    let counts = |id: &NodeId| members.is_none_or(|members| members.contains(id));
-    let following = servers(global).filter(|(id, server)| follows(server) && counts(id)).count();
-    let all = members.map_or_else(|| global.cast.of_role("server").count(), SortedSet::len);
-    if following > all / 2 {
+    // The leader counts as its own follower.
+    let follows_leader =
+        |server: &Server| server.current_term == latest_term && server.leader == Some(leader);
+    let members = leader_state.members.as_ref().map(|members| &members.servers);
+    let is_voter = |id: &NodeId| members.is_none_or(|members| members.contains(id));
+    let follower_count =
+        servers(global).filter(|(id, server)| follows_leader(server) && is_voter(id)).count();
+    let voter_count = members.map_or_else(|| global.cast.of_role("server").count(), SortedSet::len);
+    if follower_count > voter_count / 2 {
         return Ok(());
     }
-    let name = global.name(leader);
-    let why = format!(
-        "{name} leads term {latest} with {following} of {all} servers, no majority: nothing can be committed"
+    let reason = tr!(
+        "{leader} leads term {term} but has only {count} of {total} servers, so nothing can be committed",
+        leader = global.name(leader),
+        term = latest_term,
+        count = follower_count,
+        total = voter_count
     );
-    broken(why, &[leader])
+    violation(reason, &[leader])
 }
 
 fn two_leaders(global: &Global<'_>) -> Verdict {
     let leaders = || servers(global).filter(|(_, server)| server.role == Role::Leader);
-    let differ = leaders().any(|(_, a)| leaders().any(|(_, b)| a.current_term != b.current_term));
-    if differ {
+    let terms_differ = leaders().any(|(_, a)| leaders().any(|(_, b)| a.current_term != b.current_term));
+    if terms_differ {
         return Ok(());
     }
     let ids: Vec<NodeId> = leaders().map(|(id, _)| id).collect();
-    let why = match ids.first() {
-        None => "no server believes that it leads".to_owned(),
-        Some(&leader) => format!("only {} believes that it leads", global.name(leader)),
+    let reason = match ids.first() {
+        None => tr!("no server is acting as leader").to_owned(),
+        Some(&leader) => tr!("only {leader} is acting as leader", leader = global.name(leader)),
     };
-    broken(why, &ids)
+    violation(reason, &ids)
 }
 
 type Record = OpRecord<Raft>;
 
+/// The writes to one register, indexed for stale-read detection.
 #[derive(Default)]
 struct Writes<'a> {
-    /// By when each value had been written for certain; never, if a write of it may still be under way.
-    since: SortedMap<&'a str, u32>,
-    /// The acknowledged ones in the order in which they ended; of each the one that began last so far.
-    ended: Vec<(u32, &'a Record)>,
+    /// For each value, the event at which its last write was acknowledged, or `u32::MAX` if any wasn't.
+    settled_at: SortedMap<&'a str, u32>,
+    /// Acknowledgment events in order, each paired with the latest-invoked write acknowledged so far.
+    acknowledged: Vec<(u32, &'a Record)>,
 }
 
-fn written(op: &Op) -> Option<(&Word, &Word)> {
+fn written_value(op: &Op) -> Option<(&Symbol, &Symbol)> {
     match op {
         Op::Write(register, value) | Op::Cas(register, _, value) => Some((register, value)),
         _ => None,
     }
 }
 
-/// Asked only where reads do not go through the log. By value: of equal values any write that fits counts.
+/// Checks reads that bypass the log. Writes are matched by value, so any write of the returned value can
+/// justify a read.
 fn no_stale_read(global: &Global<'_>) -> Verdict {
-    if global.params.reads == Reads::Log {
+    if global.params.reads == ReadMode::Log {
         return Ok(());
     }
-    let mut registers: SortedMap<&Word, Writes<'_>> = SortedMap::new();
+    let mut registers: SortedMap<&Symbol, Writes<'_>> = SortedMap::new();
     for record in global.history.iter() {
-        let Some((register, value)) = written(&record.op) else { continue };
-        let acknowledged = record.returned.as_ref().is_some_and(|(ret, _)| *ret == Ret::Ok);
-        let ended = record.returned_event.filter(|_| acknowledged);
+        let Some((register, value)) = written_value(&record.op) else { continue };
+        let succeeded = record.returned.as_ref().is_some_and(|(ret, _)| *ret == Ret::Ok);
+        let ack_event = record.returned_event.filter(|_| succeeded);
         let writes = registers.entry(register).or_default();
-        let since = writes.since.entry(value).or_default();
-        *since = (*since).max(ended.unwrap_or(u32::MAX));
-        writes.ended.extend(ended.map(|ended| (ended, record)));
+        let settled_at = writes.settled_at.entry(value).or_default();
+        *settled_at = (*settled_at).max(ack_event.unwrap_or(u32::MAX));
+        writes.acknowledged.extend(ack_event.map(|event| (event, record)));
     }
     for writes in registers.values_mut() {
-        sort_by_key(&mut writes.ended, |&(ended, _)| ended);
-        for place in 1..writes.ended.len() {
-            let before = writes.ended[place - 1].1;
-            if before.invoked_event > writes.ended[place].1.invoked_event {
-                writes.ended[place].1 = before;
+        sort_by_key(&mut writes.acknowledged, |&(event, _)| event);
+        for i in 1..writes.acknowledged.len() {
+            let previous = writes.acknowledged[i - 1].1;
+            if previous.invoked_event > writes.acknowledged[i].1.invoked_event {
+                writes.acknowledged[i].1 = previous;
             }
         }
     }
-    let stale = global.history.iter().find_map(|read| missed(read, &registers).map(|write| (read, write)));
+    let stale =
+        global.history.iter().find_map(|read| missed_write(read, &registers).map(|write| (read, write)));
     let Some((read, write)) = stale else { return Ok(()) };
-    let got = read.returned.as_ref().map_or_else(String::new, |(ret, _)| ret.to_string());
+    let value = read.returned.as_ref().map_or_else(String::new, |(ret, _)| ret.to_string());
     let (reader, writer) = (global.name(read.client), global.name(write.client));
-    let why = format!(
-        "{reader}’s `{}` returned {got}, although {writer}’s `{}` had been acknowledged before it began",
-        read.op, write.op
+    let reason = tr!(
+        "{reader}’s `{read}` returned {value}, but {writer}’s `{write}` was acknowledged before the \
+         read started",
+        read = read.op,
+        value = value,
+        write = write.op
     );
-    broken(why, &[read.client, write.client])
+    violation(reason, &[read.client, write.client])
 }
 
-/// The acknowledged write that a read should have seen, or a later one.
-fn missed<'a>(read: &Record, registers: &SortedMap<&Word, Writes<'a>>) -> Option<&'a Record> {
+/// Returns a write that overwrote the value `read` returned and was acknowledged before the read started.
+fn missed_write<'a>(read: &Record, registers: &SortedMap<&Symbol, Writes<'a>>) -> Option<&'a Record> {
     let (Op::Read(register), Some((ret, _))) = (&read.op, &read.returned) else {
         return None;
     };
     let writes = registers.get(register)?;
-    let since = match ret {
-        Ret::Value(value) => writes.since.get(&**value).copied().unwrap_or(u32::MAX),
+    let settled_at = match ret {
+        Ret::Value(value) => writes.settled_at.get(&**value).copied().unwrap_or(u32::MAX),
         Ret::Nil => 0,
         _ => return None,
     };
-    let before = writes.ended.partition_point(|&(ended, _)| ended < read.invoked_event);
-    let (_, latest) = writes.ended[..before].last()?;
-    (latest.invoked_event > since).then_some(*latest)
+    let count = writes.acknowledged.partition_point(|&(event, _)| event < read.invoked_event);
+    let (_, latest) = writes.acknowledged[..count].last()?;
+    (latest.invoked_event > settled_at).then_some(*latest)
 }
 
-/// The history of a run as far as the properties of Raft Fig. 3 need it.
+/// Ghost state: the parts of a run's history needed to check the properties in Raft Fig. 3.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Witness {
-    pub leaders: SortedMap<u64, Reign>,
-    /// The first two leaders of one term.
-    pub rivals: Option<Rivals>,
-    /// The entry that was applied first at each index.
-    pub ledger: Log,
-    /// By whom and in which term the entries of the ledger were committed, in order of their indices.
+pub struct Ghost {
+    pub leaders: SortedMap<u64, ElectedLeader>,
+    /// The first Election Safety violation.
+    pub duplicate_leaders: Option<DuplicateLeaders>,
+    /// The first entry applied at each index, by any server.
+    pub committed_log: Log,
+    /// The leader and term that committed each range of `committed_log`, in index order.
     pub commits: Vec<Commit>,
-    /// The first entry that was applied where another had been.
-    pub clash: Option<Clash>,
-    /// The first leader that lacked a committed entry.
-    pub incomplete: Option<Incomplete>,
-    /// Up to where each node's applied entries have been noted.
+    /// The first State Machine Safety violation.
+    pub divergence: Option<Divergence>,
+    /// The first Leader Completeness violation.
+    pub missing_entry: Option<MissingEntry>,
+    /// The last applied index recorded for each node.
     pub applied: Vec<u64>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Reign {
+pub struct ElectedLeader {
     pub leader: NodeId,
-    /// Its log when it came to power. It only appends to it while it leads.
+    /// The leader's log at election time. A leader only ever appends to its log.
     pub log: Log,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Rivals {
+pub struct DuplicateLeaders {
     pub term: u64,
     pub first: NodeId,
     pub second: NodeId,
 }
 
-/// Entries that were committed together.
+/// A range of entries that were committed together.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Commit {
-    pub through: u64,
-    /// The term **in which** they were committed: that of the leader which committed them, not their own.
+    pub last_index: u64,
+    /// The term of the leader that committed the entries, which may be later than the entries' own terms.
     pub term: u64,
     pub leader: NodeId,
 }
 
-/// Two nodes applied different entries at one index.
+/// Two servers that applied different entries at the same index.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Clash {
+pub struct Divergence {
     pub index: u64,
-    /// Who committed the entry that was applied first.
+    /// The leader that committed the entry applied first.
     pub first: NodeId,
     pub second: NodeId,
 }
 
-/// A leader lacks an entry that was committed in an earlier term.
+/// An entry committed in an earlier term that is missing from a leader's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
-pub struct Incomplete {
+pub struct MissingEntry {
     pub index: u64,
     pub committed_in: u64,
     pub committed_by: NodeId,
@@ -317,99 +337,102 @@ pub struct Incomplete {
     pub term: u64,
 }
 
-impl Witness {
-    pub fn is_news(&self, me: NodeId, server: &Server) -> bool {
-        let reign = || self.leaders.get(&server.current_term);
+impl Ghost {
+    pub fn needs_update(&self, me: NodeId, server: &Server) -> bool {
+        let elected = || self.leaders.get(&server.current_term);
         self.applied.get(me.index()) != Some(&server.last_applied)
-            || server.role == Role::Leader && reign().is_none_or(|reign| reign.leader != me)
+            || server.role == Role::Leader && elected().is_none_or(|elected| elected.leader != me)
     }
 
-    pub fn note(&mut self, me: NodeId, server: &Server) {
+    pub fn record(&mut self, me: NodeId, server: &Server) {
         if server.role == Role::Leader {
-            self.note_leader(me, server);
+            self.record_leader(me, server);
         }
         if self.applied.len() <= me.index() {
             self.applied.resize(me.index() + 1, 0);
         }
-        let noted = self.applied[me.index()];
-        if noted == server.last_applied {
+        let recorded = self.applied[me.index()];
+        if recorded == server.last_applied {
             return;
         }
         self.applied[me.index()] = server.last_applied;
-        if noted < server.last_applied {
-            self.note_applied(me, server, noted + 1);
+        if recorded < server.last_applied {
+            self.record_applied(me, server, recorded + 1);
         }
     }
 
-    fn note_leader(&mut self, me: NodeId, server: &Server) {
+    fn record_leader(&mut self, me: NodeId, server: &Server) {
         let term = server.current_term;
         match self.leaders.get(&term) {
-            Some(reign) if reign.leader == me => {}
-            Some(reign) => {
-                let rivals = Rivals { term, first: reign.leader, second: me };
-                self.rivals.get_or_insert(rivals);
-                self.demand_completeness(me, term, &server.log);
+            Some(elected) if elected.leader == me => {}
+            Some(elected) => {
+                let leaders = DuplicateLeaders { term, first: elected.leader, second: me };
+                self.duplicate_leaders.get_or_insert(leaders);
+                self.check_completeness(me, term, &server.log);
             }
             None => {
-                self.demand_completeness(me, term, &server.log);
-                self.leaders.insert(term, Reign { leader: me, log: server.log.clone() });
+                self.check_completeness(me, term, &server.log);
+                self.leaders.insert(term, ElectedLeader { leader: me, log: server.log.clone() });
             }
         }
     }
 
     /// "If a log entry is committed in a given term, then that entry will be present in the logs of the
     /// leaders for all higher-numbered terms" (Raft Fig. 3).
-    fn demand_completeness(&mut self, leader: NodeId, term: u64, log: &Log) {
-        if self.incomplete.is_some() {
+    fn check_completeness(&mut self, leader: NodeId, term: u64, log: &Log) {
+        if self.missing_entry.is_some() {
             return;
         }
         let mut first = 1;
         for commit in &self.commits {
             if commit.term < term
-                && let Some(index) = (first..=commit.through).find(|&i| lacks(log, &self.ledger, i))
+                && let Some(index) =
+                    (first..=commit.last_index).find(|&i| is_missing(log, &self.committed_log, i))
             {
                 let (committed_in, committed_by) = (commit.term, commit.leader);
-                self.incomplete = Some(Incomplete { index, committed_in, committed_by, leader, term });
+                self.missing_entry = Some(MissingEntry { index, committed_in, committed_by, leader, term });
                 return;
             }
-            first = commit.through + 1;
+            first = commit.last_index + 1;
         }
     }
 
-    fn note_applied(&mut self, me: NodeId, server: &Server, first: u64) {
+    fn record_applied(&mut self, me: NodeId, server: &Server, first: u64) {
         for index in first..=server.last_applied {
             let Some(entry) = server.log.get(index) else {
                 continue;
             };
-            match self.ledger.get(index) {
-                Some(noted) if noted == entry => {}
+            match self.committed_log.get(index) {
+                Some(recorded) if recorded == entry => {}
                 Some(_) => {
-                    let first = self.committed(index).map_or(me, |commit| commit.leader);
-                    self.clash.get_or_insert(Clash { index, first, second: me });
+                    let first = self.commit_containing(index).map_or(me, |commit| commit.leader);
+                    self.divergence.get_or_insert(Divergence { index, first, second: me });
                 }
-                None if index == self.ledger.last_index() + 1 => self.ledger.push(entry.clone()),
+                None if index == self.committed_log.last_index() + 1 => {
+                    self.committed_log.push(entry.clone())
+                }
                 None => {}
             }
         }
-        let known = self.commits.last().map_or(0, |commit| commit.through);
-        if self.ledger.last_index() > known {
-            let through = self.ledger.last_index();
-            self.commits.push(Commit { through, term: server.current_term, leader: me });
+        let last_committed = self.commits.last().map_or(0, |commit| commit.last_index);
+        if self.committed_log.last_index() > last_committed {
+            let last_index = self.committed_log.last_index();
+            self.commits.push(Commit { last_index, term: server.current_term, leader: me });
         }
         if server.role == Role::Leader {
-            self.demand_of_later_leaders(me, server, first);
+            self.check_later_leaders(me, server, first);
         }
     }
 
-    /// A leader that does not know that it is deposed commits entries: those who lead later terms
-    /// already must have them.
-    fn demand_of_later_leaders(&mut self, me: NodeId, server: &Server, first: u64) {
+    /// Checks newly committed entries against the leaders of later terms, which may already exist if this
+    /// leader has been deposed without noticing.
+    fn check_later_leaders(&mut self, me: NodeId, server: &Server, first: u64) {
         let committed_in = server.current_term;
-        for (&term, reign) in self.leaders.range(committed_in + 1..) {
-            let missing = (first..=server.last_applied).find(|&i| lacks(&reign.log, &server.log, i));
+        for (&term, elected) in self.leaders.range(committed_in + 1..) {
+            let missing = (first..=server.last_applied).find(|&i| is_missing(&elected.log, &server.log, i));
             if let Some(index) = missing {
-                let leader = reign.leader;
-                self.incomplete.get_or_insert(Incomplete {
+                let leader = elected.leader;
+                self.missing_entry.get_or_insert(MissingEntry {
                     index,
                     committed_in,
                     committed_by: me,
@@ -421,28 +444,28 @@ impl Witness {
         }
     }
 
-    fn committed(&self, index: u64) -> Option<&Commit> {
-        self.commits.get(self.commits.partition_point(|commit| commit.through < index))
+    fn commit_containing(&self, index: u64) -> Option<&Commit> {
+        self.commits.get(self.commits.partition_point(|commit| commit.last_index < index))
     }
 }
 
-/// Whether `log` lacks the entry that `other` has at an index. By the Log Matching Property index and
-/// term identify an entry.
-fn lacks(log: &Log, other: &Log, index: u64) -> bool {
-    index > log.base_index() && other.get(index).is_some_and(|e| log.term(index) != Some(e.term))
+/// Returns `true` if `log` is missing the entry that `reference` has at `index`. By the Log Matching
+/// Property, an index and a term identify an entry.
+fn is_missing(log: &Log, reference: &Log, index: u64) -> bool {
+    index > log.base_index() && reference.get(index).is_some_and(|e| log.term(index) != Some(e.term))
 }
 
-// Where servers are named, for a search that takes interchangeable ones for the same
+// Symmetry reduction: hashing with server IDs permuted
 
 renamed!(nameless Role, Timer, Ret, Session, Halted, AppendEntriesReply);
 renamed!(nameless RequestVote, RequestVoteReply, InstallSnapshotReply, Confirm, TimeoutNow, Departed);
 renamed!(struct Request { serial, op });
-renamed!(struct Handover { to, ticket, told });
-renamed!(struct Members { index, servers, old, learners });
-renamed!(struct Ticket { client, serial });
-renamed!(struct Read { ticket, register, index, confirmed });
+renamed!(struct LeadershipTransfer { target, request_id, timeout_now_sent });
+renamed!(struct Membership { index, servers, old, learners });
+renamed!(struct RequestId { client, serial });
+renamed!(struct PendingRead { request_id, register, index, confirmed_by });
 renamed!(struct Entry { term, command });
-renamed!(struct Machine { store, sessions });
+renamed!(struct StateMachine { store, sessions });
 renamed!(struct Snapshot { last_included_index, last_included_term, machine, members });
 renamed!(struct AppendEntries { term, prev_log_index, prev_log_term, entries, leader_commit });
 renamed!(struct InstallSnapshot { term, snapshot });
@@ -455,69 +478,70 @@ renamed! {
         TimeoutNow(it), Departed(it),
     }
 }
-renamed!(struct Client { open, asks, queue });
+renamed!(struct Client { pending, target, queue });
 renamed! { enum Raft { Server(server), Client(client), Halted(halted) } }
-renamed!(struct Reign { leader, log });
-renamed!(struct Rivals { term, first, second });
-renamed!(struct Commit { through, term, leader });
-renamed!(struct Clash { index, first, second });
-renamed!(struct Incomplete { index, committed_in, committed_by, leader, term });
-renamed!(struct Durable { current_term, voted_for, log, snapshot, staged_leader, damaged, committed_removal });
+renamed!(struct ElectedLeader { leader, log });
+renamed!(struct DuplicateLeaders { term, first, second });
+renamed!(struct Commit { last_index, term, leader });
+renamed!(struct Divergence { index, first, second });
+renamed!(struct MissingEntry { index, committed_in, committed_by, leader, term });
+renamed!(struct Durable { current_term, voted_for, log, snapshot, boot_as_leader, damaged_entry, committed_removal });
 renamed!(struct Server {
     role, current_term, voted_for, log, commit_index, last_applied, leader, votes, next_index, match_index,
-    machine, snapshot, heard, waiting, reads, active, handover, members, committed_removal, departed, staged
+    machine, snapshot, last_leader_contact, pending_requests, pending_reads, recently_active, transfer, members, committed_removal, departed, boot_last_index
 });
 
 impl Renamed for Op {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        std::mem::discriminant(self).hash(state);
+    fn hash_renamed(&self, renaming: &Renaming, hasher: &mut StableHasher) {
+        std::mem::discriminant(self).hash(hasher);
         match self {
-            Op::Transfer(Named(server))
-            | Op::Add(Named(server))
-            | Op::Remove(Named(server))
-            | Op::Learn(Named(server)) => server.hash_renamed(names, state),
-            Op::Configure(Group(servers)) => {
-                servers.iter().for_each(|Named(server)| server.hash_renamed(names, state));
+            Op::Transfer(ServerName(server))
+            | Op::Add(ServerName(server))
+            | Op::Remove(ServerName(server))
+            | Op::Learn(ServerName(server)) => server.hash_renamed(renaming, hasher),
+            Op::Configure(ServerList(servers)) => {
+                servers.iter().for_each(|ServerName(server)| server.hash_renamed(renaming, hasher));
             }
-            Op::Write(..) | Op::Read(_) | Op::Cas(..) => self.hash(state),
+            Op::Write(..) | Op::Read(_) | Op::Cas(..) => self.hash(hasher),
         }
     }
 }
 
 impl Renamed for Command {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        let Command::Do(op, ticket) = self else {
-            return false.hash(state);
+    fn hash_renamed(&self, renaming: &Renaming, hasher: &mut StableHasher) {
+        let Command::Execute(op, id) = self else {
+            return false.hash(hasher);
         };
-        op.hash_renamed(names, state);
-        ticket.hash_renamed(names, state);
+        op.hash_renamed(renaming, hasher);
+        id.hash_renamed(renaming, hasher);
     }
 }
 
 impl Renamed for Log {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
+    fn hash_renamed(&self, renaming: &Renaming, hasher: &mut StableHasher) {
         let base = self.base_index();
-        (base, self.term(base), self.last_index()).hash(state);
-        self.iter().for_each(|(_, entry)| entry.hash_renamed(names, state));
+        (base, self.term(base), self.last_index()).hash(hasher);
+        self.iter().for_each(|(_, entry)| entry.hash_renamed(renaming, hasher));
     }
 }
 
-impl Renamed for Witness {
-    fn hash_renamed(&self, names: &Renaming, state: &mut StableHasher) {
-        let Witness { leaders, rivals, ledger, commits, clash, incomplete, applied } = self;
-        leaders.hash_renamed(names, state);
-        rivals.hash_renamed(names, state);
-        ledger.hash_renamed(names, state);
-        commits.hash_renamed(names, state);
-        clash.hash_renamed(names, state);
-        incomplete.hash_renamed(names, state);
-        // It has a place for every server: each is noted when it boots.
-        let mut by_name: Vec<(NodeId, u64)> = (0..)
+impl Renamed for Ghost {
+    fn hash_renamed(&self, renaming: &Renaming, hasher: &mut StableHasher) {
+        let Ghost { leaders, duplicate_leaders, committed_log, commits, divergence, missing_entry, applied } =
+            self;
+        leaders.hash_renamed(renaming, hasher);
+        duplicate_leaders.hash_renamed(renaming, hasher);
+        committed_log.hash_renamed(renaming, hasher);
+        commits.hash_renamed(renaming, hasher);
+        divergence.hash_renamed(renaming, hasher);
+        missing_entry.hash_renamed(renaming, hasher);
+        // `applied` has an element for every server, because each is recorded when it boots.
+        let mut by_node: Vec<(NodeId, u64)> = (0..)
             .map(NodeId)
             .zip(applied.iter().copied())
-            .map(|(node, index)| (names.of(node), index))
+            .map(|(node, index)| (renaming.apply(node), index))
             .collect();
-        sort(&mut by_name);
-        by_name.hash(state);
+        sort(&mut by_node);
+        by_node.hash(hasher);
     }
 }

@@ -13,23 +13,23 @@ pub(super) fn all() -> Vec<Property<ReplicaLag>> {
             "read-your-writes",
             "A client always sees its own writes",
             "Terry et al. 1994 §3.1",
-            |global| reads_reflect(global, |op| matches!(op, Op::Write(..)), "written"),
+            |global| check_session_reads(global, |op| matches!(op, Op::Write(..))),
         )
-        .is("K4"),
+        .checker(Checker::SessionGuarantees),
         Property::always(
             "monotonic-reads",
             "A client never reads a value older than one it has already read",
             "Terry et al. 1994 §3.2",
-            |global| reads_reflect(global, |op| matches!(op, Op::Read(..)), "read"),
+            |global| check_session_reads(global, |op| matches!(op, Op::Read(..))),
         )
-        .is("K4"),
+        .checker(Checker::SessionGuarantees),
         Property::always(
             "acknowledged-writes-durable",
             "The primary has every acknowledged write",
             "Vogels 2008",
             acknowledged_writes_durable,
         )
-        .is("K16"),
+        .checker(Checker::Durability),
         Property::eventually(
             "converged",
             "There is one primary, and every running replica has the same log",
@@ -40,7 +40,7 @@ pub(super) fn all() -> Vec<Property<ReplicaLag>> {
 }
 
 fn running_servers<'a>(global: &'a Global<'_>) -> impl Iterator<Item = (NodeId, &'a Server)> {
-    global.up().filter_map(|(id, node)| match node {
+    global.live_nodes().filter_map(|(id, node)| match node {
         ReplicaLag::Server(server) => Some((id, server)),
         ReplicaLag::Client(_) => None,
     })
@@ -56,29 +56,34 @@ fn primary<'a>(global: &'a Global<'_>) -> Option<(NodeId, &'a Server)> {
 /// Returns the version that an operation read or wrote, if it succeeded.
 fn version(record: &Record) -> Option<u64> {
     match &record.returned {
-        Some((Answer::Done(version), _)) => Some(version.number),
+        Some((Response::Done(version), _)) => Some(version.number),
         _ => None,
     }
 }
 
-fn key(op: &Op) -> Option<&Word> {
+fn key(op: &Op) -> Option<&Symbol> {
     if let Op::Write(key, _) | Op::Read(key, _) = op { Some(key) } else { None }
 }
 
-/// Checks that every read is at least as new as the same client's earlier operations of one kind on that key.
-fn reads_reflect(global: &Global<'_>, is_kind: fn(&Op) -> bool, participle: &str) -> Verdict {
+/// Checks that each read is at least as new as the client's earlier operations on the same key that match
+/// `is_relevant`.
+fn check_session_reads(global: &Global<'_>, is_relevant: fn(&Op) -> bool) -> Verdict {
     for read in global.history.iter().filter(|record| matches!(record.op, Op::Read(..))) {
-        let Some(returned) = version(read) else { continue };
+        let Some(read_version) = version(read) else { continue };
         let mut earlier = global.history.iter().filter(|record| {
             record.client == read.client
-                && is_kind(&record.op)
+                && is_relevant(&record.op)
                 && key(&record.op) == key(&read.op)
                 && record.returned_event.is_some_and(|event| event < read.invoked_event)
         });
-        if earlier.any(|record| version(record) > Some(returned)) {
-            let client = global.name(read.client);
-            let why = format!("“{}” returned an older value than {client} had already {participle}", read.op);
-            return broken(why, &[read.client]);
+        if let Some(newer) = earlier.find(|record| version(record) > Some(read_version)) {
+            let (client, op) = (global.name(read.client), &read.op);
+            let reason = if matches!(newer.op, Op::Write(..)) {
+                tr!("“{op}” returned an older value than {client} had already written")
+            } else {
+                tr!("“{op}” returned an older value than {client} had already read")
+            };
+            return violation(reason, &[read.client]);
         }
     }
     Ok(())
@@ -93,18 +98,26 @@ fn acknowledged_writes_durable(global: &Global<'_>) -> Verdict {
     };
     match global.history.iter().filter(is_lost).count() {
         0 => Ok(()),
-        1 => broken(format!("{} is missing an acknowledged write", global.name(id)), &[id]),
-        lost => broken(format!("{} is missing {lost} acknowledged writes", global.name(id)), &[id]),
+        lost => {
+            let node = global.name(id);
+            let reason = trn!(
+                "{node} is missing {n} acknowledged write",
+                "{node} is missing {n} acknowledged writes",
+                lost
+            );
+            violation(reason, &[id])
+        }
     }
 }
 
 fn converged(global: &Global<'_>) -> Verdict {
-    let Some((id, primary)) = primary(global) else { return broken("no primary is running", &[]) };
+    let Some((id, primary)) = primary(global) else { return violation(tr!("no primary is running"), &[]) };
     let differs = |server: &Server| server.timeline != primary.timeline || server.writes != primary.writes;
     match running_servers(global).find(|(_, server)| differs(server)) {
         None => Ok(()),
-        Some((other, _)) => {
-            broken(format!("{} hasn't caught up with {}", global.name(other), global.name(id)), &[other, id])
+        Some((lagging, _)) => {
+            let (replica, primary) = (global.name(lagging), global.name(id));
+            violation(tr!("{replica} hasn't caught up with {primary}"), &[lagging, id])
         }
     }
 }

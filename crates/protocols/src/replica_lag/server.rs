@@ -1,4 +1,4 @@
-//! A server, which is either the primary or a replica of the latest timeline that it knows.
+//! The server, which is either the primary or a replica in its latest known timeline.
 
 use faultline_model::{Purpose, sort};
 
@@ -21,15 +21,15 @@ impl Durable {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Server {
-    /// The latest timeline that it knows.
+    /// The latest known timeline.
     pub timeline: Timeline,
-    /// The timeline that its log belongs to. Earlier than `timeline` until the new primary's log arrives.
+    /// The timeline that the log belongs to. Earlier than `timeline` until the new primary's log arrives.
     pub log_timeline: Timeline,
     /// The log.
     pub writes: Vec<Entry>,
     /// Whether the heartbeat timer is running.
     heartbeat_armed: bool,
-    /// Whether it has restarted, in which case its peers may be wrong about what it has.
+    /// Whether this server has restarted, in which case its peers' view of its log may be outdated.
     restarted: bool,
     #[serde(flatten)]
     pub role: Role,
@@ -45,9 +45,9 @@ pub enum Role {
 /// The volatile state of the primary.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Primary {
-    /// Serialized as none, so that scripts can ask any server whom it follows.
+    /// Always `None`, so that scripts can read `follows` on any server.
     follows: Option<Never>,
-    /// How many writes have been released to the asynchronous replicas.
+    /// The number of writes released to the asynchronous replicas.
     shipped: u64,
     /// The log length of each replica that is known to be on this timeline.
     acked: SortedMap<NodeId, u64>,
@@ -69,14 +69,14 @@ impl Primary {
         Primary { follows: None, shipped, acked: SortedMap::new(), pending: SortedSet::new() }
     }
 
-    /// Returns how much of a log of length `len` a replica should have been sent by now.
-    fn due(&self, replica: NodeId, len: u64, cx: &Ctx<'_>) -> u64 {
+    /// Returns the number of entries, out of `len`, that `replica` should have been sent by now.
+    fn expected_len(&self, replica: NodeId, len: u64, cx: &Ctx<'_>) -> u64 {
         let synchronous = cx.peers().take(cx.params().synchronous as usize).any(|peer| peer == replica);
         if synchronous { len } else { self.shipped }
     }
 
     fn is_lagging(&self, replica: NodeId, len: u64, cx: &Ctx<'_>) -> bool {
-        self.acked.get(&replica).is_none_or(|&acked| acked < self.due(replica, len, cx))
+        self.acked.get(&replica).is_none_or(|&acked| acked < self.expected_len(replica, len, cx))
     }
 
     /// Removes and returns the pending writes that enough replicas have.
@@ -85,20 +85,21 @@ impl Primary {
             cx.peers().map(|peer| self.acked.get(&peer).copied().unwrap_or(0)).collect();
         sort(&mut acked);
         let needed = (cx.params().synchronous as usize).min(acked.len());
+        // With no synchronous replicas, the index is past the end and every write counts as replicated.
         let replicated = acked.get(acked.len() - needed).copied().unwrap_or(u64::MAX);
-        let done = self.pending.iter().copied().filter(|&index| index <= replicated).collect();
+        let indexes = self.pending.iter().copied().filter(|&index| index <= replicated).collect();
         self.pending.retain(|&index| index > replicated);
-        done
+        indexes
     }
 }
 
 // Startup, dispatch and heartbeats
 
 impl Server {
-    pub(super) fn boot(saved: Option<Durable>, cx: &mut Ctx<'_>) -> Server {
-        let lost_disk = saved.is_none();
-        let restarted = saved.as_ref() != Some(&Durable::INITIAL) || cx.now() > Time::ZERO;
-        let Durable { timeline, log_timeline, writes } = saved.unwrap_or(Durable::INITIAL);
+    pub(super) fn boot(disk: Option<Durable>, cx: &mut Ctx<'_>) -> Server {
+        let lost_disk = disk.is_none();
+        let restarted = disk.as_ref() != Some(&Durable::INITIAL) || cx.now() > Time::ZERO;
+        let Durable { timeline, log_timeline, writes } = disk.unwrap_or(Durable::INITIAL);
         let role = if timeline.primary == cx.me() {
             Role::Primary(Primary::new(writes.len() as u64))
         } else {
@@ -115,7 +116,7 @@ impl Server {
                 server.start_timeline(timeline.promotion, cx);
             }
             Role::Primary(_) => cx.peers().for_each(|peer| server.send_snapshot(peer, cx)),
-            Role::Replica(_) if restarted => cx.broadcast(&server.catch_up()),
+            Role::Replica(_) if restarted => cx.broadcast(&server.catch_up_request()),
             Role::Replica(_) => {}
         }
         server.update_heartbeat(cx);
@@ -123,7 +124,7 @@ impl Server {
     }
 
     pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
-        // Nothing may leave that a crash could still take back.
+        // Don't expose state that a crash could still undo.
         cx.flush();
         cx.because(IGNORE);
         let stale = msg.timeline() < self.timeline;
@@ -151,7 +152,7 @@ impl Server {
         cx.flush();
         cx.because(HEARTBEAT);
         match &self.role {
-            Role::Replica(replica) => cx.send(replica.follows, self.catch_up()),
+            Role::Replica(replica) => cx.send(replica.follows, self.catch_up_request()),
             Role::Primary(primary) => {
                 for peer in cx.peers() {
                     if primary.is_lagging(peer, self.len(), cx) {
@@ -166,8 +167,9 @@ impl Server {
         self.update_heartbeat(cx);
     }
 
-    /// Runs the heartbeat timer whenever servers could disagree without knowing it: while a write is unacknowledged,
-    /// and permanently after a failover or a restart. A healthy cluster stays silent, which keeps diagrams readable.
+    /// Runs the heartbeat timer whenever servers could silently disagree: while a write is unacknowledged,
+    /// and permanently after a failover or a restart. A healthy cluster sends no heartbeats, which keeps
+    /// diagrams readable.
     fn update_heartbeat(&mut self, cx: &mut Ctx<'_>) {
         let unacknowledged = match &self.role {
             Role::Primary(primary) => cx.peers().any(|peer| primary.is_lagging(peer, self.len(), cx)),
@@ -175,8 +177,8 @@ impl Server {
         };
         let needed = unacknowledged || self.restarted || self.timeline != Timeline::INITIAL;
         match (self.heartbeat_armed, needed) {
-            (false, true) => cx.arm(Timer::Heartbeat, cx.params().timeout),
-            (true, false) => cx.disarm(Timer::Heartbeat),
+            (false, true) => cx.set_timer(Timer::Heartbeat, cx.params().timeout),
+            (true, false) => cx.cancel_timer(Timer::Heartbeat),
             _ => {}
         }
         self.heartbeat_armed = needed;
@@ -235,18 +237,18 @@ impl Server {
             self.start_timeline(op.0, cx);
         }
         let result = if op.0 == self.timeline.promotion {
-            Answer::Done(Version::new(self.len(), "done".into()))
+            Response::Done(Version::new(self.len(), "done".into()))
         } else {
             cx.because(SUPERSEDED);
-            Answer::Refused
+            Response::Refused
         };
         cx.send(client, Msg::Answer(self.timeline, op, result, self.position(self.len())));
     }
 
-    /// Becomes the primary of a new timeline that continues its own log.
+    /// Becomes the primary of a new timeline, keeping the current log.
     fn start_timeline(&mut self, promotion: u32, cx: &mut Ctx<'_>) {
         let epoch = self.timeline.epoch.max(self.log_timeline.epoch) + 1;
-        let nonce = cx.pick(TIMELINE_NONCE, 0, u32::MAX.into()) as u32;
+        let nonce = cx.random_between(TIMELINE_NONCE, 0, u32::MAX.into()) as u32;
         self.timeline = Timeline { promotion, epoch, nonce, primary: cx.me() };
         self.log_timeline = self.timeline;
         let waiting = self.change_role(Role::Primary(Primary::new(self.len())), cx);
@@ -256,12 +258,12 @@ impl Server {
         waiting.iter().for_each(|read| self.serve(read, cx));
     }
 
-    /// Ends the current role and returns the reads that it was holding.
+    /// Switches to `role` and returns the reads that were blocked in the previous role.
     fn change_role(&mut self, role: Role, cx: &mut Ctx<'_>) -> Vec<Read> {
         match std::mem::replace(&mut self.role, role) {
             Role::Replica(replica) => replica.waiting,
             Role::Primary(primary) => {
-                (primary.shipped + 1..=self.len()).for_each(|index| cx.disarm(Timer::Ship(index)));
+                (primary.shipped + 1..=self.len()).for_each(|index| cx.cancel_timer(Timer::Ship(index)));
                 vec![]
             }
         }
@@ -271,7 +273,7 @@ impl Server {
         self.timeline = msg.timeline();
         let follows = self.timeline.primary;
         if follows == cx.me() {
-            // It started that timeline itself, so it can only have forgotten it by losing its disk.
+            // This server started that timeline, so it must have lost its disk since.
             cx.because(RESUME_AS_PRIMARY);
             return self.start_timeline(self.timeline.promotion, cx);
         }
@@ -281,12 +283,13 @@ impl Server {
         self.role = Role::Replica(Replica { follows, waiting });
         match msg {
             Msg::Snapshot(..) => {}
-            // The replication stream fences an old primary but doesn't rewind it. Its log may hold the only copy of
-            // acknowledged writes, and it keeps them until the next heartbeat, in case the operator fails back.
+            // The replication stream fences an old primary but doesn't rewind it. Its log may hold the only
+            // copy of acknowledged writes, so it is kept until the next heartbeat in case the operator fails
+            // back.
             Msg::Replicate(..) if deposed => self.persist(cx),
             _ => {
                 self.persist(cx);
-                cx.send(follows, self.catch_up());
+                cx.send(follows, self.catch_up_request());
             }
         }
     }
@@ -305,7 +308,7 @@ impl Server {
 impl Server {
     fn on_write(&mut self, write: Write, cx: &mut Ctx<'_>) {
         let Role::Primary(primary) = &mut self.role else {
-            return cx.send_by(NOT_PRIMARY, write.client, Msg::Announce(self.timeline));
+            return cx.send_because(NOT_PRIMARY, write.client, Msg::Announce(self.timeline));
         };
         if let Some(offset) = self.writes.iter().position(|entry| entry.write.op == write.op) {
             cx.because(DUPLICATE_WRITE);
@@ -317,14 +320,16 @@ impl Server {
             self.writes.push(entry.clone());
             let index = self.writes.len() as u64;
             primary.pending.insert(index);
-            if lag == Span::ZERO || cx.peers().count() <= synchronous as usize {
+            if lag == Duration::ZERO || cx.peers().count() <= synchronous as usize {
                 primary.shipped = index;
             } else {
-                cx.arm(Timer::Ship(index), lag);
+                cx.set_timer(Timer::Ship(index), lag);
             }
-            let due: Vec<NodeId> = cx.peers().filter(|&peer| primary.due(peer, index, cx) == index).collect();
+            let recipients: Vec<NodeId> =
+                cx.peers().filter(|&peer| primary.expected_len(peer, index, cx) == index).collect();
             self.persist(cx);
-            due.into_iter()
+            recipients
+                .into_iter()
                 .for_each(|peer| cx.send(peer, Msg::Replicate(self.timeline, index, entry.clone())));
         }
         self.acknowledge_writes(cx);
@@ -336,7 +341,7 @@ impl Server {
         cx.flush();
         cx.because(SHIP);
         for index in primary.shipped + 1..=last {
-            cx.disarm(Timer::Ship(index));
+            cx.cancel_timer(Timer::Ship(index));
             let msg = Msg::Replicate(self.timeline, index, self.writes[index as usize - 1].clone());
             cx.peers().skip(cx.params().synchronous as usize).for_each(|peer| cx.send(peer, msg.clone()));
         }
@@ -348,8 +353,8 @@ impl Server {
         let Role::Primary(primary) = &mut self.role else { return };
         let acked = primary.acked.entry(from).or_default();
         *acked = len.max(*acked);
-        let any = self.acknowledge_writes(cx);
-        cx.because(if any { REPLICATED } else { RECORD_ACK });
+        let acknowledged_any = self.acknowledge_writes(cx);
+        cx.because(if acknowledged_any { REPLICATED } else { RECORD_ACK });
     }
 
     fn on_catch_up(&mut self, from: NodeId, len: Option<u64>, cx: &mut Ctx<'_>) {
@@ -357,11 +362,11 @@ impl Server {
         let Role::Primary(primary) = &mut self.role else { return };
         // The replica may have lost its disk, so this overrides earlier acknowledgments.
         primary.acked.remove(&from);
-        let due = primary.due(from, own_len, cx);
+        let expected_len = primary.expected_len(from, own_len, cx);
         if let Some(len) = len {
             self.on_ack(from, len, cx);
         }
-        if len.is_none_or(|len| len < due) {
+        if len.is_none_or(|len| len < expected_len) {
             cx.because(SEND_LOG);
             self.send_snapshot(from, cx);
         }
@@ -369,17 +374,17 @@ impl Server {
 
     fn send_snapshot(&self, to: NodeId, cx: &mut Ctx<'_>) {
         let Role::Primary(primary) = &self.role else { return };
-        let due = primary.due(to, self.len(), cx) as usize;
-        cx.send(to, Msg::Snapshot(self.timeline, self.writes[..due].to_vec()));
+        let len = primary.expected_len(to, self.len(), cx) as usize;
+        cx.send(to, Msg::Snapshot(self.timeline, self.writes[..len].to_vec()));
     }
 
-    /// Answers the clients whose writes are on enough replicas. Returns whether there were any.
+    /// Acknowledges the writes that enough replicas have. Returns `true` if there were any.
     fn acknowledge_writes(&mut self, cx: &mut Ctx<'_>) -> bool {
         let Role::Primary(primary) = &mut self.role else { return false };
         let replicated = primary.take_replicated(cx);
         for &index in &replicated {
             let Write { client, op, .. } = self.writes[index as usize - 1].write;
-            let result = Answer::Done(Version::written(self.version_number(index)));
+            let result = Response::Done(Version::write_ack(self.version_number(index)));
             cx.send(client, Msg::Answer(self.timeline, op, result, self.position(index)));
         }
         !replicated.is_empty()
@@ -393,7 +398,7 @@ impl Server {
         self.log_timeline != self.timeline
     }
 
-    fn catch_up(&self) -> Msg {
+    fn catch_up_request(&self) -> Msg {
         Msg::CatchUp(self.timeline, (!self.has_diverged()).then_some(self.len()))
     }
 
@@ -402,7 +407,7 @@ impl Server {
             return;
         }
         if index > self.len() + 1 {
-            return cx.send_by(DETECT_GAP, self.timeline.primary, self.catch_up());
+            return cx.send_because(DETECT_GAP, self.timeline.primary, self.catch_up_request());
         }
         cx.because(APPLY);
         if index > self.len() {
@@ -444,7 +449,7 @@ impl Server {
                 replica.waiting.push(read);
             }
             (LagPolicy::Redirect, Role::Replica(replica)) if behind => {
-                cx.send_by(REDIRECT, replica.follows, Msg::Read(self.timeline, read));
+                cx.send_because(REDIRECT, replica.follows, Msg::Read(self.timeline, read));
             }
             _ => {
                 cx.because(READ);
@@ -456,12 +461,12 @@ impl Server {
     fn serve(&self, read: &Read, cx: &mut Ctx<'_>) {
         let offset = self.writes.iter().rposition(|entry| entry.write.key == read.key);
         let index = offset.map_or(0, |offset| offset as u64 + 1);
-        let version = offset.map_or_else(Version::none, |offset| {
+        let version = offset.map_or_else(Version::initial, |offset| {
             Version::new(self.version_number(index), self.writes[offset].write.value.clone())
         });
         cx.send(
             read.client,
-            Msg::Answer(self.timeline, read.op, Answer::Done(version), self.position(index)),
+            Msg::Answer(self.timeline, read.op, Response::Done(version), self.position(index)),
         );
     }
 }

@@ -1,26 +1,29 @@
-//! Each protocol's digest against the one that is pinned beside its scripts; `e2e/tests/digest.spec.ts` holds the page
-//! to the same. A change of a digest breaks shared links: it belongs in the change log.
+//! Compares each protocol's trace digest with the one pinned in `scripts/<slug>/DIGEST`.
+//!
+//! `e2e/tests/digest.spec.ts` runs the same check in the browser. Changing a digest breaks shared links, so
+//! mention it in the changelog.
 
 use std::collections::BTreeSet;
 
-use faultline_catalogue::digest::{SEEDS, of_all_seeds, of_seed};
+use faultline_catalog::digest::{SEED_COUNT, combined_digest, seed_digest};
 
-macro_rules! pinned {
+macro_rules! digest_tests {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
         #[test]
         fn $module() {
             let file = concat!("scripts/", $slug, "/DIGEST");
             let pinned = include_str!(concat!("../../scripts/", $slug, "/DIGEST")).trim();
-            let digest = of_all_seeds($slug).unwrap();
-            assert_eq!(digest, pinned, "if runs were meant to change, write {digest} into {file}");
+            let digest = combined_digest($slug).unwrap();
+            assert_eq!(digest, pinned, "if this change is intentional, write {digest} to {file}");
         }
     )+};
 }
 
-faultline_protocols::every_protocol!(pinned);
+faultline_protocols::every_protocol!(digest_tests);
 
 #[test]
 fn different_seeds_give_different_traces() {
-    let digests: BTreeSet<u64> = (0..SEEDS).map(|seed| of_seed("unreliable-link", seed).unwrap()).collect();
-    assert_eq!(digests.len() as u64, SEEDS);
+    let digests: BTreeSet<u64> =
+        (0..SEED_COUNT).map(|seed| seed_digest("unreliable-link", seed).unwrap()).collect();
+    assert_eq!(digests.len() as u64, SEED_COUNT);
 }

@@ -1,32 +1,34 @@
-//! Gossip, run by the simulator: what the papers say of rumors and of comparing databases.
+//! Compares the speed of simulated gossip with reference values.
 
 use faultline_model::NodeId;
 use faultline_protocols::gossip::Gossip;
-use faultline_sim::{Action, AnyWorld, What, World};
+use faultline_sim::{Action, AnyWorld, EventKind, World};
 
-/// One trial: an update begins at one of `nodes` sites.
-fn epidemic(nodes: usize, seed: u64, knobs: &[(&str, &str)]) -> World<Gossip> {
+/// Returns a world of `nodes` sites in which the first has just written an update.
+fn start_epidemic(nodes: usize, seed: u64, knobs: &[(&str, &str)]) -> World<Gossip> {
     let mut world = World::with(nodes, seed, &[&[("latency", "constant 10ms")], knobs].concat());
     world.apply(&Action::Invoke(NodeId(0), "write k1=news".to_owned())).unwrap();
     world
 }
 
-/// In which round the last of them heard, when nobody loses interest.
-fn rounds_until_all_know(nodes: usize, seed: u64, mode: &str) -> u64 {
-    let mut world = epidemic(nodes, seed, &[("mode", mode)]);
-    let mut known = vec![false; nodes];
-    known[0] = true;
-    let mut left = nodes - 1;
-    while left > 0 {
-        let event = world.step().expect("it goes on");
+/// Returns the round in which the last site receives the update, if no site loses interest.
+fn rounds_to_full_dissemination(nodes: usize, seed: u64, mode: &str) -> u64 {
+    let mut world = start_epidemic(nodes, seed, &[("mode", mode)]);
+    let mut informed = vec![false; nodes];
+    informed[0] = true;
+    let mut remaining = nodes - 1;
+    while remaining > 0 {
+        let event = world.step().expect("rounds should continue");
         let node = event.node.index();
-        if event.what == What::Delivered && !known[node] && !world.global().node(event.node).store.is_empty()
+        if event.kind == EventKind::Delivered
+            && !informed[node]
+            && !world.system().node(event.node).store.is_empty()
         {
-            known[node] = true;
-            left -= 1;
+            informed[node] = true;
+            remaining -= 1;
         }
     }
-    // A round is 100 ms, and what is sent in it arrives within it.
+    // Rounds last 100 ms, and every message arrives in the round in which it was sent.
     world.now().0 / 100_000
 }
 
@@ -34,20 +36,21 @@ fn mean(trials: u64, trial: impl Fn(u64) -> u64) -> f64 {
     (1..=trials).map(trial).sum::<u64>() as f64 / trials as f64
 }
 
-/// G4 at small sizes, where 1,000 trials are quick: measured elsewhere as 7.43 and 11.20 (sd 1.35, so ±0.13).
+/// Uses small clusters to keep 1,000 trials fast. With a standard deviation of 1.35, ±0.13 is three
+/// standard errors.
 #[test]
-fn push_takes_log_two_n_plus_ln_n_rounds_and_one_or_so() {
+fn push_takes_about_log2_n_plus_ln_n_rounds() {
     for (nodes, expected) in [(16, 7.43), (64, 11.20)] {
-        let found = mean(1_000, |seed| rounds_until_all_know(nodes, seed, "push"));
-        println!("push, {nodes} sites: {found}");
-        assert!((found - expected).abs() < 0.13, "{nodes} sites: {found}");
+        let actual = mean(1_000, |seed| rounds_to_full_dissemination(nodes, seed, "push"));
+        println!("push, {nodes} sites: {actual}");
+        assert!((actual - expected).abs() < 0.13, "{nodes} sites: {actual}");
     }
 }
 
-/// Push–pull among 64, measured elsewhere as 5.98 rounds.
+/// The reference value for 64 sites is 5.98 rounds.
 #[test]
-fn push_and_pull_together_need_half_of_the_rounds() {
-    let found = mean(1_000, |seed| rounds_until_all_know(64, seed, "push-pull"));
-    println!("push-pull: {found}");
-    assert!((found - 5.98).abs() < 0.13, "{found}");
+fn push_pull_takes_half_as_many_rounds_as_push() {
+    let actual = mean(1_000, |seed| rounds_to_full_dissemination(64, seed, "push-pull"));
+    println!("push-pull: {actual}");
+    assert!((actual - 5.98).abs() < 0.13, "{actual}");
 }

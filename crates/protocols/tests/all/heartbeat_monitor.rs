@@ -1,4 +1,4 @@
-//! The monitor with heartbeats, run by the simulator: what it can know.
+//! Simulation tests for the heartbeat monitor.
 
 use faultline_model::{NodeId, Time};
 use faultline_protocols::heartbeat_monitor::HeartbeatMonitor;
@@ -6,19 +6,18 @@ use faultline_sim::Tree;
 
 use crate::golden;
 
-/// What the monitor knows at a time of a golden run.
-fn monitor(script: &str, at: Time) -> Tree {
-    let script = golden::script::<HeartbeatMonitor>(script);
+/// Returns the monitor's state at the given time in a golden script.
+fn monitor_state(name: &str, time: Time) -> Tree {
+    let script = golden::script::<HeartbeatMonitor>(name);
     let mut timeline = golden::timeline::<HeartbeatMonitor>(&script);
     script.run(&mut timeline).unwrap_or_else(|failure| panic!("{failure}"));
-    while timeline.world().now() > at && timeline.back() {}
-    timeline.world().detail(NodeId(0)).expect("the monitor has a state")
+    while timeline.world().now() > time && timeline.step_back() {}
+    timeline.world().node_state(NodeId(0)).expect("the monitor should exist")
 }
 
-/// Three of the four truths, told of the same server, would leave the same state of the monitor: it has no
-/// other field than what it has heard.
+/// The monitor only observes pongs, so different failures of the same server leave it in the same state.
 #[test]
-fn whether_a_server_cannot_be_heard_or_stands_still_makes_no_difference_to_the_monitor() {
-    let at = Time(2_400_000);
-    assert_eq!(monitor("heard-by-nobody", at), monitor("paused", at));
+fn one_way_partition_looks_like_pause() {
+    let time = Time(2_400_000);
+    assert_eq!(monitor_state("one-way-partition", time), monitor_state("paused", time));
 }

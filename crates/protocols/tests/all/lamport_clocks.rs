@@ -1,41 +1,41 @@
-//! Lamport's clocks and his algorithm for mutual exclusion, sentence by sentence.
+//! Simulation tests for Lamport clocks and the two mutual exclusion algorithms.
 
-use faultline_model::{Chance, Draw, Latency, NodeId, Protocol, Purpose, Span};
+use faultline_model::{Duration, Latency, NodeId, Probability, Protocol, Purpose, Rng};
 use faultline_protocols::lamport_clocks::{Algorithm, Knobs, LamportClocks, Msg};
-use faultline_sim::{Action, AnyWorld, Causality, Setup, What, World};
+use faultline_sim::{Action, AnyWorld, Causality, EventKind, Setup, World};
 
 use crate::golden;
 
-/// Duplicates, in parts per million.
-fn world(nodes: usize, params: Knobs, seed: u64, duplicated: u32) -> World<LamportClocks> {
+/// Creates a world whose network reorders messages and duplicates them at the given rate.
+fn world(nodes: usize, params: Knobs, seed: u64, duplication_ppm: u32) -> World<LamportClocks> {
     let mut environment = LamportClocks::environment();
-    environment.latency = Latency::Uniform(Span::millis(1), Span::millis(40));
-    environment.duplication = Chance(duplicated);
+    environment.latency = Latency::Uniform(Duration::millis(1), Duration::millis(40));
+    environment.duplication = Probability(duplication_ppm);
     World::new(Setup { cast: LamportClocks::cast(&params, nodes), params, environment, seed })
 }
 
-/// Row T7: a and b at P, c and d at Q, e and f at R.
+/// The textbook example, with events a and b at P, c and d at Q, and e and f at R.
 #[test]
-fn the_example_of_three_processes_has_these_clocks_and_these_vectors() {
+fn three_process_example_has_expected_vectors() {
     let script = golden::script::<LamportClocks>("counters");
     let mut timeline = golden::timeline::<LamportClocks>(&script);
     script.run(&mut timeline).unwrap();
-    let causality = Causality::of(timeline.events());
-    let at = |process: u16, place: usize| {
+    let causality = Causality::new(timeline.events());
+    let event_number = |process: u16, index: usize| {
         let events = (1..).zip(timeline.events());
-        let mut own = events.filter(|(_, event)| {
-            event.node == NodeId(process) && matches!(event.what, What::Invoked | What::Delivered)
+        let mut local_events = events.filter(|(_, event)| {
+            event.node == NodeId(process) && matches!(event.kind, EventKind::Invoked | EventKind::Delivered)
         });
-        own.nth(place).expect("an event").0
+        local_events.nth(index).expect("no such event").0
     };
-    let (a, b, c) = (at(0, 0), at(0, 1), at(1, 0));
-    let (d, e, f) = (at(1, 1), at(2, 0), at(2, 1));
-    let vectors = causality.vectors(&[a, b, c, d, e, f]);
+    let (a, b, c) = (event_number(0, 0), event_number(0, 1), event_number(1, 0));
+    let (d, e, f) = (event_number(1, 1), event_number(2, 0), event_number(2, 1));
+    let vectors = causality.vector_timestamps(&[a, b, c, d, e, f]);
     assert_eq!(vectors, [[1, 0, 0], [2, 0, 0], [2, 1, 0], [2, 2, 0], [0, 0, 1], [2, 2, 2]]);
     assert!(!causality.happened_before(c, e) && !causality.happened_before(e, c), "c ∥ e");
 }
 
-/// Messages that a run has sent, by asking every process to enter and leave once, one after the other.
+/// Has each process enter and leave the critical section in turn, and returns the messages per entry.
 fn messages_per_entry(nodes: usize, algorithm: Algorithm) -> usize {
     let mut world = world(nodes, Knobs { algorithm, ..Knobs::default() }, 7, 0);
     let mut sent = 0;
@@ -43,51 +43,53 @@ fn messages_per_entry(nodes: usize, algorithm: Algorithm) -> usize {
         for op in ["request", "release"] {
             world.apply(&Action::Invoke(process, op.to_owned())).unwrap();
             while let Some(event) = world.step() {
-                sent += usize::from(event.what == What::Delivered);
+                sent += usize::from(event.kind == EventKind::Delivered);
             }
         }
     }
-    assert!(world.broken(None).is_none());
+    assert!(world.violation(None).is_none());
     assert_eq!(sent % nodes, 0);
     sent / nodes
 }
 
-/// Row E19.
 #[test]
-fn an_entry_costs_three_times_the_others_messages_and_two_times_with_permission() {
+fn messages_per_entry_match_the_papers() {
     for nodes in 1..=9 {
         assert_eq!(messages_per_entry(nodes, Algorithm::Lamport), 3 * (nodes - 1));
         assert_eq!(messages_per_entry(nodes, Algorithm::RicartAgrawala), 2 * (nodes - 1));
     }
 }
 
-const WHO: Purpose = Purpose::new("who asks in the random runs of mutual exclusion");
+const WORKLOAD: Purpose = Purpose::new("who asks in the random runs of mutual exclusion");
 
-/// Everybody asks again and again, on a network that reorders and duplicates.
+/// Processes make repeated requests over a network that reorders and duplicates messages.
 #[test]
-fn random_runs_keep_every_promise() {
+fn properties_hold_in_random_runs() {
     for (algorithm, ordered) in
         [(Algorithm::Lamport, true), (Algorithm::RicartAgrawala, true), (Algorithm::RicartAgrawala, false)]
     {
         let mut entries = 0;
         for seed in 0..30 {
-            let hold = Span::millis(3);
+            let hold = Duration::millis(3);
             let params = Knobs { algorithm, hold, ordered_channels: ordered, ..Knobs::default() };
             let mut world = world(4, params, seed, if ordered { 100_000 } else { 0 });
             for turn in 0..60 {
-                let mut draw = Draw::new(seed, WHO, 0, turn);
-                let op = ["request", "event", "send"][draw.between(0, 2) as usize];
-                world.apply(&Action::Invoke(NodeId(draw.between(0, 3) as u16), op.to_owned())).unwrap();
-                for _ in 0..draw.between(0, 6) {
+                let mut rng = Rng::new(seed, WORKLOAD, 0, turn);
+                let op = ["request", "event", "send"][rng.between(0, 2) as usize];
+                world.apply(&Action::Invoke(NodeId(rng.between(0, 3) as u16), op.to_owned())).unwrap();
+                for _ in 0..rng.between(0, 6) {
                     world.step();
-                    assert_eq!(world.broken(None), None, "seed {seed}");
+                    assert_eq!(world.violation(None), None, "seed {seed}");
                 }
             }
             while world.step().is_some() {
-                assert_eq!(world.broken(None), None, "seed {seed}");
+                assert_eq!(world.violation(None), None, "seed {seed}");
             }
             let view = world.view();
-            assert!(view.nodes.iter().all(|node| node.role == "process"), "nobody waits in the end");
+            assert!(
+                view.nodes.iter().all(|node| node.role == "process"),
+                "no process should still be waiting"
+            );
             entries += world
                 .history()
                 .iter()
@@ -99,42 +101,46 @@ fn random_runs_keep_every_promise() {
 }
 
 #[test]
-fn without_the_receive_rule_the_clock_condition_breaks_and_with_it_never() {
+fn clock_condition_requires_receive_rule() {
     for receive_rule in [true, false] {
-        let mut broken = 0;
+        let mut violations = 0;
         for seed in 0..20 {
             let mut world = world(3, Knobs { receive_rule, ..Knobs::default() }, seed, 0);
             for turn in 0..30 {
-                let mut draw = Draw::new(seed, WHO, 1, turn);
-                let op = ["event", "send"][draw.between(0, 1) as usize];
-                world.apply(&Action::Invoke(NodeId(draw.between(0, 2) as u16), op.to_owned())).unwrap();
+                let mut rng = Rng::new(seed, WORKLOAD, 1, turn);
+                let op = ["event", "send"][rng.between(0, 1) as usize];
+                world.apply(&Action::Invoke(NodeId(rng.between(0, 2) as u16), op.to_owned())).unwrap();
                 world.step();
             }
-            broken += usize::from(world.broken(Some("clock-condition")).is_some());
+            violations += usize::from(world.violation(Some("clock-condition")).is_some());
         }
-        assert_eq!(broken > 0, !receive_rule, "{broken}");
+        assert_eq!(violations > 0, !receive_rule, "{violations}");
     }
 }
 
 #[test]
-fn a_message_carries_the_time_of_its_sending() {
+fn message_carries_send_timestamp() {
     let mut world = world(3, Knobs::default(), 1, 0);
     world.apply(&Action::Invoke(NodeId(0), "event".to_owned())).unwrap();
     world.apply(&Action::Invoke(NodeId(0), "request".to_owned())).unwrap();
-    let requests = world.global().in_flight().map(|(_, _, _, msg)| match msg {
-        Msg::Request(sent) => sent.at,
+    let requests = world.system().in_flight().map(|(_, _, _, msg)| match msg {
+        Msg::Request(header) => header.time,
         other => panic!("{other:?}"),
     });
     assert_eq!(requests.collect::<Vec<_>>(), [2, 2]);
 }
 
-/// The same arrivals, on channels that keep order.
+/// Replays the script that violates mutual exclusion, but with FIFO channels.
 #[test]
-fn the_run_in_which_two_enter_does_not_go_that_way_on_ordered_channels() {
+fn fifo_channels_preserve_mutual_exclusion() {
     let script = golden::script_without::<LamportClocks>("overtaken", "ordered-channels");
     let mut timeline = golden::timeline::<LamportClocks>(&script);
-    script.run(&mut timeline).expect_err("Q does not enter");
+    script.run(&mut timeline).expect_err("Q should not enter the critical section");
     assert!(
-        timeline.world().verdicts().iter().all(|verdict| verdict.property != "exclusion" || verdict.holds)
+        timeline
+            .world()
+            .verdicts()
+            .iter()
+            .all(|verdict| verdict.property != "mutual-exclusion" || verdict.holds)
     );
 }

@@ -1,22 +1,22 @@
-//! All tests of this crate in one program: each further one would link the engine and every protocol again.
+//! This crate's integration tests. They share one binary so that the simulator is linked only once.
 
 mod agreement_chaos;
-mod agreement_details;
+mod agreement_edge_cases;
 mod agreement_scripts;
-mod alive_scripts;
-mod clock_synchronisation;
+mod clock_synchronization;
 mod digests;
 mod golden;
 mod gossip;
 mod heartbeat_monitor;
+mod knob_sensitivity;
 mod lamport_clocks;
 mod last_writer_wins;
-mod members_and_lies;
-mod one_server;
+mod membership_and_byzantine;
 mod raft_chaos;
 mod raft_clients_and_snapshots;
 mod raft_commitment;
 mod raft_elections;
+mod raft_harness;
 mod raft_pre_vote;
 mod raft_replication;
 mod raft_scripts;

@@ -1,219 +1,220 @@
-//! Whole clusters under random faults: whatever the network, the disks, the clocks and the crashes do,
-//! the promises of Raft Fig. 3 hold after every event, and once the faults end the cluster works again.
+//! Randomized fault injection for Raft. The safety properties of Fig. 3 must hold after every event, and the
+//! cluster must recover once the faults stop.
 
 use faultline_model::{
-    Cast, Chance, Draw, Environment, Kind, Latency, NodeId, Params, Protocol, Purpose, Scope, Span,
+    Cast, Duration, Environment, Kind, Latency, NodeId, Params, Probability, Protocol, Purpose, Rng, Scope,
 };
 use faultline_protocols::raft::{Raft, RaftParams, Role, Server};
 use faultline_sim::{Action, Disk, Setup, System};
 
 const CHAOS: Purpose = Purpose::new("chaos test");
 
-/// A cluster, and the faults that one seed brings.
+/// A cluster and a seeded source of faults.
 struct Chaos {
-    global: System<Raft>,
+    system: System<Raft>,
     cast: Cast,
-    draw: Draw,
-    /// The length of the chain of compare-and-sets that C1 has asked for.
-    chain: u64,
-    /// The first promise that was broken.
-    broken: Option<String>,
+    rng: Rng,
+    /// Length of the chain of compare-and-set operations that C1 has submitted.
+    chain_len: u64,
+    /// The first property violation.
+    violation: Option<String>,
 }
 
 impl Chaos {
-    fn new(seed: u64, off: &[&str]) -> Chaos {
-        let mut draw = Draw::new(seed, CHAOS, 0, 0);
-        let mut flag = || draw.chance(500_000);
+    fn new(seed: u64, disabled_rules: &[&str]) -> Chaos {
+        let mut rng = Rng::new(seed, CHAOS, 0, 0);
+        let mut coin = || rng.bernoulli(500_000);
         let mut params = RaftParams {
-            pre_vote: flag(),
-            no_op: flag(),
-            conflict_term: flag(),
-            snapshot_after: if flag() { 0 } else { 3 },
-            max_batch: if flag() { 1 } else { 16 },
-            election_max: Span::millis(if flag() { 165 } else { 300 }),
+            pre_vote: coin(),
+            no_op: coin(),
+            conflict_term: coin(),
+            snapshot_after: if coin() { 0 } else { 3 },
+            max_batch: if coin() { 1 } else { 16 },
+            election_max: Duration::millis(if coin() { 165 } else { 300 }),
             clients: 2,
             check_quorum: seed % 2 == 1,
             ..RaftParams::default()
         };
-        for rule in off {
-            params.set(rule, "off").expect("a rule");
+        for rule in disabled_rules {
+            params.set(rule, "off").expect("rule knob should exist");
         }
         let environment = Environment {
-            latency: Latency::Uniform(Span::millis(1), Span::millis(if flag() { 5 } else { 40 })),
-            loss: Chance(if flag() { 0 } else { 100_000 }),
-            duplication: Chance(if flag() { 0 } else { 50_000 }),
-            fifo: flag(),
-            disk: Span::millis(if flag() { 0 } else { 8 }),
+            latency: Latency::Uniform(Duration::millis(1), Duration::millis(if coin() { 5 } else { 40 })),
+            loss: Probability(if coin() { 0 } else { 100_000 }),
+            duplication: Probability(if coin() { 0 } else { 50_000 }),
+            fifo: coin(),
+            disk: Duration::millis(if coin() { 0 } else { 8 }),
             ..Environment::default()
         };
-        let servers = if flag() { 3 } else { 5 };
+        let servers = if coin() { 3 } else { 5 };
         let cast = Raft::cast(&params, servers);
-        let global = System::new(Setup { cast: cast.clone(), params, environment, seed });
-        Chaos { global, cast, draw, chain: 0, broken: None }
+        let system = System::new(Setup { cast: cast.clone(), params, environment, seed });
+        Chaos { system, cast, rng, chain_len: 0, violation: None }
     }
 
-    fn any(&mut self, kind: Kind) -> NodeId {
+    fn random_node(&mut self, kind: Kind) -> NodeId {
         let nodes: Vec<NodeId> = self.cast.of_kind(kind).collect();
-        nodes[self.draw.between(0, nodes.len() as u64 - 1) as usize]
+        nodes[self.rng.between(0, nodes.len() as u64 - 1) as usize]
     }
 
-    /// Somebody who leads or stands for election, if anybody does.
-    fn ambitious(&mut self) -> NodeId {
-        let stands = |id: &NodeId| match self.global.node(*id) {
-            Raft::Server(server) => server.role != Role::Follower && self.global.is_up(*id),
+    /// Returns a running leader or candidate, or a random server if there is none.
+    fn leader_or_candidate(&mut self) -> NodeId {
+        let is_active = |id: &NodeId| match self.system.node(*id) {
+            Raft::Server(server) => server.role != Role::Follower && self.system.is_up(*id),
             Raft::Halted(_) | Raft::Client(_) => false,
         };
-        let found = self.cast.of_kind(Kind::Server).find(stands);
-        found.unwrap_or_else(|| self.any(Kind::Server))
+        let found = self.cast.of_kind(Kind::Server).find(is_active);
+        found.unwrap_or_else(|| self.random_node(Kind::Server))
     }
 
-    /// Faults, of which some may be refused, as crashing a node that is down already.
-    fn faults(&mut self) -> Vec<Action> {
-        let (one, two) = (self.any(Kind::Server), self.any(Kind::Server));
-        match self.draw.between(0, 11) {
-            0 => vec![Action::Crash(one)],
-            1 => vec![Action::Crash(self.ambitious())],
-            2 | 3 => vec![Action::Restart(one, Disk::Kept)],
-            4 | 5 => vec![Action::Crash(one), Action::Restart(one, Disk::Kept)],
+    /// Picks a random fault. It may turn out to be invalid, such as crashing a node that is already down.
+    fn random_fault(&mut self) -> Vec<Action> {
+        let (a, b) = (self.random_node(Kind::Server), self.random_node(Kind::Server));
+        match self.rng.between(0, 11) {
+            0 => vec![Action::Crash(a)],
+            1 => vec![Action::Crash(self.leader_or_candidate())],
+            2 | 3 => vec![Action::Restart(a, Disk::Kept)],
+            4 | 5 => vec![Action::Crash(a), Action::Restart(a, Disk::Kept)],
             6 => {
-                let (left, right) = self.cast.of_kind(Kind::Server).partition(|id| id.0 <= one.0);
+                let (left, right) = self.cast.of_kind(Kind::Server).partition(|id| id.0 <= a.0);
                 vec![Action::Partition(vec![left, right])]
             }
             7 => vec![Action::HealAll],
-            8 => vec![Action::Cut(one, two)],
-            9 => vec![Action::Pause(one)],
-            10 => vec![Action::Resume(one)],
-            _ => vec![Action::Drift(one, self.draw.between(0, 400_000) as i32 - 200_000)],
+            8 => vec![Action::Cut(a, b)],
+            9 => vec![Action::Pause(a)],
+            10 => vec![Action::Resume(a)],
+            _ => vec![Action::Drift(a, self.rng.between(0, 400_000) as i32 - 200_000)],
         }
     }
 
-    fn ask(&mut self) -> Action {
-        let client = self.cast.find("C1").expect("two clients");
-        if self.draw.chance(500_000) {
-            self.chain += 1;
-            let op = match self.chain {
+    fn random_request(&mut self) -> Action {
+        let client = self.cast.find("C1").expect("C1 should exist");
+        if self.rng.bernoulli(500_000) {
+            self.chain_len += 1;
+            let op = match self.chain_len {
                 1 => "write chain=1".to_owned(),
                 n => format!("cas chain {} {n}", n - 1),
             };
             return Action::Invoke(client, op);
         }
-        let value = self.draw.between(0, 9);
-        Action::Invoke(self.cast.find("C2").expect("two clients"), format!("write x={value}"))
+        let value = self.rng.between(0, 9);
+        Action::Invoke(self.cast.find("C2").expect("C2 should exist"), format!("write x={value}"))
     }
 
-    fn run_for(&mut self, span: Span) {
-        let end = self.global.now() + span;
-        while self.global.next_due().is_some_and(|due| due <= end) {
-            self.global.step();
-            self.judge();
+    fn run_for(&mut self, duration: Duration) {
+        let end = self.system.now() + duration;
+        while self.system.next_due().is_some_and(|due| due <= end) {
+            self.system.step();
+            self.check_safety();
         }
-        self.global.wait(end);
+        self.system.wait(end);
     }
 
-    /// Keeps the first promise that is broken.
-    fn judge(&mut self) {
-        if self.broken.is_some() {
+    /// Checks the safety properties and records the first violation.
+    fn check_safety(&mut self) {
+        if self.violation.is_some() {
             return;
         }
-        self.broken = self.global.observe(|global| {
-            let all = Raft::properties();
-            let mut promises = all.iter().filter(|p| p.scope == Scope::Always);
-            promises.find_map(|promise| {
-                let evidence = (promise.check)(global).err()?;
-                Some(format!("{}: {}", promise.id, evidence.why))
+        self.violation = self.system.observe(|global| {
+            let properties = Raft::properties();
+            let mut invariants = properties.iter().filter(|p| p.scope == Scope::Always);
+            invariants.find_map(|property| {
+                let evidence = (property.check)(global).err()?;
+                Some(format!("{}: {}", property.id, evidence.reason))
             })
         });
     }
 
-    /// Sixty interventions, with some time between them.
-    fn rage(&mut self) {
-        let longest = if self.draw.chance(500_000) { 60 } else { 250 };
+    /// Applies 60 random faults and requests, with a random pause after each.
+    fn inject_faults(&mut self) {
+        let max_pause_ms = if self.rng.bernoulli(500_000) { 60 } else { 250 };
         for _ in 0..60 {
-            let actions = if self.draw.chance(400_000) { vec![self.ask()] } else { self.faults() };
+            let actions =
+                if self.rng.bernoulli(400_000) { vec![self.random_request()] } else { self.random_fault() };
             for action in actions {
-                let _ = self.global.apply(&action);
-                self.judge();
+                let _ = self.system.apply(&action);
+                self.check_safety();
             }
-            let pause = Span::millis(self.draw.between(0, longest));
+            let pause = Duration::millis(self.rng.between(0, max_pause_ms));
             self.run_for(pause);
-            if self.broken.is_some() {
+            if self.violation.is_some() {
                 return;
             }
         }
     }
 
-    fn heal_everything(&mut self) {
-        let _ = self.global.apply(&Action::HealAll);
+    fn heal_all(&mut self) {
+        let _ = self.system.apply(&Action::HealAll);
         for id in self.cast.of_kind(Kind::Server) {
-            let _ = self.global.apply(&Action::Resume(id));
-            let _ = self.global.apply(&Action::Restart(id, Disk::Kept));
+            let _ = self.system.apply(&Action::Resume(id));
+            let _ = self.system.apply(&Action::Restart(id, Disk::Kept));
         }
     }
 
     fn servers(&self) -> impl Iterator<Item = &Server> {
-        self.cast.of_kind(Kind::Server).map(|id| match self.global.node(id) {
+        self.cast.of_kind(Kind::Server).map(|id| match self.system.node(id) {
             Raft::Server(server) => &**server,
-            Raft::Halted(_) | Raft::Client(_) => unreachable!("servers on sound disks"),
+            Raft::Halted(_) | Raft::Client(_) => unreachable!("this test never corrupts a disk"),
         })
     }
 }
 
-/// What a run has come across, so that a test which exercises nothing fails.
+/// Counts what the runs exercised, so that the test can't pass vacuously.
 #[derive(Default, Debug)]
-struct Seen {
+struct Coverage {
     terms: u64,
     committed: u64,
     snapshots: u64,
     retries: u64,
 }
 
-fn storm(seed: u64, seen: &mut Seen) {
+fn run_seed(seed: u64, coverage: &mut Coverage) {
     let mut chaos = Chaos::new(seed, &[]);
-    chaos.rage();
-    chaos.heal_everything();
-    chaos.run_for(Span::secs(20));
-    assert_eq!(chaos.broken, None, "seed {seed}");
+    chaos.inject_faults();
+    chaos.heal_all();
+    chaos.run_for(Duration::secs(20));
+    assert_eq!(chaos.violation, None, "seed {seed}");
 
     let leaders = chaos.servers().filter(|server| server.role == Role::Leader).count();
-    assert_eq!(leaders, 1, "seed {seed}: one leader when all is well");
-    for record in chaos.global.history().iter() {
+    assert_eq!(leaders, 1, "seed {seed}: expected one leader after healing");
+    for record in chaos.system.history().iter() {
         let result = record.returned.as_ref().map(|(ret, _)| ret.to_string());
-        assert_eq!(result.as_deref(), Some("ok"), "seed {seed}: {} of {:?}", record.op, record.client);
+        assert_eq!(result.as_deref(), Some("ok"), "seed {seed}: {} from {:?}", record.op, record.client);
     }
-    let machine = &chaos.servers().next().expect("a server").machine;
-    assert!(chaos.servers().all(|server| server.machine == *machine), "seed {seed}: equal machines");
-    // Executed twice, a link of the chain would have failed; lost, every later one.
-    let chain = machine.store.get("chain").map_or(0, |value| value.parse().expect("a number"));
-    assert_eq!(chain, chaos.chain, "seed {seed}");
+    let machine = &chaos.servers().next().expect("cluster should have a server").machine;
+    assert!(chaos.servers().all(|server| server.machine == *machine), "seed {seed}: state machines differ");
+    // A compare-and-set that ran twice would fail, and a lost one would break the rest of the chain.
+    let chain = machine.store.get("chain").map_or(0, |value| value.parse().expect("value should be numeric"));
+    assert_eq!(chain, chaos.chain_len, "seed {seed}");
 
-    seen.terms += chaos.servers().map(|server| server.current_term).max().unwrap_or(0);
-    seen.committed += chaos.servers().map(|server| server.commit_index).max().unwrap_or(0);
-    seen.snapshots += u64::from(chaos.servers().any(|server| server.snapshot.is_some()));
+    coverage.terms += chaos.servers().map(|server| server.current_term).max().unwrap_or(0);
+    coverage.committed += chaos.servers().map(|server| server.commit_index).max().unwrap_or(0);
+    coverage.snapshots += u64::from(chaos.servers().any(|server| server.snapshot.is_some()));
     let entries = chaos.servers().map(|server| server.log.last_index()).max().unwrap_or(0);
-    seen.retries += u64::from(entries > chaos.global.history().len() as u64);
+    coverage.retries += u64::from(entries > chaos.system.history().len() as u64);
 }
 
 #[test]
-fn safety_holds_after_every_event_and_the_cluster_recovers_when_the_faults_end() {
-    let mut seen = Seen::default();
+fn stays_safe_under_faults_and_recovers() {
+    let mut coverage = Coverage::default();
     for seed in 0..60 {
-        storm(seed, &mut seen);
+        run_seed(seed, &mut coverage);
     }
-    assert!(seen.terms > 300 && seen.committed > 800, "{seen:?}");
-    assert!(seen.snapshots > 15 && seen.retries > 10, "{seen:?}");
+    assert!(coverage.terms > 300 && coverage.committed > 800, "{coverage:?}");
+    assert!(coverage.snapshots > 15 && coverage.retries > 10, "{coverage:?}");
 }
 
-/// Without a rule a storm breaks a promise. The third rule, of §5.4.2, needs a course of events too rare to
-/// come about by chance in thousands of storms: the golden scripts show it.
+/// Confirms that the faults are harsh enough to expose a disabled rule. Violating §5.4.2 takes a schedule too
+/// rare to hit in thousands of random runs, so the golden scripts cover that rule instead.
 #[test]
-fn the_storms_are_strong_enough_to_need_the_rules() {
-    for (rule, promise) in [("persist-vote", "election-safety"), ("up-to-date", "leader-completeness")] {
+fn faults_expose_disabled_rules() {
+    for (rule, property) in [("persist-vote", "election-safety"), ("up-to-date", "leader-completeness")] {
         let found = (0..1_000).find_map(|seed| {
             let mut chaos = Chaos::new(seed, &[rule]);
-            chaos.rage();
-            chaos.broken
+            chaos.inject_faults();
+            chaos.violation
         });
-        let broken = found.unwrap_or_default();
-        assert!(broken.starts_with(promise), "without {rule}: {broken}");
+        let violation = found.unwrap_or_default();
+        assert!(violation.starts_with(property), "without {rule}: {violation}");
     }
 }

@@ -1,61 +1,61 @@
-//! Log compaction and clients, named after the sentences of the extended Raft paper (§7, §8).
+//! Log compaction and client interaction (Raft §7, §8).
 
-use crate::one_server;
+use crate::raft_harness;
 
 use std::sync::Arc;
 
 use faultline_model::NodeId;
 use faultline_protocols::raft::{
-    Durable, InstallSnapshot, InstallSnapshotReply, Log, Machine, Msg, Outcome, RaftParams, Request,
-    Response, Ret, Snapshot, Timer,
+    Durable, InstallSnapshot, InstallSnapshotReply, Log, Msg, Outcome, RaftParams, Request, Response, Ret,
+    Snapshot, StateMachine, Timer,
 };
-use one_server::*;
+use raft_harness::*;
 
-// §7
+// Snapshots (§7)
 
-fn compacting(after: u64) -> RaftParams {
-    RaftParams { snapshot_after: after, ..RaftParams::default() }
+fn snapshot_params(threshold: u64) -> RaftParams {
+    RaftParams { snapshot_after: threshold, ..RaftParams::default() }
 }
 
 fn snapshot(index: u64, term: u64, x: &str) -> Arc<Snapshot> {
-    let mut machine = Machine::default();
+    let mut machine = StateMachine::default();
     machine.store.insert("x".into(), x.into());
     Arc::new(Snapshot { last_included_index: index, last_included_term: term, machine, members: None })
 }
 
-fn install(term: u64, snapshot: &Arc<Snapshot>) -> Msg {
+fn install_snapshot(term: u64, snapshot: &Arc<Snapshot>) -> Msg {
     Msg::InstallSnapshot(InstallSnapshot { term, snapshot: Arc::clone(snapshot) })
 }
 
-fn installed(term: u64, last_included_index: u64) -> Msg {
+fn snapshot_reply(term: u64, last_included_index: u64) -> Msg {
     Msg::InstallSnapshotReply(InstallSnapshotReply { term, last_included_index })
 }
 
-/// A follower with six entries, of which a snapshot has replaced the first four.
-fn compacted() -> Bench {
+/// Builds a follower with six entries, the first four of which have been compacted.
+fn compacted_follower() -> Harness {
     let disk = Durable { current_term: 2, log: log(&[1, 1, 1, 2, 2, 2]), ..Durable::default() };
-    let mut bench = Bench::with(3, compacting(3), Some(disk));
-    bench.receive(S2, append(2, (6, 2), &[], 4));
-    bench.receive(S2, append(2, (6, 2), &[], 5));
-    bench
+    let mut harness = Harness::with(3, snapshot_params(3), Some(disk));
+    harness.receive(S2, append(2, (6, 2), &[], 4));
+    harness.receive(S2, append(2, (6, 2), &[], 5));
+    harness
 }
 
 #[test]
-fn each_server_takes_snapshots_independently_covering_just_the_committed_entries() {
-    let bench = compacted();
-    let server = bench.server();
-    let snapshot = server.snapshot.as_ref().expect("taken");
+fn snapshot_covers_only_committed_entries() {
+    let harness = compacted_follower();
+    let server = harness.server();
+    let snapshot = server.snapshot.as_ref().expect("snapshot should exist");
     assert_eq!((snapshot.last_included_index, snapshot.last_included_term), (4, 2));
-    assert_eq!(&*snapshot.machine.store["x"], "2.4", "the state after entry 4, not after entry 5");
+    assert_eq!(&*snapshot.machine.store["x"], "2.4", "snapshot should reflect entry 4, not entry 5");
     assert_eq!((server.log.base_index(), server.log.last_index()), (4, 6));
     assert_eq!((server.last_applied, server.commit_index), (5, 5));
-    let disk = bench.disk.as_ref().expect("written");
+    let disk = harness.disk.as_ref().expect("state should be persisted");
     assert_eq!((&disk.log, &disk.snapshot), (&server.log, &server.snapshot));
 }
 
 #[test]
-fn a_server_restarts_from_its_snapshot() {
-    let restarted = compacted().restart();
+fn restarts_from_snapshot() {
+    let restarted = compacted_follower().restart();
     let server = restarted.server();
     assert_eq!((server.last_applied, server.commit_index), (4, 4));
     assert_eq!(&*server.machine.store["x"], "2.4");
@@ -63,86 +63,86 @@ fn a_server_restarts_from_its_snapshot() {
 }
 
 #[test]
-fn the_last_included_index_and_term_support_the_consistency_check_for_the_first_entry_that_follows() {
-    let mut bench = compacted();
-    assert_eq!(bench.answer(S2, append(2, (4, 2), &[2, 2, 2], 5)), matched(2, 7));
-    assert_eq!(bench.answer(S2, append(2, (2, 1), &[1, 2, 2], 5)), matched(2, 5));
-    assert_eq!(bench.rule, "entries-known", "what the snapshot covers is committed and matches");
-    assert_eq!(bench.server().log.last_index(), 7);
+fn consistency_check_uses_snapshot_index_and_term() {
+    let mut harness = compacted_follower();
+    assert_eq!(harness.reply_to(S2, append(2, (4, 2), &[2, 2, 2], 5)), append_success(2, 7));
+    assert_eq!(harness.reply_to(S2, append(2, (2, 1), &[1, 2, 2], 5)), append_success(2, 5));
+    assert_eq!(harness.rule, "duplicate-entries", "compacted entries are committed, so they match");
+    assert_eq!(harness.server().log.last_index(), 7);
 }
 
 #[test]
-fn the_leader_sends_a_snapshot_when_it_has_discarded_the_next_entry_that_a_follower_needs() {
+fn leader_sends_snapshot_for_compacted_entries() {
     let disk = Durable { current_term: 1, ..Durable::default() };
-    let mut bench = Bench::with(3, compacting(2), Some(disk));
-    bench.fire(Timer::Election);
-    bench.receive(S2, vote(2, true));
+    let mut harness = Harness::with(3, snapshot_params(2), Some(disk));
+    harness.fire(Timer::Election);
+    harness.receive(S2, vote(2, true));
     for op in 1..=4 {
-        bench.request(op, &format!("write x={op}"));
-        bench.receive(S2, matched(2, u64::from(op)));
+        harness.request(op, &format!("write x={op}"));
+        harness.receive(S2, append_success(2, u64::from(op)));
     }
-    assert_eq!(bench.server().log.base_index(), 2);
-    let sent = bench.fire(Timer::Heartbeat).to_vec();
+    assert_eq!(harness.server().log.base_index(), 2);
+    let sent = harness.fire(Timer::Heartbeat).to_vec();
     let (to, Msg::InstallSnapshot(sent)) = &sent[1] else { panic!("{sent:?}") };
     assert_eq!((*to, sent.term, sent.snapshot.last_included_index), (S3, 2, 2));
-    let next = bench.receive(S3, installed(2, 2)).to_vec();
+    let next = harness.receive(S3, snapshot_reply(2, 2)).to_vec();
     let [(S3, Msg::AppendEntries(next))] = &next[..] else { panic!("{next:?}") };
     assert_eq!((next.prev_log_index, next.entries.len()), (2, 2));
-    assert_eq!(bench.server().match_index[&S3], 2);
+    assert_eq!(harness.server().match_index[&S3], 2);
 }
 
 #[test]
-fn a_snapshot_with_new_information_makes_the_follower_discard_its_entire_log() {
-    for mine in [&[][..], &[1, 1], &[1, 1, 1, 1, 1, 1, 1]] {
-        let mut bench = Bench::follower(3, 2, log(mine));
-        assert_eq!(bench.answer(S2, install(2, &snapshot(5, 2, "5"))), installed(2, 5));
-        assert_eq!(bench.rule, "install-snapshot");
-        let server = bench.server();
+fn newer_snapshot_replaces_entire_log() {
+    for follower_terms in [&[][..], &[1, 1], &[1, 1, 1, 1, 1, 1, 1]] {
+        let mut harness = Harness::follower(3, 2, log(follower_terms));
+        assert_eq!(harness.reply_to(S2, install_snapshot(2, &snapshot(5, 2, "5"))), snapshot_reply(2, 5));
+        assert_eq!(harness.rule, "install-snapshot");
+        let server = harness.server();
         assert_eq!((server.log.base_index(), server.log.last_index(), server.log.last_term()), (5, 5, 2));
         assert_eq!((server.last_applied, server.commit_index), (5, 5));
         assert_eq!(&*server.machine.store["x"], "5");
-        assert_eq!(bench.restart().server().last_applied, 5);
+        assert_eq!(harness.restart().server().last_applied, 5);
     }
 }
 
 #[test]
-fn a_snapshot_of_a_prefix_deletes_what_it_covers_and_retains_the_entries_that_follow() {
-    let mut bench = Bench::follower(3, 2, log(&[1, 1, 2, 2]));
-    bench.receive(S2, append(2, (4, 2), &[], 4));
-    assert_eq!(bench.answer(S2, install(2, &snapshot(2, 1, "1.2"))), installed(2, 2));
-    assert_eq!(bench.rule, "snapshot-prefix");
-    let server = bench.server();
+fn prefix_snapshot_retains_later_entries() {
+    let mut harness = Harness::follower(3, 2, log(&[1, 1, 2, 2]));
+    harness.receive(S2, append(2, (4, 2), &[], 4));
+    assert_eq!(harness.reply_to(S2, install_snapshot(2, &snapshot(2, 1, "1.2"))), snapshot_reply(2, 2));
+    assert_eq!(harness.rule, "snapshot-prefix");
+    let server = harness.server();
     assert_eq!((server.log.base_index(), server.log.last_index()), (2, 4));
-    assert_eq!((server.last_applied, &*server.machine.store["x"]), (4, "2.4"), "nothing is undone");
+    assert_eq!((server.last_applied, &*server.machine.store["x"]), (4, "2.4"), "state must not roll back");
 }
 
 #[test]
-fn an_old_snapshot_and_one_of_an_old_leader_change_nothing() {
-    let mut bench = compacted();
-    let before = bench.server().log.clone();
-    assert_eq!(bench.answer(S2, install(2, &snapshot(3, 1, "old"))), installed(2, 3));
-    assert_eq!(bench.rule, "snapshot-known");
-    assert_eq!(bench.answer(S2, install(1, &snapshot(9, 1, "stale"))), installed(2, 0));
-    assert_eq!(bench.rule, "reject-stale-term");
-    assert_eq!(bench.server().log, before);
-    assert_eq!(&*bench.server().machine.store["x"], "2.5");
+fn ignores_old_and_stale_term_snapshots() {
+    let mut harness = compacted_follower();
+    let before = harness.server().log.clone();
+    assert_eq!(harness.reply_to(S2, install_snapshot(2, &snapshot(3, 1, "old"))), snapshot_reply(2, 3));
+    assert_eq!(harness.rule, "ignore-old-snapshot");
+    assert_eq!(harness.reply_to(S2, install_snapshot(1, &snapshot(9, 1, "stale"))), snapshot_reply(2, 0));
+    assert_eq!(harness.rule, "reject-stale-term");
+    assert_eq!(harness.server().log, before);
+    assert_eq!(&*harness.server().machine.store["x"], "2.5");
 }
 
 #[test]
-fn a_snapshot_is_answered_when_it_is_on_disk() {
-    let mut bench = Bench::follower(3, 2, Log::default());
-    bench.slow_disk = true;
-    assert!(bench.receive(S2, install(2, &snapshot(5, 2, "5"))).is_empty());
-    assert_eq!(bench.sync().to_vec(), [(S2, installed(2, 5))]);
+fn persists_snapshot_before_replying() {
+    let mut harness = Harness::follower(3, 2, Log::default());
+    harness.slow_disk = true;
+    assert!(harness.receive(S2, install_snapshot(2, &snapshot(5, 2, "5"))).is_empty());
+    assert_eq!(harness.sync().to_vec(), [(S2, snapshot_reply(2, 5))]);
 }
 
-// §8, the server
+// Client requests (§8)
 
-fn ask(serial: u32, op: &str) -> Msg {
-    Msg::Request(Request { serial, op: op.parse().expect("an operation") })
+fn request(serial: u32, op: &str) -> Msg {
+    Msg::Request(Request { serial, op: op.parse().expect("operation should parse") })
 }
 
-fn done(serial: u32, ret: Ret) -> Msg {
+fn response(serial: u32, ret: Ret) -> Msg {
     Msg::Response(Response { serial, outcome: Outcome::Done(ret) })
 }
 
@@ -151,80 +151,82 @@ fn not_leader(serial: u32, hint: Option<NodeId>) -> Msg {
 }
 
 #[test]
-fn a_server_that_does_not_lead_rejects_the_request_and_tells_of_the_leader_it_has_heard_from() {
-    let mut bench = Bench::new(3);
-    let client = bench.client(1);
-    assert_eq!(bench.answer(client, ask(1, "write x=1")), not_leader(1, None));
-    bench.receive(S3, append(1, (0, 0), &[], 0));
-    assert_eq!(bench.answer(client, ask(1, "write x=1")), not_leader(1, Some(S3)));
-    bench.receive(S2, request_vote(2, 0, 0));
-    assert_eq!(bench.answer(client, ask(1, "write x=1")), not_leader(1, None));
-    assert_eq!(bench.terms(), [] as [u64; 0]);
-    bench.request(9, "read x");
-    assert_eq!(bench.replies, [(faultline_model::OpId(9), Ret::NotLeader)]);
+fn follower_redirects_to_known_leader() {
+    let mut harness = Harness::new(3);
+    let client = harness.client(1);
+    assert_eq!(harness.reply_to(client, request(1, "write x=1")), not_leader(1, None));
+    harness.receive(S3, append(1, (0, 0), &[], 0));
+    assert_eq!(harness.reply_to(client, request(1, "write x=1")), not_leader(1, Some(S3)));
+    harness.receive(S2, request_vote(2, 0, 0));
+    assert_eq!(harness.reply_to(client, request(1, "write x=1")), not_leader(1, None));
+    assert_eq!(harness.terms(), [] as [u64; 0]);
+    harness.request(9, "read x");
+    assert_eq!(harness.replies, [(faultline_model::OpId(9), Ret::NotLeader)]);
 }
 
 #[test]
-fn if_the_state_machine_receives_a_command_that_has_been_executed_it_responds_without_reexecuting() {
-    let mut bench = Bench::leader(3, 1, Log::default());
-    let client = bench.client(1);
-    bench.receive(client, ask(1, "write x=1"));
-    bench.receive(client, ask(2, "cas x 1 2"));
-    let sent = bench.receive(S2, matched(1, 2)).to_vec();
-    assert_eq!(sent, [(client, done(1, Ret::Ok)), (client, done(2, Ret::Ok))]);
-    let length = bench.server().log.last_index();
-    assert_eq!(bench.answer(client, ask(2, "cas x 1 2")), done(2, Ret::Ok));
-    assert_eq!(bench.rule, "duplicate-request");
-    assert_eq!(bench.server().log.last_index(), length);
+fn duplicate_request_returns_saved_result() {
+    let mut harness = Harness::leader(3, 1, Log::default());
+    let client = harness.client(1);
+    harness.receive(client, request(1, "write x=1"));
+    harness.receive(client, request(2, "cas x 1 2"));
+    let sent = harness.receive(S2, append_success(1, 2)).to_vec();
+    assert_eq!(sent, [(client, response(1, Ret::Ok)), (client, response(2, Ret::Ok))]);
+    let last_index = harness.server().log.last_index();
+    assert_eq!(harness.reply_to(client, request(2, "cas x 1 2")), response(2, Ret::Ok));
+    assert_eq!(harness.rule, "duplicate-request");
+    assert_eq!(harness.server().log.last_index(), last_index);
 }
 
 #[test]
-fn a_retry_that_reaches_a_new_leader_is_not_executed_twice() {
-    let mut bench = Bench::follower(3, 1, Log::default());
-    let client = bench.client(1);
-    let mut other = Bench::leader(3, 1, Log::default());
-    other.receive(client, ask(1, "write x=0"));
-    other.receive(client, ask(2, "cas x 0 1"));
-    let [(_, Msg::AppendEntries(both)), _] = other.fire(Timer::Heartbeat) else { panic!("two peers") };
-    bench.receive(S2, Msg::AppendEntries(both.clone()));
-    bench.fire(Timer::Election);
-    bench.receive(S3, vote(2, true));
-    bench.receive(client, ask(2, "cas x 0 1"));
-    assert_eq!(bench.terms(), [1, 1, 2], "the new leader cannot know whether it is committed");
-    let sent = bench.receive(S3, matched(2, 3)).to_vec();
-    assert_eq!(sent, [(client, done(2, Ret::Ok))], "executed again it would have failed");
-    assert_eq!(&*bench.server().machine.store["x"], "1");
+fn retry_at_new_leader_executes_once() {
+    let mut harness = Harness::follower(3, 1, Log::default());
+    let client = harness.client(1);
+    let mut old_leader = Harness::leader(3, 1, Log::default());
+    old_leader.receive(client, request(1, "write x=0"));
+    old_leader.receive(client, request(2, "cas x 0 1"));
+    let [(_, Msg::AppendEntries(entries)), _] = old_leader.fire(Timer::Heartbeat) else {
+        panic!("expected two heartbeats")
+    };
+    harness.receive(S2, Msg::AppendEntries(entries.clone()));
+    harness.fire(Timer::Election);
+    harness.receive(S3, vote(2, true));
+    harness.receive(client, request(2, "cas x 0 1"));
+    assert_eq!(harness.terms(), [1, 1, 2], "the new leader can't know that the original was committed");
+    let sent = harness.receive(S3, append_success(2, 3)).to_vec();
+    assert_eq!(sent, [(client, response(2, Ret::Ok))], "a second execution would have failed");
+    assert_eq!(&*harness.server().machine.store["x"], "1");
 }
 
 #[test]
-fn a_retry_at_the_same_leader_adds_no_entry() {
-    let mut bench = Bench::leader(3, 1, Log::default());
-    let client = bench.client(1);
-    bench.receive(client, ask(1, "write x=1"));
-    assert!(bench.receive(client, ask(1, "write x=1")).is_empty());
-    assert_eq!(bench.rule, "request-in-progress");
-    assert_eq!(bench.terms(), [1]);
+fn retry_at_same_leader_appends_nothing() {
+    let mut harness = Harness::leader(3, 1, Log::default());
+    let client = harness.client(1);
+    harness.receive(client, request(1, "write x=1"));
+    assert!(harness.receive(client, request(1, "write x=1")).is_empty());
+    assert_eq!(harness.rule, "request-in-progress");
+    assert_eq!(harness.terms(), [1]);
 }
 
 #[test]
-fn sessions_survive_in_snapshots() {
-    let mut bench = Bench::leader_with(3, 1, Log::default(), compacting(1));
-    let client = bench.client(1);
-    bench.receive(client, ask(5, "write x=1"));
-    bench.receive(S2, matched(1, 1));
-    bench.receive(client, ask(6, "write x=2"));
-    bench.receive(S2, matched(1, 2));
-    let restarted = bench.restart();
+fn snapshot_includes_sessions() {
+    let mut harness = Harness::leader_with(3, 1, Log::default(), snapshot_params(1));
+    let client = harness.client(1);
+    harness.receive(client, request(5, "write x=1"));
+    harness.receive(S2, append_success(1, 1));
+    harness.receive(client, request(6, "write x=2"));
+    harness.receive(S2, append_success(1, 2));
+    let restarted = harness.restart();
     assert_eq!(restarted.server().log.base_index(), 1);
     assert_eq!(restarted.server().machine.sessions[&client].serial, 5);
 }
 
 #[test]
-fn a_deposed_leader_forgets_whom_to_answer() {
-    let mut bench = Bench::leader(3, 1, Log::default());
-    let client = bench.client(1);
-    bench.receive(client, ask(1, "write x=1"));
-    let sent = bench.receive(S2, append(2, (1, 1), &[], 1)).to_vec();
-    assert_eq!(sent, [(S2, matched(2, 1))], "the client asks the new leader");
-    assert!(bench.server().waiting.is_empty());
+fn deposed_leader_drops_pending_requests() {
+    let mut harness = Harness::leader(3, 1, Log::default());
+    let client = harness.client(1);
+    harness.receive(client, request(1, "write x=1"));
+    let sent = harness.receive(S2, append(2, (1, 1), &[], 1)).to_vec();
+    assert_eq!(sent, [(S2, append_success(2, 1))], "only the new leader should respond to the client");
+    assert!(harness.server().pending_requests.is_empty());
 }

@@ -1,22 +1,21 @@
-//! Log replication, named after the sentences of the extended Raft paper (§5.3, Fig. 2).
+//! Log replication (Raft §5.3, Fig. 2).
 
-use crate::one_server;
+use crate::raft_harness;
 
-use faultline_model::SortedMap;
-
-use faultline_model::{NodeId, OpId, Protocol};
+use faultline_model::{NodeId, OpId, Protocol, SortedMap};
 use faultline_protocols::raft::{
     AppendEntries, Conflict, Durable, Log, Msg, Raft, RaftParams, Ret, Role, Timer,
 };
-use one_server::*;
+use raft_harness::*;
 
-fn only_append(sent: &[(NodeId, Msg)]) -> &AppendEntries {
+fn single_append(sent: &[(NodeId, Msg)]) -> &AppendEntries {
     match sent {
         [(_, Msg::AppendEntries(append))] => append,
         other => panic!("expected one AppendEntries, got {other:?}"),
     }
 }
 
+/// Returns the recipient, prevLogIndex and entry count of each AppendEntries.
 fn appends(sent: &[(NodeId, Msg)]) -> Vec<(NodeId, u64, usize)> {
     sent.iter()
         .filter_map(|(to, msg)| match msg {
@@ -26,64 +25,64 @@ fn appends(sent: &[(NodeId, Msg)]) -> Vec<(NodeId, u64, usize)> {
         .collect()
 }
 
-// §5.3, the leader
+// The leader (§5.3)
 
 #[test]
-fn the_leader_appends_the_command_and_issues_append_entries_in_parallel_to_each_other_server() {
-    let mut bench = Bench::leader(5, 3, log(&[1, 1]));
-    let sent = bench.request(7, "write x=1").to_vec();
+fn leader_appends_and_replicates_command() {
+    let mut harness = Harness::leader(5, 3, log(&[1, 1]));
+    let sent = harness.request(7, "write x=1").to_vec();
     assert_eq!(appends(&sent), [S2, S3, S4, S5].map(|peer| (peer, 2, 1)));
     let [(_, Msg::AppendEntries(first)), ..] = &sent[..] else { panic!("{sent:?}") };
     assert_eq!((first.term, first.prev_log_term, first.entries[0].term), (3, 1, 3));
-    assert_eq!(bench.terms(), [1, 1, 3]);
-    assert_eq!(bench.disk.as_ref().map(|disk| terms(&disk.log)), Some(vec![1, 1, 3]));
-    assert!(bench.replies.is_empty(), "no answer before the entry is committed");
+    assert_eq!(harness.terms(), [1, 1, 3]);
+    assert_eq!(harness.disk.as_ref().map(|disk| terms(&disk.log)), Some(vec![1, 1, 3]));
+    assert!(harness.replies.is_empty(), "must not respond before the entry is committed");
 }
 
 #[test]
-fn the_leader_replicates_while_its_own_write_is_under_way_and_does_not_count_itself_before() {
-    let mut bench = Bench::leader(5, 1, Log::default());
-    bench.slow_disk = true;
-    assert_eq!(bench.request(1, "write x=1").len(), 4);
-    bench.receive(S2, matched(1, 1));
-    bench.receive(S3, matched(1, 1));
-    assert_eq!(bench.server().commit_index, 0, "two of five, its own replica is not on disk");
-    bench.sync();
-    assert_eq!(bench.server().commit_index, 1);
-    assert_eq!(bench.replies, [(OpId(1), Ret::Ok)]);
+fn leader_counts_own_replica_only_once_durable() {
+    let mut harness = Harness::leader(5, 1, Log::default());
+    harness.slow_disk = true;
+    assert_eq!(harness.request(1, "write x=1").len(), 4);
+    harness.receive(S2, append_success(1, 1));
+    harness.receive(S3, append_success(1, 1));
+    assert_eq!(harness.server().commit_index, 0, "only two of five replicas are durable");
+    harness.sync();
+    assert_eq!(harness.server().commit_index, 1);
+    assert_eq!(harness.replies, [(OpId(1), Ret::Ok)]);
 }
 
 #[test]
-fn when_the_entry_has_been_safely_replicated_the_leader_applies_it_and_returns_the_result() {
-    let mut bench = Bench::leader(5, 1, Log::default());
-    bench.request(1, "write x=1");
-    bench.receive(S2, matched(1, 1));
-    assert_eq!((bench.server().commit_index, bench.replies.len()), (0, 0));
-    bench.receive(S3, matched(1, 1));
-    assert_eq!((bench.server().commit_index, bench.server().last_applied), (1, 1));
-    assert_eq!(bench.rule, "commit-current-term");
-    assert_eq!(bench.replies, [(OpId(1), Ret::Ok)]);
-    bench.request(2, "read x");
-    bench.receive(S2, matched(1, 2));
-    bench.receive(S4, matched(1, 2));
-    assert_eq!(bench.replies, [(OpId(2), Ret::Value("1".into()))]);
+fn leader_applies_and_responds_after_commit() {
+    let mut harness = Harness::leader(5, 1, Log::default());
+    harness.request(1, "write x=1");
+    harness.receive(S2, append_success(1, 1));
+    assert_eq!((harness.server().commit_index, harness.replies.len()), (0, 0));
+    harness.receive(S3, append_success(1, 1));
+    assert_eq!((harness.server().commit_index, harness.server().last_applied), (1, 1));
+    assert_eq!(harness.rule, "commit-current-term");
+    assert_eq!(harness.replies, [(OpId(1), Ret::Ok)]);
+    harness.request(2, "read x");
+    harness.receive(S2, append_success(1, 2));
+    harness.receive(S4, append_success(1, 2));
+    assert_eq!(harness.replies, [(OpId(2), Ret::Value("1".into()))]);
 }
 
 #[test]
-fn committing_an_entry_commits_all_preceding_entries_in_the_leaders_log() {
-    let mut bench = Bench::leader(3, 4, log(&[1, 2, 2]));
-    bench.request(1, "write x=9");
-    bench.receive(S2, matched(4, 4));
-    assert_eq!((bench.server().commit_index, bench.server().last_applied), (4, 4));
-    assert_eq!(&*bench.server().machine.store["x"], "9");
+fn commit_includes_preceding_entries() {
+    let mut harness = Harness::leader(3, 4, log(&[1, 2, 2]));
+    harness.request(1, "write x=9");
+    harness.receive(S2, append_success(4, 4));
+    assert_eq!((harness.server().commit_index, harness.server().last_applied), (4, 4));
+    assert_eq!(&*harness.server().machine.store["x"], "9");
 }
 
 #[test]
-fn the_leader_includes_its_commit_index_in_later_append_entries_so_that_others_find_out() {
-    let mut bench = Bench::leader(3, 1, Log::default());
-    bench.request(1, "write x=1");
-    bench.receive(S2, matched(1, 1));
-    let sent = bench.fire(Timer::Heartbeat).to_vec();
+fn append_entries_carries_commit_index() {
+    let mut harness = Harness::leader(3, 1, Log::default());
+    harness.request(1, "write x=1");
+    harness.receive(S2, append_success(1, 1));
+    let sent = harness.fire(Timer::Heartbeat).to_vec();
     let commits: Vec<u64> = sent
         .iter()
         .map(|(_, msg)| match msg {
@@ -95,95 +94,96 @@ fn the_leader_includes_its_commit_index_in_later_append_entries_so_that_others_f
 }
 
 #[test]
-fn the_leader_retries_append_entries_indefinitely_until_all_followers_store_all_entries() {
-    let mut bench = Bench::leader(3, 1, Log::default());
-    bench.request(1, "write x=1");
-    bench.receive(S2, matched(1, 1));
-    assert_eq!(bench.replies.len(), 1, "even after it has responded to the client");
+fn leader_retries_lagging_follower_indefinitely() {
+    let mut harness = Harness::leader(3, 1, Log::default());
+    harness.request(1, "write x=1");
+    harness.receive(S2, append_success(1, 1));
+    assert_eq!(harness.replies.len(), 1, "the client should already have its response");
     for _ in 0..5 {
-        let sent = bench.fire(Timer::Heartbeat).to_vec();
+        let sent = harness.fire(Timer::Heartbeat).to_vec();
         assert_eq!(appends(&sent), [(S2, 1, 0), (S3, 0, 1)]);
     }
 }
 
 #[test]
-fn a_batch_carries_no_more_entries_than_the_knob_says_and_the_next_follows_the_answer() {
+fn sends_entries_in_batches_of_max_batch() {
     let params = RaftParams { max_batch: 2, ..RaftParams::default() };
-    let mut bench = Bench::leader_with(3, 2, log(&[1; 5]), params);
-    let sent = bench.receive(S2, refused(2, 5, None)).to_vec();
+    let mut harness = Harness::leader_with(3, 2, log(&[1; 5]), params);
+    let sent = harness.receive(S2, append_failure(2, 5, None)).to_vec();
     assert_eq!(appends(&sent), [(S2, 4, 1)]);
     for prev in (0..4).rev() {
-        bench.receive(S2, refused(2, prev + 1, None));
+        harness.receive(S2, append_failure(2, prev + 1, None));
     }
-    assert_eq!(bench.server().next_index[&S2], 1);
-    let sent = bench.receive(S2, matched(2, 2)).to_vec();
+    assert_eq!(harness.server().next_index[&S2], 1);
+    let sent = harness.receive(S2, append_success(2, 2)).to_vec();
     assert_eq!(appends(&sent), [(S2, 2, 2)]);
-    let sent = bench.receive(S2, matched(2, 4)).to_vec();
+    let sent = harness.receive(S2, append_success(2, 4)).to_vec();
     assert_eq!(appends(&sent), [(S2, 4, 1)]);
-    assert!(bench.receive(S2, matched(2, 5)).is_empty());
+    assert!(harness.receive(S2, append_success(2, 5)).is_empty());
 }
 
-// §5.3, the follower
+// The follower (§5.3)
 
 #[test]
-fn the_follower_refuses_entries_if_it_does_not_find_the_entry_before_them() {
-    for (mine, prev) in [(&[][..], (1, 1)), (&[1, 1], (3, 1)), (&[1, 2], (2, 1)), (&[1, 1], (2, 2))] {
-        let mut bench = Bench::follower(3, 2, log(mine));
-        assert_eq!(bench.answer(S2, append(3, prev, &[3], 0)), refused(3, prev.0, None));
-        assert_eq!(bench.rule, "consistency-check");
-        assert_eq!(bench.terms(), mine, "nothing is appended or deleted");
+fn follower_rejects_mismatched_previous_entry() {
+    for (follower_terms, prev) in [(&[][..], (1, 1)), (&[1, 1], (3, 1)), (&[1, 2], (2, 1)), (&[1, 1], (2, 2))]
+    {
+        let mut harness = Harness::follower(3, 2, log(follower_terms));
+        assert_eq!(harness.reply_to(S2, append(3, prev, &[3], 0)), append_failure(3, prev.0, None));
+        assert_eq!(harness.rule, "consistency-check");
+        assert_eq!(harness.terms(), follower_terms, "the log must not change");
     }
 }
 
 #[test]
-fn the_follower_appends_entries_that_are_not_in_its_log_and_answers_when_they_are_on_disk() {
-    let mut bench = Bench::follower(3, 2, log(&[1]));
-    bench.slow_disk = true;
-    assert!(bench.receive(S2, append(2, (1, 1), &[2, 2], 0)).is_empty());
-    assert_eq!(bench.terms(), [1, 2, 2]);
-    assert_eq!(bench.sync().to_vec(), [(S2, matched(2, 3))]);
-    assert_eq!(bench.rule, "append-entries");
-    assert_eq!(bench.restart().terms(), [1, 2, 2]);
+fn follower_persists_entries_before_replying() {
+    let mut harness = Harness::follower(3, 2, log(&[1]));
+    harness.slow_disk = true;
+    assert!(harness.receive(S2, append(2, (1, 1), &[2, 2], 0)).is_empty());
+    assert_eq!(harness.terms(), [1, 2, 2]);
+    assert_eq!(harness.sync().to_vec(), [(S2, append_success(2, 3))]);
+    assert_eq!(harness.rule, "append-entries");
+    assert_eq!(harness.restart().terms(), [1, 2, 2]);
 }
 
 #[test]
-fn a_heartbeat_is_not_answered_before_the_entries_that_its_answer_vouches_for_are_on_disk() {
-    let mut bench = Bench::follower(3, 2, log(&[1]));
-    bench.slow_disk = true;
-    bench.receive(S2, append(2, (1, 1), &[2], 0));
-    assert!(bench.receive(S2, append(2, (2, 2), &[], 0)).is_empty());
-    assert_eq!(bench.sync().to_vec(), [(S2, matched(2, 2)), (S2, matched(2, 2))]);
+fn heartbeat_reply_waits_for_pending_writes() {
+    let mut harness = Harness::follower(3, 2, log(&[1]));
+    harness.slow_disk = true;
+    harness.receive(S2, append(2, (1, 1), &[2], 0));
+    assert!(harness.receive(S2, append(2, (2, 2), &[], 0)).is_empty());
+    assert_eq!(harness.sync().to_vec(), [(S2, append_success(2, 2)), (S2, append_success(2, 2))]);
 }
 
 #[test]
-fn heartbeats_are_answered() {
-    let mut bench = Bench::follower(3, 2, log(&[1, 2]));
-    assert_eq!(bench.answer(S3, append(2, (2, 2), &[], 0)), matched(2, 2));
-    assert_eq!(bench.rule, "hear-heartbeat");
+fn follower_replies_to_heartbeat() {
+    let mut harness = Harness::follower(3, 2, log(&[1, 2]));
+    assert_eq!(harness.reply_to(S3, append(2, (2, 2), &[], 0)), append_success(2, 2));
+    assert_eq!(harness.rule, "accept-heartbeat");
 }
 
 #[test]
-fn an_entry_that_conflicts_is_deleted_with_all_that_follow_it() {
-    let mut bench = Bench::follower(3, 5, log(&[1, 2, 2, 2, 2]));
-    assert_eq!(bench.answer(S2, append(5, (1, 1), &[2, 4], 0)), matched(5, 3));
-    assert_eq!(bench.rule, "repair-conflict");
-    assert_eq!(bench.terms(), [1, 2, 4]);
-    assert_eq!(bench.disk.as_ref().map(|disk| terms(&disk.log)), Some(vec![1, 2, 4]));
+fn conflict_truncates_log() {
+    let mut harness = Harness::follower(3, 5, log(&[1, 2, 2, 2, 2]));
+    assert_eq!(harness.reply_to(S2, append(5, (1, 1), &[2, 4], 0)), append_success(5, 3));
+    assert_eq!(harness.rule, "repair-conflict");
+    assert_eq!(harness.terms(), [1, 2, 4]);
+    assert_eq!(harness.disk.as_ref().map(|disk| terms(&disk.log)), Some(vec![1, 2, 4]));
 }
 
 #[test]
-fn a_delayed_append_entries_whose_entries_match_deletes_nothing() {
-    let mut bench = Bench::follower(3, 2, log(&[1]));
-    bench.receive(S2, append(2, (1, 1), &[2, 2, 2], 0));
-    assert_eq!(bench.answer(S2, append(2, (1, 1), &[2], 0)), matched(2, 2));
-    assert_eq!(bench.rule, "entries-known");
-    assert_eq!(bench.terms(), [1, 2, 2, 2]);
-    assert_eq!(bench.answer(S2, append(2, (0, 0), &[], 0)), matched(2, 0));
-    assert_eq!(bench.terms(), [1, 2, 2, 2]);
+fn delayed_append_entries_does_not_truncate() {
+    let mut harness = Harness::follower(3, 2, log(&[1]));
+    harness.receive(S2, append(2, (1, 1), &[2, 2, 2], 0));
+    assert_eq!(harness.reply_to(S2, append(2, (1, 1), &[2], 0)), append_success(2, 2));
+    assert_eq!(harness.rule, "duplicate-entries");
+    assert_eq!(harness.terms(), [1, 2, 2, 2]);
+    assert_eq!(harness.reply_to(S2, append(2, (0, 0), &[], 0)), append_success(2, 0));
+    assert_eq!(harness.terms(), [1, 2, 2, 2]);
 }
 
 #[test]
-fn the_followers_commit_index_is_the_minimum_of_leader_commit_and_the_index_of_the_last_new_entry() {
+fn follower_commit_index_is_capped_at_last_new_entry() {
     for (msg, commit) in [
         (append(3, (1, 1), &[], 9), 1),
         (append(3, (2, 2), &[], 9), 2),
@@ -191,107 +191,107 @@ fn the_followers_commit_index_is_the_minimum_of_leader_commit_and_the_index_of_t
         (append(3, (2, 2), &[3, 3], 3), 3),
         (append(3, (3, 2), &[], 2), 2),
     ] {
-        // The third entry may be another than the leader's: only what was checked is committed.
-        let mut bench = Bench::follower(3, 3, log(&[1, 2, 2]));
-        bench.receive(S2, msg.clone());
-        assert_eq!(bench.server().commit_index, commit, "{msg:?}");
-        assert_eq!(bench.server().last_applied, commit, "{msg:?}");
+        // The third entry may differ from the leader's, so only checked entries can be committed.
+        let mut harness = Harness::follower(3, 3, log(&[1, 2, 2]));
+        harness.receive(S2, msg.clone());
+        assert_eq!(harness.server().commit_index, commit, "{msg:?}");
+        assert_eq!(harness.server().last_applied, commit, "{msg:?}");
     }
 }
 
 #[test]
-fn the_commit_index_never_goes_back() {
-    let mut bench = Bench::follower(3, 2, log(&[1, 2]));
-    bench.receive(S2, append(2, (2, 2), &[], 2));
-    bench.receive(S2, append(2, (2, 2), &[], 1));
-    bench.receive(S2, append(2, (1, 1), &[], 2));
-    assert_eq!(bench.server().commit_index, 2);
+fn commit_index_never_decreases() {
+    let mut harness = Harness::follower(3, 2, log(&[1, 2]));
+    harness.receive(S2, append(2, (2, 2), &[], 2));
+    harness.receive(S2, append(2, (2, 2), &[], 1));
+    harness.receive(S2, append(2, (1, 1), &[], 2));
+    assert_eq!(harness.server().commit_index, 2);
 }
 
 #[test]
-fn once_a_follower_learns_that_an_entry_is_committed_it_applies_it_in_log_order() {
-    let mut bench = Bench::follower(3, 2, log(&[1, 1, 2]));
-    bench.receive(S2, append(2, (3, 2), &[], 2));
-    assert_eq!(bench.rule, "learn-commit");
-    assert_eq!(&*bench.server().machine.store["x"], "1.2", "the second entry's value, not the third's");
-    bench.receive(S2, append(2, (3, 2), &[], 3));
-    assert_eq!(&*bench.server().machine.store["x"], "2.3");
+fn follower_applies_committed_entries_in_order() {
+    let mut harness = Harness::follower(3, 2, log(&[1, 1, 2]));
+    harness.receive(S2, append(2, (3, 2), &[], 2));
+    assert_eq!(harness.rule, "learn-commit");
+    assert_eq!(&*harness.server().machine.store["x"], "1.2", "only two entries should be applied");
+    harness.receive(S2, append(2, (3, 2), &[], 3));
+    assert_eq!(&*harness.server().machine.store["x"], "2.3");
 }
 
-// §5.3, inconsistent logs
+// Log repair (§5.3)
 
 #[test]
-fn when_a_leader_comes_to_power_it_initializes_all_next_index_values_to_the_index_after_its_last() {
-    let bench = Bench::leader(3, 4, log(&[1, 1, 2]));
-    assert_eq!(bench.server().next_index, SortedMap::from([(S2, 4), (S3, 4)]));
-    assert_eq!(bench.server().match_index, SortedMap::from([(S1, 3), (S2, 0), (S3, 0)]));
+fn new_leader_initializes_next_and_match_index() {
+    let harness = Harness::leader(3, 4, log(&[1, 1, 2]));
+    assert_eq!(harness.server().next_index, SortedMap::from([(S2, 4), (S3, 4)]));
+    assert_eq!(harness.server().match_index, SortedMap::from([(S1, 3), (S2, 0), (S3, 0)]));
 }
 
 #[test]
-fn after_a_rejection_the_leader_decrements_next_index_and_retries() {
-    let mut bench = Bench::leader(3, 4, log(&[1, 1, 2]));
+fn rejection_decrements_next_index() {
+    let mut harness = Harness::leader(3, 4, log(&[1, 1, 2]));
     for prev in [3, 2, 1] {
-        let retry = only_append(bench.receive(S2, refused(4, prev, None))).clone();
+        let retry = single_append(harness.receive(S2, append_failure(4, prev, None))).clone();
         assert_eq!((retry.prev_log_index, retry.entries.len() as u64), (prev - 1, 4 - prev));
-        assert_eq!(bench.rule, "back-up");
+        assert_eq!(harness.rule, "decrement-next-index");
     }
-    assert_eq!(bench.server().next_index[&S2], 1);
-    bench.receive(S2, matched(4, 3));
-    assert_eq!((bench.server().next_index[&S2], bench.server().match_index[&S2]), (4, 3));
+    assert_eq!(harness.server().next_index[&S2], 1);
+    harness.receive(S2, append_success(4, 3));
+    assert_eq!((harness.server().next_index[&S2], harness.server().match_index[&S2]), (4, 3));
 }
 
 #[test]
-fn a_rejection_that_was_overtaken_moves_nothing() {
-    let mut bench = Bench::leader(3, 4, log(&[1, 1, 2]));
-    bench.receive(S2, refused(4, 3, None));
-    assert!(bench.receive(S2, refused(4, 3, None)).is_empty(), "a duplicate");
-    assert_eq!(bench.rule, "stale-refusal");
-    assert_eq!(bench.server().next_index[&S2], 3);
-    bench.receive(S2, matched(4, 3));
-    bench.receive(S2, refused(4, 2, None));
-    assert_eq!((bench.server().next_index[&S2], bench.server().match_index[&S2]), (4, 3));
-    bench.receive(S2, matched(4, 2));
-    assert_eq!(bench.server().match_index[&S2], 3, "matchIndex increases monotonically");
+fn ignores_stale_rejection() {
+    let mut harness = Harness::leader(3, 4, log(&[1, 1, 2]));
+    harness.receive(S2, append_failure(4, 3, None));
+    assert!(harness.receive(S2, append_failure(4, 3, None)).is_empty(), "a duplicate should be ignored");
+    assert_eq!(harness.rule, "ignore-stale-rejection");
+    assert_eq!(harness.server().next_index[&S2], 3);
+    harness.receive(S2, append_success(4, 3));
+    harness.receive(S2, append_failure(4, 2, None));
+    assert_eq!((harness.server().next_index[&S2], harness.server().match_index[&S2]), (4, 3));
+    harness.receive(S2, append_success(4, 2));
+    assert_eq!(harness.server().match_index[&S2], 3, "matchIndex increases monotonically");
 }
 
 #[test]
-fn the_follower_can_include_the_term_of_the_conflicting_entry_and_the_first_index_it_stores_for_it() {
+fn rejection_includes_conflict_hint() {
     let params = RaftParams { conflict_term: true, ..RaftParams::default() };
     let disk = Durable { current_term: 4, log: log(&[1, 1, 1, 4, 4, 4, 4]), ..Durable::default() };
-    let mut bench = Bench::with(7, params, Some(disk));
+    let mut harness = Harness::with(7, params, Some(disk));
     let conflict = Conflict { term: Some(4), index: 4 };
-    assert_eq!(bench.answer(S2, append(8, (7, 5), &[6], 0)), refused(8, 7, Some(conflict)));
-    let short = Conflict { term: None, index: 8 };
-    assert_eq!(bench.answer(S2, append(8, (10, 6), &[], 0)), refused(8, 10, Some(short)));
+    assert_eq!(harness.reply_to(S2, append(8, (7, 5), &[6], 0)), append_failure(8, 7, Some(conflict)));
+    let too_short = Conflict { term: None, index: 8 };
+    assert_eq!(harness.reply_to(S2, append(8, (10, 6), &[], 0)), append_failure(8, 10, Some(too_short)));
 }
 
 #[test]
-fn with_this_information_the_leader_bypasses_all_of_the_conflicting_entries_in_that_term() {
-    let mut bench = Bench::leader(3, 8, log(&[1, 1, 1, 4, 4, 5, 5, 6, 6, 6]));
-    let short = Conflict { term: None, index: 8 };
-    assert_eq!(only_append(bench.receive(S2, refused(8, 10, Some(short)))).prev_log_index, 7);
+fn conflict_hint_skips_whole_term() {
+    let mut harness = Harness::leader(3, 8, log(&[1, 1, 1, 4, 4, 5, 5, 6, 6, 6]));
+    let too_short = Conflict { term: None, index: 8 };
+    assert_eq!(single_append(harness.receive(S2, append_failure(8, 10, Some(too_short)))).prev_log_index, 7);
     let conflict = Conflict { term: Some(4), index: 4 };
-    let retry = only_append(bench.receive(S2, refused(8, 7, Some(conflict)))).clone();
+    let retry = single_append(harness.receive(S2, append_failure(8, 7, Some(conflict)))).clone();
     assert_eq!((retry.prev_log_index, retry.entries.len()), (3, 7));
-    assert_eq!(bench.rule, "back-up-term");
+    assert_eq!(harness.rule, "skip-conflicting-term");
 }
 
 #[test]
-fn a_leader_never_overwrites_or_deletes_entries_in_its_own_log() {
-    let mut bench = Bench::leader(3, 4, log(&[1, 1, 2]));
-    let before = bench.server().log.clone();
-    // No correct run holds a second leader of term 4; even so nothing is deleted.
-    assert!(bench.receive(S2, append(4, (1, 1), &[4, 4], 3)).is_empty());
-    assert_eq!(bench.rule, "rival-leader");
-    assert_eq!((bench.role(), &bench.server().log), (Role::Leader, &before));
+fn leader_log_is_append_only() {
+    let mut harness = Harness::leader(3, 4, log(&[1, 1, 2]));
+    let before = harness.server().log.clone();
+    // A correct run never has a second leader in term 4, but the log must survive even that.
+    assert!(harness.receive(S2, append(4, (1, 1), &[4, 4], 3)).is_empty());
+    assert_eq!(harness.rule, "rival-leader");
+    assert_eq!((harness.role(), &harness.server().log), (Role::Leader, &before));
 }
 
 #[test]
-fn an_answer_to_entries_can_be_told_from_one_to_a_heartbeat() {
+fn label_distinguishes_append_and_heartbeat_replies() {
     for (terms, verb) in [(&[1][..], "store"), (&[], "match")] {
-        let mut bench = Bench::new(3);
-        let answer = bench.answer(S2, append(1, (0, 0), terms, 0));
-        assert_eq!(answer, matched(1, terms.len() as u64), "it means the same");
-        assert_eq!(Raft::label(&answer, &bench.cast).verb, verb);
+        let mut harness = Harness::new(3);
+        let reply = harness.reply_to(S2, append(1, (0, 0), terms, 0));
+        assert_eq!(reply, append_success(1, terms.len() as u64), "the display flag must not affect equality");
+        assert_eq!(Raft::label(&reply, &harness.cast).verb, verb);
     }
 }

@@ -1,15 +1,14 @@
-//! Who gets a vote and how it is kept, named after the sentences of the extended Raft paper (§5.4.1, Fig. 2,
-//! §5.5).
+//! The election restriction and vote persistence (Raft §5.4.1, §5.5, Fig. 2).
 
-use crate::one_server;
+use crate::raft_harness;
 
 use faultline_protocols::raft::{Durable, RaftParams, Role};
-use one_server::*;
+use raft_harness::*;
 
-// §5.4.1
+// Election restriction (§5.4.1)
 
 #[test]
-fn the_voter_denies_its_vote_if_its_own_log_is_more_up_to_date() {
+fn denies_vote_to_less_up_to_date_log() {
     let cases: [(&[u64], (u64, u64), bool); 8] = [
         (&[], (0, 0), true),
         (&[1, 1], (2, 1), true),
@@ -20,75 +19,78 @@ fn the_voter_denies_its_vote_if_its_own_log_is_more_up_to_date() {
         (&[1, 2], (2, 2), true),
         (&[1], (0, 0), false),
     ];
-    for (mine, (last_index, last_term), granted) in cases {
-        let mut bench = Bench::follower(3, 2, log(mine));
-        let got = bench.votes(S2, request_vote(3, last_index, last_term));
-        assert_eq!(got, granted, "{mine:?} asked by {last_index}, term {last_term}");
-        if !granted {
-            assert_eq!(bench.rule, "up-to-date");
-            assert_eq!(bench.server().voted_for, None);
-            assert_eq!(bench.disk.as_ref().map(|disk| disk.current_term), Some(3));
-            assert_eq!(bench.server().current_term, 3, "the term is adopted all the same");
+    for (voter_terms, (last_index, last_term), expected) in cases {
+        let mut harness = Harness::follower(3, 2, log(voter_terms));
+        let actual = harness.grants_vote(S2, request_vote(3, last_index, last_term));
+        assert_eq!(
+            actual, expected,
+            "voter {voter_terms:?}, candidate at index {last_index}, term {last_term}"
+        );
+        if !expected {
+            assert_eq!(harness.rule, "up-to-date");
+            assert_eq!(harness.server().voted_for, None);
+            assert_eq!(harness.disk.as_ref().map(|disk| disk.current_term), Some(3));
+            assert_eq!(harness.server().current_term, 3, "the term should still be adopted");
         }
     }
 }
 
 #[test]
-fn without_the_rule_a_candidate_with_a_shorter_log_gets_the_vote() {
+fn grants_vote_to_shorter_log_when_rule_is_off() {
     let params = RaftParams { up_to_date: false, ..RaftParams::default() };
     let disk = Durable { current_term: 2, log: log(&[1, 2]), ..Durable::default() };
-    let mut bench = Bench::with(3, params, Some(disk));
-    assert!(bench.votes(S2, request_vote(3, 0, 0)));
+    let mut harness = Harness::with(3, params, Some(disk));
+    assert!(harness.grants_vote(S2, request_vote(3, 0, 0)));
 }
 
-// Persistent state: Fig. 2 and §5.5
+// Persistent state (Fig. 2, §5.5)
 
 #[test]
-fn a_vote_is_on_disk_before_it_is_given() {
-    let mut bench = Bench::new(3);
-    bench.slow_disk = true;
-    assert!(bench.receive(S2, request_vote(1, 0, 0)).is_empty());
-    assert_eq!(bench.disk, None);
-    let sent = bench.sync().to_vec();
+fn persists_vote_before_replying() {
+    let mut harness = Harness::new(3);
+    harness.slow_disk = true;
+    assert!(harness.receive(S2, request_vote(1, 0, 0)).is_empty());
+    assert_eq!(harness.disk, None);
+    let sent = harness.sync().to_vec();
     assert_eq!(sent, [(S2, vote(1, true))]);
-    let mut restarted = bench.restart();
-    assert!(!restarted.votes(S3, request_vote(1, 0, 0)), "it remembers its vote");
+    let mut restarted = harness.restart();
+    assert!(!restarted.grants_vote(S3, request_vote(1, 0, 0)), "the vote should survive a restart");
 }
 
 #[test]
-fn a_vote_in_a_term_that_is_known_already_is_written_too() {
-    let mut bench = Bench::new(3);
-    bench.receive(S2, append(1, (0, 0), &[], 0));
-    assert_eq!(bench.disk.as_ref().map(|disk| (disk.current_term, disk.voted_for)), Some((1, None)));
-    assert!(bench.votes(S3, request_vote(1, 0, 0)));
-    assert!(!bench.restart().votes(S2, request_vote(1, 0, 0)));
+fn persists_vote_when_term_is_unchanged() {
+    let mut harness = Harness::new(3);
+    harness.receive(S2, append(1, (0, 0), &[], 0));
+    assert_eq!(harness.disk.as_ref().map(|disk| (disk.current_term, disk.voted_for)), Some((1, None)));
+    assert!(harness.grants_vote(S3, request_vote(1, 0, 0)));
+    assert!(!harness.restart().grants_vote(S2, request_vote(1, 0, 0)));
 }
 
 #[test]
-fn an_answer_that_rests_on_an_unsaved_vote_waits_for_it() {
-    let mut bench = Bench::new(3);
-    bench.slow_disk = true;
-    bench.receive(S2, request_vote(1, 0, 0));
-    assert!(bench.receive(S2, request_vote(1, 0, 0)).is_empty(), "granted again, but not yet on disk");
-    assert_eq!(bench.sync().len(), 2);
+fn repeated_grant_waits_for_pending_write() {
+    let mut harness = Harness::new(3);
+    harness.slow_disk = true;
+    harness.receive(S2, request_vote(1, 0, 0));
+    assert!(harness.receive(S2, request_vote(1, 0, 0)).is_empty(), "the vote isn't durable yet");
+    assert_eq!(harness.sync().len(), 2);
 }
 
 #[test]
-fn without_the_rule_a_restarted_server_votes_twice_in_one_term() {
+fn votes_twice_after_restart_when_rule_is_off() {
     let params = RaftParams { persist_vote: false, ..RaftParams::default() };
-    let mut bench = Bench::with(3, params, None);
-    assert!(bench.votes(S2, request_vote(1, 0, 0)));
-    let mut restarted = bench.restart();
+    let mut harness = Harness::with(3, params, None);
+    assert!(harness.grants_vote(S2, request_vote(1, 0, 0)));
+    let mut restarted = harness.restart();
     assert_eq!(restarted.rule, "forget-vote");
     assert_eq!(restarted.server().current_term, 1, "the term is still durable");
-    assert!(restarted.votes(S3, request_vote(1, 0, 0)));
+    assert!(restarted.grants_vote(S3, request_vote(1, 0, 0)));
 }
 
 #[test]
-fn a_leader_that_crashes_comes_back_as_a_follower_with_its_log() {
-    let mut bench = Bench::leader(3, 2, log(&[1]));
-    bench.request(1, "write x=1");
-    let restarted = bench.restart();
+fn leader_restarts_as_follower_with_log() {
+    let mut harness = Harness::leader(3, 2, log(&[1]));
+    harness.request(1, "write x=1");
+    let restarted = harness.restart();
     assert_eq!((restarted.role(), restarted.terms()), (Role::Follower, vec![1, 2]));
     assert_eq!(restarted.server().commit_index, 0, "commitIndex is volatile");
 }

@@ -1,4 +1,4 @@
-//! What the knobs, rules and promises of both registers come to.
+//! Tests for the knobs, rules and properties of the ABD and quorum registers.
 
 use std::collections::BTreeSet;
 
@@ -12,78 +12,80 @@ use crate::golden;
 mod random_runs;
 
 #[test]
-fn the_runs_that_break_a_promise_cannot_go_the_same_way_with_the_rule_on() {
-    fn mended<P: Protocol>(name: &str, knob: &str) {
+fn violations_disappear_with_default_knobs() {
+    fn assert_fixed<P: Protocol>(name: &str, knob: &str) {
         let script = golden::script_without::<P>(name, knob);
         let mut timeline = golden::timeline::<P>(&script);
-        script.run(&mut timeline).expect_err("it cannot go the same way");
+        script.run(&mut timeline).expect_err("the script should no longer pass");
         for verdict in timeline.world().verdicts() {
-            assert!(!verdict.broken(), "{name} with {knob}: {}", verdict.why);
+            assert!(!verdict.is_violated(), "{name} with {knob}: {}", verdict.reason);
         }
     }
-    mended::<AbdRegister>("new-then-old", "write-back");
-    mended::<AbdRegister>("two-writers-without-ids", "writer-id");
-    mended::<QuorumRegister>("sloppy", "strict-quorum");
-    mended::<QuorumRegister>("one-and-one", "w");
-    mended::<QuorumRegister>("one-and-one", "r");
+    assert_fixed::<AbdRegister>("new-old-inversion", "write-back");
+    assert_fixed::<AbdRegister>("two-writers-without-ids", "writer-id");
+    assert_fixed::<QuorumRegister>("sloppy", "strict-quorum");
+    assert_fixed::<QuorumRegister>("non-overlapping-quorums", "w");
+    assert_fixed::<QuorumRegister>("non-overlapping-quorums", "r");
 }
 
 #[test]
-fn a_violation_says_what_happened_and_to_whom() {
-    fn why<P: Protocol>(name: &str, property: &str) -> (String, Vec<String>) {
+fn violations_report_reason_and_nodes() {
+    fn explain<P: Protocol>(name: &str, property: &str) -> (String, Vec<String>) {
         let script = golden::script::<P>(name);
         let mut timeline = golden::timeline::<P>(&script);
         script.run(&mut timeline).unwrap();
-        let verdict = timeline.world().verdicts().into_iter().find(|v| v.property == property).unwrap();
-        (verdict.why, verdict.nodes)
+        let verdict =
+            timeline.world().verdicts().into_iter().find(|verdict| verdict.property == property).unwrap();
+        (verdict.reason, verdict.nodes)
     }
     let r2 = vec!["R2".to_owned()];
-    let sentence = "R2 read nothing, although red, which is newer, had been read before that read began";
-    assert_eq!(why::<AbdRegister>("new-then-old", "no-new-old-inversion"), (sentence.to_owned(), r2.clone()));
-    let sentence = "Since R2's last operation no order explains what clients saw: nothing must come before red, \
-                    and red before nothing";
-    assert_eq!(why::<AbdRegister>("new-then-old", "linearizable"), (sentence.to_owned(), r2));
-    let sentence =
-        "C2 read nothing, although red, which is newer, had been acknowledged before that read began";
-    assert_eq!(why::<QuorumRegister>("sloppy", "no-stale-read").0, sentence);
+    let expected = "R2 read nothing, but the newer value red was read before that read began";
+    assert_eq!(
+        explain::<AbdRegister>("new-old-inversion", "no-new-old-inversion"),
+        (expected.to_owned(), r2.clone())
+    );
+    let expected = "R2's last operation leaves no valid order: nothing must come both before and after red";
+    assert_eq!(explain::<AbdRegister>("new-old-inversion", "linearizable"), (expected.to_owned(), r2));
+    let expected = "C2 read nothing, but the newer value red was acknowledged before that read began";
+    assert_eq!(explain::<QuorumRegister>("sloppy", "no-stale-read").0, expected);
 }
 
 #[test]
-fn every_rule_knob_names_a_rule_and_rules_have_names_of_their_own() {
-    fn names<P: Protocol>(switches: &[&str]) {
-        let ids: BTreeSet<&str> = P::ABOUT.rules.iter().map(|rule| rule.id).collect();
-        assert_eq!(ids.len(), P::ABOUT.rules.len());
-        let found = P::Params::knobs().iter().filter_map(|knob| match knob.kind {
+fn rule_ids_are_unique_and_match_rule_knobs() {
+    fn assert_rule_knobs<P: Protocol>(expected: &[&str]) {
+        let ids: BTreeSet<&str> = P::METADATA.rules.iter().map(|rule| rule.id).collect();
+        assert_eq!(ids.len(), P::METADATA.rules.len());
+        let rule_knobs = P::Params::knobs().iter().filter_map(|knob| match knob.kind {
             KnobKind::Rule { rule } => Some((knob.name, rule)),
             _ => None,
         });
-        let found: Vec<_> = found.collect();
-        assert!(found.iter().all(|&(knob, rule)| knob == rule && ids.contains(rule)));
-        assert_eq!(found.iter().map(|&(knob, _)| knob).collect::<Vec<_>>(), switches);
+        let rule_knobs: Vec<_> = rule_knobs.collect();
+        assert!(rule_knobs.iter().all(|&(knob, rule)| knob == rule && ids.contains(rule)));
+        assert_eq!(rule_knobs.iter().map(|&(knob, _)| knob).collect::<Vec<_>>(), expected);
     }
-    names::<AbdRegister>(&["write-back", "writer-id"]);
-    names::<QuorumRegister>(&["strict-quorum", "read-repair"]);
+    assert_rule_knobs::<AbdRegister>(&["write-back", "writer-id"]);
+    assert_rule_knobs::<QuorumRegister>(&["strict-quorum", "read-repair"]);
 }
 
-/// Their clients and replicas are the same, and name rules by their places.
+/// The shared client and replica code refers to these rules by index.
 #[test]
-fn both_registers_begin_with_the_rules_of_their_clients_and_replicas() {
+fn shared_rules_have_the_same_indices() {
     let ids = |rules: &[Rule]| rules[..14].iter().map(|rule| rule.id).collect::<Vec<_>>();
-    assert_eq!(ids(AbdRegister::ABOUT.rules), ids(QuorumRegister::ABOUT.rules));
-    assert_eq!(ids(AbdRegister::ABOUT.rules)[13], "keep");
+    assert_eq!(ids(AbdRegister::METADATA.rules), ids(QuorumRegister::METADATA.rules));
+    assert_eq!(ids(AbdRegister::METADATA.rules)[13], "keep");
 }
 
 #[test]
-fn operations_are_for_clients_and_writes_for_writers() {
-    fn refused<P: Protocol>(reader: &str) {
+fn rejects_invalid_operations() {
+    fn assert_rejections<P: Protocol>(reader: &str) {
         let mut world = World::<P>::with(0, 1, &[]);
         let reader = world.cast().find(reader).unwrap();
         assert!(world.apply(&Action::Invoke(NodeId(0), "read x".to_owned())).is_err());
         world.apply(&Action::Invoke(reader, "write x=red".to_owned())).unwrap();
         assert_eq!(world.history()[0].result.as_deref(), Some("refused"));
-        let unreadable = world.apply(&Action::Invoke(reader, "erase x".to_owned())).unwrap_err();
-        assert!(unreadable.to_string().contains("write x=red"));
+        let parse_error = world.apply(&Action::Invoke(reader, "erase x".to_owned())).unwrap_err();
+        assert!(parse_error.to_string().contains("write x=red"));
     }
-    refused::<AbdRegister>("R1");
-    refused::<QuorumRegister>("C2");
+    assert_rejections::<AbdRegister>("R1");
+    assert_rejections::<QuorumRegister>("C2");
 }

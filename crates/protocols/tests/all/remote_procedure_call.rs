@@ -1,15 +1,18 @@
-//! The remote procedure call, run by the simulator: random runs with every fault.
+//! Randomized fault-injection tests for remote procedure calls.
 
 use faultline_model::Kind;
 use faultline_protocols::remote_procedure_call::RemoteProcedureCall;
 use faultline_sim::{Action, AnyWorld, Disk, World};
 
-/// A bank whose disk takes a while, that crashes again and again, on a network that loses and repeats.
-fn storm(seed: u64, set: &[(&str, &str)]) -> World<RemoteProcedureCall> {
-    let usual = [("clients", "3"), ("retries", "5"), ("execution", "15ms")];
-    let around = [("latency", "exponential 30ms"), ("loss", "15%"), ("duplication", "15%"), ("disk", "4ms")];
-    let mut world = World::<RemoteProcedureCall>::with(2, seed, &[&usual[..], &around, set].concat());
-    let bank = world.cast().the("bank");
+/// Runs a workload against a bank that has a slow disk and crashes repeatedly, over a network that drops
+/// and duplicates messages.
+fn run_with_faults(seed: u64, overrides: &[(&str, &str)]) -> World<RemoteProcedureCall> {
+    let knobs = [("clients", "3"), ("retries", "5"), ("execution-time", "15ms")];
+    let environment =
+        [("latency", "exponential 30ms"), ("loss", "15%"), ("duplication", "15%"), ("disk", "4ms")];
+    let mut world =
+        World::<RemoteProcedureCall>::with(2, seed, &[&knobs[..], &environment, overrides].concat());
+    let bank = world.cast().node_with_role("bank");
     let clients: Vec<_> = world.cast().of_kind(Kind::Client).collect();
     for round in 0..40 {
         let _ = world.apply(&Action::Invoke(clients[round % clients.len()], "credit 1".to_owned()));
@@ -26,22 +29,23 @@ fn storm(seed: u64, set: &[(&str, &str)]) -> World<RemoteProcedureCall> {
 }
 
 #[test]
-fn with_identifiers_on_disk_every_call_takes_effect_once_whatever_happens() {
+fn durable_dedup_executes_exactly_once() {
     for seed in 0..60 {
         for threads in ["1", "3"] {
-            let world = storm(seed, &[("threads", threads)]);
-            assert_eq!(world.broken(None), None, "seed {seed}, {threads} threads");
+            let world = run_with_faults(seed, &[("threads", threads)]);
+            assert_eq!(world.violation(None), None, "seed {seed}, {threads} threads");
             assert!(world.history().iter().all(|operation| operation.result.is_some()), "seed {seed}");
         }
     }
 }
 
 #[test]
-fn without_them_or_in_memory_only_the_same_storms_execute_calls_twice() {
-    for (dedup, least) in [("off", 55), ("memory", 30)] {
-        let broken = (0..60)
-            .filter(|&seed| storm(seed, &[("dedup", dedup)]).broken(Some("exactly-once-effect")).is_some());
-        let count = broken.count();
-        assert!(count >= least, "{dedup}: {count} of 60");
+fn missing_or_volatile_dedup_executes_twice() {
+    for (dedup, min_violations) in [("off", 55), ("memory", 30)] {
+        let violations = (0..60).filter(|&seed| {
+            run_with_faults(seed, &[("dedup", dedup)]).violation(Some("exactly-once-effect")).is_some()
+        });
+        let count = violations.count();
+        assert!(count >= min_violations, "{dedup}: {count} of 60");
     }
 }

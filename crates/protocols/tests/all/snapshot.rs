@@ -1,67 +1,67 @@
-//! Chandy and Lamport's snapshot: random runs with markers and without.
+//! Simulation tests for the Chandy-Lamport snapshot.
 
-use faultline_model::{Draw, NodeId, Purpose};
+use faultline_model::{NodeId, Purpose, Rng};
 use faultline_protocols::snapshot::Snapshot;
 use faultline_sim::{Action, AnyWorld, World};
 
 use crate::golden;
 
-/// The run in which the marker overtakes the token goes another way on channels that keep order.
+/// Replays the script in which a marker overtakes the token, but with FIFO channels.
 #[test]
-fn the_overtaking_marker_counts_right_on_ordered_channels() {
+fn fifo_channels_preserve_conservation() {
     let script = golden::script_without::<Snapshot>("overtaken", "ordered-channels");
     let mut timeline = golden::timeline::<Snapshot>(&script);
-    script.run(&mut timeline).expect_err("q waits for the token");
+    script.run(&mut timeline).expect_err("q should hold the marker back until the token arrives");
     let verdicts = timeline.world().verdicts();
     assert!(verdicts.iter().all(|verdict| verdict.property != "conservation" || verdict.holds));
 }
 
-const WHO: Purpose = Purpose::new("who begins in the random runs of snapshots");
+const INITIATORS: Purpose = Purpose::new("who begins in the random runs of snapshots");
 
-/// Of 12 random runs of four banks: in how many a property was broken, and in how many a picture was complete
-/// that showed no moment.
-fn runs(markers: bool, ordered_channels: bool) -> (usize, usize) {
-    let (mut broken, mut of_no_moment) = (0, 0);
+/// Simulates four banks with 12 seeds. Returns the number of runs that violated a property and the number
+/// that recorded a state that never occurred.
+fn run_banks(markers: bool, ordered_channels: bool) -> (usize, usize) {
+    let (mut violations, mut unobserved_states) = (0, 0);
     for seed in 0..12 {
-        let on = |rule| if rule { "on" } else { "off" };
-        let set = [
+        let flag = |enabled| if enabled { "on" } else { "off" };
+        let knobs = [
             ("start", "banks"),
-            ("pay-every", "9ms"),
-            ("markers", on(markers)),
-            ("ordered-channels", on(ordered_channels)),
+            ("payment-interval", "9ms"),
+            ("markers", flag(markers)),
+            ("ordered-channels", flag(ordered_channels)),
             ("latency", "exponential 15ms"),
             ("duplication", if ordered_channels { "5%" } else { "0%" }),
         ];
-        let mut world = World::<Snapshot>::with(4, seed, &set);
-        let (mut fails, mut never) = (false, false);
+        let mut world = World::<Snapshot>::with(4, seed, &knobs);
+        let (mut violated, mut never_occurred) = (false, false);
         for turn in 0..5 {
-            let mut draw = Draw::new(seed, WHO, 0, turn);
-            for _ in 0..draw.between(1, 2) {
-                let who = NodeId(draw.between(0, 3) as u16);
-                world.apply(&Action::Invoke(who, "snapshot".to_owned())).unwrap();
+            let mut rng = Rng::new(seed, INITIATORS, 0, turn);
+            for _ in 0..rng.between(1, 2) {
+                let initiator = NodeId(rng.between(0, 3) as u16);
+                world.apply(&Action::Invoke(initiator, "snapshot".to_owned())).unwrap();
             }
             for _ in 0..100 {
                 world.step();
-                fails |= world.broken(None).is_some();
+                violated |= world.violation(None).is_some();
                 let verdicts = world.verdicts();
-                never |= verdicts.iter().any(|v| v.property == "picture-of-no-moment" && v.holds);
+                never_occurred |= verdicts.iter().any(|v| v.property == "state-never-occurred" && v.holds);
             }
         }
-        broken += usize::from(fails);
-        of_no_moment += usize::from(never);
+        violations += usize::from(violated);
+        unobserved_states += usize::from(never_occurred);
     }
-    (broken, of_no_moment)
+    (violations, unobserved_states)
 }
 
 #[test]
-fn with_markers_no_money_is_ever_missing_and_most_pictures_show_no_moment() {
-    let (broken, of_no_moment) = runs(true, true);
-    assert_eq!(broken, 0);
-    assert!(of_no_moment > 6, "{of_no_moment}");
+fn snapshots_conserve_money_even_if_state_never_occurred() {
+    let (violations, unobserved_states) = run_banks(true, true);
+    assert_eq!(violations, 0);
+    assert!(unobserved_states > 6, "{unobserved_states}");
 }
 
 #[test]
-fn without_markers_or_order_it_is() {
-    assert!(runs(false, true).0 > 9);
-    assert!(runs(true, false).0 > 9);
+fn snapshots_require_markers_and_fifo_channels() {
+    assert!(run_banks(false, true).0 > 9);
+    assert!(run_banks(true, false).0 > 9);
 }

@@ -1,32 +1,32 @@
-//! The unreliable link, run by the simulator.
+//! Simulation tests for the unreliable link.
 
 use faultline_model::SortedSet;
 
-use faultline_model::{MsgId, NodeId, Span, Time};
+use faultline_model::{Duration, MsgId, NodeId, Time};
 use faultline_protocols::unreliable_link::{Decision, Label, Outstanding, Receiver, Sender, UnreliableLink};
 use faultline_sim::{Action, AnyWorld, Disk, Tree, VerdictView, World, run_to};
 
-mod acknowledgements;
+mod acknowledgments;
 mod generals;
 
 const A: NodeId = NodeId(0);
 const B: NodeId = NodeId(1);
 
-/// A world with those knobs, at time zero.
-fn usual(knobs: &[(&str, &str)]) -> World<UnreliableLink> {
+/// Creates a world with the given knob settings and a fixed seed.
+fn new_world(knobs: &[(&str, &str)]) -> World<UnreliableLink> {
     World::with(2, 42, knobs)
 }
 
-fn at(millis: u64) -> Time {
+fn at_ms(millis: u64) -> Time {
     Time(millis * 1_000)
 }
 
-/// Runs to the end, losing the messages with these numbers (in sending order, from 1).
+/// Runs to completion, dropping the messages with the given IDs. IDs count from 1 in sending order.
 fn run_dropping(world: &mut World<UnreliableLink>, dropped: &[u32]) {
     loop {
-        for flight in world.view().flights {
-            if dropped.contains(&flight.msg.0) {
-                world.apply(&Action::Drop(flight.msg)).unwrap();
+        for message in world.view().in_flight {
+            if dropped.contains(&message.msg_id.0) {
+                world.apply(&Action::Drop(message.msg_id)).unwrap();
             }
         }
         if world.step().is_none() {
@@ -35,43 +35,43 @@ fn run_dropping(world: &mut World<UnreliableLink>, dropped: &[u32]) {
     }
 }
 
-fn flight(world: &World<UnreliableLink>, kind: &str, text: &str) -> MsgId {
+fn find_message(world: &World<UnreliableLink>, kind: &str, text: &str) -> MsgId {
     let view = world.view();
-    let found = view.flights.iter().find(|flight| flight.kind == kind && flight.text == text);
-    found.unwrap_or_else(|| panic!("no {kind} {text} in {:?}", view.flights)).msg
+    let found = view.in_flight.iter().find(|message| message.kind == kind && message.text == text);
+    found.unwrap_or_else(|| panic!("no {kind} {text} in {:?}", view.in_flight)).msg_id
 }
 
-/// Lets the stream go on until that message is in flight, and loses it.
-fn lose(world: &mut World<UnreliableLink>, kind: &str, text: &str) {
-    while !world.view().flights.iter().any(|flight| flight.kind == kind && flight.text == text) {
+/// Runs until the matching message is in flight, then drops it.
+fn drop_next(world: &mut World<UnreliableLink>, kind: &str, text: &str) {
+    while !world.view().in_flight.iter().any(|message| message.kind == kind && message.text == text) {
         world.step().unwrap();
     }
-    let msg = flight(world, kind, text);
-    world.apply(&Action::Drop(msg)).unwrap();
+    let id = find_message(world, kind, text);
+    world.apply(&Action::Drop(id)).unwrap();
 }
 
 fn sender(world: &World<UnreliableLink>) -> &Sender {
-    match world.global().node(A) {
+    match world.system().node(A) {
         UnreliableLink::Sender(sender) => sender,
         other => panic!("{other:?}"),
     }
 }
 
 fn receiver(world: &World<UnreliableLink>) -> &Receiver {
-    match world.global().node(B) {
+    match world.system().node(B) {
         UnreliableLink::Receiver(receiver) => receiver,
         other => panic!("{other:?}"),
     }
 }
 
 fn decided(world: &World<UnreliableLink>, node: NodeId) -> Option<Decision> {
-    match world.global().node(node) {
+    match world.system().node(node) {
         UnreliableLink::General(general) => general.decided,
         other => panic!("{other:?}"),
     }
 }
 
-fn texts(labels: &[Label]) -> String {
+fn join_labels(labels: &[Label]) -> String {
     labels.iter().map(ToString::to_string).collect::<Vec<_>>().join(" ")
 }
 
@@ -81,110 +81,114 @@ fn verdict(world: &World<UnreliableLink>, property: &str) -> VerdictView {
 }
 
 #[test]
-fn a_sends_three_messages_at_0_10_and_20_ms_and_b_takes_them_in_order() {
-    let mut world = usual(&[]);
+fn delivers_scheduled_messages_in_order() {
+    let mut world = new_world(&[]);
     let mut sent = vec![];
     let mut arrived = vec![];
     loop {
-        sent.extend(world.view().flights.into_iter().map(|flight| (flight.text, flight.sent_at)));
+        sent.extend(world.view().in_flight.into_iter().map(|message| (message.text, message.sent_at)));
         let Some(event) = world.step() else { break };
-        if event.msg.is_some() {
+        if event.msg_id.is_some() {
             arrived.push(event.at);
         }
     }
     let sent: SortedSet<_> = sent.into_iter().collect();
     let expected =
-        [("m1", at(0)), ("m2", at(10)), ("m3", at(20))].map(|(text, time)| (text.to_owned(), time));
+        [("m1", at_ms(0)), ("m2", at_ms(10)), ("m3", at_ms(20))].map(|(text, time)| (text.to_owned(), time));
     assert_eq!(sent, SortedSet::from(expected));
-    assert_eq!(texts(&receiver(&world).received), "m1 m2 m3");
+    assert_eq!(join_labels(&receiver(&world).received), "m1 m2 m3");
     for (arrival, sent) in arrived.iter().zip([0, 10, 20]) {
-        assert!((at(sent + 3)..=at(sent + 7)).contains(arrival), "{arrival} after {sent}ms");
+        assert!((at_ms(sent + 3)..=at_ms(sent + 7)).contains(arrival), "{arrival} after {sent}ms");
     }
-    assert!(verdict(&world, "everything-noticed").holds);
-    assert!(verdict(&world, "all-arrived").holds);
+    assert!(verdict(&world, "losses-detected").holds);
+    assert!(verdict(&world, "all-delivered").holds);
 }
 
-/// Everything that can be read off B, at 60 ms: all that it knows.
-fn what_b_knows(world: &World<UnreliableLink>) -> (UnreliableLink, Tree, String) {
-    let glance = world.view().nodes.into_iter().find(|node| node.node == B).unwrap();
-    (world.global().node(B).clone(), world.detail(B).unwrap(), format!("{glance:?}"))
+/// Returns all of B's observable state.
+fn receiver_state(world: &World<UnreliableLink>) -> (UnreliableLink, Tree, String) {
+    let node_view = world.view().nodes.into_iter().find(|node| node.node == B).unwrap();
+    (world.system().node(B).clone(), world.node_state(B).unwrap(), format!("{node_view:?}"))
 }
 
 #[test]
-fn silence_carries_no_information() {
-    let mut lost = usual(&[]);
-    lose(&mut lost, "Message", "m2");
-    run_to(&mut lost, at(60));
+fn lost_late_and_unsent_messages_are_indistinguishable() {
+    let mut lost = new_world(&[]);
+    drop_next(&mut lost, "Message", "m2");
+    run_to(&mut lost, at_ms(60));
 
-    let mut late = usual(&[]);
-    run_to(&mut late, at(10));
-    let m2 = flight(&late, "Message", "m2");
-    late.apply(&Action::Delay(m2, Span::secs(1))).unwrap();
-    run_to(&mut late, at(60));
+    let mut late = new_world(&[]);
+    run_to(&mut late, at_ms(10));
+    let m2 = find_message(&late, "Message", "m2");
+    late.apply(&Action::Delay(m2, Duration::secs(1))).unwrap();
+    run_to(&mut late, at_ms(60));
 
-    let mut never_sent = usual(&[("messages", "0")]);
+    let mut never_sent = new_world(&[("messages", "0")]);
     never_sent.apply(&Action::Invoke(A, "send m1".to_owned())).unwrap();
-    run_to(&mut never_sent, at(20));
+    run_to(&mut never_sent, at_ms(20));
     never_sent.apply(&Action::Invoke(A, "send m3".to_owned())).unwrap();
-    run_to(&mut never_sent, at(60));
+    run_to(&mut never_sent, at_ms(60));
 
-    assert_eq!(texts(&receiver(&lost).received), "m1 m3");
-    assert_eq!(what_b_knows(&lost), what_b_knows(&late));
-    assert_eq!(what_b_knows(&lost), what_b_knows(&never_sent));
+    assert_eq!(join_labels(&receiver(&lost).received), "m1 m3");
+    assert_eq!(receiver_state(&lost), receiver_state(&late));
+    assert_eq!(receiver_state(&lost), receiver_state(&never_sent));
 
-    let truth = verdict(&lost, "everything-noticed");
-    assert!(truth.broken(), "{truth:?}");
-    assert!(truth.why.contains("A sent m2") && truth.why.contains("B holds m1, m3"), "{}", truth.why);
-    assert!(verdict(&late, "everything-noticed").holds, "m2 is on its way");
-    assert!(verdict(&never_sent, "everything-noticed").holds, "there is nothing to notice");
-    run_to(&mut late, at(2_000));
-    assert_eq!(texts(&receiver(&late).received), "m1 m3 m2");
-}
-
-#[test]
-fn sequence_numbers_show_a_gap_but_not_whether_it_is_lost_or_late() {
-    let mut lost = usual(&[("sequence-numbers", "on")]);
-    lose(&mut lost, "Message", "2 m2");
-    run_to(&mut lost, at(60));
-    assert_eq!(receiver(&lost).missing, SortedSet::from([2]));
-    assert!(verdict(&lost, "gap-noticed").holds);
-    assert!(verdict(&lost, "everything-noticed").holds);
-
-    let mut late = usual(&[("sequence-numbers", "on")]);
-    run_to(&mut late, at(10));
-    let m2 = flight(&late, "Message", "2 m2");
-    late.apply(&Action::Delay(m2, Span::secs(1))).unwrap();
-    run_to(&mut late, at(60));
-    assert_eq!(what_b_knows(&lost), what_b_knows(&late));
-
-    run_to(&mut late, at(2_000));
-    assert_eq!(receiver(&late).missing, SortedSet::new());
-    assert!(!verdict(&late, "gap-noticed").holds);
-}
-
-#[test]
-fn sequence_numbers_do_not_show_a_lost_tail() {
-    let mut lost = usual(&[("sequence-numbers", "on")]);
-    lose(&mut lost, "Message", "3 m3");
-    run_to(&mut lost, at(60));
-    let mut shorter = usual(&[("sequence-numbers", "on"), ("messages", "2")]);
-    run_to(&mut shorter, at(60));
-
-    assert_eq!(what_b_knows(&lost), what_b_knows(&shorter));
-    assert!(receiver(&lost).missing.is_empty());
-    let truth = verdict(&lost, "everything-noticed");
-    assert!(truth.broken(), "{truth:?}");
-    assert!(truth.why.contains("3 m3"), "{}", truth.why);
-    assert!(verdict(&shorter, "everything-noticed").holds);
+    let detection = verdict(&lost, "losses-detected");
+    assert!(detection.is_violated(), "{detection:?}");
     assert!(
-        verdict(&lost, "gap-noticed").why.contains("whether 3 exists"),
+        detection.reason.contains("A sent m2") && detection.reason.contains("B received m1, m3"),
+        "{}",
+        detection.reason
+    );
+    assert!(verdict(&late, "losses-detected").holds, "m2 is still in flight");
+    assert!(verdict(&never_sent, "losses-detected").holds, "no message was lost");
+    run_to(&mut late, at_ms(2_000));
+    assert_eq!(join_labels(&receiver(&late).received), "m1 m3 m2");
+}
+
+#[test]
+fn gap_does_not_distinguish_loss_from_delay() {
+    let mut lost = new_world(&[("sequence-numbers", "on")]);
+    drop_next(&mut lost, "Message", "2 m2");
+    run_to(&mut lost, at_ms(60));
+    assert_eq!(receiver(&lost).missing, SortedSet::from([2]));
+    assert!(verdict(&lost, "gap-detected").holds);
+    assert!(verdict(&lost, "losses-detected").holds);
+
+    let mut late = new_world(&[("sequence-numbers", "on")]);
+    run_to(&mut late, at_ms(10));
+    let m2 = find_message(&late, "Message", "2 m2");
+    late.apply(&Action::Delay(m2, Duration::secs(1))).unwrap();
+    run_to(&mut late, at_ms(60));
+    assert_eq!(receiver_state(&lost), receiver_state(&late));
+
+    run_to(&mut late, at_ms(2_000));
+    assert_eq!(receiver(&late).missing, SortedSet::new());
+    assert!(!verdict(&late, "gap-detected").holds);
+}
+
+#[test]
+fn sequence_numbers_miss_tail_loss() {
+    let mut lost = new_world(&[("sequence-numbers", "on")]);
+    drop_next(&mut lost, "Message", "3 m3");
+    run_to(&mut lost, at_ms(60));
+    let mut shorter = new_world(&[("sequence-numbers", "on"), ("messages", "2")]);
+    run_to(&mut shorter, at_ms(60));
+
+    assert_eq!(receiver_state(&lost), receiver_state(&shorter));
+    assert!(receiver(&lost).missing.is_empty());
+    let detection = verdict(&lost, "losses-detected");
+    assert!(detection.is_violated(), "{detection:?}");
+    assert!(detection.reason.contains("3 m3"), "{}", detection.reason);
+    assert!(verdict(&shorter, "losses-detected").holds);
+    assert!(
+        verdict(&lost, "gap-detected").reason.contains("whether 3 exists"),
         "{:?}",
-        verdict(&lost, "gap-noticed")
+        verdict(&lost, "gap-detected")
     );
 }
 
 #[test]
-fn all_k_copies_are_lost_with_probability_p_to_the_k() {
+fn k_copies_are_all_lost_with_probability_p_to_the_k() {
     let (mut sent, mut lost) = (0, 0);
     for seed in 0..20 {
         let knobs = [("messages", "100"), ("retries", "2"), ("sequence-numbers", "on"), ("loss", "50%")];
@@ -194,28 +198,28 @@ fn all_k_copies_are_lost_with_probability_p_to_the_k() {
         lost += sender(&world).sent.len() - receiver(&world).received.len();
     }
     assert_eq!(sent, 2_000);
-    // 0.5³ = 0.125; four standard deviations of 2,000 trials are 0.03.
-    let share = lost as f64 / sent as f64;
-    assert!((0.095..=0.155).contains(&share), "{share}");
+    // The expected rate is 0.5³ = 0.125. Over 2,000 trials, 0.03 is four standard deviations.
+    let loss_rate = lost as f64 / sent as f64;
+    assert!((0.095..=0.155).contains(&loss_rate), "{loss_rate}");
 }
 
 #[test]
-fn b_sends_no_stream_and_a_text_that_is_no_operation_is_refused_with_an_example() {
-    let mut world = usual(&[]);
+fn rejects_invalid_operations() {
+    let mut world = new_world(&[]);
     world.apply(&Action::Invoke(B, "send hello".to_owned())).unwrap();
     assert_eq!(world.history()[0].result.as_deref(), Some("refused"));
     for text in ["", "send", "send two words", "shout hello", &format!("send {}", "x".repeat(33))] {
-        let refused = world.apply(&Action::Invoke(A, text.to_owned())).unwrap_err().to_string();
-        assert!(refused.contains("send hello"), "{refused}");
+        let error = world.apply(&Action::Invoke(A, text.to_owned())).unwrap_err().to_string();
+        assert!(error.contains("send hello"), "{error}");
     }
 }
 
-/// The rules named at a node by the deliveries of a run, in order.
-fn rules_at(world: &mut World<UnreliableLink>, node: NodeId, until: Time) -> Vec<String> {
+/// Runs to time `until` and returns the IDs of the rules that `node` applied to incoming messages.
+fn rules_applied(world: &mut World<UnreliableLink>, node: NodeId, until: Time) -> Vec<String> {
     let mut rules = vec![];
     while world.next_due().is_some_and(|due| due <= until) {
         let event = world.step().unwrap();
-        if event.node == node && event.msg.is_some() {
+        if event.node == node && event.msg_id.is_some() {
             rules.push(world.narrate(&event, None).rule);
         }
     }
@@ -223,12 +227,12 @@ fn rules_at(world: &mut World<UnreliableLink>, node: NodeId, until: Time) -> Vec
 }
 
 #[test]
-fn a_message_is_lost_only_when_its_last_copy_is() {
+fn message_is_lost_only_after_its_last_copy() {
     let mut world = World::with(2, 1, &[("messages", "1"), ("retries", "1"), ("latency", "constant 5ms")]);
     for (time, holds) in [(0, true), (30, false)] {
-        run_to(&mut world, at(time));
-        let msg = flight(&world, "Message", "m1");
-        world.apply(&Action::Drop(msg)).unwrap();
-        assert_eq!(verdict(&world, "everything-noticed").holds, holds, "copy of {time} ms lost");
+        run_to(&mut world, at_ms(time));
+        let id = find_message(&world, "Message", "m1");
+        world.apply(&Action::Drop(id)).unwrap();
+        assert_eq!(verdict(&world, "losses-detected").holds, holds, "dropped the copy sent at {time} ms");
     }
 }

@@ -1,16 +1,16 @@
-//! Every action: how to generate it, which assumptions it breaks, and how to undo it.
+//! Generates random actions, and maps each action to the assumptions it breaks and the action that undoes it.
 
-use faultline_model::{Bandwidth, Cast, Clock, Correction, Kind, Latency, MsgId, NodeId, Span};
+use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Kind, Latency, MsgId, NodeId};
 use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Status, Workload};
 
 use crate::claims::Fault;
-use crate::random::Rng;
+use crate::random::Random;
 
 /// Picks the arguments of an action. Its methods return `None` if the world has no suitable target.
 pub struct Picker<'a> {
-    pub rng: Rng,
+    pub rng: Random,
     pub world: &'a dyn AnyWorld,
-    /// Whether delays may take their whole range. If not, they are short enough to wait out after healing.
+    /// Whether delays may span their full range. Otherwise, they are short enough to wait out after healing.
     pub extreme: bool,
 }
 
@@ -34,9 +34,9 @@ macro_rules! generators {
 generators! { p;
     4 Deliver(p.message()?);
     6 Fire(node, timer) where (node, timer) = p.timer();
-    1 Sync(p.due(|action| if let Action::Sync(node) = action { Some(node) } else { None })?);
-    1 Take(p.due(|action| if let Action::Take(node) = action { Some(node) } else { None })?);
-    1 Arrive(p.due(|action| if let Action::Arrive(session) = action { Some(session) } else { None })?);
+    1 Sync(p.enabled(|action| if let Action::Sync(node) = action { Some(node) } else { None })?);
+    1 ProcessNext(p.enabled(|action| if let Action::ProcessNext(node) = action { Some(node) } else { None })?);
+    1 IssueNextRequest(p.enabled(|action| if let Action::IssueNextRequest(session) = action { Some(session) } else { None })?);
     60 Invoke(node, text) where (node, text) = p.request();
     4 Drop(p.message()?);
     4 Delay(p.message()?, p.delay());
@@ -45,41 +45,41 @@ generators! { p;
     1 Heal(from, to) where (from, to) = p.link();
     5 Partition(p.groups());
     4 HealAll;
-    1 Lose(from, to, p.rng.chance()) where (from, to) = p.link();
-    1 Repeat(from, to, p.rng.chance()) where (from, to) = p.link();
-    1 Order(from, to, p.rng.one_in(2)) where (from, to) = p.link();
+    1 SetLoss(from, to, p.rng.probability()) where (from, to) = p.link();
+    1 SetDuplication(from, to, p.rng.probability()) where (from, to) = p.link();
+    1 SetFifo(from, to, p.rng.one_in(2)) where (from, to) = p.link();
     1 Latency(from, to, p.latency()) where (from, to) = p.link();
     1 Bandwidth(from, to, p.bandwidth()) where (from, to) = p.link();
     1 DropAll(from, to, p.message_kind()?) where (from, to) = p.link();
-    1 LetThrough(from, to, kind) where (from, to, kind) = p.dropped();
+    1 StopDropping(from, to, kind) where (from, to, kind) = p.drop_filter();
     2 Hold(from, to) where (from, to) = p.link();
-    2 Release(from, to) where (from, to) = p.held();
+    2 Release(from, to) where (from, to) = p.held_link();
     6 Crash(p.node());
     2 Kill(p.node());
-    12 Restart(p.node_that_is(Status::Down)?, if p.rng.one_in(3) { Disk::Empty } else { Disk::Kept });
+    12 Restart(p.node_with_status(Status::Down)?, if p.rng.one_in(3) { Disk::Empty } else { Disk::Kept });
     2 Pause(p.node());
-    3 Resume(p.node_that_is(Status::Paused)?);
-    1 Slow(p.node(), p.percent());
+    3 Resume(p.node_with_status(Status::Paused)?);
+    1 Slow(p.node(), p.slowdown_percent());
     1 Skew(p.node(), p.clock_offset());
-    1 Jump(p.node(), p.clock_offset());
-    1 Drift(p.node(), p.rng.signed(Clock::MAX_DRIFT as u64) as i32);
+    1 JumpClock(p.node(), p.clock_offset());
+    1 Drift(p.node(), p.rng.signed(Clock::MAX_DRIFT_PPM as u64) as i32);
     1 SyncClock(p.node(), p.node(), p.rng.pick(&[Correction::Step, Correction::Slew])?);
     2 DiskLatency(p.node(), Some(p.delay()));
-    1 DiskSlow(p.node(), p.percent());
+    1 DiskSlow(p.node(), p.slowdown_percent());
     2 DiskFull(p.node(), p.rng.one_in(2));
     1 Corrupt(p.node());
     2 Workload(Box::new(p.workload()));
     1 EndWorkload;
-    1 Add;
+    1 AddNode;
     1 Remove(p.node());
-    2 Lie(node, lie) where (node, lie) = p.lie();
-    2 Honest(p.liar()?);
+    2 MakeByzantine(node, behavior) where (node, behavior) = p.byzantine_behavior();
+    2 MakeHonest(p.byzantine_node()?);
     // The engine's record of a planned action that was refused. No menu or script offers it.
     0 Skip(String::new());
 }
 
-pub fn nodes(cast: &Cast) -> Vec<NodeId> {
-    cast.iter().filter(|(_, member)| !member.left).map(|(node, _)| node).collect()
+pub fn current_nodes(cast: &Cast) -> Vec<NodeId> {
+    cast.iter().filter(|(_, member)| !member.has_left).map(|(node, _)| node).collect()
 }
 
 impl Picker<'_> {
@@ -93,28 +93,28 @@ impl Picker<'_> {
     }
 
     fn node(&mut self) -> NodeId {
-        self.rng.pick(&nodes(self.world.cast())).expect("a node")
+        self.rng.pick(&current_nodes(self.world.cast())).expect("a node")
     }
 
-    fn node_where(&mut self, fits: impl Fn(NodeId) -> bool) -> Option<NodeId> {
-        let (all, start) = (nodes(self.world.cast()), self.node());
-        let (before, after) = all.split_at(all.partition_point(|&node| node < start));
-        after.iter().chain(before).copied().find(|&node| fits(node))
+    fn node_where(&mut self, predicate: impl Fn(NodeId) -> bool) -> Option<NodeId> {
+        let (candidates, start) = (current_nodes(self.world.cast()), self.node());
+        let (before, after) = candidates.split_at(candidates.partition_point(|&node| node < start));
+        after.iter().chain(before).copied().find(|&node| predicate(node))
     }
 
-    fn node_that_is(&mut self, status: Status) -> Option<NodeId> {
+    fn node_with_status(&mut self, status: Status) -> Option<NodeId> {
         let world = self.world;
         self.node_where(|node| world.node(node).is_some_and(|view| view.status == status))
     }
 
     fn link(&mut self) -> Option<(NodeId, NodeId)> {
         let (world, from) = (self.world, self.node());
-        Some((from, self.node_where(|to| world.linked(from, to))?))
+        Some((from, self.node_where(|to| world.has_link(from, to))?))
     }
 
     fn groups(&mut self) -> Vec<Vec<NodeId>> {
         let mut groups = vec![vec![]; self.rng.between(2, 3) as usize];
-        for node in nodes(self.world.cast()) {
+        for node in current_nodes(self.world.cast()) {
             let group = self.rng.between(0, groups.len() as u64 - 1);
             groups[group as usize].push(node);
         }
@@ -122,46 +122,48 @@ impl Picker<'_> {
         groups
     }
 
-    /// Picks among the things that the scheduler could do next.
-    fn due<T: Clone>(&mut self, select: fn(Action) -> Option<T>) -> Option<T> {
+    /// Picks one of the scheduler's enabled actions that `select` accepts.
+    fn enabled<T: Clone>(&mut self, select: fn(Action) -> Option<T>) -> Option<T> {
         self.rng.pick(&self.world.enabled().into_iter().filter_map(select).collect::<Vec<T>>())
     }
 
     fn message(&mut self) -> Option<MsgId> {
-        self.due(|action| if let Action::Deliver(msg) = action { Some(msg) } else { None })
+        self.enabled(|action| if let Action::Deliver(id) = action { Some(id) } else { None })
     }
 
     fn timer(&mut self) -> Option<(NodeId, u32)> {
-        self.due(|action| if let Action::Fire(node, timer) = action { Some((node, timer)) } else { None })
+        self.enabled(|action| if let Action::Fire(node, timer) = action { Some((node, timer)) } else { None })
     }
 
     fn message_kind(&mut self) -> Option<String> {
-        Some(self.rng.pick(&self.world.view().flights)?.kind)
+        Some(self.rng.pick(&self.world.view().in_flight)?.kind)
     }
 
-    fn dropped(&mut self) -> Option<(NodeId, NodeId, String)> {
+    fn drop_filter(&mut self) -> Option<(NodeId, NodeId, String)> {
         let view = self.world.view();
-        view.links.iter().find_map(|link| Some((link.from.node, link.to.node, link.dropped.first()?.clone())))
+        view.links
+            .iter()
+            .find_map(|link| Some((link.from.node, link.to.node, link.dropped_kinds.first()?.clone())))
     }
 
-    fn held(&mut self) -> Option<(NodeId, NodeId)> {
+    fn held_link(&mut self) -> Option<(NodeId, NodeId)> {
         self.world.view().links.iter().find(|link| link.held).map(|link| (link.from.node, link.to.node))
     }
 
-    fn lie(&mut self) -> Option<(NodeId, String)> {
+    fn byzantine_behavior(&mut self) -> Option<(NodeId, String)> {
         let node = self.node();
-        Some((node, self.rng.pick(&self.world.node(node)?.lies)?.id.to_owned()))
+        Some((node, self.rng.pick(&self.world.node(node)?.byzantine_behaviors)?.id.to_owned()))
     }
 
-    fn liar(&mut self) -> Option<NodeId> {
+    fn byzantine_node(&mut self) -> Option<NodeId> {
         let world = self.world;
-        self.node_where(|node| world.node(node).is_some_and(|view| view.lying.is_some()))
+        self.node_where(|node| world.node(node).is_some_and(|view| view.active_behavior.is_some()))
     }
 
-    /// Any operation that a node's menu offers, including administrative ones.
+    /// Picks any operation that a node's menu offers, including administrative ones.
     fn request(&mut self) -> Option<(NodeId, String)> {
         let world = self.world;
-        // Leader-based protocols refuse most requests elsewhere.
+        // Favor the leader, since other nodes refuse most requests.
         let is_leader = |node| world.node(node).is_some_and(|view| view.role == "leader");
         let leader = if self.rng.one_in(2) { self.node_where(is_leader) } else { None };
         let node = leader.or_else(|| self.node_where(|node| !world.forms(node).is_empty()))?;
@@ -171,21 +173,25 @@ impl Picker<'_> {
 
     fn workload(&mut self) -> Workload {
         let pace = if self.rng.one_in(2) {
-            Pace::Open(self.rng.magnitude(1, 1_000) as u32 * 1_000)
+            Pace::Open(self.rng.log_uniform(1, 1_000) as u32 * 1_000)
         } else {
             let outstanding = self.rng.between(1, 3) as u16;
-            Pace::Closed { outstanding, think: self.rng.span(Span::secs(1)), patience: Pace::PATIENCE }
+            Pace::Closed {
+                outstanding,
+                think: self.rng.duration(Duration::secs(1)),
+                timeout: Pace::DEFAULT_TIMEOUT,
+            }
         };
         let (keys, total) = (self.rng.between(1, 3) as u32, Some(self.rng.between(1, 12) as u32));
         Workload { keys, total, ..Workload::new(pace) }
     }
 
-    fn max_delay(&self) -> Span {
-        if self.extreme { Latency::MAX } else { Span::secs(1) }
+    fn max_delay(&self) -> Duration {
+        if self.extreme { Latency::MAX } else { Duration::secs(1) }
     }
 
-    fn delay(&mut self) -> Span {
-        self.rng.span(self.max_delay())
+    fn delay(&mut self) -> Duration {
+        self.rng.duration(self.max_delay())
     }
 
     fn latency(&mut self) -> Option<Latency> {
@@ -196,8 +202,8 @@ impl Picker<'_> {
         (!self.rng.one_in(4)).then(|| self.rng.bandwidth(if self.extreme { 1 } else { 100_000 }))
     }
 
-    fn percent(&mut self) -> u32 {
-        self.rng.magnitude(1, if self.extreme { Run::MAX_SLOW.into() } else { 500 }) as u32
+    fn slowdown_percent(&mut self) -> u32 {
+        self.rng.log_uniform(1, if self.extreme { Run::MAX_SLOWDOWN_PERCENT.into() } else { 500 }) as u32
     }
 
     fn clock_offset(&mut self) -> i64 {
@@ -211,14 +217,18 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
     match action {
         Action::Invoke(_, text) => vec![operation(text)],
         Action::Workload(_) => {
-            let forms = nodes(world.cast()).into_iter().flat_map(|node| world.forms(node));
+            let forms = current_nodes(world.cast()).into_iter().flat_map(|node| world.forms(node));
             forms.map(|form| operation(&form.example)).collect()
         }
-        Action::Drop(_) | Action::Cut(..) | Action::Partition(_) | Action::Lose(..) | Action::DropAll(..) => {
+        Action::Drop(_)
+        | Action::Cut(..)
+        | Action::Partition(_)
+        | Action::SetLoss(..)
+        | Action::DropAll(..) => {
             vec![Fault::Loss]
         }
-        Action::Duplicate(_) | Action::Repeat(..) => vec![Fault::Duplication],
-        Action::Deliver(_) | Action::Order(..) => vec![Fault::Reordering],
+        Action::Duplicate(_) | Action::SetDuplication(..) => vec![Fault::Duplication],
+        Action::Deliver(_) | Action::SetFifo(..) => vec![Fault::Reordering],
         Action::Delay(..) => vec![Fault::Delay, Fault::Reordering],
         Action::Latency(..)
         | Action::Bandwidth(..)
@@ -230,15 +240,15 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
         Action::Fire(..)
         | Action::Skew(..)
         | Action::Drift(..)
-        | Action::Jump(..)
+        | Action::JumpClock(..)
         | Action::SyncClock(..) => vec![Fault::ClockError],
         Action::Crash(node) | Action::Kill(node) => {
             let mut faults = vec![Fault::Crash, Fault::CrashOf(world.cast().role(*node))];
-            let role: Vec<NodeId> = world.cast().of_role(world.cast().role(*node)).collect();
+            let same_role: Vec<NodeId> = world.cast().of_role(world.cast().role(*node)).collect();
             let is_down =
                 |&&other: &&NodeId| world.node(other).is_some_and(|view| view.status == Status::Down);
             if world.cast().kind(*node) == Kind::Server
-                && 2 * (role.iter().filter(is_down).count() + 1) >= role.len()
+                && 2 * (same_role.iter().filter(is_down).count() + 1) >= same_role.len()
             {
                 faults.push(Fault::MajorityDown);
             }
@@ -247,30 +257,34 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
         Action::Restart(_, Disk::Kept) => vec![Fault::Restart],
         Action::Restart(_, Disk::Empty) => vec![Fault::Restart, Fault::DiskLoss],
         Action::Corrupt(_) => vec![Fault::DiskLoss],
-        Action::Lie(..) => vec![Fault::Lies],
-        Action::Add | Action::Remove(_) => vec![Fault::Membership],
-        Action::Sync(_) | Action::Take(_) | Action::Arrive(_) | Action::EndWorkload | Action::Skip(_) => {
+        Action::MakeByzantine(..) => vec![Fault::Byzantine],
+        Action::AddNode | Action::Remove(_) => vec![Fault::Membership],
+        Action::Sync(_)
+        | Action::ProcessNext(_)
+        | Action::IssueNextRequest(_)
+        | Action::EndWorkload
+        | Action::Skip(_) => {
             vec![]
         }
         Action::Heal(..)
         | Action::HealAll
-        | Action::LetThrough(..)
+        | Action::StopDropping(..)
         | Action::Release(..)
         | Action::Resume(_)
-        | Action::Honest(_) => vec![],
+        | Action::MakeHonest(_) => vec![],
     }
 }
 
 /// Returns the action that ends a lasting fault.
 pub fn repair(action: &Action) -> Option<Action> {
-    let never = faultline_model::Chance(0);
+    let never = faultline_model::Probability(0);
     Some(match *action {
         Action::Cut(..) | Action::Partition(_) => Action::HealAll,
-        Action::Lose(from, to, _) => Action::Lose(from, to, never),
-        Action::Repeat(from, to, _) => Action::Repeat(from, to, never),
+        Action::SetLoss(from, to, _) => Action::SetLoss(from, to, never),
+        Action::SetDuplication(from, to, _) => Action::SetDuplication(from, to, never),
         Action::Latency(from, to, _) => Action::Latency(from, to, None),
         Action::Bandwidth(from, to, _) => Action::Bandwidth(from, to, None),
-        Action::DropAll(from, to, ref kind) => Action::LetThrough(from, to, kind.clone()),
+        Action::DropAll(from, to, ref kind) => Action::StopDropping(from, to, kind.clone()),
         Action::Hold(from, to) => Action::Release(from, to),
         Action::Crash(node) | Action::Kill(node) => Action::Restart(node, Disk::Kept),
         Action::Pause(node) => Action::Resume(node),
@@ -279,7 +293,7 @@ pub fn repair(action: &Action) -> Option<Action> {
         Action::DiskLatency(node, _) => Action::DiskLatency(node, None),
         Action::DiskSlow(node, _) => Action::DiskSlow(node, 100),
         Action::DiskFull(node, true) => Action::DiskFull(node, false),
-        Action::Lie(node, _) => Action::Honest(node),
+        Action::MakeByzantine(node, _) => Action::MakeHonest(node),
         Action::Workload(_) => Action::EndWorkload,
         _ => return None,
     })

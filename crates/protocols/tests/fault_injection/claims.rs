@@ -1,19 +1,19 @@
-//! What each protocol claims and under which assumptions, as declared in `assumptions.txt`.
+//! Each protocol's claims and their assumptions, as declared in `assumptions.txt`.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fmt;
 use std::sync::LazyLock;
 
-use faultline_catalogue::{KnobInfo, ProtocolInfo};
+use faultline_catalog::{KnobInfo, ProtocolInfo};
 use faultline_model::KnobKind;
 use faultline_sim::Scenario;
 
-/// Broken variants that the test must catch: protocol, the rule to switch off, and the property that then fails.
+/// Broken variants that the test must catch, as (protocol, disabled rule, violated property).
 pub const MUTANTS: [(&str, &str, &str); 5] = [
     ("raft", "up-to-date", "leader-completeness"),
-    ("paxos", "adopt-highest", "chosen-value-stays"),
+    ("paxos", "adopt-highest", "chosen-value-stable"),
     ("two-phase-commit", "wait-for-decision", "atomic-commit"),
-    ("primary-backup", "test-and-set", "one-goes-on"),
+    ("primary-backup", "test-and-set", "no-split-brain"),
     ("lamport-clocks", "receive-rule", "clock-condition"),
 ];
 
@@ -22,10 +22,10 @@ pub const NEVER_RECOVERS: &str = "chain-replication";
 
 static ASSUMPTIONS: LazyLock<String> = LazyLock::new(|| {
     let path = concat!(env!("CARGO_MANIFEST_DIR"), "/tests/fault_injection/assumptions.txt");
-    std::fs::read_to_string(path).expect("the assumptions")
+    std::fs::read_to_string(path).expect("assumptions.txt should be readable")
 });
 
-/// Something that a run does and that a claim may rule out. `assumptions.txt` documents each.
+/// A kind of fault that a claim may exclude. Each kind is documented in `assumptions.txt`.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Fault {
     Loss,
@@ -38,7 +38,7 @@ pub enum Fault {
     MajorityDown,
     Restart,
     DiskLoss,
-    Lies,
+    Byzantine,
     Membership,
     Operation(String),
     /// A knob that sets a duration, a rate or a probability differs from its default.
@@ -60,7 +60,7 @@ impl Fault {
             ("disk-loss", "") => Fault::DiskLoss,
             ("membership", "") => Fault::Membership,
             ("tuning", "") => Fault::Tuning,
-            ("operation", word) => Fault::Operation(word.to_owned()),
+            ("operation", name) => Fault::Operation(name.to_owned()),
             _ => panic!("unknown fault `{text}`"),
         }
     }
@@ -70,7 +70,7 @@ impl Fault {
 pub enum Goal {
     /// This property holds after every event.
     Safety(&'static str),
-    /// This property comes true after the faults heal.
+    /// This property eventually holds after the faults heal.
     Liveness(&'static str),
     /// A new request completes after the faults heal.
     Progress,
@@ -99,21 +99,26 @@ pub struct Claim {
 }
 
 impl Claim {
-    /// The default: every rule is on and no node lies. Only liveness depends on timeouts that suit the network.
+    /// Creates the default claim, which assumes that every rule is on and no node is Byzantine. Liveness and
+    /// progress also assume default timing.
     pub fn strict(goal: Goal, info: &ProtocolInfo) -> Claim {
-        let rules = info.knobs.iter().filter(|it| matches!(it.knob.kind, KnobKind::Rule { .. }));
-        let mut excluded = BTreeSet::from([Fault::Lies]);
+        let rules = info.knobs.iter().filter(|entry| matches!(entry.knob.kind, KnobKind::Rule { .. }));
+        let mut excluded = BTreeSet::from([Fault::Byzantine]);
         if !matches!(goal, Goal::Safety(_)) {
             excluded.insert(Fault::Tuning);
         }
-        let knobs = rules.map(|it| (it.knob.name, vec!["on"])).collect();
+        let knobs = rules.map(|entry| (entry.knob.name, vec!["on"])).collect();
         Claim { goal, excluded, knobs, conditional: vec![], min_nodes: 1, max_nodes: u16::MAX }
     }
 
     fn assume(&mut self, assumption: &'static str, info: &ProtocolInfo) {
         let setting = |text: &'static str| {
             let (knob, values) = text.split_once(" = ").expect("`knob = value`");
-            assert!(info.knobs.iter().any(|it| it.knob.name == knob), "{} has no knob `{knob}`", info.slug);
+            assert!(
+                info.knobs.iter().any(|entry| entry.knob.name == knob),
+                "{} has no knob `{knob}`",
+                info.slug
+            );
             (knob, values)
         };
         if let Some(fault) = assumption.strip_prefix("no ") {
@@ -134,7 +139,7 @@ impl Claim {
         !faults.iter().any(|fault| self.excluded.contains(fault))
     }
 
-    /// Whether a knob may have this value.
+    /// Returns `true` if this claim's assumptions allow `knob` to have `value`.
     pub fn allows(&self, knob: &KnobInfo, value: &str) -> bool {
         if let Some(values) = self.knobs.get(knob.knob.name) {
             return values.contains(&value);
@@ -148,7 +153,7 @@ impl Claim {
         };
         let is_timing = matches!(
             knob.knob.kind,
-            KnobKind::Span { .. } | KnobKind::Latency | KnobKind::Bandwidth | KnobKind::Chance
+            KnobKind::Duration { .. } | KnobKind::Latency | KnobKind::Bandwidth | KnobKind::Probability
         );
         if is_timing && value != knob.default {
             faults.push(Fault::Tuning);
@@ -158,14 +163,18 @@ impl Claim {
 
     pub fn covers(&self, scenario: &Scenario, info: &ProtocolInfo) -> bool {
         let value = |knob: &KnobInfo| {
-            let set = scenario.set.iter().find(|(name, _)| name == knob.knob.name);
-            set.map_or(&knob.default, |(_, value)| value).clone()
+            let setting = scenario.overrides.iter().find(|(name, _)| name == knob.knob.name);
+            setting.map_or(&knob.default, |(_, value)| value).clone()
         };
-        let is =
-            |(name, wanted)| info.knobs.iter().any(|knob| knob.knob.name == name && value(knob) == wanted);
+        let has_setting = |(name, expected)| {
+            info.knobs.iter().any(|knob| knob.knob.name == name && value(knob) == expected)
+        };
         (self.min_nodes..=self.max_nodes).contains(&scenario.nodes)
             && info.knobs.iter().all(|knob| self.allows(knob, &value(knob)))
-            && self.conditional.iter().all(|&[required, condition]| is(required) || !is(condition))
+            && self
+                .conditional
+                .iter()
+                .all(|&[required, condition]| has_setting(required) || !has_setting(condition))
     }
 }
 
@@ -173,15 +182,15 @@ impl Claim {
 pub struct Spec {
     pub info: ProtocolInfo,
     pub claims: Vec<Claim>,
-    /// The request that tests progress, if not the first operation that a node offers.
+    /// The request used to test progress. Defaults to the first operation that a node offers.
     pub probe: Option<&'static str>,
 }
 
 impl Spec {
-    pub fn of(slug: &str) -> Spec {
-        let info = faultline_catalogue::describe(slug).expect("a protocol");
+    pub fn load(slug: &str) -> Spec {
+        let info = faultline_catalog::describe(slug).expect("a protocol");
         let scenario = Scenario { protocol: slug.to_owned(), ..Scenario::default() };
-        let verdicts = faultline_catalogue::build(&scenario).expect("the default scenario").verdicts();
+        let verdicts = faultline_catalog::build(&scenario).expect("the default scenario").verdicts();
         let goal = |name: &str| {
             let index = info.properties.iter().position(|property| property.id == name)?;
             let id = info.properties[index].id;
@@ -202,16 +211,16 @@ impl Spec {
                 continue;
             }
             for target in targets.split(", ") {
-                let is_meant = |claim: &Claim| match (target, &claim.goal) {
+                let is_targeted = |claim: &Claim| match (target, &claim.goal) {
                     ("all", _) | ("safety", Goal::Safety(_)) => true,
                     ("liveness", Goal::Liveness(_) | Goal::Progress) => true,
                     (_, goal) => goal.to_string() == target,
                 };
-                assert!(claims.iter().any(is_meant), "{slug} has no property `{target}`");
+                assert!(claims.iter().any(is_targeted), "{slug} has no property `{target}`");
                 if assumptions == "not guaranteed" {
-                    claims.retain(|claim| !is_meant(claim));
+                    claims.retain(|claim| !is_targeted(claim));
                 }
-                for claim in claims.iter_mut().filter(|claim| is_meant(claim)) {
+                for claim in claims.iter_mut().filter(|claim| is_targeted(claim)) {
                     assumptions.split(", ").for_each(|assumption| claim.assume(assumption, &info));
                 }
             }
@@ -230,6 +239,6 @@ fn section(slug: &str) -> impl Iterator<Item = &'static str> {
 #[test]
 fn every_section_names_a_protocol() {
     for slug in ASSUMPTIONS.lines().filter_map(|line| line.strip_prefix('[')?.strip_suffix(']')) {
-        faultline_catalogue::find(slug).unwrap();
+        faultline_catalog::find(slug).unwrap();
     }
 }

@@ -1,11 +1,11 @@
 //! Fault injection over the whole catalog.
 //!
-//! Every protocol is run with random knobs, cluster sizes, operations and faults. No run may panic or livelock. Each
-//! of the protocol's [`Claim`]s must hold in every run that meets the claim's assumptions, which `assumptions.txt`
-//! declares. A failing run is shrunk and printed as a script for `faultline run`.
+//! Every protocol is run with random knobs, cluster sizes, operations and faults. No run may panic or
+//! livelock. Each of the protocol's [`Claim`]s must hold in every run that meets the claim's assumptions,
+//! which `assumptions.txt` declares. A failing run is shrunk and printed as a script for `faultline run`.
 //!
-//! `FAULTLINE_SEEDS` sets the number of runs per protocol, or a range of seeds such as `200..10000`. This is a test
-//! program of its own so that a long soak doesn't rerun the other tests.
+//! `FAULTLINE_SEEDS` sets the number of runs per protocol, or a range of seeds such as `200..10000`. This is
+//! a separate test binary so that a long soak doesn't rerun the other tests.
 
 mod actions;
 mod case;
@@ -29,7 +29,7 @@ macro_rules! survives_faults {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
         #[test]
         fn $module() {
-            check(&Spec::of($slug));
+            check(&Spec::load($slug));
         }
     )+};
 }
@@ -70,7 +70,7 @@ fn check(spec: &Spec) {
 fn every_kind_of_action_takes_effect() {
     let mut missing: BTreeSet<&str> = VERBS.iter().copied().filter(|&verb| verb != "skip").collect();
     for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "service"] {
-        let spec = Spec::of(slug);
+        let spec = Spec::load(slug);
         for seed in 0..DEFAULT_SEEDS {
             if missing.is_empty() {
                 return;
@@ -82,7 +82,7 @@ fn every_kind_of_action_takes_effect() {
     assert!(missing.is_empty(), "never applied: {missing:?}");
 }
 
-/// Finds and shrinks a run in which `goal` fails, and replays the printed script. Returns the replay's error.
+/// Finds and shrinks a run in which `goal` fails, then replays its script. Returns the failing statement.
 fn find_and_replay(spec: &Spec, goal: &Goal) -> Option<String> {
     let failure = Failure::Unmet(goal.clone());
     let mut cases = (0..5_000).map(|seed| Case::generate(spec, seed));
@@ -92,18 +92,18 @@ fn find_and_replay(spec: &Spec, goal: &Goal) -> Option<String> {
     assert!(shrunk.steps.len() < case.steps.len());
     let script = Script::parse(&shrunk.script(spec)).expect("a valid script");
     let scenario = script.scenario(Scenario::default());
-    let world = faultline_catalogue::build(&scenario).expect("a valid scenario");
+    let world = faultline_catalog::build(&scenario).expect("a valid scenario");
     let mut timeline = Timeline::new(scenario, world);
     let error = script.run(&mut timeline).err().map(|failure| failure.statement);
     assert_eq!(timeline.digest(), shrunk.run(spec).digest, "the script replays the same run");
     error
 }
 
-/// Each protocol's rule switches are ready-made mutants.
+/// Uses the protocols' rule switches as ready-made mutants.
 #[test]
-fn a_protocol_with_a_rule_switched_off_is_caught() {
+fn detects_disabled_rule() {
     for (slug, rule, property) in claims::MUTANTS {
-        let mut spec = Spec::of(slug);
+        let mut spec = Spec::load(slug);
         let goal = Goal::Safety(property);
         spec.claims.retain(|claim| claim.goal == goal);
         spec.claims[0].knobs.insert(rule, vec!["off"]);
@@ -112,8 +112,8 @@ fn a_protocol_with_a_rule_switched_off_is_caught() {
 }
 
 #[test]
-fn a_protocol_that_does_not_recover_is_caught() {
-    let mut spec = Spec::of(claims::NEVER_RECOVERS);
+fn detects_failure_to_recover() {
+    let mut spec = Spec::load(claims::NEVER_RECOVERS);
     spec.claims = vec![Claim::strict(Goal::Progress, &spec.info)];
     assert!(find_and_replay(&spec, &Goal::Progress).is_some_and(|line| line.starts_with("expect")));
 }

@@ -1,17 +1,19 @@
 //! Random knob values and operations.
 
-use faultline_catalogue::KnobInfo;
-use faultline_model::{Bandwidth, Cast, Chance, Draw, KnobKind, Latency, OpForm, ParamField, Purpose, Span};
+use faultline_catalog::KnobInfo;
+use faultline_model::{
+    Bandwidth, Cast, Duration, KnobKind, Latency, OpForm, ParamField, Probability, Purpose, Rng,
+};
 
-pub struct Rng(Draw);
+pub struct Random(Rng);
 
-impl Rng {
-    pub fn new(seed: u64) -> Rng {
-        Rng(Draw::new(seed, Purpose::new("fault injection"), 0, 0))
+impl Random {
+    pub fn new(seed: u64) -> Random {
+        Random(Rng::new(seed, Purpose::new("fault injection"), 0, 0))
     }
 
     pub fn bits(&mut self) -> u64 {
-        self.0.bits()
+        self.0.next_u64()
     }
 
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
@@ -27,8 +29,8 @@ impl Rng {
         Some(items[self.between(0, last as u64) as usize].clone())
     }
 
-    /// Any number in the range. Every order of magnitude is equally likely, and both ends are likelier.
-    pub fn magnitude(&mut self, low: u64, high: u64) -> u64 {
+    /// Returns a number in `low..=high`, roughly log-uniform and with extra weight on both endpoints.
+    pub fn log_uniform(&mut self, low: u64, high: u64) -> u64 {
         match self.between(0, 15) {
             0 => low,
             1 => high,
@@ -40,53 +42,53 @@ impl Rng {
     }
 
     pub fn signed(&mut self, max: u64) -> i64 {
-        self.magnitude(0, max) as i64 * if self.one_in(2) { -1 } else { 1 }
+        self.log_uniform(0, max) as i64 * if self.one_in(2) { -1 } else { 1 }
     }
 
-    pub fn span(&mut self, max: Span) -> Span {
+    pub fn duration(&mut self, max: Duration) -> Duration {
         if self.one_in(2) {
-            Span(self.magnitude(0, max.0))
+            Duration(self.log_uniform(0, max.0))
         } else {
-            Span::millis(self.magnitude(0, max.0 / 1_000))
+            Duration::millis(self.log_uniform(0, max.0 / 1_000))
         }
     }
 
-    pub fn chance(&mut self) -> Chance {
-        Chance(self.magnitude(0, 100) as u32 * 10_000)
+    pub fn probability(&mut self) -> Probability {
+        Probability(self.log_uniform(0, 100) as u32 * 10_000)
     }
 
     pub fn bandwidth(&mut self, min: u64) -> Bandwidth {
-        Bandwidth(self.magnitude(min, Bandwidth::MAX.0))
+        Bandwidth(self.log_uniform(min, Bandwidth::MAX.0))
     }
 
-    pub fn latency(&mut self, max: Span) -> Latency {
-        let (one, other) = (self.span(max), self.span(max));
+    pub fn latency(&mut self, max: Duration) -> Latency {
+        let (a, b) = (self.duration(max), self.duration(max));
         let latency = match self.between(0, 4) {
-            0 => Latency::Constant(one),
-            1 => Latency::Uniform(one.min(other), one.max(other)),
-            2 => Latency::Normal(one, other),
-            3 => Latency::Exponential(one),
-            _ => Latency::Pareto(one, self.between(15, 40) as u32 * 100),
+            0 => Latency::Constant(a),
+            1 => Latency::Uniform(a.min(b), a.max(b)),
+            2 => Latency::Normal(a, b),
+            3 => Latency::Exponential(a),
+            _ => Latency::Pareto(a, self.between(15, 40) as u32 * 100),
         };
-        let is_valid = Latency::read(&latency.write(), &KnobKind::Latency).is_ok();
-        if is_valid { latency } else { Latency::Constant(one) }
+        let is_valid = Latency::parse(&latency.format(), &KnobKind::Latency).is_ok();
+        if is_valid { latency } else { Latency::Constant(a) }
     }
 
-    /// Any valid value of a knob.
+    /// Returns a random valid value for `knob`.
     pub fn knob_value(&mut self, knob: &KnobInfo) -> String {
         match knob.knob.kind {
-            KnobKind::Flag | KnobKind::Rule { .. } => self.one_in(2).write(),
-            KnobKind::Span { min, max } => (min + self.span(Span(max.0 - min.0))).write(),
-            KnobKind::Count { min, max } => self.magnitude(min, max).write(),
-            KnobKind::Chance => self.chance().write(),
+            KnobKind::Flag | KnobKind::Rule { .. } => self.one_in(2).format(),
+            KnobKind::Duration { min, max } => (min + self.duration(Duration(max.0 - min.0))).format(),
+            KnobKind::Count { min, max } => self.log_uniform(min, max).format(),
+            KnobKind::Probability => self.probability().format(),
             KnobKind::Choice { options } => self.pick(options).expect("an option").to_owned(),
-            KnobKind::Latency => self.latency(Latency::MAX).write(),
-            KnobKind::Bandwidth => self.bandwidth(1).write(),
-            KnobKind::Texts => self.pick(&["a", "a|b|a", "café|東京"]).expect("a text").to_owned(),
+            KnobKind::Latency => self.latency(Latency::MAX).format(),
+            KnobKind::Bandwidth => self.bandwidth(1).format(),
+            KnobKind::StringList => self.pick(&["a", "a|b|a", "café|東京"]).expect("a text").to_owned(),
         }
     }
 
-    /// An operation of that form, with random keys, values, numbers and node names. It may be invalid.
+    /// Fills in `form` with random keys, values, numbers and node names. The result may be invalid.
     pub fn operation(&mut self, form: &OpForm, cast: &Cast) -> String {
         let mut text = String::new();
         for piece in form.template.split_inclusive([' ', ',', '=']) {
@@ -95,7 +97,7 @@ impl Rng {
                 _ if text.is_empty() => word.to_owned(),
                 "{key}" => format!("k{}", 1 + u8::from(self.one_in(4))),
                 "{value}" | "{old}" => self.between(1, 1_000_000).to_string(),
-                _ if word.parse::<u64>().is_ok() && self.one_in(2) => self.magnitude(0, 1_000).to_string(),
+                _ if word.parse::<u64>().is_ok() && self.one_in(2) => self.log_uniform(0, 1_000).to_string(),
                 _ if is_node_name(word, cast) && !self.one_in(8) => {
                     let names: Vec<&str> = cast.iter().map(|(_, member)| member.name.as_str()).collect();
                     self.pick(&names).expect("a node").to_owned()
@@ -108,7 +110,7 @@ impl Rng {
     }
 }
 
-/// Examples may name a node that this run doesn't have.
+/// Returns `true` if `word` looks like a node name. Examples may name a node that this run doesn't have.
 fn is_node_name(word: &str, cast: &Cast) -> bool {
     word.starts_with(char::is_uppercase) || cast.find(word).is_some()
 }

@@ -1,4 +1,4 @@
-//! Executes a random run, checks it, and writes it down as a script.
+//! Executes a random run, checks it, and records it as a script.
 
 use std::cell::{Cell, RefCell};
 use std::collections::BTreeSet;
@@ -7,23 +7,23 @@ use std::hint::black_box;
 use std::panic::{self, AssertUnwindSafe};
 use std::sync::Once;
 
-use faultline_model::{Kind, NodeId, Span};
+use faultline_model::{Duration, Kind, NodeId};
 use faultline_sim::{Action, AnyWorld, Event, Scenario, Status, describe_action};
 
-use crate::actions::{Picker, faults, nodes, repair};
+use crate::actions::{Picker, current_nodes, faults, repair};
 use crate::case::{Case, Step};
 use crate::claims::{Claim, Fault, Goal, Spec};
-use crate::random::Rng;
+use crate::random::Random;
 
-/// The most events between two steps.
+/// The maximum number of events that a [`Step::Wait`] runs.
 const EVENTS_PER_STEP: u32 = 60;
-/// The most events to wait for a goal after the faults have healed.
+/// The maximum number of events to wait for a goal after the faults have healed.
 const RECOVERY_EVENTS: u32 = 20_000;
-/// How long to wait for a request to complete or a property to come true.
-const RECOVERY_TIME: Span = Span::secs(120);
-/// How often a client retries a new request that is refused, for example while a lease runs out.
-const ATTEMPTS: u32 = 20;
-/// This many events without time passing, beyond the work already queued, are a livelock.
+/// The maximum time to wait for a request to complete or a property to hold.
+const RECOVERY_TIME: Duration = Duration::secs(120);
+/// The number of attempts at a request that keeps failing, for example until a lease expires.
+const MAX_ATTEMPTS: u32 = 20;
+/// The number of events at a single instant, beyond the work already queued, that counts as a livelock.
 const LIVELOCK_EVENTS: u32 = 10_000;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -52,16 +52,16 @@ pub struct Outcome {
     /// The verbs of the actions that took effect.
     pub verbs: BTreeSet<&'static str>,
     pub digest: u64,
-    /// The lines of the script, if one was asked for.
+    /// The lines of the script, if one is being recorded.
     lines: Option<Vec<String>>,
-    /// Events that have run since the last line.
-    unrecorded: u32,
+    /// The number of events since the last recorded line.
+    unrecorded_events: u32,
     evidence: String,
 }
 
 impl Outcome {
     fn record(&mut self, line: impl FnOnce() -> String) {
-        let events = std::mem::take(&mut self.unrecorded);
+        let events = std::mem::take(&mut self.unrecorded_events);
         if let Some(lines) = &mut self.lines {
             lines.extend((events > 0).then(|| format!("run {events} events")));
             lines.extend(Some(line()).filter(|line| !line.is_empty()));
@@ -78,29 +78,29 @@ impl Case {
     pub fn script(&self, spec: &Spec) -> String {
         let mut outcome = self.execute(spec, Outcome { lines: Some(vec![]), ..Outcome::default() });
         outcome.record(String::new);
-        let Scenario { protocol, nodes, seed, set, .. } = &self.scenario;
+        let Scenario { protocol, nodes, seed, overrides, .. } = &self.scenario;
         let failure = outcome.failure.expect("a failing run");
         let mut text = format!("# {failure}\n# {}\n", outcome.evidence.replace('\n', " "));
         writeln!(text, "protocol {protocol}\nnodes {nodes}\nseed {seed}").unwrap();
-        set.iter().for_each(|(knob, value)| writeln!(text, "set {knob} = {value}").unwrap());
+        overrides.iter().for_each(|(knob, value)| writeln!(text, "set {knob} = {value}").unwrap());
         outcome.lines.iter().flatten().for_each(|line| writeln!(text, "{line}").unwrap());
         text
     }
 
     fn execute(&self, spec: &Spec, mut outcome: Outcome) -> Outcome {
         let result = catch_panic(|| {
-            let world = faultline_catalogue::build(&self.scenario).unwrap_or_else(|error| panic!("{error}"));
+            let world = faultline_catalog::build(&self.scenario).unwrap_or_else(|error| panic!("{error}"));
             let covers = |&index: &usize| spec.claims[index].covers(&self.scenario, &spec.info);
             outcome.checked = (0..spec.claims.len()).filter(covers).collect();
             let target = self.target.map(|index| &spec.claims[index]);
-            let instant_links = self.scenario.set.iter().any(|(knob, _)| knob == "latency");
+            let instant_links = self.scenario.overrides.iter().any(|(knob, _)| knob == "latency");
             let mut runner = Runner {
                 spec,
                 target,
                 world,
                 outcome: &mut outcome,
                 repairs: vec![],
-                stalled: 0,
+                stalled_events: 0,
                 instant_links,
             };
             let result = runner.play(&self.steps);
@@ -145,9 +145,9 @@ struct Runner<'a> {
     outcome: &'a mut Outcome,
     /// The actions that end the faults injected so far.
     repairs: Vec<Action>,
-    /// How many events have run since time last passed.
-    stalled: u32,
-    /// Whether a link's latency was changed and so may be zero, which lets a healthy protocol run in no time.
+    /// The number of events since time last advanced.
+    stalled_events: u32,
+    /// Whether a link's latency was changed and may be zero, in which case stalled time isn't a livelock.
     instant_links: bool,
 }
 
@@ -157,7 +157,7 @@ impl<'a> Runner<'a> {
             match step {
                 Step::Act(seed) => self.inject(seed)?,
                 Step::Events(count) => (0..count).try_for_each(|_| self.step().map(drop))?,
-                Step::Wait(span) => drop(self.run_until(span, EVENTS_PER_STEP, |_| false)?),
+                Step::Wait(duration) => drop(self.run_until(duration, EVENTS_PER_STEP, |_| false)?),
                 Step::Render => self.render(),
             }
         }
@@ -173,7 +173,7 @@ impl<'a> Runner<'a> {
 
     fn inject(&mut self, seed: u64) -> Result<(), Failure> {
         let extreme = self.target.is_none_or(|claim| matches!(claim.goal, Goal::Safety(_)));
-        let mut picker = Picker { rng: Rng::new(seed), world: self.world.as_ref(), extreme };
+        let mut picker = Picker { rng: Random::new(seed), world: self.world.as_ref(), extreme };
         let Some(action) = picker.action() else { return Ok(()) };
         if self.apply(&action)? {
             self.instant_links |= matches!(action, Action::Latency(..));
@@ -193,11 +193,11 @@ impl<'a> Runner<'a> {
 
     /// Applies an action, unless the engine refuses it, and drops the claims that don't tolerate `faults`.
     fn force(&mut self, action: &Action, faults: &[Fault]) -> Result<bool, Failure> {
-        // The line is written first, so that it's there if the action panics.
-        let before = (self.outcome.lines.clone(), self.outcome.unrecorded);
+        // Record the line first, so that the script includes it even if the action panics.
+        let before = (self.outcome.lines.clone(), self.outcome.unrecorded_events);
         self.outcome.record(|| describe_action(action, self.world.as_ref()).expect("its target exists"));
         let Ok(event) = self.world.apply(action) else {
-            (self.outcome.lines, self.outcome.unrecorded) = before;
+            (self.outcome.lines, self.outcome.unrecorded_events) = before;
             return Ok(false);
         };
         self.outcome.verbs.insert(action.verb());
@@ -208,36 +208,36 @@ impl<'a> Runner<'a> {
 
     fn step(&mut self) -> Result<Option<Event>, Failure> {
         let Some(due) = self.world.next_due() else { return Ok(None) };
-        self.stalled = if due == self.world.now() { self.stalled + 1 } else { 0 };
-        self.outcome.unrecorded += 1;
+        self.stalled_events = if due == self.world.now() { self.stalled_events + 1 } else { 0 };
+        self.outcome.unrecorded_events += 1;
         let event = self.world.step();
-        if let Some(event) = event.filter(|_| self.world.events().is_multiple_of(8)) {
+        if let Some(event) = event.filter(|_| self.world.event_count().is_multiple_of(8)) {
             black_box(self.world.narrate(&event, None));
         }
         // Properties get more expensive as history grows, so long recoveries check them less often.
-        if self.world.events().is_multiple_of(1 + (self.world.events() / 500).pow(2)) {
+        if self.world.event_count().is_multiple_of(1 + (self.world.event_count() / 500).pow(2)) {
             self.check_safety()?;
         }
         Ok(event)
     }
 
-    /// Runs until `done`, for at most that time and that many events. Returns whether it is done.
+    /// Runs until `done` holds, for at most `duration` and `max_events`. Returns `true` if it holds.
     fn run_until(
         &mut self,
-        span: Span,
-        events: u32,
+        duration: Duration,
+        max_events: u32,
         done: impl Fn(&dyn AnyWorld) -> bool,
     ) -> Result<bool, Failure> {
-        let (end, unrecorded) = (self.world.now() + span, self.outcome.unrecorded);
-        for count in 0..events {
-            // `done` is expensive, so long waits look less often.
+        let (end, unrecorded) = (self.world.now() + duration, self.outcome.unrecorded_events);
+        for count in 0..max_events {
+            // `done` is expensive, so long waits check it less often.
             if count.is_multiple_of(1 + count / 8) && done(self.world.as_ref()) {
                 return Ok(true);
             }
             if self.world.next_due().is_none_or(|due| due > end) {
                 self.world.wait(end);
-                self.outcome.unrecorded = unrecorded;
-                self.outcome.record(|| format!("run {span}"));
+                self.outcome.unrecorded_events = unrecorded;
+                self.outcome.record(|| format!("run {duration}"));
                 break;
             }
             self.step()?;
@@ -247,18 +247,17 @@ impl<'a> Runner<'a> {
 
     fn check_safety(&mut self) -> Result<(), Failure> {
         let is_safety = |claim: &Claim| matches!(claim.goal, Goal::Safety(_));
-        if !self.claims().any(is_safety) || self.world.broken(None).is_none() {
+        if !self.claims().any(is_safety) || self.world.violation(None).is_none() {
             return Ok(());
         }
-        let is_broken =
-            |claim: &&Claim| matches!(claim.goal, Goal::Safety(id) if self.world.broken(Some(id)).is_some());
-        let broken = self.claims().find(is_broken);
-        broken.map_or(Ok(()), |claim| self.property_fails(&claim.goal))
+        let is_violated = |claim: &&Claim| matches!(claim.goal, Goal::Safety(id) if self.world.violation(Some(id)).is_some());
+        let violated = self.claims().find(is_violated);
+        violated.map_or(Ok(()), |claim| self.report_violation(&claim.goal))
     }
 
-    fn property_fails(&mut self, goal: &Goal) -> Result<(), Failure> {
+    fn report_violation(&mut self, goal: &Goal) -> Result<(), Failure> {
         let verdict = self.world.verdicts().into_iter().find(|verdict| verdict.property == goal.to_string());
-        self.outcome.evidence = verdict.expect("a property").why;
+        self.outcome.evidence = verdict.expect("a property").reason;
         self.outcome.record(|| format!("expect holds {goal}"));
         Err(Failure::Unmet(goal.clone()))
     }
@@ -267,22 +266,22 @@ impl<'a> Runner<'a> {
         let world = self.world.as_ref();
         let view = world.view();
         black_box((world.history(), world.fingerprint()));
-        view.nodes.iter().take(8).for_each(|node| drop(black_box(world.detail(node.node))));
-        view.flights.iter().take(8).for_each(|flight| drop(black_box(world.payload(flight.msg))));
+        view.nodes.iter().take(8).for_each(|node| drop(black_box(world.node_state(node.node))));
+        view.in_flight.iter().take(8).for_each(|message| drop(black_box(world.payload(message.msg_id))));
     }
 
-    /// If the run ends with time standing still, checks that it moves again.
+    /// If time has stalled at the end of the run, checks that it eventually advances.
     fn check_livelock(&mut self) -> Result<(), Failure> {
-        if self.stalled < EVENTS_PER_STEP || self.instant_links {
+        if self.stalled_events < EVENTS_PER_STEP || self.instant_links {
             return Ok(());
         }
         let mut world = self.world.fork();
-        let (now, queued) = (world.now(), world.enabled().len() as u32 + world.load().waiting);
+        let (now, queued) = (world.now(), world.enabled().len() as u32 + world.load().queued_inputs);
         let limit = LIVELOCK_EVENTS + 4 * queued;
         if (0..limit).any(|_| world.step().is_none_or(|event| event.at > now)) {
             return Ok(());
         }
-        self.outcome.unrecorded += limit;
+        self.outcome.unrecorded_events += limit;
         Err(Failure::Livelock)
     }
 
@@ -290,7 +289,7 @@ impl<'a> Runner<'a> {
     fn recover(&mut self) -> Result<(), Failure> {
         let target = self.target.filter(|target| self.claims().any(|claim| claim.goal == target.goal));
         let spec = self.spec;
-        // Other runs may have delays that take too many events to wait out.
+        // Skip other liveness claims, since this run's delays may take too many events to wait out.
         self.outcome.checked.retain(|&index| {
             let goal = &spec.claims[index].goal;
             matches!(goal, Goal::Safety(_)) || target.is_some_and(|target| target.goal == *goal)
@@ -298,20 +297,21 @@ impl<'a> Runner<'a> {
         for action in std::mem::take(&mut self.repairs).iter().rev() {
             self.apply(action)?;
         }
-        self.run_until(Span::secs(2), 2 * EVENTS_PER_STEP, |_| false)?;
+        self.run_until(Duration::secs(2), 2 * EVENTS_PER_STEP, |_| false)?;
         match target.map(|claim| &claim.goal) {
             Some(Goal::Progress) => self.check_progress(),
             Some(goal @ Goal::Liveness(id)) => {
-                // Properties such as "a value is learned" need a request to be about.
+                // Properties such as "a value is learned" can only hold after at least one request.
                 if let Some((node, request)) = self.probe().filter(|_| self.world.history().is_empty()) {
                     self.apply(&Action::Invoke(node, request))?;
                 }
-                let holds =
-                    |world: &dyn AnyWorld| world.verdicts().iter().any(|it| it.property == *id && it.holds);
+                let holds = |world: &dyn AnyWorld| {
+                    world.verdicts().iter().any(|verdict| verdict.property == *id && verdict.holds)
+                };
                 if self.run_until(RECOVERY_TIME, RECOVERY_EVENTS, holds)? {
                     Ok(())
                 } else {
-                    self.property_fails(goal)
+                    self.report_violation(goal)
                 }
             }
             Some(Goal::Safety(_)) | None => Ok(()),
@@ -321,7 +321,7 @@ impl<'a> Runner<'a> {
     /// Returns a running node, a client if possible, and a request for it.
     fn probe(&self) -> Option<(NodeId, String)> {
         let world = self.world.as_ref();
-        let mut candidates = nodes(world.cast());
+        let mut candidates = current_nodes(world.cast());
         let is_client =
             |&node: &NodeId| world.cast().kind(node) == Kind::Client && !world.forms(node).is_empty();
         if candidates.iter().any(is_client) {
@@ -340,7 +340,7 @@ impl<'a> Runner<'a> {
             return Ok(());
         };
         let mut result = None;
-        for _ in 0..ATTEMPTS {
+        for _ in 0..MAX_ATTEMPTS {
             let index = self.world.history().len();
             assert!(self.force(&Action::Invoke(node, request.clone()), &[])?, "`{request}` was refused");
             self.run_until(RECOVERY_TIME, RECOVERY_EVENTS, |world| world.history()[index].result.is_some())?;
@@ -352,7 +352,7 @@ impl<'a> Runner<'a> {
             if result.is_none() {
                 break;
             }
-            self.run_until(Span::secs(5), RECOVERY_EVENTS, |_| false)?;
+            self.run_until(Duration::secs(5), RECOVERY_EVENTS, |_| false)?;
         }
         let result = result.unwrap_or_else(|| "open".to_owned());
         self.outcome.evidence = format!("the last `{request}` is {result}");

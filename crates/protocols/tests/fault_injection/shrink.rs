@@ -14,7 +14,7 @@ pub fn shrink(mut case: Case, spec: &Spec, failure: &Failure) -> Case {
             *case = simpler;
         }
     };
-    let size = |case: &Case| (case.steps.len(), case.scenario.set.len(), case.scenario.nodes);
+    let size = |case: &Case| (case.steps.len(), case.scenario.overrides.len(), case.scenario.nodes);
     loop {
         let before = size(&case);
         for width in [32, 8, 2, 1] {
@@ -24,8 +24,8 @@ pub fn shrink(mut case: Case, spec: &Spec, failure: &Failure) -> Case {
                 });
             }
         }
-        for index in (0..case.scenario.set.len()).rev() {
-            attempt(&mut case, &|case| drop(case.scenario.set.remove(index)));
+        for index in (0..case.scenario.overrides.len()).rev() {
+            attempt(&mut case, &|case| drop(case.scenario.overrides.remove(index)));
         }
         for nodes in (1..case.scenario.nodes).rev() {
             attempt(&mut case, &|case| case.scenario.nodes = nodes);

@@ -1,79 +1,79 @@
-//! The golden runs: every script of every protocol plays to its end, and everything that it expects is so.
-//! Other tests take single scripts from here.
+//! Runs every protocol's golden scripts, and provides helpers for loading a script in other tests.
 
 use std::path::PathBuf;
 
 use faultline_model::Protocol;
 use faultline_sim::script::{Header, Script, Statement};
-use faultline_sim::{Scenario, Timeline, What};
+use faultline_sim::{EventKind, Scenario, Timeline};
 
-macro_rules! every_script_plays {
+macro_rules! golden_tests {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
         #[test]
         fn $module() {
-            play_all::<faultline_protocols::$module::$protocol>();
+            run_all::<faultline_protocols::$module::$protocol>();
         }
     )+};
 }
 
-faultline_protocols::every_protocol!(every_script_plays);
+faultline_protocols::every_protocol!(golden_tests);
 
-/// All scripts of a protocol, by name.
-fn scripts<P: Protocol>() -> Vec<(String, Script)> {
-    let folder: PathBuf = [env!("CARGO_MANIFEST_DIR"), "scripts", P::ABOUT.slug].iter().collect();
-    let files = std::fs::read_dir(folder).expect("the folder of the scripts");
-    let paths = files.map(|file| file.expect("a file").path());
-    let mut found: Vec<(String, Script)> = paths
+/// Loads all of a protocol's scripts, sorted by name.
+fn load_scripts<P: Protocol>() -> Vec<(String, Script)> {
+    let dir: PathBuf = [env!("CARGO_MANIFEST_DIR"), "scripts", P::METADATA.slug].iter().collect();
+    let files = std::fs::read_dir(dir).expect("failed to read the script directory");
+    let paths = files.map(|file| file.expect("failed to read a directory entry").path());
+    let mut scripts: Vec<(String, Script)> = paths
         .filter(|path| path.extension().is_some_and(|extension| extension == "txt"))
         .map(|path| {
-            let name = path.file_stem().expect("a name").to_string_lossy().into_owned();
-            let text = std::fs::read_to_string(&path).expect("a text");
+            let name =
+                path.file_stem().expect("a script should have a file name").to_string_lossy().into_owned();
+            let text = std::fs::read_to_string(&path).expect("failed to read the script");
             let script = Script::parse(&text).unwrap_or_else(|error| panic!("{name}: {error}"));
             (name, script)
         })
         .collect();
-    found.sort_by(|a, b| a.0.cmp(&b.0));
-    found
+    scripts.sort_by(|a, b| a.0.cmp(&b.0));
+    scripts
 }
 
-/// The script of that name.
+/// Loads the script called `name`.
 pub fn script<P: Protocol>(name: &str) -> Script {
-    scripts::<P>().into_iter().find(|(other, _)| other == name).expect("a golden script").1
+    load_scripts::<P>().into_iter().find(|(other, _)| other == name).expect("no such golden script").1
 }
 
-/// The script of that name without its line that sets `knob`.
+/// Loads the script called `name` and removes the line that sets `knob`.
 pub fn script_without<P: Protocol>(name: &str, knob: &str) -> Script {
     let mut script = script::<P>(name);
-    let lines = script.lines.len();
+    let line_count = script.lines.len();
     script.lines.retain(
         |line| !matches!(&line.statement, Some(Statement::Header(Header::Set(set, _))) if set == knob),
     );
-    assert_eq!(script.lines.len(), lines - 1, "{name} sets {knob}");
+    assert_eq!(script.lines.len(), line_count - 1, "{name} should set {knob} exactly once");
     script
 }
 
-/// A run that starts as the script's header says.
+/// Creates a timeline for the scenario in the script's header.
 pub fn timeline<P: Protocol>(script: &Script) -> Timeline {
     let scenario = script.scenario(Scenario { seed: 1, ..Scenario::default() });
-    assert_eq!(scenario.protocol, P::ABOUT.slug);
-    let world = faultline_catalogue::build(&scenario).unwrap_or_else(|error| panic!("{error}"));
+    assert_eq!(scenario.protocol, P::METADATA.slug);
+    let world = faultline_catalog::build(&scenario).unwrap_or_else(|error| panic!("{error}"));
     Timeline::new(scenario, world)
 }
 
-/// Plays all scripts; every event at a node that has a handler names its rule.
-fn play_all<P: Protocol>() {
-    let scripts = scripts::<P>();
-    assert!(!scripts.is_empty(), "there is no golden run");
+/// Runs all of a protocol's scripts and checks that every handled event names a rule.
+fn run_all<P: Protocol>() {
+    let scripts = load_scripts::<P>();
+    assert!(!scripts.is_empty(), "every protocol needs at least one golden script");
     let mut failures = vec![];
     for (name, script) in &scripts {
         let mut timeline = timeline::<P>(script);
         match script.run(&mut timeline) {
-            Ok(transcript) => assert!(transcript.checks > 0, "{name} checks nothing"),
+            Ok(transcript) => assert!(transcript.check_count > 0, "{name} has no expectations"),
             Err(failure) => failures.push(format!("{name}, {failure}")),
         }
-        for (number, event) in timeline.events().iter().enumerate() {
-            let handled = matches!(event.what, What::Delivered | What::Fired | What::Invoked);
-            assert!(!handled || event.rule.is_some(), "{name}, event {}: {event:?}", number + 1);
+        for (index, event) in timeline.events().iter().enumerate() {
+            let handled = matches!(event.kind, EventKind::Delivered | EventKind::Fired | EventKind::Invoked);
+            assert!(!handled || event.rule.is_some(), "{name}, event {}: {event:?}", index + 1);
         }
     }
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));

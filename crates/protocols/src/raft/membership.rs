@@ -1,0 +1,284 @@
+//! Membership changes, either one server at a time (dissertation §4.1–4.3) or by joint consensus (Raft §6).
+//!
+//! Each change is a log entry, and "a server always uses the latest configuration in its log, regardless of
+//! whether the entry is committed".
+
+use faultline_model::{Argument, RuleId};
+
+use super::*;
+
+/// A server name in an operation, such as `S2`.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(transparent)]
+pub struct ServerName(pub NodeId);
+
+impl fmt::Display for ServerName {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "S{}", self.0.0 + 1)
+    }
+}
+
+impl Argument for ServerName {
+    fn parse(text: &str) -> Option<ServerName> {
+        let number: u16 = text.strip_prefix('S')?.parse().ok()?;
+        number.checked_sub(1).map(|index| ServerName(NodeId(index)))
+    }
+    fn expected() -> String {
+        "a server, such as S2".to_owned()
+    }
+}
+
+/// A removed server's confirmation that its removal is committed, which lets the leader stop contacting it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Departed {
+    pub term: u64,
+    /// Index of the entry that removed the server.
+    pub index: u64,
+}
+
+/// A comma-separated list of server names in an operation, such as `S1,S2,S4`.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(transparent)]
+pub struct ServerList(pub Vec<ServerName>);
+
+impl fmt::Display for ServerList {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let names: Vec<String> = self.0.iter().map(ToString::to_string).collect();
+        f.write_str(&names.join(","))
+    }
+}
+
+impl Argument for ServerList {
+    fn parse(text: &str) -> Option<ServerList> {
+        text.split(',').map(ServerName::parse).collect::<Option<Vec<ServerName>>>().map(ServerList)
+    }
+    fn expected() -> String {
+        "a comma-separated list of servers, such as S1,S2,S4".to_owned()
+    }
+}
+
+/// The cluster configuration according to one server's log.
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Membership {
+    /// Log index of the latest change, or 0 for the initial configuration.
+    pub index: u64,
+    pub servers: SortedSet<NodeId>,
+    /// The voters of the outgoing configuration during joint consensus (Raft §6). Empty otherwise.
+    #[serde(skip_serializing_if = "SortedSet::is_empty")]
+    pub old: SortedSet<NodeId>,
+    /// Servers that receive the log but don't vote (dissertation §4.2.1).
+    #[serde(skip_serializing_if = "SortedSet::is_empty")]
+    pub learners: SortedSet<NodeId>,
+}
+
+impl Membership {
+    /// Applies `op` if it is a membership change, and returns `true` if so. The first `Configure` enters
+    /// joint consensus and the second leaves it.
+    fn apply(&mut self, op: &Op) -> bool {
+        match op {
+            Op::Add(ServerName(server)) => {
+                self.learners.remove(server);
+                self.servers.insert(*server);
+            }
+            Op::Remove(ServerName(server)) => {
+                self.learners.remove(server);
+                self.servers.remove(server);
+            }
+            Op::Learn(ServerName(server)) => {
+                self.learners.insert(*server);
+            }
+            Op::Configure(ServerList(servers)) if self.old.is_empty() => {
+                let next: SortedSet<NodeId> = servers.iter().map(|ServerName(server)| *server).collect();
+                next.iter().for_each(|server| {
+                    self.learners.remove(server);
+                });
+                self.old = std::mem::replace(&mut self.servers, next);
+            }
+            Op::Configure(_) => self.old = SortedSet::new(),
+            _ => return false,
+        }
+        true
+    }
+
+    /// Returns `true` if the server is a voter or a learner.
+    fn contains(&self, id: &NodeId) -> bool {
+        self.is_voter(id) || self.learners.contains(id)
+    }
+
+    fn is_voter(&self, id: &NodeId) -> bool {
+        self.servers.contains(id) || self.old.contains(id)
+    }
+}
+
+impl Server {
+    /// Returns the configuration as of `last_index`, or `None` if membership is fixed.
+    pub(super) fn members_at(&self, last_index: u64, cx: &Ctx<'_>) -> Option<Arc<Membership>> {
+        let initial_count = cx.params().members as usize;
+        if initial_count == 0 {
+            return None;
+        }
+        let from_snapshot = self.snapshot.as_ref().and_then(|snapshot| snapshot.members.as_deref().cloned());
+        let mut members = from_snapshot.unwrap_or_else(|| Membership {
+            index: 0,
+            servers: cx.cast().of_role("server").take(initial_count).collect(),
+            old: SortedSet::new(),
+            learners: SortedSet::new(),
+        });
+        for (index, entry) in self.log.iter().take_while(|(index, _)| *index <= last_index) {
+            let Command::Execute(op, _) = &entry.command else { continue };
+            if members.apply(op) {
+                members.index = index;
+            }
+        }
+        Some(Arc::new(members))
+    }
+
+    /// Recomputes the current configuration from the snapshot and the log.
+    pub(super) fn refresh_members(&mut self, cx: &Ctx<'_>) {
+        self.members = self.members_at(u64::MAX, cx);
+    }
+
+    /// Returns `true` if `servers` form a majority of the cluster, or of both configurations during joint
+    /// consensus. A leader that is being removed "does not count itself in majorities" (dissertation §4.2.2).
+    pub(super) fn is_majority(&self, servers: impl Iterator<Item = NodeId>, cx: &Ctx<'_>) -> bool {
+        match &self.members {
+            None => servers.count() >= cx.majority(),
+            Some(members) if members.old.is_empty() => {
+                servers.filter(|id| members.servers.contains(id)).count() > members.servers.len() / 2
+            }
+            Some(members) => {
+                let servers: Vec<NodeId> = servers.collect();
+                let is_majority_of = |voters: &SortedSet<NodeId>| {
+                    servers.iter().filter(|id| voters.contains(*id)).count() > voters.len() / 2
+                };
+                is_majority_of(&members.servers) && is_majority_of(&members.old)
+            }
+        }
+    }
+
+    /// Returns the other members of the cluster, including learners.
+    pub(super) fn peers<'a>(&self, cx: &Ctx<'a>) -> impl Iterator<Item = NodeId> + use<'a> {
+        let members = self.members.clone();
+        cx.peers().filter(move |id| members.as_ref().is_none_or(|members| members.contains(id)))
+    }
+
+    /// Sends `msg` to every other member.
+    pub(super) fn broadcast(&self, msg: &Msg, cx: &mut Ctx<'_>) {
+        for peer in self.peers(cx) {
+            cx.send(peer, msg.clone());
+        }
+    }
+
+    /// Returns `true` if this server isn't a voter and must not campaign. A voter whose removal is
+    /// uncommitted "might still be needed" (dissertation §4.2.2).
+    pub(super) fn is_non_voter(&self, cx: &Ctx<'_>) -> bool {
+        let Some(members) = self.members.as_ref().filter(|members| !members.is_voter(&cx.me())) else {
+            return false;
+        };
+        // Only a former voter can still be needed while the change is pending.
+        members.index <= self.commit_index.max(self.committed_removal) || !self.was_voter(cx.me(), cx)
+    }
+
+    /// Returns `true` if `id` is a voter in the latest configuration (the new one, during joint consensus).
+    pub(super) fn is_voter(&self, id: NodeId) -> bool {
+        self.members.as_ref().is_none_or(|members| members.servers.contains(&id))
+    }
+
+    /// Returns `true` if `id` was a voter just before the latest configuration change. Always returns `false`
+    /// once that change has been compacted.
+    fn was_voter(&self, id: NodeId, cx: &Ctx<'_>) -> bool {
+        let change = self.members.as_ref().map_or(0, |members| members.index);
+        change > self.log.base_index()
+            && self.members_at(change - 1, cx).is_some_and(|before| before.is_voter(&id))
+    }
+
+    /// Returns `true` if `id` is a voter that the latest configuration change removed.
+    pub(super) fn is_departing(&self, id: NodeId, cx: &Ctx<'_>) -> bool {
+        self.members.as_ref().is_some_and(|members| !members.contains(&id)) && self.was_voter(id, cx)
+    }
+
+    /// Keeps replicating to removed voters until they learn that their removal is committed. Otherwise they
+    /// would time out and disrupt the cluster with elections (dissertation §4.2.3).
+    pub(super) fn replicate_to_departing(&self, cx: &mut Ctx<'_>) {
+        for peer in cx.peers() {
+            if self.is_departing(peer, cx) && !self.departed.contains(&peer) {
+                self.replicate(peer, cx);
+            }
+        }
+    }
+
+    /// Notifies the leader if the latest configuration change removed this server and is committed.
+    pub(super) fn confirm_departure(&self, leader: NodeId, cx: &mut Ctx<'_>) {
+        let index = self.committed_removal;
+        if index > 0 && self.members.as_ref().is_some_and(|members| members.index == index) {
+            cx.send(leader, Msg::Departed(Departed { term: self.current_term, index }));
+        }
+    }
+
+    pub(super) fn on_departed(&mut self, from: NodeId, departed: Departed, cx: &mut Ctx<'_>) {
+        let is_latest = self.members.as_ref().is_some_and(|members| members.index == departed.index);
+        if self.role == Role::Leader && is_latest {
+            cx.because(CONFIRM_DEPARTURE);
+            self.departed.insert(from);
+        } else {
+            cx.because(WRONG_ROLE);
+        }
+    }
+
+    /// Records that this server's own removal is committed. Returns `true` if the caller must persist the
+    /// change. The commit index is volatile, so the server would otherwise campaign again after a restart.
+    pub(super) fn record_own_removal(&mut self, cx: &Ctx<'_>) -> bool {
+        let Some(members) = &self.members else { return false };
+        let changed = (self.committed_removal + 1..=self.commit_index).contains(&members.index)
+            && self.is_departing(cx.me(), cx);
+        if changed {
+            self.committed_removal = members.index;
+        }
+        changed
+    }
+
+    /// Returns the rule that forbids `op`, if it is a membership change that can't start now.
+    pub(super) fn change_rejection(&self, op: &Op, cx: &Ctx<'_>) -> Option<RuleId> {
+        let targets = match op {
+            Op::Add(server) | Op::Remove(server) | Op::Learn(server) => std::slice::from_ref(server),
+            Op::Configure(ServerList(servers)) => servers,
+            _ => return None,
+        };
+        let Some(members) = &self.members else { return Some(FIXED_MEMBERSHIP) };
+        let exists = |ServerName(server): &ServerName| cx.cast().of_role("server").any(|id| id == *server);
+        let mut next = (**members).clone();
+        next.apply(op);
+        let is_no_op = match op {
+            // A voter can't be demoted to a learner, because it would keep its vote.
+            Op::Learn(ServerName(server)) => members.contains(server),
+            _ => next == **members || next.servers == members.servers && next.learners == members.learners,
+        };
+        if !targets.iter().all(exists) || is_no_op || next.servers.is_empty() {
+            return Some(INVALID_CHANGE);
+        }
+        if members.index > self.commit_index || !members.old.is_empty() {
+            return Some(CHANGE_PENDING);
+        }
+        let has_committed_in_term = self.log.term(self.commit_index) == Some(self.current_term);
+        (cx.params().change_after_commit && !has_committed_in_term).then_some(CHANGE_AFTER_COMMIT)
+    }
+
+    /// "Once Cold,new has been committed", a leader "can create a log entry describing Cnew" (Raft §6).
+    pub(super) fn maybe_leave_joint_consensus(&mut self, cx: &mut Ctx<'_>) {
+        let Some(members) = &self.members else { return };
+        if self.role == Role::Leader && !members.old.is_empty() && members.index <= self.commit_index {
+            let servers = ServerList(members.servers.iter().map(|&server| ServerName(server)).collect());
+            cx.because(LEAVE_JOINT_CONSENSUS);
+            self.append_and_replicate(Command::Execute(Op::Configure(servers), None), cx);
+        }
+    }
+
+    /// "Once Cnew is committed", a leader that isn't part of it "steps down" (dissertation §4.2.2).
+    pub(super) fn step_down_if_removed(&mut self, cx: &mut Ctx<'_>) {
+        if self.role == Role::Leader && self.is_non_voter(cx) {
+            cx.because(LEADER_REMOVED);
+            self.become_follower(self.current_term, cx);
+            self.leader = None;
+        }
+    }
+}
