@@ -1,9 +1,10 @@
-//! Faultline's search beside stateright's: the same models, one thread each, every state within the same
-//! bounds. Each measurement is a process of its own, so that its memory can be told.
+//! Benchmarks Faultline's model checker against stateright.
 //!
-//! The models are two-phase commit as Gray and Lamport specify it, and Paxos with one decree, two proposers
-//! with one ballot each and three acceptors. That both see as many distinct states shows that they are the
-//! same.
+//! Both checkers exhaust the same models on one thread. Each measurement runs in a separate process so that
+//! its peak memory can be measured.
+//!
+//! The models are Gray and Lamport's two-phase commit and single-decree Paxos with three acceptors and two
+//! proposers that run one ballot each. Matching state counts confirm that the models are equivalent.
 
 mod paxos;
 #[path = "../../crates/check/tests/all/tla/mod.rs"]
@@ -19,91 +20,101 @@ use faultline_protocols::paxos::{Knobs, Paxos};
 use faultline_sim::{AnyWorld, Setup, World};
 use stateright::{Checker, Model};
 
-/// How many resource managers: 4⁷ + 6⁷ + 2⁷ states.
-const MANAGERS: u64 = 7;
+/// The number of resource managers, which gives 4⁷ + 6⁷ + 2⁷ states.
+const RESOURCE_MANAGERS: u64 = 7;
 
-/// The number of runs whose median is printed.
+/// The number of times each benchmark runs. The median is printed.
 const ROUNDS: usize = 5;
 
-const MEASURED: [(&str, fn() -> u64); 8] = [
-    ("two-phase commit   faultline, in one node", || {
-        ours(&tla::world(MANAGERS, tla::Managers::ByNumber), "consistent", two_phase_bounds())
+const BENCHMARKS: [(&str, fn() -> u64); 8] = [
+    ("two-phase commit   faultline, single node", || {
+        run_faultline(
+            &tla::world(RESOURCE_MANAGERS, tla::HashOrder::ByNumber),
+            "consistent",
+            two_phase_bounds(),
+        )
     }),
-    ("two-phase commit   faultline", || ours(&as_nodes(), "consistent", two_phase_bounds())),
-    ("two-phase commit   faultline, every step", || {
-        every_step(&as_nodes(), "consistent", two_phase_bounds())
+    ("two-phase commit   faultline", || run_faultline(&two_phase_world(), "consistent", two_phase_bounds())),
+    ("two-phase commit   faultline, no sleep sets", || {
+        run_without_sleep_sets(&two_phase_world(), "consistent", two_phase_bounds())
     }),
-    ("two-phase commit   stateright", || theirs(two_phase::TwoPhase { managers: MANAGERS as usize })),
-    ("paxos              faultline", || ours(&our_paxos(), "agreement", paxos_bounds())),
-    ("paxos              faultline, every step", || every_step(&our_paxos(), "agreement", paxos_bounds())),
-    ("paxos              stateright", || theirs(paxos::model())),
+    ("two-phase commit   stateright", || {
+        run_stateright(two_phase::TwoPhase { managers: RESOURCE_MANAGERS as usize })
+    }),
+    ("paxos              faultline", || run_faultline(&paxos_world(), "agreement", paxos_bounds())),
+    ("paxos              faultline, no sleep sets", || {
+        run_without_sleep_sets(&paxos_world(), "agreement", paxos_bounds())
+    }),
+    ("paxos              stateright", || run_stateright(paxos::model())),
     ("paxos              faultline, symmetry", || {
-        ours(&our_paxos(), "agreement", Bounds { symmetry: true, ..paxos_bounds() })
+        run_faultline(&paxos_world(), "agreement", Bounds { symmetry: true, ..paxos_bounds() })
     }),
 ];
 
 fn main() {
-    if let Some(place) = std::env::args().nth(1) {
-        let place: usize = place.parse().expect("a place in the list");
-        return measure(place);
+    if let Some(index) = std::env::args().nth(1) {
+        let index: usize = index.parse().expect("the argument should be a benchmark index");
+        return measure(index);
     }
-    let this = std::env::current_exe().expect("this program");
-    // In rounds, so that a machine's slow spells fall on all alike.
-    let mut runs = MEASURED.map(|_| vec![]);
-    for place in (0..ROUNDS).flat_map(|_| 0..MEASURED.len()) {
-        let done = Command::new(&this).arg(place.to_string()).output().expect("it runs");
-        assert!(done.status.success(), "{}", String::from_utf8_lossy(&done.stderr));
-        runs[place].push(String::from_utf8_lossy(&done.stdout).into_owned());
+    let exe = std::env::current_exe().expect("failed to locate the current executable");
+    // Interleave the benchmarks so that changes in machine load affect all of them equally.
+    let mut runs = BENCHMARKS.map(|_| vec![]);
+    for index in (0..ROUNDS).flat_map(|_| 0..BENCHMARKS.len()) {
+        let output = Command::new(&exe).arg(index.to_string()).output().expect("failed to run the benchmark");
+        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+        runs[index].push(String::from_utf8_lossy(&output.stdout).into_owned());
     }
     for mut lines in runs {
-        // They first differ in their seconds, which are aligned.
+        // The time is the first column that differs, and it is right-aligned, so this sorts by time.
         lines.sort();
         print!("{}", lines[ROUNDS / 2]);
     }
 }
 
-fn measure(place: usize) {
-    let (name, search) = MEASURED[place];
+fn measure(index: usize) {
+    let (name, search) = BENCHMARKS[index];
     let states = search();
-    let seconds = processor_seconds();
+    let seconds = cpu_seconds();
     let rate = states as f64 / seconds;
     println!(
-        "{name:<42} {states:>8} states {seconds:>7.2} s {rate:>10.0} states/s {:>5} MiB",
-        peak_mebibytes()
+        "{name:<44} {states:>8} states {seconds:>7.2} s {rate:>10.0} states/s {:>5} MiB",
+        peak_rss_mib()
     );
 }
 
-/// How long processors have worked for this process, in user and system mode; Linux counts hundredths.
-fn processor_seconds() -> f64 {
-    let said = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
-    let after_name = said.rsplit(')').next().unwrap_or_default();
+/// Returns this process's user and system CPU time in seconds. Linux reports it in 10 ms ticks.
+fn cpu_seconds() -> f64 {
+    let contents = std::fs::read_to_string("/proc/self/stat").unwrap_or_default();
+    let after_name = contents.rsplit(')').next().unwrap_or_default();
     let ticks = |field: usize| after_name.split_whitespace().nth(field)?.parse::<f64>().ok();
-    // utime and stime are fields 14 and 15 of proc(5), the name being the second.
+    // utime and stime are fields 14 and 15 in proc(5), and the command name is field 2.
     (ticks(11).unwrap_or(0.0) + ticks(12).unwrap_or(0.0)) / 100.0
 }
 
-/// The most memory that this process has had, where the system says so.
-fn peak_mebibytes() -> u64 {
-    let said = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-    let line = said.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap_or_default();
-    line.split_whitespace().next().and_then(|kibibytes| kibibytes.parse::<u64>().ok()).unwrap_or(0) / 1024
+/// Returns this process's peak resident set size in MiB, or 0 if it is unavailable.
+fn peak_rss_mib() -> u64 {
+    let contents = std::fs::read_to_string("/proc/self/status").unwrap_or_default();
+    let line = contents.lines().find_map(|line| line.strip_prefix("VmHWM:")).unwrap_or_default();
+    line.split_whitespace().next().and_then(|kib| kib.parse::<u64>().ok()).unwrap_or(0) / 1024
 }
 
 fn finish(mut search: Search) -> u64 {
     assert_eq!(search.finish(), &SearchOutcome::Exhausted);
-    assert!(!search.cut_off());
+    assert!(!search.is_truncated());
     search.progress().states.into()
 }
 
-fn ours(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
-    finish(Search::new(world, Some(property), bounds).expect("it can be searched"))
+fn run_faultline(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
+    finish(Search::new(world, Some(property), bounds).expect("the search should be valid"))
 }
 
-fn every_step(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
-    finish(Search::new(world, Some(property), bounds).expect("it can be searched").with_every_step())
+fn run_without_sleep_sets(world: &dyn AnyWorld, property: &str, bounds: Bounds) -> u64 {
+    finish(
+        Search::new(world, Some(property), bounds).expect("the search should be valid").without_sleep_sets(),
+    )
 }
 
-fn theirs<M>(model: M) -> u64
+fn run_stateright<M>(model: M) -> u64
 where
     M: Model + Send + Sync + 'static,
     M::State: Clone + std::hash::Hash + std::fmt::Debug + PartialEq + Send + Sync + 'static,
@@ -115,17 +126,17 @@ where
 }
 
 fn two_phase_bounds() -> Bounds {
-    Bounds { timeouts: u8::MAX, depth: 3 * MANAGERS as u32 + 2, ..Bounds::default() }
+    Bounds { timeouts: u8::MAX, depth: 3 * RESOURCE_MANAGERS as u32 + 2, ..Bounds::default() }
 }
 
-fn as_nodes() -> World<two_phase_nodes::Manager> {
-    World::with(MANAGERS as usize, 1, &[])
+fn two_phase_world() -> World<two_phase_nodes::Manager> {
+    World::with(RESOURCE_MANAGERS as usize, 1, &[])
 }
 
-fn our_paxos() -> World<Paxos> {
+fn paxos_world() -> World<Paxos> {
     let mut params = Knobs::default();
     for (knob, value) in [("learners", "0"), ("reject", "off")] {
-        params.set(knob, value).expect("a knob of Paxos");
+        params.set(knob, value).expect("the knob should exist");
     }
     World::new(Setup { cast: Paxos::cast(&params, 3), params, environment: Paxos::environment(), seed: 1 })
 }

@@ -1,4 +1,4 @@
-//! Paxos, one decree, for stateright: what `crates/protocols/src/paxos` is without learners and refusals.
+//! Single-decree Paxos for stateright. It mirrors Faultline's Paxos with learners and rejections disabled.
 
 use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
@@ -25,11 +25,11 @@ pub enum State {
     Acceptor {
         promised: u64,
         accepted: Option<Vote>,
-        /// All that it has ever accepted: what is chosen is judged by it.
+        /// Every vote this acceptor has cast, which determines the chosen values.
         votes: BTreeSet<Vote>,
     },
     Proposer {
-        wish: Option<char>,
+        preferred: Option<char>,
         promises: BTreeMap<Id, Option<Vote>>,
         proposal: Option<char>,
     },
@@ -52,12 +52,14 @@ impl Actor for Node {
     fn on_start(&self, _: Id, _: &Option<()>, _: &mut Out<Self>) -> State {
         match self {
             Node::Acceptor => State::Acceptor { promised: 0, accepted: None, votes: BTreeSet::new() },
-            Node::Proposer(_) => State::Proposer { wish: None, promises: BTreeMap::new(), proposal: None },
+            Node::Proposer(_) => {
+                State::Proposer { preferred: None, promises: BTreeMap::new(), proposal: None }
+            }
         }
     }
 
     fn on_msg(&self, _: Id, state: &mut Cow<'_, State>, from: Id, msg: Msg, out: &mut Out<Self>) {
-        // A message that changes nothing is delivered all the same: then it is no longer in flight.
+        // Always call `to_mut`, so that stateright also delivers messages that change nothing.
         match (self, state.to_mut(), msg) {
             (Node::Acceptor, State::Acceptor { promised, accepted, .. }, Msg::Prepare(ballot)) => {
                 if ballot >= *promised {
@@ -72,19 +74,19 @@ impl Actor for Node {
                     votes.insert(vote);
                 }
             }
-            (Node::Proposer(ballot), State::Proposer { wish, .. }, Msg::Propose(value)) => {
-                *wish = Some(value);
+            (Node::Proposer(ballot), State::Proposer { preferred, .. }, Msg::Propose(value)) => {
+                *preferred = Some(value);
                 (0..ACCEPTORS).for_each(|acceptor| out.send(acceptor.into(), Msg::Prepare(*ballot)));
             }
             (
                 Node::Proposer(ballot),
-                State::Proposer { wish: Some(wish), promises, proposal: proposal @ None },
+                State::Proposer { preferred: Some(preferred), promises, proposal: proposal @ None },
                 Msg::Promise(promised, accepted),
             ) if promised == *ballot => {
                 promises.insert(from, accepted);
                 if promises.len() == MAJORITY {
                     let highest = promises.values().flatten().max();
-                    let value = highest.map_or(*wish, |vote| vote.1);
+                    let value = highest.map_or(*preferred, |vote| vote.1);
                     *proposal = Some(value);
                     (0..ACCEPTORS)
                         .for_each(|acceptor| out.send(acceptor.into(), Msg::Accept((*ballot, value))));
@@ -95,30 +97,30 @@ impl Actor for Node {
     }
 }
 
-/// In which order the proposers were asked: Faultline's history of a run tells that, too.
-type Asked = Vec<Id>;
+/// The order in which the proposers were invoked. Faultline's states include this through the client history.
+type InvocationOrder = Vec<Id>;
 
-pub fn model() -> ActorModel<Node, (), Asked> {
-    let ask = |proposer: usize, value| {
+pub fn model() -> ActorModel<Node, (), InvocationOrder> {
+    let propose = |proposer: usize, value| {
         let proposer = Id::from(ACCEPTORS + proposer);
         Envelope { src: proposer, dst: proposer, msg: Msg::Propose(value) }
     };
     ActorModel::new((), vec![])
         .actors((0..ACCEPTORS).map(|_| Node::Acceptor))
         .actors((0..PROPOSERS as u64).map(|number| Node::Proposer(number + 1)))
-        .init_network(Network::new_unordered_nonduplicating([ask(0, 'A'), ask(1, 'B')]))
-        .record_msg_in(|_, asked, envelope| {
-            matches!(envelope.msg, Msg::Propose(_)).then(|| [&asked[..], &[envelope.dst]].concat())
+        .init_network(Network::new_unordered_nonduplicating([propose(0, 'A'), propose(1, 'B')]))
+        .record_msg_in(|_, order, envelope| {
+            matches!(envelope.msg, Msg::Propose(_)).then(|| [&order[..], &[envelope.dst]].concat())
         })
         .property(Expectation::Always, "agreement", |_, state| {
-            let mut by: BTreeMap<Vote, usize> = BTreeMap::new();
+            let mut vote_counts: BTreeMap<Vote, usize> = BTreeMap::new();
             for node in &state.actor_states {
                 if let State::Acceptor { votes, .. } = &**node {
-                    votes.iter().for_each(|vote| *by.entry(*vote).or_default() += 1);
+                    votes.iter().for_each(|vote| *vote_counts.entry(*vote).or_default() += 1);
                 }
             }
             let chosen: BTreeSet<char> =
-                by.iter().filter(|(_, count)| **count >= MAJORITY).map(|(vote, _)| vote.1).collect();
+                vote_counts.iter().filter(|(_, count)| **count >= MAJORITY).map(|(vote, _)| vote.1).collect();
             chosen.len() <= 1
         })
 }

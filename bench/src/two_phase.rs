@@ -1,16 +1,16 @@
-//! The specification `TwoPhase` of Gray and Lamport for stateright.
+//! Gray and Lamport's `TwoPhase` specification as a stateright model.
 
 use std::collections::BTreeSet;
 
 use stateright::{Model, Property};
 
-/// The model, for a number of resource managers.
+/// The two-phase commit model with a given number of resource managers.
 pub struct TwoPhase {
     pub managers: usize,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Manager {
+pub enum RmState {
     Working,
     Prepared,
     Committed,
@@ -18,7 +18,7 @@ pub enum Manager {
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
-pub enum Phase {
+pub enum TmState {
     Init,
     Committed,
     Aborted,
@@ -33,21 +33,21 @@ pub enum Message {
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct State {
-    managers: Vec<Manager>,
-    phase: Phase,
+    managers: Vec<RmState>,
+    tm_state: TmState,
     prepared: Vec<bool>,
     messages: BTreeSet<Message>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Action {
-    HearPrepared(usize),
+    ReceivePrepared(usize),
     Commit,
     Abort,
     Prepare(usize),
     ChooseToAbort(usize),
-    HearCommit(usize),
-    HearAbort(usize),
+    ReceiveCommit(usize),
+    ReceiveAbort(usize),
 }
 
 impl Model for TwoPhase {
@@ -56,35 +56,35 @@ impl Model for TwoPhase {
 
     fn init_states(&self) -> Vec<State> {
         vec![State {
-            managers: vec![Manager::Working; self.managers],
-            phase: Phase::Init,
+            managers: vec![RmState::Working; self.managers],
+            tm_state: TmState::Init,
             prepared: vec![false; self.managers],
             messages: BTreeSet::new(),
         }]
     }
 
-    /// Those that are enabled and change something.
+    /// Lists the actions that are enabled and would change the state.
     fn actions(&self, state: &State, actions: &mut Vec<Action>) {
-        let init = state.phase == Phase::Init;
-        if init && state.prepared.iter().all(|prepared| *prepared) {
+        let undecided = state.tm_state == TmState::Init;
+        if undecided && state.prepared.iter().all(|prepared| *prepared) {
             actions.push(Action::Commit);
         }
-        if init {
+        if undecided {
             actions.push(Action::Abort);
         }
         for (rm, manager) in state.managers.iter().enumerate() {
-            if init && !state.prepared[rm] && state.messages.contains(&Message::Prepared(rm)) {
-                actions.push(Action::HearPrepared(rm));
+            if undecided && !state.prepared[rm] && state.messages.contains(&Message::Prepared(rm)) {
+                actions.push(Action::ReceivePrepared(rm));
             }
-            if *manager == Manager::Working {
+            if *manager == RmState::Working {
                 actions.push(Action::Prepare(rm));
                 actions.push(Action::ChooseToAbort(rm));
             }
-            if *manager != Manager::Committed && state.messages.contains(&Message::Commit) {
-                actions.push(Action::HearCommit(rm));
+            if *manager != RmState::Committed && state.messages.contains(&Message::Commit) {
+                actions.push(Action::ReceiveCommit(rm));
             }
-            if *manager != Manager::Aborted && state.messages.contains(&Message::Abort) {
-                actions.push(Action::HearAbort(rm));
+            if *manager != RmState::Aborted && state.messages.contains(&Message::Abort) {
+                actions.push(Action::ReceiveAbort(rm));
             }
         }
     }
@@ -92,28 +92,28 @@ impl Model for TwoPhase {
     fn next_state(&self, state: &State, action: Action) -> Option<State> {
         let mut state = state.clone();
         match action {
-            Action::HearPrepared(rm) => state.prepared[rm] = true,
+            Action::ReceivePrepared(rm) => state.prepared[rm] = true,
             Action::Commit => {
-                state.phase = Phase::Committed;
+                state.tm_state = TmState::Committed;
                 state.messages.insert(Message::Commit);
             }
             Action::Abort => {
-                state.phase = Phase::Aborted;
+                state.tm_state = TmState::Aborted;
                 state.messages.insert(Message::Abort);
             }
             Action::Prepare(rm) => {
-                state.managers[rm] = Manager::Prepared;
+                state.managers[rm] = RmState::Prepared;
                 state.messages.insert(Message::Prepared(rm));
             }
-            Action::HearCommit(rm) => state.managers[rm] = Manager::Committed,
-            Action::ChooseToAbort(rm) | Action::HearAbort(rm) => state.managers[rm] = Manager::Aborted,
+            Action::ReceiveCommit(rm) => state.managers[rm] = RmState::Committed,
+            Action::ChooseToAbort(rm) | Action::ReceiveAbort(rm) => state.managers[rm] = RmState::Aborted,
         }
         Some(state)
     }
 
     fn properties(&self) -> Vec<Property<TwoPhase>> {
         vec![Property::always("consistent", |_, state: &State| {
-            !(state.managers.contains(&Manager::Committed) && state.managers.contains(&Manager::Aborted))
+            !(state.managers.contains(&RmState::Committed) && state.managers.contains(&RmState::Aborted))
         })]
     }
 }

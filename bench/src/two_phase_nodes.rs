@@ -1,7 +1,8 @@
-//! The specification `TwoPhase` once more, as protocols are written here: a node for each manager, and real messages.
+//! The `TwoPhase` specification as an idiomatic Faultline protocol, with one node per manager and real
+//! messages.
 //!
-//! It has the same states and the same steps. A message of the specification's set is in flight for as long as
-//! receiving it would change something.
+//! It has the same states and transitions as the specification. A message stays in flight for as long as
+//! receiving it would change the recipient's state.
 
 use faultline_model::{NoParams, prelude::*};
 
@@ -13,11 +14,11 @@ pub enum State {
     Aborted,
 }
 
-/// The transaction manager, or a resource manager.
+/// The transaction manager or a resource manager.
 #[derive(Clone, Debug, Hash, Serialize)]
 pub struct Manager {
     state: State,
-    /// Who it knows to have prepared, one bit a node.
+    /// A bit mask of the nodes that this node knows to be prepared.
     prepared: u32,
 }
 
@@ -26,36 +27,38 @@ const TRANSACTION_MANAGER: NodeId = NodeId(0);
 impl Manager {
     fn enter(&mut self, state: State, cx: &mut Cx<'_, Manager>) {
         self.state = state;
-        [State::Prepared, State::Committed, State::Aborted].into_iter().for_each(|choice| cx.disarm(choice));
+        [State::Prepared, State::Committed, State::Aborted]
+            .into_iter()
+            .for_each(|choice| cx.cancel_timer(choice));
     }
 }
 
 impl Protocol for Manager {
     /// The state that the sender has entered.
     type Msg = State;
-    /// A state that it may choose to enter.
+    /// A state that the node may enter spontaneously.
     type Timer = State;
     type Op = Never;
     type Ret = Never;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = NoParams;
 
-    const ABOUT: About = crate::tla::TwoPhase::ABOUT;
+    const METADATA: Metadata = crate::tla::TwoPhase::METADATA;
 
-    const SEARCH: SearchHints<Manager> = SearchHints {
+    const SEARCH_HINTS: SearchHints<Manager> = SearchHints {
         is_obsolete: |_, _, to, node| matches!(node(to).state, State::Committed | State::Aborted),
         ..SearchHints::NONE
     };
 
     fn cast(_: &NoParams, managers: usize) -> Cast {
-        Cast::default().one("TM", "transaction manager").many("RM", managers, "resource manager")
+        Cast::default().with_node("TM", "transaction manager").with_nodes("RM", managers, "resource manager")
     }
 
     fn boot(_: Option<()>, cx: &mut Cx<'_, Manager>) -> Manager {
-        cx.arm(State::Aborted, Span::micros(1));
+        cx.set_timer(State::Aborted, Duration::micros(1));
         if cx.me() != TRANSACTION_MANAGER {
-            cx.arm(State::Prepared, Span::micros(1));
+            cx.set_timer(State::Prepared, Duration::micros(1));
         }
         Manager { state: State::Working, prepared: 0 }
     }
@@ -63,7 +66,7 @@ impl Protocol for Manager {
     fn on_timer(&mut self, state: State, cx: &mut Cx<'_, Manager>) {
         self.enter(state, cx);
         if cx.me() == TRANSACTION_MANAGER {
-            cx.tell_everybody(&state);
+            cx.broadcast_all(&state);
         } else if state == State::Prepared {
             self.prepared = 1 << cx.me().0;
             cx.send(TRANSACTION_MANAGER, state);
@@ -76,7 +79,7 @@ impl Protocol for Manager {
         }
         self.prepared |= 1 << from.0;
         if self.prepared.count_ones() as usize == cx.cast().len() - 1 {
-            cx.arm(State::Committed, Span::micros(1));
+            cx.set_timer(State::Committed, Duration::micros(1));
         }
     }
 
@@ -91,11 +94,11 @@ impl Protocol for Manager {
     fn properties() -> Vec<Property<Manager>> {
         vec![Property::always(
             "consistent",
-            Self::ABOUT.claim,
+            Self::METADATA.claim,
             "TCConsistent",
-            |global: &GlobalState<'_, Manager>| {
-                let any = |state| global.up().skip(1).any(|(_, node)| node.state == state);
-                if any(State::Committed) && any(State::Aborted) { broken("", &[]) } else { Ok(()) }
+            |system: &GlobalState<'_, Manager>| {
+                let any = |state| system.live_nodes().skip(1).any(|(_, node)| node.state == state);
+                if any(State::Committed) && any(State::Aborted) { violation("", &[]) } else { Ok(()) }
             },
         )]
     }

@@ -1,79 +1,86 @@
-//! Bounds in words, and the operations that a search may have clients ask.
+//! Helpers for search bounds: descriptions, symmetry classes and default client requests.
 
-use faultline_model::{NodeId, Span};
+use faultline_i18n::{tr, trn};
+use faultline_model::{Duration, NodeId};
 use faultline_sim::{AnyWorld, NodeView};
 
-use crate::bounded::Limits;
-use crate::moves::{Bounds, Request};
+use crate::transition::{Bounds, Request};
 
 impl Bounds {
-    /// The bounds in words, for an answer that holds within them: "2 timeouts, no drops, no duplicates,
-    /// 1 crash with restart, no crashes for good, no requests, at most 40 steps".
-    pub fn words(&self) -> String {
-        let mut words = vec![
-            amount(self.timeouts.into(), "timeout", "timeouts"),
-            amount(self.drops.into(), "drop", "drops"),
-            amount(self.duplicates.into(), "duplicate", "duplicates"),
-            amount(self.restarts.into(), "crash with restart", "crashes with restart"),
-            amount(self.crashes.into(), "crash for good", "crashes for good"),
+    /// Describes the bounds for display, such as "2 timeouts, no drops, no duplicates, 1 restart, no
+    /// permanent crashes, no requests, at most 40 steps".
+    pub fn describe(&self) -> String {
+        let unless_zero =
+            |count: u8, none: &str, some: String| if count == 0 { none.to_owned() } else { some };
+        let Bounds { timeouts, drops, duplicates, restarts, crashes, faults, .. } = *self;
+        let mut parts = vec![
+            unless_zero(timeouts, tr!("no timeouts"), trn!("{n} timeout", "{n} timeouts", timeouts)),
+            unless_zero(drops, tr!("no drops"), trn!("{n} drop", "{n} drops", drops)),
+            unless_zero(
+                duplicates,
+                tr!("no duplicates"),
+                trn!("{n} duplicate", "{n} duplicates", duplicates),
+            ),
+            unless_zero(restarts, tr!("no restarts"), trn!("{n} restart", "{n} restarts", restarts)),
+            unless_zero(
+                crashes,
+                tr!("no permanent crashes"),
+                trn!("{n} permanent crash", "{n} permanent crashes", crashes),
+            ),
         ];
-        let all = [self.drops, self.duplicates, self.restarts, self.crashes];
-        if usize::from(self.faults) < all.into_iter().map(usize::from).sum() {
-            words.push(format!("{} altogether", amount(self.faults.into(), "fault", "faults")));
+        if usize::from(faults) < [drops, duplicates, restarts, crashes].into_iter().map(usize::from).sum() {
+            let total = trn!("{n} fault in total", "{n} faults in total", faults);
+            parts.push(unless_zero(faults, tr!("no faults at all"), total));
         }
-        words.push(match self.requests.len() {
-            0 => "no requests".to_owned(),
+        parts.push(match self.requests.len() {
+            0 => tr!("no requests").to_owned(),
             count => {
                 let ops: Vec<&str> = self.requests.iter().map(|request| request.op.as_str()).collect();
-                format!("{} ({})", amount(count, "request", "requests"), ops.join(", "))
+                trn!(
+                    "{n} request ({operations})",
+                    "{n} requests ({operations})",
+                    count,
+                    operations = ops.join(", ")
+                )
             }
         });
         if self.clocks {
-            words.push("timers in the order of the clocks".to_owned());
+            parts.push(tr!("timers fire in clock order").to_owned());
         }
-        let Limits { in_flight, waiting, writing, memory } = self.limits;
-        let limits = [
-            (in_flight, "messages in flight"),
-            (waiting, "inputs waiting at a node"),
-            (writing, "writes of a node waiting for its disk"),
-            (memory, "bytes remembered by a node"),
-        ];
-        let limited = |(most, what): (Option<u32>, &str)| most.map(|most| format!("at most {most} {what}"));
-        words.extend(limits.into_iter().filter_map(limited));
-        if self.pace > Span::ZERO && !self.requests.is_empty() {
-            words.push(format!("{} before each request", self.pace));
+        let limits = self.limits;
+        parts.extend(limits.in_flight.map(|max| tr!("at most {max} messages in flight")));
+        parts.extend(limits.queued_inputs.map(|max| tr!("at most {max} queued inputs per node")));
+        parts.extend(limits.pending_writes.map(|max| tr!("at most {max} pending disk writes per node")));
+        parts.extend(limits.memory.map(|max| tr!("at most {max} bytes of state per node")));
+        if self.request_interval > Duration::ZERO && !self.requests.is_empty() {
+            parts.push(tr!("{interval} before each request", interval = self.request_interval));
         }
         if self.symmetry {
-            words.push("interchangeable nodes told apart by what they do only".to_owned());
+            parts.push(tr!("symmetry reduction on").to_owned());
         }
-        words.push(format!("at most {}", amount(self.depth as usize, "step", "steps")));
-        words.join(", ")
+        parts.push(trn!("at most {n} step", "at most {n} steps", self.depth));
+        parts.join(", ")
     }
 }
 
-fn amount(count: usize, one: &str, many: &str) -> String {
-    match count {
-        0 => format!("no {many}"),
-        1 => format!("1 {one}"),
-        count => format!("{count} {many}"),
-    }
-}
-
-/// The classes of nodes that a search within these bounds may take for the same. `failing` are the nodes
-/// that may crash.
-pub(crate) fn classes(world: &dyn AnyWorld, bounds: &Bounds, failing: &[NodeId]) -> Vec<Vec<NodeId>> {
+/// Groups nodes into classes that are interchangeable under `bounds`, for symmetry reduction. `crashable`
+/// lists the nodes that the search may crash.
+pub(crate) fn symmetry_classes(
+    world: &dyn AnyWorld,
+    bounds: &Bounds,
+    crashable: &[NodeId],
+) -> Vec<Vec<NodeId>> {
     if !bounds.symmetry || bounds.clocks {
         return vec![];
     }
-    let alike = |one: NodeId, other: NodeId| {
-        let same = |request: &Request| {
-            ![one, other].contains(&request.node) && world.is_same_for(&request.op, one, other)
-        };
-        failing.contains(&one) == failing.contains(&other) && bounds.requests.iter().all(same)
+    let are_symmetric = |a: NodeId, b: NodeId| {
+        let is_neutral =
+            |request: &Request| ![a, b].contains(&request.node) && world.is_symmetric_in(&request.op, a, b);
+        crashable.contains(&a) == crashable.contains(&b) && bounds.requests.iter().all(is_neutral)
     };
     let mut classes: Vec<Vec<NodeId>> = vec![];
     for node in world.interchangeable() {
-        match classes.iter_mut().find(|class| alike(class[0], node)) {
+        match classes.iter_mut().find(|class| are_symmetric(class[0], node)) {
             Some(class) => class.push(node),
             None => classes.push(vec![node]),
         }
@@ -82,20 +89,21 @@ pub(crate) fn classes(world: &dyn AnyWorld, bounds: &Bounds, failing: &[NodeId])
     classes
 }
 
-/// Chooses `count` operations for a search, from what the nodes that are up accept: from clients where there
-/// are any, for asking is their part. The nodes take turns, and each begins one further down its list than
-/// the one before it, so that two requests are already a write here and a read there. Fewer than `count` only
-/// if nobody takes any.
-pub fn offered_requests(world: &dyn AnyWorld, count: usize) -> Vec<Request> {
+/// Picks `count` default requests for a search from the operations that live nodes accept.
+///
+/// Requests go to clients if any accept operations, and to servers otherwise. Nodes are chosen round-robin,
+/// each starting one entry further into its operation list, so two requests typically give a write at one
+/// node and a read at another. Returns an empty list if no node accepts operations.
+pub fn default_requests(world: &dyn AnyWorld, count: usize) -> Vec<Request> {
     let view = world.view();
-    let takers = || view.nodes.iter().filter(|node| !node.operations.is_empty());
-    let clients = takers().any(|node| node.client);
-    let asking: Vec<_> = takers().filter(|node| node.client == clients).collect();
+    let candidates = || view.nodes.iter().filter(|node| !node.operations.is_empty());
+    let has_clients = candidates().any(|node| node.is_client);
+    let targets: Vec<_> = candidates().filter(|node| node.is_client == has_clients).collect();
     let rounds =
-        (0..).flat_map(|round| asking.iter().enumerate().map(move |(turn, node)| (round + turn, node)));
-    let chosen = rounds.take(if asking.is_empty() { 0 } else { count });
-    let request = |(place, node): (usize, &&NodeView)| {
-        let op = node.operations[place % node.operations.len()].clone();
+        (0..).flat_map(|round| targets.iter().enumerate().map(move |(offset, node)| (round + offset, node)));
+    let chosen = rounds.take(if targets.is_empty() { 0 } else { count });
+    let request = |(index, node): (usize, &&NodeView)| {
+        let op = node.operations[index % node.operations.len()].clone();
         Request { node: node.node, op }
     };
     chosen.map(request).collect()
@@ -106,15 +114,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn bounds_are_named_one_by_one() {
+    fn description_lists_every_bound() {
         let bounds = Bounds { restarts: 1, drops: 2, ..Bounds::default() };
         assert_eq!(
-            bounds.words(),
-            "2 timeouts, 2 drops, no duplicates, 1 crash with restart, no crashes for good, no requests, \
-             at most 40 steps"
+            bounds.describe(),
+            "2 timeouts, 2 drops, no duplicates, 1 restart, no permanent crashes, no requests, at most 40 steps"
         );
         let request = Request { node: NodeId(3), op: "write x=1".to_owned() };
         let bounds = Bounds { faults: 1, requests: vec![request], ..bounds };
-        assert!(bounds.words().contains("1 fault altogether, 1 request (write x=1), at most"));
+        assert!(bounds.describe().contains("1 fault in total, 1 request (write x=1), at most"));
     }
 }

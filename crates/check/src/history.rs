@@ -16,10 +16,10 @@ mod workload;
 use faultline_i18n::tr;
 use serde::Serialize;
 
-use crate::spec::{Call, Model, Ret, Word};
+use crate::spec::{Atom, Call, Model, Output};
 
 pub use analysis::{Analysis, Details, Findings, Options, Report, Verdict};
-pub use error::{HistoryError, Trouble};
+pub use error::{HistoryError, HistoryErrorKind};
 pub use workload::Workload;
 
 /// The maximum number of operations in a history.
@@ -30,7 +30,7 @@ pub const MAX_OPERATIONS: usize = 200_000;
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
     /// The operation took effect and returned this result.
-    Returned(Ret),
+    Returned(Output),
     /// The operation didn't take effect and never will.
     Failed,
     /// The operation may take effect at any later time, or never.
@@ -41,7 +41,7 @@ pub enum Outcome {
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Operation {
-    pub process: Word,
+    pub process: Atom,
     pub call: Call,
     pub outcome: Outcome,
     /// The event number of the invocation. Event numbers are unique and start at 1.
@@ -59,7 +59,7 @@ pub struct History {
     lines: Vec<u32>,
     /// The initial value of every object.
     #[serde(skip_serializing_if = "Option::is_none")]
-    initial: Option<Word>,
+    initial: Option<Atom>,
 }
 
 impl Operation {
@@ -69,7 +69,7 @@ impl Operation {
     }
 
     /// Returns the result, if the client received one.
-    pub fn result(&self) -> Option<&Ret> {
+    pub fn result(&self) -> Option<&Output> {
         match &self.outcome {
             Outcome::Returned(result) => Some(result),
             Outcome::Failed | Outcome::Unknown => None,
@@ -80,9 +80,9 @@ impl Operation {
     pub fn describe(&self) -> String {
         let Operation { process, call, outcome, .. } = self;
         match outcome {
-            Outcome::Returned(result @ Ret::Value(_)) => tr!("process {process}: {call} = {result}"),
-            Outcome::Returned(Ret::Done) => tr!("process {process}: {call}"),
-            Outcome::Returned(Ret::Mismatch) => tr!("process {process}: {call} (rejected)"),
+            Outcome::Returned(result @ Output::Value(_)) => tr!("process {process}: {call} = {result}"),
+            Outcome::Returned(Output::Done) => tr!("process {process}: {call}"),
+            Outcome::Returned(Output::Mismatch) => tr!("process {process}: {call} (rejected)"),
             Outcome::Failed => tr!("process {process}: {call} (failed)"),
             Outcome::Unknown => tr!("process {process}: {call} (outcome unknown)"),
         }
@@ -133,17 +133,17 @@ impl History {
     }
 
     /// Sets the initial value of every object. By default, objects start empty.
-    pub fn starting_with(self, initial: Option<Word>) -> History {
+    pub fn with_initial(self, initial: Option<Atom>) -> History {
         History { initial, ..self }
     }
 
     /// Sets the source line of each event.
-    pub(crate) fn on_lines(self, lines: Vec<u32>) -> History {
+    pub(crate) fn with_lines(self, lines: Vec<u32>) -> History {
         History { lines, ..self }
     }
 
     /// Returns the initial value of every object.
-    pub fn initial(&self) -> Option<&Word> {
+    pub fn initial(&self) -> Option<&Atom> {
         self.initial.as_ref()
     }
 
@@ -152,7 +152,7 @@ impl History {
     /// # Errors
     ///
     /// Fails if the run has no operations, or has one that isn't a register operation.
-    pub fn of_run(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
+    pub fn from_run(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
         simulated::build_history(operations)
     }
 
@@ -199,7 +199,7 @@ impl History {
     /// Returns a model that supports all of the operations.
     pub fn model(&self) -> Model {
         // Only a key-value store returns the empty string for a key that was never written.
-        let empty = Ret::Value(Some(Word::default()));
+        let empty = Output::Value(Some(Atom::default()));
         let reads_empty = self.operations.iter().any(|operation| operation.result() == Some(&empty));
         let mut candidates = reads_empty.then_some(Model::Kv).into_iter().chain(Model::ALL);
         candidates.find(|model| self.check_model(*model).is_ok()).unwrap_or(Model::CasRegister)
@@ -211,7 +211,7 @@ impl History {
     ///
     /// Reports the first unsupported operation.
     pub fn check_model(&self, model: Model) -> Result<(), HistoryError> {
-        let unsupported = self.operations.iter().find(|operation| !model.supports(&operation.call.verb));
+        let unsupported = self.operations.iter().find(|operation| !model.supports(&operation.call.command));
         unsupported.map_or(Ok(()), |operation| {
             let (call, supported) = (&operation.call, model.operation_names());
             let message = tr!("the {model} model doesn't support `{call}`; its operations are {supported}");

@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use crate::history::HistoryError;
 use crate::history::record::Recording;
-use crate::spec::Word;
+use crate::spec::Atom;
 
 /// The type of object that transactions operate on. Each value may be written to a key only once.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -29,9 +29,9 @@ pub enum DataType {
 /// A read or write within a transaction.
 #[derive(Clone, Debug, PartialEq, Eq)]
 enum MicroOp {
-    Write(Word, Word),
+    Write(Atom, Atom),
     /// The key and the values read (at most one for a register), or `None` if the result is unknown.
-    Read(Word, Option<Vec<Word>>),
+    Read(Atom, Option<Vec<Atom>>),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -44,7 +44,7 @@ enum Outcome {
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 struct Transaction {
-    process: Word,
+    process: Atom,
     ops: Vec<MicroOp>,
     outcome: Outcome,
     /// The 0-based event numbers of the invocation and the acknowledged commit.
@@ -100,7 +100,7 @@ impl Isolation {
         Isolation::ALL.into_iter().find(|level| level.name() == name)
     }
 
-    /// Returns the adjective that describes a history at this level.
+    /// Returns the level's display name, such as "strictly serializable".
     pub fn description(self) -> &'static str {
         match self {
             Isolation::ReadUncommitted => tr!("read uncommitted"),

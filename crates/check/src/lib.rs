@@ -1,53 +1,54 @@
-//! Asking "can this break?" and getting a run to play, or an honest bound.
+//! A bounded model checker for simulated protocols, and consistency checkers for client histories.
 //!
-//! [`Search`] tries everything that is enabled, over the same `enabled` and `apply` as the schedule and
-//! the learner. It stands above the erasure boundary: compiled once, for every protocol.
+//! [`Search`] explores a protocol's state space within given [`Bounds`] and reports a replayable
+//! [`Counterexample`] if a property can be violated. It uses the same `enabled` and `apply` methods as the
+//! scheduler and the UI. Because it works on type-erased worlds, it is compiled once for all protocols.
 //!
-//! [`linear`] and [`sessions`] judge what clients saw, in a run or in a recorded [`history`], against a
-//! sequential [`spec`].
+//! [`linear`] and [`sessions`] check a client [`history`], either simulated or recorded from a real system,
+//! against a sequential [`spec`].
 //!
-//! This crate must never know a particular protocol, a browser, a file or a thread. Whoever drives a
-//! search gives it time in portions and can stop whenever they like.
+//! This crate must not depend on any particular protocol, the browser, the file system or threads. Searches
+//! run incrementally, so the caller decides how much work to do at a time and when to stop.
 
-// Names and types explain themselves mostly; a comment stands only where it adds something.
+// Self-explanatory fields and variants are left undocumented in this crate.
 #![allow(missing_docs)]
 
-mod answer;
-pub mod bounded;
 mod bounds;
-pub mod by_hand;
-mod deepening;
-pub mod detector;
-pub mod effects;
+pub mod checkers;
+pub mod client_stats;
+mod depth_table;
+pub mod exactly_once;
+pub mod failure_detector;
 mod forecast;
 mod graph;
 pub mod history;
 pub mod isolation;
-pub mod least;
+mod iterative_deepening;
+pub mod limits;
 pub mod linear;
-mod moves;
-mod playable;
+pub mod manual_order;
+pub mod minimize;
+mod outcome;
+mod path_cache;
+mod playback;
 pub mod probe;
-pub mod registry;
 pub mod run;
 mod search;
-mod seen;
-pub mod served;
 pub mod sessions;
-mod share;
+mod shard;
 mod shrink;
-mod sleep;
+mod sleep_set;
 pub mod spec;
 pub mod staleness;
-mod table;
-mod trail;
 pub mod transactions;
+mod transition;
+mod visited;
 
-pub use answer::{Counterexample, Progress, SearchError, SearchOutcome};
-pub use bounds::offered_requests;
+pub use bounds::default_requests;
 pub use forecast::Forecast;
-pub use moves::{Bounds, Request, Used};
-pub use playable::play;
+pub use outcome::{Counterexample, Progress, SearchError, SearchOutcome};
+pub use playback::play;
 pub use search::Search;
-pub use share::{Joint, Key, Share, Winner};
+pub use shard::{Discovery, DiscoveryKey, Shard, SharedState};
 pub use shrink::shrink;
+pub use transition::{Bounds, BudgetUsage, Request};

@@ -1,12 +1,12 @@
 //! Checks histories for linearizability and sequential consistency.
 //!
-//! Both require a total order of the operations that the sequential specification accepts. For
-//! *linearizability* (Herlihy and Wing, TOPLAS 1990) the order must respect real time; for *sequential
+//! Both require that the operations can be put in a total order that satisfies the sequential specification.
+//! For *linearizability* (Herlihy and Wing, TOPLAS 1990) the order must respect real time; for *sequential
 //! consistency* (Lamport, 1979) only each process's program order. Linearizability is local, so it's checked
-//! one key at a time.
+//! one key at a time. An operation with an unknown outcome may take effect at any point after its invocation,
+//! or never.
 //!
-//! An operation with an unknown outcome may take effect at any point after its invocation, or never. The
-//! problem is NP-complete (Gibbons and Korach, *Testing Shared Memories*, 1997), so a check runs
+//! Checking either model is NP-complete (Gibbons and Korach, *Testing Shared Memories*, 1997), so a check runs
 //! incrementally and gives up at a memory limit.
 
 mod blame;
@@ -21,14 +21,14 @@ use faultline_i18n::{tr, trn};
 use serde::Serialize;
 
 use crate::history::{History, HistoryError, Operation, Outcome};
-use crate::spec::{Model, Store, Word};
+use crate::spec::{Atom, Model, Store};
 use scheduler::KeyScheduler;
 use search::{OrderSearch, SearchOp, SearchResult};
 
 /// The consistency model to check.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Order  {
+pub enum Consistency {
     /// The order must respect real time.
     Linearizable,
     /// The order must respect each process's program order.
@@ -44,7 +44,7 @@ pub enum OrderVerdict {
     Holds { order: Vec<usize> },
     /// No valid order exists.
     #[serde(rename = "broken")]
-    Broken(Disorder),
+    Violated(OrderViolation),
     /// The search reached its memory limit.
     Undecided {
         /// The limit, in bytes.
@@ -55,9 +55,9 @@ pub enum OrderVerdict {
 /// Evidence that no valid order exists. Indices refer to [`History::operations`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Disorder  {
+pub struct OrderViolation {
     /// The affected key, or `None` if all keys were checked together.
-    pub key: Option<Word>,
+    pub key: Option<Atom>,
     /// The number of events in the failing prefix. `None` for sequential consistency, which isn't
     /// prefix-closed: a read may return a value that is written later.
     pub prefix: Option<u32>,
@@ -69,17 +69,17 @@ pub struct Disorder  {
     /// failed.
     pub blamed: Option<usize>,
     /// The value that `blamed` observed, if it was never written and could be the initial value.
-    pub unwritten: Option<Word>,
+    pub unwritten: Option<Atom>,
     /// The operations pending at the end of the prefix, plus the last update in `order`. Without a prefix,
     /// the next operation of each process.
     #[serde(rename = "concerned")]
-    pub concerned: Vec<usize>,
+    pub involved: Vec<usize>,
     /// The longest valid order found, which covers everything before the end of the prefix.
     pub order: Vec<usize>,
 }
 
 /// A resumable consistency check with a memory limit.
-pub struct Check  {
+pub struct OrderChecker {
     history: History,
     strategy: Strategy,
     memory_limit: usize,
@@ -92,9 +92,9 @@ enum Strategy {
     Combined(Box<OrderSearch<Store>>),
 }
 
-impl Check {
+impl OrderChecker {
     /// A memory limit that a browser tab can afford, in bytes.
-    pub const BYTES: usize = 256 << 20;
+    pub const DEFAULT_MEMORY_LIMIT: usize = 256 << 20;
 
     /// Creates a check. Exceeding `memory_limit` bytes ends it with [`OrderVerdict::Undecided`].
     ///
@@ -104,21 +104,21 @@ impl Check {
     pub fn new(
         history: History,
         model: Model,
-        consistency: Order,
+        consistency: Consistency,
         memory_limit: usize,
-    ) -> Result<Check, HistoryError> {
+    ) -> Result<OrderChecker, HistoryError> {
         history.check_model(model)?;
         // The memoization tables use 32-bit offsets into an array of `u64`.
         let memory_limit = memory_limit.min((u32::MAX as usize).saturating_mul(size_of::<u64>()));
         let strategy = match consistency {
-            Order::Linearizable => {
+            Consistency::Linearizable => {
                 Strategy::PerKey(Box::new(KeyScheduler::new(&history, model, memory_limit)))
             }
-            Order::Sequential => {
+            Consistency::Sequential => {
                 Strategy::Combined(Box::new(sequential_search(&history, model, memory_limit)))
             }
         };
-        Ok(Check { history, strategy, memory_limit, steps: 0, verdict: None })
+        Ok(OrderChecker { history, strategy, memory_limit, steps: 0, verdict: None })
     }
 
     /// Returns the history being checked.
@@ -138,8 +138,8 @@ impl Check {
             self.verdict = match &mut self.strategy {
                 Strategy::PerKey(scheduler) => scheduler.run_for(&self.history, &mut budget),
                 Strategy::Combined(search) => search.run_for(&mut budget).map(|result| match result {
-                    SearchResult::Order => OrderVerdict::Holds { order: search.order() },
-                    SearchResult::NoOrder => OrderVerdict::Broken(sequential_violation(search)),
+                    SearchResult::Found => OrderVerdict::Holds { order: search.order() },
+                    SearchResult::Exhausted => OrderVerdict::Violated(sequential_violation(search)),
                     SearchResult::OutOfMemory => OrderVerdict::Undecided { bytes: self.memory_limit },
                 }),
             };
@@ -155,7 +155,7 @@ impl Check {
     }
 
     /// Explains the verdict in a lowercase clause, once it's known.
-    pub fn sentence(&self) -> Option<String> {
+    pub fn explanation(&self) -> Option<String> {
         Some(match self.verdict.as_ref()? {
             OrderVerdict::Holds { order } => {
                 trn!(
@@ -167,13 +167,13 @@ impl Check {
             OrderVerdict::Undecided { bytes } => {
                 tr!("the search reached its memory limit of {limit} MiB", limit = bytes >> 20)
             }
-            OrderVerdict::Broken(Disorder { blamed: Some(blamed), .. }) => {
+            OrderVerdict::Violated(OrderViolation { blamed: Some(blamed), .. }) => {
                 blame::explain(&self.history, *blamed)
             }
-            OrderVerdict::Broken(violation) => {
+            OrderVerdict::Violated(violation) => {
                 let operations = self.history.operations();
                 let blocked: Vec<String> =
-                    violation.concerned.iter().map(|&index| operations[index].describe()).collect();
+                    violation.involved.iter().map(|&index| operations[index].describe()).collect();
                 tr!(
                     "no order respects every process's program order; after {count} operations, none of these can come next: {blocked}",
                     count = violation.order.len(),
@@ -186,8 +186,8 @@ impl Check {
 
 /// Creates a search that treats all keys as one object, with one list per process.
 fn sequential_search(history: &History, model: Model, memory_limit: usize) -> OrderSearch<Store> {
-    let mut keys: BTreeMap<&Word, u32> = BTreeMap::new();
-    let mut processes: BTreeMap<&Word, u32> = BTreeMap::new();
+    let mut keys: BTreeMap<&Atom, u32> = BTreeMap::new();
+    let mut processes: BTreeMap<&Atom, u32> = BTreeMap::new();
     let mut ops = vec![];
     for (index, operation) in history.operations().iter().enumerate() {
         let Operation { process, call, outcome, invoked, returned } = operation;
@@ -199,28 +199,28 @@ fn sequential_search(history: &History, model: Model, memory_limit: usize) -> Or
         }
         ops.push(SearchOp {
             operation: index,
-            call: (key, call.verb.clone()),
+            call: (key, call.command.clone()),
             result: operation.result().cloned(),
             list,
             invoked: *invoked,
             returned: *returned,
         });
     }
-    let store = Store { model, keys: keys.len() as u32 };
-    let start = vec![model.holding(history.initial()); keys.len()];
-    OrderSearch::new(store, start, ops, processes.len() as u32, memory_limit)
+    let store = Store { model, key_count: keys.len() as u32 };
+    let initial_state = vec![model.state_from_value(history.initial()); keys.len()];
+    OrderSearch::new(store, initial_state, ops, processes.len() as u32, memory_limit)
 }
 
-fn sequential_violation(search: &OrderSearch<Store>) -> Disorder {
+fn sequential_violation(search: &OrderSearch<Store>) -> OrderViolation {
     let deepest = search.deepest();
-    Disorder {
+    OrderViolation {
         key: None,
         prefix: None,
         shortest: false,
         last: None,
         blamed: None,
         unwritten: None,
-        concerned: deepest.blocked.clone(),
+        involved: deepest.blocked.clone(),
         order: deepest.order.clone(),
     }
 }

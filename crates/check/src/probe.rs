@@ -1,119 +1,131 @@
-//! The liveness probe: once everything works again, is a fresh request answered in time?
+//! The liveness probe, which checks that a new request completes in time once all faults are healed.
 //!
-//! No run that ends can show that something never happens. What can be shown is that within a time, with
-//! every fault mended and nothing unfair about the schedule, it did not.
+//! A finite run can't prove that something never happens. It can show that a request didn't complete by a
+//! deadline, even with no faults and a fair schedule.
 
-use faultline_model::{Chance, NodeId, Span, Time};
-use faultline_sim::{Action, AnyWorld, Disk, Refused, Status};
+use faultline_model::{Duration, NodeId, Probability, Time};
+use faultline_sim::{Action, ActionError, AnyWorld, Disk, Status};
 use serde::Serialize;
 
-/// What a probe came to.
+/// The result of a liveness probe.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Probe {
-    /// It was answered in time.
-    Answered {
-        /// What came back.
-        answer: String,
-        /// How long it took.
-        after: Span,
+pub enum ProbeOutcome {
+    /// The request completed before the deadline.
+    Completed {
+        /// The operation's result.
+        response: String,
+        /// The time from invocation to response.
+        latency: Duration,
     },
-    /// It was not, within the time allowed.
-    Silent,
-    /// It could not be asked.
-    Refused(String),
+    /// The request did not complete before the deadline.
+    TimedOut,
+    /// The request could not be invoked, for the given reason.
+    Rejected(String),
 }
 
-/// A schedule with more events than this is taken for one that never ends.
+/// The number of events after which [`probe`] gives up and reports a timeout.
 const MAX_EVENTS: u32 = 200_000;
 
-/// A probe that goes on as long as its owner lets it, on a copy of the world.
-pub struct Probing {
+/// A liveness probe that runs incrementally on a copy of the world.
+pub struct LivenessProbe {
     world: Box<dyn AnyWorld>,
-    /// The place of the fresh request in the copy's history.
-    asked: usize,
-    begun: Time,
-    end: Time,
+    /// The index of the probe's request in the copy's history.
+    request_index: usize,
+    started_at: Time,
+    deadline: Time,
 }
 
-impl Probing {
-    /// Mends everything in a copy of `world`: heals the links, resumes and restarts the nodes (with their
-    /// disks). Then hands `operation` to `client`.
-    pub fn begin(
+impl LivenessProbe {
+    /// Copies `world`, heals its links, resumes or restarts its nodes with their disks intact, and invokes
+    /// `operation` on `client`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `client` rejects the operation.
+    pub fn start(
         world: &dyn AnyWorld,
         client: NodeId,
         operation: &str,
-        within: Span,
-    ) -> Result<Probing, Refused> {
+        timeout: Duration,
+    ) -> Result<LivenessProbe, ActionError> {
         let mut world = world.fork();
-        mend(world.as_mut());
-        let asked = world.history().len();
+        heal_all(world.as_mut());
+        let request_index = world.history().len();
         world.apply(&Action::Invoke(client, operation.to_owned()))?;
-        let begun = world.now();
-        Ok(Probing { world, asked, begun, end: Time(begun.0.saturating_add(within.0)) })
+        let started_at = world.now();
+        Ok(LivenessProbe {
+            world,
+            request_index,
+            started_at,
+            deadline: Time(started_at.0.saturating_add(timeout.0)),
+        })
     }
 
-    /// Lets the schedule run for at most `events` events; returns what came of the probe, once that is known.
-    pub fn run_for(&mut self, events: u32) -> Option<Probe> {
-        for _ in 0..events {
-            if let Some(answered) = self.answered() {
-                return Some(answered);
+    /// Simulates at most `max_events` events. Returns the outcome once it is known.
+    pub fn run_for(&mut self, max_events: u32) -> Option<ProbeOutcome> {
+        for _ in 0..max_events {
+            if let Some(outcome) = self.completion() {
+                return Some(outcome);
             }
-            if self.world.next_due().is_none_or(|due| due > self.end) || self.world.step().is_none() {
-                return Some(Probe::Silent);
+            if self.world.next_due().is_none_or(|due| due > self.deadline) || self.world.step().is_none() {
+                return Some(ProbeOutcome::TimedOut);
             }
         }
-        self.answered()
+        self.completion()
     }
 
-    fn answered(&self) -> Option<Probe> {
-        let own = self.world.history().into_iter().nth(self.asked)?;
-        Some(Probe::Answered { answer: own.result?, after: own.returned?.since(self.begun) })
+    fn completion(&self) -> Option<ProbeOutcome> {
+        let request = self.world.history().into_iter().nth(self.request_index)?;
+        Some(ProbeOutcome::Completed {
+            response: request.result?,
+            latency: request.returned?.since(self.started_at),
+        })
     }
 
-    /// How long the schedule has run.
-    pub fn elapsed(&self) -> Span {
-        self.world.now().since(self.begun)
-    }
-}
-
-/// [`Probing`] to its end: whether `operation`, handed to `client` once everything is mended, is answered
-/// within that time.
-pub fn probe(world: &dyn AnyWorld, client: NodeId, operation: &str, within: Span) -> Probe {
-    match Probing::begin(world, client, operation, within) {
-        Err(refused) => Probe::Refused(refused.to_string()),
-        Ok(mut probing) => probing.run_for(MAX_EVENTS).unwrap_or(Probe::Silent),
+    /// Returns the virtual time since the probe started.
+    pub fn elapsed(&self) -> Duration {
+        self.world.now().since(self.started_at)
     }
 }
 
-/// Undoes every fault that keeps a system from working. What is refused was not broken.
-fn mend(world: &mut dyn AnyWorld) {
+/// Runs a [`LivenessProbe`] to completion.
+pub fn probe(world: &dyn AnyWorld, client: NodeId, operation: &str, timeout: Duration) -> ProbeOutcome {
+    match LivenessProbe::start(world, client, operation, timeout) {
+        Err(error) => ProbeOutcome::Rejected(error.to_string()),
+        Ok(mut running) => running.run_for(MAX_EVENTS).unwrap_or(ProbeOutcome::TimedOut),
+    }
+}
+
+/// Undoes every fault that could block progress. Rejected repairs were unnecessary, so errors are ignored.
+fn heal_all(world: &mut dyn AnyWorld) {
     let view = world.view();
-    let mut mending = vec![Action::HealAll];
+    let mut repairs = vec![Action::HealAll];
     for link in view.links.iter() {
         let (from, to) = (link.from.node, link.to.node);
         if link.held {
-            mending.push(Action::Release(from, to));
+            repairs.push(Action::Release(from, to));
         }
-        mending.extend(link.dropped.iter().map(|kind| Action::LetThrough(from, to, kind.clone())));
+        repairs.extend(link.dropped_kinds.iter().map(|kind| Action::StopDropping(from, to, kind.clone())));
         if link.loss.is_some() {
-            mending.push(Action::Lose(from, to, Chance(0)));
+            repairs.push(Action::SetLoss(from, to, Probability(0)));
         }
     }
     for node in &view.nodes {
         if node.disk_full {
-            mending.push(Action::DiskFull(node.node, false));
+            repairs.push(Action::DiskFull(node.node, false));
         }
         match node.status {
-            Status::Down => mending.push(Action::Restart(node.node, Disk::Kept)),
-            Status::Paused => mending.push(Action::Resume(node.node)),
+            Status::Down => repairs.push(Action::Restart(node.node, Disk::Kept)),
+            Status::Paused => repairs.push(Action::Resume(node.node)),
             Status::Up | Status::Busy | Status::Left => {}
         }
-        if node.slow != 100 {
-            mending.push(Action::Slow(node.node, 100));
+        // `slow` is a percentage, so 100 is normal speed.
+        if node.slowdown_percent != 100 {
+            repairs.push(Action::Slow(node.node, 100));
         }
     }
-    for action in mending {
+    for action in repairs {
         let _ = world.apply(&action);
     }
 }

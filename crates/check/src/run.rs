@@ -1,291 +1,332 @@
-//! Judges of a whole run, by what its nodes annotated ([`faultline_model::Annotation`]): whichever of them
-//! the annotations allow. No protocol is known here, only that somebody has suspicions, effects or
-//! transactions.
+//! Protocol-independent checks of a whole run, based on the [`Annotation`]s that its nodes emit.
+//!
+//! Each check runs only if the run has the annotations it needs: suspicions, effects or transactions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use faultline_model::{Annotation, Cast, NodeId, OpId, Span, Time};
-use faultline_sim::{AnnotationRecord, Event, Operation, What};
+use faultline_i18n::{msg, tr, trn};
+use faultline_model::{Annotation, Cast, Checker, Duration, NodeId, OpId, Time};
+use faultline_sim::{AnnotationRecord, Event, EventKind, Operation};
 
-use crate::detector::{Mistake, Note, mistakes};
-use crate::effects::{Wrong, not_exactly_once};
-use crate::registry::Judgement;
-use crate::transactions::{Dependency, Isolation, Transaction, judge};
+use crate::checkers::CheckResult;
+use crate::exactly_once::{EffectViolation, find_violations};
+use crate::failure_detector::{DetectorEvent, Mistake, find_mistakes};
+use crate::transactions::{Dependency, IsolationLevel, Transaction, find_cycle};
 
-/// A run up to its cursor, as judges read it.
+/// The data that the checks need about a run, up to its cursor.
 #[derive(Clone, Copy, Debug)]
-pub struct Record<'a> {
-    /// The nodes.
+pub struct RunRecord<'a> {
+    /// The nodes in the run.
     pub cast: &'a Cast,
-    /// The client operations; the number of an [`OpId`] is its place from 1.
+    /// The client operations. An [`OpId`] is a 1-based index into this slice.
     pub operations: &'a [Operation],
-    /// The events, the first of which is number 1.
+    /// The events, numbered from 1.
     pub events: &'a [Event],
-    /// What the nodes annotated.
+    /// The annotations that the nodes emitted, in event order.
     pub annotations: &'a [AnnotationRecord],
-    /// True time at the cursor.
+    /// The virtual time at the cursor.
     pub now: Time,
 }
 
-impl Record<'_> {
-    /// Every verdict that the annotations allow.
-    pub fn judge(&self) -> Vec<Judgement> {
-        let mut all = self.detectors();
-        all.extend(self.effects());
-        all.extend(self.transactions());
-        all
+impl RunRecord<'_> {
+    /// Runs every check that applies to this run's annotations.
+    pub fn check(&self) -> Vec<CheckResult> {
+        let mut results = self.check_failure_detectors();
+        results.extend(self.check_exactly_once());
+        results.extend(self.check_isolation());
+        results
     }
 
-    fn place(&self, op: OpId) -> Option<usize> {
-        (op.0 as usize).checked_sub(1).filter(|&place| place < self.operations.len())
+    fn operation_index(&self, op: OpId) -> Option<usize> {
+        (op.0 as usize).checked_sub(1).filter(|&index| index < self.operations.len())
     }
 
-    /// The last event not after a time.
-    fn event_at(&self, at: Time) -> u32 {
-        self.events.partition_point(|event| event.at <= at) as u32
+    /// Returns the number of the last event at or before `time`.
+    fn event_at(&self, time: Time) -> u32 {
+        self.events.partition_point(|event| event.at <= time) as u32
     }
 
-    /// K20.
-    fn detectors(&self) -> Vec<Judgement> {
-        let mut watches: BTreeMap<(NodeId, NodeId), Span> = BTreeMap::new();
-        let mut notes: Vec<(u32, Time, Note)> = vec![];
-        for AnnotationRecord { event, node, at, fact } in self.annotations {
-            let note = match fact {
-                Annotation::Watches(other, within) => {
-                    watches.insert((*node, *other), *within);
-                    Note::Trusts(*node, *other)
+    /// Checks the completeness and accuracy of the run's failure detectors.
+    fn check_failure_detectors(&self) -> Vec<CheckResult> {
+        let mut detection_times: BTreeMap<(NodeId, NodeId), Duration> = BTreeMap::new();
+        let mut changes: Vec<(u32, Time, DetectorEvent)> = vec![];
+        for AnnotationRecord { event, node, at, annotation } in self.annotations {
+            let change = match annotation {
+                Annotation::Monitors(target, detection_time) => {
+                    detection_times.insert((*node, *target), *detection_time);
+                    DetectorEvent::Trusts(*node, *target)
                 }
-                Annotation::Suspects(other) => Note::Suspects(*node, *other),
-                Annotation::Trusts(other) => Note::Trusts(*node, *other),
+                Annotation::Suspects(target) => DetectorEvent::Suspects(*node, *target),
+                Annotation::Trusts(target) => DetectorEvent::Trusts(*node, *target),
                 _ => continue,
             };
-            notes.push((*event, *at, note));
+            changes.push((*event, *at, change));
         }
-        if watches.is_empty() {
+        if detection_times.is_empty() {
             return vec![];
         }
         for (event, number) in self.events.iter().zip(1..) {
-            let note = match event.what {
-                What::Crashed | What::Killed | What::Left => Note::Down(event.node),
-                What::Restarted | What::RestartedEmpty => Note::Up(event.node),
+            let change = match event.kind {
+                EventKind::Crashed | EventKind::Killed | EventKind::Left => DetectorEvent::Down(event.node),
+                EventKind::Restarted | EventKind::RestartedEmpty => DetectorEvent::Up(event.node),
                 _ => continue,
             };
-            notes.push((number, event.at, note));
+            changes.push((number, event.at, change));
         }
-        // Of one event, what happened to the node comes before what it says.
-        notes.sort_by_key(|&(event, _, note)| (event, !matches!(note, Note::Down(_) | Note::Up(_))));
-        let standing = standing_errors(self.cast.len(), &notes);
-        let notes: Vec<(Time, Note)> = notes.into_iter().map(|(_, at, note)| (at, note)).collect();
-        let (mut wrong, mut missed) = (vec![], vec![]);
-        for (&(judge, target), &within) in &watches {
-            let own = |mistake: &Mistake| match *mistake {
-                Mistake::Wrong(a, b, _) | Mistake::Missed(a, b, _) => (a, b) == (judge, target),
+        // Within one event, a node's status changes before its suspicions do.
+        changes.sort_by_key(|&(event, _, change)| {
+            (event, !matches!(change, DetectorEvent::Down(_) | DetectorEvent::Up(_)))
+        });
+        let ongoing_suspicions = current_false_suspicions(self.cast.len(), &changes);
+        let changes: Vec<(Time, DetectorEvent)> =
+            changes.into_iter().map(|(_, time, change)| (time, change)).collect();
+        let (mut false_suspicions, mut missed) = (vec![], vec![]);
+        for (&(observer, target), &detection_time) in &detection_times {
+            let is_this_pair = |mistake: &Mistake| match *mistake {
+                Mistake::FalseSuspicion(a, b, _) | Mistake::MissedCrash(a, b, _) => {
+                    (a, b) == (observer, target)
+                }
             };
-            for mistake in mistakes(self.cast.len(), &notes, self.now, within).into_iter().filter(own) {
+            for mistake in find_mistakes(self.cast.len(), &changes, self.now, detection_time)
+                .into_iter()
+                .filter(is_this_pair)
+            {
                 match mistake {
-                    Mistake::Wrong(_, _, at) => wrong.push((at, judge, target)),
-                    Mistake::Missed(_, _, at) => missed.push((at, judge, target)),
+                    Mistake::FalseSuspicion(_, _, time) => false_suspicions.push((time, observer, target)),
+                    Mistake::MissedCrash(_, _, time) => missed.push((time, observer, target)),
                 }
             }
         }
-        let longest = watches.values().copied().max().unwrap_or(Span::ZERO);
-        let soon = format!("was down for {longest} and not suspected by");
+        let max_detection_time = detection_times.values().copied().max().unwrap_or(Duration::ZERO);
+        let timeout = max_detection_time;
         vec![
-            self.detector("Strong completeness", missed, &soon, "Everyone who crashed was suspected in time"),
-            self.detector(
-                "Eventual accuracy",
-                standing,
-                "is up and suspected by",
-                "Nobody who is up is suspected now",
+            self.detector_result(
+                msg!("Strong completeness"),
+                missed,
+                &|observer, target| tr!("{target} was down for {timeout}, but {observer} didn't suspect it"),
+                tr!("Every crashed node was suspected in time"),
             ),
-            self.detector(
-                "Strong accuracy",
-                wrong,
-                "was up when suspected by",
-                "Nobody was suspected before it crashed",
+            self.detector_result(
+                msg!("Eventual accuracy"),
+                ongoing_suspicions,
+                &|observer, target| tr!("{observer} suspects {target}, which is up"),
+                tr!("No live node is currently suspected"),
+            ),
+            self.detector_result(
+                msg!("Strong accuracy"),
+                false_suspicions,
+                &|observer, target| tr!("{observer} suspected {target} while it was up"),
+                tr!("No node was suspected before it crashed"),
             ),
         ]
     }
 
-    fn detector(
+    /// Builds the result for one failure detector property from its `(time, observer, target)`
+    /// violations.
+    fn detector_result(
         &self,
         name: &'static str,
-        mut found: Vec<(Time, NodeId, NodeId)>,
-        how: &str,
-        fine: &str,
-    ) -> Judgement {
-        found.sort_unstable();
-        let name_of = |node| self.cast.name(node);
-        let why = match found.first() {
-            None => fine.to_owned(),
-            Some(&(_, judge, target)) => {
-                let more = match found.len() {
-                    1 => String::new(),
-                    count => format!("; {} more such cases", count - 1),
-                };
-                format!("{} {how} {}{more}", name_of(target), name_of(judge))
-            }
+        mut violations: Vec<(Time, NodeId, NodeId)>,
+        describe: &dyn Fn(&str, &str) -> String,
+        success_message: &str,
+    ) -> CheckResult {
+        violations.sort_unstable();
+        let mut result = CheckResult {
+            holds: Some(violations.is_empty()),
+            ..CheckResult::new(Checker::FailureDetection, name)
         };
-        let nodes = found.first().map_or_else(Vec::new, |&(_, judge, target)| vec![judge, target]);
-        let events = found.first().map_or_else(Vec::new, |&(at, ..)| vec![self.event_at(at)]);
-        Judgement { holds: Some(found.is_empty()), why, nodes, events, ..Judgement::new("K20", name) }
+        let Some(&(time, observer, target)) = violations.first() else {
+            result.reason = success_message.to_owned();
+            return result;
+        };
+        let first = describe(self.cast.name(observer), self.cast.name(target));
+        result.reason = match violations.len() - 1 {
+            0 => first,
+            others => trn!("{first} (and {n} similar case)", "{first} (and {n} similar cases)", others),
+        };
+        result.nodes = vec![observer, target];
+        result.events = vec![self.event_at(time)];
+        result
     }
 
-    /// K15. A copy in memory is gone with a crash, and what is executed anew then takes effect once.
-    fn effects(&self) -> Option<Judgement> {
+    /// Checks exactly-once semantics. A crash erases a replica's in-memory state, so reapplying an operation
+    /// after a restart doesn't count as a duplicate.
+    fn check_exactly_once(&self) -> Option<CheckResult> {
         let mut effects: BTreeMap<OpId, Vec<(NodeId, u32)>> = BTreeMap::new();
-        let mut copies: BTreeMap<(OpId, NodeId), Vec<u32>> = BTreeMap::new();
-        let mut any = false;
-        let mut crashes = self.events.iter().zip(1_u32..).filter(|(event, _)| down(event)).peekable();
-        for AnnotationRecord { event, node, fact, .. } in self.annotations {
+        let mut applied: BTreeMap<(OpId, NodeId), Vec<u32>> = BTreeMap::new();
+        let mut has_effects = false;
+        let mut crashes = self.events.iter().zip(1_u32..).filter(|(event, _)| is_crash(event)).peekable();
+        for AnnotationRecord { event, node, annotation, .. } in self.annotations {
             while let Some((crash, _)) = crashes.next_if(|&(_, number)| number <= *event) {
-                copies.retain(|&(_, at), _| at != crash.node);
+                applied.retain(|&(_, replica), _| replica != crash.node);
             }
-            match fact {
+            match annotation {
                 Annotation::TakesEffect(op) => effects.entry(*op).or_default().push((*node, *event)),
                 Annotation::Applies(op) => {
-                    let copy = copies.entry((*op, *node)).or_default();
-                    copy.push(*event);
-                    let known = effects.entry(*op).or_default();
-                    if copy.len() > known.len() {
-                        *known = copy.iter().map(|&event| (*node, event)).collect();
+                    let apply_events = applied.entry((*op, *node)).or_default();
+                    apply_events.push(*event);
+                    let recorded = effects.entry(*op).or_default();
+                    if apply_events.len() > recorded.len() {
+                        *recorded = apply_events.iter().map(|&event| (*node, event)).collect();
                     }
                 }
                 _ => continue,
             }
-            any = true;
+            has_effects = true;
         }
-        if !any {
+        if !has_effects {
             return None;
         }
         // A protocol may have operations that change nothing and so never take effect: an operation is
         // expected to take effect only if another one of its kind did.
         let verb = |operation: &Operation| operation.call.split(' ').next().map(str::to_owned);
-        let kinds: BTreeSet<Option<String>> =
-            effects.keys().filter_map(|op| Some(verb(&self.operations[self.place(*op)?]))).collect();
-        let told = |operation: &Operation| {
-            operation.result.is_some() && !operation.failed && kinds.contains(&verb(operation))
+        let mutating_verbs: BTreeSet<Option<String>> = effects
+            .keys()
+            .filter_map(|id| Some(verb(&self.operations[self.operation_index(*id)?])))
+            .collect();
+        let expects_effect = |operation: &Operation| {
+            operation.result.is_some() && !operation.failed && mutating_verbs.contains(&verb(operation))
         };
-        let asked: Vec<(OpId, bool)> =
-            self.operations.iter().zip(1..).map(|(operation, id)| (OpId(id), told(operation))).collect();
-        let all: Vec<OpId> = effects.iter().flat_map(|(op, known)| known.iter().map(|_| *op)).collect();
-        let wrong = not_exactly_once(&asked, &all);
-        let mut verdict =
-            Judgement { holds: Some(wrong.is_empty()), ..Judgement::new("K15", "Exactly once") };
-        let Some(&(op, how)) = wrong.first() else {
-            verdict.why = format!("each of {} operations took effect once", effects.len());
-            return Some(verdict);
+        let requests: Vec<(OpId, bool)> = self
+            .operations
+            .iter()
+            .zip(1..)
+            .map(|(operation, id)| (OpId(id), expects_effect(operation)))
+            .collect();
+        let effect_ids: Vec<OpId> =
+            effects.iter().flat_map(|(op, recorded)| recorded.iter().map(|_| *op)).collect();
+        let violations = find_violations(&requests, &effect_ids);
+        let mut result = CheckResult {
+            holds: Some(violations.is_empty()),
+            ..CheckResult::new(Checker::ExactlyOnce, msg!("Exactly once"))
         };
-        let place = self.place(op)?;
-        let text = &self.operations[place].call;
-        verdict.operations = vec![place];
-        if let Wrong::Repeated(times) = how {
-            let known = &effects[&op];
-            verdict.why = format!("`{text}` took effect {times} times");
-            verdict.nodes = known.iter().map(|(node, _)| *node).collect();
-            verdict.nodes.dedup();
-            verdict.events = known.iter().map(|(_, event)| *event).collect();
+        let Some(&(op, violation)) = violations.first() else {
+            result.reason = trn!(
+                "{n} operation took effect exactly once",
+                "{n} operations each took effect exactly once",
+                effects.len()
+            );
+            return Some(result);
+        };
+        let index = self.operation_index(op)?;
+        let call = &self.operations[index].call;
+        result.operations = vec![index];
+        if let EffectViolation::Repeated(times) = violation {
+            let recorded = &effects[&op];
+            result.reason = tr!("`{operation}` took effect {times} times", operation = call);
+            result.nodes = recorded.iter().map(|(node, _)| *node).collect();
+            result.nodes.dedup();
+            result.events = recorded.iter().map(|(_, event)| *event).collect();
         } else {
-            verdict.why = format!("the client was told that `{text}` was done, and it never took effect");
-            verdict.events = self.operations[place].returned_event.into_iter().collect();
+            result.reason = tr!("`{operation}` was acknowledged but never took effect", operation = call);
+            result.events = self.operations[index].returned_event.into_iter().collect();
         }
-        Some(verdict)
+        Some(result)
     }
 
-    /// K13.
-    fn transactions(&self) -> Vec<Judgement> {
-        let mut all: BTreeMap<OpId, (Transaction, Option<u32>)> = BTreeMap::new();
-        for AnnotationRecord { event, fact, .. } in self.annotations {
-            match fact {
+    /// Checks the committed transactions against each isolation level.
+    fn check_isolation(&self) -> Vec<CheckResult> {
+        let mut by_id: BTreeMap<OpId, (Transaction, Option<u32>)> = BTreeMap::new();
+        for AnnotationRecord { event, annotation, .. } in self.annotations {
+            match annotation {
                 Annotation::Reads(tx, key, version) => {
-                    all.entry(*tx).or_default().0.reads.push((key.as_ref().into(), *version));
+                    by_id.entry(*tx).or_default().0.reads.push((key.as_ref().into(), *version));
                 }
                 Annotation::Writes(tx, key, version) => {
-                    all.entry(*tx).or_default().0.writes.push((key.as_ref().into(), *version));
+                    by_id.entry(*tx).or_default().0.writes.push((key.as_ref().into(), *version));
                 }
-                Annotation::Commits(tx) => all.entry(*tx).or_default().1 = Some(*event),
+                Annotation::Commits(tx) => by_id.entry(*tx).or_default().1 = Some(*event),
                 _ => {}
             }
         }
-        if all.is_empty() {
+        if by_id.is_empty() {
             return vec![];
         }
-        let (mut ids, mut events, mut committed) = (vec![], vec![], vec![]);
-        for (tx, (mut transaction, commit)) in all {
-            let (Some(commit), Some(place)) = (commit, self.place(tx)) else { continue };
-            let operation = &self.operations[place];
-            transaction.began = operation.invoked_event;
-            transaction.ended = operation.returned_event.unwrap_or(u32::MAX);
-            ids.push(place);
-            events.push(commit);
+        let (mut op_indices, mut commit_events, mut committed) = (vec![], vec![], vec![]);
+        for (tx, (mut transaction, commit)) in by_id {
+            let (Some(commit), Some(index)) = (commit, self.operation_index(tx)) else { continue };
+            let operation = &self.operations[index];
+            transaction.start_event = operation.invoked_event;
+            transaction.end_event = operation.returned_event.unwrap_or(u32::MAX);
+            op_indices.push(index);
+            commit_events.push(commit);
             committed.push(transaction);
         }
         let levels = [
-            ("Strictly serializable", Isolation::Strict),
-            ("Serializable", Isolation::Serializable),
-            ("Snapshot isolation", Isolation::Snapshot),
+            (msg!("Strictly serializable"), IsolationLevel::StrictSerializable),
+            (msg!("Serializable"), IsolationLevel::Serializable),
+            (msg!("Snapshot isolation"), IsolationLevel::Snapshot),
         ];
-        let level = |(name, isolation)| {
-            let mut verdict = Judgement::new("K13", name);
-            match judge(&committed, isolation) {
-                Err(unjudged) => verdict.why = unjudged.to_string(),
+        let check_level = |(name, isolation)| {
+            let mut result = CheckResult::new(Checker::Isolation, name);
+            match find_cycle(&committed, isolation) {
+                Err(error) => result.reason = error.to_string(),
                 Ok(None) => {
-                    verdict.holds = Some(true);
-                    let count = committed.len();
-                    let plural = if count == 1 { "transaction depends" } else { "transactions depend" };
-                    verdict.why = format!("{count} committed {plural} on each other in no circle");
+                    result.holds = Some(true);
+                    result.reason = trn!(
+                        "no forbidden dependency cycle in {n} committed transaction",
+                        "no forbidden dependency cycle among {n} committed transactions",
+                        committed.len()
+                    );
                 }
                 Ok(Some(cycle)) => {
-                    verdict.holds = Some(false);
-                    let step = |&(place, why): &(usize, Dependency)| {
-                        format!("`{}` {}", self.operations[ids[place]].call, reason(why))
-                    };
-                    let steps: Vec<String> = cycle.iter().map(step).collect();
-                    verdict.why = format!("a circle: {}", steps.join(", "));
-                    verdict.operations = cycle.iter().map(|(place, _)| ids[*place]).collect();
-                    verdict.events = cycle.iter().map(|(place, _)| events[*place]).collect();
-                    verdict.events.sort_unstable();
+                    result.holds = Some(false);
+                    let label = |index: usize| self.operations[op_indices[index]].call.as_str();
+                    let edges: Vec<String> = cycle
+                        .iter()
+                        .zip(cycle.iter().cycle().skip(1))
+                        .map(|(&(from, dependency), &(to, _))| {
+                            describe_edge(dependency, label(from), label(to))
+                        })
+                        .collect();
+                    result.reason = tr!("dependency cycle: {edges}", edges = edges.join("; "));
+                    result.operations = cycle.iter().map(|(index, _)| op_indices[*index]).collect();
+                    result.events = cycle.iter().map(|(index, _)| commit_events[*index]).collect();
+                    result.events.sort_unstable();
                 }
             }
-            verdict
+            result
         };
-        levels.map(level).into()
+        levels.map(check_level).into()
     }
 }
 
-fn down(event: &Event) -> bool {
-    matches!(event.what, What::Crashed | What::Killed)
+fn is_crash(event: &Event) -> bool {
+    matches!(event.kind, EventKind::Crashed | EventKind::Killed)
 }
 
-/// Why a transaction comes before the next one of its circle.
-fn reason(why: Dependency) -> &'static str {
-    match why {
-        Dependency::WriteWrite => "wrote before",
-        Dependency::WriteRead => "was read by",
-        Dependency::ReadWrite => "read what was replaced by",
-        Dependency::RealTime => "had ended before",
+/// Explains why transaction `first` must be ordered before `second`.
+fn describe_edge(dependency: Dependency, first: &str, second: &str) -> String {
+    match dependency {
+        Dependency::WriteWrite => tr!("`{first}` wrote a value that `{second}` overwrote"),
+        Dependency::WriteRead => tr!("`{first}` wrote a value that `{second}` read"),
+        Dependency::ReadWrite => tr!("`{first}` read a value that `{second}` overwrote"),
+        Dependency::RealTime => tr!("`{first}` finished before `{second}` started"),
     }
 }
 
-/// The suspicions of nodes that are up, as they stand now: since when, who suspects, who is suspected.
-fn standing_errors(nodes: usize, notes: &[(u32, Time, Note)]) -> Vec<(Time, NodeId, NodeId)> {
-    let mut down = vec![false; nodes];
+/// Returns the live nodes that are still suspected at the end of the run, as `(since, observer, target)`.
+fn current_false_suspicions(
+    node_count: usize,
+    changes: &[(u32, Time, DetectorEvent)],
+) -> Vec<(Time, NodeId, NodeId)> {
+    let mut down = vec![false; node_count];
     let mut suspects: BTreeMap<(NodeId, NodeId), Time> = BTreeMap::new();
-    for &(_, at, note) in notes {
-        match note {
-            Note::Down(node) => {
+    for &(_, time, change) in changes {
+        match change {
+            DetectorEvent::Down(node) => {
                 down[node.index()] = true;
-                suspects.retain(|&(judge, _), _| judge != node);
+                suspects.retain(|&(observer, _), _| observer != node);
             }
-            Note::Up(node) => down[node.index()] = false,
-            Note::Suspects(judge, target) => {
-                suspects.entry((judge, target)).or_insert(at);
+            DetectorEvent::Up(node) => down[node.index()] = false,
+            DetectorEvent::Suspects(observer, target) => {
+                suspects.entry((observer, target)).or_insert(time);
             }
-            Note::Trusts(judge, target) => {
-                suspects.remove(&(judge, target));
+            DetectorEvent::Trusts(observer, target) => {
+                suspects.remove(&(observer, target));
             }
         }
     }
-    let wrong = suspects.into_iter().filter(|((_, target), _)| !down[target.index()]);
-    wrong.map(|((judge, target), at)| (at, judge, target)).collect()
+    let mistaken = suspects.into_iter().filter(|((_, target), _)| !down[target.index()]);
+    mistaken.map(|((observer, target), since)| (since, observer, target)).collect()
 }

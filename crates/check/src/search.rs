@@ -1,5 +1,5 @@
-//! Breadth-first search: the first violation found is one of the shortest. Depth-first on request, with
-//! iterative deepening or without.
+//! State space exploration. The default is breadth-first search, which finds a shortest counterexample.
+//! Depth-first search and iterative deepening are also available.
 
 use std::collections::VecDeque;
 use std::hash::{Hash, Hasher};
@@ -7,343 +7,355 @@ use std::hash::{Hash, Hasher};
 use faultline_model::StableHasher;
 use faultline_sim::{Action, AnyWorld};
 
-use crate::answer::{Counterexample, Progress, SearchError, SearchOutcome};
-use crate::bounded::Limits;
-use crate::bounds::classes;
-use crate::deepening::{Deepening, DeepeningOutcome};
+use crate::bounds::symmetry_classes;
 use crate::forecast::Forecast;
-use crate::moves::{Bounds, Move, Moves, Used, servers};
-use crate::seen::FingerprintSet;
-use crate::sleep::{Places, Settled};
-use crate::trail::{Reached, Trail};
+use crate::iterative_deepening::{DeepeningOutcome, IterativeDeepening};
+use crate::limits::Limits;
+use crate::outcome::{Counterexample, Progress, SearchError, SearchOutcome};
+use crate::path_cache::{CachedState, PathCache};
+use crate::sleep_set::{SleepSet, SleepSetBuilder};
+use crate::transition::{Bounds, BudgetUsage, Transition, TransitionSystem, crashable_nodes};
+use crate::visited::FingerprintSet;
 
-/// A search that goes on as long as its owner lets it.
+/// An incremental, bounded search for a state that violates an invariant.
 pub struct Search {
-    pub(crate) moves: Moves,
-    /// The property that is asked about; `None` asks about all that must always hold.
+    pub(crate) system: TransitionSystem,
+    /// The invariant to check, or `None` to check all of them.
     pub(crate) property: Option<String>,
-    start: Box<dyn AnyWorld>,
-    /// Worlds that are no longer needed: their memory is used for the next ones.
-    pub(crate) spare: Vec<Box<dyn AnyWorld>>,
-    pub(crate) trail: Trail,
-    pub(crate) frontier: VecDeque<Open>,
-    /// Depth first.
-    newest_first: bool,
-    /// Depth first, a step deeper each round.
-    deepening: Option<Box<Deepening>>,
-    /// Whether steps are left out that were taken in another order, see `sleep.rs`.
-    sleeps: bool,
-    settled: Settled,
-    steps_taken: u64,
-    pub(crate) seen: FingerprintSet,
-    /// How many states were first reached after each number of steps.
-    levels: Vec<u32>,
-    /// How each state was first reached, by its number.
-    pub(crate) origins: Vec<Origin>,
-    /// Deepest level reached.
+    initial: Box<dyn AnyWorld>,
+    /// Discarded worlds whose allocations can be reused.
+    pub(crate) world_pool: Vec<Box<dyn AnyWorld>>,
+    pub(crate) path_cache: PathCache,
+    pub(crate) frontier: VecDeque<FrontierEntry>,
+    /// Whether the frontier is used as a stack instead of a queue.
+    is_depth_first: bool,
+    /// The state of iterative deepening, if that strategy is selected.
+    deepening: Option<Box<IterativeDeepening>>,
+    /// Whether partial-order reduction is enabled. See [`crate::sleep_set`].
+    use_sleep_sets: bool,
+    sleep_sets: SleepSetBuilder,
+    transition_count: u64,
+    pub(crate) visited: FingerprintSet,
+    /// The number of states first reached at each depth.
+    level_sizes: Vec<u32>,
+    /// The transition that first reached each state, indexed by state ID.
+    pub(crate) parent_links: Vec<ParentLink>,
+    /// The greatest depth at which a state has been taken from the frontier.
     pub(crate) depth: u32,
-    /// Whether the bound on depth cut something off.
-    pub(crate) cut_off: bool,
-    pub(crate) verdict: Option<SearchOutcome>,
+    /// Whether the depth bound has kept a state from being expanded.
+    pub(crate) truncated: bool,
+    pub(crate) outcome: Option<SearchOutcome>,
 }
 
-/// A state whose successors have not been looked at.
-pub(crate) struct Open {
-    pub number: u32,
+/// A state that is waiting to be expanded.
+pub(crate) struct FrontierEntry {
+    pub id: u32,
     pub depth: u32,
-    /// What need not be done in it, among the moves of its parent.
-    pub asleep: Places,
+    /// The transitions to skip in this state, as indices into its parent's transition list.
+    pub sleep_set: SleepSet,
 }
 
-/// The parent's number, and which of its moves led here.
+/// A state's parent, and the index of the parent's transition that leads to it.
 #[derive(Clone, Copy, Debug)]
-pub(crate) struct Origin {
+pub(crate) struct ParentLink {
     pub parent: u32,
-    pub place: u16,
+    pub transition_index: u16,
 }
 
 impl Search {
-    /// A search from where `world` stands.
+    /// Creates a breadth-first search that starts from the current state of `world`. It checks the invariant
+    /// named by `property`, or all invariants if that is `None`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `property` is not an invariant of the protocol, or if the requests in `bounds` are invalid.
     pub fn new(
         world: &dyn AnyWorld,
         property: Option<&str>,
         mut bounds: Bounds,
     ) -> Result<Search, SearchError> {
-        check(world, property, &bounds)?;
-        let (mut start, failing) = (world.by_hand(), servers(world));
-        let classes = classes(world, &bounds, &failing);
-        // An answer claims no more than was done.
+        validate(world, property, &bounds)?;
+        let (mut initial, crashable) = (world.fork_for_search(), crashable_nodes(world));
+        let classes = symmetry_classes(world, &bounds, &crashable);
+        // Report symmetry reduction only if it actually applies.
         bounds.symmetry = !classes.is_empty();
-        start.set_symmetry(classes);
-        let mut seen = FingerprintSet::new();
-        seen.insert(fingerprint(start.as_ref(), Used::default(), bounds.clocks));
-        let open = Open { number: 0, depth: 0, asleep: Places::default() };
-        let mut moves = Moves::new(bounds, failing);
-        let verdict = moves.broken(world, property).map(|broken| {
-            let (property, limits) = (broken.to_owned(), moves.bounds().limits);
+        initial.set_symmetry(classes);
+        let mut visited = FingerprintSet::new();
+        visited.insert(fingerprint(initial.as_ref(), BudgetUsage::default(), bounds.clocks));
+        let root = FrontierEntry { id: 0, depth: 0, sleep_set: SleepSet::default() };
+        let mut system = TransitionSystem::new(bounds, crashable);
+        let outcome = system.violation(world, property).map(|violated| {
+            let (property, limits) = (violated.to_owned(), system.bounds().limits);
             SearchOutcome::Found(Counterexample { property, steps: 0, actions: vec![], limits })
         });
         Ok(Search {
             property: property.map(str::to_owned),
-            trail: Trail::from(start.fork(), &mut moves),
-            start,
-            // Where time passes it does so at every node.
-            sleeps: !moves.bounds().clocks,
-            moves,
-            spare: vec![],
-            frontier: VecDeque::from([open]),
-            newest_first: false,
+            path_cache: PathCache::new(initial.fork(), &mut system),
+            initial,
+            // A timeout advances every node's clock, so steps on different nodes no longer commute.
+            use_sleep_sets: !system.bounds().clocks,
+            system,
+            world_pool: vec![],
+            frontier: VecDeque::from([root]),
+            is_depth_first: false,
             deepening: None,
-            settled: Settled::default(),
-            steps_taken: 0,
-            seen,
-            levels: vec![1],
-            origins: vec![Origin { parent: 0, place: 0 }],
+            sleep_sets: SleepSetBuilder::default(),
+            transition_count: 0,
+            visited,
+            level_sizes: vec![1],
+            parent_links: vec![ParentLink { parent: 0, transition_index: 0 }],
             depth: 0,
-            cut_off: false,
-            verdict,
+            truncated: false,
+            outcome,
         })
     }
 
-    /// The same search depth first: of the states not yet looked at, the one found last comes first. What
-    /// it finds is not the shortest. A bound on depth may hide more than it would breadth first, for a
-    /// state is not looked at again when it is reached in fewer steps.
+    /// Switches to depth-first search, whose counterexamples are not necessarily the shortest.
+    ///
+    /// The depth bound may hide more states than in a breadth-first search, because a state is not revisited
+    /// when a shorter path to it is found.
     #[must_use]
     pub fn depth_first(mut self) -> Search {
-        self.newest_first = true;
-        self.with_every_step()
+        self.is_depth_first = true;
+        self.without_sleep_sets()
     }
 
-    /// The same search, which also takes the steps that it has taken in another order. It finds the same, more slowly.
+    /// Disables partial-order reduction. The search visits the same states but tries more transitions.
     #[must_use]
-    pub fn with_every_step(mut self) -> Search {
-        self.sleeps = false;
+    pub fn without_sleep_sets(mut self) -> Search {
+        self.use_sleep_sets = false;
         self
     }
 
-    /// How many states were first reached after each number of steps; all of them but the last are complete.
-    pub fn levels(&self) -> &[u32] {
-        &self.levels
+    /// Returns the number of states first reached at each depth. The last level may be incomplete.
+    pub fn level_sizes(&self) -> &[u32] {
+        &self.level_sizes
     }
 
-    /// How many steps were tried to find the states.
-    pub fn steps_taken(&self) -> u64 {
-        self.steps_taken
+    /// Returns the number of transitions tried so far.
+    pub fn transition_count(&self) -> u64 {
+        self.transition_count
     }
 
-    /// The same search depth first with iterative deepening: what it finds is one of the shortest, as
-    /// breadth first, and it keeps no worlds but those of the run at hand; for that it looks at many
-    /// states again in every round.
+    /// Switches to iterative deepening. Like breadth-first search, it finds a shortest counterexample. It
+    /// needs no frontier, at the cost of revisiting states in every iteration.
     #[must_use]
-    pub fn deepening(mut self) -> Search {
-        self.deepening = Some(Box::new(Deepening::new()));
+    pub fn iterative_deepening(mut self) -> Search {
+        self.deepening = Some(Box::new(IterativeDeepening::new()));
         self.frontier.clear();
         self
     }
 
-    /// How far it has come.
+    /// Returns the current statistics.
     pub fn progress(&self) -> Progress {
         if let Some(deepening) = &self.deepening {
-            let (states, depth, bytes) = (deepening.states(), deepening.limit(), deepening.bytes());
-            return Progress { states, depth, bytes, open: 0 };
+            let (states, depth, bytes) =
+                (deepening.state_count(), deepening.depth_limit(), deepening.bytes());
+            return Progress { states, depth, bytes, frontier_len: 0 };
         }
-        let bytes = self.seen.bytes()
-            + self.origins.len() * size_of::<Origin>()
-            + self.frontier.len() * size_of::<Open>();
-        let (states, open) = (self.seen.len() as u32, self.frontier.len() as u32);
-        Progress { states, depth: self.depth, bytes, open }
+        let bytes = self.visited.bytes()
+            + self.parent_links.len() * size_of::<ParentLink>()
+            + self.frontier.len() * size_of::<FrontierEntry>();
+        let (states, frontier_len) = (self.visited.len() as u32, self.frontier.len() as u32);
+        Progress { states, depth: self.depth, bytes, frontier_len }
     }
 
-    /// The bounds that an answer holds within.
+    /// Returns the effective bounds, within which the outcome holds.
     pub fn bounds(&self) -> &Bounds {
-        self.moves.bounds()
+        self.system.bounds()
     }
 
-    /// Whether the bound on depth kept something from being tried.
-    pub fn cut_off(&self) -> bool {
-        self.deepening.as_ref().map_or(self.cut_off, |deepening| deepening.cut_off())
+    /// Returns `true` if the depth bound has left part of the state space unexplored.
+    pub fn is_truncated(&self) -> bool {
+        self.deepening.as_ref().map_or(self.truncated, |deepening| deepening.is_truncated())
     }
 
-    /// What is to be expected if states go on to multiply as in the last step that was looked at in full;
-    /// `None` while that stays within the bounds, and for a search depth first.
+    /// Predicts when the state limit will be reached, based on the growth of the last complete level.
+    /// Returns `None` if it's too early to tell or the search is expected to finish first. The prediction is
+    /// meaningful only for breadth-first search.
     pub fn forecast(&self) -> Option<Forecast> {
-        Forecast::of(self.levels.get(..=self.depth as usize)?, self.bounds())
+        Forecast::extrapolate(self.level_sizes.get(..=self.depth as usize)?, self.bounds())
     }
 
-    /// Ends a search that its owner has no memory for.
-    pub fn give_up(&mut self) {
-        self.verdict.get_or_insert(SearchOutcome::TooMany);
+    /// Ends the search with [`SearchOutcome::LimitReached`], typically because memory is running out.
+    pub fn abort(&mut self) {
+        self.outcome.get_or_insert(SearchOutcome::LimitReached);
         self.frontier.clear();
-        self.spare.clear();
+        self.world_pool.clear();
     }
 
-    /// Looks at the successors of at most `portion` states; the verdict once there is one.
-    pub fn run_for(&mut self, portion: u32) -> Option<&SearchOutcome> {
-        for _ in 0..portion {
-            if self.verdict.is_some() {
+    /// Expands at most `budget` states. Returns the outcome once the search has finished.
+    pub fn run_for(&mut self, budget: u32) -> Option<&SearchOutcome> {
+        for _ in 0..budget {
+            if self.outcome.is_some() {
                 break;
             }
             if let Some(deepening) = &mut self.deepening {
-                let deeper = deepening.run_for(
-                    self.start.as_ref(),
+                let result = deepening.advance(
+                    self.initial.as_ref(),
                     self.property.as_deref(),
-                    &mut self.moves,
-                    &mut self.spare,
+                    &mut self.system,
+                    &mut self.world_pool,
                 );
-                self.verdict = deeper.map(|deeper| match deeper {
+                self.outcome = result.map(|outcome| match outcome {
                     DeepeningOutcome::Exhausted => SearchOutcome::Exhausted,
-                    DeepeningOutcome::TooMany => SearchOutcome::TooMany,
+                    DeepeningOutcome::LimitReached => SearchOutcome::LimitReached,
                     DeepeningOutcome::Found(property, steps, actions) => {
-                        let (property, limits) = (property.to_owned(), self.moves.bounds().limits);
+                        let (property, limits) = (property.to_owned(), self.system.bounds().limits);
                         SearchOutcome::Found(Counterexample { property, steps, actions, limits })
                     }
                 });
                 continue;
             }
-            let next = if self.newest_first { self.frontier.pop_back() } else { self.frontier.pop_front() };
-            self.verdict = match next {
-                Some(open) => self.expand(open),
+            let next = if self.is_depth_first { self.frontier.pop_back() } else { self.frontier.pop_front() };
+            self.outcome = match next {
+                Some(entry) => self.expand(entry),
                 None => Some(SearchOutcome::Exhausted),
             };
         }
-        self.verdict.as_ref()
+        self.outcome.as_ref()
     }
 
-    /// Goes on to the end.
+    /// Runs the search to completion.
     pub fn finish(&mut self) -> &SearchOutcome {
-        while self.verdict.is_none() {
+        while self.outcome.is_none() {
             self.run_for(1_024);
         }
-        self.verdict.as_ref().expect("there is a verdict now")
+        self.outcome.as_ref().expect("the loop exits only once the outcome is set")
     }
 
-    fn expand(&mut self, open: Open) -> Option<SearchOutcome> {
-        self.depth = self.depth.max(open.depth);
-        if open.depth >= self.bounds().depth {
-            self.cut_off = true;
+    fn expand(&mut self, entry: FrontierEntry) -> Option<SearchOutcome> {
+        self.depth = self.depth.max(entry.depth);
+        if entry.depth >= self.bounds().depth {
+            self.truncated = true;
             return None;
         }
-        let mut trail = std::mem::take(&mut self.trail);
-        trail.go_to(open.number, open.depth, &self.origins, &mut self.moves);
-        let (parent, state) = (trail.after(open.depth.saturating_sub(1)), trail.after(open.depth));
-        let asleep = open.asleep.carried(&parent.moves, &state.moves);
-        let mut next = self.spare.pop().unwrap_or_else(|| self.start.fork());
-        let mut awake = (0..state.moves.len()).filter(|place| !asleep.has(*place)).peekable();
-        if awake.peek().is_some() {
-            self.settled.begin(state.world.as_ref(), &state.moves, asleep);
+        let mut path_cache = std::mem::take(&mut self.path_cache);
+        path_cache.materialize(entry.id, entry.depth, &self.parent_links, &mut self.system);
+        let (parent, state) =
+            (path_cache.at_depth(entry.depth.saturating_sub(1)), path_cache.at_depth(entry.depth));
+        let sleep_set = entry.sleep_set.remap(&parent.transitions, &state.transitions);
+        let mut successor = self.world_pool.pop().unwrap_or_else(|| self.initial.fork());
+        let mut pending = (0..state.transitions.len()).filter(|index| !sleep_set.contains(*index)).peekable();
+        if pending.peek().is_some() {
+            self.sleep_sets.reset(state.world.as_ref(), &state.transitions, sleep_set);
         }
-        let found = awake.find_map(|place| self.take(&open, state, place, next.as_mut()));
-        self.spare.push(next);
-        self.trail = trail;
-        found
+        let outcome =
+            pending.find_map(|index| self.visit_successor(&entry, state, index, successor.as_mut()));
+        self.world_pool.push(successor);
+        self.path_cache = path_cache;
+        outcome
     }
 
-    /// Makes `world` what follows a state's move at that place, and keeps it if it is new.
-    fn take(
+    /// Computes the successor of `state` under transition `index` into `world`, and enqueues it if it is new.
+    fn visit_successor(
         &mut self,
-        parent: &Open,
-        state: &Reached,
-        place: usize,
+        parent: &FrontierEntry,
+        state: &CachedState,
+        index: usize,
         world: &mut dyn AnyWorld,
     ) -> Option<SearchOutcome> {
-        let (before, Move { step, used }) = (state.world.as_ref(), &state.moves[place]);
-        self.steps_taken += 1;
-        if !(world.become_copy(before) && self.moves.take(world, step)) {
+        let (before, Transition { step, usage }) = (state.world.as_ref(), &state.transitions[index]);
+        self.transition_count += 1;
+        if !(world.copy_from(before) && self.system.apply(world, step)) {
             return None;
         }
-        let asleep =
-            if self.sleeps { self.settled.add(place, step, before, world) } else { Places::default() };
-        if !self.seen.insert(fingerprint(world, *used, self.bounds().clocks)) {
+        let sleep_set = if self.use_sleep_sets {
+            self.sleep_sets.record(index, step, before, world)
+        } else {
+            SleepSet::default()
+        };
+        if !self.visited.insert(fingerprint(world, *usage, self.bounds().clocks)) {
             return None;
         }
-        let (origin, depth) = (Origin { parent: parent.number, place: place as u16 }, parent.depth);
-        let number = self.origins.len() as u32;
-        self.origins.push(origin);
-        match self.levels.get_mut(depth as usize + 1) {
+        let (link, depth) = (ParentLink { parent: parent.id, transition_index: index as u16 }, parent.depth);
+        let id = self.parent_links.len() as u32;
+        self.parent_links.push(link);
+        match self.level_sizes.get_mut(depth as usize + 1) {
             Some(count) => *count += 1,
-            None => self.levels.push(1),
+            None => self.level_sizes.push(1),
         }
-        if let Some(broken) = self.moves.broken(world, self.property.as_deref()) {
-            let (property, steps, actions) = (broken.to_owned(), depth + 1, self.path(number));
+        if let Some(violated) = self.system.violation(world, self.property.as_deref()) {
+            let (property, steps, actions) = (violated.to_owned(), depth + 1, self.actions_to(id));
             let limits = self.bounds().limits;
             return Some(SearchOutcome::Found(Counterexample { property, steps, actions, limits }));
         }
-        if self.seen.len() as u32 >= self.bounds().states {
-            return Some(SearchOutcome::TooMany);
+        if self.visited.len() as u32 >= self.bounds().states {
+            return Some(SearchOutcome::LimitReached);
         }
-        self.frontier.push_back(Open { number, depth: depth + 1, asleep });
+        self.frontier.push_back(FrontierEntry { id, depth: depth + 1, sleep_set });
         None
     }
 
-    /// The actions that lead to a state: its moves are found again by going there.
-    pub(crate) fn path(&mut self, number: u32) -> Vec<Action> {
-        let mut places = vec![];
-        let mut at = number;
-        while at != 0 {
-            let origin = self.origins[at as usize];
-            places.push(origin.place);
-            at = origin.parent;
+    /// Reconstructs the actions that lead to a state by replaying its transitions from the initial state.
+    pub(crate) fn actions_to(&mut self, id: u32) -> Vec<Action> {
+        let mut indices = vec![];
+        let mut current = id;
+        while current != 0 {
+            let link = self.parent_links[current as usize];
+            indices.push(link.transition_index);
+            current = link.parent;
         }
-        let (mut world, mut used) = (self.start.fork(), Used::default());
-        let (mut actions, mut listed) = (vec![], vec![]);
-        for place in places.into_iter().rev() {
-            self.moves.list(world.as_ref(), used, &mut listed);
-            let step = &listed[usize::from(place)];
-            used = step.used;
-            let taken = self.moves.take(world.as_mut(), &step.step);
-            assert!(taken, "what could be done once can be done again");
-            actions.extend(self.moves.actions(&step.step));
+        let (mut world, mut usage) = (self.initial.fork(), BudgetUsage::default());
+        let (mut actions, mut transitions) = (vec![], vec![]);
+        for index in indices.into_iter().rev() {
+            self.system.enumerate(world.as_ref(), usage, &mut transitions);
+            let transition = &transitions[usize::from(index)];
+            usage = transition.usage;
+            let applied = self.system.apply(world.as_mut(), &transition.step);
+            assert!(applied, "a recorded transition failed on replay");
+            actions.extend(self.system.actions(&transition.step));
         }
         actions
     }
 }
 
-/// A copy of a world, in the memory of one that is done with if there is any.
-pub(crate) fn copy(spare: &mut Vec<Box<dyn AnyWorld>>, world: &dyn AnyWorld) -> Box<dyn AnyWorld> {
-    if let Some(mut spare) = spare.pop()
-        && spare.become_copy(world)
+/// Copies `world`, reusing an allocation from `pool` if possible.
+pub(crate) fn clone_world(pool: &mut Vec<Box<dyn AnyWorld>>, world: &dyn AnyWorld) -> Box<dyn AnyWorld> {
+    if let Some(mut recycled) = pool.pop()
+        && recycled.copy_from(world)
     {
-        return spare;
+        return recycled;
     }
     world.fork()
 }
 
-/// What tells a state of a search from others: everything that can make a difference later, what is used of
-/// the budget, and how long timers have left if the clocks are heeded.
-pub(crate) fn fingerprint(world: &dyn AnyWorld, used: Used, clocks: bool) -> u64 {
+/// Hashes everything that determines a state's future: the world, the budget usage and, if `clocks` is set,
+/// the time remaining on each timer.
+pub(crate) fn fingerprint(world: &dyn AnyWorld, usage: BudgetUsage, clocks: bool) -> u64 {
     let mut hasher = StableHasher::resume(world.fingerprint());
-    used.hash(&mut hasher);
+    usage.hash(&mut hasher);
     if clocks {
-        let mut alarms = vec![];
-        world.add_alarms(&mut alarms);
+        let mut timers = vec![];
+        world.collect_timers(&mut timers);
         let now = world.now();
-        let mut left: Vec<_> =
-            alarms.iter().map(|alarm| (alarm.node, alarm.kind, alarm.due.since(now))).collect();
-        left.sort_unstable();
-        left.hash(&mut hasher);
+        let mut remaining: Vec<_> =
+            timers.iter().map(|timer| (timer.node, timer.kind, timer.due.since(now))).collect();
+        remaining.sort_unstable();
+        remaining.hash(&mut hasher);
     }
     hasher.finish()
 }
 
-fn check(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> Result<(), SearchError> {
+fn validate(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> Result<(), SearchError> {
     if bounds.requests.len() > 64 {
         return Err(SearchError::TooManyRequests);
     }
     if let Some(name) = property {
-        let mut always: Vec<String> =
+        let mut invariants: Vec<String> =
             world.verdicts().into_iter().filter(|v| v.scope == "always").map(|v| v.property).collect();
         if !bounds.limits.is_empty() {
-            always.push(Limits::PROPERTY.to_owned());
+            invariants.push(Limits::PROPERTY.to_owned());
         }
-        if !always.iter().any(|known| known == name) {
-            return Err(SearchError::Property { name: name.to_owned(), known: always.join(", ") });
+        if !invariants.iter().any(|known| known == name) {
+            return Err(SearchError::UnknownProperty { name: name.to_owned(), known: invariants.join(", ") });
         }
     }
     for request in &bounds.requests {
         let action = Action::Invoke(request.node, request.op.clone());
-        world.fork().apply(&action).map_err(|refused| SearchError::Request {
+        world.fork().apply(&action).map_err(|error| SearchError::InvalidRequest {
             op: request.op.clone(),
-            reason: refused.to_string(),
+            reason: error.to_string(),
         })?;
     }
     Ok(())

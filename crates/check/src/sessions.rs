@@ -1,234 +1,261 @@
-//! The four session guarantees and causal consistency, on what clients saw.
+//! Checks a client history for the four session guarantees and for causal consistency.
 //!
-//! Terry et al., *Session Guarantees for Weakly Consistent Replicated Data*, 1994, state the guarantees by
-//! what a server's copy holds. A history shows only what clients saw, so here they are, as Jepsen's
-//! catalogue of consistency models has them, statements about reads: which writes a read must not be older
-//! than. One observation may break two of them, and both verdicts say so.
+//! Terry et al., *Session Guarantees for Weakly Consistent Replicated Data*, 1994, define the guarantees in
+//! terms of replica state. A history records only what clients observed, so this module follows Jepsen's
+//! consistency models and defines each guarantee by the writes that a read must reflect. A single read can
+//! violate several guarantees.
 //!
-//! Causal consistency is judged as Bouajjani et al. do, *On Verifying Causal Consistency*, POPL 2017, §3:
-//! with values that are written once, a history is causally consistent (their CC) unless the causal order
-//! has a cycle, or a read returns what nobody wrote, nothing although there is something before it, or
-//! what was overwritten before it. Here "before" is the causal order: each process's own, and from a write
-//! to those who read it.
+//! The causal check follows Bouajjani et al., *On Verifying Causal Consistency*, POPL 2017, §3. The causal
+//! order is the transitive closure of program order and the reads-from relation. If each value is written
+//! only once, a history is causally consistent (their CC) unless that order has a cycle or a read returns:
 //!
-//! An operation precedes another of its process if it ended before the other began. A write with an unknown
-//! outcome took effect if it was read, and is otherwise never missed.
+//! - a value that was never written,
+//! - the initial value, although a write causally precedes the read, or
+//! - a value that was overwritten causally before the read.
+//!
+//! In program order, an operation precedes another of the same process if it finished before the other
+//! started. A write with an unknown outcome may be read, but no read is required to reflect it until then.
 
 mod evidence;
 mod node;
 
 use serde::Serialize;
 
-use crate::graph::{Bits, Graph};
+use crate::graph::{BitSet, Graph};
 use crate::history::{History, Operation};
-use node::{Node, Source, nodes};
+use node::{Node, Source, build_nodes};
 
-/// The most operations that are judged: time grows with their cube.
-pub const MAX_JUDGED: usize = 2_000;
+/// The maximum history length. Checking takes cubic time.
+pub const MAX_OPERATIONS: usize = 2_000;
 
-/// What can be promised.
+/// A consistency guarantee.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Guarantee {
-    /// A read shows nothing older than what its process wrote before.
+    /// A read reflects the earlier writes of its own process.
     ReadYourWrites,
-    /// A read shows nothing older than what its process read before.
+    /// A read returns nothing older than an earlier read by the same process.
     MonotonicReads,
-    /// Who has read a write sees what its writer wrote before it.
+    /// A process that has read a write also sees the writer's earlier writes.
     MonotonicWrites,
-    /// Who has read a write sees what its writer had read before it.
+    /// A process that has read a write also sees the writes that the writer had read.
     WritesFollowReads,
-    /// A read shows nothing older than anything that is causally before it.
+    /// A read reflects every write that causally precedes it.
     Causal,
 }
 
-/// When one write is older than another to the same key.
+/// The rule that decides which of two writes to the same key is older.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Age {
-    /// When it is causally before it: true in any system that keeps causes before effects.
+pub enum WriteOrder {
+    /// A write is older if it causally precedes the other. This suits any causally consistent system.
     Causal,
-    /// Also when it ended before the other began: true where all writes to a key go through one place.
+    /// A write is also older if it finished before the other started. This suits systems that serialize all
+    /// writes to a key at one node.
     RealTime,
 }
 
-/// A guarantee that is broken.
+/// Evidence that a guarantee is violated.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
 pub struct Violation {
-    /// The operations that show it, places in [`History::operations`]; the read that should have shown
-    /// something else comes last.
+    /// The operations involved, as indices into [`History::operations`]. The offending read comes last.
     pub operations: Vec<usize>,
-    /// What they show, in one sentence.
-    pub sentence: String,
+    /// A one-sentence explanation.
+    pub explanation: String,
 }
 
-/// Why a history cannot be judged.
+/// The reason a history can't be checked.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unjudged {
-    /// Who reads a value must know who wrote it.
-    #[error("`{first}` and `{second}` write the same value: write each value once")]
-    Repeated {
-        /// The first write.
-        first: String,
-        second: String,
-    },
-    /// Only reads and writes of whole values are judged.
-    #[error("`{0}` does not write a whole value: only read, write and cas can be judged")]
-    Verb(String),
-    /// More than can be judged.
-    #[error("{0} operations are more than {MAX_JUDGED}: judge a part")]
-    TooMany(usize),
+pub enum UnsupportedHistory {
+    /// Two writes have the same value, so a read can't be traced to its write.
+    #[error("`{first}` and `{second}` write the same value; written values must be unique")]
+    DuplicateValue { first: String, second: String },
+    /// An operation is not a read or write of a whole value.
+    #[error("unsupported operation `{0}`; expected read, write or cas")]
+    UnsupportedOperation(String),
+    /// The history is longer than [`MAX_OPERATIONS`].
+    #[error("the history has {0} operations, but at most {max} can be checked", max = MAX_OPERATIONS)]
+    TooLong(usize),
 }
 
-/// What clients saw, ready to be judged.
+/// A history with its causal order precomputed, ready for checking guarantees.
 #[derive(Clone, Debug)]
-pub struct Sessions<'a> {
-    all: &'a [Operation],
-    /// The operations that took effect, or may have.
+pub struct SessionChecker<'a> {
+    operations: &'a [Operation],
+    /// The operations that took effect or may have. The graph and bit sets are indexed by position here.
     nodes: Vec<Node>,
-    /// The causal order.
-    before: Graph,
-    /// For each node, the writes that are newer than its own.
-    newer: Vec<Bits>,
+    causal_order: Graph,
+    /// For each write, the newer writes to the same key.
+    newer_writes: Vec<BitSet>,
 }
 
-impl<'a> Sessions<'a> {
-    /// Reads who saw what out of a history.
-    pub fn new(history: &'a History, age: Age) -> Result<Sessions<'a>, Unjudged> {
-        let all = history.operations();
-        let nodes = nodes(all)?;
-        let mut before = Graph::new(nodes.len());
+impl<'a> SessionChecker<'a> {
+    /// Computes the causal order of `history`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if the history is too long, writes a value twice, or contains unsupported operations.
+    pub fn new(
+        history: &'a History,
+        write_order: WriteOrder,
+    ) -> Result<SessionChecker<'a>, UnsupportedHistory> {
+        let operations = history.operations();
+        let nodes = build_nodes(operations)?;
+        let mut causal_order = Graph::new(nodes.len());
         for (i, node) in nodes.iter().enumerate() {
             if let Some(Source::Write(write)) = node.read {
-                before.edge(write, i);
+                causal_order.add_edge(write, i);
             }
-            let later =
-                |other: &Node| node.process == other.process && all[node.place].precedes(&all[other.place]);
-            (0..nodes.len()).filter(|&j| later(&nodes[j])).for_each(|j| before.edge(i, j));
+            let is_program_successor = |other: &Node| {
+                node.process == other.process && operations[node.index].precedes(&operations[other.index])
+            };
+            (0..nodes.len())
+                .filter(|&j| is_program_successor(&nodes[j]))
+                .for_each(|j| causal_order.add_edge(i, j));
         }
-        let mut aging = before.clone();
-        before.close();
-        if age == Age::RealTime {
-            for (i, j) in pairs(&nodes, |a, b| a.writes && b.writes && a.key == b.key) {
-                if all[nodes[i].place].precedes(&all[nodes[j].place]) {
-                    aging.edge(i, j);
+        let mut write_graph = causal_order.clone();
+        causal_order.compute_closure();
+        if write_order == WriteOrder::RealTime {
+            for (i, j) in pairs(&nodes, |a, b| a.is_write && b.is_write && a.key == b.key) {
+                if operations[nodes[i].index].precedes(&operations[nodes[j].index]) {
+                    write_graph.add_edge(i, j);
                 }
             }
-            aging.close();
+            write_graph.compute_closure();
         } else {
-            aging = before.clone();
+            write_graph = causal_order.clone();
         }
-        let mut newer = vec![Bits::new(nodes.len()); nodes.len()];
-        for (i, j) in pairs(&nodes, |a, b| a.writes && b.writes && a.key == b.key) {
-            if aging.reaches(i, j) && !aging.reaches(j, i) {
-                newer[i].set(j);
+        let mut newer_writes = vec![BitSet::new(nodes.len()); nodes.len()];
+        for (i, j) in pairs(&nodes, |a, b| a.is_write && b.is_write && a.key == b.key) {
+            if write_graph.reaches(i, j) && !write_graph.reaches(j, i) {
+                newer_writes[i].insert(j);
             }
         }
-        Ok(Sessions { all, nodes, before, newer })
+        Ok(SessionChecker { operations, nodes, causal_order, newer_writes })
     }
 
-    /// The first read that breaks the guarantee, in the order of invocations; `None` if none does.
-    pub fn judge(&self, guarantee: Guarantee) -> Option<Violation> {
+    /// Returns the first violation of `guarantee` in invocation order, or `None` if the guarantee holds.
+    pub fn find_violation(&self, guarantee: Guarantee) -> Option<Violation> {
         match guarantee {
-            Guarantee::Causal => self.cycle().or_else(|| self.thin_air()).or_else(|| self.overwritten()),
-            Guarantee::ReadYourWrites => self.own(guarantee, |node, i| node.writes.then_some(i)),
-            Guarantee::MonotonicReads => self.own(guarantee, |node, _| node.source()),
-            Guarantee::MonotonicWrites => self.others(guarantee),
-            Guarantee::WritesFollowReads => self.cycle().or_else(|| self.others(guarantee)),
+            Guarantee::Causal => self
+                .find_cycle()
+                .or_else(|| self.find_thin_air_read())
+                .or_else(|| self.find_overwritten_read()),
+            Guarantee::ReadYourWrites => {
+                self.find_own_session_violation(guarantee, |node, i| node.is_write.then_some(i))
+            }
+            Guarantee::MonotonicReads => {
+                self.find_own_session_violation(guarantee, |node, _| node.read_from())
+            }
+            Guarantee::MonotonicWrites => self.find_cross_session_violation(guarantee),
+            Guarantee::WritesFollowReads => {
+                self.find_cycle().or_else(|| self.find_cross_session_violation(guarantee))
+            }
         }
     }
 
     fn operation(&self, node: usize) -> &Operation {
-        &self.all[self.nodes[node].place]
+        &self.operations[self.nodes[node].index]
     }
 
-    fn text(&self, node: usize) -> String {
+    fn describe(&self, node: usize) -> String {
         self.operation(node).describe()
     }
 
-    /// The nodes of the same process that ended before this one began.
-    fn earlier(&self, node: usize) -> impl Iterator<Item = usize> + '_ {
+    /// Iterates over the nodes that precede `node` in program order.
+    fn program_predecessors(&self, node: usize) -> impl Iterator<Item = usize> + '_ {
         let process = self.nodes[node].process;
-        let earlier = move |&other: &usize| {
+        let precedes = move |&other: &usize| {
             self.nodes[other].process == process && self.operation(other).precedes(self.operation(node))
         };
-        (0..self.nodes.len()).filter(earlier)
+        (0..self.nodes.len()).filter(precedes)
     }
 
-    /// Nodes that read something: a value, or that there is none.
+    /// Iterates over the nodes that read a written value or the initial value, with the source of each.
     fn readers(&self) -> impl Iterator<Item = (usize, Source)> + '_ {
         let reader =
-            |(i, node): (usize, &Node)| node.read.filter(|source| *source != Source::Nowhere).map(|s| (i, s));
+            |(i, node): (usize, &Node)| node.read.filter(|source| *source != Source::ThinAir).map(|s| (i, s));
         self.nodes.iter().enumerate().filter_map(reader)
     }
 
-    /// Whether a read that shows `source` is older than the write `due` to its key.
-    fn is_older(&self, source: Source, due: usize) -> bool {
+    /// Returns `true` if the value from `source` is older than the write `required`.
+    fn is_older(&self, source: Source, required: usize) -> bool {
         match source {
-            Source::Nothing => true,
-            Source::Write(write) => self.newer[write].has(due),
-            Source::Nowhere => false,
+            Source::Initial => true,
+            Source::Write(write) => self.newer_writes[write].contains(required),
+            Source::ThinAir => false,
         }
     }
 
-    /// The reads that are older than a write that `due` names of an earlier operation of the process.
-    fn own(&self, guarantee: Guarantee, due: impl Fn(&Node, usize) -> Option<usize>) -> Option<Violation> {
+    /// Finds a read that misses a write required by an earlier operation of its own process.
+    /// `required_write` maps that earlier operation to the write it requires.
+    fn find_own_session_violation(
+        &self,
+        guarantee: Guarantee,
+        required_write: impl Fn(&Node, usize) -> Option<usize>,
+    ) -> Option<Violation> {
         for (read, source) in self.readers() {
             let key = self.nodes[read].key;
-            let missed = self.earlier(read).find_map(|earlier| {
-                let due = due(&self.nodes[earlier], earlier)?;
-                (self.nodes[due].key == key && self.is_older(source, due)).then_some((earlier, due))
+            let missed = self.program_predecessors(read).find_map(|earlier| {
+                let required = required_write(&self.nodes[earlier], earlier)?;
+                (self.nodes[required].key == key && self.is_older(source, required))
+                    .then_some((earlier, required))
             });
-            if let Some((earlier, due)) = missed {
-                return Some(self.violation(guarantee, &[due, earlier, read], source));
+            if let Some((earlier, required)) = missed {
+                return Some(self.violation(guarantee, &[required, earlier, read], source));
             }
         }
         None
     }
 
-    /// The reads that miss what the writer of something read earlier had written, or read, before.
-    fn others(&self, guarantee: Guarantee) -> Option<Violation> {
-        let due: Vec<Bits> = (0..self.nodes.len()).map(|node| self.due_with(guarantee, node)).collect();
+    /// Finds a read that misses a dependency of a write that its process has already observed.
+    fn find_cross_session_violation(&self, guarantee: Guarantee) -> Option<Violation> {
+        let dependencies: Vec<BitSet> =
+            (0..self.nodes.len()).map(|node| self.dependencies_of(guarantee, node)).collect();
         for (read, source) in self.readers() {
             let key = self.nodes[read].key;
-            for earlier in self.earlier(read) {
-                let Some(seen) = self.nodes[earlier].source() else {
+            for earlier in self.program_predecessors(read) {
+                let Some(observed) = self.nodes[earlier].read_from() else {
                     continue;
                 };
-                // A value that the writer itself has replaced is older, whatever else is known.
-                let same_key = self.nodes[seen].key == key;
-                let missed = due[seen].ones().find(|&due| {
-                    let replaced = same_key && source == Source::Write(due) && due != seen;
-                    self.nodes[due].key == key && (replaced || self.is_older(source, due))
+                // A value that the observed write replaced is older, even if no other ordering is known.
+                let same_key = self.nodes[observed].key == key;
+                let missed = dependencies[observed].iter().find(|&required| {
+                    let replaced = same_key && source == Source::Write(required) && required != observed;
+                    self.nodes[required].key == key && (replaced || self.is_older(source, required))
                 });
-                if let Some(due) = missed {
-                    return Some(self.violation(guarantee, &[due, seen, earlier, read], source));
+                if let Some(required) = missed {
+                    return Some(self.violation(guarantee, &[required, observed, earlier, read], source));
                 }
             }
         }
         None
     }
 
-    /// The writes that whoever has read this one must see.
-    fn due_with(&self, guarantee: Guarantee, write: usize) -> Bits {
-        let mut due = Bits::new(self.nodes.len());
-        if !self.nodes[write].writes {
-            return due;
+    /// Returns the writes that `guarantee` requires any reader of `write` to see.
+    fn dependencies_of(&self, guarantee: Guarantee, write: usize) -> BitSet {
+        let mut required = BitSet::new(self.nodes.len());
+        if !self.nodes[write].is_write {
+            return required;
         }
         if guarantee == Guarantee::MonotonicWrites {
-            self.earlier(write).filter(|&i| self.nodes[i].writes).for_each(|i| due.set(i));
+            self.program_predecessors(write)
+                .filter(|&i| self.nodes[i].is_write)
+                .for_each(|i| required.insert(i));
         } else {
-            let had_read = self.earlier(write).chain([write]).filter_map(|i| self.nodes[i].source());
-            had_read.for_each(|i| due.set(i));
+            let sources =
+                self.program_predecessors(write).chain([write]).filter_map(|i| self.nodes[i].read_from());
+            sources.for_each(|i| required.insert(i));
         }
-        due
+        required
     }
 }
 
+/// Iterates over the ordered pairs of distinct nodes that satisfy `predicate`.
 fn pairs<'a>(
     nodes: &'a [Node],
-    fits: impl Fn(&Node, &Node) -> bool + 'a,
+    predicate: impl Fn(&Node, &Node) -> bool + 'a,
 ) -> impl Iterator<Item = (usize, usize)> + 'a {
-    let all = (0..nodes.len()).flat_map(move |i| (0..nodes.len()).map(move |j| (i, j)));
-    all.filter(move |&(i, j)| i != j && fits(&nodes[i], &nodes[j]))
+    let all_pairs = (0..nodes.len()).flat_map(move |i| (0..nodes.len()).map(move |j| (i, j)));
+    all_pairs.filter(move |&(i, j)| i != j && predicate(&nodes[i], &nodes[j]))
 }

@@ -1,140 +1,144 @@
-//! Taking away what a violation does not need.
+//! Shrinks a counterexample by removing the actions that its violation doesn't need.
 //!
-//! A run that was found depth first may contain much that has nothing to do with its end. What is taken away
-//! is whatever can be without losing the violation, until nothing more can (Zeller and Hildebrandt,
-//! *Simplifying and Isolating Failure-Inducing Input*, 2002, whose result is 1-minimal as this one is).
-//! Numbers of messages change with what went before, so actions are recognised by what they do, and to which
-//! node or message.
+//! Depth-first search often finds counterexamples with many irrelevant steps. Shrinking removes actions until
+//! the result is 1-minimal in the sense of Zeller and Hildebrandt, *Simplifying and Isolating
+//! Failure-Inducing Input*, 2002. Message and timer IDs shift when an earlier action is removed, so actions
+//! are matched by content instead.
 
 use faultline_model::NodeId;
-use faultline_sim::{Action, AnyWorld, Disk, FlightView};
+use faultline_sim::{Action, AnyWorld, Disk, InFlightMessage};
 
-use crate::answer::Counterexample;
+use crate::outcome::Counterexample;
 
-/// An action without numbers that depend on what went before.
+/// An action identified without history-dependent IDs.
 #[derive(Clone, Debug, PartialEq)]
-enum Mark {
-    /// What is done to a message: what the message looks like, and its ordinal among those that look the
-    /// same.
-    Message(Verb, String, usize),
-    /// A timer fires: its node, its kind, and its ordinal among the node's running timers of that kind.
+enum StableAction {
+    /// An action on a message, given by its signature and its index among messages with that signature.
+    Message(MessageAction, String, usize),
+    /// A timeout, given by the node, the timer kind, and the index among that node's timers of that kind.
     Timer(NodeId, String, usize),
-    /// Anything else.
-    Same(Action),
+    /// An action that contains no such ID.
+    Other(Action),
 }
 
-/// What is done to a message.
 #[derive(Clone, Copy, Debug, PartialEq)]
-enum Verb {
+enum MessageAction {
     Deliver,
     Drop,
     Duplicate,
 }
 
-/// A counterexample from which nothing can be left out, from where the search began.
+/// Shrinks a counterexample until no action can be removed. `start` is the search's initial state.
 #[must_use]
-pub fn shrink(start: &dyn AnyWorld, found: &Counterexample) -> Counterexample {
-    let start = start.by_hand();
-    let Some(mut kept) = marks(start.as_ref(), &found.actions) else { return found.clone() };
-    let mut best = found.actions.clone();
-    let mut place = kept.len();
-    // From the end: what comes last depends on the most.
-    while place > 0 {
-        place -= 1;
+pub fn shrink(start: &dyn AnyWorld, counterexample: &Counterexample) -> Counterexample {
+    let start = start.fork_for_search();
+    let Some(mut remaining) = stabilize_all(start.as_ref(), &counterexample.actions) else {
+        return counterexample.clone();
+    };
+    let mut best = counterexample.actions.clone();
+    let mut index = remaining.len();
+    // Work backward, because later actions have fewer dependents.
+    while index > 0 {
+        index -= 1;
         for width in [1, 2] {
-            if place + width > kept.len() {
+            if index + width > remaining.len() {
                 continue;
             }
-            let rest: Vec<Mark> = [&kept[..place], &kept[place + width..]].concat();
-            if let Some(actions) = replay(start.as_ref(), &rest, found) {
-                kept = rest;
-                kept.truncate(actions.len());
+            let candidate: Vec<StableAction> = [&remaining[..index], &remaining[index + width..]].concat();
+            if let Some(actions) = replay(start.as_ref(), &candidate, counterexample) {
+                remaining = candidate;
+                remaining.truncate(actions.len());
                 best = actions;
-                // Something before may be of no more use now.
-                place = kept.len();
+                // The removal may have made other actions unnecessary, so start over.
+                index = remaining.len();
                 break;
             }
         }
     }
-    Counterexample { steps: steps(&best), actions: best, ..found.clone() }
+    Counterexample { steps: count_steps(&best), actions: best, ..counterexample.clone() }
 }
 
-/// How many steps these are: a crash with its restart is one.
-pub(crate) fn steps(actions: &[Action]) -> u32 {
-    let together =
+/// Counts the steps in `actions`. A crash and its immediate restart count as one.
+pub(crate) fn count_steps(actions: &[Action]) -> u32 {
+    let is_crash_restart =
         |pair: &&[Action]| matches!(pair, [Action::Crash(a), Action::Restart(b, Disk::Kept)] if a == b);
-    (actions.len() - actions.windows(2).filter(together).count()) as u32
+    (actions.len() - actions.windows(2).filter(is_crash_restart).count()) as u32
 }
 
-fn marks(start: &dyn AnyWorld, actions: &[Action]) -> Option<Vec<Mark>> {
+fn stabilize_all(start: &dyn AnyWorld, actions: &[Action]) -> Option<Vec<StableAction>> {
     let mut world = start.fork();
-    let mut marks = vec![];
+    let mut stable = vec![];
     for action in actions {
-        marks.push(mark(world.as_ref(), action)?);
+        stable.push(stabilize(world.as_ref(), action)?);
         world.apply(action).ok()?;
     }
-    Some(marks)
+    Some(stable)
 }
 
-fn look(flight: &FlightView) -> String {
-    let FlightView { from, to, kind, text, epoch, .. } = flight;
+fn signature(message: &InFlightMessage) -> String {
+    let InFlightMessage { from, to, kind, text, epoch, .. } = message;
     format!("{} {} {kind} {text} {epoch:?}", from.name, to.name)
 }
 
-fn mark(world: &dyn AnyWorld, action: &Action) -> Option<Mark> {
+fn stabilize(world: &dyn AnyWorld, action: &Action) -> Option<StableAction> {
     let view = world.view();
     Some(match action {
-        Action::Deliver(msg) | Action::Drop(msg) | Action::Duplicate(msg) => {
-            let wanted = look(view.flights.iter().find(|flight| flight.msg == *msg)?);
-            let alike = view.flights.iter().filter(|flight| look(flight) == wanted);
-            let place = alike.take_while(|flight| flight.msg != *msg).count();
-            let verb = match action {
-                Action::Deliver(_) => Verb::Deliver,
-                Action::Drop(_) => Verb::Drop,
-                _ => Verb::Duplicate,
+        Action::Deliver(id) | Action::Drop(id) | Action::Duplicate(id) => {
+            let target = signature(view.in_flight.iter().find(|message| message.msg_id == *id)?);
+            let matching = view.in_flight.iter().filter(|message| signature(message) == target);
+            let index = matching.take_while(|message| message.msg_id != *id).count();
+            let message_action = match action {
+                Action::Deliver(_) => MessageAction::Deliver,
+                Action::Drop(_) => MessageAction::Drop,
+                _ => MessageAction::Duplicate,
             };
-            Mark::Message(verb, wanted, place)
+            StableAction::Message(message_action, target, index)
         }
-        Action::Fire(node, arming) => {
-            let view = view.nodes.iter().find(|other| other.node == *node)?;
-            let kind = view.timers.iter().find(|timer| timer.arming == *arming)?.kind.clone();
-            let alike = view.timers.iter().filter(|timer| timer.kind == kind);
-            let place = alike.take_while(|timer| timer.arming != *arming).count();
-            Mark::Timer(*node, kind, place)
+        Action::Fire(node, timer_id) => {
+            let node_view = view.nodes.iter().find(|other| other.node == *node)?;
+            let kind = node_view.timers.iter().find(|timer| timer.id == *timer_id)?.kind.clone();
+            let matching = node_view.timers.iter().filter(|timer| timer.kind == kind);
+            let index = matching.take_while(|timer| timer.id != *timer_id).count();
+            StableAction::Timer(*node, kind, index)
         }
-        other => Mark::Same(other.clone()),
+        other => StableAction::Other(other.clone()),
     })
 }
 
-fn find(world: &dyn AnyWorld, mark: &Mark) -> Option<Action> {
+fn resolve(world: &dyn AnyWorld, stable: &StableAction) -> Option<Action> {
     let view = world.view();
-    match mark {
-        Mark::Message(verb, wanted, place) => {
-            let msg = view.flights.iter().filter(|flight| look(flight) == *wanted).nth(*place)?.msg;
-            Some(match verb {
-                Verb::Deliver => Action::Deliver(msg),
-                Verb::Drop => Action::Drop(msg),
-                Verb::Duplicate => Action::Duplicate(msg),
+    match stable {
+        StableAction::Message(message_action, target, index) => {
+            let id =
+                view.in_flight.iter().filter(|message| signature(message) == *target).nth(*index)?.msg_id;
+            Some(match message_action {
+                MessageAction::Deliver => Action::Deliver(id),
+                MessageAction::Drop => Action::Drop(id),
+                MessageAction::Duplicate => Action::Duplicate(id),
             })
         }
-        Mark::Timer(node, kind, place) => {
-            let view = view.nodes.iter().find(|other| other.node == *node)?;
-            let timer = view.timers.iter().filter(|timer| timer.kind == *kind).nth(*place)?;
-            Some(Action::Fire(*node, timer.arming))
+        StableAction::Timer(node, kind, index) => {
+            let node_view = view.nodes.iter().find(|other| other.node == *node)?;
+            let timer = node_view.timers.iter().filter(|timer| timer.kind == *kind).nth(*index)?;
+            Some(Action::Fire(*node, timer.id))
         }
-        Mark::Same(action) => Some(action.clone()),
+        StableAction::Other(action) => Some(action.clone()),
     }
 }
 
-/// The actions up to the violation, if it comes about.
-fn replay(start: &dyn AnyWorld, marks: &[Mark], found: &Counterexample) -> Option<Vec<Action>> {
+/// Replays `candidate` and returns the actions up to the violation, or `None` if it doesn't occur.
+fn replay(
+    start: &dyn AnyWorld,
+    candidate: &[StableAction],
+    counterexample: &Counterexample,
+) -> Option<Vec<Action>> {
     let mut world = start.fork();
     let mut actions = vec![];
-    for mark in marks {
-        let action = find(world.as_ref(), mark)?;
+    for stable in candidate {
+        let action = resolve(world.as_ref(), stable)?;
         world.apply(&action).ok()?;
         actions.push(action);
-        if found.shows_in(world.as_ref()) {
+        if counterexample.is_reproduced_in(world.as_ref()) {
             return Some(actions);
         }
     }

@@ -10,7 +10,7 @@ use std::sync::Arc;
 use serde::Serialize;
 
 /// An immutable, cheaply cloned key, value or process name.
-pub type Word  = Arc<str>;
+pub type Atom = Arc<str>;
 
 /// A deterministic sequential specification.
 pub trait Spec {
@@ -25,7 +25,7 @@ pub trait Spec {
 
     /// Returns the next state, or `None` if the call can't return `result` in this state. An unknown result
     /// (`None`) matches anything.
-    fn after(
+    fn try_apply(
         &self,
         state: &Self::State,
         call: &Self::Call,
@@ -48,23 +48,23 @@ pub trait Spec {
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Call {
     /// The key of the object. Empty if there is only one object.
-    pub key: Word,
+    pub key: Atom,
     #[serde(rename = "verb")]
-    pub verb: Verb,
+    pub command: Command,
 }
 
 /// An operation on a single object.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Verb  {
+pub enum Command {
     /// Reads the value (`get` in a key-value store).
     Read,
     /// Writes a value (`put` in a key-value store).
-    Write(Word),
+    Write(Atom),
     /// Compare-and-set with the expected and new values. `None` expects an empty register.
-    Cas(Option<Word>, Word),
+    Cas(Option<Atom>, Atom),
     /// Appends a string to the value.
-    Append(Word),
+    Append(Atom),
     /// Removes the value.
     Delete,
     /// Acquires a free lock.
@@ -72,9 +72,9 @@ pub enum Verb  {
     /// Releases a held lock, regardless of which process holds it.
     Release,
     /// Adds an element to a set.
-    Add(Word),
+    Add(Atom),
     /// Adds a value to the back of a queue.
-    Enqueue(Word),
+    Enqueue(Atom),
     /// Removes the value at the front of a queue.
     Dequeue,
 }
@@ -82,10 +82,10 @@ pub enum Verb  {
 /// The result of an operation.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Ret  {
+pub enum Output {
     Done,
     /// The value that was read, or `None` if the object was empty.
-    Value(Option<Word>),
+    Value(Option<Atom>),
     /// The precondition of a compare-and-set or lock operation didn't hold, so nothing changed.
     Mismatch,
 }
@@ -93,40 +93,40 @@ pub enum Ret  {
 impl Call {
     /// Returns `true` if the call never changes the state.
     pub fn is_read(&self) -> bool {
-        self.verb == Verb::Read
+        self.command == Command::Read
     }
 }
 
 impl fmt::Display for Call {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let Call { key, verb } = self;
+        let Call { key, command } = self;
         let space = if key.is_empty() { "" } else { " " };
-        match verb {
-            Verb::Read => write!(f, "read{space}{key}"),
-            Verb::Write(value) if key.is_empty() => write!(f, "write {value}"),
-            Verb::Write(value) => write!(f, "write {key}={value}"),
-            Verb::Cas(old, new) => {
+        match command {
+            Command::Read => write!(f, "read{space}{key}"),
+            Command::Write(value) if key.is_empty() => write!(f, "write {value}"),
+            Command::Write(value) => write!(f, "write {key}={value}"),
+            Command::Cas(old, new) => {
                 write!(f, "cas{space}{key} {} {new}", old.as_deref().unwrap_or("nil"))
             }
-            Verb::Append(text) => write!(f, "append{space}{key} {text:?}"),
-            Verb::Delete => write!(f, "delete{space}{key}"),
-            Verb::Add(value) => write!(f, "add{space}{key} {value}"),
-            Verb::Enqueue(value) => write!(f, "enqueue{space}{key} {value}"),
-            Verb::Dequeue => write!(f, "dequeue{space}{key}"),
-            Verb::Acquire => write!(f, "acquire{space}{key}"),
-            Verb::Release => write!(f, "release{space}{key}"),
+            Command::Append(text) => write!(f, "append{space}{key} {text:?}"),
+            Command::Delete => write!(f, "delete{space}{key}"),
+            Command::Add(value) => write!(f, "add{space}{key} {value}"),
+            Command::Enqueue(value) => write!(f, "enqueue{space}{key} {value}"),
+            Command::Dequeue => write!(f, "dequeue{space}{key}"),
+            Command::Acquire => write!(f, "acquire{space}{key}"),
+            Command::Release => write!(f, "release{space}{key}"),
         }
     }
 }
 
-impl fmt::Display for Ret {
+impl fmt::Display for Output {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            Ret::Done => f.write_str("ok"),
-            Ret::Value(Some(value)) if value.is_empty() => f.write_str("\"\""),
-            Ret::Value(Some(value)) => f.write_str(value),
-            Ret::Value(None) => f.write_str("nil"),
-            Ret::Mismatch => f.write_str("failed"),
+            Output::Done => f.write_str("ok"),
+            Output::Value(Some(value)) if value.is_empty() => f.write_str("\"\""),
+            Output::Value(Some(value)) => f.write_str(value),
+            Output::Value(None) => f.write_str("nil"),
+            Output::Mismatch => f.write_str("failed"),
         }
     }
 }
@@ -166,16 +166,16 @@ impl Model {
     }
 
     /// Returns `true` if the model has this operation.
-    pub fn supports(self, verb: &Verb) -> bool {
-        match verb {
-            Verb::Acquire | Verb::Release => self == Model::Mutex,
-            Verb::Enqueue(_) | Verb::Dequeue => self == Model::Queue,
-            Verb::Add(_) => self == Model::Set,
-            Verb::Read if self == Model::Set => true,
+    pub fn supports(self, command: &Command) -> bool {
+        match command {
+            Command::Acquire | Command::Release => self == Model::Mutex,
+            Command::Enqueue(_) | Command::Dequeue => self == Model::Queue,
+            Command::Add(_) => self == Model::Set,
+            Command::Read if self == Model::Set => true,
             _ if matches!(self, Model::Mutex | Model::Set | Model::Queue) => false,
-            Verb::Read | Verb::Write(_) | Verb::Delete => true,
-            Verb::Cas(..) => self != Model::Register,
-            Verb::Append(_) => self == Model::Kv,
+            Command::Read | Command::Write(_) | Command::Delete => true,
+            Command::Cas(..) => self != Model::Register,
+            Command::Append(_) => self == Model::Kv,
         }
     }
 
@@ -191,8 +191,8 @@ impl Model {
         }
     }
 
-    /// Returns the state that holds `value`.
-    pub(crate) fn holding(self, value: Option<&Word>) -> Option<Word> {
+    /// Returns the state for `value`. In a key-value store, the empty string becomes `None`.
+    pub(crate) fn state_from_value(self, value: Option<&Atom>) -> Option<Atom> {
         value.filter(|value| self != Model::Kv || !value.is_empty()).cloned()
     }
 }
@@ -204,66 +204,72 @@ impl fmt::Display for Model {
 }
 
 impl Spec for Model {
-    type State = Option<Word>;
-    type Call = Verb;
-    type Ret = Ret;
+    type State = Option<Atom>;
+    type Call = Command;
+    type Ret = Output;
 
-    fn apply(&self, state: &Option<Word>, verb: &Verb) -> (Option<Word>, Ret) {
-        match verb {
-            Verb::Read => (state.clone(), Ret::Value(state.clone())),
-            Verb::Write(value) => (self.holding(Some(value)), Ret::Done),
-            Verb::Cas(old, new) if self.holding(old.as_ref()) == *state => {
-                (self.holding(Some(new)), Ret::Done)
+    fn apply(&self, state: &Option<Atom>, command: &Command) -> (Option<Atom>, Output) {
+        match command {
+            Command::Read => (state.clone(), Output::Value(state.clone())),
+            Command::Write(value) => (self.state_from_value(Some(value)), Output::Done),
+            Command::Cas(old, new) if self.state_from_value(old.as_ref()) == *state => {
+                (self.state_from_value(Some(new)), Output::Done)
             }
-            Verb::Cas(..) => (state.clone(), Ret::Mismatch),
-            Verb::Append(text) => {
+            Command::Cas(..) => (state.clone(), Output::Mismatch),
+            Command::Append(text) => {
                 let appended = [state.as_deref().unwrap_or_default(), text].concat();
-                (self.holding(Some(&appended.into())), Ret::Done)
+                (self.state_from_value(Some(&appended.into())), Output::Done)
             }
-            Verb::Delete => (None, Ret::Done),
-            Verb::Add(element) => {
+            Command::Delete => (None, Output::Done),
+            Command::Add(element) => {
                 let mut elements: Vec<&str> = state.iter().flat_map(|state| state.split(' ')).collect();
                 match elements.binary_search(&&**element) {
-                    Ok(_) => return (state.clone(), Ret::Done),
+                    Ok(_) => return (state.clone(), Output::Done),
                     Err(index) => elements.insert(index, element),
                 }
-                (Some(elements.join(" ").into()), Ret::Done)
+                (Some(elements.join(" ").into()), Output::Done)
             }
-            Verb::Enqueue(value) => match state {
-                None => (Some(value.clone()), Ret::Done),
-                Some(queue) => (Some(format!("{queue} {value}").into()), Ret::Done),
+            Command::Enqueue(value) => match state {
+                None => (Some(value.clone()), Output::Done),
+                Some(queue) => (Some(format!("{queue} {value}").into()), Output::Done),
             },
-            Verb::Dequeue => match state.as_deref().map(|queue| queue.split_once(' ').unwrap_or((queue, "")))
-            {
-                None => (None, Ret::Value(None)),
-                Some((first, rest)) => {
-                    let rest = (!rest.is_empty()).then(|| rest.into());
-                    (rest, Ret::Value(Some(first.into())))
+            Command::Dequeue => {
+                match state.as_deref().map(|queue| queue.split_once(' ').unwrap_or((queue, ""))) {
+                    None => (None, Output::Value(None)),
+                    Some((first, rest)) => {
+                        let rest = (!rest.is_empty()).then(|| rest.into());
+                        (rest, Output::Value(Some(first.into())))
+                    }
                 }
-            },
-            Verb::Acquire if state.is_none() => (Some("held".into()), Ret::Done),
-            Verb::Release if state.is_some() => (None, Ret::Done),
-            Verb::Acquire | Verb::Release => (state.clone(), Ret::Mismatch),
+            }
+            Command::Acquire if state.is_none() => (Some("held".into()), Output::Done),
+            Command::Release if state.is_some() => (None, Output::Done),
+            Command::Acquire | Command::Release => (state.clone(), Output::Mismatch),
         }
     }
 
-    fn after(&self, state: &Option<Word>, verb: &Verb, result: Option<&Ret>) -> Option<Option<Word>> {
+    fn try_apply(
+        &self,
+        state: &Option<Atom>,
+        command: &Command,
+        result: Option<&Output>,
+    ) -> Option<Option<Atom>> {
         // Compare normalized values, so that a key-value store may return the empty string for a missing key.
-        if let (Verb::Read, Some(result)) = (verb, result) {
-            let Ret::Value(read) = result else {
+        if let (Command::Read, Some(result)) = (command, result) {
+            let Output::Value(read) = result else {
                 return None;
             };
-            return (self.holding(read.as_ref()) == *state).then(|| state.clone());
+            return (self.state_from_value(read.as_ref()) == *state).then(|| state.clone());
         }
-        let (next, returned) = self.apply(state, verb);
+        let (next, returned) = self.apply(state, command);
         result.is_none_or(|result| *result == returned).then_some(next)
     }
 
-    fn is_read(&self, verb: &Verb, result: &Ret) -> bool {
-        *verb == Verb::Read || *result == Ret::Mismatch
+    fn is_read(&self, command: &Command, result: &Output) -> bool {
+        *command == Command::Read || *result == Output::Mismatch
     }
 
-    fn heap_bytes(&self, state: &Option<Word>) -> usize {
+    fn heap_bytes(&self, state: &Option<Atom>) -> usize {
         // An `Arc` stores two reference counts alongside the string.
         state.as_ref().map_or(0, |text| text.len() + 2 * size_of::<usize>())
     }
@@ -275,36 +281,36 @@ impl Spec for Model {
 pub struct Store {
     /// The model of every object.
     pub model: Model,
-    pub keys: u32,
+    pub key_count: u32,
 }
 
 impl Spec for Store {
-    type State = Vec<Option<Word>>;
+    type State = Vec<Option<Atom>>;
     /// The object's index and the operation on it.
-    type Call = (u32, Verb);
-    type Ret = Ret;
+    type Call = (u32, Command);
+    type Ret = Output;
 
-    fn apply(&self, state: &Self::State, (key, verb): &(u32, Verb)) -> (Self::State, Ret) {
-        let (value, output) = self.model.apply(&state[*key as usize], verb);
+    fn apply(&self, state: &Self::State, (key, command): &(u32, Command)) -> (Self::State, Output) {
+        let (value, output) = self.model.apply(&state[*key as usize], command);
         let mut next = state.clone();
         next[*key as usize] = value;
         (next, output)
     }
 
-    fn after(
+    fn try_apply(
         &self,
         state: &Self::State,
-        (key, verb): &(u32, Verb),
-        result: Option<&Ret>,
+        (key, command): &(u32, Command),
+        result: Option<&Output>,
     ) -> Option<Self::State> {
-        let value = self.model.after(&state[*key as usize], verb, result)?;
+        let value = self.model.try_apply(&state[*key as usize], command, result)?;
         let mut next = state.clone();
         next[*key as usize] = value;
         Some(next)
     }
 
-    fn is_read(&self, (_, verb): &(u32, Verb), result: &Ret) -> bool {
-        self.model.is_read(verb, result)
+    fn is_read(&self, (_, command): &(u32, Command), result: &Output) -> bool {
+        self.model.is_read(command, result)
     }
 
     fn heap_bytes(&self, state: &Self::State) -> usize {
@@ -320,20 +326,20 @@ mod tests {
     #[test]
     fn cas_writes_only_if_the_value_matches() {
         let model = Model::CasRegister;
-        let cas = Verb::Cas(Some("1".into()), "2".into());
-        let one: Option<Word> = Some("1".into());
-        assert_eq!(model.apply(&one, &cas), (Some("2".into()), Ret::Done));
-        assert_eq!(model.apply(&None, &cas), (None, Ret::Mismatch));
-        assert_eq!(model.after(&None, &cas, Some(&Ret::Done)), None);
-        assert_eq!(model.after(&None, &cas, None), Some(None));
-        assert_eq!(model.apply(&None, &Verb::Cas(None, "2".into())).1, Ret::Done);
+        let cas = Command::Cas(Some("1".into()), "2".into());
+        let one: Option<Atom> = Some("1".into());
+        assert_eq!(model.apply(&one, &cas), (Some("2".into()), Output::Done));
+        assert_eq!(model.apply(&None, &cas), (None, Output::Mismatch));
+        assert_eq!(model.try_apply(&None, &cas, Some(&Output::Done)), None);
+        assert_eq!(model.try_apply(&None, &cas, None), Some(None));
+        assert_eq!(model.apply(&None, &Command::Cas(None, "2".into())).1, Output::Done);
     }
 
     #[test]
     fn kv_treats_missing_and_empty_as_equal() {
         let read = |model: Model, output: Option<&str>| {
-            let output = Ret::Value(output.map(Word::from));
-            model.after(&None, &Verb::Read, Some(&output)).is_some()
+            let output = Output::Value(output.map(Atom::from));
+            model.try_apply(&None, &Command::Read, Some(&output)).is_some()
         };
         assert!(read(Model::Kv, Some("")) && read(Model::Kv, None));
         assert!(read(Model::Register, None) && !read(Model::Register, Some("")));
@@ -341,15 +347,18 @@ mod tests {
 
     #[test]
     fn sets_deduplicate_and_queues_are_fifo() {
-        let run = |model: Model, commands: &[Verb]| {
-            commands.iter().fold((None, Ret::Done), |(state, _), verb| model.apply(&state, verb))
+        let run = |model: Model, commands: &[Command]| {
+            commands.iter().fold((None, Output::Done), |(state, _), command| model.apply(&state, command))
         };
-        let add = |element: &str| Verb::Add(element.into());
-        let read = run(Model::Set, &[add("2"), add("1"), add("2"), Verb::Read]).1;
-        assert_eq!(read, Ret::Value(Some("1 2".into())));
-        let enqueue = |value: &str| Verb::Enqueue(value.into());
-        let queue = [enqueue("b"), enqueue("a"), Verb::Dequeue, Verb::Dequeue, Verb::Dequeue];
-        let outputs: Vec<Ret> = (3..=5).map(|count| run(Model::Queue, &queue[..count]).1).collect();
-        assert_eq!(outputs, [Ret::Value(Some("b".into())), Ret::Value(Some("a".into())), Ret::Value(None)]);
+        let add = |element: &str| Command::Add(element.into());
+        let read = run(Model::Set, &[add("2"), add("1"), add("2"), Command::Read]).1;
+        assert_eq!(read, Output::Value(Some("1 2".into())));
+        let enqueue = |value: &str| Command::Enqueue(value.into());
+        let queue = [enqueue("b"), enqueue("a"), Command::Dequeue, Command::Dequeue, Command::Dequeue];
+        let outputs: Vec<Output> = (3..=5).map(|count| run(Model::Queue, &queue[..count]).1).collect();
+        assert_eq!(
+            outputs,
+            [Output::Value(Some("b".into())), Output::Value(Some("a".into())), Output::Value(None)]
+        );
     }
 }

@@ -1,56 +1,60 @@
-//! How stale reads were, judged against the writes that had been acknowledged before them.
+//! Measures how far reads lag behind acknowledged writes.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
 use crate::history::{History, Outcome};
-use crate::spec::{Ret, Verb, Word};
+use crate::spec::{Atom, Command, Output};
 
-/// A read that did not show the newest write acknowledged before it began.
+/// A read that missed a write acknowledged before the read started.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
-pub struct Stale {
-    /// The read's place in [`History::operations`].
+pub struct StaleRead {
+    /// The read's index in [`History::operations`].
     pub read: usize,
-    /// The newest write to the key that had ended before the read began.
+    /// The index of the newest write that the read missed.
     pub missed: usize,
-    /// How many acknowledged writes the value is behind: those that began after the one that wrote it had
-    /// ended, and ended before the read began.
-    pub versions: u32,
+    /// The number of writes that the read missed. These started after the returned value's write finished,
+    /// and finished before the read started.
+    pub versions_behind: u32,
 }
 
-/// Every stale read, in the order of invocations. Values must be written once each; a read of a value that
-/// nobody wrote, or whose write may still be under way, is not judged here.
-pub fn stale_reads(history: &History) -> Vec<Stale> {
-    let all = history.operations();
-    let mut writes: BTreeMap<&Word, Vec<usize>> = BTreeMap::new();
-    for (place, operation) in all.iter().enumerate() {
-        let wrote = matches!(operation.call.verb, Verb::Write(_) | Verb::Cas(..))
-            && !matches!(operation.outcome, Outcome::Failed | Outcome::Returned(Ret::Mismatch));
-        if wrote {
-            writes.entry(&operation.call.key).or_default().push(place);
+/// Returns every stale read in invocation order.
+///
+/// Each value must be written only once. Reads of values that were never written, or whose write may still be
+/// in progress, are not reported.
+pub fn stale_reads(history: &History) -> Vec<StaleRead> {
+    let operations = history.operations();
+    let mut writes: BTreeMap<&Atom, Vec<usize>> = BTreeMap::new();
+    for (index, operation) in operations.iter().enumerate() {
+        let may_have_written = matches!(operation.call.command, Command::Write(_) | Command::Cas(..))
+            && !matches!(operation.outcome, Outcome::Failed | Outcome::Returned(Output::Mismatch));
+        if may_have_written {
+            writes.entry(&operation.call.key).or_default().push(index);
         }
     }
     let mut stale = vec![];
-    for (read, operation) in all.iter().enumerate() {
-        let (Verb::Read, Some(Ret::Value(value))) = (&operation.call.verb, operation.result()) else {
+    for (read, operation) in operations.iter().enumerate() {
+        let (Command::Read, Some(Output::Value(value))) = (&operation.call.command, operation.result())
+        else {
             continue;
         };
         let writes = writes.get(&operation.call.key).map_or(&[][..], Vec::as_slice);
-        let wrote = |place: &usize| match &all[*place].call.verb {
-            Verb::Write(written) | Verb::Cas(_, written) => Some(written) == value.as_ref(),
+        let wrote_value = |index: &usize| match &operations[*index].call.command {
+            Command::Write(written) | Command::Cas(_, written) => Some(written) == value.as_ref(),
             _ => false,
         };
-        let source = writes.iter().copied().find(wrote);
+        let source = writes.iter().copied().find(wrote_value);
         if value.as_ref().is_some_and(|value| !value.is_empty()) && source.is_none() {
             continue;
         }
-        let newer = |&place: &usize| {
-            all[place].precedes(operation) && source.is_none_or(|source| all[source].precedes(&all[place]))
+        let is_missed = |&index: &usize| {
+            operations[index].precedes(operation)
+                && source.is_none_or(|source| operations[source].precedes(&operations[index]))
         };
-        let newer: Vec<usize> = writes.iter().copied().filter(newer).collect();
-        if let Some(&missed) = newer.iter().max_by_key(|&&place| all[place].returned) {
-            stale.push(Stale { read, missed, versions: newer.len() as u32 });
+        let missed_writes: Vec<usize> = writes.iter().copied().filter(is_missed).collect();
+        if let Some(&missed) = missed_writes.iter().max_by_key(|&&index| operations[index].returned) {
+            stale.push(StaleRead { read, missed, versions_behind: missed_writes.len() as u32 });
         }
     }
     stale
@@ -60,14 +64,14 @@ pub fn stale_reads(history: &History) -> Vec<Stale> {
 mod tests {
     use super::*;
 
-    fn lines(lines: &[&str]) -> History {
+    fn parse_log(lines: &[&str]) -> History {
         let text: Vec<String> = lines.iter().map(|line| format!("INFO  jepsen.util - {line}")).collect();
-        History::parse(&text.join("\n")).expect("a history")
+        History::parse(&text.join("\n")).expect("the log should parse")
     }
 
     #[test]
-    fn a_read_is_as_stale_as_there_are_acknowledged_writes_after_its_own() {
-        let history = lines(&[
+    fn counts_missed_acknowledged_writes() {
+        let history = parse_log(&[
             "0 :invoke :write 1",
             "0 :ok :write 1",
             "0 :invoke :write 2",
@@ -79,13 +83,13 @@ mod tests {
             "2 :invoke :read nil",
             "2 :ok :read 3",
         ]);
-        // The third write was under way when the read was: it need not be seen.
-        assert_eq!(stale_reads(&history), [Stale { read: 2, missed: 1, versions: 1 }]);
+        // The third write is concurrent with the read, so it doesn't count as missed.
+        assert_eq!(stale_reads(&history), [StaleRead { read: 2, missed: 1, versions_behind: 1 }]);
     }
 
     #[test]
-    fn nothing_is_staler_than_everything_that_was_acknowledged() {
-        let history = lines(&[
+    fn empty_read_misses_every_acknowledged_write() {
+        let history = parse_log(&[
             "0 :invoke :write 1",
             "0 :ok :write 1",
             "0 :invoke :write 2",
@@ -93,12 +97,12 @@ mod tests {
             "1 :invoke :read nil",
             "1 :ok :read nil",
         ]);
-        assert_eq!(stale_reads(&history), [Stale { read: 2, missed: 1, versions: 2 }]);
+        assert_eq!(stale_reads(&history), [StaleRead { read: 2, missed: 1, versions_behind: 2 }]);
     }
 
     #[test]
-    fn what_may_still_be_under_way_makes_nothing_stale() {
-        let history = lines(&[
+    fn indeterminate_write_causes_no_staleness() {
+        let history = parse_log(&[
             "0 :invoke :write 1",
             "0 :info :write 1",
             "1 :invoke :read nil",

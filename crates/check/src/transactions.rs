@@ -1,89 +1,97 @@
-//! Serializable, strictly serializable, snapshot isolation: through the graph of what depends on what.
+//! Checks serializability, strict serializability and snapshot isolation with a dependency graph.
 //!
-//! Adya, Liskov and O'Neil, *Generalized Isolation Level Definitions*, ICDE 2000. A transaction depends on
-//! another that wrote the version before its own (*ww*) or the version that it read (*wr*); and one that read
-//! a version is overtaken by the one that wrote the next (*rw*). An execution is serializable if and only if
-//! the graph has no cycle. Strict serializability adds that what ended before another began precedes it.
-//! Snapshot isolation allows a cycle only if two *rw* edges in it follow each other (Fekete et al., *Making
-//! Snapshot Isolation Serializable*, TODS 2005).
+//! The graph follows Adya, Liskov and O'Neil, *Generalized Isolation Level Definitions*, ICDE 2000. Its edges
+//! lead from the writer of a version to the writer of the next version (*ww*), from a writer to its readers
+//! (*wr*), and from a reader to the writer of the next version (*rw*, an anti-dependency). An execution is
+//! serializable if and only if the graph is acyclic. Strict serializability adds an edge from each
+//! transaction to those that start after it finishes. Snapshot isolation allows a cycle only if it has two
+//! consecutive *rw* edges (Fekete et al., *Making Snapshot Isolation Serializable*, TODS 2005).
 //!
-//! The order of each key's versions must be known: the judge does not guess.
+//! The caller must supply each key's version order. This module doesn't infer it.
 
 use std::collections::BTreeMap;
 
 use serde::Serialize;
 
 use crate::graph::Graph;
-use crate::spec::Word;
+use crate::spec::Atom;
 
-/// The number of a version of a key: 0 is what was there before the first write.
+/// A key's version number. Version 0 is the initial value.
 pub type Version = u32;
 
 /// A committed transaction.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
 pub struct Transaction {
-    /// The versions that it read of keys that it had not written itself.
-    pub reads: Vec<(Word, Version)>,
-    /// The versions that it wrote.
-    pub writes: Vec<(Word, Version)>,
-    /// The number of the event with which it began.
-    pub began: u32,
-    /// The number of the event with which it ended.
-    pub ended: u32,
+    /// The versions read, excluding the transaction's own writes.
+    pub reads: Vec<(Atom, Version)>,
+    /// The versions written.
+    pub writes: Vec<(Atom, Version)>,
+    /// The number of the event that started the transaction.
+    pub start_event: u32,
+    /// The number of the event that completed the transaction.
+    pub end_event: u32,
 }
 
-/// What can be promised.
+/// An isolation level.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Isolation {
-    /// As if one came after the other, in some order.
+pub enum IsolationLevel {
+    /// The transactions appear to run one at a time, in some order.
     Serializable,
-    /// In an order that keeps to real time.
-    Strict,
-    /// Each reads from one moment, and two that ran at once did not write the same.
+    /// The transactions are serializable in an order that respects real time.
+    StrictSerializable,
+    /// Each transaction reads from a consistent snapshot, and concurrent transactions write disjoint keys.
     Snapshot,
 }
 
-/// Why one transaction must come before another.
+/// The reason one transaction must be ordered before another.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Dependency {
-    /// It wrote the version before.
+    /// The second transaction overwrote a version that the first wrote.
     WriteWrite,
-    /// It wrote what the other read.
+    /// The second transaction read a version that the first wrote.
     WriteRead,
-    /// It read what the other then replaced.
+    /// The second transaction overwrote a version that the first read.
     ReadWrite,
-    /// It ended before the other began.
+    /// The first transaction finished before the second started.
     RealTime,
 }
 
-/// A cycle of dependencies: the places of its transactions, each with the reason why it comes before the
-/// next; the last comes before the first.
+/// A dependency cycle. Each entry holds a transaction's index and its edge to the next entry, wrapping around
+/// at the end.
 pub type Cycle = Vec<(usize, Dependency)>;
 
-/// Why transactions cannot be judged.
+/// An inconsistency in the version numbers that prevents checking.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
-pub enum Unjudged {
-    /// Two wrote the same version.
+pub enum VersionError {
+    /// Two transactions wrote the same version.
     #[error("two transactions write version {version} of {key}")]
-    Twice { key: Word, version: Version },
-    /// Nobody wrote a version that was read, or one lacks in between.
-    #[error("nobody writes version {version} of {key}")]
-    Missing { key: Word, version: Version },
+    Duplicate { key: Atom, version: Version },
+    /// A version was read or overwritten but never written.
+    #[error("no transaction writes version {version} of {key}")]
+    Missing { key: Atom, version: Version },
 }
 
-/// A cycle that breaks the promise, a shortest through its first transaction; `None` if it is kept.
-pub fn judge(all: &[Transaction], isolation: Isolation) -> Result<Option<Cycle>, Unjudged> {
-    let edges = edges(all, isolation)?;
+/// Returns a cycle that violates `isolation`, or `None` if the transactions satisfy it. The cycle is a
+/// shortest one through its first transaction.
+///
+/// # Errors
+///
+/// Fails if a version is written twice or is missing.
+pub fn find_cycle(
+    transactions: &[Transaction],
+    isolation: IsolationLevel,
+) -> Result<Option<Cycle>, VersionError> {
+    let edges = dependency_edges(transactions, isolation)?;
     Ok(match isolation {
-        Isolation::Snapshot => unsafe_cycle(all.len(), &edges),
-        Isolation::Serializable | Isolation::Strict => {
-            let mut graph = Graph::new(all.len());
-            edges.keys().for_each(|&(from, to)| graph.edge(from, to));
-            graph.close();
-            (0..all.len()).find(|&node| graph.reaches(node, node)).map(|node| {
-                let path = graph.path(node, node);
+        IsolationLevel::Snapshot => find_snapshot_cycle(transactions.len(), &edges),
+        IsolationLevel::Serializable | IsolationLevel::StrictSerializable => {
+            let mut graph = Graph::new(transactions.len());
+            edges.keys().for_each(|&(from, to)| graph.add_edge(from, to));
+            graph.compute_closure();
+            (0..transactions.len()).find(|&node| graph.reaches(node, node)).map(|node| {
+                let path = graph.shortest_path(node, node);
                 path.windows(2).map(|pair| (pair[0], edges[&(pair[0], pair[1])])).collect()
             })
         }
@@ -92,70 +100,72 @@ pub fn judge(all: &[Transaction], isolation: Isolation) -> Result<Option<Cycle>,
 
 type Edges = BTreeMap<(usize, usize), Dependency>;
 
-fn edges(all: &[Transaction], isolation: Isolation) -> Result<Edges, Unjudged> {
-    let mut writers: BTreeMap<(&Word, Version), usize> = BTreeMap::new();
-    for (place, transaction) in all.iter().enumerate() {
+fn dependency_edges(transactions: &[Transaction], isolation: IsolationLevel) -> Result<Edges, VersionError> {
+    let mut writers: BTreeMap<(&Atom, Version), usize> = BTreeMap::new();
+    for (index, transaction) in transactions.iter().enumerate() {
         for (key, version) in &transaction.writes {
-            if writers.insert((key, *version), place).is_some() {
-                return Err(Unjudged::Twice { key: key.clone(), version: *version });
+            if writers.insert((key, *version), index).is_some() {
+                return Err(VersionError::Duplicate { key: key.clone(), version: *version });
             }
         }
     }
     let mut edges = Edges::new();
-    // A stronger reason stays: of two for the same pair the first in the enum's order.
-    let mut add = |from: usize, to: usize, why: Dependency| {
+    // If a pair has several dependencies, keep the strongest, which is the first in declaration order.
+    let mut add = |from: usize, to: usize, dependency: Dependency| {
         if from != to {
-            edges.entry((from, to)).and_modify(|old| *old = why.min(*old)).or_insert(why);
+            edges.entry((from, to)).and_modify(|old| *old = dependency.min(*old)).or_insert(dependency);
         }
     };
-    let writer = |key: &Word, version: Version| match version {
+    let writer = |key: &Atom, version: Version| match version {
         0 => Ok(None),
         _ => match writers.get(&(key, version)) {
-            Some(&place) => Ok(Some(place)),
-            None => Err(Unjudged::Missing { key: key.clone(), version }),
+            Some(&index) => Ok(Some(index)),
+            None => Err(VersionError::Missing { key: key.clone(), version }),
         },
     };
-    for (place, transaction) in all.iter().enumerate() {
+    for (index, transaction) in transactions.iter().enumerate() {
         for (key, version) in &transaction.writes {
-            if let Some(before) = writer(key, version.saturating_sub(1))? {
-                add(before, place, Dependency::WriteWrite);
+            if let Some(previous) = writer(key, version.saturating_sub(1))? {
+                add(previous, index, Dependency::WriteWrite);
             }
         }
         for (key, version) in &transaction.reads {
-            if let Some(wrote) = writer(key, *version)? {
-                add(wrote, place, Dependency::WriteRead);
+            if let Some(source) = writer(key, *version)? {
+                add(source, index, Dependency::WriteRead);
             }
             if let Some(&next) = writers.get(&(key, version + 1)) {
-                add(place, next, Dependency::ReadWrite);
+                add(index, next, Dependency::ReadWrite);
             }
         }
     }
-    if isolation == Isolation::Strict {
-        for (i, a) in all.iter().enumerate() {
-            let later = all.iter().enumerate().filter(|(_, b)| a.ended < b.began);
+    if isolation == IsolationLevel::StrictSerializable {
+        for (i, a) in transactions.iter().enumerate() {
+            let later = transactions.iter().enumerate().filter(|(_, b)| a.end_event < b.start_event);
             later.for_each(|(j, _)| add(i, j, Dependency::RealTime));
         }
     }
     Ok(edges)
 }
 
-/// A cycle in which no two *rw* edges follow each other. Nodes of the graph are transactions with what led
-/// to them: an *rw* edge may only be taken from one that another kind of edge led to.
-fn unsafe_cycle(count: usize, edges: &Edges) -> Option<Cycle> {
+/// Finds a cycle without two consecutive *rw* edges.
+///
+/// Each transaction gets two graph nodes: `count + i` is entered by *rw* edges, and `i` by all others. Only
+/// `i` has outgoing *rw* edges.
+fn find_snapshot_cycle(count: usize, edges: &Edges) -> Option<Cycle> {
     let mut graph = Graph::new(2 * count);
-    let overtakes = |why: Dependency| why == Dependency::ReadWrite;
-    for (&(from, to), &why) in edges {
-        if overtakes(why) {
-            graph.edge(from, count + to);
+    let is_anti_dependency = |dependency: Dependency| dependency == Dependency::ReadWrite;
+    for (&(from, to), &dependency) in edges {
+        if is_anti_dependency(dependency) {
+            graph.add_edge(from, count + to);
         } else {
-            graph.edge(from, to);
-            graph.edge(count + from, to);
+            graph.add_edge(from, to);
+            graph.add_edge(count + from, to);
         }
     }
-    graph.close();
-    // Any such cycle enters some transaction by an edge that is not rw; or else all its edges are.
+    graph.compute_closure();
+    // Such a cycle has at least one edge that isn't rw, so it passes through one of the first `count` nodes.
     let node = (0..count).find(|&node| graph.reaches(node, node))?;
-    let path = graph.path(node, node);
+    let path = graph.shortest_path(node, node);
     Some(path.windows(2).map(|pair| (pair[0] % count, edges[&(pair[0] % count, pair[1] % count)])).collect())
 }
 
@@ -164,67 +174,85 @@ mod tests {
     use super::*;
 
     fn transaction(reads: &[(&str, Version)], writes: &[(&str, Version)], time: (u32, u32)) -> Transaction {
-        let own = |all: &[(&str, Version)]| all.iter().map(|&(key, version)| (key.into(), version)).collect();
-        Transaction { reads: own(reads), writes: own(writes), began: time.0, ended: time.1 }
+        let to_owned = |accesses: &[(&str, Version)]| {
+            accesses.iter().map(|&(key, version)| (key.into(), version)).collect()
+        };
+        Transaction {
+            reads: to_owned(reads),
+            writes: to_owned(writes),
+            start_event: time.0,
+            end_event: time.1,
+        }
     }
 
-    fn kinds(all: &[Transaction], isolation: Isolation) -> Option<Vec<Dependency>> {
-        let cycle = judge(all, isolation).expect("it can be judged")?;
-        let mut kinds: Vec<Dependency> = cycle.into_iter().map(|(_, why)| why).collect();
+    fn cycle_edges(transactions: &[Transaction], isolation: IsolationLevel) -> Option<Vec<Dependency>> {
+        let cycle = find_cycle(transactions, isolation).expect("versions should be valid")?;
+        let mut kinds: Vec<Dependency> = cycle.into_iter().map(|(_, dependency)| dependency).collect();
         kinds.sort_unstable();
         Some(kinds)
     }
 
-    /// The black and white marbles, or two doctors on call (Fekete et al., §1).
+    /// The classic write skew anomaly, as in the example of two doctors on call (Fekete et al., §1).
     #[test]
-    fn write_skew_is_a_snapshot_and_not_serializable() {
+    fn write_skew_violates_only_serializability() {
         let skew = [
             transaction(&[("x", 0), ("y", 0)], &[("x", 1)], (1, 3)),
             transaction(&[("x", 0), ("y", 0)], &[("y", 1)], (2, 4)),
         ];
-        assert_eq!(kinds(&skew, Isolation::Snapshot), None);
-        assert_eq!(kinds(&skew, Isolation::Serializable), Some(vec![Dependency::ReadWrite; 2]));
+        assert_eq!(cycle_edges(&skew, IsolationLevel::Snapshot), None);
+        assert_eq!(cycle_edges(&skew, IsolationLevel::Serializable), Some(vec![Dependency::ReadWrite; 2]));
     }
 
     #[test]
-    fn a_lost_update_is_neither() {
+    fn lost_update_violates_both_levels() {
         let lost =
             [transaction(&[("x", 0)], &[("x", 1)], (1, 3)), transaction(&[("x", 0)], &[("x", 2)], (2, 4))];
         assert_eq!(
-            kinds(&lost, Isolation::Snapshot),
+            cycle_edges(&lost, IsolationLevel::Snapshot),
             Some(vec![Dependency::WriteWrite, Dependency::ReadWrite])
         );
-        assert!(kinds(&lost, Isolation::Serializable).is_some());
+        assert!(cycle_edges(&lost, IsolationLevel::Serializable).is_some());
     }
 
     #[test]
-    fn a_read_of_half_a_transaction_is_no_snapshot() {
+    fn fractured_read_violates_snapshot_isolation() {
         let torn = [
             transaction(&[], &[("x", 1), ("y", 1)], (1, 4)),
             transaction(&[("x", 1), ("y", 0)], &[], (2, 3)),
         ];
         assert_eq!(
-            kinds(&torn, Isolation::Snapshot),
+            cycle_edges(&torn, IsolationLevel::Snapshot),
             Some(vec![Dependency::WriteRead, Dependency::ReadWrite])
         );
     }
 
-    /// A read that comes later in real time and sees what was there before.
+    /// A transaction that starts after a write has finished still reads the old version.
     #[test]
-    fn a_stale_read_is_serializable_and_not_strictly() {
+    fn stale_read_violates_only_strict_serializability() {
         let stale = [transaction(&[], &[("x", 1)], (1, 2)), transaction(&[("x", 0)], &[], (3, 4))];
-        assert_eq!(kinds(&stale, Isolation::Serializable), None);
-        assert_eq!(kinds(&stale, Isolation::Strict), Some(vec![Dependency::ReadWrite, Dependency::RealTime]));
+        assert_eq!(cycle_edges(&stale, IsolationLevel::Serializable), None);
+        assert_eq!(
+            cycle_edges(&stale, IsolationLevel::StrictSerializable),
+            Some(vec![Dependency::ReadWrite, Dependency::RealTime])
+        );
         let fresh = [stale[0].clone(), transaction(&[("x", 1)], &[], (3, 4))];
-        assert_eq!(kinds(&fresh, Isolation::Strict), None);
+        assert_eq!(cycle_edges(&fresh, IsolationLevel::StrictSerializable), None);
     }
 
     #[test]
-    fn versions_must_be_whole() {
+    fn rejects_duplicate_and_missing_versions() {
         let twice = [transaction(&[], &[("x", 1)], (1, 2)), transaction(&[], &[("x", 1)], (3, 4))];
-        assert!(matches!(judge(&twice, Isolation::Strict), Err(Unjudged::Twice { version: 1, .. })));
+        assert!(matches!(
+            find_cycle(&twice, IsolationLevel::StrictSerializable),
+            Err(VersionError::Duplicate { version: 1, .. })
+        ));
         let gap = [transaction(&[], &[("x", 2)], (1, 2))];
-        assert!(matches!(judge(&gap, Isolation::Strict), Err(Unjudged::Missing { version: 1, .. })));
-        assert!(judge(&[transaction(&[("x", 3)], &[], (1, 2))], Isolation::Strict).is_err());
+        assert!(matches!(
+            find_cycle(&gap, IsolationLevel::StrictSerializable),
+            Err(VersionError::Missing { version: 1, .. })
+        ));
+        assert!(
+            find_cycle(&[transaction(&[("x", 3)], &[], (1, 2))], IsolationLevel::StrictSerializable).is_err()
+        );
     }
 }

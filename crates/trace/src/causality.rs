@@ -25,17 +25,17 @@ type Contradiction = (u32, u32, String);
 /// An incremental causal sort that processes one host at a time.
 pub struct Sorter {
     /// Each event's count for its own host, and the sum of its clock's entries.
-    sequence: Vec<u32>,
+    sequence_numbers: Vec<u32>,
     clock_sums: Vec<u64>,
     /// Each host's events, sorted by sequence number.
-    lanes: Vec<Vec<u32>>,
+    events_by_host: Vec<Vec<u32>>,
     senders: Vec<Vec<u32>>,
     /// The next host to process, and the number of events processed so far.
-    next: usize,
+    next_host: usize,
     processed: usize,
 }
 
-struct LaneChecker<'a> {
+struct ClockChecker<'a> {
     raw_events: &'a [RawEvent],
     clocks: &'a Clocks,
     sorter: &'a Sorter,
@@ -43,19 +43,19 @@ struct LaneChecker<'a> {
 
 impl Sorter {
     pub fn new(raw_events: &[RawEvent], clocks: &Clocks) -> Sorter {
-        let sequence: Vec<u32> =
+        let sequence_numbers: Vec<u32> =
             raw_events.iter().map(|event| clocks.count(event.clock, event.host)).collect();
         let sum =
             |event: &RawEvent| clocks.entries(event.clock).iter().map(|(_, count)| u64::from(*count)).sum();
-        let mut lanes = vec![vec![]; clocks.names.len()];
+        let mut events_by_host = vec![vec![]; clocks.names.len()];
         for (index, event) in raw_events.iter().enumerate() {
-            lanes[event.host as usize].push(index as u32);
+            events_by_host[event.host as usize].push(index as u32);
         }
-        for lane in &mut lanes {
-            lane.sort_by_key(|&event| sequence[event as usize]);
+        for host_events in &mut events_by_host {
+            host_events.sort_by_key(|&event| sequence_numbers[event as usize]);
         }
         let (clock_sums, senders) = (raw_events.iter().map(sum).collect(), vec![vec![]; raw_events.len()]);
-        Sorter { sequence, clock_sums, lanes, senders, next: 0, processed: 0 }
+        Sorter { sequence_numbers, clock_sums, events_by_host, senders, next_host: 0, processed: 0 }
     }
 
     /// Returns the number of events processed so far.
@@ -71,15 +71,16 @@ impl Sorter {
         events: usize,
     ) -> Result<bool, Contradiction> {
         let until = self.processed.saturating_add(events);
-        while self.processed < until && self.next < self.lanes.len() {
+        while self.processed < until && self.next_host < self.events_by_host.len() {
             let mut senders = std::mem::take(&mut self.senders);
-            let lane = &self.lanes[self.next];
-            let result = LaneChecker { raw_events, clocks, sorter: self }.process_lane(lane, &mut senders);
-            self.processed += lane.len();
-            (self.senders, self.next) = (senders, self.next + 1);
+            let host_events = &self.events_by_host[self.next_host];
+            let result =
+                ClockChecker { raw_events, clocks, sorter: self }.process_host(host_events, &mut senders);
+            self.processed += host_events.len();
+            (self.senders, self.next_host) = (senders, self.next_host + 1);
             result?;
         }
-        Ok(self.next == self.lanes.len())
+        Ok(self.next_host == self.events_by_host.len())
     }
 
     /// Returns the events in causal order.
@@ -100,7 +101,7 @@ impl Sorter {
         for (event, senders) in senders.iter().enumerate() {
             senders.iter().for_each(|&sender| successors[sender as usize].push(event as u32));
         }
-        for pair in self.lanes.iter().flat_map(|lane| lane.windows(2)) {
+        for pair in self.events_by_host.iter().flat_map(|host_events| host_events.windows(2)) {
             successors[pair[0] as usize].push(pair[1]);
             in_degree[pair[1] as usize] += 1;
         }
@@ -120,31 +121,32 @@ impl Sorter {
     }
 }
 
-impl LaneChecker<'_> {
+impl ClockChecker<'_> {
     fn entries(&self, event: u32) -> &[(u32, u32)] {
         self.clocks.entries(self.raw_events[event as usize].clock)
     }
 
     /// Returns the last logged event of `host` with a sequence number of at most `count`.
     fn latest_event(&self, host: u32, count: u32) -> Option<u32> {
-        let lane = &self.sorter.lanes[host as usize];
-        let sequence =
-            |position: usize| lane.get(position).map(|&event| self.sorter.sequence[event as usize]);
+        let host_events = &self.sorter.events_by_host[host as usize];
+        let sequence = |position: usize| {
+            host_events.get(position).map(|&event| self.sorter.sequence_numbers[event as usize])
+        };
         // Sequence numbers usually have no gaps.
         let guess = count.checked_sub(sequence(0)?)? as usize;
         if sequence(guess) == Some(count) && sequence(guess + 1) != Some(count) {
-            return lane.get(guess).copied();
+            return host_events.get(guess).copied();
         }
-        let end = lane.partition_point(|&event| self.sorter.sequence[event as usize] <= count);
-        end.checked_sub(1).map(|position| lane[position])
+        let end = host_events.partition_point(|&event| self.sorter.sequence_numbers[event as usize] <= count);
+        end.checked_sub(1).map(|position| host_events[position])
     }
 
     /// Finds the senders of each of a host's events.
-    fn process_lane(&self, lane: &[u32], senders: &mut [Vec<u32>]) -> Result<(), Contradiction> {
+    fn process_host(&self, host_events: &[u32], senders: &mut [Vec<u32>]) -> Result<(), Contradiction> {
         let mut previous_clock = vec![0; self.clocks.names.len()];
         let mut clock = previous_clock.clone();
         let mut previous: Option<u32> = None;
-        for &event in lane {
+        for &event in host_events {
             clock.fill(0);
             self.entries(event).iter().for_each(|&(host, count)| clock[host as usize] = count);
             if let Some(previous) = previous {
@@ -159,18 +161,18 @@ impl LaneChecker<'_> {
 
     /// Checks that a host's sequence number increases and that no other entry decreases.
     fn check_monotonic(&self, previous: u32, event: u32, clock: &[u32]) -> Result<(), Contradiction> {
-        if self.sorter.sequence[previous as usize] == self.sorter.sequence[event as usize] {
-            let name = self.name(event);
+        if self.sorter.sequence_numbers[previous as usize] == self.sorter.sequence_numbers[event as usize] {
+            let name = self.host_name(event);
             let reason = tr!(
                 "Both claim to be event {number} of {name}. If the log has several executions, separate them with lines such as “=== second run ===”.",
-                number = self.sorter.sequence[event as usize]
+                number = self.sorter.sequence_numbers[event as usize]
             );
             return Err((previous, event, reason));
         }
         match self.entries(previous).iter().find(|(host, count)| clock[*host as usize] < *count) {
             None => Ok(()),
             Some(&(host, count)) => {
-                let (name, other) = (self.name(event), &self.clocks.names[host as usize]);
+                let (name, other) = (self.host_name(event), &self.clocks.names[host as usize]);
                 let actual = clock[host as usize];
                 let reason = tr!(
                     "{name}'s count for {other} drops from {count} to {actual}, but a vector clock never decreases."
@@ -188,22 +190,22 @@ impl LaneChecker<'_> {
         clock: &[u32],
     ) -> Result<Vec<u32>, Contradiction> {
         let own_host = self.raw_events[event as usize].host;
-        let new = self
+        let advanced_entries = self
             .entries(event)
             .iter()
             .filter(|(host, count)| *host != own_host && *count > previous_clock[*host as usize]);
-        let mut new: Vec<u32> = new
+        let mut candidates: Vec<u32> = advanced_entries
             .filter_map(|&(host, count)| {
                 let last = self.latest_event(host, count)?;
-                (self.sorter.sequence[last as usize] > previous_clock[host as usize]).then_some(last)
+                (self.sorter.sequence_numbers[last as usize] > previous_clock[host as usize]).then_some(last)
             })
             .collect();
-        new.sort_by_key(|&event| Reverse(self.sorter.clock_sums[event as usize]));
+        candidates.sort_by_key(|&event| Reverse(self.sorter.clock_sums[event as usize]));
         let mut covered = vec![];
         let mut senders = vec![];
-        for sender in new {
+        for sender in candidates {
             let (host, count) =
-                (self.raw_events[sender as usize].host, self.sorter.sequence[sender as usize]);
+                (self.raw_events[sender as usize].host, self.sorter.sequence_numbers[sender as usize]);
             if covered.iter().any(|&other_sender| self.count(other_sender, host) >= count) {
                 continue;
             }
@@ -223,10 +225,10 @@ impl LaneChecker<'_> {
         let own_host = self.raw_events[event as usize].host;
         let exceeds = |(host, count): &&(u32, u32)| {
             clock[*host as usize] < *count
-                || *host == own_host && *count >= self.sorter.sequence[event as usize]
+                || *host == own_host && *count >= self.sorter.sequence_numbers[event as usize]
         };
         let Some(&(host, count)) = self.entries(sender).iter().find(exceeds) else { return Ok(()) };
-        let (name, other) = (self.name(event), self.name(sender));
+        let (name, other) = (self.host_name(event), self.host_name(sender));
         let reason = if host == own_host {
             tr!("Each clock includes the other event, so each would have happened before the other.")
                 .to_owned()
@@ -240,7 +242,7 @@ impl LaneChecker<'_> {
         Err((sender, event, reason))
     }
 
-    fn name(&self, event: u32) -> &str {
+    fn host_name(&self, event: u32) -> &str {
         &self.clocks.names[self.raw_events[event as usize].host as usize]
     }
 }

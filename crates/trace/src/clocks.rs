@@ -1,7 +1,7 @@
 //! Parses vector clocks such as `{"node0": 2, "node1": 1}`.
 //!
-//! Clocks make up most of a log, so they are parsed in one fast pass and *folded*: replaced by short
-//! placeholders. The much slower line pattern then runs on the folded text.
+//! Clocks make up most of a log, so they are parsed in one fast pass and *masked*: replaced by short
+//! placeholders. The much slower line pattern then runs on the masked text.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
@@ -12,11 +12,11 @@ const PLACEHOLDER: &str = "{\u{1}";
 /// The size of the host name cache.
 const CACHE_SLOTS: usize = 4_096;
 
-/// The progress of an incremental fold.
+/// The progress of an incremental mask.
 #[derive(Debug, Default)]
-pub struct FoldState {
-    /// The folded text so far.
-    pub folded: String,
+pub struct MaskState {
+    /// The masked text so far.
+    pub masked: String,
     /// The byte offsets up to which the input has been copied and scanned.
     copied: usize,
     pub offset: usize,
@@ -39,11 +39,11 @@ pub struct Clocks {
 }
 
 impl Clocks {
-    /// Parses every clock in `text`. Returns the clocks and the folded text.
-    pub fn fold(text: &str) -> (Clocks, String) {
-        let (mut clocks, mut state) = (Clocks::default(), FoldState::default());
-        clocks.fold_next(text, &mut state, usize::MAX);
-        (clocks, state.folded)
+    /// Parses every clock in `text`. Returns the clocks and the masked text.
+    pub fn mask(text: &str) -> (Clocks, String) {
+        let (mut clocks, mut state) = (Clocks::default(), MaskState::default());
+        clocks.mask_next(text, &mut state, usize::MAX);
+        (clocks, state.masked)
     }
 
     /// Returns `true` if `text` contains a vector clock.
@@ -52,9 +52,9 @@ impl Clocks {
         text.match_indices('{').any(|(brace, _)| clocks.parse_clock(text, brace).is_some())
     }
 
-    /// Folds up to `limit` more clocks. Returns `true` at the end of the text.
-    pub fn fold_next(&mut self, text: &str, state: &mut FoldState, limit: usize) -> bool {
-        let FoldState { folded, copied, offset } = state;
+    /// Masks up to `limit` more clocks. Returns `true` at the end of the text.
+    pub fn mask_next(&mut self, text: &str, state: &mut MaskState, limit: usize) -> bool {
+        let MaskState { masked, copied, offset } = state;
         let until = self.ends.len().saturating_add(limit);
         while let Some(brace) = text[*offset..].find('{').map(|found| *offset + found) {
             if self.ends.len() == until {
@@ -62,12 +62,12 @@ impl Clocks {
             }
             *offset = brace + 1;
             if let Some(end) = self.parse_clock(text, brace) {
-                folded.push_str(&text[*copied..brace]);
-                folded.push_str(&format!("{PLACEHOLDER}{}}}", self.ends.len() - 1));
+                masked.push_str(&text[*copied..brace]);
+                masked.push_str(&format!("{PLACEHOLDER}{}}}", self.ends.len() - 1));
                 (*copied, *offset) = (end, end);
             }
         }
-        folded.push_str(&text[*copied..]);
+        masked.push_str(&text[*copied..]);
         *offset = text.len();
         true
     }
@@ -85,33 +85,33 @@ impl Clocks {
     }
 
     /// Returns a clock's count for one host.
-    pub fn count(&self, clock: usize, name: u32) -> u32 {
+    pub fn count(&self, clock: usize, host: u32) -> u32 {
         let entries = self.entries(clock);
-        let position = entries.partition_point(|(entry, _)| *entry < name);
-        entries.get(position).filter(|(entry, _)| *entry == name).map_or(0, |(_, count)| *count)
+        let position = entries.partition_point(|(entry, _)| *entry < host);
+        entries.get(position).filter(|(entry, _)| *entry == host).map_or(0, |(_, count)| *count)
     }
 
-    /// Restores the original clocks in part of a folded text.
-    pub fn unfold(&self, folded: &str, text: &str) -> String {
-        let mut parts = folded.split(PLACEHOLDER);
-        let mut unfolded = parts.next().unwrap_or_default().to_owned();
+    /// Restores the original clocks in part of a masked text.
+    pub fn unmask(&self, masked: &str, text: &str) -> String {
+        let mut parts = masked.split(PLACEHOLDER);
+        let mut unmasked = parts.next().unwrap_or_default().to_owned();
         for part in parts {
             let (number, rest) = part.split_once('}').unwrap_or((part, ""));
-            let position = number.parse().ok().and_then(|number: usize| self.ranges.get(number));
-            unfolded.push_str(position.map_or("", |position| &text[position.clone()]));
-            unfolded.push_str(rest);
+            let range = number.parse().ok().and_then(|number: usize| self.ranges.get(number));
+            unmasked.push_str(range.map_or("", |range| &text[range.clone()]));
+            unmasked.push_str(rest);
         }
-        unfolded
+        unmasked
     }
 
     /// Returns the host ID and clock index of an event, provided that the clock has an entry for the host.
     pub fn resolve(&self, name: &str, placeholder: &str) -> Option<(u32, usize)> {
-        let (clock, name) = (self.parse_placeholder(placeholder)?, self.id(name)?);
-        self.entries(clock).iter().any(|(entry, _)| *entry == name).then_some((name, clock))
+        let (clock, host) = (self.parse_placeholder(placeholder)?, self.id(name)?);
+        self.entries(clock).iter().any(|(entry, _)| *entry == host).then_some((host, clock))
     }
 
     fn id(&self, name: &str) -> Option<u32> {
-        let cached = self.name_cache.get(slot(name)).copied();
+        let cached = self.name_cache.get(cache_slot(name)).copied();
         let cached =
             cached.filter(|&cached| self.names.get(cached as usize).is_some_and(|entry| entry == name));
         cached.or_else(|| self.ids.get(name).copied())
@@ -123,7 +123,7 @@ impl Clocks {
         let end = self.parse_entries(text, brace + 1);
         match end {
             Some(end) => {
-                self.entries[start..].sort_by_key(|(name, _)| *name);
+                self.entries[start..].sort_by_key(|(host, _)| *host);
                 self.ends.push(self.entries.len());
                 self.ranges.push(brace..end);
             }
@@ -173,13 +173,14 @@ impl Clocks {
             id
         });
         self.name_cache.resize(CACHE_SLOTS, u32::MAX);
-        self.name_cache[slot(name)] = id;
+        self.name_cache[cache_slot(name)] = id;
         id
     }
 }
 
-fn slot(name: &str) -> usize {
-    name.bytes().fold(5_381u32, |sum, byte| sum.wrapping_mul(33) ^ u32::from(byte)) as usize % CACHE_SLOTS
+/// Returns a host name's slot in the cache, using the djb2 hash.
+fn cache_slot(name: &str) -> usize {
+    name.bytes().fold(5_381u32, |hash, byte| hash.wrapping_mul(33) ^ u32::from(byte)) as usize % CACHE_SLOTS
 }
 
 #[cfg(test)]
@@ -187,14 +188,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fold_round_trips() {
+    fn mask_round_trips() {
         let text = "a {\"a\":1, \"b b\" : 22} x\n{ \"a\": 2 }{\"a\":true} {\\\"w\\\":3}";
-        let (clocks, folded) = Clocks::fold(text);
+        let (clocks, masked) = Clocks::mask(text);
         assert_eq!(clocks.names, ["a", "b b", "w"]);
         assert_eq!(clocks.entries(0), [(0, 1), (1, 22)]);
         assert_eq!(clocks.entries(2), [(2, 3)]);
-        assert!(folded.len() < text.len() && folded.contains("{\"a\":true}"), "{folded}");
-        assert_eq!(clocks.unfold(&folded, text), text);
+        assert!(masked.len() < text.len() && masked.contains("{\"a\":true}"), "{masked}");
+        assert_eq!(clocks.unmask(&masked, text), text);
         assert_eq!(clocks.parse_placeholder("{\u{1}1}"), Some(1));
         assert_eq!(clocks.parse_placeholder("{\u{1}9}"), None);
     }

@@ -42,8 +42,9 @@ impl LogFile {
         let delimiter = lines.next_if(|(_, line)| is_delimiter_pattern(line) && header.is_some());
         let mut line_offset = delimiter.or(header).map_or(0, |(number, _)| number);
         let delimiter = delimiter.map(|(number, line)| {
-            compile(line.trim())
-                .map_err(|error| LogError::at(number, tr!("The execution delimiter is invalid: {error}.")))
+            compile(line.trim()).map_err(|error| {
+                LogError::at_line(number, tr!("The execution delimiter is invalid: {error}."))
+            })
         });
         let delimiter = delimiter.transpose()?;
         let label = |line: &str| match &delimiter {

@@ -5,10 +5,10 @@ use faultline_i18n::tr;
 use crate::clocks::Clocks;
 use crate::pattern::detect_pattern;
 
-/// The number of bytes examined to identify a text.
+/// The number of bytes examined to detect a text file's format.
 const SAMPLE_BYTES: usize = 200_000;
 
-/// The kind of a file. Most variants can't be opened, and exist so that the error can name them.
+/// The kind of a file. Most are unsupported, and are detected only to give a better error.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Format {
     /// Client operations in EDN, JSON or Jepsen's log format.
@@ -38,7 +38,7 @@ pub enum Format {
 }
 
 impl Format {
-    /// Identifies a text.
+    /// Detects the format of a text file.
     pub fn detect(text: &str) -> Format {
         let text = text.trim_start_matches('\u{feff}').trim_start();
         let sample = &text[..text.floor_char_boundary(SAMPLE_BYTES)];
@@ -67,7 +67,7 @@ impl Format {
         }
     }
 
-    /// Returns a sentence that says what the file is, and where possible what to use instead.
+    /// Describes the file for the user and, where possible, suggests what to use instead.
     pub fn describe(self) -> &'static str {
         match self {
             Format::History => tr!("This is a history of client operations."),
@@ -164,6 +164,7 @@ pub fn decode(bytes: Vec<u8>) -> Result<String, Format> {
         }
         [b'%', b'P', b'D', b'F', ..] => Err(Format::Pdf),
         [b'J', b'E', b'P', b'S', b'E', b'N', 0, ..] => Err(Format::JepsenStore),
+        // Treat the file as binary if more than 2% of the sample is control characters.
         _ if sample.iter().filter(is_control).count() * 50 > sample.len() => Err(Format::Binary),
         _ => Ok(String::from_utf8(bytes)
             .unwrap_or_else(|error| String::from_utf8_lossy(error.as_bytes()).into_owned())),

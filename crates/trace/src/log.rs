@@ -7,7 +7,7 @@ use std::rc::Rc;
 use faultline_i18n::tr;
 
 use crate::causality::{CausalOrder, Sorter};
-use crate::clocks::{Clocks, FoldState};
+use crate::clocks::{Clocks, MaskState};
 use crate::executions::Execution;
 use crate::pattern::Pattern;
 
@@ -15,7 +15,8 @@ use crate::pattern::Pattern;
 const MAX_EVENTS: usize = 1_000_000;
 /// The maximum number of hosts. Each needs a lane in the diagram.
 const MAX_HOSTS: usize = 1_000;
-/// The number of malformed events tolerated before parsing may stop early.
+/// Parsing stops early once there are more malformed events than this, and more than one for every ten
+/// valid events so far.
 const MAX_MALFORMED: usize = 100;
 /// Longer event descriptions are truncated.
 const MAX_TEXT_BYTES: usize = 2_000;
@@ -63,7 +64,7 @@ pub struct LogError {
 }
 
 impl LogError {
-    pub(crate) fn at(line: u32, message: String) -> LogError {
+    pub(crate) fn at_line(line: u32, message: String) -> LogError {
         LogError { line: Some(line), message, conflict: vec![] }
     }
 
@@ -93,19 +94,19 @@ pub(crate) struct RawEvent {
     text: Range<usize>,
 }
 
-/// An incremental parser, so that the page can show progress. It folds the clocks, matches the line pattern,
-/// and then sorts the events.
+/// An incremental parser, so that the page can show progress. It masks the clocks with placeholders, matches
+/// the line pattern, and then sorts the events.
 pub struct LogParser {
     text: Rc<str>,
     /// The progress of the first phase, until it ends.
-    fold_state: Option<FoldState>,
-    folded: String,
+    mask_state: Option<MaskState>,
+    masked: String,
     pub(crate) clocks: Clocks,
     pattern: Pattern,
     pub(crate) raw_events: Vec<RawEvent>,
     offset: usize,
     /// The number of lines in the file before `offset`.
-    lines: u32,
+    line_count: u32,
     skipped: Option<(u32, u32)>,
     /// The first malformed event's error, and the number of malformed events.
     malformed: Option<(LogError, usize)>,
@@ -118,13 +119,13 @@ impl LogParser {
     pub fn new(execution: &Execution, pattern: Pattern) -> LogParser {
         LogParser {
             text: execution.text.clone(),
-            fold_state: Some(FoldState::default()),
-            folded: String::new(),
+            mask_state: Some(MaskState::default()),
+            masked: String::new(),
             clocks: Clocks::default(),
             pattern,
             raw_events: vec![],
             offset: 0,
-            lines: execution.line_offset,
+            line_count: execution.line_offset,
             skipped: None,
             malformed: None,
             sorter: None,
@@ -134,9 +135,9 @@ impl LogParser {
     /// Returns the progress as `(done, total)` in arbitrary units.
     pub fn progress(&self) -> (u32, u32) {
         let permille = |done: usize, total: usize| (done as f64 / total.max(1) as f64 * 1_000.0) as u32;
-        let done = match (&self.fold_state, &self.sorter) {
-            (Some(fold_state), _) => permille(fold_state.offset, self.text.len()),
-            (None, None) => 1_000 + permille(self.offset, self.folded.len()),
+        let done = match (&self.mask_state, &self.sorter) {
+            (Some(mask_state), _) => permille(mask_state.offset, self.text.len()),
+            (None, None) => 1_000 + permille(self.offset, self.masked.len()),
             (None, Some(sorter)) => 2_000 + permille(sorter.processed(), self.raw_events.len()),
         };
         (done, 3_000)
@@ -144,10 +145,10 @@ impl LogParser {
 
     /// Processes about `events` more events. Returns the result once parsing is complete.
     pub fn advance(&mut self, events: usize) -> Option<Result<Log, LogError>> {
-        if let Some(fold_state) = &mut self.fold_state {
-            if self.clocks.fold_next(&self.text, fold_state, events) {
-                self.folded = std::mem::take(&mut fold_state.folded);
-                self.fold_state = None;
+        if let Some(mask_state) = &mut self.mask_state {
+            if self.clocks.mask_next(&self.text, mask_state, events) {
+                self.masked = std::mem::take(&mut mask_state.masked);
+                self.mask_state = None;
             }
             return None;
         }
@@ -183,7 +184,8 @@ impl LogParser {
         }
     }
 
-    /// Returns the first error if more than `limit` events, and more than 10% of them, are malformed.
+    /// Returns the first error if there are more than `limit` malformed events, and more than one for every
+    /// ten valid events.
     fn malformed_error(&self, limit: usize) -> Option<LogError> {
         let (error, malformed) = self.malformed.as_ref()?;
         (*malformed > limit && malformed * 10 > self.raw_events.len()).then(|| error.clone())
@@ -191,17 +193,17 @@ impl LogParser {
 
     /// Parses the next event. Returns `false` at the end of the text.
     fn parse_next(&mut self) -> Result<bool, LogError> {
-        let captures = self.pattern.regex().captures_at(&self.folded, self.offset);
+        let captures = self.pattern.regex().captures_at(&self.masked, self.offset);
         let Some((whole, groups)) = captures.as_ref().and_then(|groups| Some((groups.get(0)?, groups)))
         else {
-            self.skip(self.folded.len());
+            self.skip(self.masked.len());
             return Ok(false);
         };
         let (start, end) = (whole.start(), whole.end());
         let group = |name: &str| groups.name(name).map_or(start..start, |group| group.range());
         let (host, clock, text) = (group("host"), group("clock"), group("event"));
         self.skip(start);
-        let line = self.lines + 1;
+        let line = self.line_count + 1;
         match self.parse_event(host, clock, text, line) {
             Ok(event) => self.raw_events.push(event),
             // Tolerate an occasional torn line.
@@ -221,10 +223,10 @@ impl LogParser {
                 max = MAX_EVENTS
             )));
         }
-        self.lines += count_newlines(&self.folded[start..end]);
+        self.line_count += count_newlines(&self.masked[start..end]);
         // Always advance, even after an empty match.
-        self.offset = if end > start { end } else { self.folded.ceil_char_boundary(end + 1) };
-        Ok(self.offset < self.folded.len())
+        self.offset = if end > start { end } else { self.masked.ceil_char_boundary(end + 1) };
+        Ok(self.offset < self.masked.len())
     }
 
     fn parse_event(
@@ -234,26 +236,26 @@ impl LogParser {
         text: Range<usize>,
         line: u32,
     ) -> Result<RawEvent, LogError> {
-        let (name, placeholder) = (&self.folded[host], &self.folded[clock]);
+        let (name, placeholder) = (&self.masked[host], &self.masked[clock]);
         if self.clocks.parse_placeholder(placeholder).is_none() {
-            let excerpt: String = self.clocks.unfold(placeholder, &self.text).chars().take(60).collect();
+            let excerpt: String = self.clocks.unmask(placeholder, &self.text).chars().take(60).collect();
             let message = tr!(
                 "Expected a vector clock such as {example}, found “{text}”.",
                 example = format!("{{{name:?}: 3}}"),
                 text = excerpt
             );
-            return Err(LogError::at(line, message));
+            return Err(LogError::at_line(line, message));
         }
         match self.clocks.resolve(name, placeholder) {
             Some((host, clock)) => Ok(RawEvent { host, clock, line, text }),
-            None => Err(LogError::at(line, tr!("The clock has no entry for its own host, “{name}”."))),
+            None => Err(LogError::at_line(line, tr!("The clock has no entry for its own host, “{name}”."))),
         }
     }
 
     /// Advances past text that the pattern didn't match, counting its nonblank lines as skipped.
     fn skip(&mut self, to: usize) {
-        let gap = &self.folded[self.offset..to];
-        let mut number = self.lines;
+        let gap = &self.masked[self.offset..to];
+        let mut number = self.line_count;
         for line in gap.split_inclusive('\n') {
             number += 1;
             if !line.trim().is_empty() {
@@ -261,12 +263,12 @@ impl LogParser {
                 self.skipped = Some((first, count + 1));
             }
         }
-        self.lines += count_newlines(gap);
+        self.line_count += count_newlines(gap);
         self.offset = to;
     }
 
     fn no_events_error(&self) -> LogError {
-        LogError::new(match self.folded.trim().is_empty() {
+        LogError::new(match self.masked.trim().is_empty() {
             true => tr!("The log is empty."),
             false => {
                 tr!("The line pattern doesn't match any events. Choose another pattern, or write your own.")
@@ -308,7 +310,7 @@ impl LogParser {
     }
 
     fn event_text(&self, raw: &RawEvent) -> String {
-        let mut text = self.clocks.unfold(self.folded[raw.text.clone()].trim(), &self.text);
+        let mut text = self.clocks.unmask(self.masked[raw.text.clone()].trim(), &self.text);
         if text.len() > MAX_TEXT_BYTES {
             text.truncate(text.floor_char_boundary(MAX_TEXT_BYTES));
             text.push('…');

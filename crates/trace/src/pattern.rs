@@ -81,14 +81,14 @@ fn escape_literal_braces(source: &str) -> String {
 /// Returns the preset that finds the most events at the start of a log, or `None` if none finds any.
 pub fn detect_pattern(text: &str) -> Option<&'static str> {
     let sample = &text[..text.floor_char_boundary(SAMPLE_BYTES)];
-    let (clocks, folded) = Clocks::fold(sample);
+    let (clocks, masked) = Clocks::mask(sample);
     // The two-line layouts match each other's logs, off by one line. The last line tells them apart.
     let last_line = text.trim_end().lines().next_back().unwrap_or_default();
     let ends_with_clock = last_line.ends_with('}') && Clocks::any_in(last_line);
     let score = |source: &'static str| {
         let pattern = Pattern::new(source).ok()?;
         let (mut events, mut with_text) = (0, 0);
-        for groups in pattern.regex().captures_iter(&folded) {
+        for groups in pattern.regex().captures_iter(&masked) {
             let group = |name: &str| groups.name(name).map_or("", |group| group.as_str());
             if clocks.resolve(group("host"), group("clock")).is_some() {
                 events += 1;

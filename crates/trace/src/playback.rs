@@ -3,35 +3,35 @@
 use std::rc::Rc;
 
 use faultline_i18n::tr;
-use faultline_model::{About, Cast, Clock, MsgId, NodeId, OpForm, Time};
+use faultline_model::{Cast, Clock, Metadata, MsgId, NodeId, OpForm, Time};
 use faultline_sim::{
-    Action, Alarm, AnnotationRecord, AnyWorld, Event, Load, Measure, NodeView, Operation, Refused, Scenario,
-    Sentence, Timeline, Tree, VerdictView, What, WorldView,
+    Action, ActionError, AnnotationRecord, AnyWorld, Event, EventKind, Load, Measurement, Narration,
+    NodeView, Operation, PendingTimer, Scenario, Timeline, Tree, VerdictView, WorldView,
 };
 
 use crate::log::{Log, LogEvent};
 
-const ABOUT: About = About {
+const METADATA: Metadata = Metadata {
     slug: "log",
     name: "Recorded log",
     claim: "The events that a real system logged.",
     source: "",
-    servers: 0,
+    default_servers: 0,
     rules: &[],
 };
 
 /// The label of every message arrow.
-const MESSAGE: &str = "message";
+const MESSAGE_LABEL: &str = "message";
 
 /// A world that replays a log.
 #[derive(Clone)]
 struct Playback {
-    tape: Rc<Tape>,
+    recording: Rc<Recording>,
     /// The number of events replayed so far.
     cursor: u32,
 }
 
-struct Tape {
+struct Recording {
     cast: Cast,
     events: Vec<Event>,
     /// The line number and text of each event.
@@ -40,10 +40,11 @@ struct Tape {
 
 /// Converts a log into a timeline with its cursor at the start.
 pub fn to_timeline(log: Log) -> Timeline {
-    let tape = Tape::new(log);
-    let event_count = tape.events.len();
-    let scenario = Scenario { protocol: ABOUT.slug.to_owned(), ..Scenario::default() };
-    let mut timeline = Timeline::new(scenario, Box::new(Playback { tape: Rc::new(tape), cursor: 0 }));
+    let recording = Recording::new(log);
+    let event_count = recording.events.len();
+    let scenario = Scenario { protocol: METADATA.slug.to_owned(), ..Scenario::default() };
+    let mut timeline =
+        Timeline::new(scenario, Box::new(Playback { recording: Rc::new(recording), cursor: 0 }));
     for _ in 0..event_count {
         timeline.step();
     }
@@ -51,11 +52,11 @@ pub fn to_timeline(log: Log) -> Timeline {
     timeline
 }
 
-impl Tape {
-    fn new(log: Log) -> Tape {
+impl Recording {
+    fn new(log: Log) -> Recording {
         let Log { hosts, events: log_events, .. } = log;
-        let cast = hosts.iter().fold(Cast::default(), |cast, host| cast.one(host, "host"));
-        let mut tape = Tape { cast, events: vec![], entries: vec![] };
+        let cast = hosts.iter().fold(Cast::default(), |cast, host| cast.with_node(host, "host"));
+        let mut recording = Recording { cast, events: vec![], entries: vec![] };
         // The timeline's event number for each log event.
         let mut numbers = Vec::with_capacity(log_events.len());
         let event_hosts: Vec<u16> = log_events.iter().map(|event| event.host).collect();
@@ -67,24 +68,24 @@ impl Tape {
             let sender = |from: u32| (NodeId(event_hosts[from as usize]), numbers[from as usize]);
             for &from in earlier {
                 let (peer, cause) = sender(from);
-                let text = tr!("receives an unlogged message from {peer}", peer = tape.cast.name(peer));
-                tape.push(node, Some((peer, cause)), line, text);
+                let text = tr!("receives an unlogged message from {peer}", peer = recording.cast.name(peer));
+                recording.push(node, Some((peer, cause)), line, text);
             }
-            tape.push(node, last.map(|&from| sender(from)), line, text);
-            numbers.push(tape.events.len() as u32);
+            recording.push(node, last.map(|&from| sender(from)), line, text);
+            numbers.push(recording.events.len() as u32);
         }
-        tape
+        recording
     }
 
     /// Appends an event. `received` is the sender and its send event, if this is a delivery.
     fn push(&mut self, node: NodeId, received: Option<(NodeId, u32)>, line: u32, text: String) {
         let number = self.events.len() as u32 + 1;
-        let event = Event::new(Time(u64::from(number)), What::Fired, node);
+        let event = Event::new(Time(u64::from(number)), EventKind::Fired, node);
         self.events.push(match received {
             None => event,
             Some((peer, cause)) => {
-                let (peer, msg) = (Some(peer), Some(MsgId(number)));
-                Event { what: What::Delivered, peer, msg, cause, kind: MESSAGE, ..event }
+                let (peer, msg_id) = (Some(peer), Some(MsgId(number)));
+                Event { kind: EventKind::Delivered, peer, msg_id, cause, variant: MESSAGE_LABEL, ..event }
             }
         });
         self.entries.push((line, text));
@@ -92,16 +93,16 @@ impl Tape {
 }
 
 impl AnyWorld for Playback {
-    fn about(&self) -> &'static About {
-        &ABOUT
+    fn metadata(&self) -> &'static Metadata {
+        &METADATA
     }
     fn cast(&self) -> &Cast {
-        &self.tape.cast
+        &self.recording.cast
     }
     fn now(&self) -> Time {
         Time(u64::from(self.cursor))
     }
-    fn events(&self) -> u32 {
+    fn event_count(&self) -> u32 {
         self.cursor
     }
     fn digest(&self) -> u64 {
@@ -111,27 +112,28 @@ impl AnyWorld for Playback {
         WorldView { time: self.now(), event: self.cursor, ..WorldView::default() }
     }
     fn step(&mut self) -> Option<Event> {
-        let event = self.tape.events.get(self.cursor as usize).copied()?;
+        let event = self.recording.events.get(self.cursor as usize).copied()?;
         self.cursor += 1;
         Some(event)
     }
     fn next_due(&mut self) -> Option<Time> {
-        self.tape.events.get(self.cursor as usize).map(|event| event.at)
+        self.recording.events.get(self.cursor as usize).map(|event| event.at)
     }
-    fn narrate(&self, event: &Event, _: Option<&Action>) -> Sentence {
-        let entries = (event.at.0 as usize).checked_sub(1).and_then(|index| self.tape.entries.get(index));
-        let Some((line, text)) = entries else { return Sentence::default() };
-        let host = self.tape.cast.name(event.node);
-        Sentence { text: format!("{host}: {text}"), source: format!("line {line}"), ..Sentence::default() }
+    fn narrate(&self, event: &Event, _: Option<&Action>) -> Narration {
+        let entry = (event.at.0 as usize).checked_sub(1).and_then(|index| self.recording.entries.get(index));
+        let Some((line, text)) = entry else { return Narration::default() };
+        let host = self.recording.cast.name(event.node);
+        let text = format!("{host}: {text}");
+        Narration { headline: text.clone(), text, source: format!("line {line}"), ..Narration::default() }
     }
     fn fork(&self) -> Box<dyn AnyWorld> {
         Box::new(self.clone())
     }
-    fn by_hand(&self) -> Box<dyn AnyWorld> {
+    fn fork_for_search(&self) -> Box<dyn AnyWorld> {
         self.fork()
     }
-    fn apply(&mut self, _: &Action) -> Result<Event, Refused> {
-        Err(Refused(tr!("a recorded log can't be changed").to_owned()))
+    fn apply(&mut self, _: &Action) -> Result<Event, ActionError> {
+        Err(ActionError(tr!("a recorded log can't be changed").to_owned()))
     }
 
     // A log has no node state, client operations, timers or properties.
@@ -145,7 +147,7 @@ impl AnyWorld for Playback {
     fn clock(&self, _: NodeId) -> Option<Clock> {
         None
     }
-    fn detail(&self, _: NodeId) -> Option<Tree> {
+    fn node_state(&self, _: NodeId) -> Option<Tree> {
         None
     }
     fn payload(&self, _: MsgId) -> Option<Tree> {
@@ -160,13 +162,13 @@ impl AnyWorld for Playback {
     fn load(&self) -> Load {
         Load::default()
     }
-    fn measures(&self) -> &[Measure] {
+    fn measurements(&self) -> &[Measurement] {
         &[]
     }
     fn annotations(&self) -> &[AnnotationRecord] {
         &[]
     }
-    fn linked(&self, _: NodeId, _: NodeId) -> bool {
+    fn has_link(&self, _: NodeId, _: NodeId) -> bool {
         false
     }
     fn enabled(&self) -> Vec<Action> {
@@ -175,13 +177,13 @@ impl AnyWorld for Playback {
     fn fingerprint(&self) -> u64 {
         u64::from(self.cursor)
     }
-    fn broken(&self, _: Option<&str>) -> Option<&'static str> {
+    fn violation(&self, _: Option<&str>) -> Option<&'static str> {
         None
     }
     fn interchangeable(&self) -> Vec<NodeId> {
         vec![]
     }
-    fn is_same_for(&self, _: &str, _: NodeId, _: NodeId) -> bool {
+    fn is_symmetric_in(&self, _: &str, _: NodeId, _: NodeId) -> bool {
         false
     }
     fn set_symmetry(&mut self, _: Vec<Vec<NodeId>>) {}
@@ -191,9 +193,9 @@ impl AnyWorld for Playback {
     fn same_observations(&self, _: &dyn AnyWorld) -> bool {
         true
     }
-    fn become_copy(&mut self, _: &dyn AnyWorld) -> bool {
+    fn copy_from(&mut self, _: &dyn AnyWorld) -> bool {
         false
     }
-    fn add_enabled(&self, _: &mut Vec<Action>) {}
-    fn add_alarms(&self, _: &mut Vec<Alarm>) {}
+    fn collect_enabled(&self, _: &mut Vec<Action>) {}
+    fn collect_timers(&self, _: &mut Vec<PendingTimer>) {}
 }

@@ -5,7 +5,7 @@
 use std::fmt::Write as _;
 use std::path::Path;
 
-use faultline_sim::{Causality, What};
+use faultline_sim::{Causality, EventKind};
 use faultline_trace::{
     Format, Log, LogError, LogFile, LogParser, PRESETS, Pattern, SpanError, decode, detect_pattern,
     parse_traces, to_timeline,
@@ -112,7 +112,7 @@ fn corpus_logs_match_shiviz() {
         let timeline = to_timeline(log);
         assert_eq!(timeline.len() as usize, events);
         assert_eq!(
-            timeline.events().iter().filter(|event| event.what == What::Delivered).count(),
+            timeline.events().iter().filter(|event| event.kind == EventKind::Delivered).count(),
             deliveries
         );
     }
@@ -134,7 +134,7 @@ fn happened_before_matches_the_clocks() {
     let clocks: Vec<Vec<u32>> = log.events.iter().map(|event| clock(event.line)).collect();
     let timeline = to_timeline(log);
     assert_eq!(timeline.len() as usize, clocks.len());
-    let causality = Causality::of(timeline.events());
+    let causality = Causality::new(timeline.events());
     for (a, first) in clocks.iter().enumerate() {
         for (b, second) in clocks.iter().enumerate().filter(|(b, _)| *b != a) {
             let before = first.iter().zip(second).all(|(a, b)| a <= b);
@@ -206,7 +206,7 @@ fn two_senders_become_two_deliveries() {
     let timeline = to_timeline(log);
     assert_eq!(timeline.len(), 4);
     assert!(timeline.narrate(3).unwrap().text.contains("unlogged message"));
-    assert!(Causality::of(timeline.events()).happened_before(1, 4));
+    assert!(Causality::new(timeline.events()).happened_before(1, 4));
 }
 
 /// Generates a log of hosts that gossip at random.
@@ -226,7 +226,7 @@ fn gossip_log(hosts: usize, events: usize) -> String {
             .iter()
             .enumerate()
             .filter(|(_, count)| **count > 0)
-            .map(|(name, count)| format!("\"n{name}\":{count}"))
+            .map(|(host, count)| format!("\"n{host}\":{count}"))
             .collect();
         let _ = write!(text, "n{host} {{{}}}\nReceived something from n{from}\n", entries.join(", "));
     }

@@ -10,8 +10,8 @@ use super::record::{Record, Recording};
 use super::workload::{Workload, recognize};
 use super::{History, eventual, operations};
 use crate::isolation::{Anomaly, DataType, Isolation, Transactions};
-use crate::linear::{Check, Order, OrderVerdict};
-use crate::spec::{Model, Word};
+use crate::linear::{Consistency, OrderChecker, OrderVerdict};
+use crate::spec::{Atom, Model};
 
 /// The maximum number of violations listed after the first.
 const MAX_EVIDENCE: usize = 10;
@@ -22,7 +22,7 @@ pub struct Options {
     /// The workload to check. By default it's recognized from the operations.
     pub workload: Option<Workload>,
     /// The initial value of every register. By default they start empty.
-    pub initial: Option<Word>,
+    pub initial: Option<Atom>,
     /// The isolation level for transactions. Defaults to the one named in the log, if any, and otherwise to
     /// strict serializability.
     pub isolation: Option<Isolation>,
@@ -32,7 +32,12 @@ pub struct Options {
 
 impl Default for Options {
     fn default() -> Options {
-        Options { workload: None, initial: None, isolation: None, memory_limit: Check::BYTES }
+        Options {
+            workload: None,
+            initial: None,
+            isolation: None,
+            memory_limit: OrderChecker::DEFAULT_MEMORY_LIMIT,
+        }
     }
 }
 
@@ -64,7 +69,7 @@ pub struct Findings {
 
 impl Findings {
     pub(super) fn warn(&mut self, warning: impl AsRef<str>) {
-        if !self.warnings.iter().any(|known| known == warning.as_ref()) {
+        if !self.warnings.iter().any(|existing| existing == warning.as_ref()) {
             self.warnings.push(warning.as_ref().to_owned());
         }
     }
@@ -143,9 +148,9 @@ impl Report {
     }
 
     /// Returns a value that was read before anything wrote it, and so may be the register's initial value.
-    pub fn suggested_initial(&self) -> Option<&Word> {
+    pub fn suggested_initial(&self) -> Option<&Atom> {
         match &self.details {
-            Details::Order { verdict: OrderVerdict::Broken(violation), .. } => violation.unwritten.as_ref(),
+            Details::Order { verdict: OrderVerdict::Violated(violation), .. } => violation.unwritten.as_ref(),
             _ => None,
         }
     }
@@ -155,7 +160,7 @@ impl Report {
 pub struct Analysis {
     report: Report,
     /// The linearizability search, while it's running. The other checkers finish in [`Analysis::new`].
-    search: Option<Check>,
+    search: Option<OrderChecker>,
 }
 
 impl Analysis {
@@ -179,21 +184,26 @@ impl Analysis {
         let syntax = recording.syntax;
         let mut findings = match workload {
             Workload::Linearizable(model) => {
-                let history = operations::build_history(&recording)?.starting_with(options.initial.clone());
-                search = Some(Check::new(history, model, Order::Linearizable, options.memory_limit)?);
+                let history = operations::build_history(&recording)?.with_initial(options.initial.clone());
+                search =
+                    Some(OrderChecker::new(history, model, Consistency::Linearizable, options.memory_limit)?);
                 Findings::default()
             }
             Workload::Transactions(data_type) => {
                 let isolation = options.isolation.or_else(|| logged_isolation(text));
                 check_transactions(&recording, data_type, isolation, &mut details)?
             }
-            Workload::Counter => by_key(&recording, &["add"], |ops| eventual::check_counter(ops, syntax))?,
-            Workload::Set => by_key(&recording, &["add"], |ops| eventual::check_set(ops, syntax, true))?,
-            Workload::Broadcast => {
-                by_key(&recording, &["broadcast"], |ops| eventual::check_set(ops, syntax, false))?
+            Workload::Counter => {
+                check_per_key(&recording, &["add"], |ops| eventual::check_counter(ops, syntax))?
             }
-            Workload::UniqueIds => by_key(&recording, &["generate"], |ops| Ok(check_unique_ids(ops)))?,
-            Workload::Echo => by_key(&recording, &["echo"], |ops| Ok(check_echo(ops)))?,
+            Workload::Set => {
+                check_per_key(&recording, &["add"], |ops| eventual::check_set(ops, syntax, true))?
+            }
+            Workload::Broadcast => {
+                check_per_key(&recording, &["broadcast"], |ops| eventual::check_set(ops, syntax, false))?
+            }
+            Workload::UniqueIds => check_per_key(&recording, &["generate"], |ops| Ok(check_unique_ids(ops)))?,
+            Workload::Echo => check_per_key(&recording, &["echo"], |ops| Ok(check_echo(ops)))?,
         };
         let records = &recording.records;
         let succeeded = records.iter().filter(|record| record.is_ok()).count();
@@ -219,17 +229,17 @@ impl Analysis {
     }
 }
 
-fn record_order_verdict(report: &mut Report, search: &Check, verdict: OrderVerdict) {
+fn record_order_verdict(report: &mut Report, search: &OrderChecker, verdict: OrderVerdict) {
     let (history, findings) = (search.history(), &mut report.findings);
-    findings.summary = search.sentence().unwrap_or_default();
+    findings.summary = search.explanation().unwrap_or_default();
     match &verdict {
         OrderVerdict::Holds { .. } => {}
         OrderVerdict::Undecided { .. } => findings.verdict = Verdict::Unknown,
-        OrderVerdict::Broken(violation) => {
+        OrderVerdict::Violated(violation) => {
             let operations = history.operations();
             findings.verdict = Verdict::Invalid;
             findings.line = violation.blamed.and_then(|index| history.line(operations[index].returned?));
-            let involved = violation.concerned.iter().filter(|index| Some(**index) != violation.blamed);
+            let involved = violation.involved.iter().filter(|index| Some(**index) != violation.blamed);
             let indices = violation.blamed.iter().chain(involved);
             findings.evidence =
                 indices.map(|&index| history.describe_with_lines(&operations[index])).collect();
@@ -265,12 +275,12 @@ fn warn_about_failures(records: &[Record<'_>], succeeded: usize, findings: &mut 
 
 /// Checks each key separately and returns the worst result. `updates` lists the operations allowed besides
 /// reads.
-fn by_key(
+fn check_per_key(
     recording: &Recording<'_>,
     updates: &[&str],
     check: impl Fn(&[&Record<'_>]) -> Result<Findings, HistoryError>,
 ) -> Result<Findings, HistoryError> {
-    let mut keys: BTreeMap<Option<&Word>, Vec<&Record<'_>>> = BTreeMap::new();
+    let mut keys: BTreeMap<Option<&Atom>, Vec<&Record<'_>>> = BTreeMap::new();
     let allows_reads = !matches!(updates, ["generate" | "echo"]);
     for record in &recording.records {
         if !(updates.contains(&record.function()) || allows_reads && record.is_read()) {
@@ -337,9 +347,9 @@ fn check_echo(records: &[&Record<'_>]) -> Findings {
 /// Finds the `--consistency-models` setting in the command line or test map at the top of `jepsen.log`.
 fn logged_isolation(text: &str) -> Option<Isolation> {
     let (_, rest) = text.split_once("consistency-models")?;
-    let mut words =
+    let mut tokens =
         rest.split(|c: char| !c.is_ascii_alphabetic() && c != '-').filter(|word| !word.is_empty());
-    Isolation::from_name(words.next()?)
+    Isolation::from_name(tokens.next()?)
 }
 
 fn check_transactions(

@@ -10,7 +10,7 @@ use std::fmt;
 use faultline_i18n::tr;
 
 use super::error::shorten;
-use crate::spec::Word;
+use crate::spec::Atom;
 
 /// Nesting limit, which keeps the recursive descent from overflowing the stack.
 const MAX_DEPTH: usize = 100;
@@ -72,7 +72,7 @@ impl<'a> Edn<'a> {
     }
 
     /// Returns the [canonical](Self::canonical) text, or `None` for nil.
-    pub fn to_atom(&self) -> Option<Word> {
+    pub fn to_atom(&self) -> Option<Atom> {
         (*self != Edn::Nil).then(|| self.canonical().into())
     }
 }
@@ -116,7 +116,7 @@ impl SyntaxError {
     }
 }
 
-/// A cursor that reads values from a text.
+/// A cursor that reads values from a string.
 pub(super) struct Reader<'a> {
     text: &'a str,
     /// Byte offset of the next unread character.

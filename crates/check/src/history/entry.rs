@@ -6,7 +6,7 @@ use faultline_i18n::tr;
 
 use super::edn::{Edn, Reader};
 use super::error::{HistoryError, shorten};
-use crate::spec::Word;
+use crate::spec::Atom;
 
 pub(super) const EXAMPLE: &str = "{:process 3, :type :invoke, :f :write, :value 4}";
 
@@ -37,11 +37,11 @@ impl EntryType {
 #[derive(Clone, Debug)]
 pub(crate) struct Entry<'a> {
     /// Empty if the entry has no `:process`.
-    pub process: Word,
+    pub process: Atom,
     pub kind: EntryType,
     /// The `:f` field, or empty if there is none.
     pub function: String,
-    pub key: Option<Word>,
+    pub key: Option<Atom>,
     pub value: Edn<'a>,
     /// Whether the entry is marked `:final? true`.
     pub is_final: bool,

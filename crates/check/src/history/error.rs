@@ -9,12 +9,12 @@ use faultline_i18n::tr;
 pub struct HistoryError {
     /// The 1-based line number, if the error concerns a particular line.
     pub line: Option<u32>,
-    pub trouble: Trouble,
+    pub kind: HistoryErrorKind,
 }
 
 impl HistoryError {
     pub(crate) fn invalid(line: impl Into<Option<u32>>, message: impl Into<String>) -> HistoryError {
-        HistoryError { line: line.into(), trouble: Trouble::Invalid(message.into()) }
+        HistoryError { line: line.into(), kind: HistoryErrorKind::Invalid(message.into()) }
     }
 
     pub(crate) fn too_long(line: impl Into<Option<u32>>) -> HistoryError {
@@ -23,17 +23,17 @@ impl HistoryError {
     }
 }
 
-impl From<Trouble> for HistoryError {
-    fn from(kind: Trouble) -> HistoryError {
-        HistoryError { line: None, trouble: kind }
+impl From<HistoryErrorKind> for HistoryError {
+    fn from(kind: HistoryErrorKind) -> HistoryError {
+        HistoryError { line: None, kind }
     }
 }
 
 impl fmt::Display for HistoryError {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self.line {
-            Some(line) => f.write_str(&tr!("line {line}: {error}", error = self.trouble)),
-            None => self.trouble.fmt(f),
+            Some(line) => f.write_str(&tr!("line {line}: {error}", error = self.kind)),
+            None => self.kind.fmt(f),
         }
     }
 }
@@ -42,7 +42,7 @@ impl std::error::Error for HistoryError {}
 
 /// The cause of a [`HistoryError`].
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Trouble  {
+pub enum HistoryErrorKind {
     /// The history is malformed. The message explains how.
     Invalid(String),
     /// The history is well formed, but no checker applies to it. The message describes its contents.
@@ -53,15 +53,17 @@ pub enum Trouble  {
     Empty,
 }
 
-impl fmt::Display for Trouble {
+impl fmt::Display for HistoryErrorKind {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         f.write_str(&match self {
-            Trouble::Invalid(message) => message.clone(),
-            Trouble::UnknownWorkload(reason) => tr!("unknown workload, so there is no verdict: {reason}"),
-            Trouble::Reserved(value) => {
+            HistoryErrorKind::Invalid(message) => message.clone(),
+            HistoryErrorKind::UnknownWorkload(reason) => {
+                tr!("unknown workload, so there is no verdict: {reason}")
+            }
+            HistoryErrorKind::Reserved(value) => {
                 tr!("`{value}` is reserved for missing values and failed requests; write a different value")
             }
-            Trouble::Empty => tr!(
+            HistoryErrorKind::Empty => tr!(
                 "found no client operations; expected entries such as `{example}`",
                 example = super::entry::EXAMPLE
             ),

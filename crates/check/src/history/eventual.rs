@@ -19,7 +19,7 @@ const QUIET_PERIOD_NS: i64 = 5_000_000_000;
 const MAX_RANGES: usize = 1_024;
 
 /// The operations on one counter or set.
-struct Object<'r, 'a> {
+struct ObjectHistory<'r, 'a> {
     /// The updates that didn't definitely fail.
     updates: Vec<&'r Record<'a>>,
     /// The successful reads, in invocation order.
@@ -32,8 +32,8 @@ struct Object<'r, 'a> {
     final_reads: Option<Vec<&'r Record<'a>>>,
 }
 
-impl<'r, 'a> Object<'r, 'a> {
-    fn new(records: &[&'r Record<'a>], syntax: Syntax, findings: &mut Findings) -> Object<'r, 'a> {
+impl<'r, 'a> ObjectHistory<'r, 'a> {
+    fn new(records: &[&'r Record<'a>], syntax: Syntax, findings: &mut Findings) -> ObjectHistory<'r, 'a> {
         let select = |keep: &dyn Fn(&Record<'a>) -> bool| -> Vec<&'r Record<'a>> {
             records.iter().copied().filter(|record| keep(record)).collect()
         };
@@ -74,7 +74,7 @@ impl<'r, 'a> Object<'r, 'a> {
         let final_reads =
             (!final_phase.is_empty()).then(|| final_phase.into_iter().filter(|read| read.is_ok()).collect());
         let reads = select(&|record| record.is_read() && record.is_ok());
-        Object { updates, reads, last_update, trailing_reads, final_reads }
+        ObjectHistory { updates, reads, last_update, trailing_reads, final_reads }
     }
 }
 
@@ -86,12 +86,12 @@ fn no_final_reads() -> &'static str {
 /// indeterminate ones.
 pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<Findings, HistoryError> {
     let mut findings = Findings::default();
-    let counter = Object::new(records, syntax, &mut findings);
+    let counter = ObjectHistory::new(records, syntax, &mut findings);
     let sums = Sums::new(&counter)?;
     let mut out_of_bounds = 0;
     let mut incorrect = BTreeMap::new();
     for read in &counter.reads {
-        let value = integer(read, read.last_entry())?;
+        let value = parse_integer(read, read.last_entry())?;
         let bounds = [sums.bounds(read)];
         let expected = if read.invoked > counter.last_update { &sums.totals[..] } else { &bounds };
         if !expected.iter().any(|&(low, high)| (low..=high).contains(&value)) {
@@ -140,7 +140,7 @@ fn note_stale_reads(findings: &mut Findings, count: usize) {
     }
 }
 
-fn integer(record: &Record<'_>, entry: &Entry<'_>) -> Result<i128, HistoryError> {
+fn parse_integer(record: &Record<'_>, entry: &Entry<'_>) -> Result<i128, HistoryError> {
     entry.value.as_integer().map(i128::from).ok_or_else(|| {
         let (name, found) = (record.function(), shorten(&entry.value.to_string()));
         HistoryError::invalid(
@@ -163,18 +163,18 @@ struct Sums {
 }
 
 impl Sums {
-    fn new(counter: &Object<'_, '_>) -> Result<Sums, HistoryError> {
+    fn new(counter: &ObjectHistory<'_, '_>) -> Result<Sums, HistoryError> {
         let (mut totals, mut invoked, mut acknowledged) = (vec![(0, 0)], vec![(0, 0, 0)], vec![(0, 0, 0)]);
         let mut definite = 0;
         for add in &counter.updates {
-            let delta = integer(add, &add.call)?;
+            let delta = parse_integer(add, &add.call)?;
             // Invoking an add widens the bounds on one side; acknowledging it narrows them on the other.
             invoked.push((add.invoked, delta.min(0), delta.max(0)));
             if add.is_ok() {
                 acknowledged.push((add.last_event, delta.max(0), delta.min(0)));
                 definite += delta;
             } else {
-                totals = with_optional(totals, delta);
+                totals = apply_optional_add(totals, delta);
             }
         }
         for changes in [&mut invoked, &mut acknowledged] {
@@ -200,14 +200,14 @@ impl Sums {
 }
 
 /// Extends a set of possible sums by an add that may or may not have taken effect.
-fn with_optional(mut ranges: Vec<(i128, i128)>, delta: i128) -> Vec<(i128, i128)> {
+fn apply_optional_add(mut ranges: Vec<(i128, i128)>, delta: i128) -> Vec<(i128, i128)> {
     ranges.extend(ranges.clone().into_iter().map(|(low, high)| (low + delta, high + delta)));
     ranges.sort_unstable();
     let merge_all = ranges.len() > 2 * MAX_RANGES;
-    ranges.dedup_by(|next, kept| {
-        let touches = merge_all || next.0 <= kept.1 + 1;
+    ranges.dedup_by(|next, merged| {
+        let touches = merge_all || next.0 <= merged.1 + 1;
         if touches {
-            kept.1 = kept.1.max(next.1);
+            merged.1 = merged.1.max(next.1);
         }
         touches
     });
@@ -224,14 +224,14 @@ fn format_ranges(ranges: &[(i128, i128)]) -> String {
 /// Checks that every final read contains every acknowledged element, and that no read contains an element
 /// that was never added.
 ///
-/// `last_read_is_final` follows Jepsen's set checkers, which take the last read as final without a mark.
+/// If `last_read_is_final` is set, the last read counts as final even if it isn't marked, as in Jepsen.
 pub(super) fn check_set(
     records: &[&Record<'_>],
     syntax: Syntax,
     last_read_is_final: bool,
 ) -> Result<Findings, HistoryError> {
     let mut findings = Findings::default();
-    let set = Object::new(records, syntax, &mut findings);
+    let set = ObjectHistory::new(records, syntax, &mut findings);
     let elements = Elements::new(records);
     let mut stale = BTreeSet::new();
     for read in &set.reads {

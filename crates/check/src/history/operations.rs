@@ -5,11 +5,11 @@ use faultline_i18n::tr;
 use super::edn::Edn;
 use super::entry::{Entry, EntryType};
 use super::error::{HistoryError, shorten};
-use super::record::{Record, Recording, mismatch};
+use super::record::{Record, Recording, mismatch_error};
 use super::{History, Operation, Outcome};
-use crate::spec::{Call, Ret, Verb, Word};
+use crate::spec::{Atom, Call, Command, Output};
 
-/// The way that a history's values are turned into atoms.
+/// The rule for converting a history's values to atoms.
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Encoding {
     /// Values keep their types.
@@ -21,9 +21,9 @@ enum Encoding {
 }
 
 impl Encoding {
-    fn encode(self, value: &Edn<'_>) -> Option<Word> {
+    fn encode(self, value: &Edn<'_>) -> Option<Atom> {
         match (self, value) {
-            (Encoding::Text, Edn::String(text)) => Some(Word::from(&**text)),
+            (Encoding::Text, Edn::String(text)) => Some(Atom::from(&**text)),
             (Encoding::Element, _) => value.to_atom().map(|atom| atom.replace(' ', "\u{a0}").into()),
             _ => value.to_atom(),
         }
@@ -38,7 +38,7 @@ pub(super) fn build_history(recording: &Recording<'_>) -> Result<History, Histor
         _ => None,
     });
     let encoding = encoding.unwrap_or(Encoding::Typed);
-    let operations = recording.records.iter().map(|record| operation(record, encoding));
+    let operations = recording.records.iter().map(|record| parse_operation(record, encoding));
     Ok(History {
         operations: operations.collect::<Result<_, _>>()?,
         events: recording.lines.len() as u32,
@@ -47,7 +47,7 @@ pub(super) fn build_history(recording: &Recording<'_>) -> Result<History, Histor
     })
 }
 
-fn operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation, HistoryError> {
+fn parse_operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation, HistoryError> {
     let Record { call, invoked, last_event, .. } = record;
     if call.process.is_empty() {
         return Err(HistoryError::invalid(call.line, tr!("the entry needs a process field")));
@@ -56,23 +56,23 @@ fn operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation, Histo
     let completion = record.last_entry();
     let value = &completion.value;
     if completion.key.is_some() && completion.key != call.key {
-        return Err(mismatch(call, completion));
+        return Err(mismatch_error(call, completion));
     }
     let outcome = match (record.status(), &command) {
         (EntryType::Fail, _) => Outcome::Failed,
         (EntryType::Info | EntryType::Invoke, _) => Outcome::Unknown,
-        (_, Verb::Read) if encoding == Encoding::Element => {
-            Outcome::Returned(Ret::Value(set_state(completion)?))
+        (_, Command::Read) if encoding == Encoding::Element => {
+            Outcome::Returned(Output::Value(set_state(completion)?))
         }
-        (_, Verb::Read | Verb::Dequeue) => Outcome::Returned(Ret::Value(encoding.encode(value))),
+        (_, Command::Read | Command::Dequeue) => Outcome::Returned(Output::Value(encoding.encode(value))),
         _ if *value == Edn::Nil || parse_command(call, value, encoding).as_ref() == Ok(&command) => {
-            Outcome::Returned(Ret::Done)
+            Outcome::Returned(Output::Done)
         }
-        _ => return Err(mismatch(call, completion)),
+        _ => return Err(mismatch_error(call, completion)),
     };
     Ok(Operation {
         process: call.process.clone(),
-        call: Call { key: call.key.clone().unwrap_or_default(), verb: command },
+        call: Call { key: call.key.clone().unwrap_or_default(), command },
         invoked: *invoked,
         returned: (outcome != Outcome::Unknown).then_some(*last_event),
         outcome,
@@ -80,8 +80,8 @@ fn operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation, Histo
 }
 
 /// Encodes the result of reading a set as a state of [`crate::spec::Model::Set`].
-fn set_state(read: &Entry<'_>) -> Result<Option<Word>, HistoryError> {
-    let mut elements: Vec<Word> =
+fn set_state(read: &Entry<'_>) -> Result<Option<Atom>, HistoryError> {
+    let mut elements: Vec<Atom> =
         read_elements(read)?.iter().filter_map(|element| Encoding::Element.encode(element)).collect();
     elements.sort_unstable();
     elements.dedup();
@@ -96,21 +96,21 @@ pub(super) fn read_elements<'e, 'a>(read: &'e Entry<'a>) -> Result<&'e [Edn<'a>]
     })
 }
 
-fn parse_command(call: &Entry<'_>, argument: &Edn<'_>, encoding: Encoding) -> Result<Verb, HistoryError> {
+fn parse_command(call: &Entry<'_>, argument: &Edn<'_>, encoding: Encoding) -> Result<Command, HistoryError> {
     let error = |message: &str| HistoryError::invalid(call.line, message);
     let encode = |value| encoding.encode(value).ok_or_else(|| error(tr!("the operation needs a value")));
     Ok(match call.function.as_str() {
-        "read" | "get" | "final-read" => Verb::Read,
-        "write" | "put" => Verb::Write(encode(argument)?),
-        "append" => Verb::Append(encode(argument)?),
-        "delete" => Verb::Delete,
-        "add" => Verb::Add(encode(argument)?),
-        "enqueue" => Verb::Enqueue(encode(argument)?),
-        "dequeue" => Verb::Dequeue,
-        "acquire" | "lock" => Verb::Acquire,
-        "release" | "unlock" => Verb::Release,
+        "read" | "get" | "final-read" => Command::Read,
+        "write" | "put" => Command::Write(encode(argument)?),
+        "append" => Command::Append(encode(argument)?),
+        "delete" => Command::Delete,
+        "add" => Command::Add(encode(argument)?),
+        "enqueue" => Command::Enqueue(encode(argument)?),
+        "dequeue" => Command::Dequeue,
+        "acquire" | "lock" => Command::Acquire,
+        "release" | "unlock" => Command::Release,
         "cas" => match argument.as_list() {
-            Some([old, new]) => Verb::Cas(encoding.encode(old), encode(new)?),
+            Some([old, new]) => Command::Cas(encoding.encode(old), encode(new)?),
             _ => return Err(error(tr!("a cas needs the old and new values, such as [1 2]"))),
         },
         "" => return Err(error(tr!("the entry needs an f field that names the operation"))),

@@ -7,8 +7,8 @@ use faultline_i18n::tr;
 use super::MAX_OPERATIONS;
 use super::edn::Edn;
 use super::entry::{self, Entry, EntryType, Syntax};
-use super::error::{HistoryError, Trouble, shorten};
-use crate::spec::Word;
+use super::error::{HistoryError, HistoryErrorKind, shorten};
+use crate::spec::Atom;
 
 /// A client operation as it appears in the file.
 #[derive(Clone, Debug)]
@@ -73,10 +73,10 @@ impl<'a> Recording<'a> {
         let mut recording = Recording { records: vec![], lines: vec![], syntax, has_invocations: false };
         let mut pending = BTreeMap::new();
         entry::for_each(text, syntax, &mut |entry| recording.push(entry, &mut pending))?;
-        if recording.records.is_empty() { Err(Trouble::Empty.into()) } else { Ok(recording) }
+        if recording.records.is_empty() { Err(HistoryErrorKind::Empty.into()) } else { Ok(recording) }
     }
 
-    fn push(&mut self, entry: Entry<'a>, pending: &mut BTreeMap<Word, usize>) -> Result<(), HistoryError> {
+    fn push(&mut self, entry: Entry<'a>, pending: &mut BTreeMap<Atom, usize>) -> Result<(), HistoryError> {
         let (process, line) = (entry.process.clone(), entry.line);
         let event = self.lines.len() as u32 + 1;
         let fail = |message: String| Err(HistoryError::invalid(line, message));
@@ -103,7 +103,7 @@ impl<'a> Recording<'a> {
             (_, Some(index)) => {
                 let record = &mut self.records[index];
                 if !entry.function.is_empty() && entry.function != record.call.function {
-                    return Err(mismatch(&record.call, &entry));
+                    return Err(mismatch_error(&record.call, &entry));
                 }
                 (record.completion, record.last_event) = (Some(entry), event);
             }
@@ -173,7 +173,7 @@ pub(super) fn is_transaction(entry: &Entry<'_>) -> bool {
 }
 
 /// Builds the error for a completion that doesn't belong to its process's pending invocation.
-pub(super) fn mismatch(call: &Entry<'_>, completion: &Entry<'_>) -> HistoryError {
+pub(super) fn mismatch_error(call: &Entry<'_>, completion: &Entry<'_>) -> HistoryError {
     let message = tr!(
         "this completion doesn't match the operation that process {process} invoked on line {line}",
         process = call.process,

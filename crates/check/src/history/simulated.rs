@@ -2,9 +2,9 @@
 
 use faultline_i18n::tr;
 
-use super::error::{HistoryError, Trouble, shorten};
+use super::error::{HistoryError, HistoryErrorKind, shorten};
 use super::{History, MAX_OPERATIONS, Operation, Outcome};
-use crate::spec::{Call, Ret, Verb};
+use crate::spec::{Call, Command, Output};
 
 /// Responses that protocols use for a missing value, a definite failure and an unknown outcome. Clients can't
 /// write these as values.
@@ -14,7 +14,7 @@ const INDETERMINATE: [&str; 3] = ["unknown", "timeout", "timed out"];
 
 pub(super) fn build_history(operations: &[faultline_sim::Operation]) -> Result<History, HistoryError> {
     if operations.is_empty() {
-        return Err(Trouble::Empty.into());
+        return Err(HistoryErrorKind::Empty.into());
     }
     if operations.len() > MAX_OPERATIONS {
         return Err(HistoryError::too_long(None));
@@ -47,36 +47,38 @@ pub(super) fn build_history(operations: &[faultline_sim::Operation]) -> Result<H
     Ok(History { operations: converted, events: events.len() as u32, ..History::default() })
 }
 
-fn parse_call(text: &str) -> Result<Call, Trouble> {
+fn parse_call(text: &str) -> Result<Call, HistoryErrorKind> {
     let unsupported = || {
         let found = shorten(text);
-        Trouble::Invalid(tr!("expected `read x`, `write x=1`, `cas x 1 2` or `delete x`, found `{found}`"))
+        HistoryErrorKind::Invalid(tr!(
+            "expected `read x`, `write x=1`, `cas x 1 2` or `delete x`, found `{found}`"
+        ))
     };
     let words: Vec<&str> = text.split_whitespace().take(5).collect();
-    let (key, verb) = match words[..] {
-        ["read" | "get", key] => (key, Verb::Read),
-        ["delete", key] => (key, Verb::Delete),
+    let (key, command) = match words[..] {
+        ["read" | "get", key] => (key, Command::Read),
+        ["delete", key] => (key, Command::Delete),
         ["write" | "put", assignment] => {
             let (key, value) = assignment.split_once('=').ok_or_else(unsupported)?;
-            (key, Verb::Write(value.into()))
+            (key, Command::Write(value.into()))
         }
         ["append", assignment] => {
             let (key, value) = assignment.split_once('=').ok_or_else(unsupported)?;
-            (key, Verb::Append(value.into()))
+            (key, Command::Append(value.into()))
         }
         ["cas", key, old, new] => {
             let old = (!NO_VALUE.contains(&old)).then(|| old.into());
-            (key, Verb::Cas(old, new.into()))
+            (key, Command::Cas(old, new.into()))
         }
         _ => return Err(unsupported()),
     };
-    if let Verb::Write(value) | Verb::Append(value) | Verb::Cas(_, value) = &verb {
+    if let Command::Write(value) | Command::Append(value) | Command::Cas(_, value) = &command {
         let value = value.as_ref();
         if [&NO_VALUE[..], &FAILED, &INDETERMINATE].into_iter().flatten().any(|reserved| *reserved == value) {
-            return Err(Trouble::Reserved(value.to_owned()));
+            return Err(HistoryErrorKind::Reserved(value.to_owned()));
         }
     }
-    Ok(Call { key: key.into(), verb })
+    Ok(Call { key: key.into(), command })
 }
 
 fn parse_outcome(call: &Call, text: &str) -> Outcome {
@@ -86,10 +88,10 @@ fn parse_outcome(call: &Call, text: &str) -> Outcome {
     if INDETERMINATE.contains(&text) {
         return Outcome::Unknown;
     }
-    match &call.verb {
-        Verb::Read => Outcome::Returned(Ret::Value((!NO_VALUE.contains(&text)).then(|| text.into()))),
-        Verb::Cas(..) if text == "failed" => Outcome::Returned(Ret::Mismatch),
-        _ if text == "ok" => Outcome::Returned(Ret::Done),
+    match &call.command {
+        Command::Read => Outcome::Returned(Output::Value((!NO_VALUE.contains(&text)).then(|| text.into()))),
+        Command::Cas(..) if text == "failed" => Outcome::Returned(Output::Mismatch),
+        _ if text == "ok" => Outcome::Returned(Output::Done),
         // Any other response doesn't show whether the operation took effect.
         _ => Outcome::Unknown,
     }

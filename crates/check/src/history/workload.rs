@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use faultline_i18n::tr;
 
 use super::edn::Edn;
-use super::error::{HistoryError, Trouble, shorten};
+use super::error::{HistoryError, HistoryErrorKind, shorten};
 use super::record::{Record, Recording, is_transaction};
 use crate::isolation::DataType;
 use crate::spec::Model;
@@ -23,7 +23,7 @@ pub enum Workload {
     Set,
     /// Messages that must eventually reach every node.
     Broadcast,
-    /// An ID generator that must never repeat itself.
+    /// An ID generator that must never return the same ID twice.
     UniqueIds,
     /// A server that must return what it was sent.
     Echo,
@@ -94,12 +94,12 @@ impl Workload {
     }
 }
 
-fn unknown(reason: impl Into<String>) -> HistoryError {
-    Trouble::UnknownWorkload(reason.into()).into()
+fn unknown_workload(reason: impl Into<String>) -> HistoryError {
+    HistoryErrorKind::UnknownWorkload(reason.into()).into()
 }
 
-/// Infers the workload from the operations' names and the types of their values. Never guesses: checking
-/// the wrong guarantee would accuse a correct system.
+/// Infers the workload from the operations' names and the types of their values. Ambiguous histories are
+/// rejected, because checking the wrong guarantee could report a violation in a correct system.
 pub(super) fn recognize(recording: &Recording<'_>) -> Result<Workload, HistoryError> {
     let records = &recording.records;
     if records.iter().all(|record| is_transaction(&record.call)) {
@@ -114,16 +114,22 @@ pub(super) fn recognize(recording: &Recording<'_>) -> Result<Workload, HistoryEr
     let reads: Vec<&Edn<'_>> = reads.filter(|value| **value != Edn::Nil).collect();
     let is_collection = |value: &&Edn<'_>| value.elements().is_some();
     Ok(match updates[..] {
-        [] if !reads.is_empty() => return Err(unknown(tr!("the history has reads but no updates"))),
+        [] if !reads.is_empty() => return Err(unknown_workload(tr!("the history has reads but no updates"))),
         ["add"] if !records.iter().any(Record::is_ok) => {
-            return Err(unknown(tr!("no operation succeeded, so this could be either a counter or a set")));
+            return Err(unknown_workload(tr!(
+                "no operation succeeded, so this could be either a counter or a set"
+            )));
         }
         ["add"] if reads.is_empty() => {
-            return Err(unknown(tr!("no read returned a value, so this could be either a counter or a set")));
+            return Err(unknown_workload(tr!(
+                "no read returned a value, so this could be either a counter or a set"
+            )));
         }
         ["add"] if reads.iter().all(is_collection) => Workload::Set,
         ["add"] if reads.iter().all(|value| matches!(value, Edn::Number(_))) => Workload::Counter,
-        ["add"] => return Err(unknown(tr!("the reads are neither all numbers nor all collections"))),
+        ["add"] => {
+            return Err(unknown_workload(tr!("the reads are neither all numbers nor all collections")));
+        }
         ["broadcast"] => Workload::Broadcast,
         _ if has_only(&["generate"]) => Workload::UniqueIds,
         _ if has_only(&["echo"]) => Workload::Echo,
@@ -133,17 +139,21 @@ pub(super) fn recognize(recording: &Recording<'_>) -> Result<Workload, HistoryEr
             Workload::Linearizable(recognize_register(records, &functions, &reads)?)
         }
         _ if functions.contains("poll") || functions.contains("send") => {
-            return Err(unknown(tr!("this looks like a Kafka-style log, which has no checker here")));
+            return Err(unknown_workload(tr!(
+                "this looks like a Kafka-style log, which has no checker here"
+            )));
         }
         _ if functions.contains("transfer") => {
-            return Err(unknown(tr!("this looks like Jepsen's bank workload, which has no checker here")));
+            return Err(unknown_workload(tr!(
+                "this looks like Jepsen's bank workload, which has no checker here"
+            )));
         }
         _ if has_only(&[""]) => {
-            return Err(unknown(tr!("the entries have no f field to name their operations")));
+            return Err(unknown_workload(tr!("the entries have no f field to name their operations")));
         }
         _ => {
             let names = shorten(&functions.into_iter().collect::<Vec<_>>().join(", "));
-            return Err(unknown(tr!("no supported workload has these operations: {names}")));
+            return Err(unknown_workload(tr!("no supported workload has these operations: {names}")));
         }
     })
 }
@@ -172,14 +182,16 @@ fn recognize_register(
         || writes_compound && reads_scalar && !reads_compound
         || inputs(&["cas"]).any(is_keyed_cas)
     {
-        return Err(unknown(tr!("the reads and writes don't have the shape of a register's")));
+        return Err(unknown_workload(tr!("the reads and writes don't have the shape of a register's")));
     }
     let is_pair = |value: &Edn<'_>| matches!(value.as_list(), Some([_, _]));
     if writes_compound
         && inputs(&["write", "put"]).all(is_pair)
         && records.iter().all(|record| record.call.key.is_none())
     {
-        return Err(unknown(tr!("the writes look like [key value] pairs, but the reads don't name a key")));
+        return Err(unknown_workload(tr!(
+            "the writes look like [key value] pairs, but the reads don't name a key"
+        )));
     }
     let reads_empty_string = reads.iter().any(|value| value.canonical().is_empty());
     Ok(if reads_empty_string || ["get", "put", "append"].iter().any(|name| functions.contains(name)) {
@@ -206,7 +218,9 @@ fn recognize_transactions(records: &[Record<'_>]) -> Result<Workload, HistoryErr
         [] | ["w"] => Ok(Workload::Transactions(DataType::RwRegister)),
         ref names => {
             let names = shorten(&names.join(", "));
-            Err(unknown(tr!("no supported workload has transactions with these operations: {names}")))
+            Err(unknown_workload(tr!(
+                "no supported workload has transactions with these operations: {names}"
+            )))
         }
     }
 }

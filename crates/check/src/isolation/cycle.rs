@@ -118,7 +118,7 @@ impl Graph<'_> {
     }
 
     /// Returns the shortest cycle with exactly one anti-dependency (G-single), or else the shortest cycle.
-    fn cycle(&self, filter: EdgeFilter) -> Option<Vec<usize>> {
+    fn find_cycle(&self, filter: EdgeFilter) -> Option<Vec<usize>> {
         let mut scratch = Scratch { parents: vec![(0, 0); self.len()], generation: 0, steps: 0 };
         let (start, cyclic) = self.find_cyclic_nodes(filter, &mut scratch)?;
         let mut best = self.shortest_path(start, start, filter, usize::MAX, &mut scratch)?;
@@ -127,14 +127,14 @@ impl Graph<'_> {
             best[1..].iter().copied().filter(|&node| node < self.edges.len()).collect();
         candidates.extend(cyclic);
         if filter(Dependency::ReadWrite) {
-            let mut single: Option<Vec<usize>> = None;
+            let mut best_single: Option<Vec<usize>> = None;
             let anti_dependencies = candidates.iter().flat_map(|&from| {
                 let anti_dependencies =
                     self.edges[from].iter().filter(|edge| edge.kind == Dependency::ReadWrite);
                 anti_dependencies.map(move |edge| (from, edge.to))
             });
             for (from, to) in anti_dependencies {
-                let max_length = single.as_ref().map_or(usize::MAX, |single| single.len() - 3);
+                let max_length = best_single.as_ref().map_or(usize::MAX, |single| single.len() - 3);
                 if max_length == 0 || scratch.steps > MAX_STEPS {
                     break;
                 }
@@ -145,11 +145,11 @@ impl Graph<'_> {
                     max_length,
                     &mut scratch,
                 ) {
-                    single = Some([from].into_iter().chain(path).collect());
+                    best_single = Some([from].into_iter().chain(path).collect());
                 }
             }
-            if single.is_some() {
-                return single;
+            if best_single.is_some() {
+                return best_single;
             }
         }
         for node in candidates {
@@ -201,7 +201,10 @@ pub(super) fn find(txns: &Transactions, edges: &Edges, level: Isolation) -> Opti
             &FILTERS[..]
         }
     };
-    filters.iter().find_map(|&filter| graph.cycle(filter)).map(|cycle| explain(txns, edges, &cycle, level))
+    filters
+        .iter()
+        .find_map(|&filter| graph.find_cycle(filter))
+        .map(|cycle| explain(txns, edges, &cycle, level))
 }
 
 fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation) -> Anomaly {

@@ -6,7 +6,7 @@ use faultline_i18n::tr;
 
 use super::{Anomaly, DataType, Isolation, MicroOp, Outcome, Transactions};
 use crate::history::HistoryError;
-use crate::spec::Word;
+use crate::spec::Atom;
 use crate::transactions::Dependency;
 
 /// The maximum number of anti-dependency edges per read. Omitting edges can hide an anomaly but never invents
@@ -19,8 +19,8 @@ pub(super) struct Edge {
     pub to: usize,
     pub kind: Dependency,
     /// The key and value that explain the dependency.
-    pub key: Word,
-    pub value: Word,
+    pub key: Atom,
+    pub value: Atom,
 }
 
 /// The outgoing edges of each transaction.
@@ -36,17 +36,17 @@ struct Write {
 /// The writes and reads of one key.
 #[derive(Default)]
 struct KeyHistory {
-    writes: BTreeMap<Word, Write>,
+    writes: BTreeMap<Atom, Write>,
     /// The longest list that was read, which gives the version order.
-    order: Vec<Word>,
+    order: Vec<Atom>,
     /// The transaction that read `order`.
     longest_reader: usize,
     /// The external reads: the reader, the values written by others, and whether the reader then wrote the
     /// key.
-    reads: Vec<(usize, Vec<Word>, bool)>,
+    reads: Vec<(usize, Vec<Atom>, bool)>,
 }
 
-type Keys = BTreeMap<Word, KeyHistory>;
+type Keys = BTreeMap<Atom, KeyHistory>;
 
 /// Infers the dependency graph, or returns a non-cycle anomaly that `level` forbids.
 pub(super) fn dependencies(
@@ -71,7 +71,7 @@ pub(super) fn dependencies(
         {
             return Ok(Err(anomaly));
         }
-        let mut add = |from: usize, value: &Word, to: usize, kind| {
+        let mut add = |from: usize, value: &Atom, to: usize, kind| {
             // Aborted writes can be observed at read uncommitted, but they aren't part of any order.
             if from != to && [from, to].iter().all(|&index| txns.list[index].outcome != Outcome::Aborted) {
                 edges[from].push(Edge { to, kind, key: name.clone(), value: value.clone() });
@@ -107,7 +107,7 @@ fn anomaly(
 fn index_writes(txns: &Transactions) -> Result<Keys, HistoryError> {
     let mut keys = Keys::new();
     for (writer, transaction) in txns.list.iter().enumerate() {
-        let mut last: BTreeMap<&Word, &Word> = BTreeMap::new();
+        let mut last: BTreeMap<&Atom, &Atom> = BTreeMap::new();
         for op in &transaction.ops {
             let MicroOp::Write(key, value) = op else { continue };
             let writes = &mut keys.entry(key.clone()).or_default().writes;
@@ -134,10 +134,10 @@ fn index_reads(txns: &Transactions, index: usize, keys: &mut Keys) -> Option<Ano
     let mut internal = None;
     let is_list = txns.data_type == DataType::ListAppend;
     // The transaction's own writes to each key so far, and the value that its next read should return.
-    let mut own_writes: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
-    let mut expected: BTreeMap<&Word, Vec<Word>> = BTreeMap::new();
+    let mut own_writes: BTreeMap<&Atom, Vec<Atom>> = BTreeMap::new();
+    let mut expected: BTreeMap<&Atom, Vec<Atom>> = BTreeMap::new();
     for (position, op) in transaction.ops.iter().enumerate() {
-        let (name, values) = match op {
+        let (key_name, values) = match op {
             MicroOp::Write(key, value) => {
                 let own_writes = own_writes.entry(key).or_default();
                 if !is_list {
@@ -151,8 +151,9 @@ fn index_reads(txns: &Transactions, index: usize, keys: &mut Keys) -> Option<Ano
             MicroOp::Read(_, None) => continue,
             MicroOp::Read(key, Some(values)) => (key, values),
         };
-        let own_writes = own_writes.get(name).map(Vec::as_slice).unwrap_or_default();
-        if expected.get(name).is_some_and(|expected| expected != values) || !values.ends_with(own_writes) {
+        let own_writes = own_writes.get(key_name).map(Vec::as_slice).unwrap_or_default();
+        if expected.get(key_name).is_some_and(|expected| expected != values) || !values.ends_with(own_writes)
+        {
             let reason =
                 tr!("`{read}` contradicts T1's earlier reads or writes", read = txns.describe_op(op));
             let meaning = tr!("a transaction is inconsistent with itself");
@@ -162,9 +163,10 @@ fn index_reads(txns: &Transactions, index: usize, keys: &mut Keys) -> Option<Ano
             }
         }
         let external = &values[..values.len() - own_writes.len()];
-        let then_writes =
-            transaction.ops[position..].iter().any(|op| matches!(op, MicroOp::Write(key, _) if key == name));
-        let key = keys.entry(name.clone()).or_default();
+        let then_writes = transaction.ops[position..]
+            .iter()
+            .any(|op| matches!(op, MicroOp::Write(key, _) if key == key_name));
+        let key = keys.entry(key_name.clone()).or_default();
         if is_list || own_writes.is_empty() {
             key.reads.push((index, external.to_vec(), then_writes));
         }
@@ -172,22 +174,22 @@ fn index_reads(txns: &Transactions, index: usize, keys: &mut Keys) -> Option<Ano
             key.order.clone_from(values);
             key.longest_reader = index;
         }
-        expected.insert(name, values.clone());
+        expected.insert(key_name, values.clone());
     }
     internal
 }
 
 /// Adds an edge, given its source, the value that explains it, its target and its kind.
-type AddEdge<'a> = &'a mut dyn FnMut(usize, &Word, usize, Dependency);
+type AddEdge<'a> = &'a mut dyn FnMut(usize, &Atom, usize, Dependency);
 
 impl KeyHistory {
     /// Checks that a read returned only committed values, in an order consistent with all other reads.
     fn check_read(
         &self,
         txns: &Transactions,
-        key: &Word,
+        key: &Atom,
         reader: usize,
-        values: &[Word],
+        values: &[Atom],
         level: Isolation,
     ) -> Option<Anomaly> {
         let report =
@@ -241,13 +243,13 @@ impl KeyHistory {
         None
     }
 
-    fn writer(&self, value: &Word) -> usize {
+    fn writer(&self, value: &Atom) -> usize {
         self.writes[value].writer
     }
 
     /// Returns the committed writes that don't appear in `order`.
-    fn unobserved<'k>(&'k self, txns: &'k Transactions) -> impl Iterator<Item = (&'k Word, usize)> + 'k {
-        let observed: BTreeSet<&Word> = self.order.iter().collect();
+    fn unobserved<'k>(&'k self, txns: &'k Transactions) -> impl Iterator<Item = (&'k Atom, usize)> + 'k {
+        let observed: BTreeSet<&Atom> = self.order.iter().collect();
         let committed = |write: &Write| txns.list[write.writer].outcome == Outcome::Committed;
         let unobserved =
             self.writes.iter().filter(move |(value, write)| !observed.contains(value) && committed(write));
@@ -256,7 +258,7 @@ impl KeyHistory {
 
     /// Adds the edges implied by a list's version order. Unobserved appends come after all observed ones.
     fn add_list_edges(&self, txns: &Transactions, add: AddEdge<'_>) {
-        let unobserved: Vec<(&Word, usize)> = self.unobserved(txns).collect();
+        let unobserved: Vec<(&Atom, usize)> = self.unobserved(txns).collect();
         for pair in self.order.windows(2) {
             add(self.writer(&pair[0]), &pair[1], self.writer(&pair[1]), Dependency::WriteWrite);
         }
@@ -281,8 +283,8 @@ impl KeyHistory {
     /// Adds the edges implied by a register: the empty state precedes every write, and a transaction that
     /// reads and then writes a key installs the next version.
     fn add_register_edges(&self, txns: &Transactions, level: Isolation, add: AddEdge<'_>) {
-        let mut successors: BTreeMap<Option<&Word>, Vec<(&Word, usize)>> = BTreeMap::new();
-        let first: Vec<(&Word, usize)> = self.unobserved(txns).collect();
+        let mut successors: BTreeMap<Option<&Atom>, Vec<(&Atom, usize)>> = BTreeMap::new();
+        let committed_writes: Vec<(&Atom, usize)> = self.unobserved(txns).collect();
         for (reader, values, then_writes) in &self.reads {
             let mut own_writes =
                 self.writes.iter().filter(|(_, write)| write.writer == *reader && write.is_final);
@@ -296,7 +298,7 @@ impl KeyHistory {
                 add(self.writer(value), value, *reader, Dependency::WriteRead);
             }
             let later = successors.get(&read).into_iter().flatten().take(MAX_FAN_OUT);
-            let later = later.chain(first.iter().filter(|_| read.is_none()));
+            let later = later.chain(committed_writes.iter().filter(|_| read.is_none()));
             later.for_each(|&(value, writer)| add(*reader, value, writer, Dependency::ReadWrite));
         }
         if level == Isolation::StrictSerializable {

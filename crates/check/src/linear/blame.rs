@@ -3,14 +3,14 @@
 use faultline_i18n::tr;
 
 use crate::history::{History, Operation, Outcome};
-use crate::spec::{Ret, Verb, Word};
+use crate::spec::{Atom, Command, Output};
 
 /// The reason that an operation can't be linearized. Indices refer to [`History::operations`].
 enum Cause<'a> {
     /// The observed value was never written.
-    Unwritten(&'a Word),
+    Unwritten(&'a Atom),
     /// The observed value matches a written one except for its type.
-    WrongType { expected: &'a Word, actual: &'a Word },
+    WrongType { expected: &'a Atom, actual: &'a Atom },
     /// The only write of the observed value failed.
     Failed(usize),
     /// The observed value was written only after the operation returned.
@@ -22,17 +22,17 @@ enum Cause<'a> {
 }
 
 /// Returns the register state that an operation observed, if any.
-fn observed_value(operation: &Operation) -> Option<Option<&Word>> {
-    match (&operation.call.verb, &operation.outcome) {
-        (Verb::Read, Outcome::Returned(Ret::Value(value))) => Some(value.as_ref()),
-        (Verb::Cas(old, _), Outcome::Returned(Ret::Done)) => Some(old.as_ref()),
+fn observed_value(operation: &Operation) -> Option<Option<&Atom>> {
+    match (&operation.call.command, &operation.outcome) {
+        (Command::Read, Outcome::Returned(Output::Value(value))) => Some(value.as_ref()),
+        (Command::Cas(old, _), Outcome::Returned(Output::Done)) => Some(old.as_ref()),
         _ => None,
     }
 }
 
-fn written_value(operation: &Operation) -> Option<&Word> {
-    match &operation.call.verb {
-        Verb::Write(value) | Verb::Cas(_, value) => Some(value),
+fn written_value(operation: &Operation) -> Option<&Atom> {
+    match &operation.call.command {
+        Command::Write(value) | Command::Cas(_, value) => Some(value),
         _ => None,
     }
 }
@@ -46,8 +46,9 @@ fn diagnose(history: &History, blamed: usize) -> Cause<'_> {
     };
     let index_of =
         |found: &Operation| operations.iter().position(|other| std::ptr::eq(other, found)).unwrap_or(blamed);
-    let is_non_register =
-        |other: &Operation| !matches!(other.call.verb, Verb::Read | Verb::Write(_) | Verb::Cas(..));
+    let is_non_register = |other: &Operation| {
+        !matches!(other.call.command, Command::Read | Command::Write(_) | Command::Cas(..))
+    };
     let Some(observed) = observed_value(culprit).filter(|_| !others().any(is_non_register)) else {
         return Cause::Other;
     };
@@ -82,7 +83,7 @@ fn diagnose(history: &History, blamed: usize) -> Cause<'_> {
 }
 
 /// Returns the value that an operation observed if it was never written and could be the initial value.
-pub(super) fn possible_initial_value(history: &History, blamed: usize) -> Option<Word> {
+pub(super) fn possible_initial_value(history: &History, blamed: usize) -> Option<Atom> {
     let Cause::Unwritten(value) = diagnose(history, blamed) else { return None };
     let operations = history.operations();
     let culprit = &operations[blamed];
@@ -135,9 +136,9 @@ pub(super) fn explain(history: &History, blamed: usize) -> String {
         Cause::Overwritten(index) => {
             tr!("`{operation}` saw a stale value: {write} completed before it began", write = cite(index))
         }
-        Cause::Other => match operations[blamed].call.verb {
-            Verb::Acquire => tr!("`{operation}` acquired a lock that was already held"),
-            Verb::Release => tr!("`{operation}` released a lock that wasn't held"),
+        Cause::Other => match operations[blamed].call.command {
+            Command::Acquire => tr!("`{operation}` acquired a lock that was already held"),
+            Command::Release => tr!("`{operation}` released a lock that wasn't held"),
             _ => tr!("no order of the operations explains `{operation}`"),
         },
     }

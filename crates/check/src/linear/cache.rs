@@ -125,18 +125,18 @@ impl Configurations {
 
     /// Adds a configuration and returns `true` if it's new. `set` must have fewer than 2^16 words.
     pub fn insert(&mut self, set: &[u64], state: u32) -> bool {
-        let full = set.iter().take_while(|&&word| word == u64::MAX).count();
-        let empty = set[full..].iter().rev().take_while(|&&word| word == 0).count();
-        let words = &set[full..set.len() - empty];
-        let head = u64::from(state) << 32 | (full as u64) << 16 | words.len() as u64;
+        let leading_ones = set.iter().take_while(|&&word| word == u64::MAX).count();
+        let trailing_zeros = set[leading_ones..].iter().rev().take_while(|&&word| word == 0).count();
+        let words = &set[leading_ones..set.len() - trailing_zeros];
+        let header = u64::from(state) << 32 | (leading_ones as u64) << 16 | words.len() as u64;
         self.index.grow_if_needed(|position| hash_words(entry(&self.arena, position)));
-        let hash = hash_words(std::iter::once(&head).chain(words));
-        let matches = |position| entry(&self.arena, position).eq(std::iter::once(&head).chain(words));
+        let hash = hash_words(std::iter::once(&header).chain(words));
+        let matches = |position| entry(&self.arena, position).eq(std::iter::once(&header).chain(words));
         match self.index.find(hash, matches) {
             Ok(_) => false,
             Err(slot) => {
                 self.index.fill(slot, self.arena.len() as u32);
-                self.arena.push(head);
+                self.arena.push(header);
                 self.arena.extend_from_slice(words);
                 true
             }
@@ -152,7 +152,7 @@ fn entry(arena: &[u64], position: u32) -> std::slice::Iter<'_, u64> {
 
 fn hash_words<'a>(words: impl Iterator<Item = &'a u64>) -> u64 {
     let mut hasher = StableHasher::new();
-    words.for_each(|&word| hasher.word(word));
+    words.for_each(|&word| hasher.write_word(word));
     hasher.finish()
 }
 
@@ -165,10 +165,10 @@ mod tests {
         let mut cache = Configurations::new();
         let sets: Vec<[u64; 3]> = (0..5_000u64).map(|i| [u64::MAX, i, i % 3]).collect();
         for state in 0..3 {
-            assert!(sets.iter().states(|set| cache.insert(set, state)));
+            assert!(sets.iter().all(|set| cache.insert(set, state)));
         }
         for state in 0..3 {
-            assert!(sets.iter().states(|set| !cache.insert(set, state)));
+            assert!(sets.iter().all(|set| !cache.insert(set, state)));
         }
         assert!(cache.insert(&[u64::MAX, 7, 1], 3), "different state");
         assert!(cache.insert(&[7, 1, 0], 0), "without the full word");
@@ -179,7 +179,7 @@ mod tests {
     fn interns_equal_states() {
         let mut states = StateInterner::new();
         let ids: Vec<u32> = (0..1_000).map(|i| states.intern(format!("{}", i % 500), 3)).collect();
-        assert!((0..500).states(|i| ids[i] == ids[i + 500] && ids[i] == i as u32));
+        assert!((0..500).all(|i| ids[i] == ids[i + 500] && ids[i] == i as u32));
         assert_eq!(states.get(499), "499");
         assert!(states.bytes() > 1_500);
     }

@@ -7,9 +7,9 @@
 use std::collections::{BTreeMap, VecDeque};
 
 use super::key::KeyCheck;
-use super::{Disorder, OrderVerdict};
+use super::{OrderVerdict, OrderViolation};
 use crate::history::History;
-use crate::spec::{Model, Word};
+use crate::spec::{Atom, Model};
 
 /// The number of search steps in one key's turn.
 const TURN_STEPS: u32 = 10_000;
@@ -19,7 +19,7 @@ const REFINEMENT_STEPS_PER_OPERATION: u64 = 50;
 
 /// A key that has no verdict yet.
 struct Task {
-    key: Word,
+    key: Atom,
     operations: Vec<usize>,
     /// Created on the key's first turn, and discarded if it has to start over.
     check: Option<KeyCheck>,
@@ -38,13 +38,13 @@ pub(super) struct KeyScheduler {
     refinement_steps_left: u64,
     /// A valid order for each key that passed.
     orders: Vec<Vec<usize>>,
-    earliest_violation: Option<Disorder>,
+    earliest_violation: Option<OrderViolation>,
     has_undecided_key: bool,
 }
 
 impl KeyScheduler {
     pub fn new(history: &History, model: Model, memory_limit: usize) -> KeyScheduler {
-        let mut keys: BTreeMap<Word, Vec<usize>> = BTreeMap::new();
+        let mut keys: BTreeMap<Atom, Vec<usize>> = BTreeMap::new();
         for (index, operation) in history.operations().iter().enumerate() {
             keys.entry(operation.call.key.clone()).or_default().push(index);
         }
@@ -110,11 +110,11 @@ impl KeyScheduler {
         let allowed = self.steps_left_in_turn.min(*budget);
         let mut unused = allowed;
         let verdict = check.run_for(history, &mut unused);
-        let used = allowed - unused;
-        *budget -= used;
-        self.steps_left_in_turn -= used;
+        let steps_taken = allowed - unused;
+        *budget -= steps_taken;
+        self.steps_left_in_turn -= steps_taken;
         if failing_prefix.is_some() {
-            self.refinement_steps_left = self.refinement_steps_left.saturating_sub(u64::from(used));
+            self.refinement_steps_left = self.refinement_steps_left.saturating_sub(u64::from(steps_taken));
         }
         self.bytes += check.bytes();
         verdict
@@ -123,7 +123,7 @@ impl KeyScheduler {
     fn record(&mut self, verdict: OrderVerdict) {
         match verdict {
             OrderVerdict::Holds { order } => self.orders.push(order),
-            OrderVerdict::Broken(violation) => {
+            OrderVerdict::Violated(violation) => {
                 self.earliest_violation = Some(violation);
                 // Restart the remaining keys on the shorter prefix.
                 self.active.iter_mut().for_each(|task| task.check = None);
@@ -137,7 +137,7 @@ impl KeyScheduler {
     fn conclude(&mut self, history: &History) -> OrderVerdict {
         if let Some(mut violation) = self.earliest_violation.take() {
             violation.shortest &= !self.has_undecided_key;
-            return OrderVerdict::Broken(violation);
+            return OrderVerdict::Violated(violation);
         }
         if self.has_undecided_key {
             return OrderVerdict::Undecided { bytes: self.memory_limit };

@@ -30,8 +30,8 @@ pub(super) struct SearchOp<C, R> {
 /// The result of a search.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum SearchResult {
-    Order,
-    NoOrder,
+    Found,
+    Exhausted,
     /// The search reached its memory limit.
     OutOfMemory,
 }
@@ -130,7 +130,7 @@ impl<S: Spec> OrderSearch<S> {
 
     /// Returns the history indices of the operations linearized so far.
     pub fn order(&self) -> Vec<usize> {
-        self.path.iter().map(|linearized| self.ops[linearized.op as usize].operation).collect()
+        self.path.iter().map(|frame| self.ops[frame.op as usize].operation).collect()
     }
 
     pub fn deepest(&self) -> &DeadEnd {
@@ -148,7 +148,7 @@ impl<S: Spec> OrderSearch<S> {
 
     fn advance(&mut self) -> Option<SearchResult> {
         if self.remaining == 0 {
-            return Some(SearchResult::Order);
+            return Some(SearchResult::Found);
         }
         if self.cursor == self.lists.end(self.list) {
             return self.next_list();
@@ -180,7 +180,7 @@ impl<S: Spec> OrderSearch<S> {
     fn next_state(&mut self, op: u32) -> Option<u32> {
         let SearchOp { call, result, .. } = &self.ops[op as usize];
         let before = self.states.get(self.state);
-        let after = self.spec.after(before, call, result.as_ref())?;
+        let after = self.spec.try_apply(before, call, result.as_ref())?;
         if after == *before {
             return Some(self.state);
         }
@@ -229,7 +229,7 @@ impl<S: Spec> OrderSearch<S> {
     fn backtrack(&mut self) -> Option<SearchResult> {
         loop {
             let Some(Frame { op, before, list, forced }) = self.path.pop() else {
-                return Some(SearchResult::NoOrder);
+                return Some(SearchResult::Exhausted);
             };
             let required = self.ops[op as usize].returned.is_some();
             self.lists.relink(op, required);
@@ -268,7 +268,7 @@ struct Lists {
     /// Entry 2i is the invocation of operation i, and 2i+1 is its return. One sentinel per list follows.
     next: Vec<u32>,
     prev: Vec<u32>,
-    ops: u32,
+    op_count: u32,
     count: u32,
 }
 
@@ -276,7 +276,8 @@ impl Lists {
     fn new<C, R>(ops: &[SearchOp<C, R>], count: u32) -> Lists {
         let entries = 2 * ops.len() + count as usize;
         let self_links: Vec<u32> = (0..entries as u32).collect();
-        let mut lists = Lists { next: self_links.clone(), prev: self_links, ops: ops.len() as u32, count };
+        let mut lists =
+            Lists { next: self_links.clone(), prev: self_links, op_count: ops.len() as u32, count };
         let mut events: Vec<(u32, u32, u32)> = vec![];
         for (i, op) in (0u32..).zip(ops) {
             events.push((op.invoked, 2 * i, op.list));
@@ -293,7 +294,7 @@ impl Lists {
     }
 
     fn end(&self, list: u32) -> u32 {
-        2 * self.ops + list
+        2 * self.op_count + list
     }
 
     fn first(&self, list: u32) -> u32 {

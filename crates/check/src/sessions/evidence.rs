@@ -1,83 +1,94 @@
-//! What breaks causal consistency, and evidence in words.
+//! Finds the patterns that violate causal consistency, and explains violations.
+
+use faultline_i18n::tr;
 
 use super::node::{Node, Source};
-use super::{Guarantee, Sessions, Violation};
+use super::{Guarantee, SessionChecker, Violation};
 
-impl Sessions<'_> {
-    /// Evidence: the write that the read misses comes first of `nodes`, the read last.
+impl SessionChecker<'_> {
+    /// Builds a violation from a chain of nodes that starts with the missed write and ends with the read.
     pub(super) fn violation(&self, guarantee: Guarantee, nodes: &[usize], source: Source) -> Violation {
-        let mut operations: Vec<usize> = nodes.iter().map(|&node| self.nodes[node].place).collect();
+        let mut operations: Vec<usize> = nodes.iter().map(|&node| self.nodes[node].index).collect();
         operations.dedup();
         if let Source::Write(write) = source {
-            operations.insert(0, self.nodes[write].place);
+            operations.insert(0, self.nodes[write].index);
         }
-        let [due, .., read] = *nodes else { unreachable!("evidence names a write and a read") };
-        let (due, read) = (self.text(due), self.text(read));
-        let nothing = source == Source::Nothing;
-        let what = if nothing { "finds nothing" } else { "shows something older" };
-        let than = if nothing {
-            "finds nothing, not even the first"
-        } else {
-            "shows something older than the first"
+        let [missed, .., read] = *nodes else { unreachable!("the chain contains a write and a read") };
+        let (write, read) = (self.describe(missed), self.describe(read));
+        let stale_read = match source {
+            Source::Initial => tr!("`{read}` found no value"),
+            _ => tr!("`{read}` returned an older value"),
         };
-        let sentence = match guarantee {
-            Guarantee::Causal => format!("`{due}` is causally before `{read}`, which {what}"),
-            Guarantee::ReadYourWrites => format!("after `{due}`, `{read}` {what}"),
+        let explanation = match guarantee {
+            Guarantee::Causal => tr!("{stale_read}, although `{write}` causally precedes it"),
+            Guarantee::ReadYourWrites => tr!("after `{write}`, {stale_read}"),
             Guarantee::MonotonicReads => {
-                format!("after `{}` had shown `{due}`, `{read}` {what}", self.text(nodes[1]))
-            }
-            Guarantee::MonotonicWrites | Guarantee::WritesFollowReads => {
-                let (second, shown) = (self.text(nodes[1]), self.text(nodes[2]));
-                let writes = guarantee == Guarantee::MonotonicWrites;
-                let came = if writes { "came before" } else { "had been read before" };
-                format!(
-                    "`{due}` {came} `{second}`, and although `{shown}` had shown the second, `{read}` {than}"
+                tr!(
+                    "after `{earlier_read}` observed `{write}`, {stale_read}",
+                    earlier_read = self.describe(nodes[1])
                 )
             }
+            Guarantee::MonotonicWrites => tr!(
+                "`{earlier_read}` observed `{later_write}`, which followed `{write}`, but {stale_read}",
+                later_write = self.describe(nodes[1]),
+                earlier_read = self.describe(nodes[2])
+            ),
+            Guarantee::WritesFollowReads => tr!(
+                "`{earlier_read}` observed `{later_write}`, whose writer had seen `{write}`, but {stale_read}",
+                later_write = self.describe(nodes[1]),
+                earlier_read = self.describe(nodes[2])
+            ),
         };
-        Violation { operations, sentence }
+        Violation { operations, explanation }
     }
 
-    /// Operations that are causally before themselves.
-    pub(super) fn cycle(&self) -> Option<Violation> {
-        let node = (0..self.nodes.len()).find(|&node| self.before.reaches(node, node))?;
-        let path = self.before.path(node, node);
-        let texts: Vec<String> = path[1..].iter().map(|&node| format!("`{}`", self.text(node))).collect();
-        let operations = path[1..].iter().map(|&node| self.nodes[node].place).collect();
-        let sentence =
-            format!("each of these is before the next, and the last before the first: {}", texts.join(", "));
-        Some(Violation { operations, sentence })
+    /// Finds a cycle in the causal order.
+    pub(super) fn find_cycle(&self) -> Option<Violation> {
+        let node = (0..self.nodes.len()).find(|&node| self.causal_order.reaches(node, node))?;
+        let path = self.causal_order.shortest_path(node, node);
+        let labels: Vec<String> =
+            path[1..].iter().map(|&node| format!("`{}`", self.describe(node))).collect();
+        let operations = path[1..].iter().map(|&node| self.nodes[node].index).collect();
+        let explanation = tr!("the causal order has a cycle: {cycle}", cycle = labels.join(", "));
+        Some(Violation { operations, explanation })
     }
 
-    /// A read of a value that nobody wrote.
-    pub(super) fn thin_air(&self) -> Option<Violation> {
-        let node = self.nodes.iter().find(|node| node.read == Some(Source::Nowhere))?;
-        let sentence = format!("`{}` shows a value that nobody wrote", self.all[node.place].describe());
-        Some(Violation { operations: vec![node.place], sentence })
+    /// Finds a read of a value that was never written.
+    pub(super) fn find_thin_air_read(&self) -> Option<Violation> {
+        let node = self.nodes.iter().find(|node| node.read == Some(Source::ThinAir))?;
+        let explanation = tr!(
+            "`{read}` returned a value that was never written",
+            read = self.operations[node.index].describe()
+        );
+        Some(Violation { operations: vec![node.index], explanation })
     }
 
-    /// A read of what was overwritten before it, or of nothing although something was written before it.
-    pub(super) fn overwritten(&self) -> Option<Violation> {
+    /// Finds a read that returns an overwritten or initial value despite a causally preceding write.
+    pub(super) fn find_overwritten_read(&self) -> Option<Violation> {
         for (read, source) in self.readers() {
-            let is_due = |&due: &usize| {
-                let Node { writes, key, .. } = self.nodes[due];
-                writes && key == self.nodes[read].key && due != read && self.before.reaches(due, read)
+            let is_preceding_write = |&write: &usize| {
+                let Node { is_write, key, .. } = self.nodes[write];
+                is_write
+                    && key == self.nodes[read].key
+                    && write != read
+                    && self.causal_order.reaches(write, read)
             };
-            let newer_than = |write: usize, due: usize| due != write && self.before.reaches(write, due);
-            let missed = (0..self.nodes.len()).filter(is_due).find(|&due| match source {
-                Source::Nothing => true,
-                Source::Write(write) => newer_than(write, due),
-                Source::Nowhere => false,
+            let is_overwritten_by =
+                |write: usize, later: usize| later != write && self.causal_order.reaches(write, later);
+            let missed = (0..self.nodes.len()).filter(is_preceding_write).find(|&candidate| match source {
+                Source::Initial => true,
+                Source::Write(write) => is_overwritten_by(write, candidate),
+                Source::ThinAir => false,
             });
-            let Some(due) = missed else { continue };
+            let Some(required) = missed else { continue };
             let mut path = match source {
-                Source::Write(write) => self.before.path(write, due),
-                _ => vec![due],
+                Source::Write(write) => self.causal_order.shortest_path(write, required),
+                _ => vec![required],
             };
-            path.extend(self.before.path(due, read).into_iter().skip(1));
-            let operations = path.into_iter().map(|node| self.nodes[node].place).collect();
-            let sentence = self.violation(Guarantee::Causal, &[due, read], source).sentence;
-            return Some(Violation { operations, sentence });
+            path.extend(self.causal_order.shortest_path(required, read).into_iter().skip(1));
+            let operations = path.into_iter().map(|node| self.nodes[node].index).collect();
+            let explanation = self.violation(Guarantee::Causal, &[required, read], source).explanation;
+            return Some(Violation { operations, explanation });
         }
         None
     }

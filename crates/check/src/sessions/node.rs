@@ -1,40 +1,39 @@
-//! Who wrote and who read what: the operations of a history that took effect, or may have.
+//! Builds the nodes of the causal graph and resolves which write each read observed.
 
 use std::collections::BTreeMap;
 
-use super::{MAX_JUDGED, Unjudged};
+use super::{MAX_OPERATIONS, UnsupportedHistory};
 use crate::history::{Operation, Outcome};
-use crate::spec::{Ret, Verb, Word};
+use crate::spec::{Atom, Command, Output};
 
-/// An operation that took effect, or may have.
+/// An operation that took effect or may have.
 #[derive(Clone, Debug)]
 pub(super) struct Node {
-    /// Its place in the history.
-    pub place: usize,
-    /// Its key's number.
+    /// The operation's index in the history.
+    pub index: usize,
+    /// The interned key.
     pub key: u32,
-    /// Its process's number.
+    /// The interned process name.
     pub process: u32,
-    /// Whether it writes.
-    pub writes: bool,
-    /// What it read, if anything.
+    pub is_write: bool,
+    /// The source of the value that the operation read, if it read one.
     pub read: Option<Source>,
 }
 
-/// Where a value that was read comes from.
+/// The origin of a value that was read.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Source {
-    /// Nothing had been written.
-    Nothing,
-    /// The node that wrote it.
+    /// The initial, empty value.
+    Initial,
+    /// The write at this node index.
     Write(usize),
-    /// Nobody wrote it.
-    Nowhere,
+    /// A value that was never written.
+    ThinAir,
 }
 
 impl Node {
-    /// The node that wrote what this one read, if any did.
-    pub(super) fn source(&self) -> Option<usize> {
+    /// Returns the index of the write that this node read from, if any.
+    pub(super) fn read_from(&self) -> Option<usize> {
         match self.read {
             Some(Source::Write(write)) => Some(write),
             _ => None,
@@ -42,54 +41,56 @@ impl Node {
     }
 }
 
-/// The nodes of a history.
-pub(super) fn nodes(all: &[Operation]) -> Result<Vec<Node>, Unjudged> {
-    if all.len() > MAX_JUDGED {
-        return Err(Unjudged::TooMany(all.len()));
+/// Builds a node for each operation that took effect or may have.
+pub(super) fn build_nodes(operations: &[Operation]) -> Result<Vec<Node>, UnsupportedHistory> {
+    if operations.len() > MAX_OPERATIONS {
+        return Err(UnsupportedHistory::TooLong(operations.len()));
     }
-    let mut keys: BTreeMap<&Word, u32> = BTreeMap::new();
-    let mut processes: BTreeMap<&Word, u32> = BTreeMap::new();
-    let mut writers: BTreeMap<(u32, &Word), usize> = BTreeMap::new();
-    let (mut nodes, mut values) = (vec![], vec![]);
-    for (place, operation) in all.iter().enumerate() {
-        let (writes, reads) = match &operation.call.verb {
-            Verb::Read => (
+    let mut keys: BTreeMap<&Atom, u32> = BTreeMap::new();
+    let mut processes: BTreeMap<&Atom, u32> = BTreeMap::new();
+    let mut writers: BTreeMap<(u32, &Atom), usize> = BTreeMap::new();
+    let (mut nodes, mut read_values) = (vec![], vec![]);
+    for (index, operation) in operations.iter().enumerate() {
+        let (written, read_value) = match &operation.call.command {
+            Command::Read => (
                 None,
-                operation.result().and_then(|ret| match ret {
-                    Ret::Value(value) => Some(value),
-                    Ret::Done | Ret::Mismatch => None,
+                operation.result().and_then(|output| match output {
+                    Output::Value(value) => Some(value),
+                    Output::Done | Output::Mismatch => None,
                 }),
             ),
-            Verb::Write(value) => (Some(value), None),
-            Verb::Cas(old, new) => (Some(new), operation.returned.map(|_| old)),
+            Command::Write(value) => (Some(value), None),
+            Command::Cas(old, new) => (Some(new), operation.returned.map(|_| old)),
             _ => {
-                return Err(Unjudged::Verb(operation.call.to_string()));
+                return Err(UnsupportedHistory::UnsupportedOperation(operation.call.to_string()));
             }
         };
-        let unseen = operation.outcome == Outcome::Unknown && writes.is_none();
-        if unseen || matches!(operation.outcome, Outcome::Failed | Outcome::Returned(Ret::Mismatch)) {
+        let is_unanswered_read = operation.outcome == Outcome::Unknown && written.is_none();
+        if is_unanswered_read
+            || matches!(operation.outcome, Outcome::Failed | Outcome::Returned(Output::Mismatch))
+        {
             continue;
         }
-        let (known_keys, known_processes) = (keys.len() as u32, processes.len() as u32);
-        let key = *keys.entry(&operation.call.key).or_insert(known_keys);
-        let process = *processes.entry(&operation.process).or_insert(known_processes);
-        let other = writes.and_then(|value| writers.insert((key, value), nodes.len()));
-        if let Some(other) = other {
-            let other: &Node = &nodes[other];
-            let (first, second) = (all[other.place].describe(), operation.describe());
-            return Err(Unjudged::Repeated { first, second });
+        let (next_key, next_process) = (keys.len() as u32, processes.len() as u32);
+        let key = *keys.entry(&operation.call.key).or_insert(next_key);
+        let process = *processes.entry(&operation.process).or_insert(next_process);
+        let duplicate = written.and_then(|value| writers.insert((key, value), nodes.len()));
+        if let Some(duplicate) = duplicate {
+            let first_writer: &Node = &nodes[duplicate];
+            let (first, second) = (operations[first_writer.index].describe(), operation.describe());
+            return Err(UnsupportedHistory::DuplicateValue { first, second });
         }
-        nodes.push(Node { place, key, process, writes: writes.is_some(), read: None });
-        values.push(reads);
+        nodes.push(Node { index, key, process, is_write: written.is_some(), read: None });
+        read_values.push(read_value);
     }
-    for (node, value) in nodes.iter_mut().zip(values) {
+    for (node, value) in nodes.iter_mut().zip(read_values) {
         node.read = value.map(|value| {
             match value.as_ref().map(|value| (value, writers.get(&(node.key, value)))) {
-                None => Source::Nothing,
+                None => Source::Initial,
                 Some((_, Some(&write))) => Source::Write(write),
-                // In a store no value and the empty text are the same.
-                Some((value, None)) if value.is_empty() => Source::Nothing,
-                Some((_, None)) => Source::Nowhere,
+                // A key-value store returns the empty string for a missing key.
+                Some((value, None)) if value.is_empty() => Source::Initial,
+                Some((_, None)) => Source::ThinAir,
             }
         });
     }

@@ -1,38 +1,36 @@
-//! ABD without its write-back lets a later read return an older value; with it, nothing breaks within the
-//! same bounds.
+//! Model-checks the ABD register. Without write-back, a later read can return an older value.
 
 use faultline_check::Bounds;
 use faultline_protocols::abd_register::AbdRegister;
 use faultline_sim::World;
 
-use crate::within::{exhausted, found, requests, world};
+use crate::support::{expect_safe, expect_violation, requests, world};
 
-fn asked(set: &[(&str, &str)], asked: &[&str]) -> (World<AbdRegister>, Bounds) {
-    let world = world::<AbdRegister>(3, set);
-    let requests = requests(&world, asked);
+fn setup(knobs: &[(&str, &str)], specs: &[&str]) -> (World<AbdRegister>, Bounds) {
+    let world = world::<AbdRegister>(3, knobs);
+    let requests = requests(&world, specs);
     (world, Bounds { timeouts: 0, requests, ..Bounds::default() })
 }
 
 #[test]
-fn without_write_back_a_later_read_returns_the_older_value() {
-    let (world, bounds) = asked(&[("write-back", "off")], &["W1: write x=red", "R1: read x", "R2: read x"]);
+fn skipping_write_back_allows_new_old_inversion() {
+    let (world, bounds) = setup(&[("write-back", "off")], &["W1: write x=red", "R1: read x", "R2: read x"]);
     for property in ["no-new-old-inversion", "linearizable"] {
-        // M16's par.
-        assert_eq!(found(&world, property, bounds.clone()).steps, 12);
+        assert_eq!(expect_violation(&world, property, bounds.clone()).steps, 12);
     }
 }
 
-/// One reader twice: what it reads first, its second read must not take back.
-const WRITE_AND_ONE_READER: [&str; 3] = ["W1: write x=red", "R1: read x", "R1: read x"];
+/// One write and two reads by the same client, enough to expose a new/old inversion.
+const WRITE_AND_TWO_READS: [&str; 3] = ["W1: write x=red", "R1: read x", "R1: read x"];
 
 #[test]
-fn without_write_back_an_acknowledged_write_is_still_found() {
-    let (world, bounds) = asked(&[("write-back", "off"), ("readers", "1")], &WRITE_AND_ONE_READER);
-    assert_eq!(exhausted(&world, Some("no-stale-read"), bounds), 26_732);
+fn acknowledged_write_is_visible_without_write_back() {
+    let (world, bounds) = setup(&[("write-back", "off"), ("readers", "1")], &WRITE_AND_TWO_READS);
+    assert_eq!(expect_safe(&world, Some("no-stale-read"), bounds), 26_732);
 }
 
 #[test]
-fn with_write_back_nothing_breaks_within_one_write_and_two_reads() {
-    let (world, bounds) = asked(&[("readers", "1")], &WRITE_AND_ONE_READER);
-    assert_eq!(exhausted(&world, None, bounds), 46_912);
+fn safe_with_write_back() {
+    let (world, bounds) = setup(&[("readers", "1")], &WRITE_AND_TWO_READS);
+    assert_eq!(expect_safe(&world, None, bounds), 46_912);
 }

@@ -1,44 +1,43 @@
-//! A lease by clocks: two clients never believe that they hold the lock if the margin covers how far the
-//! clocks run apart (Gray and Cheriton 1989), and they do if it does not. Timers fire in the order of the
-//! nodes' clocks; messages take as long as they like; nobody stands still.
+//! Model-checks leases under bounded clock drift (Gray and Cheriton, 1989). Two clients can both believe
+//! they hold the lock only if the safety margin is too small for the drift. In these searches, timers fire in
+//! clock order, message delays are arbitrary, and nodes never pause.
 
 use faultline_check::Bounds;
 use faultline_protocols::lease_lock::LeaseLock;
 use faultline_sim::{Action, AnyWorld, World};
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-/// Two clients that each ask once for a lease of 10 s. The first one's clock runs `drift` millionths fast.
-fn lock(margin: &str, drift: i32) -> (World<LeaseLock>, Bounds) {
+/// Sets up two clients that each request a 10 s lease once. C1's clock runs fast by `drift_ppm`.
+fn setup(margin: &str, drift_ppm: i32) -> (World<LeaseLock>, Bounds) {
     let mut world = world::<LeaseLock>(2, &[("retry", "0s"), ("margin", margin)]);
-    let first = world.cast().find("C1").expect("a client");
-    if drift != 0 {
-        world.apply(&Action::Drift(first, drift)).expect("its clock can drift");
+    let c1 = world.cast().find("C1").unwrap();
+    if drift_ppm != 0 {
+        world.apply(&Action::Drift(c1, drift_ppm)).unwrap();
     }
     let requests = requests(&world, &["C1: lock", "C2: lock"]);
     (world, Bounds { timeouts: 4, clocks: true, requests, ..Bounds::default() })
 }
 
 #[test]
-fn a_margin_that_covers_the_drift_keeps_beliefs_apart() {
-    for (margin, drift) in [("1ms", 0), ("1ms", 100_000), ("1200ms", -100_000)] {
-        let (world, bounds) = lock(margin, drift);
-        exhausted(&world, Some("exclusion-of-belief"), bounds);
+fn sufficient_margin_keeps_single_holder() {
+    for (margin, drift_ppm) in [("1ms", 0), ("1ms", 100_000), ("1200ms", -100_000)] {
+        let (world, bounds) = setup(margin, drift_ppm);
+        expect_safe(&world, Some("single-lock-holder"), bounds);
     }
 }
 
-/// M29: par 5 in a model where the lease is there at the beginning.
 #[test]
-fn a_clock_that_is_slower_than_the_margin_covers_does_not() {
-    let (world, bounds) = lock("900ms", -100_000);
-    // C1's clock needs 9.1 s · 10/9 = 10.1 s for what the lock service counts as 10 s.
-    assert_eq!(found(&world, "exclusion-of-belief", bounds).steps, 7);
+fn drift_beyond_margin_allows_two_holders() {
+    let (world, bounds) = setup("900ms", -100_000);
+    // C1 holds the lease for 9.1 s on its slow clock, which is 10.1 s of real time. The lease lasts 10 s.
+    assert_eq!(expect_violation(&world, "single-lock-holder", bounds).steps, 7);
 }
 
-/// Where timers may fire at any time no margin is large enough.
+/// If timers can fire at any time, no margin is large enough.
 #[test]
-fn without_clocks_no_margin_helps() {
-    let (world, bounds) = lock("9s", 0);
-    found(&world, "exclusion-of-belief", Bounds { clocks: false, ..bounds });
+fn no_margin_suffices_with_unbounded_drift() {
+    let (world, bounds) = setup("9s", 0);
+    expect_violation(&world, "single-lock-holder", Bounds { clocks: false, ..bounds });
 }

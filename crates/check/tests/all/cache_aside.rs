@@ -1,38 +1,37 @@
-//! A cache filled by its readers: M10, one that takes a copy whatever has changed since it was fetched.
+//! Model-checks the cache-aside race in which a reader fills the cache with a stale value.
 
 use faultline_check::Bounds;
 use faultline_protocols::cache_aside::CacheAside;
 use faultline_sim::{Action, AnyWorld, World};
 
-use crate::within::{self, exhausted, found, requests};
+use crate::support::{self, expect_safe, expect_violation, requests};
 
-/// One reader has just heard that the cache has nothing, and the database is about to change.
-fn missed(leases: &str) -> (World<CacheAside>, Bounds) {
-    let mut world: World<CacheAside> = within::world(1, &[("leases", leases)]);
-    let reader = world.cast().find("S1").expect("a reader");
-    world.apply(&Action::Invoke(reader, "read".to_owned())).expect("it can be asked");
+/// Sets up a reader that has just had a cache miss, with a database write pending.
+fn after_cache_miss(leases: &str) -> (World<CacheAside>, Bounds) {
+    let mut world: World<CacheAside> = support::world(1, &[("leases", leases)]);
+    let reader = world.cast().find("S1").unwrap();
+    world.apply(&Action::Invoke(reader, "read".to_owned())).unwrap();
     for kind in ["Get", "Miss"] {
-        let flight = world.view().flights.iter().find(|flight| flight.kind == kind).map(|flight| flight.msg);
-        world.apply(&Action::Deliver(flight.expect(kind))).expect("it arrives");
+        let id =
+            world.view().in_flight.iter().find(|message| message.kind == kind).map(|message| message.msg_id);
+        world.apply(&Action::Deliver(id.expect(kind))).unwrap();
     }
     let requests = requests(&world, &["D: write new"]);
     (world, Bounds { requests, ..Bounds::default() })
 }
 
-/// M10, par 5: the question to the database, the change, the old answer, and that the copy is thrown away before it is
-/// left there.
+/// The reader fetches the old value, and the write's invalidation reaches the cache before the reader's fill.
 #[test]
-fn without_leases_an_old_answer_stays_in_the_cache_for_ever() {
-    let (world, bounds) = missed("off");
-    let run = found(&world, "same-in-the-end", bounds);
-    assert_eq!(run.steps, 5);
+fn stale_fill_persists_without_leases() {
+    let (world, bounds) = after_cache_miss("off");
+    let counterexample = expect_violation(&world, "cache-consistent", bounds);
+    assert_eq!(counterexample.steps, 5);
 }
 
-/// Its twin, to the end, also when messages arrive twice.
 #[test]
-fn with_leases_the_old_answer_is_refused() {
-    let (world, bounds) = missed("on");
-    assert_eq!(exhausted(&world, Some("same-in-the-end"), bounds.clone()), 18);
-    let twice = Bounds { duplicates: 1, ..bounds };
-    assert!(exhausted(&world, Some("same-in-the-end"), twice) > 18);
+fn leases_reject_stale_fill() {
+    let (world, bounds) = after_cache_miss("on");
+    assert_eq!(expect_safe(&world, Some("cache-consistent"), bounds.clone()), 18);
+    let with_duplicates = Bounds { duplicates: 1, ..bounds };
+    assert!(expect_safe(&world, Some("cache-consistent"), with_duplicates) > 18);
 }

@@ -1,31 +1,31 @@
-//! Where any server answers, a dirty version must not be answered unasked, and neither must the one before it.
+//! Model-checks reads in chain replication. A server with a dirty version must consult the tail before it
+//! returns either that version or the last clean one.
 
 use faultline_check::Bounds;
 use faultline_protocols::chain_replication::Node;
 
-use crate::within::{exhausted, found, requests, world};
+use crate::support::{expect_safe, expect_violation, requests, world};
 
-fn bounds(reads: &str) -> (faultline_sim::World<Node>, Bounds) {
+fn setup(reads: &str) -> (faultline_sim::World<Node>, Bounds) {
     let world = world::<Node>(3, &[("reads", reads)]);
     let requests = requests(&world, &["C2: write x=red", "C1: read x", "C3: read x"]);
     (world, Bounds { timeouts: 0, requests, ..Bounds::default() })
 }
 
-/// M18 and M19. An independent model needs 7 steps, in which an operation begins with its first message; here
-/// asking a client is a step of its own.
+/// Each invocation counts as a step, in addition to the deliveries.
 #[test]
-fn whoever_answers_unasked_can_be_wrong() {
+fn local_reads_violate_linearizability() {
     for (reads, steps) in [("latest", 8), ("clean", 8)] {
-        let (world, bounds) = bounds(reads);
-        assert_eq!(found(&world, "linearizable", bounds).steps, steps, "{reads}");
+        let (world, bounds) = setup(reads);
+        assert_eq!(expect_violation(&world, "linearizable", bounds).steps, steps, "{reads}");
     }
 }
 
-/// The independent model has 247 states: it has no clients with requests and answers on their way.
+/// The state counts include client requests and responses in flight.
 #[test]
-fn whoever_asks_the_tail_is_right() {
+fn reads_through_tail_are_safe() {
     for (reads, states) in [("tail", 2_212), ("any", 3_216)] {
-        let (world, bounds) = bounds(reads);
-        assert_eq!(exhausted(&world, None, bounds), states, "{reads}");
+        let (world, bounds) = setup(reads);
+        assert_eq!(expect_safe(&world, None, bounds), states, "{reads}");
     }
 }

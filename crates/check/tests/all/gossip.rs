@@ -1,15 +1,15 @@
-//! Gossip: M09, a tombstone that is thrown away before everybody holds it.
+//! Model-checks gossip deletes. Discarding a tombstone before every replica has it resurrects the key.
 
 use faultline_check::Bounds;
 use faultline_protocols::gossip::Gossip;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-/// Two replicas that hold one key, compared entry by entry, and a delete.
-fn delete(wait_for_all: &str, timeouts: u8) -> (World<Gossip>, Bounds) {
-    let set = [
+/// Sets up two replicas with one key, full anti-entropy without Merkle trees, and a pending delete.
+fn setup(wait_for_all: &str, timeouts: u8) -> (World<Gossip>, Bounds) {
+    let knobs = [
         ("mode", "off"),
         ("keys", "1"),
         ("depth", "0"),
@@ -18,32 +18,32 @@ fn delete(wait_for_all: &str, timeouts: u8) -> (World<Gossip>, Bounds) {
         ("grace", "10s"),
         ("wait-for-all", wait_for_all),
     ];
-    let world = world::<Gossip>(2, &set);
+    let world = world::<Gossip>(2, &knobs);
     let requests = requests(&world, &["S1: delete k1"]);
     (world, Bounds { timeouts, requests, ..Bounds::default() })
 }
 
-/// M09, par 3, where databases are compared in one step; here a timer and a message, so 4: the delete, the
-/// tombstone’s end, the comparison begins, and its entries arrive.
+/// The counterexample has four steps: a site deletes the key, the tombstone expires, anti-entropy starts, and
+/// the old entry arrives.
 #[test]
-fn a_tombstone_that_goes_too_early_brings_the_key_back() {
-    let (world, bounds) = delete("off", 2);
-    assert_eq!(found(&world, "no-resurrection", bounds).steps, 4);
+fn early_tombstone_expiry_resurrects_key() {
+    let (world, bounds) = setup("off", 2);
+    assert_eq!(expect_violation(&world, "no-resurrection", bounds).steps, 4);
 }
 
-/// Its twin, within more timeouts than it takes, also when messages arrive twice.
+/// Allows more timeouts than the counterexample above needs.
 #[test]
-fn a_tombstone_that_waits_for_everybody_does_not() {
-    let (world, bounds) = delete("on", 4);
-    assert_eq!(exhausted(&world, Some("no-resurrection"), bounds.clone()), 16_192);
-    let twice = Bounds { timeouts: 3, duplicates: 1, ..bounds };
-    assert_eq!(exhausted(&world, Some("no-resurrection"), twice), 19_134);
+fn waiting_for_all_replicas_prevents_resurrection() {
+    let (world, bounds) = setup("on", 4);
+    assert_eq!(expect_safe(&world, Some("no-resurrection"), bounds.clone()), 16_192);
+    let with_duplicates = Bounds { timeouts: 3, duplicates: 1, ..bounds };
+    assert_eq!(expect_safe(&world, Some("no-resurrection"), with_duplicates), 19_134);
 }
 
-/// What is assumed: that entries do not outlive the process which they were sent to, as on a connection. A
-/// site that restarts does not know any more which entries have been overtaken.
+/// The protocol assumes that messages don't outlive their recipient's process, as with TCP. A restarted
+/// replica can no longer tell which in-flight entries are obsolete.
 #[test]
-fn entries_from_before_a_restart_bring_the_key_back_all_the_same() {
-    let (world, bounds) = delete("on", 3);
-    assert_eq!(found(&world, "no-resurrection", Bounds { restarts: 1, ..bounds }).steps, 7);
+fn entries_sent_before_restart_resurrect_key() {
+    let (world, bounds) = setup("on", 3);
+    assert_eq!(expect_violation(&world, "no-resurrection", Bounds { restarts: 1, ..bounds }).steps, 7);
 }

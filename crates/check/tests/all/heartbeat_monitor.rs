@@ -1,33 +1,33 @@
-//! No monitor is accurate where messages take as long as they like: silence is all that it has.
+//! Model-checks the heartbeat monitor. With unbounded message delays, no timeout-based detector is accurate.
 
 use faultline_check::Bounds;
 use faultline_protocols::heartbeat_monitor::HeartbeatMonitor;
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
 #[test]
-fn one_timer_that_is_too_early_is_enough() {
+fn one_early_timeout_violates_accuracy() {
     let monitor = world::<HeartbeatMonitor>(3, &[]);
-    assert_eq!(found(&monitor, "accuracy", Bounds::default()).steps, 1);
-    let all = world::<HeartbeatMonitor>(3, &[("watch", "all")]);
-    assert_eq!(found(&all, "one-view", Bounds::default()).steps, 1);
+    assert_eq!(expect_violation(&monitor, "accuracy", Bounds::default()).steps, 1);
+    let all_to_all = world::<HeartbeatMonitor>(3, &[("watch", "all")]);
+    assert_eq!(expect_violation(&all_to_all, "consistent-views", Bounds::default()).steps, 1);
 }
 
-/// Declared dead, asked to write, written: three steps, and no fault at all.
+/// The node is declared dead, receives a request and performs the write. No fault is needed.
 #[test]
-fn the_dead_go_on_writing() {
+fn node_declared_dead_keeps_writing() {
     let world = world::<HeartbeatMonitor>(3, &[]);
     let requests = requests(&world, &["C2: write blue"]);
     let bounds = Bounds { timeouts: 1, requests, ..Bounds::default() };
-    assert_eq!(found(&world, "the-dead-are-silent", bounds).steps, 3);
+    assert_eq!(expect_violation(&world, "no-zombie-writes", bounds).steps, 3);
 }
 
-/// Without the guess there is no wrong guess, and a crash is never noticed.
+/// Without timeouts the monitor never suspects a live node, but it also never detects a crash.
 #[test]
-fn who_never_loses_patience_is_never_wrong() {
+fn safe_without_timeouts() {
     let world = world::<HeartbeatMonitor>(2, &[]);
     let requests = requests(&world, &["C1: write red", "C2: write blue"]);
     let bounds = Bounds { timeouts: 0, crashes: 1, requests, ..Bounds::default() };
-    assert_eq!(exhausted(&world, None, bounds), 1_026);
+    assert_eq!(expect_safe(&world, None, bounds), 1_026);
 }

@@ -5,7 +5,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use faultline_check::history::{Analysis, Options, Report, Trouble, Verdict, Workload};
+use faultline_check::history::{Analysis, HistoryErrorKind, Options, Report, Verdict, Workload};
 use faultline_check::isolation::{DataType, Isolation};
 use faultline_check::spec::Model;
 
@@ -134,7 +134,7 @@ fn warns_when_operations_never_succeed() {
 }
 
 #[test]
-fn counters_are_judged_by_their_final_reads() {
+fn checks_final_reads_of_counters() {
     let cases = [
         ("0 add 2 ok 2; 1 add -5 ok -5; 1 read nil ok 0; 1 read! nil ok -3", Valid),
         // An indeterminate add counts fully or not at all, and a failed one never counts.
@@ -158,7 +158,7 @@ fn counters_are_judged_by_their_final_reads() {
 }
 
 #[test]
-fn sets_and_broadcasts_are_judged_by_their_final_reads() {
+fn checks_final_reads_of_sets_and_broadcasts() {
     let cases = [
         ("0 add 1 ok 1; 1 read nil ok []; 0 read! nil ok [1]; 1 read! nil ok #{1}", Valid),
         ("0 add 1 ok 1; 0 read! nil ok []; 1 read! nil ok [1]", Invalid),
@@ -221,7 +221,7 @@ fn unknown_workloads_get_no_verdict() {
     ];
     for operations in cases {
         let error = Analysis::new(&edn(operations), &Options::default()).err().expect(operations);
-        assert!(matches!(error.trouble, Trouble::UnknownWorkload(_)), "{operations}: {error}");
+        assert!(matches!(error.kind, HistoryErrorKind::UnknownWorkload(_)), "{operations}: {error}");
     }
 }
 
@@ -291,7 +291,7 @@ fn linearizable_sets_and_queues_require_a_total_order() {
 #[test]
 #[ignore = "needs the third-party corpus; set FAULTLINE_CORPUS"]
 #[expect(clippy::disallowed_methods, reason = "the corpus location doesn't affect any simulation")]
-fn corpus_histories_get_porcupines_verdicts() {
+fn corpus_verdicts_match_porcupine() {
     let corpus =
         PathBuf::from(std::env::var("FAULTLINE_CORPUS").expect("FAULTLINE_CORPUS")).join("histories");
     let etcd = |numbers: [u32; 5]| numbers.map(|number| format!("jepsen/etcd_{number:03}.log"));

@@ -32,21 +32,21 @@ fn find_anomaly(
     Transactions::parse(&history, data_type).expect("transactions").check(level).expect("unique values")
 }
 
-fn name(anomaly: Option<Anomaly>) -> Option<String> {
+fn anomaly_name(anomaly: Option<Anomaly>) -> Option<String> {
     anomaly.map(|anomaly| anomaly.name)
 }
 
-fn lists(transactions: &[&str]) -> Option<String> {
-    name(find_anomaly(DataType::ListAppend, transactions, true, StrictSerializable))
+fn list_anomaly(transactions: &[&str]) -> Option<String> {
+    anomaly_name(find_anomaly(DataType::ListAppend, transactions, true, StrictSerializable))
 }
 
-fn registers(transactions: &[&str]) -> Option<String> {
-    name(find_anomaly(DataType::RwRegister, transactions, true, StrictSerializable))
+fn register_anomaly(transactions: &[&str]) -> Option<String> {
+    anomaly_name(find_anomaly(DataType::RwRegister, transactions, true, StrictSerializable))
 }
 
 #[test]
 fn names_list_anomalies() {
-    assert_eq!(lists(&["[:append x 1]", "[:append x 2] [:r x [1 2]]", "[:r x [1]]"]), None);
+    assert_eq!(list_anomaly(&["[:append x 1]", "[:append x 2] [:r x [1 2]]", "[:r x [1]]"]), None);
     let cases: [(&[&str], &str); 11] = [
         (&["[:append x 1] [:append y 1]", "[:append x 2] [:append y 2]", "[:r x [1 2]] [:r y [2 1]]"], "G0"),
         (&["[:append x 1] [:r y [1]]", "[:append x 2] [:append y 1]", "[:r x [1 2]]"], "G1c"),
@@ -61,14 +61,14 @@ fn names_list_anomalies() {
         (&["[:r x [1]] [:append x 1]"], "future-read"),
     ];
     for (transactions, expected) in cases {
-        assert_eq!(lists(transactions).as_deref(), Some(expected), "{transactions:?}");
+        assert_eq!(list_anomaly(transactions).as_deref(), Some(expected), "{transactions:?}");
     }
 }
 
 #[test]
 fn names_register_anomalies() {
-    assert_eq!(registers(&["[:w x 1]", "[:r x 1] [:w x 2]", "[:r x 2]"]), None);
-    assert_eq!(registers(&["[:r x nil] [:w x 1] [:w x 2] [:r x 2]"]), None);
+    assert_eq!(register_anomaly(&["[:w x 1]", "[:r x 1] [:w x 2]", "[:r x 2]"]), None);
+    assert_eq!(register_anomaly(&["[:r x nil] [:w x 1] [:w x 2] [:r x 2]"]), None);
     let cases: [(&[&str], &str); 6] = [
         (&["[:w x 1] [:r y 1]", "[:w y 1] [:r x 1]"], "G1c"),
         // A lost update: both replace what they read.
@@ -79,7 +79,7 @@ fn names_register_anomalies() {
         (&["[:w x 1] [:r x 2]", "[:w x 2]"], "internal"),
     ];
     for (transactions, expected) in cases {
-        assert_eq!(registers(transactions).as_deref(), Some(expected), "{transactions:?}");
+        assert_eq!(register_anomaly(transactions).as_deref(), Some(expected), "{transactions:?}");
     }
 }
 
@@ -98,7 +98,7 @@ fn stale_read_violates_only_strict_serializability() {
 #[test]
 fn detects_stale_register_reads_from_real_time() {
     let stale = ["[:w x 1]", "[:w x 2]", "[:r x 1]"];
-    let found = name(find_anomaly(DataType::RwRegister, &stale, false, StrictSerializable));
+    let found = anomaly_name(find_anomaly(DataType::RwRegister, &stale, false, StrictSerializable));
     assert_eq!(found.as_deref(), Some("G-single-realtime"));
     assert_eq!(find_anomaly(DataType::RwRegister, &stale, false, Serializable), None);
     assert_eq!(find_anomaly(DataType::RwRegister, &stale, true, StrictSerializable), None);
@@ -124,19 +124,19 @@ fn weaker_levels_allow_more_anomalies() {
 /// The opening example of the Elle paper, whose entries have neither `:process` nor `:f`.
 #[test]
 fn explains_the_elle_paper_example() {
-    let rounds = [
+    let transactions = [
         "[:append 253 1] [:append 253 3] [:append 253 4] [:append 255 2] [:append 255 3] [:append 255 4] [:append 255 5] \
          [:append 256 1] [:append 256 2]",
         "[:append 255 8] [:r 253 [1 3 4]]",
         "[:append 256 4] [:r 255 [2 3 4 5 8]] [:r 256 [1 2 4]] [:r 253 [1 3 4]]",
         "[:append 250 10] [:r 253 [1 3 4]] [:r 255 [2 3 4 5]] [:append 256 3]",
     ];
-    let entries =
-        rounds.map(|value| format!("{{:type :invoke :value [{value}]}}\n{{:type :ok :value [{value}]}}\n"));
+    let entries = transactions
+        .map(|value| format!("{{:type :invoke :value [{value}]}}\n{{:type :ok :value [{value}]}}\n"));
     let history = Transactions::parse(&entries.concat(), DataType::ListAppend).unwrap();
     let anomaly = history.check(Serializable).unwrap().expect("a cycle");
     assert_eq!((anomaly.name.as_str(), anomaly.transactions.len()), ("G-single", 3));
-    assert!(anomaly.reasons.iter().any(|reasons| reasons.contains("write of 8 to 255")), "{anomaly:?}");
+    assert!(anomaly.reasons.iter().any(|reason| reason.contains("write of 8 to 255")), "{anomaly:?}");
 }
 
 #[test]

@@ -1,70 +1,72 @@
-//! Last writer wins: M03, clocks that disagree, and M04, ties that a rule by arrival does not settle.
+//! Model-checks last-writer-wins replication under timestamp ties and clock skew.
 
 use faultline_check::{Bounds, Search, SearchOutcome, play};
-use faultline_model::{NodeId, Span};
+use faultline_model::{Duration, NodeId};
 use faultline_protocols::last_writer_wins::LastWriterWins;
 use faultline_sim::{Action, AnyWorld, Scenario, Timeline, World};
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-/// Two replicas whose clocks stand at the same second, and a write at each.
-fn tie(rule: &str) -> (World<LastWriterWins>, Bounds) {
+/// Sets up two replicas with identical clocks and one write for each.
+fn tied_writes(rule: &str) -> (World<LastWriterWins>, Bounds) {
     let world = world::<LastWriterWins>(2, &[("tie", rule), ("client-retries", "0")]);
     let clients: Vec<String> = {
         let view = world.view();
-        view.nodes.iter().filter(|node| node.client).map(|node| node.id.clone()).collect()
+        view.nodes.iter().filter(|node| node.is_client).map(|node| node.id.clone()).collect()
     };
-    let asked = [format!("{}: write x=red", clients[0]), format!("{}: write x=blue", clients[1])];
-    let asked: Vec<&str> = asked.iter().map(String::as_str).collect();
-    let requests = requests(&world, &asked);
+    let specs = [format!("{}: write x=red", clients[0]), format!("{}: write x=blue", clients[1])];
+    let specs: Vec<&str> = specs.iter().map(String::as_str).collect();
+    let requests = requests(&world, &specs);
     (world, Bounds { timeouts: 0, requests, ..Bounds::default() })
 }
 
-/// M04: par 4, where writes begin at the replicas; here a request and an answer travel for each, so 8.
+/// Four of the eight steps deliver the clients' requests and responses.
 #[test]
-fn when_the_first_or_the_last_to_arrive_wins_a_tie_the_replicas_differ_for_good() {
+fn arrival_order_tiebreak_diverges() {
     for rule in ["keep", "incoming", "none"] {
-        let (world, bounds) = tie(rule);
-        assert_eq!(found(&world, "convergence", bounds).steps, 8, "{rule}");
+        let (world, bounds) = tied_writes(rule);
+        assert_eq!(expect_violation(&world, "convergence", bounds).steps, 8, "{rule}");
     }
 }
 
 #[test]
-fn when_the_higher_node_wins_a_tie_they_agree() {
-    let (world, bounds) = tie("node-id");
-    assert_eq!(exhausted(&world, Some("convergence"), bounds.clone()), 91);
-    assert_eq!(exhausted(&world, Some("convergence"), Bounds { duplicates: 1, ..bounds }), 641);
+fn node_id_tiebreak_converges() {
+    let (world, bounds) = tied_writes("node-id");
+    assert_eq!(expect_safe(&world, Some("convergence"), bounds.clone()), 91);
+    assert_eq!(expect_safe(&world, Some("convergence"), Bounds { duplicates: 1, ..bounds }), 641);
 }
 
-/// Two replicas, B's clock ahead by `offset`, and a write at each, a millisecond apart.
-fn ahead(offset: i64) -> (World<LastWriterWins>, Bounds) {
+/// Sets up two replicas, the second with its clock `offset` microseconds ahead, and two writes 1 ms apart.
+fn skewed_writes(offset: i64) -> (World<LastWriterWins>, Bounds) {
     let mut world = world::<LastWriterWins>(2, &[("client-retries", "0")]);
-    world.apply(&Action::Skew(NodeId(1), offset)).expect("its clock can be set");
+    world.apply(&Action::Skew(NodeId(1), offset)).unwrap();
     let requests = requests(&world, &["C1: write x=red", "C2: write x=blue"]);
-    (world, Bounds { timeouts: 0, requests, pace: Span::millis(1), ..Bounds::default() })
+    (world, Bounds { timeouts: 0, requests, request_interval: Duration::millis(1), ..Bounds::default() })
 }
 
-/// M03: par 3, where writes begin at the replicas; here a request and an answer travel for each, so 7.
+/// Four of the seven steps deliver the clients' requests and responses.
 #[test]
-fn a_later_write_is_lost_although_it_was_acknowledged_when_clocks_disagree() {
-    let (world, bounds) = ahead(5_000_000);
-    let mut search = Search::new(&world, Some("no-lost-acknowledged-write"), bounds).expect("a property");
-    let SearchOutcome::Found(lost) = search.finish().clone() else { panic!("not found") };
+fn clock_skew_loses_acknowledged_write() {
+    let (world, bounds) = skewed_writes(5_000_000);
+    let mut search = Search::new(&world, Some("no-lost-acknowledged-write"), bounds).unwrap();
+    let SearchOutcome::Found(counterexample) = search.finish().clone() else {
+        panic!("expected a counterexample")
+    };
     println!("{} states", search.progress().states);
-    assert_eq!(lost.steps, 7);
-    let start = within::world::<LastWriterWins>(2, &[("client-retries", "0")]);
+    assert_eq!(counterexample.steps, 7);
+    let start = support::world::<LastWriterWins>(2, &[("client-retries", "0")]);
     let mut timeline = Timeline::new(Scenario::default(), start.fork());
-    timeline.act(Action::Skew(NodeId(1), 5_000_000)).expect("its clock can be set");
-    play(&mut timeline, &lost).expect("it can be played");
-    assert_eq!(timeline.world().broken(None), Some("no-lost-acknowledged-write"));
+    timeline.act(Action::Skew(NodeId(1), 5_000_000)).unwrap();
+    play(&mut timeline, &counterexample).unwrap();
+    assert_eq!(timeline.world().violation(None), Some("no-lost-acknowledged-write"));
 }
 
-/// Half a millisecond is less than lies between the writes.
+/// A skew of 0.5 ms is less than the interval between the writes.
 #[test]
-fn nothing_acknowledged_is_lost_when_clocks_agree_well_enough() {
+fn small_skew_loses_no_writes() {
     for (offset, states) in [(0, 129), (500, 117)] {
-        let (world, bounds) = ahead(offset);
-        assert_eq!(exhausted(&world, Some("no-lost-acknowledged-write"), bounds), states, "{offset}");
+        let (world, bounds) = skewed_writes(offset);
+        assert_eq!(expect_safe(&world, Some("no-lost-acknowledged-write"), bounds), states, "{offset}");
     }
 }

@@ -1,59 +1,58 @@
-//! Two clients may always believe that they hold the lock; what fencing keeps out is the older write.
+//! Model-checks the lease lock. Even with fencing, two clients can each believe that they hold the lock, but
+//! fencing tokens keep the stale holder from overwriting newer data.
 //!
-//! A search has no clock: that the lock service's timer fires before the client's is what a pause, a slow
-//! clock and a late message come to.
+//! The search is untimed. The lock service's timer may fire before the client's timer, which models a pause,
+//! a slow clock or a delayed message.
 
 use faultline_check::Bounds;
 use faultline_protocols::lease_lock::LeaseLock;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests};
+use crate::support;
+use support::{expect_safe, expect_violation, requests};
 
-/// Two clients that ask once.
-fn world(set: &[(&str, &str)]) -> World<LeaseLock> {
-    within::world(2, &[&[("retry", "0s")], set].concat())
+/// Creates a world with two clients that don't retry.
+fn world(knobs: &[(&str, &str)]) -> World<LeaseLock> {
+    support::world(2, &[&[("retry", "0s")], knobs].concat())
 }
 
-/// Each takes the lock and writes.
+/// Returns bounds in which each client acquires the lock and writes.
 fn lock_and_write(world: &World<LeaseLock>, timeouts: u8) -> Bounds {
     let requests = requests(world, &["C1: lock", "C2: lock", "C1: write red", "C2: write blue"]);
     Bounds { timeouts, requests, ..Bounds::default() }
 }
 
-/// M20, K10a: par 7, with fencing and without.
 #[test]
-fn two_clients_believe_that_they_hold_the_lock_whether_or_not_there_is_fencing() {
+fn fencing_does_not_prevent_two_holders() {
     for fencing in ["on", "off"] {
         let world = world(&[("fencing", fencing)]);
-        assert_eq!(found(&world, "exclusion-of-belief", lock_and_write(&world, 1)).steps, 7);
+        assert_eq!(expect_violation(&world, "single-lock-holder", lock_and_write(&world, 1)).steps, 7);
     }
 }
 
-/// M20, K10b: par 11.
 #[test]
-fn without_fencing_an_older_token_overwrites_a_newer_one() {
+fn stale_write_succeeds_without_fencing() {
     let world = world(&[("fencing", "off")]);
-    assert_eq!(found(&world, "exclusion-of-effect", lock_and_write(&world, 1)).steps, 11);
+    assert_eq!(expect_violation(&world, "no-stale-write", lock_and_write(&world, 1)).steps, 11);
 }
 
-/// Without the end of a lease nobody is ever overtaken.
+/// A lease that never expires can't be granted to a second client.
 #[test]
-fn without_timeouts_beliefs_do_not_overlap() {
+fn safe_without_timeouts() {
     let world = world(&[("fencing", "off")]);
-    assert_eq!(exhausted(&world, None, lock_and_write(&world, 0)), 617);
+    assert_eq!(expect_safe(&world, None, lock_and_write(&world, 0)), 617);
 }
 
 #[test]
-fn with_fencing_it_does_not_within_three_timeouts_and_a_restart() {
+fn fencing_blocks_stale_writes_across_restart() {
     let world = world(&[]);
     let bounds = Bounds { restarts: 1, ..lock_and_write(&world, 3) };
-    assert_eq!(exhausted(&world, Some("exclusion-of-effect"), bounds), 19_904);
+    assert_eq!(expect_safe(&world, Some("no-stale-write"), bounds), 19_904);
 }
 
 #[test]
-fn with_fencing_it_does_not_when_clients_ask_again_and_messages_arrive_twice() {
+fn fencing_blocks_stale_writes_with_retries_and_duplicates() {
     let world = world(&[("retry", "1s")]);
     let bounds = Bounds { duplicates: 1, ..lock_and_write(&world, 2) };
-    assert_eq!(exhausted(&world, Some("exclusion-of-effect"), bounds), 220_973);
+    assert_eq!(expect_safe(&world, Some("no-stale-write"), bounds), 220_973);
 }

@@ -1,53 +1,53 @@
-//! All tests of this crate in one program: each further one would link the engine and every protocol again.
+//! This crate's integration tests. They share one binary to avoid relinking the simulator and every protocol.
 
 mod abd_register;
-mod bounded;
 mod bounded_clocks;
-mod brute;
+mod brute_force;
 mod cache_aside;
 mod chain_replication;
-mod clock_synchronisation;
+mod clock_synchronization;
 mod crdt;
-mod generated;
+mod generated_histories;
 mod gossip;
 mod gray_lamport;
 mod heartbeat_monitor;
 mod histories;
-mod hostile;
 mod isolation;
 mod lamport_clocks;
 mod last_writer_wins;
 mod lease_lock;
-mod order;
+mod limits;
 mod paxos;
 mod primary_backup;
 mod probe;
 mod quorum_register;
 mod raft;
 mod raft_logs;
-mod raft_members;
+mod raft_membership;
 mod raft_reads;
 mod reductions;
 mod register;
 mod remote_procedure_call;
 mod replica_lag;
-mod run_judges;
-mod runs;
+mod run_checks;
+mod run_histories;
 mod sessions;
-mod small;
+mod small_history;
 mod snapshot;
-mod standing;
 mod strategies;
+mod support;
 mod swim;
 mod symmetry;
 mod tla;
+mod total_order;
 mod toy;
 mod transactions;
 mod two_phase_commit;
 mod two_sites;
+mod untrusted_input;
 mod vector_clocks;
-mod weaker;
-mod within;
+mod verdict_history;
+mod weak_consistency;
 
-// The engine is compiled there for each protocol already.
-use faultline_catalogue as _;
+// Link the catalog to reuse its instantiations of the simulator for each protocol.
+use faultline_catalog as _;

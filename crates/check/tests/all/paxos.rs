@@ -1,19 +1,18 @@
-//! Paxos with a rule off chooses two values; with all of them on it does not, within the same bounds.
+//! Model-checks single-decree Paxos. Disabling a safety rule lets two values be chosen.
 //!
-//! Two proposers begin one ballot each at three acceptors. There is no learner, and no refusal is sent
-//! but where it says so: on neither depends what is accepted. That a value is chosen is noted from what the
-//! acceptors have sent.
+//! Two proposers each run one ballot against three acceptors. Learners and rejections are off by default,
+//! since neither affects what is accepted. Ghost state tracks chosen values from the acceptors' votes.
 
 use faultline_check::Bounds;
 use faultline_protocols::paxos::Paxos;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests};
+use crate::support;
+use support::{expect_safe, expect_violation, requests};
 
-fn world(set: &[(&str, &str)]) -> World<Paxos> {
-    let small = [("learners", "0"), ("reject", "off")];
-    within::world(3, &[&small, set].concat())
+fn world(knobs: &[(&str, &str)]) -> World<Paxos> {
+    let minimal = [("learners", "0"), ("reject", "off")];
+    support::world(3, &[&minimal, knobs].concat())
 }
 
 fn one_ballot_each(world: &World<Paxos>, restarts: u8) -> Bounds {
@@ -21,59 +20,58 @@ fn one_ballot_each(world: &World<Paxos>, restarts: u8) -> Bounds {
     Bounds { timeouts: 0, restarts, requests, ..Bounds::default() }
 }
 
-/// M22, par 14.
 #[test]
-fn without_adoption_two_values_are_chosen() {
+fn skipping_adoption_violates_agreement() {
     let world = world(&[("adopt-highest", "off")]);
-    assert_eq!(found(&world, "agreement", one_ballot_each(&world, 0)).steps, 14);
+    assert_eq!(expect_violation(&world, "agreement", one_ballot_each(&world, 0)).steps, 14);
 }
 
-/// P2b says it two steps earlier: when the second value is proposed, and not when it is accepted.
+/// Lamport's invariant P2b (*Paxos Made Simple*, §2.2) fails two steps before agreement does, when the second
+/// value is proposed rather than accepted.
 #[test]
-fn without_adoption_a_second_value_is_proposed_after_the_first_is_chosen() {
+fn skipping_adoption_violates_p2b() {
     let world = world(&[("adopt-highest", "off")]);
-    assert_eq!(found(&world, "chosen-value-stays", one_ballot_each(&world, 0)).steps, 12);
+    assert_eq!(expect_violation(&world, "chosen-value-stable", one_ballot_each(&world, 0)).steps, 12);
 }
 
-/// P2c speaks of the same proposal, and of the majority that P2b leaves unsaid.
+/// The stronger invariant P2c fails on the same proposal, because no majority justifies its value.
 #[test]
-fn without_adoption_a_proposal_has_no_majority_behind_it() {
+fn skipping_adoption_violates_p2c() {
     let world = world(&[("adopt-highest", "off")]);
-    assert_eq!(found(&world, "p2c", one_ballot_each(&world, 0)).steps, 12);
+    assert_eq!(expect_violation(&world, "p2c", one_ballot_each(&world, 0)).steps, 12);
 }
 
-/// What a majority said when it promised is false two steps before the second value is chosen.
+/// Breaking a promise invalidates the majority's report two steps before the second value is chosen.
 #[test]
-fn with_promises_that_are_not_kept_the_majority_behind_a_proposal_is_gone() {
+fn broken_promises_violate_p2c() {
     let world = world(&[("keep-promise", "off")]);
-    assert_eq!(found(&world, "p2c", one_ballot_each(&world, 0)).steps, 12);
+    assert_eq!(expect_violation(&world, "p2c", one_ballot_each(&world, 0)).steps, 12);
 }
 
-/// M23, par 14.
 #[test]
-fn with_promises_that_are_not_kept_two_values_are_chosen() {
+fn broken_promises_violate_agreement() {
     let world = world(&[("keep-promise", "off")]);
-    assert_eq!(found(&world, "agreement", one_ballot_each(&world, 0)).steps, 14);
+    assert_eq!(expect_violation(&world, "agreement", one_ballot_each(&world, 0)).steps, 14);
 }
 
-/// M24, par 15: a crash with its restart is one step.
+/// The crash and restart together add one step.
 #[test]
-fn with_acceptors_that_forget_two_values_are_chosen() {
+fn volatile_acceptors_violate_agreement() {
     let world = world(&[("persist-acceptor", "off")]);
-    assert_eq!(found(&world, "agreement", one_ballot_each(&world, 1)).steps, 15);
+    assert_eq!(expect_violation(&world, "agreement", one_ballot_each(&world, 1)).steps, 15);
 }
 
-/// The correct twin of all three. A restart gives back exactly what was there, so with one there are twice
-/// as many states: those before it and those after it.
+/// A restart restores an acceptor's state exactly, so allowing one doubles the state count: each state
+/// occurs with and without the restart budget spent.
 #[test]
-fn with_every_rule_on_one_value_is_chosen_whatever_restarts() {
+fn safe_with_all_rules() {
     let world = world(&[]);
-    assert_eq!(exhausted(&world, None, one_ballot_each(&world, 0)), 60_813);
-    assert_eq!(exhausted(&world, None, one_ballot_each(&world, 1)), 2 * 60_813);
+    assert_eq!(expect_safe(&world, None, one_ballot_each(&world, 0)), 60_813);
+    assert_eq!(expect_safe(&world, None, one_ballot_each(&world, 1)), 2 * 60_813);
 }
 
 #[test]
-fn refusals_break_nothing() {
+fn safe_with_rejections() {
     let world = world(&[("reject", "on")]);
-    assert_eq!(exhausted(&world, None, one_ballot_each(&world, 0)), 144_001);
+    assert_eq!(expect_safe(&world, None, one_ballot_each(&world, 0)), 144_001);
 }

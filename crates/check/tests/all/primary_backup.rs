@@ -1,39 +1,43 @@
-//! An answer must not leave before the backup has what led to it, and only one may go on alone.
+//! Model-checks primary-backup replication. The output rule protects acknowledged writes, and test-and-set
+//! on the shared disk prevents split brain.
 
 use faultline_check::Bounds;
 use faultline_protocols::primary_backup::PrimaryBackup;
 use faultline_sim::World;
 
-use crate::within::{self, exhausted, found, requests};
+use crate::support::{self, expect_safe, expect_violation, requests};
 
-fn world(set: &[(&str, &str)]) -> World<PrimaryBackup> {
-    within::world(2, set)
+fn world(knobs: &[(&str, &str)]) -> World<PrimaryBackup> {
+    support::world(2, knobs)
 }
 
-fn bounds(set: &[(&str, &str)], timeouts: u8) -> Bounds {
-    let requests = requests(&world(set), &["C1: write x=red"]);
+fn bounds(knobs: &[(&str, &str)], timeouts: u8) -> Bounds {
+    let requests = requests(&world(knobs), &["C1: write x=red"]);
     Bounds { timeouts, crashes: 1, requests, ..Bounds::default() }
 }
 
-/// M11's par is 5: there the primary's crash and the backup's taking over are one step each. Here a backup that is
-/// merely impatient is enough, but it asks the disk first, which takes two more.
+/// A spurious timeout at the backup is enough, so the primary doesn't have to crash. Test-and-set adds two
+/// steps for the round trip to the shared disk.
 #[test]
-fn who_answers_at_once_promises_what_can_be_lost() {
-    for (set, steps) in
+fn skipping_output_rule_loses_acknowledged_write() {
+    for (knobs, steps) in
         [(&[("output-rule", "off"), ("test-and-set", "off")][..], 4), (&[("output-rule", "off")][..], 6)]
     {
-        assert_eq!(found(&world(set), "answers-last", bounds(set, 1)).steps, steps, "{set:?}");
+        assert_eq!(
+            expect_violation(&world(knobs), "acknowledged-writes-durable", bounds(knobs, 1)).steps,
+            steps,
+            "{knobs:?}"
+        );
     }
 }
 
-/// M12's par.
 #[test]
-fn without_the_mark_on_the_disk_both_go_on_alone() {
-    let set = [("test-and-set", "off")];
-    assert_eq!(found(&world(&set), "one-goes-on", bounds(&set, 2)).steps, 2);
+fn skipping_test_and_set_allows_split_brain() {
+    let knobs = [("test-and-set", "off")];
+    assert_eq!(expect_violation(&world(&knobs), "no-split-brain", bounds(&knobs, 2)).steps, 2);
 }
 
 #[test]
-fn with_both_rules_nothing_that_was_saved_is_lost() {
-    assert_eq!(exhausted(&world(&[]), None, bounds(&[], 2)), 5_242);
+fn safe_with_both_rules() {
+    assert_eq!(expect_safe(&world(&[]), None, bounds(&[], 2)), 5_242);
 }

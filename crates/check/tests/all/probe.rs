@@ -1,25 +1,26 @@
-//! The liveness probe: after everything is mended a fresh request is answered, or it is not.
+//! Tests the liveness probe.
 
-use faultline_check::probe::{Probe, probe};
-use faultline_model::{NodeId, Span};
+use faultline_check::probe::{ProbeOutcome, probe};
+use faultline_model::{Duration, NodeId};
 use faultline_protocols::raft::Raft;
 use faultline_protocols::two_phase_commit::TwoPhaseCommit;
 use faultline_sim::{Action, AnyWorld};
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-fn client(world: &dyn AnyWorld) -> (NodeId, String) {
+/// Returns a node that accepts operations, preferably a client, and one of its operations.
+fn sample_request(world: &dyn AnyWorld) -> (NodeId, String) {
     let view = world.view();
-    let takers = || view.nodes.iter().filter(|node| !node.operations.is_empty());
-    let taker = takers().find(|node| node.client).or_else(|| takers().next()).expect("somebody takes one");
-    (taker.node, taker.operations[0].clone())
+    let candidates = || view.nodes.iter().filter(|node| !node.operations.is_empty());
+    let target = candidates().find(|node| node.is_client).or_else(|| candidates().next()).unwrap();
+    (target.node, target.operations[0].clone())
 }
 
 #[test]
-fn whatever_was_broken_is_mended_first() {
+fn heals_faults_before_probing() {
     let mut raft = world::<Raft>(3, &[]);
-    let (client, operation) = client(&raft);
+    let (client, operation) = sample_request(&raft);
     for action in [
         Action::Partition(vec![vec![NodeId(0)], vec![NodeId(1)], vec![NodeId(2)]]),
         Action::Crash(NodeId(0)),
@@ -27,39 +28,40 @@ fn whatever_was_broken_is_mended_first() {
         Action::Hold(NodeId(2), NodeId(0)),
         Action::DiskFull(NodeId(2), true),
     ] {
-        raft.apply(&action).expect("it can be done");
+        raft.apply(&action).unwrap();
     }
-    let before = raft.digest();
-    let answer = probe(&raft, client, &operation, Span::secs(10));
-    let Probe::Answered { answer, after } = answer else { panic!("{answer:?}") };
-    assert_eq!(answer, "ok");
-    assert!(after < Span::secs(5), "{after}");
-    assert_eq!(raft.digest(), before, "the run itself is left alone");
+    let digest_before = raft.digest();
+    let outcome = probe(&raft, client, &operation, Duration::secs(10));
+    let ProbeOutcome::Completed { response, latency } = outcome else { panic!("{outcome:?}") };
+    assert_eq!(response, "ok");
+    assert!(latency < Duration::secs(5), "{latency}");
+    assert_eq!(raft.digest(), digest_before, "the probe must not modify the original world");
 }
 
 #[test]
-fn a_time_that_is_too_short_is_kept_to() {
+fn reports_timeout_and_rejection() {
     let raft = world::<Raft>(3, &[]);
-    let (client, operation) = client(&raft);
-    // Nobody leads before an election timeout has passed.
-    assert_eq!(probe(&raft, client, &operation, Span::millis(20)), Probe::Silent);
-    assert!(matches!(probe(&raft, client, "dance", Span::secs(1)), Probe::Refused(_)));
+    let (client, operation) = sample_request(&raft);
+    // The cluster has no leader until the first election timeout.
+    assert_eq!(probe(&raft, client, &operation, Duration::millis(20)), ProbeOutcome::TimedOut);
+    assert!(matches!(probe(&raft, client, "dance", Duration::secs(1)), ProbeOutcome::Rejected(_)));
 }
 
-/// The state of two-phase commit in which everybody waits for the coordinator: a search finds it, and once
-/// the coordinator is back a new transaction is answered.
+/// The search finds a state in which two-phase commit blocks on a crashed coordinator. A new transaction
+/// completes once the probe restarts the coordinator.
 #[test]
-fn what_blocks_goes_on_once_it_is_mended() {
+fn blocked_commit_recovers_after_healing() {
     let commit = world::<TwoPhaseCommit>(3, &[]);
-    let (coordinator, operation) = client(&commit);
-    let asked = requests(&commit, &[&format!("{}: {operation}", commit.cast().name(coordinator))]);
-    let bounds = faultline_check::Bounds { timeouts: 0, crashes: 1, requests: asked, ..Default::default() };
-    let blocked = found(&commit, "non-blocking", bounds.clone());
-    let mut stands = commit.fork();
+    let (coordinator, operation) = sample_request(&commit);
+    let transfer = requests(&commit, &[&format!("{}: {operation}", commit.cast().name(coordinator))]);
+    let bounds =
+        faultline_check::Bounds { timeouts: 0, crashes: 1, requests: transfer, ..Default::default() };
+    let blocked = expect_violation(&commit, "non-blocking", bounds.clone());
+    let mut blocked_world = commit.fork();
     for action in &blocked.actions {
-        stands.apply(action).expect("every action can be done");
+        blocked_world.apply(action).unwrap();
     }
-    let answer = probe(stands.as_ref(), coordinator, &operation, Span::secs(60));
-    assert!(matches!(answer, Probe::Answered { .. }), "{answer:?}");
-    exhausted(&commit, Some("non-blocking"), faultline_check::Bounds { crashes: 0, ..bounds });
+    let outcome = probe(blocked_world.as_ref(), coordinator, &operation, Duration::secs(60));
+    assert!(matches!(outcome, ProbeOutcome::Completed { .. }), "{outcome:?}");
+    expect_safe(&commit, Some("non-blocking"), faultline_check::Bounds { crashes: 0, ..bounds });
 }

@@ -1,31 +1,30 @@
-//! What quorums must overlap for, found by search.
+//! Model-checks the quorum register with different read and write quorums.
 
 use faultline_check::{Bounds, Search, SearchOutcome};
 use faultline_protocols::quorum_register::QuorumRegister;
 use faultline_sim::World;
 
-use crate::within::{self, exhausted, found, requests};
+use crate::support::{self, expect_safe, expect_violation, requests};
 
-fn world(set: &[(&str, &str)]) -> World<QuorumRegister> {
-    within::world(3, &[&[("read-repair", "off"), ("handoff-every", "0s")], set].concat())
+fn world(knobs: &[(&str, &str)]) -> World<QuorumRegister> {
+    support::world(3, &[&[("read-repair", "off"), ("handoff-interval", "0s")], knobs].concat())
 }
 
-fn bounds(timeouts: u8, asked: &[&str]) -> Bounds {
-    Bounds { timeouts, requests: requests(&world(&[]), asked), ..Bounds::default() }
+fn bounds(timeouts: u8, operations: &[&str]) -> Bounds {
+    Bounds { timeouts, requests: requests(&world(&[]), operations), ..Bounds::default() }
 }
 
 const WRITE_AND_READ: [&str; 2] = ["C1: write x=red", "C2: read x"];
 
 #[test]
-fn one_and_one_of_three_read_what_is_stale() {
-    let one = world(&[("r", "1"), ("w", "1")]);
-    // M14's par.
-    assert_eq!(found(&one, "no-stale-read", bounds(0, &WRITE_AND_READ)).steps, 6);
+fn single_replica_quorums_allow_stale_read() {
+    let single = world(&[("r", "1"), ("w", "1")]);
+    assert_eq!(expect_violation(&single, "no-stale-read", bounds(0, &WRITE_AND_READ)).steps, 6);
 }
 
 #[test]
-fn only_quorums_that_overlap_are_safe() {
-    // The prediction of lesson L22: (R, W) of N = 3.
+fn only_overlapping_quorums_are_safe() {
+    // With N = 3, a stale read is possible exactly when R + W <= N.
     for (r, w, stale) in [
         ("1", "1", true),
         ("1", "2", true),
@@ -42,22 +41,21 @@ fn only_quorums_that_overlap_are_safe() {
 }
 
 #[test]
-fn a_sloppy_quorum_reads_what_is_stale_although_r_plus_w_exceeds_n() {
-    // M15's par is 10: there a write goes to the standby without further ado. Here the client first takes
-    // a replica for silent, which is a step of its own: its timer fires.
+fn sloppy_quorum_allows_stale_read() {
+    // One of the steps is the timeout after which the client falls back to the standby replica.
     let sloppy = world(&[("strict-quorum", "off")]);
-    assert_eq!(found(&sloppy, "no-stale-read", bounds(1, &WRITE_AND_READ)).steps, 11);
+    assert_eq!(expect_violation(&sloppy, "no-stale-read", bounds(1, &WRITE_AND_READ)).steps, 11);
 }
 
 #[test]
-fn a_strict_quorum_does_not_within_one_write_one_read_and_one_timeout() {
-    assert_eq!(exhausted(&world(&[]), Some("no-stale-read"), bounds(1, &WRITE_AND_READ)), 46_058);
+fn strict_quorum_prevents_stale_read() {
+    assert_eq!(expect_safe(&world(&[]), Some("no-stale-read"), bounds(1, &WRITE_AND_READ)), 46_058);
 }
 
 #[test]
-fn a_strict_quorum_is_no_register_all_the_same() {
+fn strict_quorum_is_not_linearizable() {
     let bounds = bounds(0, &["C1: write x=red", "C2: read x", "C2: read x"]);
-    // As M16: the same two reads, the second of which takes back what the first returned.
-    assert_eq!(found(&world(&[]), "linearizable", bounds.clone()).steps, 12);
-    assert_eq!(exhausted(&world(&[]), Some("no-stale-read"), bounds), 26_732);
+    // This is the same new/old inversion as in ABD without write-back.
+    assert_eq!(expect_violation(&world(&[]), "linearizable", bounds.clone()).steps, 12);
+    assert_eq!(expect_safe(&world(&[]), Some("no-stale-read"), bounds), 26_732);
 }

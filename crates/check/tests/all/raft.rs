@@ -1,64 +1,70 @@
-//! Raft with a rule off is broken by a search; with it on it is not, within the same bounds.
+//! Model-checks Raft leader election.
 
 use faultline_check::{Bounds, Search, SearchOutcome};
 use faultline_protocols::raft::Raft;
 use faultline_sim::World;
 
-/// Three servers without clients.
-fn world(set: &[(&str, &str)]) -> World<Raft> {
-    World::with(3, 1, &[&[("clients", "0")], set].concat())
+/// Creates three servers and no clients.
+fn world(knobs: &[(&str, &str)]) -> World<Raft> {
+    World::with(3, 1, &[&[("clients", "0")], knobs].concat())
 }
 
-fn search(set: &[(&str, &str)], property: &str, bounds: Bounds) -> Search {
-    let mut search = Search::new(&world(set), Some(property), bounds).expect("a property of Raft");
+fn finished_search(knobs: &[(&str, &str)], property: &str, bounds: Bounds) -> Search {
+    let mut search = Search::new(&world(knobs), Some(property), bounds).unwrap();
     search.finish();
     search
 }
 
 #[test]
-fn a_vote_in_memory_lets_two_leaders_be_elected_in_one_term() {
+fn volatile_vote_violates_election_safety() {
     let bounds = Bounds { timeouts: 2, restarts: 1, ..Bounds::default() };
-    let mut found = search(&[("persist-vote", "off")], "election-safety", bounds);
-    let SearchOutcome::Found(counterexample) = found.finish() else { panic!("not found") };
-    // M25's par: a crash with its restart is one step.
+    let mut search = finished_search(&[("persist-vote", "off")], "election-safety", bounds);
+    let SearchOutcome::Found(counterexample) = search.finish() else { panic!("expected a counterexample") };
+    // The crash and restart count as one step.
     assert_eq!(counterexample.steps, 7);
 }
 
 #[test]
-fn a_counterexample_can_be_played() {
+fn counterexample_replays() {
     use faultline_sim::AnyWorld;
     let bounds = Bounds { timeouts: 2, restarts: 1, ..Bounds::default() };
-    let set = [("persist-vote", "off")];
-    let mut found = search(&set, "election-safety", bounds);
-    let SearchOutcome::Found(counterexample) = found.finish().clone() else { panic!("not found") };
-    let mut played = world(&set);
-    for (place, action) in counterexample.actions.iter().enumerate() {
-        assert_eq!(played.broken(Some("election-safety")), None, "broken before action {place}");
-        played.apply(action).expect("every action can be done");
+    let knobs = [("persist-vote", "off")];
+    let mut search = finished_search(&knobs, "election-safety", bounds);
+    let SearchOutcome::Found(counterexample) = search.finish().clone() else {
+        panic!("expected a counterexample")
+    };
+    let mut replayed = world(&knobs);
+    for (index, action) in counterexample.actions.iter().enumerate() {
+        assert_eq!(
+            replayed.violation(Some("election-safety")),
+            None,
+            "already violated before action {index}"
+        );
+        replayed.apply(action).unwrap();
     }
-    assert_eq!(played.broken(Some("election-safety")), Some("election-safety"));
+    assert_eq!(replayed.violation(Some("election-safety")), Some("election-safety"));
 }
 
 #[test]
-fn a_vote_on_disk_does_not_within_two_timeouts_and_one_restart() {
+fn durable_vote_preserves_election_safety() {
     let bounds = Bounds { timeouts: 2, restarts: 1, ..Bounds::default() };
-    let mut exhausted = search(&[], "election-safety", bounds);
-    assert_eq!(exhausted.finish(), &SearchOutcome::Exhausted);
-    assert!(!exhausted.cut_off());
-    assert_eq!(exhausted.progress().states, 171_446);
+    let mut search = finished_search(&[], "election-safety", bounds);
+    assert_eq!(search.finish(), &SearchOutcome::Exhausted);
+    assert!(!search.is_truncated());
+    assert_eq!(search.progress().states, 171_446);
 }
 
 #[test]
-fn a_bound_on_states_is_kept_and_said() {
+fn stops_at_state_limit() {
     let bounds = Bounds { timeouts: 2, restarts: 1, states: 1_000, ..Bounds::default() };
-    let mut stopped = search(&[], "election-safety", bounds);
-    assert_eq!(stopped.finish(), &SearchOutcome::TooMany);
-    assert_eq!(stopped.progress().states, 1_000);
+    let mut search = finished_search(&[], "election-safety", bounds);
+    assert_eq!(search.finish(), &SearchOutcome::LimitReached);
+    assert_eq!(search.progress().states, 1_000);
 }
 
 #[test]
-fn what_cannot_be_asked_is_refused_with_what_can() {
+fn unknown_property_error_lists_invariants() {
     let error = Search::new(&world(&[]), Some("election-safty"), Bounds::default()).err();
-    let error = error.expect("a misspelt property").to_string();
+    let error = error.expect("a misspelled property should be rejected").to_string();
     assert!(error.contains("election-safety"), "{error}");
 }

@@ -1,29 +1,28 @@
-//! Reads that a Raft leader answers without the log (Raft §8): M28, and the same with the check that it still
-//! leads.
+//! Model-checks Raft reads that bypass the log (§8), with and without confirming leadership first.
 
 use faultline_check::{Bounds, Search, SearchOutcome};
 use faultline_protocols::raft::Raft;
 use faultline_sim::{Action, AnyWorld, World};
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-const AT_ONCE: [(&str, &str); 3] = [("clients", "0"), ("reads", "leader"), ("confirm-leadership", "off")];
+const UNCONFIRMED: [(&str, &str); 3] = [("clients", "0"), ("reads", "leader"), ("confirm-leadership", "off")];
 const CONFIRMED: [(&str, &str); 2] = [("clients", "0"), ("reads", "leader")];
 
-fn settle(world: &mut World<Raft>) {
-    while let Some(flight) = world.view().flights.first() {
-        world.apply(&Action::Deliver(flight.msg)).expect("it is in flight");
+fn deliver_all(world: &mut World<Raft>) {
+    while let Some(message) = world.view().in_flight.first() {
+        world.apply(&Action::Deliver(message.msg_id)).unwrap();
     }
 }
 
-/// Three servers, led by S1 in term 1, with nothing in flight.
-fn led_by_s1(set: &[(&str, &str)]) -> World<Raft> {
-    let mut world = world::<Raft>(3, set);
+/// Creates three servers with S1 as the leader of term 1 and no messages in flight.
+fn led_by_s1(knobs: &[(&str, &str)]) -> World<Raft> {
+    let mut world = world::<Raft>(3, knobs);
     let view = world.view();
-    let timer = view.nodes[0].timers.iter().find(|timer| timer.kind == "election").expect("it runs");
-    world.apply(&Action::Fire(view.nodes[0].node, timer.arming)).expect("it can fire");
-    settle(&mut world);
+    let timer = view.nodes[0].timers.iter().find(|timer| timer.kind == "election").unwrap();
+    world.apply(&Action::Fire(view.nodes[0].node, timer.id)).unwrap();
+    deliver_all(&mut world);
     world
 }
 
@@ -31,46 +30,44 @@ fn write_and_read(world: &World<Raft>, timeouts: u8) -> Bounds {
     Bounds { timeouts, requests: requests(world, &["S2: write x=1", "S1: read x"]), ..Bounds::default() }
 }
 
-/// M28: par 7 from an elected leader.
 #[test]
-fn a_leader_that_does_not_know_that_it_is_deposed_returns_what_is_stale() {
-    let world = led_by_s1(&AT_ONCE);
-    assert_eq!(found(&world, "no-stale-read", write_and_read(&world, 1)).steps, 7);
-}
-
-/// M28: par 10 from scratch.
-#[test]
-fn it_does_so_from_scratch() {
-    let world = world::<Raft>(3, &AT_ONCE);
-    assert_eq!(found(&world, "no-stale-read", write_and_read(&world, 2)).steps, 10);
+fn deposed_leader_serves_stale_read() {
+    let world = led_by_s1(&UNCONFIRMED);
+    assert_eq!(expect_violation(&world, "no-stale-read", write_and_read(&world, 1)).steps, 7);
 }
 
 #[test]
-fn a_leader_that_asks_first_returns_nothing_stale() {
+fn finds_stale_read_from_initial_state() {
+    let world = world::<Raft>(3, &UNCONFIRMED);
+    assert_eq!(expect_violation(&world, "no-stale-read", write_and_read(&world, 2)).steps, 10);
+}
+
+#[test]
+fn confirming_leadership_prevents_stale_reads() {
     let world = led_by_s1(&CONFIRMED);
-    assert_eq!(exhausted(&world, Some("no-stale-read"), write_and_read(&world, 1)), 4_044);
-    let asked = requests(&world, &["S1: write x=1", "S2: write x=2", "S1: read x"]);
-    let bounds = Bounds { timeouts: 1, requests: asked, states: 60_000, ..Bounds::default() };
-    let mut search = Search::new(&world, Some("no-stale-read"), bounds).expect("a property");
+    assert_eq!(expect_safe(&world, Some("no-stale-read"), write_and_read(&world, 1)), 4_044);
+    let two_writes = requests(&world, &["S1: write x=1", "S2: write x=2", "S1: read x"]);
+    let bounds = Bounds { timeouts: 1, requests: two_writes, states: 60_000, ..Bounds::default() };
+    let mut search = Search::new(&world, Some("no-stale-read"), bounds).unwrap();
     assert!(!matches!(search.finish(), SearchOutcome::Found(_)));
 }
 
-/// Neither is a new leader sure of what is committed, nor does it answer before it is.
+/// A new leader doesn't know the commit index until it commits an entry from its own term.
 #[test]
-fn a_read_waits_for_an_entry_of_the_leaders_term_and_is_answered() {
+fn read_waits_for_commit_in_current_term() {
     let mut world = led_by_s1(&CONFIRMED);
-    let s1 = world.cast().find("S1").expect("a server");
-    let answers = |world: &World<Raft>| {
+    let s1 = world.cast().find("S1").unwrap();
+    let results = |world: &World<Raft>| {
         world.history().into_iter().map(|operation| operation.result).collect::<Vec<_>>()
     };
-    world.apply(&Action::Invoke(s1, "read x".to_owned())).expect("it is up");
-    settle(&mut world);
-    assert_eq!(answers(&world), [None]);
-    world.apply(&Action::Invoke(s1, "write x=7".to_owned())).expect("it is up");
-    settle(&mut world);
-    assert_eq!(answers(&world), [Some("7".to_owned()), Some("ok".to_owned())]);
-    world.apply(&Action::Invoke(s1, "read x".to_owned())).expect("it is up");
-    assert_eq!(world.view().flights.iter().filter(|flight| flight.kind == "Confirm").count(), 2);
-    settle(&mut world);
-    assert_eq!(answers(&world)[2].as_deref(), Some("7"));
+    world.apply(&Action::Invoke(s1, "read x".to_owned())).unwrap();
+    deliver_all(&mut world);
+    assert_eq!(results(&world), [None]);
+    world.apply(&Action::Invoke(s1, "write x=7".to_owned())).unwrap();
+    deliver_all(&mut world);
+    assert_eq!(results(&world), [Some("7".to_owned()), Some("ok".to_owned())]);
+    world.apply(&Action::Invoke(s1, "read x".to_owned())).unwrap();
+    assert_eq!(world.view().in_flight.iter().filter(|message| message.kind == "Confirm").count(), 2);
+    deliver_all(&mut world);
+    assert_eq!(results(&world)[2].as_deref(), Some("7"));
 }

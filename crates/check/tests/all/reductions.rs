@@ -1,7 +1,7 @@
-//! What a search leaves out makes no difference to its answer: not the steps that sleep, and not the names
-//! of interchangeable nodes, on every protocol and on many that nobody has thought about.
+//! Checks that sleep sets and symmetry reduction never change a search's outcome, on the real protocols and
+//! on randomly generated ones.
 
-use faultline_check::{Bounds, Search, SearchOutcome, offered_requests};
+use faultline_check::{Bounds, Search, SearchOutcome, default_requests};
 use faultline_model::NodeId;
 use faultline_protocols::abd_register::AbdRegister;
 use faultline_protocols::last_writer_wins::LastWriterWins;
@@ -14,52 +14,52 @@ use faultline_protocols::unreliable_link::UnreliableLink;
 use faultline_sim::{AnyWorld, Scenario, World};
 use proptest::prelude::*;
 
+use crate::support;
 use crate::toy;
-use crate::within;
+use support::{requests, world};
 use toy::toy;
-use within::{requests, world};
 
-/// What a search came to: in how many steps it found something, if it did, and how many states it reached
-/// first after how many steps.
+/// The length of a search's counterexample, if any, and the sizes of its complete levels.
 #[derive(Debug, PartialEq)]
-struct Answer {
+struct Summary {
     steps: Option<u32>,
     levels: Vec<u32>,
 }
 
-fn answer(mut search: Search) -> Answer {
+fn summarize(mut search: Search) -> Summary {
     let steps = match search.finish() {
         SearchOutcome::Found(found) => Some(found.steps),
         SearchOutcome::Exhausted => None,
-        SearchOutcome::TooMany => panic!("too many states"),
+        SearchOutcome::LimitReached => panic!("the search hit its state limit"),
     };
-    // The step in which something is found is not looked at to its end.
-    let complete = search.levels().len() - usize::from(steps.is_some_and(|steps| steps > 0));
-    Answer { steps, levels: search.levels()[..complete].to_vec() }
+    // The search stops partway through the level that contains the violation.
+    let complete = search.level_sizes().len() - usize::from(steps.is_some_and(|steps| steps > 0));
+    Summary { steps, levels: search.level_sizes()[..complete].to_vec() }
 }
 
-/// The same with all steps and without those that sleep; how many steps were taken of every hundred.
-fn sleeping(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> u64 {
-    let new = || Search::new(world, property, bounds.clone()).expect("a property");
-    let (mut pruned, mut full) = (new(), new().with_every_step());
-    let what = format!("{} {property:?} {bounds:?}", world.about().slug);
-    assert_eq!(pruned.finish(), full.finish(), "{what}");
-    assert_eq!(pruned.levels(), full.levels(), "{what}");
-    pruned.steps_taken() * 100 / full.steps_taken().max(1)
+/// Asserts that the search gives the same result with and without sleep sets. Returns the percentage of
+/// transitions that it still tries with them.
+fn compare_sleep_sets(world: &dyn AnyWorld, property: Option<&str>, bounds: &Bounds) -> u64 {
+    let new_search = || Search::new(world, property, bounds.clone()).unwrap();
+    let (mut pruned, mut full) = (new_search(), new_search().without_sleep_sets());
+    let context = format!("{} {property:?} {bounds:?}", world.metadata().slug);
+    assert_eq!(pruned.finish(), full.finish(), "{context}");
+    assert_eq!(pruned.level_sizes(), full.level_sizes(), "{context}");
+    pruned.transition_count() * 100 / full.transition_count().max(1)
 }
 
-/// Every property by itself, so that the one found first does not hide the others.
-fn every_property(world: &dyn AnyWorld, bounds: &Bounds) {
-    let always = world.verdicts().into_iter().filter(|verdict| verdict.scope == "always");
-    for property in always.map(|verdict| verdict.property) {
-        sleeping(world, Some(&property), bounds);
+/// Checks each invariant separately, so that the first violation doesn't mask the others.
+fn compare_each_invariant(world: &dyn AnyWorld, bounds: &Bounds) {
+    let invariants = world.verdicts().into_iter().filter(|verdict| verdict.scope == "always");
+    for property in invariants.map(|verdict| verdict.property) {
+        compare_sleep_sets(world, Some(&property), bounds);
     }
-    let taken = sleeping(world, None, bounds);
-    println!("{}: {taken} steps of every hundred were taken", world.about().slug);
+    let percent = compare_sleep_sets(world, None, bounds);
+    println!("{}: tried {percent}% of transitions", world.metadata().slug);
 }
 
 #[test]
-fn steps_that_sleep_are_not_missed_by_any_protocol() {
+fn sleep_sets_preserve_outcomes_under_faults() {
     let faults = Bounds {
         timeouts: 1,
         drops: 1,
@@ -69,80 +69,82 @@ fn steps_that_sleep_are_not_missed_by_any_protocol() {
         faults: 1,
         ..Bounds::default()
     };
-    every_property(
+    compare_each_invariant(
         &world::<Raft>(3, &[("clients", "0"), ("persist-vote", "off")]),
         &Bounds { timeouts: 2, depth: 11, ..faults.clone() },
     );
-    let small = Bounds { depth: 7, ..faults.clone() };
-    let asked = |world: &dyn AnyWorld| Bounds { requests: offered_requests(world, 2), ..small.clone() };
-    let clients = world::<Raft>(3, &[("clients", "1")]);
-    every_property(&clients, &asked(&clients));
+    let shallow = Bounds { depth: 7, ..faults.clone() };
+    let with_requests =
+        |world: &dyn AnyWorld| Bounds { requests: default_requests(world, 2), ..shallow.clone() };
+    let raft = world::<Raft>(3, &[("clients", "1")]);
+    compare_each_invariant(&raft, &with_requests(&raft));
     let paxos = world::<Paxos>(3, &[("keep-promise", "off")]);
-    every_property(&paxos, &asked(&paxos));
+    compare_each_invariant(&paxos, &with_requests(&paxos));
     let commit = world::<TwoPhaseCommit>(3, &[("log-decision", "off")]);
-    every_property(&commit, &Bounds { depth: 40, ..asked(&commit) });
+    compare_each_invariant(&commit, &Bounds { depth: 40, ..with_requests(&commit) });
     let lock = world::<LeaseLock>(2, &[("fencing", "off")]);
-    every_property(&lock, &asked(&lock));
+    compare_each_invariant(&lock, &with_requests(&lock));
     let quorum = world::<QuorumRegister>(3, &[("r", "1"), ("w", "1")]);
-    every_property(&quorum, &asked(&quorum));
+    compare_each_invariant(&quorum, &with_requests(&quorum));
     let abd = world::<AbdRegister>(3, &[("write-back", "off")]);
-    every_property(&abd, &asked(&abd));
-    let tie = world::<LastWriterWins>(2, &[("tie", "keep")]);
-    every_property(&tie, &asked(&tie));
+    compare_each_invariant(&abd, &with_requests(&abd));
+    let lww = world::<LastWriterWins>(2, &[("tie", "keep")]);
+    compare_each_invariant(&lww, &with_requests(&lww));
     let link = world::<UnreliableLink>(2, &[]);
-    every_property(&link, &asked(&link));
+    compare_each_invariant(&link, &with_requests(&link));
 }
 
-/// SWIM and gossip draw whom they ask.
+/// This includes SWIM and gossip, which pick their peers at random.
 #[test]
-fn they_are_not_missed_anywhere_in_the_catalogue() {
-    for entry in faultline_catalogue::protocols() {
+fn sleep_sets_preserve_outcomes_across_catalog() {
+    for entry in faultline_catalog::protocols() {
         let scenario = Scenario { protocol: entry.slug.to_owned(), ..Scenario::default() };
-        let world = faultline_catalogue::build(&scenario).expect("a protocol");
-        let requests = offered_requests(&*world, 2);
+        let world = faultline_catalog::build(&scenario).unwrap();
+        let requests = default_requests(&*world, 2);
         let bounds = Bounds { requests, timeouts: 4, restarts: 1, states: 5_000, ..Bounds::default() };
-        println!("{}: {} steps of every hundred were taken", entry.slug, sleeping(&*world, None, &bounds));
+        println!("{}: tried {}% of transitions", entry.slug, compare_sleep_sets(&*world, None, &bounds));
     }
 }
 
 #[test]
-fn they_are_not_missed_in_deep_runs() {
+fn sleep_sets_preserve_deep_counterexamples() {
     let paxos: World<Paxos> = world(3, &[("learners", "0"), ("reject", "off"), ("adopt-highest", "off")]);
     let requests = requests(&paxos, &["P1: propose A", "P2: propose B"]);
-    let taken = sleeping(&paxos, Some("agreement"), &Bounds { timeouts: 0, requests, ..Bounds::default() });
-    println!("paxos: {taken} steps of every hundred were taken");
-    assert!(taken < 60, "{taken}");
+    let percent =
+        compare_sleep_sets(&paxos, Some("agreement"), &Bounds { timeouts: 0, requests, ..Bounds::default() });
+    println!("paxos: tried {percent}% of transitions");
+    assert!(percent < 60, "{percent}");
 }
 
-/// Disks that take time, so that writes are steps of their own.
+/// With a nonzero disk latency, each completed write is a separate step.
 #[test]
-fn they_are_not_missed_where_writes_take_time() {
+fn sleep_sets_preserve_outcomes_with_slow_disks() {
     let raft = World::<Raft>::with(3, 1, &[("clients", "0"), ("disk", "5ms")]);
-    sleeping(&raft, None, &Bounds { timeouts: 1, restarts: 1, ..Bounds::default() });
+    compare_sleep_sets(&raft, None, &Bounds { timeouts: 1, restarts: 1, ..Bounds::default() });
 }
 
 proptest! {
     #![proptest_config(ProptestConfig { failure_persistence: None, ..ProptestConfig::with_cases(60) })]
 
     #[test]
-    fn neither_is_missed_by_toys(
+    fn reductions_preserve_outcomes_of_random_protocols(
         seed in any::<u64>(),
         nodes in 2usize..4,
         (timeouts, drops, duplicates) in (0u8..3, 0u8..2, 0u8..2),
         (restarts, crashes, faults) in (0u8..2, 0u8..2, 0u8..3),
-        asked in prop::collection::vec(0u16..2, 0..2),
+        targets in prop::collection::vec(0u16..2, 0..2),
     ) {
         let toy = toy(seed, nodes);
         let request = |node| faultline_check::Request { node: NodeId(node), op: "go".to_owned() };
-        let requests = asked.into_iter().map(request).collect();
+        let requests = targets.into_iter().map(request).collect();
         let bounds = Bounds { timeouts, drops, duplicates, restarts, crashes, faults, requests, depth: 6, ..Bounds::default() };
-        for property in [None, Some("no-two-angry"), Some("not-all-content"), Some("trust")] {
-            let new = |symmetry| Search::new(&toy, property, Bounds { symmetry, ..bounds.clone() }).expect("a property");
-            let full = answer(new(false));
-            prop_assert_eq!(&full, &answer(new(false).with_every_step()));
-            let kinds = answer(new(true));
-            prop_assert_eq!(full.steps, kinds.steps);
-            prop_assert_eq!(full.levels.len(), kinds.levels.len());
+        for property in [None, Some("at-most-one-visitor"), Some("not-all-ones"), Some("few-favorites")] {
+            let new_search = |symmetry| Search::new(&toy, property, Bounds { symmetry, ..bounds.clone() }).unwrap();
+            let full = summarize(new_search(false));
+            prop_assert_eq!(&full, &summarize(new_search(false).without_sleep_sets()));
+            let reduced = summarize(new_search(true));
+            prop_assert_eq!(full.steps, reduced.steps);
+            prop_assert_eq!(full.levels.len(), reduced.levels.len());
         }
     }
 }

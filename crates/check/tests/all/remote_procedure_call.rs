@@ -1,71 +1,69 @@
-//! Only an identifier that is kept together with the effect makes asking again safe.
+//! Model-checks RPC retries, which are safe only if request IDs are stored atomically with their effects.
 //!
-//! The stub is a box of its own, so that each run has one step more than in a model where the client itself
-//! asks again: the program's call to it.
+//! The client stub is a separate node, so every counterexample includes one step for the call to the stub.
 
 use faultline_check::Bounds;
 use faultline_protocols::remote_procedure_call::RemoteProcedureCall;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests};
+use crate::support;
+use support::{expect_safe, expect_violation, requests};
 
-fn world(set: &[(&str, &str)]) -> World<RemoteProcedureCall> {
-    within::world(2, set)
+fn world(knobs: &[(&str, &str)]) -> World<RemoteProcedureCall> {
+    support::world(2, knobs)
 }
 
-/// One call.
+/// Adds a single call to `bounds`.
 fn one_call(world: &World<RemoteProcedureCall>, bounds: Bounds) -> Bounds {
     Bounds { requests: requests(world, &["C1: credit 1"]), ..bounds }
 }
 
-/// M01: par 4, and the call to the stub.
 #[test]
-fn without_identifiers_asking_again_executes_twice() {
+fn retry_executes_twice_without_dedup() {
     let world = world(&[("dedup", "off")]);
     for property in ["exactly-once-effect", "conservation"] {
         let bounds = one_call(&world, Bounds { timeouts: 1, ..Bounds::default() });
-        assert_eq!(found(&world, property, bounds).steps, 5, "{property}");
+        assert_eq!(expect_violation(&world, property, bounds).steps, 5, "{property}");
     }
 }
 
-/// M02: by hand 5 to 6, and the call to the stub. Crash and restart are one step of a search.
+/// The crash and restart count as one step.
 #[test]
-fn with_identifiers_in_memory_a_crash_in_between_executes_twice() {
+fn in_memory_dedup_fails_across_restart() {
     let world = world(&[("dedup", "memory")]);
     let bounds = one_call(&world, Bounds { timeouts: 1, restarts: 1, ..Bounds::default() });
-    assert_eq!(found(&world, "exactly-once-effect", bounds).steps, 6);
-    let safe = one_call(&world, Bounds { timeouts: 2, duplicates: 2, ..Bounds::default() });
-    assert_eq!(exhausted(&world, None, safe), 856);
+    assert_eq!(expect_violation(&world, "exactly-once-effect", bounds).steps, 6);
+    let no_restarts = one_call(&world, Bounds { timeouts: 2, duplicates: 2, ..Bounds::default() });
+    assert_eq!(expect_safe(&world, None, no_restarts), 856);
 }
 
-/// The second copy begins before the first has ended.
+/// The retry starts executing before the original call has finished.
 #[test]
-fn with_identifiers_in_memory_two_threads_execute_twice() {
-    let set = [("dedup", "memory"), ("threads", "2"), ("execution", "10ms")];
+fn in_memory_dedup_races_across_threads() {
+    let knobs = [("dedup", "memory"), ("threads", "2"), ("execution-time", "10ms")];
     let bounds = |world: &_| one_call(world, Bounds { timeouts: 3, ..Bounds::default() });
-    let two = world(&set);
-    assert_eq!(found(&two, "exactly-once-effect", bounds(&two)).steps, 7);
-    let one = world(&[set[0], set[2]]);
-    assert_eq!(exhausted(&one, None, bounds(&one)), 34);
+    let two_threads = world(&knobs);
+    assert_eq!(expect_violation(&two_threads, "exactly-once-effect", bounds(&two_threads)).steps, 7);
+    let one_thread = world(&[knobs[0], knobs[2]]);
+    assert_eq!(expect_safe(&one_thread, None, bounds(&one_thread)), 34);
 }
 
-/// An identifier that is forgotten while a copy is on its way.
+/// The request ID expires while a retry is still in flight.
 #[test]
-fn an_identifier_that_expires_is_as_good_as_none() {
+fn expired_id_allows_duplicate_execution() {
     let world = world(&[("id-lifetime", "1s")]);
     let bounds = one_call(&world, Bounds { timeouts: 2, ..Bounds::default() });
-    assert_eq!(found(&world, "exactly-once-effect", bounds).steps, 6);
+    assert_eq!(expect_violation(&world, "exactly-once-effect", bounds).steps, 6);
 }
 
-/// The correct twin: within two timeouts, a crash and a repeated message, with one call and with two.
+/// Covers one call with timeouts, a restart and a duplicate, then two concurrent calls with a restart.
 #[test]
-fn with_identifiers_on_disk_no_call_executes_twice() {
-    let lone = world(&[]);
+fn durable_dedup_is_safe() {
+    let one_client = world(&[]);
     let bounds = Bounds { timeouts: 2, restarts: 1, duplicates: 1, ..Bounds::default() };
-    assert_eq!(exhausted(&lone, None, one_call(&lone, bounds.clone())), 499);
-    let two = world(&[("clients", "2"), ("threads", "2"), ("execution", "10ms")]);
-    let requests = requests(&two, &["C1: credit 1", "C2: credit 1"]);
+    assert_eq!(expect_safe(&one_client, None, one_call(&one_client, bounds.clone())), 499);
+    let two_clients = world(&[("clients", "2"), ("threads", "2"), ("execution-time", "10ms")]);
+    let requests = requests(&two_clients, &["C1: credit 1", "C2: credit 1"]);
     let bounds = Bounds { requests, timeouts: 4, duplicates: 0, ..bounds };
-    assert_eq!(exhausted(&two, None, bounds), 15_922);
+    assert_eq!(expect_safe(&two_clients, None, bounds), 15_922);
 }

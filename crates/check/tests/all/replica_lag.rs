@@ -1,13 +1,13 @@
-//! Who reads where the news has not come yet misses what it has written itself.
+//! Model-checks read-your-writes consistency on a lagging replica.
 
 use faultline_check::Bounds;
 use faultline_protocols::replica_lag::ReplicaLag;
 use faultline_sim::World;
 
-use crate::within::{self, exhausted, found, requests};
+use crate::support::{self, expect_safe, expect_violation, requests};
 
-fn world(behind: &str) -> World<ReplicaLag> {
-    within::world(2, &[("behind", behind)])
+fn world(lag_policy: &str) -> World<ReplicaLag> {
+    support::world(2, &[("behind", lag_policy)])
 }
 
 fn bounds(world: &World<ReplicaLag>) -> Bounds {
@@ -15,17 +15,16 @@ fn bounds(world: &World<ReplicaLag>) -> Bounds {
     Bounds { timeouts: 1, requests, ..Bounds::default() }
 }
 
-/// M13's par.
 #[test]
-fn a_replica_that_is_not_told_what_its_client_has_seen_answers_with_something_older() {
+fn lagging_replica_violates_read_your_writes() {
     let world = world("answer");
-    assert_eq!(found(&world, "read-your-writes", bounds(&world)).steps, 6);
+    assert_eq!(expect_violation(&world, "read-your-writes", bounds(&world)).steps, 6);
 }
 
 #[test]
-fn a_replica_that_is_told_waits_or_asks() {
-    for (behind, states) in [("wait", 361), ("redirect", 405)] {
-        let world = world(behind);
-        assert_eq!(exhausted(&world, Some("read-your-writes"), bounds(&world)), states, "{behind}");
+fn waiting_or_redirecting_preserves_read_your_writes() {
+    for (lag_policy, states) in [("wait", 361), ("redirect", 405)] {
+        let world = world(lag_policy);
+        assert_eq!(expect_safe(&world, Some("read-your-writes"), bounds(&world)), states, "{lag_policy}");
     }
 }

@@ -1,109 +1,116 @@
-//! Each session guarantee, and causal consistency, is broken by what should break it, with evidence.
+//! Tests the session guarantees and causal consistency on known anomalies.
 
-use crate::small;
+use crate::small_history;
 
 use faultline_check::history::History;
-use faultline_check::sessions::{Age, Guarantee, Sessions, Unjudged};
-use small::{Op, What, history};
+use faultline_check::sessions::{Guarantee, SessionChecker, UnsupportedHistory, WriteOrder};
+use small_history::{Op, OpKind, history};
 
 use Guarantee::{Causal, MonotonicReads, MonotonicWrites, ReadYourWrites, WritesFollowReads};
 
 const GUARANTEES: [Guarantee; 5] =
     [ReadYourWrites, MonotonicReads, MonotonicWrites, WritesFollowReads, Causal];
 
-/// Reads and writes the way they are spoken of: "C1 writes 1 to x".
-fn ops(text: &str) -> Vec<Op> {
-    let one = |line: &str| {
-        let words: Vec<&str> = line.split_whitespace().collect();
-        let [process, verb, key, value] = words[..] else { panic!("{line}") };
+/// Parses operations separated by semicolons. `C1 w x 1` means that C1 writes 1 to x.
+fn parse_ops(text: &str) -> Vec<Op> {
+    let parse_op = |line: &str| {
+        let tokens: Vec<&str> = line.split_whitespace().collect();
+        let [process, verb, key, value] = tokens[..] else { panic!("{line}") };
         let value = value.parse().ok();
         Op {
             process: process[1..].parse::<usize>().unwrap() - 1,
             key: usize::from(key == "y"),
-            what: if verb == "w" { What::Write(value.unwrap()) } else { What::Read(value) },
+            kind: if verb == "w" { OpKind::Write(value.unwrap()) } else { OpKind::Read(value) },
         }
     };
-    text.split(';').map(one).collect()
+    text.split(';').map(parse_op).collect()
 }
 
-fn broken(text: &str, age: Age) -> Vec<Guarantee> {
-    let history = history(&ops(text));
-    let sessions = Sessions::new(&history, age).unwrap();
-    GUARANTEES.into_iter().filter(|guarantee| sessions.judge(*guarantee).is_some()).collect()
+fn violated(text: &str, write_order: WriteOrder) -> Vec<Guarantee> {
+    let history = history(&parse_ops(text));
+    let sessions = SessionChecker::new(&history, write_order).unwrap();
+    GUARANTEES.into_iter().filter(|guarantee| sessions.find_violation(*guarantee).is_some()).collect()
 }
 
 #[test]
-fn each_guarantee_is_broken_by_what_should_break_it() {
+fn detects_each_anomaly() {
     let cases: [(&str, &[Guarantee]); 9] = [
         ("C1 w x 1; C1 r x 1; C2 r x 1", &[]),
         ("C1 w x 1; C1 r x nil", &[ReadYourWrites, Causal]),
         ("C1 w x 1; C1 w x 2; C1 r x 1", &[ReadYourWrites, Causal]),
         ("C1 w x 1; C2 r x 1; C2 r x nil", &[MonotonicReads, Causal]),
-        // Who sees the second write sees the first.
+        // C2 sees the second write but not the first.
         ("C1 w x 1; C1 w y 2; C2 r y 2; C2 r x nil", &[MonotonicWrites, Causal]),
         ("C1 w x 1; C1 w x 2; C2 r x 2; C2 r x 1", &[MonotonicReads, MonotonicWrites, Causal]),
-        // Who sees the answer sees the question.
+        // C3 sees the reply but not the message that prompted it.
         ("C1 w x 1; C2 r x 1; C2 w y 2; C3 r y 2; C3 r x nil", &[WritesFollowReads, Causal]),
-        // A read of what is yet to be caused.
+        // C1 reads a write that causally depends on that read.
         ("C1 r x 2; C1 w y 1; C2 r y 1; C2 w x 2", &[WritesFollowReads, Causal]),
-        // Nobody knows which of two independent writes is older.
+        // Concurrent writes have no causal order, so neither read is stale.
         ("C1 w x 1; C2 w x 2; C3 r x 2; C3 r x 1", &[]),
     ];
     for (text, expected) in cases {
-        assert_eq!(broken(text, Age::Causal), expected, "{text}");
+        assert_eq!(violated(text, WriteOrder::Causal), expected, "{text}");
     }
 }
 
 #[test]
-fn causal_consistency_is_more_than_its_parts_seen_alone() {
-    // The news goes through two processes, so that no single guarantee covers the way.
+fn causal_check_follows_transitive_dependencies() {
+    // The dependency passes through two processes, so no single session guarantee covers it.
     let text = "C1 w x 1; C2 r x 1; C2 w y 2; C3 r y 2; C3 w y 3; C4 r y 3; C4 r x nil";
-    assert_eq!(broken(text, Age::Causal), [Causal]);
+    assert_eq!(violated(text, WriteOrder::Causal), [Causal]);
 }
 
 #[test]
-fn where_there_is_one_copy_real_time_says_which_write_is_older() {
+fn real_time_orders_independent_writes() {
     let text = "C1 w x 1; C2 w x 2; C3 r x 2; C3 r x 1";
-    assert_eq!(broken(text, Age::RealTime), [MonotonicReads]);
+    assert_eq!(violated(text, WriteOrder::RealTime), [MonotonicReads]);
 }
 
 #[test]
-fn evidence_names_the_operations_and_the_read_last() {
-    let longer = history(&ops("C1 w x 1; C2 r x 1; C2 w y 2; C3 r y 2; C3 r x nil"));
-    let sessions = Sessions::new(&longer, Age::Causal).unwrap();
-    let found = sessions.judge(WritesFollowReads).unwrap();
-    assert_eq!(found.operations, [0, 2, 3, 4]);
+fn violation_lists_operations_with_read_last() {
+    let chain = history(&parse_ops("C1 w x 1; C2 r x 1; C2 w y 2; C3 r y 2; C3 r x nil"));
+    let sessions = SessionChecker::new(&chain, WriteOrder::Causal).unwrap();
+    let violation = sessions.find_violation(WritesFollowReads).unwrap();
+    assert_eq!(violation.operations, [0, 2, 3, 4]);
     assert_eq!(
-        found.sentence,
-        "`process C1: write x=1` had been read before `process C2: write y=2`, and although `process C3: read y = 2` had \
-         shown the second, `process C3: read x = nil` finds nothing, not even the first"
+        violation.explanation,
+        "`process C3: read y = 2` observed `process C2: write y=2`, whose writer had seen \
+         `process C1: write x=1`, but `process C3: read x = nil` found no value"
     );
-    let found = sessions.judge(Causal).unwrap();
-    assert_eq!(found.operations, [0, 1, 2, 3, 4], "the whole way from the write to the read");
-    let thin_air = history(&ops("C1 r x 7"));
-    let found = Sessions::new(&thin_air, Age::Causal).unwrap().judge(Causal).unwrap();
-    assert_eq!(found.sentence, "`process C1: read x = 7` shows a value that nobody wrote");
+    let violation = sessions.find_violation(Causal).unwrap();
+    assert_eq!(violation.operations, [0, 1, 2, 3, 4], "expected the full path from the write to the read");
+    let thin_air = history(&parse_ops("C1 r x 7"));
+    let violation =
+        SessionChecker::new(&thin_air, WriteOrder::Causal).unwrap().find_violation(Causal).unwrap();
+    assert_eq!(violation.explanation, "`process C1: read x = 7` returned a value that was never written");
 }
 
 #[test]
-fn a_write_whose_outcome_is_unknown_is_missed_by_nobody_but_may_be_seen() {
+fn indeterminate_write_is_optional_until_read() {
     let text = "{:process 1 :type :invoke :f :write :value 1} {:process 1 :type :info :f :write :value nil}
         {:process 1 :type :invoke :f :read :value nil} {:process 1 :type :ok :f :read :value nil}
         {:process 2 :type :invoke :f :read :value nil} {:process 2 :type :ok :f :read :value 1}";
-    let judge = |text: &str, guarantee| {
-        Sessions::new(&History::parse(text).unwrap(), Age::RealTime).unwrap().judge(guarantee).is_some()
+    let violates = |text: &str, guarantee| {
+        SessionChecker::new(&History::parse(text).unwrap(), WriteOrder::RealTime)
+            .unwrap()
+            .find_violation(guarantee)
+            .is_some()
     };
-    assert!(GUARANTEES.into_iter().all(|guarantee| !judge(text, guarantee)));
-    let backwards = format!(
+    assert!(GUARANTEES.into_iter().all(|guarantee| !violates(text, guarantee)));
+    let regressed = format!(
         "{text} {{:process 2 :type :invoke :f :read :value nil}} {{:process 2 :type :ok :f :read :value nil}}"
     );
-    assert!(judge(&backwards, MonotonicReads) && !judge(&backwards, ReadYourWrites));
+    assert!(violates(&regressed, MonotonicReads) && !violates(&regressed, ReadYourWrites));
 }
 
 #[test]
-fn a_value_must_be_written_once_to_know_who_wrote_it() {
-    let twice = history(&ops("C1 w x 1; C2 w x 1"));
-    assert!(matches!(Sessions::new(&twice, Age::Causal), Err(Unjudged::Repeated { .. })));
-    let elsewhere = history(&ops("C1 w x 1; C2 w y 1"));
-    assert!(Sessions::new(&elsewhere, Age::Causal).is_ok());
+fn rejects_duplicate_values_per_key() {
+    let same_key = history(&parse_ops("C1 w x 1; C2 w x 1"));
+    assert!(matches!(
+        SessionChecker::new(&same_key, WriteOrder::Causal),
+        Err(UnsupportedHistory::DuplicateValue { .. })
+    ));
+    let different_keys = history(&parse_ops("C1 w x 1; C2 w y 1"));
+    assert!(SessionChecker::new(&different_keys, WriteOrder::Causal).is_ok());
 }

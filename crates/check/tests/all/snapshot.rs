@@ -1,39 +1,39 @@
-//! M07: Chandy and Lamport's snapshot over channels that do not keep order; and the naive one.
+//! Model-checks the Chandy-Lamport snapshot algorithm, which needs both markers and FIFO channels.
 
 use faultline_check::Bounds;
 use faultline_protocols::snapshot::Snapshot;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests};
+use crate::support;
+use support::{expect_safe, expect_violation, requests};
 
-/// The single token may go there and back; both may begin.
+/// Returns bounds in which the single token may make a round trip and either process may start a snapshot.
 fn bounds(world: &World<Snapshot>) -> Bounds {
-    let asked = ["p: pay q 1", "p: snapshot", "q: pay p 1", "q: snapshot"];
-    Bounds { timeouts: 0, requests: requests(world, &asked), ..Bounds::default() }
+    let specs = ["p: pay q 1", "p: snapshot", "q: pay p 1", "q: snapshot"];
+    Bounds { timeouts: 0, requests: requests(world, &specs), ..Bounds::default() }
 }
 
-fn world(set: &[(&str, &str)]) -> World<Snapshot> {
-    within::world(2, set)
+fn world(knobs: &[(&str, &str)]) -> World<Snapshot> {
+    support::world(2, knobs)
 }
 
-/// M07: par 4. What is found first is the missing token, not the doubled one.
+/// The shortest counterexample loses the token instead of counting it twice.
 #[test]
-fn without_order_the_marker_overtakes_the_token() {
+fn marker_overtakes_token_without_fifo() {
     let world = world(&[("ordered-channels", "off")]);
-    assert_eq!(found(&world, "conservation", bounds(&world)).steps, 4);
+    assert_eq!(expect_violation(&world, "conservation", bounds(&world)).steps, 4);
 }
 
 #[test]
-fn with_order_the_token_is_always_counted_once() {
+fn safe_with_fifo_channels() {
     let world = world(&[]);
-    assert_eq!(exhausted(&world, None, bounds(&world)), 1_558);
+    assert_eq!(expect_safe(&world, None, bounds(&world)), 1_558);
 }
 
-/// The missing token takes three steps, the doubled one four; only the doubled one shows an inconsistent cut.
+/// Losing the token takes three steps. Counting it twice takes four, and only that is an inconsistent cut.
 #[test]
-fn without_markers_the_token_is_missing_or_counted_twice() {
+fn token_is_miscounted_without_markers() {
     let world = world(&[("markers", "off")]);
-    assert_eq!(found(&world, "conservation", bounds(&world)).steps, 3);
-    assert_eq!(found(&world, "consistent-cut", bounds(&world)).steps, 4);
+    assert_eq!(expect_violation(&world, "conservation", bounds(&world)).steps, 3);
+    assert_eq!(expect_violation(&world, "consistent-cut", bounds(&world)).steps, 4);
 }

@@ -1,122 +1,121 @@
-//! Breadth first, depth first and depth first with iterative deepening give the same answers; what is
-//! found can be played, and nothing of it can be left out.
+//! Tests the search strategies against each other, along with shrinking, playback and forecasts.
 
-use faultline_check::{Bounds, Counterexample, Search, SearchOutcome, offered_requests, play, shrink};
+use faultline_check::{Bounds, Counterexample, Search, SearchOutcome, default_requests, play, shrink};
 use faultline_protocols::lease_lock::LeaseLock;
 use faultline_protocols::paxos::Paxos;
 use faultline_protocols::raft::Raft;
 use faultline_protocols::two_phase_commit::TwoPhaseCommit;
 use faultline_sim::{Action, AnyWorld, Disk, Scenario, Timeline};
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
-fn answer(mut search: Search) -> SearchOutcome {
+fn outcome(mut search: Search) -> SearchOutcome {
     search.finish().clone()
 }
 
 fn counterexample(search: Search) -> Counterexample {
-    match answer(search) {
+    match outcome(search) {
         SearchOutcome::Found(counterexample) => counterexample,
         other => panic!("{other:?}"),
     }
 }
 
-fn breaks(world: &dyn AnyWorld, found: &Counterexample) {
-    let mut played = world.fork();
-    for (place, action) in found.actions.iter().enumerate() {
-        assert_eq!(played.broken(Some(&found.property)), None, "broken before action {place}");
-        played.apply(action).expect("every action can be done");
+/// Asserts that replaying the counterexample violates its property at the last action and no earlier.
+fn assert_reproduces(world: &dyn AnyWorld, found: &Counterexample) {
+    let mut replayed = world.fork();
+    for (index, action) in found.actions.iter().enumerate() {
+        assert_eq!(replayed.violation(Some(&found.property)), None, "already violated before action {index}");
+        replayed.apply(action).unwrap();
     }
-    assert!(played.broken(Some(&found.property)).is_some());
+    assert!(replayed.violation(Some(&found.property)).is_some());
 }
 
 #[test]
-fn deepening_finds_one_of_the_shortest() {
+fn iterative_deepening_finds_shortest_counterexample() {
     let raft = world::<Raft>(3, &[("clients", "0"), ("persist-vote", "off")]);
     let lock = world::<LeaseLock>(2, &[("retry", "0s"), ("fencing", "off")]);
-    let asked = requests(&lock, &["C1: lock", "C2: lock", "C1: write red", "C2: write blue"]);
+    let lock_requests = requests(&lock, &["C1: lock", "C2: lock", "C1: write red", "C2: write blue"]);
     let cases: [(&dyn AnyWorld, &str, Bounds); 2] = [
         (&raft, "election-safety", Bounds { timeouts: 2, restarts: 1, ..Bounds::default() }),
-        (&lock, "exclusion-of-effect", Bounds { timeouts: 1, requests: asked, ..Bounds::default() }),
+        (&lock, "no-stale-write", Bounds { timeouts: 1, requests: lock_requests, ..Bounds::default() }),
     ];
     for (world, property, bounds) in cases {
-        let new = || Search::new(world, Some(property), bounds.clone()).expect("a property");
-        let (breadth, deepening) = (counterexample(new()), counterexample(new().deepening()));
-        assert_eq!(breadth.steps, deepening.steps, "{property}");
-        breaks(world, &deepening);
+        let new_search = || Search::new(world, Some(property), bounds.clone()).unwrap();
+        let (breadth_first, deepening) =
+            (counterexample(new_search()), counterexample(new_search().iterative_deepening()));
+        assert_eq!(breadth_first.steps, deepening.steps, "{property}");
+        assert_reproduces(world, &deepening);
     }
 }
 
 #[test]
-fn deepening_exhausts_the_same_states() {
+fn all_strategies_visit_same_state_count() {
     let lock = world::<LeaseLock>(2, &[("retry", "0s")]);
-    let asked = requests(&lock, &["C1: lock", "C2: lock", "C1: write red", "C2: write blue"]);
-    let bounds = Bounds { timeouts: 1, requests: asked, ..Bounds::default() };
-    let new = || Search::new(&lock, Some("exclusion-of-effect"), bounds.clone()).expect("a property");
-    let mut all = vec![];
-    for mut search in [new(), new().deepening(), new().depth_first()] {
+    let lock_requests = requests(&lock, &["C1: lock", "C2: lock", "C1: write red", "C2: write blue"]);
+    let bounds = Bounds { timeouts: 1, requests: lock_requests, ..Bounds::default() };
+    let new_search = || Search::new(&lock, Some("no-stale-write"), bounds.clone()).unwrap();
+    let mut counts = vec![];
+    for mut search in [new_search(), new_search().iterative_deepening(), new_search().depth_first()] {
         assert_eq!(search.finish(), &SearchOutcome::Exhausted);
-        assert!(!search.cut_off());
-        all.push(search.progress().states);
+        assert!(!search.is_truncated());
+        counts.push(search.progress().states);
     }
-    assert!(all.iter().all(|states| *states == all[0]), "{all:?}");
+    assert!(counts.iter().all(|states| *states == counts[0]), "{counts:?}");
 }
 
-/// A bound on depth hides from deepening only what takes more steps.
+/// The shortest counterexample has 7 steps, so only a smaller depth bound hides it.
 #[test]
-fn deepening_keeps_to_the_bound_on_depth_and_says_so() {
+fn iterative_deepening_respects_depth_bound() {
     let raft = world::<Raft>(3, &[("clients", "0"), ("persist-vote", "off")]);
     let search = |depth| {
         let bounds = Bounds { timeouts: 2, restarts: 1, depth, ..Bounds::default() };
-        let mut search = Search::new(&raft, Some("election-safety"), bounds).expect("a property").deepening();
-        (search.finish().clone(), search.cut_off())
+        let mut search = Search::new(&raft, Some("election-safety"), bounds).unwrap().iterative_deepening();
+        (search.finish().clone(), search.is_truncated())
     };
     assert_eq!(search(6), (SearchOutcome::Exhausted, true));
     assert!(matches!(search(7).0, SearchOutcome::Found(_)));
 }
 
-/// What a depth-first search finds has much that the violation does not need; after shrinking, leaving
-/// out any one action loses it.
+/// Depth-first counterexamples contain irrelevant actions. Shrinking removes them and is idempotent.
 #[test]
-fn what_is_found_depth_first_shrinks_until_every_action_is_needed() {
+fn shrinks_depth_first_counterexample() {
     let raft = world::<Raft>(3, &[("clients", "0"), ("persist-vote", "off")]);
     let bounds = Bounds { timeouts: 2, restarts: 1, ..Bounds::default() };
-    let search = Search::new(&raft, Some("election-safety"), bounds).expect("a property").depth_first();
-    let found = counterexample(search);
-    let small = shrink(&raft, &found);
-    println!("{} steps, shrunk to {}", found.steps, small.steps);
-    assert!(small.steps < found.steps, "{} of {}", small.steps, found.steps);
-    breaks(&raft, &small);
-    assert_eq!(shrink(&raft, &small).actions, small.actions, "it is small already");
+    let search = Search::new(&raft, Some("election-safety"), bounds).unwrap().depth_first();
+    let original = counterexample(search);
+    let shrunk = shrink(&raft, &original);
+    println!("{} steps, shrunk to {}", original.steps, shrunk.steps);
+    assert!(shrunk.steps < original.steps, "{} of {}", shrunk.steps, original.steps);
+    assert_reproduces(&raft, &shrunk);
+    assert_eq!(shrink(&raft, &shrunk).actions, shrunk.actions, "shrinking again should change nothing");
 }
 
 #[test]
-fn the_shortest_do_not_shrink() {
+fn shortest_counterexample_does_not_shrink() {
     let paxos = world::<Paxos>(3, &[("keep-promise", "off")]);
-    let asked = requests(&paxos, &["P1: propose red", "P2: propose blue"]);
-    let bounds = Bounds { timeouts: 0, requests: asked, ..Bounds::default() };
-    let found = found(&paxos, "agreement", bounds);
-    assert_eq!(shrink(&paxos, &found).steps, found.steps);
+    let proposals = requests(&paxos, &["P1: propose red", "P2: propose blue"]);
+    let bounds = Bounds { timeouts: 0, requests: proposals, ..Bounds::default() };
+    let shortest = expect_violation(&paxos, "agreement", bounds);
+    assert_eq!(shrink(&paxos, &shortest).steps, shortest.steps);
 }
 
-/// Two crashes cost two of the faults altogether, whichever they are.
+/// Every kind of fault counts against the total budget as well as its own.
 #[test]
-fn faults_are_bounded_one_by_one_and_altogether() {
+fn respects_per_kind_and_total_fault_budgets() {
     let commit = world::<TwoPhaseCommit>(3, &[]);
     let states = |faults| {
-        let requests = offered_requests(&commit, 1);
+        let requests = default_requests(&commit, 1);
         let bounds = Bounds { timeouts: 0, crashes: 1, drops: 1, faults, requests, ..Bounds::default() };
-        exhausted(&commit, Some("atomic-commit"), bounds)
+        expect_safe(&commit, Some("atomic-commit"), bounds)
     };
     let (none, one, both) = (states(0), states(1), states(2));
     assert!(none < one && one < both, "{none} {one} {both}");
     assert_eq!(both, states(u8::MAX));
 }
 
-/// From where a run stands, on the timeline that it stands on.
 #[test]
-fn a_counterexample_is_played_on_a_branch_of_the_run_that_was_searched_from() {
+fn playback_branches_at_cursor() {
     let raft = world::<Raft>(3, &[("clients", "0"), ("persist-vote", "off")]);
     let mut timeline = Timeline::new(Scenario::default(), raft.fork());
     for _ in 0..12 {
@@ -124,47 +123,47 @@ fn a_counterexample_is_played_on_a_branch_of_the_run_that_was_searched_from() {
     }
     timeline.seek(3);
     let bounds = Bounds { timeouts: 2, restarts: 1, ..Bounds::default() };
-    let search = Search::new(timeline.world(), Some("election-safety"), bounds).expect("a property");
+    let search = Search::new(timeline.world(), Some("election-safety"), bounds).unwrap();
     let found = counterexample(search);
-    play(&mut timeline, &found).expect("it can be played");
+    play(&mut timeline, &found).unwrap();
     assert_eq!(timeline.branches().len(), 2);
     assert_eq!(timeline.cursor(), 3 + found.actions.len() as u32);
-    assert_eq!(timeline.world().broken(None), Some("election-safety"));
+    assert_eq!(timeline.world().violation(None), Some("election-safety"));
     assert!(
         found
             .actions
             .windows(2)
             .any(|pair| { matches!(pair, [Action::Crash(a), Action::Restart(b, Disk::Kept)] if a == b) })
     );
-    assert!(timeline.world().now() > timeline.events()[2].at, "time passes between what is done");
+    assert!(timeline.world().now() > timeline.events()[2].at, "time should advance between actions");
     timeline.seek(2 + found.actions.len() as u32);
-    assert_eq!(timeline.world().broken(None), None, "one event before it nothing is broken");
+    assert_eq!(timeline.world().violation(None), None, "the violation should occur at the last event");
 }
 
 #[test]
-fn a_search_that_will_not_end_says_so_while_it_is_small() {
+fn forecasts_state_explosion_early() {
     let raft = world::<Raft>(5, &[("clients", "0")]);
     let bounds = Bounds { timeouts: 6, restarts: 2, states: 2_000_000, ..Bounds::default() };
-    let mut search = Search::new(&raft, Some("election-safety"), bounds).expect("a property");
+    let mut search = Search::new(&raft, Some("election-safety"), bounds).unwrap();
     while search.forecast().is_none() {
         assert_eq!(search.run_for(64), None);
         assert!(search.progress().states < 100_000, "{:?}", search.progress());
     }
-    let forecast = search.forecast().expect("one");
-    assert!(forecast.tenfold_growth > 15 && forecast.full_at <= 40, "{forecast:?}");
-    search.give_up();
-    assert_eq!(search.finish(), &SearchOutcome::TooMany);
+    let forecast = search.forecast().unwrap();
+    assert!(forecast.growth_tenths > 15 && forecast.limit_depth <= 40, "{forecast:?}");
+    search.abort();
+    assert_eq!(search.finish(), &SearchOutcome::LimitReached);
 }
 
-/// What is foretold while a search is small comes about, whatever the search leaves out.
+/// The forecast is accurate to one level, with or without symmetry reduction and sleep sets.
 #[test]
-fn the_step_in_which_a_search_will_be_full_is_foretold_well() {
+fn forecast_predicts_limit_depth() {
     let raft = world::<Raft>(3, &[("clients", "0")]);
     for symmetry in [false, true] {
         let bounds = Bounds { timeouts: 4, restarts: 2, states: 60_000, symmetry, ..Bounds::default() };
-        let new = || Search::new(&raft, Some("election-safety"), bounds.clone()).expect("a property");
-        for mut search in [new(), new().with_every_step()] {
-            let foretold = loop {
+        let new_search = || Search::new(&raft, Some("election-safety"), bounds.clone()).unwrap();
+        for mut search in [new_search(), new_search().without_sleep_sets()] {
+            let predicted = loop {
                 assert_eq!(search.run_for(64), None);
                 if let Some(forecast) = search.forecast() {
                     break forecast;
@@ -172,34 +171,37 @@ fn the_step_in_which_a_search_will_be_full_is_foretold_well() {
             };
             let states = search.progress().states;
             assert!(states < 12_000, "{states}");
-            assert_eq!(search.finish(), &SearchOutcome::TooMany);
-            // What is being looked at is one step nearer than what is found.
-            let full = search.progress().depth + 1;
-            assert!(full.abs_diff(foretold.full_at) <= 1, "full at {full}, {foretold:?} at {states} states");
+            assert_eq!(search.finish(), &SearchOutcome::LimitReached);
+            // New states are one level deeper than the state being expanded.
+            let actual = search.progress().depth + 1;
+            assert!(
+                actual.abs_diff(predicted.limit_depth) <= 1,
+                "depth {actual}, but {predicted:?} at {states} states"
+            );
         }
     }
 }
 
 #[test]
-fn offered_requests_are_spread_over_the_nodes_that_ask_and_over_what_they_ask() {
-    let offered = |world: &dyn AnyWorld, count| -> Vec<(u16, String)> {
-        offered_requests(world, count).into_iter().map(|request| (request.node.0, request.op)).collect()
+fn default_requests_vary_nodes_and_operations() {
+    let pick = |world: &dyn AnyWorld, count| -> Vec<(u16, String)> {
+        default_requests(world, count).into_iter().map(|request| (request.node.0, request.op)).collect()
     };
     let lock = world::<LeaseLock>(2, &[]);
-    let one = &offered(&lock, 1)[0];
-    let four = offered(&lock, 4);
-    assert_eq!(four[0], *one, "the first is the same, however many");
+    let first = &pick(&lock, 1)[0];
+    let four = pick(&lock, 4);
+    assert_eq!(four[0], *first, "the first request should not depend on the count");
     assert_eq!(
         four.iter().map(|(node, _)| node).collect::<Vec<_>>(),
-        [&one.0, &four[1].0, &one.0, &four[1].0]
+        [&first.0, &four[1].0, &first.0, &four[1].0]
     );
-    assert_ne!(four[0].0, four[1].0, "two clients");
-    assert_ne!(four[0].1, four[1].1, "two kinds: {four:?}");
+    assert_ne!(four[0].0, four[1].0, "expected two different clients");
+    assert_ne!(four[0].1, four[1].1, "expected two different operations: {four:?}");
     assert_ne!(four[0].1, four[2].1, "{four:?}");
-    assert!(offered(&lock, 0).is_empty());
-    let alone = world::<Raft>(3, &[("clients", "1")]);
-    let asked = offered(&alone, 3);
-    assert!(asked.iter().all(|(node, _)| *node == asked[0].0) && asked[0].1 != asked[1].1, "{asked:?}");
-    let nobody = world::<Raft>(3, &[("clients", "0")]);
-    assert!(offered(&nobody, 2).len() == 2, "servers are asked where there is no client");
+    assert!(pick(&lock, 0).is_empty());
+    let one_client = world::<Raft>(3, &[("clients", "1")]);
+    let picked = pick(&one_client, 3);
+    assert!(picked.iter().all(|(node, _)| *node == picked[0].0) && picked[0].1 != picked[1].1, "{picked:?}");
+    let no_clients = world::<Raft>(3, &[("clients", "0")]);
+    assert!(pick(&no_clients, 2).len() == 2, "requests should go to servers if there are no clients");
 }

@@ -1,28 +1,28 @@
-//! SWIM: M08, a failure detector without suspicion.
+//! Model-checks the accuracy of SWIM with and without its suspicion mechanism.
 
 use faultline_check::Bounds;
 use faultline_protocols::swim::Swim;
 
-use crate::within;
-use within::{exhausted, found, world};
+use crate::support;
+use support::{expect_safe, expect_violation, world};
 
-/// M08, par 2: the ping, and the end of the period without an answer.
+/// The two steps: a ping is sent, and the protocol period ends before the ack arrives.
 #[test]
-fn without_suspicion_a_live_member_is_declared_faulty_in_two_steps() {
+fn false_positive_takes_two_steps_without_suspicion() {
     let world = world::<Swim>(3, &[("suspicion", "off")]);
-    assert_eq!(found(&world, "accuracy", Bounds::default()).steps, 2);
+    assert_eq!(expect_violation(&world, "accuracy", Bounds::default()).steps, 2);
 }
 
-/// M08’s twin cannot be right for ever in an asynchronous system: a suspect that does not hear of it in time
-/// is declared faulty after one step more. Par 4 in the course plan, where the suspicion travels first.
+/// Suspicion can't guarantee accuracy in an asynchronous system. A suspect that doesn't refute it in time is
+/// declared faulty one step later.
 #[test]
-fn with_suspicion_it_takes_its_end_as_well() {
+fn false_positive_takes_three_steps_with_suspicion() {
     let world = world::<Swim>(3, &[]);
-    assert_eq!(found(&world, "accuracy", Bounds { timeouts: 3, ..Bounds::default() }).steps, 3);
+    assert_eq!(expect_violation(&world, "accuracy", Bounds { timeouts: 3, ..Bounds::default() }).steps, 3);
 }
 
 #[test]
-fn with_suspicion_two_timeouts_throw_nobody_out() {
+fn suspicion_tolerates_two_timeouts() {
     let world = world::<Swim>(3, &[("helpers", "1")]);
-    assert_eq!(exhausted(&world, Some("accuracy"), Bounds::default()), 136);
+    assert_eq!(expect_safe(&world, Some("accuracy"), Bounds::default()), 136);
 }

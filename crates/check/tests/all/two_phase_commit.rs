@@ -1,15 +1,15 @@
-//! Two-phase commit blocks, whatever its rules; without one of them it is not even atomic.
+//! Model-checks two-phase commit. It can block even with all rules on, and loses atomicity without them.
 
 use faultline_check::Bounds;
 use faultline_protocols::two_phase_commit::TwoPhaseCommit;
 use faultline_sim::{Action, AnyWorld, World};
 
-use crate::within;
-use within::{exhausted, found, requests};
+use crate::support;
+use support::{expect_safe, expect_violation, requests};
 
-/// A coordinator, two participants and one transfer between them.
-fn world(set: &[(&str, &str)]) -> World<TwoPhaseCommit> {
-    within::world(3, set)
+/// Creates a coordinator and two participants.
+fn world(knobs: &[(&str, &str)]) -> World<TwoPhaseCommit> {
+    support::world(3, knobs)
 }
 
 fn one_transfer(world: &World<TwoPhaseCommit>) -> Bounds {
@@ -17,69 +17,70 @@ fn one_transfer(world: &World<TwoPhaseCommit>) -> Bounds {
     Bounds { timeouts: 0, requests, ..Bounds::default() }
 }
 
-/// M34, par 4. No rule is off: it is what two-phase commit is, also when participants ask each other.
+/// Blocking is inherent in two-phase commit, even with cooperative termination.
 #[test]
-fn everyone_is_blocked_when_the_coordinator_crashes_after_the_votes() {
+fn coordinator_crash_blocks_participants() {
     for cooperative in ["off", "on"] {
         let world = world(&[("cooperative", cooperative)]);
-        let blocked =
-            found(&world, "non-blocking", Bounds { timeouts: 1, crashes: 1, ..one_transfer(&world) });
+        let blocked = expect_violation(
+            &world,
+            "non-blocking",
+            Bounds { timeouts: 1, crashes: 1, ..one_transfer(&world) },
+        );
         assert_eq!(blocked.steps, 4);
-        assert_eq!(blocked.actions[3], Action::Crash(world.cast().the("coordinator")));
+        assert_eq!(blocked.actions[3], Action::Crash(world.cast().node_with_role("coordinator")));
     }
 }
 
-/// Blocked, but never in disagreement.
+/// Participants may block, but they never disagree.
 #[test]
-fn a_crash_for_good_costs_progress_and_not_atomicity() {
+fn permanent_crash_preserves_atomicity() {
     let world = world(&[]);
     let bounds = Bounds { timeouts: 2, crashes: 1, ..one_transfer(&world) };
-    assert_eq!(exhausted(&world, Some("atomic-commit"), bounds), 5_868);
+    assert_eq!(expect_safe(&world, Some("atomic-commit"), bounds), 5_868);
 }
 
-/// M35, par 7.
 #[test]
-fn a_participant_that_aborts_on_timeout_after_voting_yes_breaks_atomicity() {
+fn aborting_after_yes_vote_violates_atomicity() {
     let world = world(&[("wait-for-decision", "off")]);
     let bounds = Bounds { timeouts: 1, ..one_transfer(&world) };
-    assert_eq!(found(&world, "atomic-commit", bounds).steps, 7);
+    assert_eq!(expect_violation(&world, "atomic-commit", bounds).steps, 7);
 }
 
 #[test]
-fn a_vote_in_memory_breaks_atomicity() {
+fn volatile_vote_violates_atomicity() {
     let world = world(&[("log-vote", "off")]);
     let bounds = Bounds { timeouts: 1, restarts: 1, ..one_transfer(&world) };
-    // Invoke, two Prepare, two Yes, one Commit, one restart, the other Commit.
-    assert_eq!(found(&world, "atomic-commit", bounds).steps, 8);
+    // The invocation, two Prepares, two Yes votes, one Commit, a restart, and the other Commit.
+    assert_eq!(expect_violation(&world, "atomic-commit", bounds).steps, 8);
 }
 
 #[test]
-fn a_decision_in_memory_breaks_atomicity() {
+fn volatile_decision_violates_atomicity() {
     let world = world(&[("log-decision", "off")]);
     let bounds = Bounds { timeouts: 1, restarts: 1, ..one_transfer(&world) };
-    // As far as one Commit in 6, the restart, the other participant's question and its answer in 3.
-    assert_eq!(found(&world, "atomic-commit", bounds).steps, 10);
+    // Six steps up to the first Commit, one for the restart, and three for the other participant's inquiry.
+    assert_eq!(expect_violation(&world, "atomic-commit", bounds).steps, 10);
 }
 
-/// The correct twin of all of them, and all properties: also no blocking, for a node that crashes comes
-/// back in the same step.
+/// Even `non-blocking` holds here, because a crashed node restarts in the same step.
 #[test]
-fn with_every_rule_on_nothing_breaks_within_three_timeouts_and_a_restart() {
+fn safe_with_timeouts_and_restart() {
     let world = world(&[]);
     let bounds = Bounds { timeouts: 3, restarts: 1, ..one_transfer(&world) };
-    assert_eq!(exhausted(&world, None, bounds), 18_056);
+    assert_eq!(expect_safe(&world, None, bounds), 18_056);
 }
 
 #[test]
-fn with_every_rule_on_nothing_breaks_with_a_duplicate_and_two_timeouts() {
+fn safe_with_timeouts_and_duplicate() {
     let world = world(&[]);
     let bounds = Bounds { timeouts: 2, duplicates: 1, ..one_transfer(&world) };
-    assert_eq!(exhausted(&world, None, bounds), 9_048);
+    assert_eq!(expect_safe(&world, None, bounds), 9_048);
 }
 
 #[test]
-fn asking_each_other_breaks_nothing_within_two_timeouts_and_a_restart() {
+fn cooperative_termination_is_safe() {
     let world = world(&[("cooperative", "on")]);
     let bounds = Bounds { timeouts: 2, restarts: 1, ..one_transfer(&world) };
-    assert_eq!(exhausted(&world, None, bounds), 37_494);
+    assert_eq!(expect_safe(&world, None, bounds), 37_494);
 }

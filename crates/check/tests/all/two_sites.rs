@@ -1,13 +1,13 @@
-//! Cut off, two sites cannot both answer and be right.
+//! Model-checks the CAP trade-off: two partitioned sites can't both stay available and be linearizable.
 
 use faultline_check::Bounds;
 use faultline_protocols::two_sites::TwoSites;
 use faultline_sim::World;
 
-use crate::within::{self, exhausted, found, requests};
+use crate::support::{self, expect_safe, expect_violation, requests};
 
 fn world(first: &str, others: &str) -> World<TwoSites> {
-    within::world(2, &[("first-site", first), ("other-sites", others)])
+    support::world(2, &[("first-site", first), ("other-sites", others)])
 }
 
 fn bounds(world: &World<TwoSites>) -> Bounds {
@@ -16,18 +16,17 @@ fn bounds(world: &World<TwoSites>) -> Bounds {
 }
 
 #[test]
-fn two_that_answer_while_they_do_not_hear_each_other_are_wrong() {
+fn two_available_sites_violate_linearizability() {
     let world = world("answer", "answer");
-    assert_eq!(found(&world, "linearizable", bounds(&world)).steps, 8);
+    assert_eq!(expect_violation(&world, "linearizable", bounds(&world)).steps, 8);
 }
 
-/// One that waits is enough.
 #[test]
-fn one_that_waits_keeps_both_right() {
+fn one_waiting_site_preserves_linearizability() {
     for (first, others, states) in
         [("wait", "answer", 2_405), ("answer", "wait", 4_028), ("wait", "wait", 3_423)]
     {
         let world = world(first, others);
-        assert_eq!(exhausted(&world, Some("linearizable"), bounds(&world)), states, "{first} {others}");
+        assert_eq!(expect_safe(&world, Some("linearizable"), bounds(&world)), states, "{first} {others}");
     }
 }

@@ -1,35 +1,35 @@
-//! The specification `TwoPhase` of Gray and Lamport (*Consensus on Transaction Commit*, 2006) as a protocol.
+//! The `TwoPhase` specification (Gray and Lamport, *Consensus on Transaction Commit*, 2006) as a protocol.
 //!
-//! It has one global state and no network: messages are a set that only grows. So the first node holds that
-//! state; the actions of the next-state relation are its timers, armed while the action is enabled and would
-//! change something. The resource managers are nodes that do nothing by themselves, so that a search knows
-//! who is interchangeable.
+//! The specification has a single global state and models the network as a growing set of messages. The first
+//! node holds that state. Each action of the next-state relation is one of its timers, which is set while the
+//! action is enabled and would change the state. The resource managers are passive nodes that exist only so
+//! that the search can treat them as interchangeable.
 
 use std::collections::BTreeSet;
 use std::hash::{Hash, Hasher};
 use std::ops::Range;
 
 use faultline_model::prelude::*;
-use faultline_model::{Piece, Renaming, StableHasher};
+use faultline_model::{ProtocolValue, Renaming, StableHasher};
 use faultline_sim::{Setup, World};
 
 choice! {
-    /// In which order a state's hash goes through the resource managers.
-    pub enum Managers {
-        /// In that of their numbers.
+    /// The order in which resource managers are hashed.
+    pub enum HashOrder {
+        /// By index.
         ByNumber = "by-number",
-        /// Sorted by their states alone, as in stateright's example `2pc`.
+        /// By `rmState` alone, as in stateright's `2pc` example.
         ByState = "by-state",
     }
 }
 
 params! {
-    /// The constant RM of the specification, and how states are compared.
+    /// The specification's `RM` constant and the hashing order.
     pub struct Constants {
-        /// How many resource managers there are.
+        /// The number of resource managers.
         "rm" rm: u64 = 3, KnobKind::Count { min: 1, max: 16 };
-        /// In which order a state's hash goes through them.
-        "managers" managers: Managers = Managers::ByNumber, KnobKind::Choice { options: Managers::WORDS };
+        /// The order in which resource managers are hashed.
+        "managers" managers: HashOrder = HashOrder::ByNumber, KnobKind::Choice { options: HashOrder::OPTIONS };
     }
 }
 
@@ -67,16 +67,16 @@ pub enum Step {
     RmRcvAbortMsg(u8),
 }
 
-/// The actions of the transaction manager, and all that are about those resource managers.
+/// Returns `TMCommit`, `TMAbort` and every action that involves one of the given resource managers.
 fn steps(managers: Range<u8>) -> impl Iterator<Item = Step> + Clone {
     use Step::*;
-    let about =
+    let steps_for =
         |rm| [TmRcvPrepared(rm), RmPrepare(rm), RmChooseToAbort(rm), RmRcvCommitMsg(rm), RmRcvAbortMsg(rm)];
-    [TmCommit, TmAbort].into_iter().chain(managers.flat_map(about))
+    [TmCommit, TmAbort].into_iter().chain(managers.flat_map(steps_for))
 }
 
-/// Which actions are enabled follows from the state, so nothing is lost by leaving out for whom; and
-/// states that differ in numbers only have the same hash.
+/// Omits the resource manager's index so that symmetric states hash equally. This loses nothing, because the
+/// state determines which actions are enabled.
 impl Hash for Step {
     fn hash<H: Hasher>(&self, state: &mut H) {
         std::mem::discriminant(self).hash(state);
@@ -90,27 +90,27 @@ pub struct TwoPhase {
     tm_state: TmState,
     tm_prepared: Vec<bool>,
     msgs: BTreeSet<Message>,
-    order: Managers,
+    order: HashOrder,
 }
 
 impl TwoPhase {
-    /// What the state says of one resource manager.
-    fn about(&self, rm: u8) -> (RmState, bool, bool) {
-        let said = self.msgs.contains(&Message::Prepared(rm));
-        (self.rm_state[usize::from(rm)], self.tm_prepared[usize::from(rm)], said)
+    /// Returns a resource manager's state, whether it is in `tmPrepared`, and whether it has sent `Prepared`.
+    fn rm_status(&self, rm: u8) -> (RmState, bool, bool) {
+        let has_sent = self.msgs.contains(&Message::Prepared(rm));
+        (self.rm_state[usize::from(rm)], self.tm_prepared[usize::from(rm)], has_sent)
     }
 
     fn managers(&self) -> Range<u8> {
         0..self.rm_state.len() as u8
     }
 
-    /// Whether an action is enabled and changes something.
-    fn can(&self, step: Step) -> bool {
+    /// Returns `true` if the action is enabled and would change the state.
+    fn is_enabled(&self, step: Step) -> bool {
         let (init, state) = (self.tm_state == TmState::Init, |rm: u8| self.rm_state[usize::from(rm)]);
         match step {
             Step::TmCommit => init && self.tm_prepared.iter().all(|&prepared| prepared),
             Step::TmAbort => init,
-            Step::TmRcvPrepared(rm) => init && matches!(self.about(rm), (_, false, true)),
+            Step::TmRcvPrepared(rm) => init && matches!(self.rm_status(rm), (_, false, true)),
             Step::RmPrepare(rm) | Step::RmChooseToAbort(rm) => state(rm) == RmState::Working,
             Step::RmRcvCommitMsg(rm) => {
                 state(rm) != RmState::Committed && self.msgs.contains(&Message::Commit)
@@ -119,8 +119,8 @@ impl TwoPhase {
         }
     }
 
-    fn take(&mut self, step: Step) {
-        let mut now = |rm: u8, state| self.rm_state[usize::from(rm)] = state;
+    fn apply(&mut self, step: Step) {
+        let mut set_state = |rm: u8, state| self.rm_state[usize::from(rm)] = state;
         match step {
             Step::TmRcvPrepared(rm) => {
                 self.tm_prepared[usize::from(rm)] = true;
@@ -134,28 +134,28 @@ impl TwoPhase {
                 self.msgs.insert(Message::Abort);
             }
             Step::RmPrepare(rm) => {
-                now(rm, RmState::Prepared);
+                set_state(rm, RmState::Prepared);
                 self.msgs.insert(Message::Prepared(rm));
             }
-            Step::RmRcvCommitMsg(rm) => now(rm, RmState::Committed),
-            Step::RmChooseToAbort(rm) | Step::RmRcvAbortMsg(rm) => now(rm, RmState::Aborted),
+            Step::RmRcvCommitMsg(rm) => set_state(rm, RmState::Committed),
+            Step::RmChooseToAbort(rm) | Step::RmRcvAbortMsg(rm) => set_state(rm, RmState::Aborted),
         }
     }
 
-    /// In the order of the steps, so that a search tries them in it.
-    fn arm(&self, cx: &mut Cx<'_, TwoPhase>) {
-        for (place, step) in steps(self.managers()).filter(|&step| self.can(step)).enumerate() {
-            cx.arm(step, Span::micros(place as u64 + 1));
+    /// Sets a timer for each enabled action, ordered so that a search tries them in specification order.
+    fn set_timers(&self, cx: &mut Cx<'_, TwoPhase>) {
+        for (index, step) in steps(self.managers()).filter(|&step| self.is_enabled(step)).enumerate() {
+            cx.set_timer(step, Duration::micros(index as u64 + 1));
         }
     }
 }
 
 impl Hash for TwoPhase {
     fn hash<H: Hasher>(&self, state: &mut H) {
-        if self.order == Managers::ByNumber {
+        if self.order == HashOrder::ByNumber {
             return (&self.rm_state, self.tm_state, &self.tm_prepared, &self.msgs).hash(state);
         }
-        let mut managers: Vec<_> = self.managers().map(|rm| self.about(rm)).collect();
+        let mut managers: Vec<_> = self.managers().map(|rm| self.rm_status(rm)).collect();
         managers.sort_by_key(|&(rm_state, ..)| rm_state);
         let (commit, abort) = (self.msgs.contains(&Message::Commit), self.msgs.contains(&Message::Abort));
         (managers, self.tm_state, commit, abort).hash(state);
@@ -168,52 +168,56 @@ impl Protocol for TwoPhase {
     type Op = Never;
     type Ret = Never;
     type Durable = ();
-    type Witness = ();
+    type Ghost = ();
     type Params = Constants;
 
-    const ABOUT: About = About {
+    const METADATA: Metadata = Metadata {
         slug: "tla-two-phase",
         name: "TwoPhase",
         claim: "No resource manager commits while another aborts.",
         source: "Gray, Lamport: Consensus on Transaction Commit. ACM TODS 31(1), 2006.",
-        servers: 1,
+        default_servers: 1,
         rules: &[],
     };
 
     fn cast(constants: &Constants, _: usize) -> Cast {
-        Cast::default().one("TwoPhase", "manager").many("RM", constants.rm as usize, "resource manager")
+        Cast::default().with_node("TwoPhase", "manager").with_nodes(
+            "RM",
+            constants.rm as usize,
+            "resource manager",
+        )
     }
     fn boot(_: Option<()>, cx: &mut Cx<'_, Self>) -> TwoPhase {
-        let holds_the_state = cx.me() == NodeId(0);
-        let managers = if holds_the_state { cx.params().rm as usize } else { 0 };
-        let start = TwoPhase {
+        let holds_state = cx.me() == NodeId(0);
+        let managers = if holds_state { cx.params().rm as usize } else { 0 };
+        let initial = TwoPhase {
             rm_state: vec![RmState::Working; managers],
             tm_state: TmState::Init,
             tm_prepared: vec![false; managers],
             msgs: BTreeSet::new(),
             order: cx.params().managers,
         };
-        if holds_the_state {
-            start.arm(cx);
+        if holds_state {
+            initial.set_timers(cx);
         }
-        start
+        initial
     }
 
-    /// All but the first node, which holds the one state.
-    const SEARCH: SearchHints<TwoPhase> = SearchHints {
+    /// Every node but the first, which holds the global state, is interchangeable.
+    const SEARCH_HINTS: SearchHints<TwoPhase> = SearchHints {
         interchangeable: Some(|cast, _| cast.of_role("resource manager").collect()),
         hash_renamed,
         ..SearchHints::NONE
     };
 
     fn on_timer(&mut self, step: Step, cx: &mut Cx<'_, Self>) {
-        if self.order == Managers::ByState {
-            // The order in which steps are tried is that of the specification.
-            steps(self.managers()).for_each(|armed| cx.disarm(armed));
-            self.take(step);
-            return self.arm(cx);
+        if self.order == HashOrder::ByState {
+            // Reset all timers so that actions are tried in specification order.
+            steps(self.managers()).for_each(|pending| cx.cancel_timer(pending));
+            self.apply(step);
+            return self.set_timers(cx);
         }
-        let touched = steps(match step {
+        let affected = steps(match step {
             Step::TmCommit | Step::TmAbort => self.managers(),
             Step::TmRcvPrepared(rm)
             | Step::RmPrepare(rm)
@@ -222,12 +226,15 @@ impl Protocol for TwoPhase {
             | Step::RmRcvAbortMsg(rm) => rm..rm + 1,
         })
         .enumerate();
-        let before: u128 = touched.clone().map(|(bit, other)| u128::from(self.can(other)) << bit).sum();
-        self.take(step);
-        touched.for_each(|(bit, other)| match (before >> bit & 1 == 1 && other != step, self.can(other)) {
-            (true, false) => cx.disarm(other),
-            (false, true) => cx.arm(other, Span::micros(1)),
-            _ => {}
+        let was_enabled: u128 =
+            affected.clone().map(|(bit, other)| u128::from(self.is_enabled(other)) << bit).sum();
+        self.apply(step);
+        affected.for_each(|(bit, other)| {
+            match (was_enabled >> bit & 1 == 1 && other != step, self.is_enabled(other)) {
+                (true, false) => cx.cancel_timer(other),
+                (false, true) => cx.set_timer(other, Duration::micros(1)),
+                _ => {}
+            }
         });
     }
     fn on_message(&mut self, _: NodeId, msg: Never, _: &mut Cx<'_, Self>) {
@@ -249,25 +256,25 @@ impl Protocol for TwoPhase {
     }
 }
 
-fn hash_renamed(piece: Piece<'_, TwoPhase>, names: &Renaming, state: &mut StableHasher) {
-    let Piece::State(all) = piece else {
-        return piece.plain(state);
+fn hash_renamed(value: ProtocolValue<'_, TwoPhase>, renaming: &Renaming, state: &mut StableHasher) {
+    let ProtocolValue::State(spec) = value else {
+        return value.hash_plain(state);
     };
-    let name = |rm: u8| names.of(NodeId(u16::from(rm) + 1));
-    let mut managers: Vec<_> = all.managers().map(|rm| (name(rm), all.about(rm))).collect();
+    let name = |rm: u8| renaming.apply(NodeId(u16::from(rm) + 1));
+    let mut managers: Vec<_> = spec.managers().map(|rm| (name(rm), spec.rm_status(rm))).collect();
     managers.sort_unstable();
-    let (commit, abort) = (all.msgs.contains(&Message::Commit), all.msgs.contains(&Message::Abort));
-    (managers, all.tm_state, commit, abort).hash(state);
+    let (commit, abort) = (spec.msgs.contains(&Message::Commit), spec.msgs.contains(&Message::Abort));
+    (managers, spec.tm_state, commit, abort).hash(state);
 }
 
-fn consistent(global: &GlobalState<'_, TwoPhase>) -> Verdict {
-    let state = &(global.node)(NodeId(0)).0.rm_state;
-    let clash = state.contains(&RmState::Committed) && state.contains(&RmState::Aborted);
-    if clash { broken("", &[]) } else { Ok(()) }
+fn consistent(system: &GlobalState<'_, TwoPhase>) -> Verdict {
+    let state = &(system.node)(NodeId(0)).0.rm_state;
+    let disagrees = state.contains(&RmState::Committed) && state.contains(&RmState::Aborted);
+    if disagrees { violation("", &[]) } else { Ok(()) }
 }
 
-/// The specification with `rm` resource managers.
-pub fn world(rm: u64, managers: Managers) -> World<TwoPhase> {
+/// Creates a world that runs the specification with `rm` resource managers.
+pub fn world(rm: u64, managers: HashOrder) -> World<TwoPhase> {
     let params = Constants { rm, managers };
     let cast = TwoPhase::cast(&params, 1);
     World::new(Setup { cast, params, environment: TwoPhase::environment(), seed: 1 })

@@ -1,4 +1,4 @@
-//! Tiny protocols that nobody has thought about: what a node does is a hash of a seed and of what it knows.
+//! A family of small random protocols. Each node's behavior is a hash of a seed and the node's local state.
 
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
@@ -8,14 +8,14 @@ use faultline_model::{StableHasher, renamed};
 use faultline_sim::{Setup, World};
 
 params! {
-    /// Which toy.
-    pub struct Which {
-        /// Its number.
+    /// The parameters that select a protocol from the family.
+    pub struct ToyParams {
+        /// The seed that determines the protocol's behavior.
         "seed" seed: u64 = 0, KnobKind::Count { min: 0, max: u64::MAX };
     }
 }
 
-/// A message that is passed on for `hops` more hops.
+/// A message that can trigger a chain of up to `hops` further messages.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
 pub struct Msg {
     hops: u8,
@@ -24,7 +24,7 @@ pub struct Msg {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Timer {
-    Only,
+    Tick,
 }
 
 operations! {
@@ -33,58 +33,60 @@ operations! {
     }
 }
 
-/// A node: a number, the nodes that it has heard of, and the one that it trusts.
+/// A node with a small value, a set of known peers and a favorite peer.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub struct Toy {
-    mood: u8,
-    heard: SortedSet<NodeId>,
-    trusts: Option<NodeId>,
-    saved: u8,
+    value: u8,
+    peers: SortedSet<NodeId>,
+    favorite: Option<NodeId>,
+    persisted: u8,
 }
 
-/// What the whole run has seen: the moods of nodes, some of them in the order in which they came.
+/// Ghost state that records the nodes that have had value 2, as a set, and value 3, in order.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
-pub struct Seen {
-    moods: SortedSet<(NodeId, u8)>,
-    first: Vec<NodeId>,
+pub struct ToyGhost {
+    unordered: SortedSet<(NodeId, u8)>,
+    ordered: Vec<NodeId>,
 }
 
 renamed!(nameless Msg, Timer, Op);
-renamed!(struct Toy { mood, heard, trusts, saved });
-renamed!(struct Seen { moods, first });
+renamed!(struct Toy { value, peers, favorite, persisted });
+renamed!(struct ToyGhost { unordered, ordered });
 
 impl Toy {
-    /// A number below `below` that depends on the seed, on what is known, and on nobody's name.
-    fn choice(&self, what: &impl Hash, below: u64, cx: &Cx<'_, Toy>) -> u64 {
+    /// Returns a number below `bound` derived from the seed, the local state and `salt`, but not from node
+    /// IDs.
+    fn pick(&self, salt: &impl Hash, bound: u64, cx: &Cx<'_, Toy>) -> u64 {
         let mut hasher = StableHasher::new();
-        (cx.params().seed, self.mood, self.heard.len(), self.trusts.is_some(), self.saved).hash(&mut hasher);
-        what.hash(&mut hasher);
-        hasher.finish() % below
+        (cx.params().seed, self.value, self.peers.len(), self.favorite.is_some(), self.persisted)
+            .hash(&mut hasher);
+        salt.hash(&mut hasher);
+        hasher.finish() % bound
     }
 
     fn react(&mut self, from: Option<NodeId>, hops: u8, kind: u8, cx: &mut Cx<'_, Toy>) {
-        let known = from.map(|from| (self.heard.contains(&from), self.trusts == Some(from)));
-        let what = |aspect: u8| (aspect, hops, kind, known);
-        let answer = Msg { hops: hops.saturating_sub(1), kind: self.choice(&what(1), 2, cx) as u8 };
-        let (act, mood, trust) =
-            (self.choice(&what(2), 6, cx), self.choice(&what(3), 4, cx), self.choice(&what(4), 3, cx));
-        self.mood = mood as u8;
-        self.heard.extend(from.filter(|_| trust > 0));
-        if trust == 1 {
-            self.trusts = from;
+        let sender_status = from.map(|from| (self.peers.contains(&from), self.favorite == Some(from)));
+        let salt = |aspect: u8| (aspect, hops, kind, sender_status);
+        let outgoing = Msg { hops: hops.saturating_sub(1), kind: self.pick(&salt(1), 2, cx) as u8 };
+        let (action, value, affinity) =
+            (self.pick(&salt(2), 6, cx), self.pick(&salt(3), 4, cx), self.pick(&salt(4), 3, cx));
+        self.value = value as u8;
+        self.peers.extend(from.filter(|_| affinity > 0));
+        if affinity == 1 {
+            self.favorite = from;
         }
-        if self.choice(&what(5), 4, cx) == 0 {
-            self.saved = self.mood;
-            cx.persist(self.saved);
+        if self.pick(&salt(5), 4, cx) == 0 {
+            self.persisted = self.value;
+            cx.persist(self.persisted);
         }
         if hops == 0 {
             return;
         }
-        match (act, from, self.trusts) {
-            (0, ..) => cx.broadcast(&answer),
-            (1 | 2, Some(from), _) => cx.send(from, answer),
-            (3, _, Some(trusted)) => cx.send(trusted, answer),
-            (4, ..) => cx.arm(Timer::Only, Span::millis(1)),
+        match (action, from, self.favorite) {
+            (0, ..) => cx.broadcast(&outgoing),
+            (1 | 2, Some(from), _) => cx.send(from, outgoing),
+            (3, _, Some(favorite)) => cx.send(favorite, outgoing),
+            (4, ..) => cx.set_timer(Timer::Tick, Duration::millis(1)),
             _ => {}
         }
     }
@@ -94,70 +96,78 @@ impl Protocol for Toy {
     type Msg = Msg;
     type Timer = Timer;
     type Op = Op;
-    type Ret = Answer<bool>;
+    type Ret = Response<bool>;
     type Durable = u8;
-    type Witness = Seen;
-    type Params = Which;
+    type Ghost = ToyGhost;
+    type Params = ToyParams;
 
-    const ABOUT: About =
-        About { slug: "toy", name: "Toy", claim: "None.", source: "Chance.", servers: 3, rules: &[] };
+    const METADATA: Metadata = Metadata {
+        slug: "toy",
+        name: "Toy",
+        claim: "None.",
+        source: "Randomly generated.",
+        default_servers: 3,
+        rules: &[],
+    };
 
-    fn boot(saved: Option<u8>, cx: &mut Cx<'_, Self>) -> Toy {
-        cx.arm(Timer::Only, Span::millis(1));
-        let saved = saved.unwrap_or_default();
-        Toy { mood: 0, heard: SortedSet::new(), trusts: None, saved }
+    fn boot(durable: Option<u8>, cx: &mut Cx<'_, Self>) -> Toy {
+        cx.set_timer(Timer::Tick, Duration::millis(1));
+        let persisted = durable.unwrap_or_default();
+        Toy { value: 0, peers: SortedSet::new(), favorite: None, persisted }
     }
     fn on_timer(&mut self, _: Timer, cx: &mut Cx<'_, Self>) {
-        cx.broadcast(&Msg { hops: 1, kind: self.choice(&7, 2, cx) as u8 });
+        cx.broadcast(&Msg { hops: 1, kind: self.pick(&7, 2, cx) as u8 });
         self.react(None, 1, 2, cx);
     }
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Cx<'_, Self>) {
         self.react(Some(from), msg.hops, msg.kind, cx);
     }
     fn on_request(&mut self, id: OpId, _: Op, cx: &mut Cx<'_, Self>) {
-        if self.choice(&8, 2, cx) == 0 {
-            cx.reply(id, Answer::Done(true));
+        if self.pick(&8, 2, cx) == 0 {
+            cx.reply(id, Response::Done(true));
         }
         self.react(None, 2, 3, cx);
     }
-    fn summary(&self, _: &Which, _: &Cast) -> NodeSummary {
+    fn summary(&self, _: &ToyParams, _: &Cast) -> NodeSummary {
         NodeSummary::default()
     }
     fn label(_: &Msg, _: &Cast) -> MessageLabel {
         MessageLabel::default()
     }
-    /// Two moods are noted, one of them in order, so that some events commute and some do not.
-    fn witness(&self, me: NodeId, seen: &mut Rc<Seen>) {
-        if self.mood == 2 && !seen.moods.contains(&(me, self.mood)) {
-            Rc::make_mut(seen).moods.insert((me, self.mood));
+    /// Records one value without order and one with, so that only some events commute.
+    fn update_ghost(&self, me: NodeId, ghost: &mut Rc<ToyGhost>) {
+        if self.value == 2 && !ghost.unordered.contains(&(me, self.value)) {
+            Rc::make_mut(ghost).unordered.insert((me, self.value));
         }
-        if self.mood == 3 && !seen.first.contains(&me) {
-            Rc::make_mut(seen).first.push(me);
+        if self.value == 3 && !ghost.ordered.contains(&me) {
+            Rc::make_mut(ghost).ordered.push(me);
         }
     }
-    const SEARCH: SearchHints<Toy> = SearchHints {
+    const SEARCH_HINTS: SearchHints<Toy> = SearchHints {
         interchangeable: Some(|cast, _| cast.of_kind(Kind::Server).collect()),
-        hash_renamed: |piece, names, state| piece.renamed(names, state),
+        hash_renamed: |value, renaming, state| value.hash_renamed(renaming, state),
         ..SearchHints::NONE
     };
     fn properties() -> Vec<Property<Toy>> {
         let always = |id, check| Property::always(id, "", "", check);
         vec![
-            always("no-two-angry", |global| holds(global, global.witness.first.len() < 2)),
-            always("not-all-content", |global| holds(global, !global.up().all(|(_, toy)| toy.mood == 1))),
-            always("trust", |global| {
-                holds(global, global.up().filter(|(_, toy)| toy.trusts.is_some()).count() < 3)
+            always("at-most-one-visitor", |system| verdict(system, system.ghost.ordered.len() < 2)),
+            always("not-all-ones", |system| {
+                verdict(system, !system.live_nodes().all(|(_, toy)| toy.value == 1))
+            }),
+            always("few-favorites", |system| {
+                verdict(system, system.live_nodes().filter(|(_, toy)| toy.favorite.is_some()).count() < 3)
             }),
         ]
     }
 }
 
-fn holds(_: &GlobalState<'_, Toy>, holds: bool) -> Verdict {
-    if holds { Ok(()) } else { broken("", &[]) }
+fn verdict(_: &GlobalState<'_, Toy>, holds: bool) -> Verdict {
+    if holds { Ok(()) } else { violation("", &[]) }
 }
 
-/// A toy with `nodes` nodes.
+/// Creates a world that runs the protocol selected by `seed` on `nodes` nodes.
 pub fn toy(seed: u64, nodes: usize) -> World<Toy> {
-    let params = Which { seed };
+    let params = ToyParams { seed };
     World::new(Setup { cast: Toy::cast(&params, nodes), params, environment: Toy::environment(), seed: 1 })
 }

@@ -8,8 +8,8 @@
 use std::time::Instant;
 
 use faultline_check::history::{History, Operation, Outcome};
-use faultline_check::linear::{Check, Order, OrderVerdict};
-use faultline_check::spec::{Call, Model, Ret, Verb, Word};
+use faultline_check::linear::{Consistency, OrderChecker, OrderVerdict};
+use faultline_check::spec::{Atom, Call, Command, Model, Output};
 
 /// An operation on a register with the values 0 and 1; `None` is the empty register.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -45,19 +45,21 @@ impl RegisterOp {
     }
 
     fn operation(self, process: &str, invoked: u32, returned: Option<u32>) -> Operation {
-        let atom = |value: u8| Word::from(value.to_string());
-        let (verb, outcome) = match self {
-            Read(value) => (Verb::Read, Outcome::Returned(Ret::Value(value.map(atom)))),
-            Write(value) => (Verb::Write(atom(value)), Outcome::Returned(Ret::Done)),
-            Cas(old, new) => (Verb::Cas(Some(atom(old)), atom(new)), Outcome::Returned(Ret::Done)),
-            Mismatch(old) => (Verb::Cas(Some(atom(old)), atom(1 - old)), Outcome::Returned(Ret::Mismatch)),
-            WriteUnknown(value) => (Verb::Write(atom(value)), Outcome::Unknown),
-            CasUnknown(old, new) => (Verb::Cas(Some(atom(old)), atom(new)), Outcome::Unknown),
-            WriteFailed(value) => (Verb::Write(atom(value)), Outcome::Failed),
+        let atom = |value: u8| Atom::from(value.to_string());
+        let (command, outcome) = match self {
+            Read(value) => (Command::Read, Outcome::Returned(Output::Value(value.map(atom)))),
+            Write(value) => (Command::Write(atom(value)), Outcome::Returned(Output::Done)),
+            Cas(old, new) => (Command::Cas(Some(atom(old)), atom(new)), Outcome::Returned(Output::Done)),
+            Mismatch(old) => {
+                (Command::Cas(Some(atom(old)), atom(1 - old)), Outcome::Returned(Output::Mismatch))
+            }
+            WriteUnknown(value) => (Command::Write(atom(value)), Outcome::Unknown),
+            CasUnknown(old, new) => (Command::Cas(Some(atom(old)), atom(new)), Outcome::Unknown),
+            WriteFailed(value) => (Command::Write(atom(value)), Outcome::Failed),
         };
         Operation {
             process: process.into(),
-            call: Call { key: "x".into(), verb },
+            call: Call { key: "x".into(), command },
             outcome,
             invoked,
             returned,
@@ -66,7 +68,7 @@ impl RegisterOp {
 }
 
 const READS_AND_WRITES: &[RegisterOp] = &[Read(None), Read(Some(0)), Read(Some(1)), Write(0), Write(1)];
-const UNKNOWN: &[RegisterOp] =
+const WITH_UNKNOWN_OUTCOMES: &[RegisterOp] =
     &[Read(None), Read(Some(0)), Read(Some(1)), Write(0), Write(1), WriteUnknown(0), WriteUnknown(1)];
 const ALL_OPS: &[RegisterOp] = &[
     Read(None),
@@ -207,15 +209,20 @@ fn history(intervals: &[Interval]) -> History {
 
 /// Asserts that the checker agrees with brute force. Returns whether the history is linearizable.
 fn compare(intervals: &[Interval]) -> bool {
-    let mut check =
-        Check::new(history(intervals), Model::CasRegister, Order::Linearizable, Check::BYTES).unwrap();
+    let mut check = OrderChecker::new(
+        history(intervals),
+        Model::CasRegister,
+        Consistency::Linearizable,
+        OrderChecker::DEFAULT_MEMORY_LIMIT,
+    )
+    .unwrap();
     match check.finish() {
         OrderVerdict::Holds { order } => {
             assert!(is_linearizable(intervals, None), "accepted a non-linearizable history: {intervals:?}");
             assert_valid_order(intervals, order);
             true
         }
-        OrderVerdict::Broken(violation) => {
+        OrderVerdict::Violated(violation) => {
             let end = violation.prefix.unwrap();
             assert!(violation.shortest);
             assert!(
@@ -246,9 +253,9 @@ fn prefix_in_place(intervals: &[Interval], end: u32) -> Vec<Interval> {
 fn assert_valid_order(intervals: &[Interval], order: &[usize]) {
     let has_failed = |interval: &Interval| matches!(interval.op, WriteFailed(_));
     for (index, interval) in intervals.iter().enumerate() {
-        let times = order.iter().filter(|&&other| other == index).count();
+        let occurrences = order.iter().filter(|&&other| other == index).count();
         let is_required = interval.returned.is_some() && !has_failed(interval);
-        assert!(times == 1 || times == 0 && !is_required, "{order:?} of {intervals:?}");
+        assert!(occurrences == 1 || occurrences == 0 && !is_required, "{order:?} of {intervals:?}");
     }
     let mut state = None;
     for (position, &index) in order.iter().enumerate() {
@@ -279,9 +286,9 @@ fn compare_all(max_operations: usize, alphabet: &[RegisterOp]) {
 #[test]
 fn enumerates_every_interval_order() {
     for (count, fishburn) in [(1, 1), (2, 2), (3, 5), (4, 15), (5, 53), (6, 217)] {
-        let mut ways = 0;
-        for_each_history(count, &[Write(0)], &mut |_| ways += 1);
-        assert_eq!(ways, fishburn);
+        let mut history_count = 0;
+        for_each_history(count, &[Write(0)], &mut |_| history_count += 1);
+        assert_eq!(history_count, fishburn);
     }
 }
 
@@ -292,7 +299,7 @@ fn matches_brute_force_with_cas() {
 
 #[test]
 fn matches_brute_force_with_unknown_outcomes() {
-    compare_all(4, UNKNOWN);
+    compare_all(4, WITH_UNKNOWN_OUTCOMES);
 }
 
 #[test]
@@ -303,6 +310,6 @@ fn matches_brute_force_with_reads_and_writes() {
 #[test]
 #[ignore = "checks millions of histories; run with --release"]
 fn matches_brute_force_with_six_operations() {
-    compare_all(6, UNKNOWN);
+    compare_all(6, WITH_UNKNOWN_OUTCOMES);
     compare_all(5, ALL_OPS);
 }

@@ -3,9 +3,9 @@
 use std::fs;
 use std::sync::LazyLock;
 
-use faultline_check::history::{Analysis, History, HistoryError, Options, Trouble, Workload};
-use faultline_check::linear::{Check, Order, OrderVerdict};
-use faultline_check::sessions::{Age, Guarantee, Sessions};
+use faultline_check::history::{Analysis, History, HistoryError, HistoryErrorKind, Options, Workload};
+use faultline_check::linear::{Consistency, OrderChecker, OrderVerdict};
+use faultline_check::sessions::{Guarantee, SessionChecker, WriteOrder};
 use faultline_check::spec::Model;
 use proptest::prelude::*;
 
@@ -60,7 +60,7 @@ fn skips_other_log_output() {
                 (0 :invoke :read) is inside brackets";
     let history = History::parse(text).unwrap();
     assert_eq!((history.operations().len(), history.line(1)), (1, Some(4)));
-    assert_eq!(History::parse("").unwrap_err().trouble, Trouble::Empty);
+    assert_eq!(History::parse("").unwrap_err().kind, HistoryErrorKind::Empty);
 }
 
 #[test]
@@ -110,7 +110,12 @@ fn accepts_tags_comments_and_extra_fields() {
 fn reports_unsupported_operations() {
     let text = "{:process 0 :type :invoke :f :read}\n{:process 1 :type :invoke :f :append :value 3}";
     let history = History::parse(text).unwrap();
-    let Err(error) = Check::new(history, Model::Register, Order::Linearizable, Check::BYTES) else {
+    let Err(error) = OrderChecker::new(
+        history,
+        Model::Register,
+        Consistency::Linearizable,
+        OrderChecker::DEFAULT_MEMORY_LIMIT,
+    ) else {
         panic!()
     };
     let expected =
@@ -129,16 +134,28 @@ fn exponential_history(writes: usize) -> History {
 
 #[test]
 fn exponential_search_yields_and_respects_memory_limit() {
-    for order in [Order::Linearizable, Order::Sequential] {
-        let mut check = Check::new(exponential_history(60), Model::Register, order, Check::BYTES).unwrap();
+    for consistency in [Consistency::Linearizable, Consistency::Sequential] {
+        let mut check = OrderChecker::new(
+            exponential_history(60),
+            Model::Register,
+            consistency,
+            OrderChecker::DEFAULT_MEMORY_LIMIT,
+        )
+        .unwrap();
         assert_eq!(check.run_for(10_000), None, "the check should be resumable");
-        let mut check = Check::new(exponential_history(60), Model::Register, order, 1 << 20).unwrap();
+        let mut check =
+            OrderChecker::new(exponential_history(60), Model::Register, consistency, 1 << 20).unwrap();
         assert_eq!(check.finish(), &OrderVerdict::Undecided { bytes: 1 << 20 });
-        assert_eq!(check.sentence().unwrap(), "the search reached its memory limit of 1 MiB");
+        assert_eq!(check.explanation().unwrap(), "the search reached its memory limit of 1 MiB");
     }
-    let mut small =
-        Check::new(exponential_history(6), Model::Register, Order::Linearizable, Check::BYTES).unwrap();
-    assert!(matches!(small.finish(), OrderVerdict::Broken(violation) if violation.prefix == Some(14)));
+    let mut small = OrderChecker::new(
+        exponential_history(6),
+        Model::Register,
+        Consistency::Linearizable,
+        OrderChecker::DEFAULT_MEMORY_LIMIT,
+    )
+    .unwrap();
+    assert!(matches!(small.finish(), OrderVerdict::Violated(violation) if violation.prefix == Some(14)));
 }
 
 #[test]
@@ -150,7 +167,13 @@ fn long_history_does_not_overflow_the_stack() {
         );
     }
     let history = History::parse(&text).unwrap();
-    let mut check = Check::new(history, Model::Register, Order::Linearizable, Check::BYTES).unwrap();
+    let mut check = OrderChecker::new(
+        history,
+        Model::Register,
+        Consistency::Linearizable,
+        OrderChecker::DEFAULT_MEMORY_LIMIT,
+    )
+    .unwrap();
     assert!(matches!(check.finish(), OrderVerdict::Holds { order } if order.len() == 20_000));
 }
 
@@ -212,7 +235,7 @@ fn history_like_text() -> impl Strategy<Value = String> {
         ":timed-out\n",
         "\u{0}",
     ]);
-    let join = |words: Vec<&str>| words.concat();
+    let join = |tokens: Vec<&str>| tokens.concat();
     prop_oneof![
         prop::collection::vec(edn, 0..60).prop_map(move |words| words.join(" ")),
         prop::collection::vec(log, 0..60).prop_map(join),
@@ -226,17 +249,17 @@ proptest! {
     #[test]
     fn never_panics(text in history_like_text()) {
         let Ok(history) = History::parse(&text) else { return Ok(()) };
-        for order in [Order::Linearizable, Order::Sequential] {
+        for order in [Consistency::Linearizable, Consistency::Sequential] {
             for model in Model::ALL {
-                if let Ok(mut check) = Check::new(history.clone(), model, order, 1 << 20) {
+                if let Ok(mut check) = OrderChecker::new(history.clone(), model, order, 1 << 20) {
                     check.finish();
-                    prop_assert!(check.sentence().is_some());
+                    prop_assert!(check.explanation().is_some());
                 }
             }
         }
-        if let Ok(sessions) = Sessions::new(&history, Age::RealTime) {
-            sessions.judge(Guarantee::Causal);
-            sessions.judge(Guarantee::WritesFollowReads);
+        if let Ok(sessions) = SessionChecker::new(&history, WriteOrder::RealTime) {
+            sessions.find_violation(Guarantee::Causal);
+            sessions.find_violation(Guarantee::WritesFollowReads);
         }
     }
 
@@ -251,7 +274,7 @@ proptest! {
             text += &format!("{{:process {i} :type :ok :f :write :value {}}}\n", i % 4);
         }
         let history = History::parse(&text).unwrap();
-        let check = || Check::new(history.clone(), Model::Register, Order::Linearizable, Check::BYTES).unwrap();
+        let check = || OrderChecker::new(history.clone(), Model::Register, Consistency::Linearizable, OrderChecker::DEFAULT_MEMORY_LIMIT).unwrap();
         let (mut one_shot, mut incremental) = (check(), check());
         while incremental.run_for(budget).is_none() {}
         prop_assert_eq!(one_shot.finish(), incremental.finish());
@@ -337,7 +360,7 @@ proptest! {
         let last = text.lines().count().max(1) as u32;
         let check = |error: &HistoryError| {
             assert!(error.line.is_none_or(|line| (1..=last).contains(&line)), "{error} of {last} lines: {text}");
-            assert!(error.line.is_some() || matches!(error.trouble, Trouble::Empty | Trouble::UnknownWorkload(_)));
+            assert!(error.line.is_some() || matches!(error.kind, HistoryErrorKind::Empty | HistoryErrorKind::UnknownWorkload(_)));
             assert!(error.to_string().len() > 20, "{error}");
         };
         for workload in Workload::ALL.map(Some).into_iter().chain([None]) {

@@ -1,12 +1,12 @@
-//! Model checks for state machine replication without a total order, and for Ben-Or consensus.
+//! Model-checks state machine replication with and without a total order, and Ben-Or consensus.
 
 use faultline_check::{Bounds, Search, SearchOutcome};
 use faultline_protocols::ben_or::Process;
 use faultline_protocols::state_machine::Replica;
 use faultline_sim::World;
 
-use crate::within;
-use within::{exhausted, found, requests, world};
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
 
 fn two_commands(order: &str) -> (World<Replica>, Bounds) {
     let world = world::<Replica>(2, &[("order", order)]);
@@ -19,14 +19,14 @@ fn two_commands(order: &str) -> (World<Replica>, Bounds) {
 fn balances_diverge_without_total_order() {
     for order in ["none", "fifo", "causal"] {
         let (world, bounds) = two_commands(order);
-        assert_eq!(found(&world, "convergence", bounds).steps, 4, "{order}");
+        assert_eq!(expect_violation(&world, "convergence", bounds).steps, 4, "{order}");
     }
 }
 
 #[test]
 fn balances_converge_with_a_sequencer() {
     let (world, bounds) = two_commands("sequencer");
-    assert_eq!(exhausted(&world, Some("convergence"), bounds), 43);
+    assert_eq!(expect_safe(&world, Some("convergence"), bounds), 43);
 }
 
 /// Explores eight steps from the inputs 0, 1, 0.
@@ -34,7 +34,7 @@ fn balances_converge_with_a_sequencer() {
 fn ben_or_preserves_agreement_under_any_delivery_order() {
     let world = world::<Process>(3, &[("coin", "none")]);
     let bounds = Bounds { timeouts: 0, depth: 8, ..Bounds::default() };
-    let mut search = Search::new(&world, Some("agreement"), bounds).expect("a property");
+    let mut search = Search::new(&world, Some("agreement"), bounds).expect("the property should exist");
     assert_eq!(*search.finish(), SearchOutcome::Exhausted);
-    assert!(search.cut_off(), "the number of rounds is unbounded");
+    assert!(search.is_truncated(), "the number of rounds is unbounded");
 }

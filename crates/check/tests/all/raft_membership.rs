@@ -1,0 +1,58 @@
+//! Model-checks the 2015 bug in Raft's single-server membership changes, and its fix.
+
+use faultline_check::Bounds;
+use faultline_protocols::raft::Raft;
+use faultline_sim::{Action, AnyWorld, World};
+
+use crate::support;
+use support::{expect_safe, expect_violation, requests, world};
+
+const BUGGY: [(&str, &str); 3] = [("clients", "0"), ("members", "4"), ("change-after-commit", "off")];
+const FIXED: [(&str, &str); 3] = [("clients", "0"), ("members", "4"), ("no-op", "on")];
+
+fn start_election(world: &mut World<Raft>, server: usize) {
+    let node = &world.view().nodes[server];
+    let timer = node.timers.iter().find(|timer| timer.kind == "election").unwrap();
+    world.apply(&Action::Fire(node.node, timer.id)).unwrap();
+}
+
+fn deliver_all(world: &mut World<Raft>) {
+    while let Some(message) = world.view().in_flight.first() {
+        world.apply(&Action::Deliver(message.msg_id)).unwrap();
+    }
+}
+
+/// S1 leads term 1 and removes S4 without replicating the change. S2 then wins term 2.
+fn after_unreplicated_change(knobs: &[(&str, &str)]) -> World<Raft> {
+    let mut world = world::<Raft>(4, knobs);
+    start_election(&mut world, 0);
+    deliver_all(&mut world);
+    let s1 = world.cast().find("S1").unwrap();
+    world.apply(&Action::Invoke(s1, "remove S4".to_owned())).unwrap();
+    while let Some(message) = world.view().in_flight.first() {
+        world.apply(&Action::Drop(message.msg_id)).unwrap();
+    }
+    start_election(&mut world, 1);
+    while world.view().nodes[1].role != "leader" {
+        let id = world.view().in_flight[0].msg_id;
+        world.apply(&Action::Deliver(id)).unwrap();
+    }
+    world
+}
+
+fn one_more_change(world: &World<Raft>) -> Bounds {
+    Bounds { timeouts: 1, requests: requests(world, &["S2: remove S1"]), ..Bounds::default() }
+}
+
+/// See Ongaro, *bug in single-server membership changes*, raft-dev, July 2015.
+#[test]
+fn competing_changes_create_disjoint_majorities() {
+    let world = after_unreplicated_change(&BUGGY);
+    assert!(expect_violation(&world, "leader-completeness", one_more_change(&world)).steps <= 8);
+}
+
+#[test]
+fn committing_before_reconfiguring_is_safe() {
+    let world = after_unreplicated_change(&FIXED);
+    assert!(expect_safe(&world, Some("leader-completeness"), one_more_change(&world)) > 100);
+}

@@ -1,0 +1,48 @@
+//! Helpers shared by the protocol model-checking tests.
+
+use faultline_check::{Bounds, Counterexample, Request, Search, SearchOutcome};
+use faultline_model::Protocol;
+use faultline_sim::{AnyWorld, World};
+
+/// Creates a world with `nodes` servers and the given knob settings.
+pub fn world<P: Protocol>(nodes: usize, knobs: &[(&str, &str)]) -> World<P> {
+    World::with(nodes, 1, knobs)
+}
+
+/// Parses requests written as `"node: operation"`.
+pub fn requests<P: Protocol>(world: &World<P>, specs: &[&str]) -> Vec<Request> {
+    let request = |text: &&str| {
+        let (node, op) = text.split_once(": ").expect("expected `node: operation`");
+        let node = world.cast().find(node).expect("the node should exist");
+        Request { node, op: op.to_owned() }
+    };
+    specs.iter().map(request).collect()
+}
+
+/// Finds a shortest counterexample to `property` and verifies it by replaying it.
+pub fn expect_violation<P: Protocol>(world: &World<P>, property: &str, bounds: Bounds) -> Counterexample {
+    let mut search = Search::new(world, Some(property), bounds).unwrap();
+    let outcome = search.finish().clone();
+    let SearchOutcome::Found(counterexample) = outcome else {
+        panic!("{property}: {outcome:?} after {:?}", search.progress());
+    };
+    let mut replayed = world.clone();
+    for (index, action) in counterexample.actions.iter().enumerate() {
+        assert_eq!(replayed.violation(Some(property)), None, "already violated before action {index}");
+        let event = replayed.apply(action).unwrap();
+        println!("{property} {}: {}", index + 1, replayed.narrate(&event, None).text);
+    }
+    assert_eq!(replayed.violation(Some(property)), Some(property));
+    println!("{property}: {} steps, {:?}", counterexample.steps, search.progress());
+    counterexample
+}
+
+/// Asserts that no state within `bounds` violates `property`, and returns the number of states.
+pub fn expect_safe<P: Protocol>(world: &World<P>, property: Option<&str>, bounds: Bounds) -> u32 {
+    let mut search = Search::new(world, property, bounds).unwrap();
+    let outcome = search.finish().clone();
+    assert_eq!(outcome, SearchOutcome::Exhausted, "{property:?} within {:?}", search.bounds());
+    assert!(!search.is_truncated(), "the depth bound truncated the search");
+    println!("{property:?}: {:?}", search.progress());
+    search.progress().states
+}
