@@ -1,12 +1,14 @@
-//! How long a system is down that needs several machines, or has spares.
+//! Annual downtime of components in series and in parallel.
 
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 use faultline_sim::run_to;
 
-use crate::drive::{count, millis};
-use crate::{Arm, Axis, Basis, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::{read_count, read_millis};
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
 
-/// How many services, how many machines each has, and how long a repair takes where a machine runs for two days, by arm.
+/// For each arm: the number of services, machines per service, and repair time. The MTTF is always two days.
 const ARMS: [(u16, &str, &str); 4] = [
     (1, "1", "constant 172973ms"),
     (5, "1", "constant 172973ms"),
@@ -14,59 +16,63 @@ const ARMS: [(u16, &str, &str); 4] = [
     (1, "1", "constant 17282ms"),
 ];
 const WEEKS: u64 = 520;
-const WEEK: Span = Span::secs(604_800);
+const WEEK: Duration = Duration::secs(604_800);
 const HOUR_MS: f64 = 3_600e3;
 
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "availability",
     protocol: "availability",
-    title: "How long a system is down in a year",
-    about: "A machine runs for two days on average, and is repaired after a time that makes it work 99.9 % of the time: \
-            alone, and as one of five that are all needed. Then two machines that work 99 % of the time, of which one is \
-            enough. The last arm has a repair so quick that one machine works 99.99 % of the time. A trial is ten \
-            years.",
+    title: "Annual downtime in series and in parallel",
+    description: "Each machine has a mean time to failure of two days, and its repair time sets its availability. The \
+            arms are one machine at 99.9%, five such machines in series, a redundant pair at 99% each, and one \
+            machine at 99.99%. Each trial simulates ten years.",
     source: "Gray, Siewiorek: High-Availability Computer Systems. IEEE Computer 24(9), 1991",
     arms: &[
-        Arm::new("99.9 %"),
-        Arm::new("five of 99.9 %"),
-        Arm::new("one of two of 99 %"),
-        Arm::new("99.99 %"),
+        Arm::new("99.9%"),
+        Arm::new("five in series, 99.9% each"),
+        Arm::new("two in parallel, 99% each"),
+        Arm::new("99.99%"),
     ],
-    measures: &["hours a year that it is down"],
+    measures: &["annual downtime (hours)"],
     trials: 30,
     seed: 1,
-    trial,
-    x: Axis::linear("machines that are needed", Unit::Count, (0.0, 6.0)),
-    y: Axis::linear("down in a year", Unit::Hours, (0.0, 50.0)),
+    trial: run_trial,
+    x: Axis::linear("machines in series", Unit::Count, (0.0, 6.0)),
+    y: Axis::linear("annual downtime", Unit::Hours, (0.0, 50.0)),
     curves,
     references: Vec::new,
     claims: &[
-        DOWN.within(0.15).claim("99.9 %", "8.77 h", 8.766, |results| results.of(0).mean()),
-        DOWN.within(0.4).claim("five of 99.9 %", "43.7 h", 43.74, |results| results.of(1).mean()),
-        DOWN.within(0.11).claim("one of two of 99 %", "52.6 min", 0.8766, |results| results.of(2).mean()),
-        DOWN.within(0.015).claim("99.99 %", "52.596 min", 0.8766, |results| results.of(3).mean()),
+        DOWNTIME.within(0.15).claim("99.9%", "8.77 h", 8.766, |results| results.arm(0).mean()),
+        DOWNTIME
+            .within(0.4)
+            .claim("five in series, 99.9% each", "43.7 h", 43.74, |results| results.arm(1).mean()),
+        DOWNTIME
+            .within(0.11)
+            .claim("two in parallel, 99% each", "52.6 min", 0.8766, |results| results.arm(2).mean()),
+        DOWNTIME.within(0.015).claim("99.99%", "52.596 min", 0.8766, |results| results.arm(3).mean()),
     ],
 };
 
-const DOWN: Basis = Basis {
-    oracle: "Q20",
+/// Downtime computed from each arm's availability. Every claim sets its own tolerance.
+const DOWNTIME: ClaimTemplate = ClaimTemplate {
+    reference_id: "Q20",
     tolerance: Tolerance::Within(0.0),
     unit: Unit::Hours,
-    mark: Mark::C,
-    place: "of 365.25 days",
+    provenance: Provenance::C,
+    citation: "365.25-day year",
 };
 
-fn trial(trial: &Trial<'_>) -> Vec<f64> {
+fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let (services, machines, repair) = ARMS[trial.arm];
     let knobs =
         [("machines", machines), ("time-to-repair", repair), ("spares", "0"), ("time-to-failure", "172800s")];
     let mut world = trial.world("availability", services, &knobs);
-    run_to(world.as_mut(), Time::ZERO + WEEK.times(WEEKS) + Span::secs(1));
-    assert_eq!(count(world.as_ref(), "W", "weeks") as u64, WEEKS);
-    vec![millis(world.as_ref(), "W", "inAYear") / HOUR_MS]
+    run_to(world.as_mut(), Time::ZERO + WEEK.times(WEEKS) + Duration::secs(1));
+    assert_eq!(read_count(world.as_ref(), "W", "weeks") as u64, WEEKS);
+    vec![read_millis(world.as_ref(), "W", "annualDowntime") / HOUR_MS]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {
-    let points = [(1.0, results.of(0).mean()), (5.0, results.of(1).mean())].to_vec();
-    vec![Curve::measured("measured", 0, Drawn::Points, points)]
+    let points = [(1.0, results.arm(0).mean()), (5.0, results.arm(1).mean())].to_vec();
+    vec![Curve::measured("measured", 0, CurveStyle::Points, points)]
 }

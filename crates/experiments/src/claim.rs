@@ -1,123 +1,123 @@
-//! What a source states, and when a measured number agrees with it.
+//! Published values and the tolerances for reproducing them.
 
 use serde::{Deserialize, Serialize};
 
 use crate::{Results, Unit};
 
-/// How a claim was verified. Nothing that prints a number gives it a better mark than it has.
+/// The origin of a published value. It must never be displayed as more reliable than it is.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
-pub enum Mark {
-    /// Read in the primary source.
+pub enum Provenance {
+    /// Primary: read in the primary source.
     P,
-    /// Seen as a direct quotation of it.
+    /// Quoted: seen in a direct quotation of the primary source.
     Q,
-    /// Computed or simulated independently.
+    /// Computed: calculated or simulated independently.
     C,
-    /// From memory, not yet checked.
+    /// Recalled: from memory, not yet checked.
     R,
 }
 
-impl Mark {
-    /// What it means, in a few words.
-    pub fn meaning(self) -> &'static str {
+impl Provenance {
+    /// Returns a short description for a legend.
+    pub fn description(self) -> &'static str {
         match self {
-            Mark::P => "read in the primary source",
-            Mark::Q => "seen as a direct quotation",
-            Mark::C => "computed independently",
-            Mark::R => "from memory, not yet checked",
+            Provenance::P => "read in the primary source",
+            Provenance::Q => "seen as a direct quotation",
+            Provenance::C => "computed independently",
+            Provenance::R => "from memory, not yet checked",
         }
     }
 }
 
-/// One number of a source, beside what the experiment measures.
+/// A published value and the statistic that should reproduce it.
 #[derive(Debug)]
 pub struct Claim {
-    /// The row of the project's table of reference numbers: "E2".
-    pub oracle: &'static str,
-    /// What it is the number of: "150–155 ms, median".
-    pub what: &'static str,
-    /// The number as the source prints it: "287 ms".
+    /// An arbitrary ID by which lessons cite this value, such as "E2". Related claims share an ID.
+    pub reference_id: &'static str,
+    /// A description of the quantity, such as "150–155 ms: median".
+    pub label: &'static str,
+    /// The value as printed in the source, such as "287 ms". Lessons look up claims by ID and this text.
     pub printed: &'static str,
-    /// The number, in `unit`.
+    /// The expected value, in `unit`.
     pub expected: f64,
-    /// How far from it a faithful simulation may come out.
+    /// The allowed deviation from `expected`.
     pub tolerance: Tolerance,
-    /// What it is measured in.
+    /// The unit of the expected and measured values.
     pub unit: Unit,
-    /// How the number was verified.
-    pub mark: Mark,
-    /// Where it stands: "Raft (extended) §9.3, Fig. 16 top".
-    pub place: &'static str,
-    /// The measured number, in `unit`.
+    /// The origin of the published value.
+    pub provenance: Provenance,
+    /// The section, figure, or formula that the value is taken from, such as "Raft (extended) §9.3".
+    pub citation: &'static str,
+    /// Computes the measured value, in `unit`.
     pub measured: fn(&Results) -> f64,
 }
 
-/// What the numbers of one table, figure or formula have in common.
+/// The fields shared by the claims from one table, figure, or formula.
 #[derive(Clone, Copy, Debug)]
-pub struct Basis {
-    /// The row of the project's table of reference numbers.
-    pub oracle: &'static str,
-    /// How far from its numbers a faithful simulation may come out.
+pub struct ClaimTemplate {
+    /// The ID by which lessons cite these values.
+    pub reference_id: &'static str,
+    /// The allowed deviation from the expected values.
     pub tolerance: Tolerance,
-    /// What they are measured in.
+    /// The unit of the expected and measured values.
     pub unit: Unit,
-    /// How they were verified.
-    pub mark: Mark,
-    /// Where they stand.
-    pub place: &'static str,
+    /// The origin of the published values.
+    pub provenance: Provenance,
+    /// The section, figure, or formula that the values are taken from.
+    pub citation: &'static str,
 }
 
-impl Basis {
-    /// One of the numbers: what it is of, how it is printed, the number, and how it is measured here.
+impl ClaimTemplate {
+    /// Creates a claim from this template. The arguments are the [`Claim`] fields of the same names.
     pub const fn claim(
         self,
-        what: &'static str,
+        label: &'static str,
         printed: &'static str,
         expected: f64,
         measured: fn(&Results) -> f64,
     ) -> Claim {
-        let Basis { oracle, tolerance, unit, mark, place } = self;
-        Claim { oracle, what, printed, expected, tolerance, unit, mark, place, measured }
+        let ClaimTemplate { reference_id, tolerance, unit, provenance, citation } = self;
+        Claim { reference_id, label, printed, expected, tolerance, unit, provenance, citation, measured }
     }
 
-    /// The same with another tolerance: at most `most`, either way.
-    pub const fn within(self, most: f64) -> Basis {
-        Basis { tolerance: Tolerance::Within(most), ..self }
+    /// Returns this template with an absolute tolerance of ±`margin`.
+    pub const fn within(self, margin: f64) -> ClaimTemplate {
+        ClaimTemplate { tolerance: Tolerance::Within(margin), ..self }
     }
 }
 
-/// How far from the source's number a faithful simulation may come out.
+/// The allowed deviation of a measured value from the expected value.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Tolerance {
-    /// It is the same number.
+    /// Equality, up to floating-point rounding.
     Exact,
-    /// Anything from the first to the second.
+    /// An explicit inclusive range.
     Between(f64, f64),
-    /// At most this far from it, either way.
+    /// An absolute margin in either direction.
     Within(f64),
-    /// The number is a share of the trials of one arm, this many for each trial asked for: three standard
-    /// deviations of a share, 3·√(p(1−p)/n).
-    Share(u32),
-    /// The number is the mean of one value a trial with this standard deviation: 3·sd/√n.
+    /// Three standard errors of a proportion, 3·√(p(1−p)/n). The field is the arm's trial multiplier (see
+    /// [`Arm::times`](crate::Arm::times)).
+    Proportion(u32),
+    /// Three standard errors of a mean, 3·σ/√n. The field is σ, the standard deviation of a single trial.
     Mean(f64),
 }
 
 impl Tolerance {
-    /// The least and the greatest measured value that agree, for `trials` trials.
+    /// Returns the inclusive range of acceptable values after `trials` trials.
     pub fn range(self, expected: f64, trials: u32) -> (f64, f64) {
-        let either_way = |most: f64| (expected - most, expected + most);
+        let plus_minus = |margin: f64| (expected - margin, expected + margin);
         let trials = f64::from(trials.max(1));
         match self {
-            // Sums and quotients of exact numbers may differ in their last bit.
-            Tolerance::Exact => either_way(1e-9 * expected.abs().max(1.0)),
-            Tolerance::Between(least, greatest) => (least, greatest),
-            Tolerance::Within(most) => either_way(most),
-            Tolerance::Share(times) => {
-                let n = trials * f64::from(times);
-                either_way(3.0 * (expected * (1.0 - expected) / n).sqrt())
+            // Allow for floating-point rounding in sums and quotients.
+            Tolerance::Exact => plus_minus(1e-9 * expected.abs().max(1.0)),
+            Tolerance::Between(low, high) => (low, high),
+            Tolerance::Within(margin) => plus_minus(margin),
+            Tolerance::Proportion(multiplier) => {
+                let n = trials * f64::from(multiplier);
+                plus_minus(3.0 * (expected * (1.0 - expected) / n).sqrt())
             }
-            Tolerance::Mean(deviation) => either_way(3.0 * deviation / trials.sqrt()),
+            Tolerance::Mean(std_dev) => plus_minus(3.0 * std_dev / trials.sqrt()),
         }
     }
 }
@@ -127,14 +127,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn tolerances_are_those_of_the_table() {
+    fn computes_tolerance_ranges() {
         let close =
             |(low, high): (f64, f64), (l, h): (f64, f64)| (low - l).abs() < 5e-4 && (high - h).abs() < 5e-4;
-        // E7: 0.68 ± 0.044 for 1,000 trials; E9: ± 4.7 percentage points at one half.
-        assert!(close(Tolerance::Share(1).range(0.68, 1_000), (0.6357, 0.7243)));
-        assert!(close(Tolerance::Share(1).range(0.488, 1_000), (0.4406, 0.5354)));
-        assert!(close(Tolerance::Share(100).range(0.0006, 1_000), (0.00037, 0.00083)));
-        // T2: 8.00 ms ± 0.33 with a standard deviation of 3.5.
+        // With 1,000 trials, the margin is ±0.044 at p = 0.68 and ±0.047 near p = 0.5.
+        assert!(close(Tolerance::Proportion(1).range(0.68, 1_000), (0.6357, 0.7243)));
+        assert!(close(Tolerance::Proportion(1).range(0.488, 1_000), (0.4406, 0.5354)));
+        assert!(close(Tolerance::Proportion(100).range(0.0006, 1_000), (0.00037, 0.00083)));
+        // With 1,000 trials and a standard deviation of 3.5, the margin is ±0.33.
         assert!(close(Tolerance::Mean(3.5).range(8.0, 1_000), (7.668, 8.332)));
         assert!(close(Tolerance::Within(2.0).range(5.0, 1), (3.0, 7.0)));
         assert!(close(Tolerance::Between(1.0, 2.0).range(9.0, 1), (1.0, 2.0)));

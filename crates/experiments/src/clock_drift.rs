@@ -1,30 +1,32 @@
-//! What becomes of a clock between two polls, and without a time server.
+//! Clock error between polls of a time server, and after the server crashes.
 
 use faultline_model::{NodeId, Time};
 use faultline_sim::{Action, run_to};
 
-use crate::drive::named;
-use crate::{Arm, Axis, Basis, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::node_id;
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
 
-/// How fast the machine's clock runs, in millionths.
-const DRIFT: i32 = 200;
-/// The machine asks a second after its start, and then every 30 s, by its own clock.
-const POLL: f64 = 30.0;
+/// The drift rate of the client's clock.
+const DRIFT_PPM: i32 = 200;
+/// The polling interval by the client's clock. The first poll is one second after startup.
+const POLL_INTERVAL_SECS: f64 = 30.0;
 const POLLS: usize = 10;
-/// The arm in which the time server stops, and after the answer to which poll it does.
-const STOPS: usize = 1;
-const LAST_POLL: usize = 3;
+/// The arm in which the time server crashes.
+const CRASH_ARM: usize = 1;
+/// The zero-based index of the last poll that is answered in that arm.
+const LAST_ANSWERED_POLL: usize = 3;
 
-/// The sawtooth.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "clock-drift",
-    protocol: "clock-synchronisation",
-    title: "A clock between two answers",
-    about: "A machine’s clock gains 200 µs a second. It asks a time server every 30 s, over links that take 30 ms each \
-            way. Its error is taken just before each question and just after each answer: with a server that goes on \
-            answering, and with one that stops after a minute and a half.",
+    protocol: "clock-synchronization",
+    title: "Clock drift between polls",
+    description: "A client’s clock gains 200 µs per second. The client polls a time server every 30 s over a link with \
+            30 ms of latency each way. Its error is sampled just before each request and just after each \
+            response. In the second arm, the server crashes after about a minute and a half.",
     source: "Corbett et al.: Spanner. OSDI 2012, §3: 200 µs/s between polls of 30 s; RFC 5905, 2010",
-    arms: &[Arm::once("the server answers"), Arm::once("the server stops after 92 s")],
+    arms: &[Arm::once("server stays up"), Arm::once("server crashes after 92 s")],
     measures: &[
         "before poll 1",
         "after poll 1",
@@ -51,68 +53,79 @@ pub static EXPERIMENT: Experiment = Experiment {
     seed: 1,
     trial: sawtooth,
     x: Axis::linear("seconds", Unit::Number, (0.0, 280.0)),
-    y: Axis::linear("off by", Unit::Millis, (0.0, 40.0)),
+    y: Axis::linear("clock error", Unit::Millis, (0.0, 40.0)),
     curves,
     references,
     claims: &[
-        DRIFTS.within(0.1).claim("just before a poll", "6 ms", 6.0, |all| all.measure(0, 10).mean()),
-        DRIFTS.within(0.1).claim("just after it", "0 ms", 0.0, |all| all.measure(0, 11).mean()),
-        DRIFTS.claim("growth without the server", "200 µs/s", 0.2, growth),
+        // Measures 10 and 11 are the samples just before and after the sixth poll.
+        SPANNER_DRIFT
+            .within(0.1)
+            .claim("error just before a poll", "6 ms", 6.0, |results| results.measure(0, 10).mean()),
+        SPANNER_DRIFT
+            .within(0.1)
+            .claim("error just after a poll", "0 ms", 0.0, |results| results.measure(0, 11).mean()),
+        SPANNER_DRIFT.claim("drift after the server crashes", "200 µs/s", 0.2, drift_rate),
     ],
 };
 
-/// The growth of the error: Spanner's bound, which is this clock's drift.
-const DRIFTS: Basis = Basis {
-    oracle: "T1",
+/// Spanner's assumed worst-case drift rate, which the simulated clock matches.
+const SPANNER_DRIFT: ClaimTemplate = ClaimTemplate {
+    reference_id: "T1",
     tolerance: Tolerance::Within(0.000_1),
     unit: Unit::Millis,
-    mark: Mark::P,
-    place: "Spanner §3: 200 µs/s, so 0 to 6 ms in 30 s",
+    provenance: Provenance::P,
+    citation: "Spanner §3: 200 µs/s, so 0 to 6 ms in 30 s",
 };
 
-/// True times in seconds just before each poll, and just after its answer.
-fn times() -> [f64; 2 * POLLS] {
-    let rate = 1.0 + f64::from(DRIFT) / 1e6;
-    std::array::from_fn(|place| {
-        let poll = (1.0 + (place / 2) as f64 * POLL) / rate;
-        if place.is_multiple_of(2) { poll - 0.01 } else { poll + 0.07 }
+/// Returns the true times, in seconds, just before each poll is sent and just after its response arrives.
+fn sample_times() -> [f64; 2 * POLLS] {
+    let rate = 1.0 + f64::from(DRIFT_PPM) / 1e6;
+    std::array::from_fn(|index| {
+        let poll = (1.0 + (index / 2) as f64 * POLL_INTERVAL_SECS) / rate;
+        if index.is_multiple_of(2) { poll - 0.01 } else { poll + 0.07 }
     })
 }
 
 fn sawtooth(trial: &Trial<'_>) -> Vec<f64> {
-    let mut world = trial.world("clock-synchronisation", 2, &[]);
-    let (server, machine) = (named(world.as_ref(), "Time"), named(world.as_ref(), "C1"));
-    world.apply(&Action::Drift(machine, DRIFT)).expect("a clock can drift");
-    let measure = |(place, seconds): (usize, f64)| {
+    let mut world = trial.world("clock-synchronization", 2, &[]);
+    let (server, client) = (node_id(world.as_ref(), "Time"), node_id(world.as_ref(), "C1"));
+    world.apply(&Action::Drift(client, DRIFT_PPM)).expect("node exists");
+    let measure = |(index, seconds): (usize, f64)| {
         run_to(world.as_mut(), Time((seconds * 1e6) as u64));
         let offset = |node: NodeId| world.view().nodes[node.index()].offset;
-        let error = (offset(machine) - offset(server)).abs() as f64 / 1e3;
-        if trial.arm == STOPS && place == 2 * LAST_POLL + 1 {
-            world.apply(&Action::Crash(server)).expect("it is up");
+        let error = (offset(client) - offset(server)).abs() as f64 / 1e3;
+        if trial.arm == CRASH_ARM && index == 2 * LAST_ANSWERED_POLL + 1 {
+            world.apply(&Action::Crash(server)).expect("node is running");
         }
         error
     };
-    times().into_iter().enumerate().map(measure).collect()
+    sample_times().into_iter().enumerate().map(measure).collect()
 }
 
-/// Milliseconds a second, from the first poll that nobody answers to the last.
-fn growth(results: &Results) -> f64 {
-    let (first, last) = (2 * LAST_POLL + 2, 2 * POLLS - 1);
-    let gained = results.measure(STOPS, last).mean() - results.measure(STOPS, first).mean();
-    gained / (times()[last] - times()[first])
+/// Returns the error's growth rate after the crash, in milliseconds per second.
+fn drift_rate(results: &Results) -> f64 {
+    let (first, last) = (2 * LAST_ANSWERED_POLL + 2, 2 * POLLS - 1);
+    let gained = results.measure(CRASH_ARM, last).mean() - results.measure(CRASH_ARM, first).mean();
+    gained / (sample_times()[last] - sample_times()[first])
 }
 
 fn curves(results: &Results) -> Vec<Curve> {
-    let curve = |(arm, name): (usize, &Arm)| {
+    let curve = |(arm, config): (usize, &Arm)| {
         let points =
-            times().into_iter().enumerate().map(|(place, x)| (x, results.measure(arm, place).mean()));
-        Curve::measured(name.name, arm, Drawn::Line, points.collect())
+            sample_times().into_iter().enumerate().map(|(index, x)| (x, results.measure(arm, index).mean()));
+        Curve::measured(config.name, arm, CurveStyle::Line, points.collect())
     };
     EXPERIMENT.arms.iter().enumerate().map(curve).collect()
 }
 
 fn references() -> Vec<Curve> {
-    let begun = times()[2 * LAST_POLL + 1];
-    let points = vec![(begun, 0.0), (begun + 190.0, 38.0)];
-    vec![Curve::of_source("200 µs/s", Some(STOPS), Drawn::Line, points, ("Spanner §3", Mark::P))]
+    let start = sample_times()[2 * LAST_ANSWERED_POLL + 1];
+    let points = vec![(start, 0.0), (start + 190.0, 38.0)];
+    vec![Curve::reference(
+        "200 µs/s",
+        Some(CRASH_ARM),
+        CurveStyle::Line,
+        points,
+        ("Spanner §3", Provenance::P),
+    )]
 }

@@ -1,58 +1,60 @@
-//! What is drawn.
+//! The data series of a figure.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Arm, Mark, Results};
+use crate::{Arm, Provenance, Results};
 
-/// How a curve's points are drawn.
+/// The rendering style of a curve.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Drawn {
-    /// Each value holds until the next: a distribution that was measured.
+pub enum CurveStyle {
+    /// A step function, used for empirical distributions.
     Steps,
-    /// Straight from point to point.
+    /// Points joined by straight lines.
     Line,
-    /// The points alone.
+    /// Unconnected points.
     Points,
 }
 
-/// A named row of points.
+/// A named data series.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Curve {
-    /// What it shows: "150–155 ms".
+    /// The legend label, such as "150–155 ms".
     pub name: String,
-    /// The arm that it belongs to, and whose colour it shares with what else belongs to it.
+    /// The index of the associated arm or measure. Curves with the same index share a color.
     pub arm: Option<usize>,
-    pub drawn: Drawn,
-    /// Its points by increasing x, in the units of the axes.
+    #[serde(rename = "drawn")]
+    pub style: CurveStyle,
+    /// The points in order of increasing x, in the units of the axes.
     pub points: Vec<(f64, f64)>,
-    /// Of a curve that was not measured: where it comes from, and how that was verified.
-    pub source: Option<(String, Mark)>,
+    /// The citation and provenance of a reference curve, or `None` for a measured curve.
+    pub source: Option<(String, Provenance)>,
 }
 
 impl Curve {
-    pub fn measured(name: &str, arm: usize, drawn: Drawn, points: Vec<(f64, f64)>) -> Curve {
-        Curve { name: name.to_owned(), arm: Some(arm), drawn, points, source: None }
+    /// Creates a curve from measured points.
+    pub fn measured(name: &str, arm: usize, style: CurveStyle, points: Vec<(f64, f64)>) -> Curve {
+        Curve { name: name.to_owned(), arm: Some(arm), style, points, source: None }
     }
 
-    /// How the first measure of each arm is distributed.
+    /// Returns the empirical CDF of each arm's first measure.
     pub fn distributions(arms: &[Arm], results: &Results) -> Vec<Curve> {
-        const POINTS: usize = 200;
-        let curve = |(arm, name): (usize, &Arm)| {
-            Curve::measured(name.name, arm, Drawn::Steps, results.of(arm).distribution(POINTS))
+        const MAX_POINTS: usize = 200;
+        let curve = |(arm, config): (usize, &Arm)| {
+            Curve::measured(config.name, arm, CurveStyle::Steps, results.arm(arm).cdf(MAX_POINTS))
         };
         arms.iter().enumerate().map(curve).collect()
     }
 
-    /// What a source gives to compare with.
-    pub fn of_source(
+    /// Creates a reference curve from a publication or a formula.
+    pub fn reference(
         name: &str,
         arm: Option<usize>,
-        drawn: Drawn,
+        style: CurveStyle,
         points: Vec<(f64, f64)>,
-        source: (&str, Mark),
+        source: (&str, Provenance),
     ) -> Curve {
         let source = Some((source.0.to_owned(), source.1));
-        Curve { name: name.to_owned(), arm, drawn, points, source }
+        Curve { name: name.to_owned(), arm, style, points, source }
     }
 }

@@ -1,4 +1,4 @@
-//! What an experiment is.
+//! The definition of an experiment.
 
 use std::borrow::Cow;
 
@@ -6,80 +6,80 @@ use serde::{Deserialize, Serialize};
 
 use crate::{Claim, Curve, Results, Trial, Unit};
 
-/// A figure, a table or a formula of a source, and how it is measured.
+/// A published figure, table, or formula, and the procedure that reproduces it.
 #[derive(Debug)]
 pub struct Experiment {
-    /// Its name in addresses and on the command line: "raft-figure-16".
+    /// The identifier used in URLs and on the command line, such as "raft-figure-16".
     pub slug: &'static str,
-    /// The slug of the protocol that its trials run.
+    /// The slug of the protocol under test.
     pub protocol: &'static str,
-    /// Its title for people.
+    /// The human-readable title.
     pub title: &'static str,
-    /// What is done in one trial and what of it is assumed where the source is silent; a few sentences.
-    pub about: &'static str,
-    /// Authors, title, place, year.
+    /// A short description of one trial, including any assumptions that go beyond the source.
+    pub description: &'static str,
+    /// The citation: authors, title, venue, and year.
     pub source: &'static str,
-    /// What is compared, one curve or row each; at least one.
+    /// The configurations to compare. Must not be empty.
     pub arms: &'static [Arm],
-    /// What one trial measures, by name: one for each value that it returns.
+    /// The names of the values that a trial returns, in order.
     pub measures: &'static [&'static str],
-    /// How many trials an arm has unless somebody asks for another number.
+    /// The default number of trials per arm.
     pub trials: u32,
-    /// The seed unless somebody asks for another.
+    /// The default seed.
     pub seed: u64,
-    /// One trial: a pure function of the arm and the trial's seed.
+    /// Runs one trial. Must be a pure function of the trial's arm and seed.
     pub trial: fn(&Trial<'_>) -> Vec<f64>,
     /// The horizontal axis.
     pub x: Axis,
     /// The vertical axis.
     pub y: Axis,
-    /// What is drawn of the results; no curve for what is only a table.
+    /// Builds the measured curves. The list is empty if the experiment only reproduces a table.
     pub curves: fn(&Results) -> Vec<Curve>,
-    /// What the source gives to compare with: its curves, or the points of them that it states.
+    /// Builds the reference curves from the source's formulas or data points.
     pub references: fn() -> Vec<Curve>,
-    /// What the source claims.
+    /// The published values to check.
     pub claims: &'static [Claim],
 }
 
-/// One of the things compared.
+/// One of the configurations that an experiment compares.
 #[derive(Debug)]
 pub struct Arm {
-    /// Its name: "150–155 ms".
+    /// The label, such as "150–155 ms".
     pub name: &'static str,
-    /// How often its trial is repeated.
+    /// The repetition policy for this arm's trials.
     pub repeat: Repeat,
 }
 
-/// How often a trial is repeated.
+/// The number of trials that an arm runs, relative to the requested number.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Repeat {
-    /// Once: nothing in it is left to chance.
+    /// A single trial, for a deterministic arm.
     Once,
-    /// This many times for each trial that is asked for.
+    /// This multiple of the requested number of trials.
     Times(u32),
 }
 
 impl Arm {
-    /// An arm with as many trials as are asked for.
+    /// Creates an arm that runs the requested number of trials.
     pub const fn new(name: &'static str) -> Arm {
         Arm { name, repeat: Repeat::Times(1) }
     }
 
-    /// An arm in which nothing is left to chance.
+    /// Creates a deterministic arm, which runs a single trial.
     pub const fn once(name: &'static str) -> Arm {
         Arm { name, repeat: Repeat::Once }
     }
 
-    /// An arm whose outcome is so rare that it has `times` trials for each one asked for.
+    /// Creates an arm that runs a multiple of the requested number of trials, to measure a rare outcome.
     pub const fn times(name: &'static str, times: u32) -> Arm {
         Arm { name, repeat: Repeat::Times(times) }
     }
 
-    /// How many trials it has when `asked` trials are asked for.
-    pub fn trials(&self, asked: u32) -> u32 {
+    /// Returns the number of trials that this arm runs for the `requested` number.
+    pub fn trials(&self, requested: u32) -> u32 {
         match self.repeat {
             Repeat::Once => 1,
-            Repeat::Times(times) => asked * times,
+            Repeat::Times(times) => requested * times,
         }
     }
 }
@@ -87,27 +87,27 @@ impl Arm {
 /// An axis of a figure.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Axis {
-    /// What it shows: "time without a leader".
+    /// The label, such as "time without a leader".
     pub name: Cow<'static, str>,
-    /// What it is measured in.
+    /// The unit of the plotted values.
     pub unit: Unit,
-    /// Where it begins and ends; what lies beyond is drawn at its end.
+    /// The lower and upper bounds. Values outside them are clamped when drawn.
     pub range: (f64, f64),
-    /// Whether it is logarithmic; then it begins above zero.
+    /// Whether the scale is logarithmic, in which case the lower bound must be positive.
     pub log: bool,
 }
 
 impl Axis {
-    /// An axis with even steps.
+    /// Creates an axis with a linear scale.
     pub const fn linear(name: &'static str, unit: Unit, range: (f64, f64)) -> Axis {
         Axis { name: Cow::Borrowed(name), unit, range, log: false }
     }
 
-    /// An axis on which each step is as many times the one before.
+    /// Creates an axis with a logarithmic scale.
     pub const fn logarithmic(name: &'static str, unit: Unit, range: (f64, f64)) -> Axis {
         Axis { name: Cow::Borrowed(name), unit, range, log: true }
     }
 
-    /// Of trials: how many of them. The vertical axis of every distribution.
-    pub const SHARE: Axis = Axis::linear("share of trials", Unit::Share, (0.0, 1.0));
+    /// The vertical axis of a cumulative distribution.
+    pub const CDF: Axis = Axis::linear("cumulative percent", Unit::Fraction, (0.0, 1.0));
 }

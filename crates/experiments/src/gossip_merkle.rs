@@ -1,20 +1,21 @@
-//! How many hashes two replicas compare to find one differing key.
+//! The number of Merkle tree hashes that two replicas compare to find one differing key.
 
-use crate::drive::{field, invoke, named};
-use crate::{Arm, Axis, Basis, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::{invoke, node_id, read_field};
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
 use faultline_model::Time;
 use faultline_sim::run_to;
 
-/// Levels below the root, by arm.
+/// The tree depth in each arm, not counting the root.
 const DEPTHS: [u32; 5] = [1, 4, 8, 10, 12];
 
-/// Merkle trees.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "gossip-merkle",
     protocol: "gossip",
-    title: "Comparing databases by a tree of hashes",
-    about: "Two replicas hold one key for each leaf of the tree and differ in one. They compare the root and then, \
-            level by level, both children of what differs; every hash that is compared is counted.",
+    title: "Anti-entropy with Merkle trees",
+    description: "Two replicas store one key per leaf and differ in a single key. They compare root hashes and then \
+            descend, comparing both children of each node that differs. Each trial counts the comparisons.",
     source: "Counted from the protocol; DeCandia et al.: Dynamo: Amazon's Highly Available Key-value Store. SOSP \
              2007, §4.7",
     arms: &[
@@ -33,39 +34,45 @@ pub static EXPERIMENT: Experiment = Experiment {
     curves,
     references,
     claims: &[
-        COUNTED.claim("L = 2: 1 + 2 log₂ L", "3", 3.0, |results| results.of(0).mean()),
-        COUNTED.claim("L = 16: 1 + 2 log₂ L", "9", 9.0, |results| results.of(1).mean()),
-        COUNTED.claim("L = 256: 1 + 2 log₂ L", "17", 17.0, |results| results.of(2).mean()),
-        COUNTED.claim("L = 1024: 1 + 2 log₂ L", "21", 21.0, |results| results.of(3).mean()),
-        COUNTED.claim("L = 4096: 1 + 2 log₂ L", "25", 25.0, |results| results.of(4).mean()),
+        COUNTED.claim("L = 2: 1 + 2 log₂ L", "3", 3.0, |results| results.arm(0).mean()),
+        COUNTED.claim("L = 16: 1 + 2 log₂ L", "9", 9.0, |results| results.arm(1).mean()),
+        COUNTED.claim("L = 256: 1 + 2 log₂ L", "17", 17.0, |results| results.arm(2).mean()),
+        COUNTED.claim("L = 1024: 1 + 2 log₂ L", "21", 21.0, |results| results.arm(3).mean()),
+        COUNTED.claim("L = 4096: 1 + 2 log₂ L", "25", 25.0, |results| results.arm(4).mean()),
     ],
 };
 
-/// The numbers of hashes: counted from the protocol.
-const COUNTED: Basis =
-    Basis { oracle: "G10", tolerance: Tolerance::Exact, unit: Unit::Count, mark: Mark::C, place: "counted" };
+/// Comparison counts derived from the protocol.
+const COUNTED: ClaimTemplate = ClaimTemplate {
+    reference_id: "G10",
+    tolerance: Tolerance::Exact,
+    unit: Unit::Count,
+    provenance: Provenance::C,
+    citation: "counted",
+};
 
 fn compare(trial: &Trial<'_>) -> Vec<f64> {
     let depth = DEPTHS[trial.arm];
     let (keys, depth) = ((1_u32 << depth).to_string(), depth.to_string());
-    let set = [("mode", "off"), ("keys", &keys), ("depth", &depth), ("anti-entropy", "1000s")];
-    let mut world = trial.world("gossip", 2, &set);
-    let site = named(world.as_ref(), "S1");
+    let knobs = [("mode", "off"), ("keys", &keys), ("depth", &depth), ("anti-entropy", "1000s")];
+    let mut world = trial.world("gossip", 2, &knobs);
+    let site = node_id(world.as_ref(), "S1");
     invoke(world.as_mut(), site, "write k2=new");
-    // By then both have begun a comparison once, at different times, and the second finds nothing.
+    // By this time each replica has started one exchange. The first exchange repairs the difference.
     run_to(world.as_mut(), Time(1_001_000_000));
-    let compared = |node| field(world.as_ref(), node, "compared").and_then(|text| text.parse::<f64>().ok());
-    let both = compared("S1").zip(compared("S2")).map_or(f64::NAN, |(one, two)| one + two);
-    // The second comparison took one hash.
-    vec![both - 1.0]
+    let compared =
+        |node| read_field(world.as_ref(), node, "compared").and_then(|text| text.parse::<f64>().ok());
+    let total = compared("S1").zip(compared("S2")).map_or(f64::NAN, |(a, b)| a + b);
+    // Exclude the second exchange, which compares only the root.
+    vec![total - 1.0]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {
     let points = results.means(0, DEPTHS.map(|depth| f64::from(1_u32 << depth)));
-    vec![Curve::measured("counted", 0, Drawn::Points, points)]
+    vec![Curve::measured("counted", 0, CurveStyle::Points, points)]
 }
 
 fn references() -> Vec<Curve> {
     let points = (0..=12).map(|depth| (f64::from(1_u32 << depth), f64::from(1 + 2 * depth))).collect();
-    vec![Curve::of_source("1 + 2 log₂ L", Some(0), Drawn::Line, points, ("counted", Mark::C))]
+    vec![Curve::reference("1 + 2 log₂ L", Some(0), CurveStyle::Line, points, ("counted", Provenance::C))]
 }

@@ -1,16 +1,15 @@
-//! Figures and tables of papers, measured on the real protocols.
+//! Reproductions of published figures and tables, measured on the simulated protocols.
 //!
-//! An [`Experiment`] says what is compared (its arms), what one trial is (a run, or several, of a protocol
-//! as everybody else runs it), and what the paper claims of many of them. A [`Runner`] performs the trials:
-//! each is a function of (seed, arm, number), so the answer is the same however they are divided among
-//! threads, slices or a worker. A [`Report`] is what came of it: curves, and each [`Claim`] beside the
-//! number that was measured. No number of a report is written down anywhere: it is measured each time.
+//! An [`Experiment`] defines the configurations to compare (its arms), the procedure for one trial, and the
+//! published results to check. A [`Runner`] executes the trials. Each trial is a pure function of the seed,
+//! the arm, and the trial index, so the results don't depend on how trials are split across threads or time
+//! slices. The resulting [`Report`] contains the curves and compares each [`Claim`] with its measured value.
 //!
-//! This crate must never know a browser, a file, a wall clock or a thread; and it builds no world itself:
-//! who runs an experiment hands in how a [`faultline_sim::Scenario`] becomes one, so that experiments run
-//! on the worlds of the catalogue and cost the web app no second copy of a protocol.
+//! This crate must not depend on a browser, the file system, a wall clock, or threads. It doesn't construct
+//! worlds either. The caller supplies a [`Build`] function, so experiments reuse the catalog's protocols and
+//! the web app doesn't ship a second copy of them.
 
-// Names and types explain themselves mostly; a comment stands only where it adds something.
+// Self-explanatory fields and accessors are left undocumented.
 #![allow(missing_docs)]
 
 mod availability;
@@ -20,41 +19,41 @@ mod claim;
 mod clock_drift;
 mod clock_reading;
 mod curve;
-mod drive;
 mod experiment;
 mod failure_detection;
 mod gossip_merkle;
 mod gossip_residue;
 mod gossip_rounds;
-mod herd;
+mod harness;
 mod last_writer_wins;
-mod lasting_overload;
+mod metastable_failure;
 mod mutual_exclusion_messages;
-mod phi_silence;
+mod phi_thresholds;
+mod queueing_delay;
 mod quorum_latency;
 mod quorum_staleness;
-mod raft_commitment;
 mod raft_figure_16;
+mod raft_figure_7;
+mod raft_figure_8;
 mod raft_split_votes;
 mod raft_timeouts;
-mod raft_votes;
-mod repeated_questions;
 mod report;
 mod results;
 mod retries;
+mod retry_amplification;
 mod runner;
 mod scalability;
-mod slowest_of_many;
 mod swim_detection;
 mod swim_dissemination;
+mod tail_latency;
+mod thundering_herd;
 mod trial;
 mod two_choices;
 mod two_phase_commit_messages;
 mod unit;
-mod waiting;
 
-pub use claim::{Basis, Claim, Mark, Tolerance};
-pub use curve::{Curve, Drawn};
+pub use claim::{Claim, ClaimTemplate, Provenance, Tolerance};
+pub use curve::{Curve, CurveStyle};
 pub use experiment::{Arm, Axis, Experiment, Repeat};
 pub use report::{Report, Row};
 pub use results::{Results, Sample};
@@ -62,14 +61,14 @@ pub use runner::{MAX_TRIALS, Plan, Runner};
 pub use trial::{Build, Trial};
 pub use unit::Unit;
 
-/// Every experiment that there is, in the order in which the course meets them. A new one is a file
-/// `src/<slug>.rs` with a `pub static EXPERIMENT`, its `mod` line above, and its line here.
+/// All experiments, in course order. To add one, create a module with a `pub static EXPERIMENT` and list it
+/// here and in `tests/reproduction.rs`.
 static EXPERIMENTS: &[&Experiment] = &[
     &last_writer_wins::EXPERIMENT,
     &clock_reading::EXPERIMENT,
     &clock_drift::EXPERIMENT,
     &mutual_exclusion_messages::EXPERIMENT,
-    &phi_silence::EXPERIMENT,
+    &phi_thresholds::EXPERIMENT,
     &failure_detection::EXPERIMENT,
     &swim_detection::EXPERIMENT,
     &swim_dissemination::EXPERIMENT,
@@ -80,27 +79,29 @@ static EXPERIMENTS: &[&Experiment] = &[
     &quorum_staleness::EXPERIMENT,
     &quorum_latency::EXPERIMENT,
     &chain_messages::EXPERIMENT,
-    &waiting::EXPERIMENT,
+    &queueing_delay::EXPERIMENT,
     &scalability::EXPERIMENT,
     &two_choices::EXPERIMENT,
-    &slowest_of_many::EXPERIMENT,
+    &tail_latency::EXPERIMENT,
     &retries::EXPERIMENT,
-    &repeated_questions::EXPERIMENT,
-    &herd::EXPERIMENT,
-    &lasting_overload::EXPERIMENT,
+    &retry_amplification::EXPERIMENT,
+    &thundering_herd::EXPERIMENT,
+    &metastable_failure::EXPERIMENT,
     &availability::EXPERIMENT,
     &raft_figure_16::EXPERIMENT,
     &raft_timeouts::EXPERIMENT,
     &raft_split_votes::EXPERIMENT,
-    &raft_votes::EXPERIMENT,
-    &raft_commitment::EXPERIMENT,
+    &raft_figure_7::EXPERIMENT,
+    &raft_figure_8::EXPERIMENT,
     &two_phase_commit_messages::EXPERIMENT,
 ];
 
+/// Returns all experiments, in course order.
 pub fn experiments() -> &'static [&'static Experiment] {
     EXPERIMENTS
 }
 
+/// Looks up an experiment by slug.
 pub fn find(slug: &str) -> Option<&'static Experiment> {
     EXPERIMENTS.iter().copied().find(|experiment| experiment.slug == slug)
 }

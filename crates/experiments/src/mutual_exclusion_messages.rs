@@ -1,62 +1,59 @@
-//! How many messages an entry into the critical section takes.
+//! Message cost per critical section entry for the Lamport and Ricart–Agrawala algorithms.
 
 use faultline_model::NodeId;
-use faultline_sim::What;
+use faultline_sim::EventKind;
 
-use crate::drive::invoke;
-use crate::{Arm, Axis, Basis, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::invoke;
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
 
-/// Processes, by arm.
+/// The number of processes in each arm.
 const PROCESSES: [u16; 4] = [2, 3, 5, 10];
 
-/// What a trial measures.
+// Measure indices, which also index `ALGORITHMS`.
 const LAMPORT: usize = 0;
 const RICART_AGRAWALA: usize = 1;
 const ALGORITHMS: [&str; 2] = ["lamport", "ricart-agrawala"];
 
-/// The messages of mutual exclusion.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "mutual-exclusion-messages",
     protocol: "lamport-clocks",
-    title: "What an entry into the critical section costs",
-    about: "Every one of N processes enters and leaves once, one after the other, nothing lost. Every message that \
-            arrives is counted and divided by the entries.",
+    title: "Message cost of mutual exclusion",
+    description: "Each of N processes enters and leaves the critical section once, in turn, with no message loss. Each \
+            trial divides the number of delivered messages by the number of entries.",
     source: "Lamport: Time, Clocks, and the Ordering of Events in a Distributed System. 1978; Ricart, Agrawala: An \
              Optimal Algorithm for Mutual Exclusion in Computer Networks. 1981",
     arms: &[Arm::once("N = 2"), Arm::once("N = 3"), Arm::once("N = 5"), Arm::once("N = 10")],
-    measures: &["messages per entry, Lamport", "messages per entry, Ricart and Agrawala"],
+    measures: &["messages per entry, Lamport", "messages per entry, Ricart–Agrawala"],
     trials: 1,
     seed: 1,
-    trial: entries,
+    trial: messages_per_entry,
     x: Axis::linear("processes", Unit::Count, (0.0, 10.0)),
     y: Axis::linear("messages per entry", Unit::Count, (0.0, 30.0)),
     curves,
     references,
     claims: &[
+        COUNTED.claim("N = 2: request, ack, release", "3(N − 1) = 3", 3.0, |results| lamport(results, 0)),
+        COUNTED.claim("N = 3: request, ack, release", "3(N − 1) = 6", 6.0, |results| lamport(results, 1)),
+        COUNTED.claim("N = 5: request, ack, release", "3(N − 1) = 12", 12.0, |results| lamport(results, 2)),
         COUNTED
-            .claim("N = 2: request, acknowledgement, release", "3(N − 1) = 3", 3.0, |all| lamport(all, 0)),
+            .claim("N = 10: request, ack, release", "3(N − 1) = 27", 27.0, |results| lamport(results, 3)),
+        COUNTED.claim("N = 2: request, reply", "2(N − 1) = 2", 2.0, |results| ricart_agrawala(results, 0)),
+        COUNTED.claim("N = 3: request, reply", "2(N − 1) = 4", 4.0, |results| ricart_agrawala(results, 1)),
+        COUNTED.claim("N = 5: request, reply", "2(N − 1) = 8", 8.0, |results| ricart_agrawala(results, 2)),
         COUNTED
-            .claim("N = 3: request, acknowledgement, release", "3(N − 1) = 6", 6.0, |all| lamport(all, 1)),
-        COUNTED.claim("N = 5: request, acknowledgement, release", "3(N − 1) = 12", 12.0, |all| {
-            lamport(all, 2)
-        }),
-        COUNTED.claim("N = 10: request, acknowledgement, release", "3(N − 1) = 27", 27.0, |all| {
-            lamport(all, 3)
-        }),
-        COUNTED.claim("N = 2: request, reply", "2(N − 1) = 2", 2.0, |all| ricart_agrawala(all, 0)),
-        COUNTED.claim("N = 3: request, reply", "2(N − 1) = 4", 4.0, |all| ricart_agrawala(all, 1)),
-        COUNTED.claim("N = 5: request, reply", "2(N − 1) = 8", 8.0, |all| ricart_agrawala(all, 2)),
-        COUNTED.claim("N = 10: request, reply", "2(N − 1) = 18", 18.0, |all| ricart_agrawala(all, 3)),
+            .claim("N = 10: request, reply", "2(N − 1) = 18", 18.0, |results| ricart_agrawala(results, 3)),
     ],
 };
 
-/// The numbers of messages: those of the algorithms.
-const COUNTED: Basis = Basis {
-    oracle: "E19",
+/// The known message complexity of each algorithm.
+const COUNTED: ClaimTemplate = ClaimTemplate {
+    reference_id: "E19",
     tolerance: Tolerance::Exact,
     unit: Unit::Count,
-    mark: Mark::R,
-    place: "the algorithm",
+    provenance: Provenance::R,
+    citation: "the algorithm",
 };
 
 fn lamport(results: &Results, arm: usize) -> f64 {
@@ -67,7 +64,7 @@ fn ricart_agrawala(results: &Results, arm: usize) -> f64 {
     results.measure(arm, RICART_AGRAWALA).mean()
 }
 
-fn entries(trial: &Trial<'_>) -> Vec<f64> {
+fn messages_per_entry(trial: &Trial<'_>) -> Vec<f64> {
     let processes = PROCESSES[trial.arm];
     let per_entry = |algorithm: &str| {
         let mut world = trial.world("lamport-clocks", processes, &[("algorithm", algorithm)]);
@@ -76,7 +73,7 @@ fn entries(trial: &Trial<'_>) -> Vec<f64> {
             for op in ["request", "release"] {
                 invoke(world.as_mut(), process, op);
                 while let Some(event) = world.step() {
-                    messages += u32::from(event.what == What::Delivered);
+                    messages += u32::from(event.kind == EventKind::Delivered);
                 }
             }
         }
@@ -88,16 +85,16 @@ fn entries(trial: &Trial<'_>) -> Vec<f64> {
 fn curves(results: &Results) -> Vec<Curve> {
     let curve = |(measure, name): (usize, &&str)| {
         let points = results.means(measure, PROCESSES.map(f64::from));
-        Curve::measured(name, measure, Drawn::Points, points)
+        Curve::measured(name, measure, CurveStyle::Points, points)
     };
     EXPERIMENT.measures.iter().enumerate().map(curve).collect()
 }
 
 fn references() -> Vec<Curve> {
-    let line = |(measure, times): (usize, f64)| {
-        let name = format!("{times}(N − 1)");
-        let points = vec![(1.0, 0.0), (10.0, times * 9.0)];
-        Curve::of_source(&name, Some(measure), Drawn::Line, points, ("the algorithm", Mark::R))
+    let line = |(measure, factor): (usize, f64)| {
+        let name = format!("{factor}(N − 1)");
+        let points = vec![(1.0, 0.0), (10.0, factor * 9.0)];
+        Curve::reference(&name, Some(measure), CurveStyle::Line, points, ("the algorithm", Provenance::R))
     };
     [3.0, 2.0].into_iter().enumerate().map(line).collect()
 }

@@ -1,30 +1,34 @@
-//! The dissertation's §9.2 and §9.3: how often votes are split, and what that costs.
+//! The rate and cost of split votes in Raft (Ongaro's dissertation, §9.2 and §9.3).
 
 use faultline_model::{NodeId, Purpose};
 use faultline_sim::Action;
 
-use crate::{Arm, Axis, Claim, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::{
+    Arm, Axis, Claim, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial,
+    Unit,
+};
 
-/// Servers, those of them that are up, and the one-way latency as thousandths of the range of timeouts.
+/// The cluster configuration of an arm.
 struct Cluster {
     servers: u16,
     up: u16,
-    latency: u16,
+    /// The one-way latency. The election timeout range is 1,000 ms wide.
+    latency_ms: u16,
 }
 
 impl Cluster {
-    fn is_like(&self, other: &Cluster) -> bool {
+    fn has_same_size(&self, other: &Cluster) -> bool {
         (self.servers, self.up) == (other.servers, other.up)
     }
 
-    /// The latency as a share.
-    fn share(&self) -> f64 {
-        f64::from(self.latency) / 1_000.0
+    /// Returns the latency as a fraction of the election timeout range.
+    fn relative_latency(&self) -> f64 {
+        f64::from(self.latency_ms) / 1_000.0
     }
 }
 
-const fn cluster(servers: u16, up: u16, latency: u16) -> Cluster {
-    Cluster { servers, up, latency }
+const fn cluster(servers: u16, up: u16, latency_ms: u16) -> Cluster {
+    Cluster { servers, up, latency_ms }
 }
 
 const CLUSTERS: [Cluster; 9] = [
@@ -39,110 +43,124 @@ const CLUSTERS: [Cluster; 9] = [
     cluster(9, 5, 100),
 ];
 
-/// The rarest outcome needs a hundred thousand trials to be seen at all.
-const RARE: u32 = 100;
+/// The trial multiplier for the first arm, whose 0.06% split vote rate takes about 100,000 trials to measure.
+const RARE_MULTIPLIER: u32 = 100;
 
-/// When within a heartbeat interval, half of the shortest timeout, the leader crashes.
+/// The random stream for the time of the crash within the heartbeat interval.
 const CRASH: Purpose = Purpose::new("crash within a heartbeat interval");
 
-/// What a trial measures.
+// Measure indices.
 const TERMS: usize = 0;
 const TIME: usize = 1;
 
-const RATES: &str = "Ongaro (dissertation) §9.2";
+const CITATION: &str = "Ongaro (dissertation) §9.2";
 
-/// How often votes are split.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "raft-split-votes",
     protocol: "raft",
-    title: "How often votes are split, and what it costs",
-    about: "Some servers of a cluster are down, all logs are alike, timeouts are drawn from 1 to 2 s, every \
-            message takes equally long. Votes are split when the first term has no leader. Times count from \
-            a crash within the next half of the shortest timeout, in units of that timeout.",
+    title: "Split vote rate and election time",
+    description: "Some servers are down, all logs are identical, latency is constant, and election timeouts range from \
+            1 to 2 s. A split vote occurs when the first term elects no leader. Election time is measured from \
+            the old leader’s crash, at a random point in its heartbeat interval, in units of the minimum timeout.",
     source: "Diego Ongaro: Consensus: Bridging Theory and Practice (dissertation). 2014",
     arms: &[
-        Arm::times("4 of 5 up, latency 1 %", RARE),
-        Arm::new("4 of 5 up, latency 10 %"),
-        Arm::new("4 of 5 up, latency 20 %"),
-        Arm::new("3 of 5 up, latency 20 %"),
-        Arm::new("6 of 7 up, latency 20 %"),
-        Arm::new("7 of 9 up, latency 20 %"),
-        Arm::new("6 of 9 up, latency 20 %"),
-        Arm::new("5 of 9 up, latency 20 %"),
-        Arm::new("5 of 9 up, latency 10 %"),
+        Arm::times("4 of 5 up, latency 1%", RARE_MULTIPLIER),
+        Arm::new("4 of 5 up, latency 10%"),
+        Arm::new("4 of 5 up, latency 20%"),
+        Arm::new("3 of 5 up, latency 20%"),
+        Arm::new("6 of 7 up, latency 20%"),
+        Arm::new("7 of 9 up, latency 20%"),
+        Arm::new("6 of 9 up, latency 20%"),
+        Arm::new("5 of 9 up, latency 20%"),
+        Arm::new("5 of 9 up, latency 10%"),
     ],
-    measures: &["terms until there is a leader", "time until there is a leader, in shortest timeouts"],
+    measures: &["terms to elect a leader", "election time, in minimum timeouts"],
     trials: 1_000,
     seed: 1,
     trial: election,
-    x: Axis::linear("one-way latency, as a share of the range", Unit::Share, (0.0, 0.4)),
-    y: Axis::linear("elections with split votes", Unit::Share, (0.0, 1.0)),
+    x: Axis::linear("one-way latency / timeout range", Unit::Fraction, (0.0, 0.4)),
+    y: Axis::linear("split vote rate", Unit::Fraction, (0.0, 1.0)),
     curves,
     references,
     claims: CLAIMS,
 };
 
-/// A claim about how often the votes of an arm are split.
-macro_rules! rate {
-    ($oracle:literal, $arm:literal, $times:expr, $what:literal, $printed:literal, $expected:literal) => {
-        Claim {
-            oracle: $oracle,
-            what: concat!("split votes, ", $what),
-            printed: $printed,
-            expected: $expected,
-            tolerance: Tolerance::Share($times),
-            unit: Unit::Share,
-            mark: Mark::P,
-            place: RATES,
-            measured: |results| split(results, $arm),
-        }
-    };
+/// Returns a template for split vote rates, given the arm's trial multiplier.
+const fn split_rate(reference_id: &'static str, multiplier: u32) -> ClaimTemplate {
+    ClaimTemplate {
+        reference_id,
+        tolerance: Tolerance::Proportion(multiplier),
+        unit: Unit::Fraction,
+        provenance: Provenance::P,
+        citation: CITATION,
+    }
 }
 
 const CLAIMS: &[Claim] = &[
-    rate!("E8", 0, RARE, "4 of 5 up, latency 1 %", "0.06 %", 0.000_592_03),
-    rate!("E8", 1, 1, "4 of 5 up, latency 10 %", "5.2 %", 0.052_3),
-    rate!("E8", 2, 1, "4 of 5 up, latency 20 %", "18.1 %", 0.180_8),
-    rate!("E9", 3, 1, "3 of 5 up, latency 20 %", "about half", 0.488),
-    rate!("E9", 4, 1, "6 of 7 up, latency 20 %", "≈ 10 %", 0.098_88),
-    rate!("E9", 5, 1, "7 of 9 up, latency 20 %", "≈ 15 %", 0.148_032),
-    rate!("E9", 6, 1, "6 of 9 up, latency 20 %", "≈ 35 %", 0.344_64),
-    rate!("E9", 7, 1, "5 of 9 up, latency 20 %", "≈ 70 %", 0.672_32),
-    rate!("E9", 8, 1, "5 of 9 up, latency 10 %", "≈ 40 %", 0.409_51),
+    split_rate("E8", RARE_MULTIPLIER).claim(
+        "split vote rate, 4 of 5 up, latency 1%",
+        "0.06%",
+        0.000_592_03,
+        |results| measured_split_rate(results, 0),
+    ),
+    split_rate("E8", 1).claim("split vote rate, 4 of 5 up, latency 10%", "5.2%", 0.052_3, |results| {
+        measured_split_rate(results, 1)
+    }),
+    split_rate("E8", 1).claim("split vote rate, 4 of 5 up, latency 20%", "18.1%", 0.180_8, |results| {
+        measured_split_rate(results, 2)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 3 of 5 up, latency 20%", "about half", 0.488, |results| {
+        measured_split_rate(results, 3)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 6 of 7 up, latency 20%", "≈ 10%", 0.098_88, |results| {
+        measured_split_rate(results, 4)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 7 of 9 up, latency 20%", "≈ 15%", 0.148_032, |results| {
+        measured_split_rate(results, 5)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 6 of 9 up, latency 20%", "≈ 35%", 0.344_64, |results| {
+        measured_split_rate(results, 6)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 5 of 9 up, latency 20%", "≈ 70%", 0.672_32, |results| {
+        measured_split_rate(results, 7)
+    }),
+    split_rate("E9", 1).claim("split vote rate, 5 of 9 up, latency 10%", "≈ 40%", 0.409_51, |results| {
+        measured_split_rate(results, 8)
+    }),
     Claim {
-        oracle: "E12",
-        what: "terms until there is a leader, 4 of 5 up, latency 20 %",
+        reference_id: "E12",
+        label: "terms to elect a leader, 4 of 5 up, latency 20%",
         printed: "1.22",
         expected: 1.220_7,
         tolerance: Tolerance::Mean(0.52),
         unit: Unit::Number,
-        mark: Mark::C,
-        place: "by 1/(1 − split), Ongaro (dissertation) §9.3",
+        provenance: Provenance::C,
+        citation: "1/(1 − split), Ongaro (dissertation) §9.3",
         measured: |results| results.measure(2, TERMS).mean(),
     },
     Claim {
-        oracle: "E12",
-        what: "time until there is a leader, 4 of 5 up, latency 10 %",
-        // With disks that take no time, and a crash a quarter of the shortest timeout after the heartbeat.
+        reference_id: "E12",
+        label: "election time, 4 of 5 up, latency 10%",
+        // Assumes instant disk writes and a crash a quarter of the minimum timeout after the last heartbeat.
         printed: "1.22",
         expected: 1.221_8,
         tolerance: Tolerance::Mean(0.35),
         unit: Unit::Number,
-        mark: Mark::C,
-        place: "by (1 + 1/(s+1) + L)/(1 − split) + L − ¼, Ongaro (dissertation) §9.3",
+        provenance: Provenance::C,
+        citation: "(1 + 1/(s+1) + L)/(1 − split) + L − ¼, Ongaro (dissertation) §9.3",
         measured: |results| results.measure(1, TIME).mean(),
     },
 ];
 
-/// How often the first term of an arm had no leader.
-fn split(results: &Results, arm: usize) -> f64 {
-    results.measure(arm, TERMS).share(|terms| terms > 1.0)
+/// Returns the fraction of an arm's trials in which the first term elected no leader.
+fn measured_split_rate(results: &Results, arm: usize) -> f64 {
+    results.measure(arm, TERMS).fraction(|terms| terms > 1.0)
 }
 
 fn election(trial: &Trial<'_>) -> Vec<f64> {
-    let Cluster { servers, up, latency } = CLUSTERS[trial.arm];
-    let latency = format!("constant {latency}ms");
-    let set = [
+    let Cluster { servers, up, latency_ms } = CLUSTERS[trial.arm];
+    let latency = format!("constant {latency_ms}ms");
+    let knobs = [
         ("clients", "0"),
         ("election-min", "1s"),
         ("election-max", "2s"),
@@ -150,60 +168,63 @@ fn election(trial: &Trial<'_>) -> Vec<f64> {
         ("latency", latency.as_str()),
         ("disk", "0s"),
     ];
-    let mut world = trial.world("raft", servers, &set);
-    for down in up..servers {
-        world.apply(&Action::Crash(NodeId(down))).expect("it is up");
+    let mut world = trial.world("raft", servers, &knobs);
+    for server in up..servers {
+        world.apply(&Action::Crash(NodeId(server))).expect("node is running");
     }
-    // Their last heartbeat is the moment at which all start; the leader crashed some time after it.
-    let crash = trial.draw(CRASH, 0).between(0, 500_000);
+    // Time zero represents the old leader's last heartbeat, and the crash happens some time after it.
+    let crash_us = trial.rng(CRASH, 0).between(0, 500_000);
     loop {
-        let event = world.step().expect("elections go on until one succeeds");
-        if let Some(won) = world.measures().iter().find(|measure| measure.series == "leader") {
-            return vec![won.value as f64, (event.at.0 as f64 - crash as f64) / 1e6];
+        let event = world.step().expect("elections repeat until one succeeds");
+        if let Some(elected) = world.measurements().iter().find(|measure| measure.series == "leader") {
+            return vec![elected.value as f64, (event.at.0 as f64 - crash_us as f64) / 1e6];
         }
     }
 }
 
-/// The clusters that differ in their servers, whatever their latency; each is one curve.
-fn families() -> Vec<&'static Cluster> {
-    let mut all: Vec<&Cluster> = vec![];
+/// Returns one cluster for each distinct combination of total and available servers. Each gets its own curve.
+fn distinct_sizes() -> Vec<&'static Cluster> {
+    let mut distinct: Vec<&Cluster> = vec![];
     for cluster in &CLUSTERS {
-        if all.iter().all(|other| !other.is_like(cluster)) {
-            all.push(cluster);
+        if distinct.iter().all(|other| !other.has_same_size(cluster)) {
+            distinct.push(cluster);
         }
     }
-    all
+    distinct
 }
 
 fn curves(results: &Results) -> Vec<Curve> {
-    let curve = |(place, family): (usize, &&Cluster)| {
-        let own = CLUSTERS.iter().enumerate().filter(|(_, cluster)| cluster.is_like(family));
-        let points = own.map(|(arm, cluster)| (cluster.share(), split(results, arm))).collect();
-        let name = format!("{} of {} up", family.up, family.servers);
-        Curve::measured(&name, place, Drawn::Points, points)
+    let curve = |(index, size): (usize, &&Cluster)| {
+        let matching = CLUSTERS.iter().enumerate().filter(|(_, cluster)| cluster.has_same_size(size));
+        let points = matching
+            .map(|(arm, cluster)| (cluster.relative_latency(), measured_split_rate(results, arm)))
+            .collect();
+        let name = format!("{} of {} up", size.up, size.servers);
+        Curve::measured(&name, index, CurveStyle::Points, points)
     };
-    families().iter().enumerate().map(curve).collect()
+    distinct_sizes().iter().enumerate().map(curve).collect()
 }
 
-/// The formula for every size of cluster.
+/// Returns the predicted split vote rate for each cluster size.
 fn references() -> Vec<Curve> {
-    let formula = |(place, family): (usize, &&Cluster)| {
+    let formula = |(index, size): (usize, &&Cluster)| {
         let point = |step: u32| {
             let latency = f64::from(step) / 100.0;
-            (latency, rate(family.servers, family.up, latency))
+            (latency, predicted_split_rate(size.servers, size.up, latency))
         };
         let points = (0..=40).map(point).collect();
-        Curve::of_source("by the formula", Some(place), Drawn::Line, points, (RATES, Mark::P))
+        Curve::reference("predicted", Some(index), CurveStyle::Line, points, (CITATION, Provenance::P))
     };
-    families().iter().enumerate().map(formula).collect()
+    distinct_sizes().iter().enumerate().map(formula).collect()
 }
 
-/// Votes are split when, within one latency of the first timeout, so many others run out that a majority
-/// is left for nobody: Σ C(s,k) l^k (1−l)^(s−k) for k from c − 1 to s, with c = s − ⌊n/2⌋ + 1.
-fn rate(servers: u16, up: u16, latency: f64) -> f64 {
+/// Returns the probability that enough servers time out within one latency of the first to deny every
+/// candidate a majority: Σ C(s,k) l^k (1−l)^(s−k) for k from s − ⌊n/2⌋ to s, where s of n servers are up
+/// and l is the latency as a fraction of the timeout range.
+fn predicted_split_rate(servers: u16, up: u16, latency: f64) -> f64 {
     let term = |k: u16| {
-        let ways = (0..k).fold(1.0, |ways, i| ways * f64::from(up - i) / f64::from(i + 1));
-        ways * libm::pow(latency, f64::from(k)) * libm::pow(1.0 - latency, f64::from(up - k))
+        let binomial = (0..k).fold(1.0, |ways, i| ways * f64::from(up - i) / f64::from(i + 1));
+        binomial * libm::pow(latency, f64::from(k)) * libm::pow(1.0 - latency, f64::from(up - k))
     };
     (up - servers / 2..=up).map(term).sum()
 }
@@ -213,14 +234,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_formula_gives_the_numbers_of_the_claims() {
+    fn formula_matches_expected_values() {
         let claims = CLAIMS.iter().take(CLUSTERS.len());
         for (cluster, claim) in CLUSTERS.iter().zip(claims) {
-            let formula = rate(cluster.servers, cluster.up, cluster.share());
-            assert!((formula - claim.expected).abs() < 1e-6, "{}: {formula}", claim.what);
+            let formula = predicted_split_rate(cluster.servers, cluster.up, cluster.relative_latency());
+            assert!((formula - claim.expected).abs() < 1e-6, "{}: {formula}", claim.label);
         }
-        let (split, l) = (rate(5, 4, 0.1), 0.1);
+        let (split, l) = (predicted_split_rate(5, 4, 0.1), 0.1);
         assert!(((1.2 + l) / (1.0 - split) + l - 0.25 - 1.221_8).abs() < 1e-4);
-        assert!((1.0 / (1.0 - rate(5, 4, 0.2)) - 1.220_7).abs() < 1e-4);
+        assert!((1.0 / (1.0 - predicted_split_rate(5, 4, 0.2)) - 1.220_7).abs() < 1e-4);
     }
 }

@@ -1,68 +1,67 @@
-//! The dissertation's §9.1: how soon the earliest of several randomized timers runs out.
+//! The distribution of the earliest randomized election timeout (Ongaro's dissertation, §9.1).
 
 use faultline_model::NodeId;
-use faultline_sim::{Action, What};
+use faultline_sim::{Action, EventKind};
 
-use crate::{Arm, Axis, Claim, Curve, Drawn, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::{Arm, Axis, Claim, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
-/// How many of the five servers are up, by arm.
-const SURVIVORS: [u16; 3] = [4, 3, 2];
+/// The number of available servers in each arm.
+const SERVERS_UP: [u16; 3] = [4, 3, 2];
 const SERVERS: u16 = 5;
 
-const PLACE: &str = "Ongaro (dissertation) §9.1";
+const CITATION: &str = "Ongaro (dissertation) §9.1";
 
-/// The earliest of s timers.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "raft-timeouts",
     protocol: "raft",
     title: "The earliest of several election timeouts",
-    about: "Five servers start together with timeouts drawn between 1 and 2 s; some of them are down. What \
-            counts is when the first timer runs out, as a share of that range.",
+    description: "Five servers start simultaneously with election timeouts drawn uniformly from 1 to 2 s, and some of \
+            them are down. Each trial records when the first timer fires, as a fraction of that range.",
     source: "Diego Ongaro: Consensus: Bridging Theory and Practice (dissertation). 2014",
     arms: &[Arm::new("4 up"), Arm::new("3 up"), Arm::new("2 up")],
-    measures: &["first timeout, as a share of the range"],
+    measures: &["earliest timeout, as a fraction of the range"],
     trials: 1_000,
     seed: 1,
-    trial: earliest,
-    x: Axis::linear("first timeout, as a share of the range", Unit::Share, (0.0, 1.0)),
-    y: Axis::SHARE,
+    trial: earliest_timeout,
+    x: Axis::linear("earliest timeout, as a fraction of the range", Unit::Fraction, (0.0, 1.0)),
+    y: Axis::CDF,
     curves,
     references,
     claims: &[
         Claim {
-            oracle: "E7",
-            what: "4 up: a timeout within the first quarter of the range",
+            reference_id: "E7",
+            label: "4 up: a timeout within the first quarter of the range",
             printed: "0.68",
             expected: 0.683_593_75,
-            tolerance: Tolerance::Share(1),
+            tolerance: Tolerance::Proportion(1),
             unit: Unit::Number,
-            mark: Mark::P,
-            place: PLACE,
-            measured: |results| results.of(0).share(|share| share <= 0.25),
+            provenance: Provenance::P,
+            citation: CITATION,
+            measured: |results| results.arm(0).fraction(|t| t <= 0.25),
         },
         Claim {
-            oracle: "E7",
-            what: "4 up: mean of the first timeout, 1/(s+1)",
+            reference_id: "E7",
+            label: "4 up: mean earliest timeout, 1/(s+1)",
             printed: "1/5",
             expected: 0.2,
-            // √(s / ((s+1)²(s+2))), the deviation of the least of s uniform values.
+            // The standard deviation of the minimum of s uniform values is √(s / ((s+1)²(s+2))).
             tolerance: Tolerance::Mean(0.163_3),
             unit: Unit::Number,
-            mark: Mark::C,
-            place: PLACE,
-            measured: |results| results.of(0).mean(),
+            provenance: Provenance::C,
+            citation: CITATION,
+            measured: |results| results.arm(0).mean(),
         },
     ],
 };
 
-fn earliest(trial: &Trial<'_>) -> Vec<f64> {
-    let set = [("clients", "0"), ("election-min", "1s"), ("election-max", "2s")];
-    let mut world = trial.world("raft", SERVERS, &set);
-    for down in SURVIVORS[trial.arm]..SERVERS {
-        world.apply(&Action::Crash(NodeId(down))).expect("it is up");
+fn earliest_timeout(trial: &Trial<'_>) -> Vec<f64> {
+    let knobs = [("clients", "0"), ("election-min", "1s"), ("election-max", "2s")];
+    let mut world = trial.world("raft", SERVERS, &knobs);
+    for server in SERVERS_UP[trial.arm]..SERVERS {
+        world.apply(&Action::Crash(NodeId(server))).expect("node is running");
     }
     let mut events = std::iter::from_fn(|| world.step());
-    let first = events.find(|event| event.what == What::Fired).expect("some timer runs out");
+    let first = events.find(|event| event.kind == EventKind::Fired).expect("an election timer fires");
     vec![(first.at.0 as f64 - 1e6) / 1e6]
 }
 
@@ -70,20 +69,20 @@ fn curves(results: &Results) -> Vec<Curve> {
     Curve::distributions(EXPERIMENT.arms, results)
 }
 
-/// P(earliest ≤ t) = 1 − (1 − t)^s.
+/// Returns the curves of P(earliest ≤ t) = 1 − (1 − t)^s.
 fn references() -> Vec<Curve> {
     let formula = |(arm, &up): (usize, &u16)| {
         let point = |step: u32| {
             let t = f64::from(step) / 50.0;
             (t, 1.0 - libm::pow(1.0 - t, f64::from(up)))
         };
-        Curve::of_source(
+        Curve::reference(
             "1 − (1 − t)ˢ, s servers up",
             Some(arm),
-            Drawn::Line,
+            CurveStyle::Line,
             (0..=50).map(point).collect(),
-            (PLACE, Mark::P),
+            (CITATION, Provenance::P),
         )
     };
-    SURVIVORS.iter().enumerate().map(formula).collect()
+    SERVERS_UP.iter().enumerate().map(formula).collect()
 }

@@ -1,95 +1,101 @@
-//! What came of an experiment, as plain data: for a table, a figure, or JSON.
+//! The serializable results of an experiment, for rendering as a table, a figure, or JSON.
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Axis, Claim, Curve, Mark, Plan, Results, Unit};
+use crate::{Axis, Claim, Curve, Plan, Provenance, Results, Unit};
 
-/// What came of an experiment.
+/// The results of an experiment.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Report {
     /// The experiment's slug.
     pub slug: String,
     pub title: String,
-    /// What is done in one trial.
-    pub about: String,
-    /// Authors, title, place, year.
+    /// The description of one trial.
+    #[serde(rename = "about")]
+    pub description: String,
+    /// The citation: authors, title, venue, and year.
     pub source: String,
-    /// How many trials an arm had.
+    /// The requested number of trials per arm.
     pub trials: u32,
     pub seed: u64,
     /// The horizontal axis.
     pub x: Axis,
     /// The vertical axis.
     pub y: Axis,
-    /// What was measured, to be drawn.
+    /// The measured curves.
     pub curves: Vec<Curve>,
-    /// What the source gives to compare with.
+    /// The reference curves from the source.
     pub references: Vec<Curve>,
-    /// What the source claims, beside what was measured.
+    /// One row per claim.
     pub rows: Vec<Row>,
 }
 
-/// A claim beside what was measured.
+/// A comparison of a claim with its measured value.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Row {
-    /// The row of the project's table of reference numbers.
-    pub oracle: String,
-    /// What it is the number of.
-    pub what: String,
-    /// What was measured, in `unit`.
+    /// The ID by which lessons cite this value.
+    #[serde(rename = "oracle")]
+    pub reference_id: String,
+    /// A description of the quantity.
+    #[serde(rename = "what")]
+    pub label: String,
+    /// The measured value, in `unit`.
     pub measured: f64,
-    /// What the source states, in `unit`.
+    /// The expected value, in `unit`.
     pub expected: f64,
-    /// The least and the greatest that agree with it.
+    /// The inclusive range of acceptable values.
     pub range: (f64, f64),
-    /// Whether what was measured does.
-    pub inside: bool,
-    /// What all of them are measured in.
+    /// Whether the measured value is within `range`.
+    #[serde(rename = "inside")]
+    pub within_tolerance: bool,
+    /// The unit of `measured`, `expected`, and `range`.
     pub unit: Unit,
-    /// The number as the source prints it.
+    /// The value as printed in the source.
     pub printed: String,
-    /// How it was verified.
-    pub mark: Mark,
-    /// Where it stands.
-    pub place: String,
+    /// The origin of the published value.
+    #[serde(rename = "mark")]
+    pub provenance: Provenance,
+    /// The section, figure, or formula that the value is taken from.
+    #[serde(rename = "place")]
+    pub citation: String,
 }
 
 impl Report {
-    /// Whether every claim agrees with what was measured.
-    pub fn holds(&self) -> bool {
-        self.rows.iter().all(|row| row.inside)
+    /// Returns `true` if every measured value is within tolerance.
+    pub fn passed(&self) -> bool {
+        self.rows.iter().all(|row| row.within_tolerance)
     }
 }
 
-pub(crate) fn report(plan: &Plan, results: &Results) -> Report {
+pub(crate) fn build_report(plan: &Plan, results: &Results) -> Report {
     let experiment = plan.experiment;
     let row = |claim: &Claim| {
         let measured = (claim.measured)(results);
         let range = claim.tolerance.range(claim.expected, plan.trials);
         Row {
-            oracle: claim.oracle.to_owned(),
-            what: claim.what.to_owned(),
+            reference_id: claim.reference_id.to_owned(),
+            label: claim.label.to_owned(),
             measured,
             expected: claim.expected,
             range,
-            inside: (range.0..=range.1).contains(&measured),
+            within_tolerance: (range.0..=range.1).contains(&measured),
             unit: claim.unit,
             printed: claim.printed.to_owned(),
-            mark: claim.mark,
-            place: claim.place.to_owned(),
+            provenance: claim.provenance,
+            citation: claim.citation.to_owned(),
         }
     };
     let mut curves = (experiment.curves)(results);
     for curve in &mut curves {
-        // Of an arm that has not had its turn yet, nothing is known.
+        // An arm with no completed trials has NaN statistics.
         curve.points.retain(|(x, y)| x.is_finite() && y.is_finite());
     }
     Report {
         slug: experiment.slug.to_owned(),
         title: experiment.title.to_owned(),
-        about: experiment.about.to_owned(),
+        description: experiment.description.to_owned(),
         source: experiment.source.to_owned(),
         trials: plan.trials,
         seed: plan.seed,

@@ -1,9 +1,9 @@
-//! What the trials measured, and what statistics make of it.
+//! Trial measurements and their summary statistics.
 
-/// What was measured: a sample for each arm and each measure.
+/// The measurements of an experiment, with one sample per arm and measure.
 #[derive(Clone, Debug)]
 pub struct Results {
-    /// By arm, then by measure.
+    /// Indexed by arm, then by measure.
     samples: Vec<Vec<Sample>>,
 }
 
@@ -13,25 +13,26 @@ impl Results {
         Results { samples: arms.into_iter().map(samples).collect() }
     }
 
-    /// The first measure of an arm.
-    pub fn of(&self, arm: usize) -> &Sample {
+    /// Returns the sample of an arm's first measure.
+    pub fn arm(&self, arm: usize) -> &Sample {
         self.measure(arm, 0)
     }
 
+    /// Returns the sample of the given arm and measure.
     pub fn measure(&self, arm: usize, measure: usize) -> &Sample {
         &self.samples[arm][measure]
     }
 
-    /// The means of a measure over all arms, each with its arm's place on the x axis.
+    /// Returns one point per arm, pairing each value of `xs` with that arm's mean of `measure`.
     pub fn means(&self, measure: usize, xs: impl IntoIterator<Item = f64>) -> Vec<(f64, f64)> {
         xs.into_iter().enumerate().map(|(arm, x)| (x, self.measure(arm, measure).mean())).collect()
     }
 }
 
-/// The values of one measure in all trials of an arm. Statistics of an empty one are not numbers.
+/// The values of one measure across all trials of an arm. The mean and quantiles of an empty sample are NaN.
 #[derive(Clone, Debug)]
 pub struct Sample {
-    /// By increasing value: no statistic depends on the order of the trials.
+    /// Sorted in ascending order, so that no statistic depends on the order of the trials.
     sorted: Vec<f64>,
 }
 
@@ -49,46 +50,47 @@ impl Sample {
         self.sorted.iter().sum::<f64>() / self.sorted.len() as f64
     }
 
-    /// The standard deviation of one value, estimated with n − 1.
-    pub fn deviation(&self) -> f64 {
+    /// Returns the sample standard deviation, with Bessel's correction.
+    pub fn std_dev(&self) -> f64 {
         let mean = self.mean();
-        let squares: f64 = self.sorted.iter().map(|value| (value - mean) * (value - mean)).sum();
-        (squares / (self.sorted.len() as f64 - 1.0)).sqrt()
+        let sum_of_squares: f64 = self.sorted.iter().map(|value| (value - mean) * (value - mean)).sum();
+        (sum_of_squares / (self.sorted.len() as f64 - 1.0)).sqrt()
     }
 
-    /// The least value such that at least this share of all is no greater.
-    pub fn quantile(&self, share: f64) -> f64 {
-        let rank = libm::ceil(share * self.sorted.len() as f64) as usize;
-        let place = rank.clamp(1, self.sorted.len().max(1)) - 1;
-        self.sorted.get(place).copied().unwrap_or(f64::NAN)
+    /// Returns the `q`-quantile, for `q` from 0 to 1, using the nearest-rank method.
+    pub fn quantile(&self, q: f64) -> f64 {
+        let rank = libm::ceil(q * self.sorted.len() as f64) as usize;
+        let index = rank.clamp(1, self.sorted.len().max(1)) - 1;
+        self.sorted.get(index).copied().unwrap_or(f64::NAN)
     }
 
     pub fn median(&self) -> f64 {
         self.quantile(0.5)
     }
 
-    /// The greatest.
-    pub fn worst(&self) -> f64 {
+    /// Returns the largest value.
+    pub fn max(&self) -> f64 {
         self.quantile(1.0)
     }
 
-    pub fn least(&self) -> f64 {
+    /// Returns the smallest value.
+    pub fn min(&self) -> f64 {
         self.quantile(0.0)
     }
 
-    /// How large a part of all is so.
-    pub fn share(&self, is_so: impl Fn(f64) -> bool) -> f64 {
-        self.sorted.iter().filter(|&&value| is_so(value)).count() as f64 / self.sorted.len() as f64
+    /// Returns the fraction of values that satisfy `predicate`.
+    pub fn fraction(&self, predicate: impl Fn(f64) -> bool) -> f64 {
+        self.sorted.iter().filter(|&&value| predicate(value)).count() as f64 / self.sorted.len() as f64
     }
 
-    /// The distribution: at most `most` values, each with the share of all values that are no greater.
-    pub fn distribution(&self, most: usize) -> Vec<(f64, f64)> {
+    /// Returns the empirical cumulative distribution function, downsampled to at most `max_points` points.
+    pub fn cdf(&self, max_points: usize) -> Vec<(f64, f64)> {
         let count = self.sorted.len();
         let mut points: Vec<(f64, f64)> = vec![];
-        let stops = most.min(count);
-        for stop in 1..=stops {
-            let upto = (stop * count).div_ceil(stops);
-            let (x, y) = (self.sorted[upto - 1], upto as f64 / count as f64);
+        let steps = max_points.min(count);
+        for step in 1..=steps {
+            let rank = (step * count).div_ceil(steps);
+            let (x, y) = (self.sorted[rank - 1], rank as f64 / count as f64);
             match points.last_mut() {
                 Some(last) if last.0 == x => last.1 = y,
                 _ => points.push((x, y)),
@@ -103,26 +105,26 @@ mod tests {
     use super::*;
 
     #[test]
-    fn statistics_are_those_of_the_values() {
+    fn computes_summary_statistics() {
         let sample = Sample::new(vec![4.0, 1.0, 3.0, 2.0]);
-        assert_eq!((sample.mean(), sample.median(), sample.worst(), sample.least()), (2.5, 2.0, 4.0, 1.0));
+        assert_eq!((sample.mean(), sample.median(), sample.max(), sample.min()), (2.5, 2.0, 4.0, 1.0));
         assert_eq!((sample.quantile(0.75), sample.quantile(0.76)), (3.0, 4.0));
-        assert_eq!(sample.share(|value| value > 1.5), 0.75);
-        assert!((sample.deviation() - 1.290_994).abs() < 1e-6);
-        assert_eq!(sample.distribution(9), [(1.0, 0.25), (2.0, 0.5), (3.0, 0.75), (4.0, 1.0)]);
-        assert_eq!(sample.distribution(2), [(2.0, 0.5), (4.0, 1.0)]);
+        assert_eq!(sample.fraction(|value| value > 1.5), 0.75);
+        assert!((sample.std_dev() - 1.290_994).abs() < 1e-6);
+        assert_eq!(sample.cdf(9), [(1.0, 0.25), (2.0, 0.5), (3.0, 0.75), (4.0, 1.0)]);
+        assert_eq!(sample.cdf(2), [(2.0, 0.5), (4.0, 1.0)]);
     }
 
     #[test]
-    fn equal_values_are_one_point_of_the_distribution() {
+    fn cdf_merges_equal_values() {
         let sample = Sample::new(vec![1.0, 2.0, 2.0, 2.0]);
-        assert_eq!(sample.distribution(4), [(1.0, 0.25), (2.0, 1.0)]);
+        assert_eq!(sample.cdf(4), [(1.0, 0.25), (2.0, 1.0)]);
     }
 
     #[test]
-    fn an_empty_sample_has_no_statistics() {
+    fn empty_sample_yields_nan() {
         let sample = Sample::new(vec![]);
-        assert!(sample.mean().is_nan() && sample.median().is_nan() && sample.worst().is_nan());
-        assert!(sample.distribution(5).is_empty());
+        assert!(sample.mean().is_nan() && sample.median().is_nan() && sample.max().is_nan());
+        assert!(sample.cdf(5).is_empty());
     }
 }

@@ -1,30 +1,30 @@
-//! Performing the trials, all of them or a few at a time.
+//! Trial scheduling and incremental execution.
 
-use faultline_model::{Draw, Purpose};
+use faultline_model::{Purpose, Rng};
 
-use crate::report::report;
+use crate::report::build_report;
 use crate::{Build, Experiment, Repeat, Report, Results, Trial};
 
-/// The most trials that can be asked for.
+/// The maximum number of trials that can be requested.
 pub const MAX_TRIALS: u32 = 1_000_000;
 
-/// The seed of a trial.
-const TRIAL: Purpose = Purpose::new("trial of an experiment");
+/// The random stream that trial seeds are derived from. Changing the string changes every result.
+const TRIAL_SEED: Purpose = Purpose::new("trial of an experiment");
 
-/// An experiment with its number of trials and its seed: which trials there are.
+/// An experiment with a trial count and a seed, which together determine every trial.
 #[derive(Clone, Copy, Debug)]
 pub struct Plan {
-    /// What is measured.
+    /// The experiment to run.
     pub experiment: &'static Experiment,
-    /// How many trials an arm has.
+    /// The requested number of trials per arm.
     pub trials: u32,
     pub seed: u64,
     build: Build,
 }
 
 impl Plan {
-    /// A plan; `None` stands for the experiment's own numbers. Trials are at least 1, at most
-    /// [`MAX_TRIALS`].
+    /// Creates a plan, using the experiment's defaults where `trials` or `seed` is `None`. The trial count is
+    /// clamped between 1 and [`MAX_TRIALS`].
     pub fn new(
         experiment: &'static Experiment,
         trials: Option<u32>,
@@ -35,51 +35,52 @@ impl Plan {
         Plan { experiment, trials, seed: seed.unwrap_or(experiment.seed), build }
     }
 
-    /// Trials of a round, in which each arm that leaves something to chance has its turn.
-    fn round(&self) -> u64 {
-        let times = |repeat| match repeat {
+    /// Returns the number of trials in one pass over the randomized arms.
+    fn trials_per_round(&self) -> u64 {
+        let multiplier = |repeat| match repeat {
             Repeat::Once => 0,
             Repeat::Times(times) => u64::from(times),
         };
-        self.experiment.arms.iter().map(|arm| times(arm.repeat)).sum()
+        self.experiment.arms.iter().map(|arm| multiplier(arm.repeat)).sum()
     }
 
-    fn once(&self) -> u64 {
+    fn deterministic_arm_count(&self) -> u64 {
         self.experiment.arms.iter().filter(|arm| arm.repeat == Repeat::Once).count() as u64
     }
 
-    /// How many trials there are altogether.
-    pub fn count(&self) -> u64 {
-        self.once() + self.round() * u64::from(self.trials)
+    /// Returns the total number of trials across all arms.
+    pub fn total_trials(&self) -> u64 {
+        self.deterministic_arm_count() + self.trials_per_round() * u64::from(self.trials)
     }
 
-    /// The arm of a trial and its number within it. All arms advance together, so that a half-done
-    /// experiment shows something of each.
-    fn place(&self, number: u64) -> (usize, u64) {
+    /// Maps a global trial index to an arm and an index within that arm. Arms are interleaved so that partial
+    /// results cover all of them.
+    fn locate(&self, trial_index: u64) -> (usize, u64) {
         let arms = self.experiment.arms.iter().enumerate();
-        if number < self.once() {
-            let mut once = arms.filter(|(_, arm)| arm.repeat == Repeat::Once);
-            let (arm, _) = once.nth(number as usize).expect("as many as were counted");
+        if trial_index < self.deterministic_arm_count() {
+            let mut deterministic = arms.filter(|(_, arm)| arm.repeat == Repeat::Once);
+            let (arm, _) =
+                deterministic.nth(trial_index as usize).expect("index is below the deterministic arm count");
             return (arm, 0);
         }
-        let rest = number - self.once();
-        let (round, mut place) = (rest / self.round(), rest % self.round());
+        let rest = trial_index - self.deterministic_arm_count();
+        let (round, mut offset) = (rest / self.trials_per_round(), rest % self.trials_per_round());
         for (index, arm) in arms {
             let Repeat::Times(times) = arm.repeat else { continue };
             let times = u64::from(times);
-            if place < times {
-                return (index, round * times + place);
+            if offset < times {
+                return (index, round * times + offset);
             }
-            place -= times;
+            offset -= times;
         }
-        unreachable!("a place within a round belongs to an arm")
+        unreachable!("every offset within a round belongs to an arm")
     }
 
-    /// Performs one trial, counted from 0: what it measures.
-    pub fn perform(&self, number: u64) -> Vec<f64> {
-        let (arm, ordinal) = self.place(number);
-        // 53 bits: what a link and a browser's JSON can hold.
-        let seed = Draw::new(self.seed, TRIAL, arm as u64, ordinal).bits() >> 11;
+    /// Runs the trial with the given zero-based index and returns its measurements.
+    pub fn run_trial(&self, index: u64) -> Vec<f64> {
+        let (arm, ordinal) = self.locate(index);
+        // Keep 53 bits so that the seed is exactly representable as a JavaScript number.
+        let seed = Rng::new(self.seed, TRIAL_SEED, arm as u64, ordinal).next_u64() >> 11;
         let values = (self.experiment.trial)(&Trial {
             arm,
             seed,
@@ -91,48 +92,48 @@ impl Plan {
     }
 }
 
-/// An experiment that is under way.
+/// An experiment in progress.
 #[derive(Debug)]
 pub struct Runner {
     plan: Plan,
-    done: u64,
-    /// By arm, then by measure, then by trial.
+    completed: u64,
+    /// Indexed by arm, then by measure, then by trial.
     values: Vec<Vec<Vec<f64>>>,
 }
 
 impl Runner {
-    /// Nothing is done yet.
+    /// Creates a runner with no completed trials.
     pub fn new(plan: Plan) -> Runner {
         let arm = vec![vec![]; plan.experiment.measures.len()];
-        Runner { plan, done: 0, values: vec![arm; plan.experiment.arms.len()] }
+        Runner { plan, completed: 0, values: vec![arm; plan.experiment.arms.len()] }
     }
 
-    /// How many trials are done, and of how many.
+    /// Returns the number of completed trials and the total number of trials.
     pub fn progress(&self) -> (u64, u64) {
-        (self.done, self.plan.count())
+        (self.completed, self.plan.total_trials())
     }
 
-    /// Performs up to `trials` trials; returns whether all are done.
+    /// Runs up to `trials` more trials. Returns `true` if the experiment is complete.
     pub fn run_for(&mut self, trials: u64) -> bool {
-        let end = self.done.saturating_add(trials).min(self.plan.count());
-        while self.done < end {
-            let values = self.plan.perform(self.done);
-            self.note(&values);
+        let end = self.completed.saturating_add(trials).min(self.plan.total_trials());
+        while self.completed < end {
+            let values = self.plan.run_trial(self.completed);
+            self.record(&values);
         }
-        self.done == self.plan.count()
+        self.completed == self.plan.total_trials()
     }
 
-    /// Takes what the next trial measured, which somebody else performed.
-    pub fn note(&mut self, values: &[f64]) {
-        let (arm, _) = self.plan.place(self.done);
+    /// Records the result of [`Plan::run_trial`] for the next trial. Results must be recorded in index order.
+    pub fn record(&mut self, values: &[f64]) {
+        let (arm, _) = self.plan.locate(self.completed);
         for (sample, &value) in self.values[arm].iter_mut().zip(values) {
             sample.push(value);
         }
-        self.done += 1;
+        self.completed += 1;
     }
 
-    /// What is known so far.
+    /// Returns a report on the trials completed so far.
     pub fn report(&self) -> Report {
-        report(&self.plan, &Results::new(self.values.clone()))
+        build_report(&self.plan, &Results::new(self.values.clone()))
     }
 }

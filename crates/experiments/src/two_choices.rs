@@ -1,89 +1,98 @@
-//! What is won by looking at two servers, drawn by chance, instead of none.
+//! The power of two choices: sending each request to the less loaded of two random servers.
 
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 use faultline_sim::run_to;
 
-use crate::drive::{count, invoke, millis, named};
-use crate::{Arm, Axis, Basis, Curve, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::{invoke, node_id, read_count, read_millis};
+use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
-/// By arm: how a server is chosen, and how many there are.
-const ARMS: [(&str, u16); 4] = [("random", 1_000), ("two", 1_000), ("random", 100), ("two", 100)];
+/// The load-balancing policy and the number of servers in each arm.
+const ARMS: [(&str, u16); 4] =
+    [("random", 1_000), ("two-choices", 1_000), ("random", 100), ("two-choices", 100)];
 
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "two-choices",
     protocol: "service",
-    title: "One look or two",
-    about: "First 1000 requests go to 1000 servers at once, as balls into boxes: how many has the fullest? Then requests \
-            keep 100 servers 90 % busy, each with a second of work at random: how long do they take?",
+    title: "The power of two choices",
+    description: "The first two arms send 1,000 simultaneous requests to 1,000 servers, like balls into bins, and measure \
+            the maximum load. The last two run 100 servers at 90% utilization, with exponential service times \
+            averaging 1 s, and measure the mean response time.",
     source: "Azar, Broder, Karlin, Upfal: Balanced Allocations. 1999; Mitzenmacher: The Power of Two Choices. 2001",
     arms: &[
-        Arm::new("balls, one look"),
-        Arm::new("balls, two looks"),
-        Arm::new("queues, one look"),
-        Arm::new("queues, two looks"),
+        Arm::new("balls, one choice"),
+        Arm::new("balls, two choices"),
+        Arm::new("queues, one choice"),
+        Arm::new("queues, two choices"),
     ],
-    measures: &["requests at the fullest server, or time in units of work"],
+    measures: &["maximum load, or response time in service times"],
     trials: 14,
     seed: 1,
-    trial,
-    x: Axis::linear("requests, or time", Unit::Number, (0.0, 12.0)),
-    y: Axis::SHARE,
+    trial: run_trial,
+    x: Axis::linear("maximum load or response time", Unit::Number, (0.0, 12.0)),
+    y: Axis::CDF,
     curves: |results: &Results| Curve::distributions(EXPERIMENT.arms, results),
     references: Vec::new,
     claims: &[
-        FULLEST.claim("1000 balls, one look", "5.53", 5.53, |results| results.of(0).mean()),
-        FULLEST.claim("1000 balls, two looks", "3.01", 3.01, |results| results.of(1).mean()),
-        // The theorem leaves a constant open.
-        Basis { oracle: "Q5", place: "ln ln n / ln 2 + Θ(1)", ..FULLEST }.within(1.0).claim(
-            "1000 balls, two looks, by the theorem",
-            "2.79",
-            2.79,
-            |results| results.of(1).mean(),
-        ),
-        TAKES.claim("100 queues, one look", "9.91", 9.91, |results| results.of(2).mean()),
-        Basis { tolerance: Tolerance::Within(0.08), ..TAKES }.claim(
-            "100 queues, two looks",
+        MAX_LOAD.claim("1000 balls, one choice", "5.53", 5.53, |results| results.arm(0).mean()),
+        MAX_LOAD.claim("1000 balls, two choices", "3.01", 3.01, |results| results.arm(1).mean()),
+        // The theorem holds only up to an additive constant.
+        ClaimTemplate { reference_id: "Q5", citation: "ln ln n / ln 2 + Θ(1)", ..MAX_LOAD }
+            .within(1.0)
+            .claim("1000 balls, two choices, asymptotic estimate", "2.79", 2.79, |results| {
+                results.arm(1).mean()
+            }),
+        RESPONSE_TIME.claim("100 queues, one choice", "9.91", 9.91, |results| results.arm(2).mean()),
+        ClaimTemplate { tolerance: Tolerance::Within(0.08), ..RESPONSE_TIME }.claim(
+            "100 queues, two choices",
             "2.675",
             2.675,
-            |results| results.of(3).mean(),
+            |results| results.arm(3).mean(),
         ),
     ],
 };
 
-const FULLEST: Basis = Basis {
-    oracle: "Q6",
-    // The number of the fullest varies by 0.7 from trial to trial.
+const MAX_LOAD: ClaimTemplate = ClaimTemplate {
+    reference_id: "Q6",
+    // The maximum load has a standard deviation of about 0.7 across trials.
     tolerance: Tolerance::Mean(0.75),
     unit: Unit::Number,
-    mark: Mark::C,
-    place: "simulated",
+    provenance: Provenance::C,
+    citation: "simulated",
 };
-const TAKES: Basis = Basis { oracle: "Q7", tolerance: Tolerance::Within(0.3), ..FULLEST };
+const RESPONSE_TIME: ClaimTemplate =
+    ClaimTemplate { reference_id: "Q7", tolerance: Tolerance::Within(0.3), ..MAX_LOAD };
 
-fn trial(trial: &Trial<'_>) -> Vec<f64> {
-    let (choice, servers) = ARMS[trial.arm];
+fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
+    let (policy, servers) = ARMS[trial.arm];
     if trial.arm < 2 {
-        let knobs = [("choice", choice), ("every", "constant 0ms"), ("work", "constant 1s")];
+        let knobs = [("balancing", policy), ("arrival-interval", "constant 0ms"), ("work", "constant 1s")];
         let mut world = trial.world("service", servers, &knobs);
-        let clients = named(world.as_ref(), "C1");
-        invoke(world.as_mut(), clients, &format!("ask {servers}"));
-        run_to(world.as_mut(), Time::ZERO + Span::millis(10));
-        let asked = (1..=servers).map(|server| count(world.as_ref(), "C1", &format!("behind.{server}.open")));
-        return vec![asked.fold(0.0, f64::max)];
+        let client = node_id(world.as_ref(), "C1");
+        invoke(world.as_mut(), client, &format!("ask {servers}"));
+        run_to(world.as_mut(), Time::ZERO + Duration::millis(10));
+        let loads = (1..=servers)
+            .map(|server| read_count(world.as_ref(), "C1", &format!("backends.{server}.outstanding")));
+        return vec![loads.fold(0.0, f64::max)];
     }
-    // Ninety requests a second, for 100 servers of a second each. Queues that nobody looks at swing slowly:
-    // they take longer to settle, and to be measured.
-    let (from, until) = if choice == "random" { (600, 1_800) } else { (100, 400) };
+    // 90 requests per second gives 90% utilization. Under random assignment, queue lengths fluctuate slowly,
+    // so that arm needs a longer warm-up and measurement window.
+    let (start_secs, end_secs) = if policy == "random" { (600, 1_800) } else { (100, 400) };
     let knobs = [
-        ("choice", choice),
-        ("every", "exponential 11111us"),
+        ("balancing", policy),
+        ("arrival-interval", "exponential 11111us"),
         ("work", "exponential 1s"),
         ("latency", "constant 0ms"),
     ];
     let mut world = trial.world("service", servers, &knobs);
-    run_to(world.as_mut(), Time::ZERO + Span::secs(from));
-    let (took, answered) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
-    run_to(world.as_mut(), Time::ZERO + Span::secs(until));
-    let (all, in_all) = (millis(world.as_ref(), "C1", "took"), count(world.as_ref(), "C1", "answered"));
-    vec![(all - took) / (in_all - answered) / 1_000.0]
+    run_to(world.as_mut(), Time::ZERO + Duration::secs(start_secs));
+    let (time_before, count_before) = (
+        read_millis(world.as_ref(), "C1", "totalResponseTime"),
+        read_count(world.as_ref(), "C1", "succeeded"),
+    );
+    run_to(world.as_mut(), Time::ZERO + Duration::secs(end_secs));
+    let (time_after, count_after) = (
+        read_millis(world.as_ref(), "C1", "totalResponseTime"),
+        read_count(world.as_ref(), "C1", "succeeded"),
+    );
+    vec![(time_after - time_before) / (count_after - count_before) / 1_000.0]
 }

@@ -1,9 +1,9 @@
-//! Raft Figure 7: who votes for the leader of term 8.
+//! Raft Figure 7: the votes that elect the leader of term 8.
 
-use crate::drive::field;
-use crate::{Arm, Axis, Basis, Curve, Experiment, Mark, Results, Tolerance, Trial, Unit};
+use crate::harness::read_field;
+use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
-/// S1 stands for term 8 among the logs of the figure.
+/// Starts an election for term 8 at S1, with the logs from the figure.
 const SCRIPT: &str = "\
 protocol raft
 set start = figure-7
@@ -14,15 +14,15 @@ run 30ms
 
 const FOLLOWERS: [&str; 6] = ["a", "b", "c", "d", "e", "f"];
 
-/// Raft Figure 7.
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "raft-figure-7",
     protocol: "raft",
     title: "Raft Figure 7: who votes for the leader of term 8",
-    about: "Seven servers with the logs of the figure. S1 stands for term 8, and everybody answers.",
+    description: "Seven servers start with the logs from the figure. S1 becomes a candidate in term 8, and every other \
+            server responds to its vote request.",
     source: "Diego Ongaro, John Ousterhout: In Search of an Understandable Consensus Algorithm (Extended \
              Version). 2014",
-    arms: &[Arm::once("the logs of Fig. 7")],
+    arms: &[Arm::once("logs from Fig. 7")],
     measures: &["a grants", "b grants", "c grants", "d grants", "e grants", "f grants"],
     trials: 1,
     seed: 1,
@@ -32,26 +32,26 @@ pub static EXPERIMENT: Experiment = Experiment {
     curves: |_| -> Vec<Curve> { vec![] },
     references: Vec::new,
     claims: &[
-        FIGURE_7.claim("votes for S1 with its own, of seven servers", "5 of 7", 5.0, |results| {
+        FIGURE_7.claim("votes for S1, including its own", "5 of 7", 5.0, |results| {
             1.0 + (0..FOLLOWERS.len()).map(|follower| granted(results, follower)).sum::<f64>()
         }),
-        FIGURE_7.claim("votes of a, b, e and f", "all 4", 4.0, |results| {
+        FIGURE_7.claim("votes from a, b, e and f", "all 4", 4.0, |results| {
             [0, 1, 4, 5].map(|follower| granted(results, follower)).iter().sum()
         }),
-        FIGURE_7.claim("votes of c and d, whose logs are more up-to-date", "none", 0.0, |results| {
+        FIGURE_7.claim("votes from c and d, whose logs are more up-to-date", "none", 0.0, |results| {
             granted(results, 2) + granted(results, 3)
         }),
     ],
 };
 
-/// What the figure and its caption say.
-const FIGURE_7: Basis = Basis {
-    oracle: "E13",
+/// Outcomes implied by the figure and its caption.
+const FIGURE_7: ClaimTemplate = ClaimTemplate {
+    reference_id: "E13",
     tolerance: Tolerance::Exact,
     unit: Unit::Count,
-    // The caption was read; what stands in the figure's boxes was not.
-    mark: Mark::R,
-    place: "Raft (extended) §5.3, Fig. 7",
+    // The caption was checked against the paper, but the log entries in the figure were not.
+    provenance: Provenance::R,
+    citation: "Raft (extended) §5.3, Fig. 7",
 };
 
 fn granted(results: &Results, follower: usize) -> f64 {
@@ -59,8 +59,8 @@ fn granted(results: &Results, follower: usize) -> f64 {
 }
 
 fn votes(trial: &Trial<'_>) -> Vec<f64> {
-    let (timeline, played) = trial.play(SCRIPT);
-    played.expect("nothing in it can fail");
-    let granted = |name| field(timeline.world(), name, "votedFor").as_deref() == Some("S1");
+    let (timeline, result) = trial.run_script(SCRIPT);
+    result.expect("script has no checks");
+    let granted = |name| read_field(timeline.world(), name, "votedFor").as_deref() == Some("S1");
     FOLLOWERS.iter().map(|name| f64::from(u8::from(granted(name)))).collect()
 }

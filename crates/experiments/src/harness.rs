@@ -1,0 +1,61 @@
+//! Helpers for driving and inspecting a world during a trial.
+//!
+//! A missing node or field indicates a bug in the experiment, so most of these functions panic in that case.
+
+use faultline_model::{Duration, NodeId};
+use faultline_sim::{Action, AnyWorld, Event};
+
+use crate::Trial;
+
+/// Invokes `operation` on `node`. Panics if the node rejects it.
+pub(crate) fn invoke(world: &mut dyn AnyWorld, node: NodeId, operation: &str) {
+    world
+        .apply(&Action::Invoke(node, operation.to_owned()))
+        .unwrap_or_else(|error| panic!("{operation}: {error}"));
+}
+
+/// Returns the ID of the node called `name`. Panics if it doesn't exist.
+pub(crate) fn node_id(world: &dyn AnyWorld, name: &str) -> NodeId {
+    world.cast().find(name).unwrap_or_else(|| panic!("unknown node {name}"))
+}
+
+/// Returns a field of a node's state as formatted by the inspector, or `None` if `path` doesn't exist.
+pub(crate) fn read_field(world: &dyn AnyWorld, node: &str, path: &str) -> Option<String> {
+    let tree = world.node_state(node_id(world, node))?;
+    tree.get(path, world.cast()).ok().map(|value| value.text(world.cast()))
+}
+
+/// Reads a numeric field of a node's state. Panics if the field is missing or not a number.
+pub(crate) fn read_count(world: &dyn AnyWorld, node: &str, path: &str) -> f64 {
+    let text = read_field(world, node, path).unwrap_or_else(|| panic!("{node} has no {path}"));
+    text.parse().unwrap_or_else(|_| panic!("expected a number in {node}.{path}, found {text}"))
+}
+
+/// Reads a duration field of a node's state, in milliseconds. Panics if the field is missing or malformed.
+pub(crate) fn read_millis(world: &dyn AnyWorld, node: &str, path: &str) -> f64 {
+    let text = read_field(world, node, path).unwrap_or_else(|| panic!("{node} has no {path}"));
+    let duration: Duration =
+        text.parse().unwrap_or_else(|_| panic!("expected a duration in {node}.{path}, found {text}"));
+    duration.0 as f64 / 1e3
+}
+
+/// Returns the ID of the rule that `event` applied, or an empty string if it applied none.
+pub(crate) fn rule_id(world: &dyn AnyWorld, event: &Event) -> &'static str {
+    event.rule.and_then(|rule| world.metadata().rule(rule)).map_or("", |rule| rule.id)
+}
+
+/// The default length of a gossip round.
+const GOSSIP_ROUND_US: f64 = 100_000.0;
+
+/// Builds a gossip world and injects an update at the first site. Latency is a tenth of a round.
+pub(crate) fn start_epidemic(trial: &Trial<'_>, sites: u16, knobs: &[(&str, &str)]) -> Box<dyn AnyWorld> {
+    let mut world = trial.world("gossip", sites, &[&[("latency", "constant 10ms")], knobs].concat());
+    invoke(world.as_mut(), NodeId(0), "write k1=news");
+    world
+}
+
+/// Returns the current round if `event` is a site learning the update.
+pub(crate) fn infection_round(world: &dyn AnyWorld, event: &Event) -> Option<f64> {
+    let is_infection = rule_id(world, event) == "learn";
+    is_infection.then(|| (event.at.0 as f64 / GOSSIP_ROUND_US).floor())
+}

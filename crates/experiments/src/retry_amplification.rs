@@ -1,0 +1,117 @@
+//! Load amplification from retries, and client-side adaptive throttling.
+
+use faultline_model::{Duration, Probability, Time};
+use faultline_sim::{Action, run_to};
+
+use crate::harness::{invoke, node_id, read_count};
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
+
+/// The message loss rate in the first two arms.
+const LOSS_PERCENT: [u32; 2] = [50, 90];
+/// The maximum number of attempts per request.
+const MAX_ATTEMPTS: f64 = 4.0;
+/// The number of requests per trial.
+const REQUESTS: f64 = 200.0;
+
+pub static EXPERIMENT: Experiment = Experiment {
+    slug: "repeated-questions",
+    protocol: "service",
+    title: "Retry amplification and adaptive throttling",
+    description: "Each request is attempted up to four times, and each attempt is lost with the same probability. In the \
+            last arm, the backend has accepted only 10 of a client’s 40 requests, and each trial records whether \
+            the client throttles the next one.",
+    source: "Beyer et al.: Site Reliability Engineering. 2016, ch. 21 and 22",
+    arms: &[Arm::new("50% loss"), Arm::new("90% loss"), Arm::new("adaptive throttling")],
+    measures: &["attempts per request, or whether the request is throttled"],
+    trials: 1_000,
+    seed: 1,
+    trial: run_trial,
+    x: Axis::linear("loss rate", Unit::Fraction, (0.0, 1.0)),
+    y: Axis::linear("attempts per request", Unit::Number, (1.0, 4.0)),
+    curves,
+    references,
+    claims: &[
+        LOAD.claim("50% loss", "1.875", 1.875, |results| results.arm(0).mean()),
+        LOAD.claim("90% loss", "3.439", 3.439, |results| results.arm(1).mean()),
+        ClaimTemplate {
+            reference_id: "Q15",
+            tolerance: Tolerance::Proportion(1),
+            unit: Unit::Fraction,
+            provenance: Provenance::Q,
+            citation: "ch. 21, adaptive throttling",
+        }
+        .claim("throttling probability: (40 − 2 · 10) / 41", "48.8%", 20.0 / 41.0, |results| {
+            results.arm(2).mean()
+        }),
+    ],
+};
+
+const LOAD: ClaimTemplate = ClaimTemplate {
+    reference_id: "Q14",
+    tolerance: Tolerance::Within(0.05),
+    unit: Unit::Number,
+    provenance: Provenance::C,
+    citation: "(1 − p⁴) / (1 − p)",
+};
+
+fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
+    let Some(&loss_percent) = LOSS_PERCENT.get(trial.arm) else { return vec![throttling_trial(trial)] };
+    let knobs =
+        [("arrival-interval", "constant 0ms"), ("timeout", "100ms"), ("retries", "3"), ("workers", "1000")];
+    let mut world = trial.world("service", 1, &knobs);
+    let [client, server] = ["C1", "S1"].map(|name| node_id(world.as_ref(), name));
+    let loss = Action::SetLoss(client, server, Probability(loss_percent * 10_000));
+    world.apply(&loss).unwrap_or_else(|error| panic!("{error}"));
+    invoke(world.as_mut(), client, &format!("ask {REQUESTS}"));
+    run_to(world.as_mut(), Time::ZERO + Duration::secs(2));
+    // The client allocates one ID per request and one per attempt. Count only the attempts.
+    vec![read_count(world.as_ref(), "C1", "lastId") / REQUESTS - 1.0]
+}
+
+/// Returns 1 if the client throttles a request after 10 successes and 30 failures, and 0 otherwise.
+fn throttling_trial(trial: &Trial<'_>) -> f64 {
+    let knobs = [
+        ("arrival-interval", "constant 0ms"),
+        ("layers", "0"),
+        ("database-work", "constant 0ms"),
+        ("throttle", "2"),
+        ("time-to-recovery", "constant 3600s"),
+    ];
+    let mut world = trial.world("service", 1, &knobs);
+    let [client, database] = ["C1", "D"].map(|name| node_id(world.as_ref(), name));
+    let mut execute = |node, operation| {
+        invoke(world.as_mut(), node, operation);
+        let until = world.now() + Duration::millis(10);
+        run_to(world.as_mut(), until);
+        read_count(world.as_ref(), "D", "requests")
+    };
+    (0..10).for_each(|_| {
+        execute(client, "ask 1");
+    });
+    execute(database, "fail");
+    let before = execute(client, "ask 30");
+    f64::from(u8::from(execute(client, "ask 1") == before))
+}
+
+fn curves(results: &Results) -> Vec<Curve> {
+    let points = LOSS_PERCENT
+        .iter()
+        .enumerate()
+        .map(|(arm, &percent)| (f64::from(percent) / 100.0, results.arm(arm).mean()))
+        .collect();
+    vec![Curve::measured("measured", 0, CurveStyle::Points, points)]
+}
+
+fn references() -> Vec<Curve> {
+    let points = (0..100).map(|step| f64::from(step) / 100.0);
+    let points = points.map(|p| (p, (1.0 - libm::pow(p, MAX_ATTEMPTS)) / (1.0 - p))).collect();
+    vec![Curve::reference(
+        "(1 − p⁴) / (1 − p)",
+        Some(0),
+        CurveStyle::Line,
+        points,
+        ("computed", Provenance::C),
+    )]
+}

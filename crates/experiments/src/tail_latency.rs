@@ -1,0 +1,94 @@
+//! Tail latency amplification under fan-out, with and without hedged requests.
+
+use faultline_model::{Duration, Time};
+use faultline_sim::run_to;
+
+use crate::harness::{invoke, node_id, read_count, read_millis};
+use crate::{
+    Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
+};
+
+/// The fan-out and the hedging delay in each arm. A delay of zero disables hedging.
+const ARMS: [(u16, &str); 4] = [(1, "0ms"), (10, "0ms"), (100, "0ms"), (100, "12ms")];
+/// The response time above which a page counts as slow.
+const SLOW_MS: f64 = 500.0;
+
+pub static EXPERIMENT: Experiment = Experiment {
+    slug: "slowest-of-many",
+    protocol: "service",
+    title: "Tail latency under fan-out",
+    description: "Each server responds in 10 ms, except for 1% of requests, which take 1 s. A page waits for all of its \
+            servers. In the last arm, a hedged request goes to another server after 12 ms without a response.",
+    source: "Dean, Barroso: The Tail at Scale. Communications of the ACM 56(2), 2013",
+    arms: &[
+        Arm::new("1 server"),
+        Arm::new("10 servers"),
+        Arm::new("100 servers"),
+        Arm::new("100 servers, hedged"),
+    ],
+    measures: &["whether the page is slow", "requests per server"],
+    trials: 1_000,
+    seed: 1,
+    trial: run_trial,
+    x: Axis::logarithmic("servers per page", Unit::Count, (1.0, 1_000.0)),
+    y: Axis::linear("slow pages", Unit::Fraction, (0.0, 1.0)),
+    curves,
+    references,
+    claims: &[
+        SLOW.claim("100 servers", "63%", 0.634, |results| results.arm(2).mean()),
+        ClaimTemplate { reference_id: "Q12", provenance: Provenance::C, ..SLOW }.claim(
+            "100 servers, hedged after 12 ms",
+            "0.995%",
+            0.00995,
+            |results| results.arm(3).mean(),
+        ),
+        ClaimTemplate {
+            reference_id: "Q12",
+            provenance: Provenance::C,
+            tolerance: Tolerance::Within(0.002),
+            ..SLOW
+        }
+        .claim("extra requests from hedging", "1%", 0.01, |results| results.measure(3, 1).mean() - 1.0),
+    ],
+};
+
+const SLOW: ClaimTemplate = ClaimTemplate {
+    reference_id: "Q8",
+    tolerance: Tolerance::Proportion(1),
+    unit: Unit::Fraction,
+    provenance: Provenance::Q,
+    citation: "variability amplified by scale",
+};
+
+fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
+    let (servers, hedge) = ARMS[trial.arm];
+    let fan_out = servers.to_string();
+    let knobs = [
+        ("arrival-interval", "constant 0ms"),
+        ("work", "mixture 99% constant 10ms else constant 1s"),
+        ("latency", "constant 0ms"),
+        ("fan-out", &*fan_out),
+        ("hedge-after", hedge),
+        // Use enough workers that a hedged request never queues behind a slow one.
+        ("workers", "100"),
+    ];
+    let mut world = trial.world("service", servers, &knobs);
+    let client = node_id(world.as_ref(), "C1");
+    invoke(world.as_mut(), client, "ask 1");
+    run_to(world.as_mut(), Time::ZERO + Duration::secs(5));
+    let slow = read_millis(world.as_ref(), "C1", "totalResponseTime") > SLOW_MS;
+    // The client allocates one ID for the page and one per request. Count only the requests.
+    let requests_per_server = (read_count(world.as_ref(), "C1", "lastId") - 1.0) / f64::from(servers);
+    vec![f64::from(u8::from(slow)), requests_per_server]
+}
+
+fn curves(results: &Results) -> Vec<Curve> {
+    let points = results.means(0, [1.0, 10.0, 100.0]);
+    vec![Curve::measured("measured", 0, CurveStyle::Points, points)]
+}
+
+fn references() -> Vec<Curve> {
+    let points = (0..=60).map(|step| libm::pow(10.0, f64::from(step) / 20.0));
+    let points = points.map(|servers| (servers, 1.0 - libm::pow(0.99, servers))).collect();
+    vec![Curve::reference("1 − 0.99ⁿ", Some(0), CurveStyle::Line, points, ("computed", Provenance::C))]
+}
