@@ -1,14 +1,15 @@
-//! The gates that every lesson passes before it is published; `faultline verify` and the tests run them.
+//! The checks that every lesson must pass, run by `faultline verify` and by the tests.
 //!
-//! They play every run of a lesson on the real engine. That a mended system resists is shown by replaying
-//! the goal's own solution and, where the goal has a `search`, by trying everything within its bounds.
+//! The checks execute every run of a lesson in the simulator. To show that a fix works, they replay the
+//! goal's solution against the fixed system and, if the goal has a `search`, explore all states within its
+//! bounds.
 
-mod gates;
+mod execution;
 mod language;
-mod map;
-pub(crate) mod orders;
+pub(crate) mod ordering;
 mod play;
 mod searches;
+mod summary_map;
 mod text;
 
 use std::fmt;
@@ -18,174 +19,183 @@ use serde::{Deserialize, Serialize};
 use crate::lesson::Lesson;
 use crate::runs;
 
-/// What is demanded of a lesson.
+/// A requirement that a lesson must meet.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum Gate {
-    /// Each wrong prediction, when run, visibly fails; the right one does not.
+pub enum LessonCheck {
+    /// The run for each wrong answer fails an `expect`, and the run for the correct answer passes.
     WrongBeliefsFail,
-    /// Each goal is false at the start and on the wrong path, true after the solution, and costs its par;
-    /// where it is searched for, nothing shorter is found.
+    /// Each goal is unmet initially and after the wrong path, and the solution meets it at par (the stated
+    /// optimal cost). If the goal has a search, the search finds nothing shorter.
     GoalsCanBeReached,
-    /// The mended system does not reach the goal by the same solution, nor, where it is searched, in any
-    /// other way within the bounds; contrasts show what they say.
-    MendedResists,
-    /// Each step can be entered, reaches its outcome, and plays back and forward to the same digest.
+    /// The fix defeats the goal's solution and, if there is a search, every other attack within its bounds.
+    /// Both sides of each contrast meet their expectations.
+    #[serde(rename = "mended-resists")]
+    FixesHold,
+    /// Each step loads, reaches its outcome, and has the same digest after rewinding and replaying.
     StepsAreReversible,
-    /// Every note of a run appears in it, it takes as long as one can follow, and what is to stand on the map of the
-    /// learner's runs can be judged.
-    StoriesAreTold,
-    /// A story says nothing as a program would.
+    /// Every note appears, runs play at a watchable length, and runs on the summary map can be evaluated.
+    #[serde(rename = "stories-are-told")]
+    RunsAreWatchable,
+    /// A story (see [`Lesson::is_story`]) contains no code-like text, such as identifiers or brackets.
     LanguageIsPlain,
-    /// No word of the field is used before the lesson that introduces it, which does.
-    WordsAreIntroduced,
-    /// Words, steps and questions are within their limits, and so is the time that a story takes.
-    SizesAreKept,
-    /// Numbers on source cards are those of the reference table, with no better mark.
+    /// Each glossary term is marked in the lesson that introduces it and is not used earlier.
+    #[serde(rename = "words-are-introduced")]
+    TermsAreIntroduced,
+    /// Word, step and question counts are within limits, and a story's stated duration is accurate.
+    #[serde(rename = "sizes-are-kept")]
+    SizesAreWithinLimits,
+    /// Quoted numbers match the reference table and don't overstate how well they were verified.
     NumbersAreSourced,
-    /// Every fault that a run uses is on the palette of its step.
-    ToolsAreOffered,
-    /// Played twice and restored from its own record, a run has the same digest.
+    /// Every fault that a run uses is on its step's palette of available faults.
+    #[serde(rename = "tools-are-offered")]
+    FaultsAreOnPalette,
+    /// Each run has the same digest when repeated and when restored from its link.
     ReplaysAreIdentical,
 }
 
-impl Gate {
-    /// All gates, in the order of the course's own list.
-    pub const ALL: [Gate; 11] = [
-        Gate::WrongBeliefsFail,
-        Gate::GoalsCanBeReached,
-        Gate::MendedResists,
-        Gate::StepsAreReversible,
-        Gate::StoriesAreTold,
-        Gate::LanguageIsPlain,
-        Gate::WordsAreIntroduced,
-        Gate::SizesAreKept,
-        Gate::NumbersAreSourced,
-        Gate::ToolsAreOffered,
-        Gate::ReplaysAreIdentical,
+impl LessonCheck {
+    /// All checks, in reporting order.
+    pub const ALL: [LessonCheck; 11] = [
+        LessonCheck::WrongBeliefsFail,
+        LessonCheck::GoalsCanBeReached,
+        LessonCheck::FixesHold,
+        LessonCheck::StepsAreReversible,
+        LessonCheck::RunsAreWatchable,
+        LessonCheck::LanguageIsPlain,
+        LessonCheck::TermsAreIntroduced,
+        LessonCheck::SizesAreWithinLimits,
+        LessonCheck::NumbersAreSourced,
+        LessonCheck::FaultsAreOnPalette,
+        LessonCheck::ReplaysAreIdentical,
     ];
 
-    /// What it demands, for people.
-    pub fn sentence(self) -> &'static str {
+    /// Returns a short description of the requirement.
+    pub fn description(self) -> &'static str {
         match self {
-            Gate::WrongBeliefsFail => "wrong predictions fail when they are run",
-            Gate::GoalsCanBeReached => "goals can be reached, not by accident, at par",
-            Gate::MendedResists => "the mended system resists",
-            Gate::StepsAreReversible => "every step can be entered and played back",
-            Gate::StoriesAreTold => "notes appear, and runs can be followed",
-            Gate::LanguageIsPlain => "what is read and heard is plain",
-            Gate::WordsAreIntroduced => "no word is used before it is introduced",
-            Gate::SizesAreKept => "texts are short",
-            Gate::NumbersAreSourced => "numbers are those of their sources",
-            Gate::ToolsAreOffered => "every fault used is on the palette",
-            Gate::ReplaysAreIdentical => "replays are identical",
+            LessonCheck::WrongBeliefsFail => "wrong predictions fail when run",
+            LessonCheck::GoalsCanBeReached => "goals are reachable at par, and not by accident",
+            LessonCheck::FixesHold => "fixes prevent the violation",
+            LessonCheck::StepsAreReversible => "every step loads and rewinds",
+            LessonCheck::RunsAreWatchable => "notes appear and runs are easy to follow",
+            LessonCheck::LanguageIsPlain => "text is free of code-like notation",
+            LessonCheck::TermsAreIntroduced => "terms are introduced before they are used",
+            LessonCheck::SizesAreWithinLimits => "text is within length limits",
+            LessonCheck::NumbersAreSourced => "numbers match their sources",
+            LessonCheck::FaultsAreOnPalette => "every fault used is on the palette",
+            LessonCheck::ReplaysAreIdentical => "replays are identical",
         }
     }
 }
 
-/// One thing that was looked at.
+/// The result of applying one check to one part of a lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Finding {
-    pub gate: Gate,
-    /// What was looked at.
-    pub what: String,
-    /// Whether it is as it should be.
+    #[serde(rename = "gate")]
+    pub check: LessonCheck,
+    /// The part of the lesson that was checked.
+    #[serde(rename = "what")]
+    pub subject: String,
+    /// Whether the check passed.
     pub passed: bool,
-    /// What was found.
-    pub why: String,
+    /// The observed result, or the reason for the failure.
+    #[serde(rename = "why")]
+    pub detail: String,
 }
 
-/// What the gates found in one lesson.
+/// The results of all checks for one lesson.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Report {
     /// The lesson's slug.
     pub slug: String,
-    /// Everything that was looked at, gate by gate.
+    /// The findings, grouped by check.
     pub findings: Vec<Finding>,
 }
 
 impl Report {
-    /// Whether all is as it should be.
+    /// Returns `true` if every check passed.
     pub fn passed(&self) -> bool {
         self.findings.iter().all(|finding| finding.passed)
     }
 
-    /// What is not.
+    /// Returns the findings that failed.
     pub fn failures(&self) -> impl Iterator<Item = &Finding> {
         self.findings.iter().filter(|finding| !finding.passed)
     }
 
-    fn note(&mut self, gate: Gate, what: &str, outcome: Result<String, String>) {
+    fn record(&mut self, check: LessonCheck, subject: &str, outcome: Result<String, String>) {
         let passed = outcome.is_ok();
-        let (Ok(why) | Err(why)) = outcome;
-        self.findings.push(Finding { gate, what: what.to_owned(), passed, why });
+        let (Ok(detail) | Err(detail)) = outcome;
+        self.findings.push(Finding { check, subject: subject.to_owned(), passed, detail });
     }
 }
 
 impl fmt::Display for Report {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        for gate in Gate::ALL {
-            let all = || self.findings.iter().filter(move |finding| finding.gate == gate);
-            let failed = all().filter(|finding| !finding.passed).count();
+        for check in LessonCheck::ALL {
+            let findings = || self.findings.iter().filter(move |finding| finding.check == check);
+            let failed = findings().filter(|finding| !finding.passed).count();
             let mark = if failed == 0 { "✓" } else { "✗" };
-            writeln!(f, "{mark} {}: {} looked at, {failed} wrong", gate.sentence(), all().count())?;
-            for finding in all().filter(|finding| !finding.passed) {
-                writeln!(f, "    {}: {}", finding.what, finding.why)?;
+            writeln!(f, "{mark} {}: {} checked, {failed} failed", check.description(), findings().count())?;
+            for finding in findings().filter(|finding| !finding.passed) {
+                writeln!(f, "    {}: {}", finding.subject, finding.detail)?;
             }
         }
         Ok(())
     }
 }
 
-/// Plays a lesson through all gates.
+/// Runs all checks on a lesson.
 pub fn check(lesson: &Lesson) -> Report {
-    let mut checking = Checking::new(lesson.clone());
-    while checking.look() {}
-    checking.report()
+    let mut checker = Checker::new(lesson.clone());
+    while checker.step() {}
+    checker.report()
 }
 
-/// A lesson on its way through the gates, one look at a time: for who wants to say how far it is.
-pub struct Checking {
+/// Checks a lesson incrementally, so that the caller can report progress.
+pub struct Checker {
     lesson: Lesson,
     report: Report,
-    /// How many runs it has; they come first, then the steps, the searches, and what is read.
-    runs: usize,
-    done: usize,
+    /// The number of runs. Runs are checked first, then steps, then searches, and finally the text.
+    run_count: usize,
+    completed_tasks: usize,
 }
 
-impl Checking {
-    pub fn new(lesson: Lesson) -> Checking {
+impl Checker {
+    pub fn new(lesson: Lesson) -> Checker {
         let report = Report { slug: lesson.slug.clone(), findings: vec![] };
-        Checking { runs: runs::all(&lesson).len(), lesson, report, done: 0 }
+        Checker { run_count: runs::all(&lesson).len(), lesson, report, completed_tasks: 0 }
     }
 
-    /// How many looks have been taken, and how many there are.
+    /// Returns the number of completed tasks and the total number of tasks.
     pub fn progress(&self) -> (usize, usize) {
-        (self.done, self.runs + 2 * self.lesson.steps.len() + 1)
+        (self.completed_tasks, self.run_count + 2 * self.lesson.steps.len() + 1)
     }
 
-    /// Takes the next look; false once there is none left.
-    pub fn look(&mut self) -> bool {
-        let Checking { lesson, report, runs, done } = self;
+    /// Performs the next task. Returns `false` if none was left.
+    pub fn step(&mut self) -> bool {
+        let Checker { lesson, report, run_count, completed_tasks } = self;
         let steps = lesson.steps.len();
-        match *done {
-            run if run < *runs => gates::run(lesson, run, report),
-            at if at < *runs + steps => gates::step(lesson, at - *runs, report),
-            at if at < *runs + 2 * steps => searches::searches(lesson, at - *runs - steps, report),
-            at if at == *runs + 2 * steps => {
-                language::language(lesson, report);
-                text::sizes(lesson, report);
-                text::numbers(lesson, report);
+        match *completed_tasks {
+            run if run < *run_count => execution::check_run(lesson, run, report),
+            task if task < *run_count + steps => execution::check_step(lesson, task - *run_count, report),
+            task if task < *run_count + 2 * steps => {
+                searches::check_searches(lesson, task - *run_count - steps, report)
+            }
+            task if task == *run_count + 2 * steps => {
+                language::check_language(lesson, report);
+                text::check_sizes(lesson, report);
+                text::check_numbers(lesson, report);
             }
             _ => return false,
         }
-        *done += 1;
+        *completed_tasks += 1;
         true
     }
 
-    /// What has been found, gate by gate.
+    /// Returns the findings so far, grouped by check.
     pub fn report(mut self) -> Report {
-        self.report.findings.sort_by_key(|finding| finding.gate);
+        self.report.findings.sort_by_key(|finding| finding.check);
         self.report
     }
 }

@@ -1,179 +1,210 @@
-//! The lessons that are written: the Markdown files in `content/`, read when they are asked for. So only the
-//! tools of this repository have them; the web app fetches a lesson as JSON.
+//! Loads lessons and translations from `content/`.
+//!
+//! Only this repository's tools read these files. The web app fetches compiled lessons as JSON.
 
 use std::io;
 use std::path::{Path, PathBuf};
 
-use crate::author::{AuthorError, compile, map_entry};
+use crate::compiler::{CompileError, Translation, TranslationProblem, compile, outline_entry};
 use crate::lesson::Lesson;
 
+/// A lesson's Markdown source, or the PO file of a translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct LessonFile {
-    /// Where it is, from the repository's top: `crates/lessons/content/06-agreement/paxos.md`.
+    /// The path relative to the repository root, such as `crates/lessons/content/06-agreement/paxos.md`.
     pub path: String,
     pub text: String,
 }
 
 impl LessonFile {
-    /// The lesson's name in addresses, which is the file's own.
+    /// Returns the lesson's slug, taken from the file name.
     pub fn slug(&self) -> &str {
-        self.name().0
+        self.split_name().0
     }
 
-    /// The language of a translation: `es` of `paxos.es.md`.
+    /// Returns the language of a translation: `es` for `paxos.es.po`.
     pub fn language(&self) -> Option<&str> {
-        self.name().1
+        self.split_name().1
     }
 
-    fn name(&self) -> (&str, Option<&str>) {
+    fn split_name(&self) -> (&str, Option<&str>) {
         let name = self.path.rsplit('/').next().unwrap_or_default();
-        let name = name.strip_suffix(".md").unwrap_or(name);
+        let name = name.rsplit_once('.').map_or(name, |(stem, _)| stem);
         name.split_once('.').map_or((name, None), |(slug, language)| (slug, Some(language)))
     }
 
-    pub fn compile(&self) -> Result<Lesson, AuthorError> {
+    /// Compiles the file as a lesson.
+    pub fn compile(&self) -> Result<Lesson, CompileError> {
         compile(&self.path, &self.text)
+    }
+
+    /// Parses the file as a translation.
+    pub fn parse_translation(&self) -> Result<Translation, CompileError> {
+        Translation::parse(self.language().unwrap_or_default(), &self.text)
+            .map_err(|message| file_error(&self.path, message))
+    }
+
+    /// Applies this translation to the lesson with the same slug. See [`Translation::apply`].
+    pub fn translate(&self) -> Result<(Lesson, Vec<TranslationProblem>), CompileError> {
+        let unknown = || file_error(&self.path, format!("unknown lesson `{}`", self.slug()));
+        let original = lesson(self.slug()).ok_or_else(unknown)??;
+        Ok(self.parse_translation()?.apply(&original))
     }
 }
 
-/// The repository's top, where this was compiled.
-fn top() -> &'static Path {
-    let here = Path::new(env!("CARGO_MANIFEST_DIR"));
-    here.ancestors().nth(2).unwrap_or(here)
+/// Creates an error that applies to a whole file.
+fn file_error(path: &str, message: String) -> CompileError {
+    CompileError { file: path.to_owned(), line: 1, column: 1, span: 0..0, message }
 }
 
-const FOLDER: &str = "crates/lessons/content";
-/// Where incidents are, which are no part of the course: written like lessons, each of one step with a dial.
-const INCIDENTS: &str = "incidents";
-
-/// Every lesson file, chapter by chapter, without translations.
-pub fn files() -> Result<Vec<LessonFile>, AuthorError> {
-    Ok(all()?.into_iter().filter(|file| file.language().is_none()).collect())
+/// Returns the repository root as of compile time.
+fn repository_root() -> &'static Path {
+    let crate_dir = Path::new(env!("CARGO_MANIFEST_DIR"));
+    crate_dir.ancestors().nth(2).unwrap_or(crate_dir)
 }
 
-/// The lessons in other languages.
-pub fn translations() -> Result<Vec<LessonFile>, AuthorError> {
-    Ok(all()?.into_iter().filter(|file| file.language().is_some()).collect())
+const CONTENT_DIR: &str = "crates/lessons/content";
+/// The directory of incidents: single-step lessons with a dial that are not part of the course.
+const INCIDENTS_DIR: &str = "incidents";
+
+/// Returns all lesson files in chapter order, excluding translations.
+pub fn files() -> Result<Vec<LessonFile>, CompileError> {
+    Ok(course_files()?.into_iter().filter(|file| file.language().is_none()).collect())
 }
 
-/// The incidents that engineers know, in the order of their page.
-pub fn incidents() -> Result<Vec<Lesson>, AuthorError> {
-    let mut all = of(|folder| folder == INCIDENTS)?
+/// Returns the PO files of all translations.
+pub fn translations() -> Result<Vec<LessonFile>, CompileError> {
+    Ok(course_files()?.into_iter().filter(|file| file.language().is_some()).collect())
+}
+
+/// Compiles all incidents, sorted by ID.
+pub fn incidents() -> Result<Vec<Lesson>, CompileError> {
+    let mut incidents = load(|dir| dir == INCIDENTS_DIR)?
         .iter()
         .map(LessonFile::compile)
         .collect::<Result<Vec<Lesson>, _>>()?;
-    all.sort_by(|a, b| a.id.cmp(&b.id));
-    Ok(all)
+    incidents.sort_by(|a, b| a.id.cmp(&b.id));
+    Ok(incidents)
 }
 
-fn all() -> Result<Vec<LessonFile>, AuthorError> {
-    of(|folder| folder != INCIDENTS)
+fn course_files() -> Result<Vec<LessonFile>, CompileError> {
+    load(|dir| dir != INCIDENTS_DIR)
 }
 
-fn of(wanted: fn(&str) -> bool) -> Result<Vec<LessonFile>, AuthorError> {
-    read(wanted).map_err(|error| {
-        let message = format!("the lessons cannot be read: {error}");
-        AuthorError { file: FOLDER.to_owned(), line: 1, column: 1, span: 0..0, message }
-    })
+fn load(filter: fn(&str) -> bool) -> Result<Vec<LessonFile>, CompileError> {
+    read_files(filter)
+        .map_err(|error| file_error(CONTENT_DIR, format!("failed to read the lessons: {error}")))
 }
 
-/// The files of those folders whose name is wanted.
-fn read(wanted: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
-    let entries = |folder: &Path| -> io::Result<Vec<PathBuf>> {
-        let mut paths: Vec<_> =
-            folder.read_dir()?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?;
+/// Reads the lessons and translations in every directory whose name passes `filter`.
+fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
+    let sorted_entries = |dir: &Path| -> io::Result<Vec<PathBuf>> {
+        let mut paths: Vec<_> = dir.read_dir()?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?;
         paths.sort();
         Ok(paths)
     };
     let mut files = vec![];
-    let named = |path: &PathBuf| path.file_name().is_some_and(|name| wanted(&name.to_string_lossy()));
-    for chapter in entries(&top().join(FOLDER))?.iter().filter(|path| path.is_dir() && named(path)) {
-        for path in entries(chapter)?.iter().filter(|path| path.extension().is_some_and(|end| end == "md")) {
-            let names = path.strip_prefix(top()).unwrap_or(path).iter().map(|name| name.to_string_lossy());
+    let is_included = |path: &PathBuf| path.file_name().is_some_and(|name| filter(&name.to_string_lossy()));
+    for chapter in sorted_entries(&repository_root().join(CONTENT_DIR))?
+        .iter()
+        .filter(|path| path.is_dir() && is_included(path))
+    {
+        let is_content = |path: &&PathBuf| path.extension().is_some_and(|ext| ext == "md" || ext == "po");
+        for path in sorted_entries(chapter)?.iter().filter(is_content) {
+            let components = path
+                .strip_prefix(repository_root())
+                .unwrap_or(path)
+                .iter()
+                .map(|name| name.to_string_lossy());
             let text = std::fs::read_to_string(path)?;
-            files.push(LessonFile { path: names.collect::<Vec<_>>().join("/"), text });
+            files.push(LessonFile { path: components.collect::<Vec<_>>().join("/"), text });
         }
     }
     Ok(files)
 }
 
-/// All lessons in the order of the course; the first fault if there is one.
-pub fn lessons() -> Result<Vec<Lesson>, AuthorError> {
+/// Compiles all lessons in course order, stopping at the first error.
+pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
     let mut lessons: Vec<Lesson> = files()?.iter().map(LessonFile::compile).collect::<Result<_, _>>()?;
     lessons.sort_by(|a, b| a.id.cmp(&b.id));
     Ok(lessons)
 }
 
-/// The lesson of that name, or the incident.
-pub fn lesson(slug: &str) -> Option<Result<Lesson, AuthorError>> {
-    match of(|_| true).map(|all| all.into_iter().filter(|file| file.language().is_none())) {
+/// Compiles the lesson or incident with the given slug, or returns `None` if it doesn't exist.
+pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
+    match load(|_| true).map(|files| files.into_iter().filter(|file| file.language().is_none())) {
         Ok(mut files) => files.find(|file| file.slug() == slug).map(|file| file.compile()),
         Err(error) => Some(Err(error)),
     }
 }
 
-/// A text beside the lessons, or nothing if it cannot be read.
-pub(crate) fn plan(file: &str) -> String {
-    text(&format!("{FOLDER}/{file}"))
+/// Reads a file in `content/`. Returns an empty string on failure.
+pub(crate) fn read_content_file(file: &str) -> String {
+    read_repository_file(&format!("{CONTENT_DIR}/{file}"))
 }
 
-/// A text of the repository, by its path from the top; nothing if it cannot be read.
-pub(crate) fn text(path: &str) -> String {
-    std::fs::read_to_string(top().join(path)).unwrap_or_default()
+/// Reads a file relative to the repository root. Returns an empty string on failure.
+pub(crate) fn read_repository_file(path: &str) -> String {
+    std::fs::read_to_string(repository_root().join(path)).unwrap_or_default()
 }
 
-/// The map of the course, as [`crate::open_map`] takes it: the lessons that are written, and of the others what
-/// `content/course.txt` says. A file whose front matter cannot be read is missing; compiling it says why.
-pub(crate) fn map() -> String {
-    let written: Vec<_> =
-        files().unwrap_or_default().iter().filter_map(|file| map_entry(&file.text)).collect();
-    let plan = plan("course.txt");
-    let mut map = String::new();
+/// Builds the course outline in the format of [`crate::init_outline`], merging the existing lessons with the
+/// planned ones in `content/course.txt`. Skips files that fail to parse; compiling them reports the error.
+pub(crate) fn outline() -> String {
+    let published: Vec<_> =
+        files().unwrap_or_default().iter().filter_map(|file| outline_entry(&file.text)).collect();
+    let plan = read_content_file("course.txt");
+    let mut outline = String::new();
     for chapter in plan.split("\n\n").skip(1) {
-        let (title, coming) = chapter.split_once('\n').unwrap_or((chapter, ""));
-        let of_chapter = written.iter().filter(|entry| title.starts_with(&format!("{} ", entry.chapter)));
-        let mut lessons: Vec<&str> = of_chapter.map(|entry| &*entry.line).collect();
-        let still_coming = |line: &&str| {
+        let (title, planned) = chapter.split_once('\n').unwrap_or((chapter, ""));
+        let in_chapter = published.iter().filter(|entry| title.starts_with(&format!("{} ", entry.chapter)));
+        let mut lessons: Vec<&str> = in_chapter.map(|entry| &*entry.line).collect();
+        let is_unpublished = |line: &&str| {
             let slug = line.split(' ').nth(1);
-            !written.iter().any(|entry| entry.line.split(' ').nth(1) == slug)
+            !published.iter().any(|entry| entry.line.split(' ').nth(1) == slug)
         };
-        lessons.extend(coming.lines().filter(still_coming));
+        lessons.extend(planned.lines().filter(is_unpublished));
         lessons.sort_unstable();
-        map.extend([title].into_iter().chain(lessons).flat_map(|line| [line, "\n"]));
+        outline.extend([title].into_iter().chain(lessons).flat_map(|line| [line, "\n"]));
     }
-    map
+    outline
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
-    use crate::{chapters, planned};
+    use crate::{chapters, find_lesson};
 
     #[test]
-    fn the_map_says_of_a_lesson_what_its_file_says() {
+    fn outline_matches_lesson_files() {
         for file in files().unwrap() {
             let lesson = file.compile().unwrap();
             let (chapter, entry) =
-                planned(&lesson.slug).unwrap_or_else(|| panic!("{} is missing", lesson.slug));
-            let said = (entry.id, entry.title, entry.minutes, usize::from(entry.steps), chapter.number);
-            let is = (&*lesson.id, &*lesson.title, lesson.minutes, lesson.story().len(), lesson.chapter);
-            assert_eq!(said, is);
-            let place = format!("{FOLDER}/{:02}-", lesson.chapter);
+                find_lesson(&lesson.slug).unwrap_or_else(|| panic!("{} is missing", lesson.slug));
+            let actual = (entry.id, entry.title, entry.minutes, usize::from(entry.steps), chapter.number);
+            let expected =
+                (&*lesson.id, &*lesson.title, lesson.minutes, lesson.main_steps().len(), lesson.chapter);
+            assert_eq!(actual, expected);
+            let directory = format!("{CONTENT_DIR}/{:02}-", lesson.chapter);
             assert!(
-                file.path.starts_with(&place) && file.slug() == lesson.slug,
-                "{} is elsewhere",
+                file.path.starts_with(&directory) && file.slug() == lesson.slug,
+                "{} has the wrong directory or file name",
                 file.path
             );
         }
     }
 
     #[test]
-    fn lessons_are_numbered_in_the_order_of_the_chapters() {
-        let all: Vec<_> = chapters().iter().flat_map(|chapter| chapter.lessons).collect();
-        for (i, lesson) in all.iter().enumerate() {
+    fn lessons_are_numbered_consecutively() {
+        let lessons: Vec<_> = chapters().iter().flat_map(|chapter| chapter.lessons).collect();
+        for (i, lesson) in lessons.iter().enumerate() {
             assert_eq!(lesson.id, format!("L{:02}", i + 1));
             assert!((2..=10).contains(&lesson.minutes), "{}", lesson.slug);
-            assert!(all[..i].iter().all(|other| other.slug != lesson.slug), "{} twice", lesson.slug);
+            assert!(
+                lessons[..i].iter().all(|other| other.slug != lesson.slug),
+                "duplicate slug {}",
+                lesson.slug
+            );
         }
         assert!(chapters().iter().map(|chapter| chapter.number).eq(1..=9));
     }

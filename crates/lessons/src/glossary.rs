@@ -1,31 +1,31 @@
-//! The words of the field: what each means in one line, and which lesson introduces it.
+//! The glossary: one-line definitions of technical terms.
 //!
-//! They stand in `content/words.txt`, beneath the lesson that introduces them. In a lesson a word carries its line
-//! where it is marked as `[majority](word:majority)`.
+//! `content/words.txt` lists each term under the lesson that introduces it. Lessons link to a definition with
+//! `[majority](word:majority)`.
 
 use std::sync::OnceLock;
 
-/// A word of the field.
+/// A term and its definition.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub struct Word {
-    pub word: String,
-    /// What it means, at most [`Word::MAX_WORDS`] words.
-    pub meaning: String,
-    /// The id of the lesson that introduces it: "L31".
+pub struct Entry {
+    pub term: String,
+    /// The definition, at most [`Entry::MAX_WORDS`] words.
+    pub definition: String,
+    /// The ID of the lesson that introduces the term, such as "L31".
     pub lesson: String,
 }
 
-static WORDS: OnceLock<Vec<Word>> = OnceLock::new();
+static ENTRIES: OnceLock<Vec<Entry>> = OnceLock::new();
 
-impl Word {
+impl Entry {
     pub const MAX_WORDS: usize = 14;
 
-    /// Whether a text uses it, alone or in the plural.
-    pub fn is_in(&self, text: &str) -> bool {
-        let (text, word) = (text.to_lowercase(), self.word.to_lowercase());
-        let is_letter = |sign: Option<char>| sign.is_some_and(char::is_alphanumeric);
-        text.match_indices(&word).any(|(at, _)| {
-            let (before, after) = (&text[..at], &text[at + word.len()..]);
+    /// Returns `true` if `text` contains the term or its plural as a whole word, ignoring case.
+    pub fn occurs_in(&self, text: &str) -> bool {
+        let (text, term) = (text.to_lowercase(), self.term.to_lowercase());
+        let is_letter = |c: Option<char>| c.is_some_and(char::is_alphanumeric);
+        text.match_indices(&term).any(|(index, _)| {
+            let (before, after) = (&text[..index], &text[index + term.len()..]);
             let after =
                 after.strip_prefix("es").filter(|rest| !is_letter(rest.chars().next())).unwrap_or(after);
             let after = after.strip_prefix('s').unwrap_or(after);
@@ -34,36 +34,35 @@ impl Word {
     }
 }
 
-/// All words in the order of the course; none before [`open_words`] has been called, where the lessons' files are
-/// not at hand.
-pub fn words() -> &'static [Word] {
+/// Returns all entries in course order. Without the `site` feature, this is empty until [`init`] is called.
+pub fn entries() -> &'static [Entry] {
     #[cfg(feature = "site")]
-    open_words(|| crate::content::plan("words.txt"));
-    WORDS.get().map_or(&[], Vec::as_slice)
+    init(|| crate::content::read_content_file("words.txt"));
+    ENTRIES.get().map_or(&[], Vec::as_slice)
 }
 
-/// Takes the words from the text that `content/words.txt` is, unless they are there already.
-pub fn open_words(text: impl FnOnce() -> String) {
-    WORDS.get_or_init(|| read(&text()));
+/// Initializes the glossary from the text of `content/words.txt`. Later calls have no effect.
+pub fn init(text: impl FnOnce() -> String) {
+    ENTRIES.get_or_init(|| parse(&text()));
 }
 
-/// A word as lessons mark it, with hyphens for spaces.
-pub(crate) fn find(word: &str) -> Option<&'static Word> {
-    words().iter().find(|known| known.word.replace(' ', "-") == word)
+/// Looks up a term by its link target, in which spaces are written as hyphens.
+pub(crate) fn find(target: &str) -> Option<&'static Entry> {
+    entries().iter().find(|entry| entry.term.replace(' ', "-") == target)
 }
 
-fn read(text: &str) -> Vec<Word> {
-    let (mut words, mut lesson) = (vec![], "");
+fn parse(text: &str) -> Vec<Entry> {
+    let (mut entries, mut lesson) = (vec![], "");
     for line in text.lines().filter(|line| !line.starts_with('#') && !line.is_empty()) {
         match line.split_once(": ") {
-            Some((word, meaning)) => {
-                let (word, meaning) = (word.to_owned(), meaning.to_owned());
-                words.push(Word { word, meaning, lesson: lesson.to_owned() });
+            Some((term, definition)) => {
+                let (term, definition) = (term.to_owned(), definition.to_owned());
+                entries.push(Entry { term, definition, lesson: lesson.to_owned() });
             }
             None => lesson = line,
         }
     }
-    words
+    entries
 }
 
 #[cfg(test)]
@@ -74,27 +73,27 @@ mod tests {
     use crate::chapters;
 
     #[test]
-    fn every_word_is_short_and_introduced_once_in_the_order_of_the_course() {
+    fn entries_are_short_unique_and_in_course_order() {
         let known: BTreeSet<&str> =
             chapters().iter().flat_map(|chapter| chapter.lessons).map(|lesson| lesson.id).collect();
         let mut seen = BTreeSet::new();
-        for Word { word, meaning, lesson } in words() {
-            let count = meaning.split_whitespace().count();
-            assert!((3..=Word::MAX_WORDS).contains(&count), "{word}: {count} words");
-            assert!(known.contains(lesson.as_str()), "{word}: there is no lesson {lesson}");
-            assert!(seen.insert(word), "{word} stands there twice");
+        for Entry { term, definition, lesson } in entries() {
+            let count = definition.split_whitespace().count();
+            assert!((3..=Entry::MAX_WORDS).contains(&count), "{term}: {count} words");
+            assert!(known.contains(lesson.as_str()), "{term}: unknown lesson {lesson}");
+            assert!(seen.insert(term), "duplicate term {term}");
         }
-        assert!(words().is_sorted_by(|a, b| a.lesson <= b.lesson));
+        assert!(entries().is_sorted_by(|a, b| a.lesson <= b.lesson));
     }
 
     #[test]
-    fn a_word_is_found_alone_and_in_the_plural_but_not_within_another() {
-        let term = &read("L31\nterm: The number of an election.")[0];
-        for used in ["A higher term wins.", "Terms only grow", "the term"] {
-            assert!(term.is_in(used), "{used}");
+    fn matches_whole_words_and_plurals() {
+        let term = &parse("L31\nterm: The number of an election.")[0];
+        for text in ["A higher term wins.", "Terms only grow", "the term"] {
+            assert!(term.occurs_in(text), "{text}");
         }
-        for other in ["He determined it.", "a terminal", "terminus"] {
-            assert!(!term.is_in(other), "{other}");
+        for text in ["He determined it.", "a terminal", "terminus"] {
+            assert!(!term.occurs_in(text), "{text}");
         }
     }
 }

@@ -1,60 +1,64 @@
-//! The course: lessons as typed data, and what a learner has done.
+//! The course: lessons as typed data, and the learner's progress through them.
 //!
-//! This crate owns what a lesson is ([`Lesson`]), the map of the course ([`chapters`]) and the record of a
-//! learner's progress; with the feature `play` also a learner's way through a lesson and its runs
-//! ([`runner`]); with `author` the compiler from Markdown to [`Lesson`]; with both, the gates that every lesson
-//! must pass ([`check`]); with `site` the content and the prose of the site's pages.
+//! The core of the crate defines [`Lesson`], the course outline ([`chapters`]) and [`Progress`]. Features
+//! add:
 //!
-//! It must never know of a browser or a wall clock; and without `site`, of a file: the web app fetches a lesson
-//! as JSON, and one from elsewhere as text. No text of a lesson is ever HTML here, except where the pages
-//! escape it.
+//! - `play`: the lesson state machine and the preparation of its runs ([`runner`]).
+//! - `author`: the compiler from Markdown to [`Lesson`] and, with `play`, the lesson checks ([`check`]).
+//! - `site`: the lesson files, their translations and the site's static pages.
+//!
+//! The crate never uses browser APIs or the wall clock, and reads files only with `site`: the web app fetches
+//! built-in lessons as JSON and external lessons as Markdown. Lesson text becomes HTML only in `pages`, which
+//! escapes it.
 
-// Names and types explain themselves mostly; a comment stands only where it adds something.
+// Many fields of the data model are self-explanatory.
 #![allow(missing_docs)]
 
-#[cfg(feature = "author")]
-mod author;
 #[cfg(all(feature = "author", feature = "play"))]
 pub mod check;
-mod comeback;
+#[cfg(feature = "author")]
+mod compiler;
 #[cfg(feature = "site")]
 pub mod content;
 mod course;
 #[cfg(feature = "author")]
 pub mod glossary;
+mod labels;
 mod lesson;
-#[cfg(all(feature = "author", feature = "play"))]
-mod oracles;
+#[cfg(feature = "play")]
+pub mod pacing;
 #[cfg(feature = "site")]
 mod pages;
 mod progress;
 mod prose;
 #[cfg(all(feature = "author", feature = "play"))]
-pub mod reading;
+mod reference_values;
+mod review;
 #[cfg(feature = "play")]
 pub mod runner;
 #[cfg(feature = "author")]
-#[cfg_attr(not(feature = "play"), allow(dead_code, reason = "only the gates play the runs"))]
+#[cfg_attr(not(feature = "play"), allow(dead_code, reason = "only the lesson checks execute the runs"))]
 mod runs;
-#[cfg(feature = "play")]
-pub mod story;
-mod words;
+#[cfg(all(feature = "author", feature = "play"))]
+pub mod transcript;
 
-#[cfg(feature = "site")]
-pub use author::schema;
 #[cfg(feature = "author")]
-pub use author::{AuthorError, MAX_FILE_LENGTH, MAX_PARTS, compile, compile_all};
-pub use comeback::{AskedAgain, DAYS_BETWEEN, Review};
-pub use course::{Chapter, Planned, chapters, open_map, planned};
+pub use compiler::{CompileError, MAX_FILE_BYTES, MAX_PARTS, compile, compile_all};
+#[cfg(feature = "site")]
+pub use compiler::{Translation, TranslationProblem, schema};
+pub use course::{Chapter, LessonEntry, chapters, find_lesson, init_outline};
+pub use labels::Labels;
 pub use lesson::{
-    Across, Chart, Choice, CodeLine, Contrast, Dial, Fix, Goal, Layout, LayoutError, Lesson, MAX_PAIR_WORDS,
-    MAX_PAIRS, MAX_STEPS, MAX_STORY_STEPS, MAX_STORY_WORDS, MAX_WORDS, MIN_PAIRS, Mark, Matching, Note,
-    NotePlace, Number, Offer, Ordering, Pair, Panel, Par, Prediction, QUIZ_LENGTH, Question, QuestionKind,
-    Region, Scene, Searched, Setting, Settings, Shown, Shows, Side, Source, Spot, Stage, Step, Trial, Try,
-    Verb,
+    Chart, Choice, CodeLine, Contrast, ContrastSide, Dial, ExperimentSummary, Fix, Goal, GoalSearch, Layout,
+    LayoutError, Lesson, MAX_PAIR_WORDS, MAX_PAIRS, MAX_STEPS, MAX_STORY_STEPS, MAX_STORY_WORDS, MAX_WORDS,
+    MIN_PAIRS, Matching, Mistake, NodePosition, Note, NoteAnchor, OrderingTask, Pair, Panel, Par, Prediction,
+    Provenance, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Region, Scene, Setting, Settings, Source,
+    Stage, Statistic, Step, StepPane, Trial, Verb, XAxis,
 };
 #[cfg(feature = "site")]
 pub use pages::{PageSource, pages};
-pub use progress::{Answered, GoalCost, LessonProgress, Matched, PROGRESS_VERSION, Predicted, Progress};
-pub use prose::{BadHref, Block, Href, Inline, TermMark, plain, words};
-pub use words::Words;
+pub use progress::{
+    GoalCost, LessonProgress, MatchingAnswer, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer,
+};
+pub use prose::{Block, Href, Inline, InvalidHref, TermTarget, plain_text, word_count};
+pub use review::{REVIEW_INTERVAL_DAYS, Review, ReviewQuestion};

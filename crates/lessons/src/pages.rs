@@ -1,58 +1,63 @@
-//! The site's pages as documents: titles, prose that can be read before the program has loaded, and the
-//! data beside it.
+//! The site's static pages: titles, content that is readable before the app loads, and data files.
 //!
-//! This is the only place where a lesson becomes HTML. Everything is escaped here, and links are the
-//! checked ones of [`Href`](crate::Href). All links are relative to the site's top, for every page has
-//! a `<base>`.
+//! This is the only module that renders lessons to HTML. All text is escaped, and link targets are validated
+//! by [`Href`](crate::Href). Links are relative to the site root, because every page has a `<base>`.
 
 mod incidents;
-mod own;
+mod tools;
 
 use std::fmt::Write as _;
 
-use faultline_catalogue::{self as catalogue, ProtocolInfo};
+use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_model::KnobKind;
 
-use crate::glossary::{self, Word};
+use crate::glossary::{self, Entry};
 use crate::lesson::{Lesson, Step};
 use crate::prose::{Block, Inline};
-use crate::{Planned, chapters, content};
+use crate::{LessonEntry, chapters, content};
 
+/// The content of one static page.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PageSource {
-    /// Its folder with a slash at the end: `lesson/raft-elections/`; empty for the home page.
+    /// The directory with a trailing slash, such as `lesson/raft-elections/`. Empty for the home page.
     pub path: String,
     pub title: String,
     /// One sentence for search engines and previews.
     pub description: String,
-    /// Its prose: plain semantic HTML, escaped.
+    /// The body, as escaped semantic HTML.
     pub html: String,
-    /// The slug of the protocol that runs on it, if one does from the start.
+    /// The slug of the protocol that the page runs on load, if any.
     pub protocol: Option<String>,
-    /// The files beside it, or in folders beside it: name and content.
+    /// The relative path and content of each data file in the page's directory.
     pub data: Vec<(String, Vec<u8>)>,
 }
 
-/// Every page of the site, or why a lesson cannot be one.
-pub fn pages() -> Result<Vec<PageSource>, crate::AuthorError> {
+/// Generates all pages of the site. Fails if a lesson doesn't compile or a translation doesn't parse.
+pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
     let lessons = content::lessons()?;
-    let translated = content::translations()?;
-    let mut pages = vec![home(&lessons), words_page(&lessons)];
+    let translations = content::translations()?;
+    let mut pages = vec![home_page(&lessons), glossary_page(&lessons)];
     for lesson in &lessons {
-        let mut data = vec![("lesson.json".to_owned(), json(lesson))];
-        for file in translated.iter().filter(|file| file.slug() == lesson.slug) {
-            let lesson = file.compile()?;
-            data.push((format!("lesson.{}.json", lesson.lang), json(&lesson)));
+        let mut data = vec![("lesson.json".to_owned(), to_json(lesson))];
+        for file in translations.iter().filter(|file| file.slug() == lesson.slug) {
+            // Outdated entries fall back to English here; `faultline verify` and the tests report them.
+            let (lesson, _) = file.parse_translation()?.apply(lesson);
+            data.push((format!("lesson.{}.json", lesson.lang), to_json(&lesson)));
         }
-        pages.push(page(format!("lesson/{}/", lesson.slug), lesson, lesson_html(lesson), data.clone()));
+        pages.push(lesson_page(
+            format!("lesson/{}/", lesson.slug),
+            lesson,
+            lesson_html(lesson),
+            data.clone(),
+        ));
         let html = embed_html(&lesson.title, &lesson.summary, &format!("lesson/{}/", lesson.slug));
-        pages.push(page(format!("embed/{}/", lesson.slug), lesson, html, data));
+        pages.push(lesson_page(format!("embed/{}/", lesson.slug), lesson, html, data));
     }
-    for entry in catalogue::protocols() {
-        let info = catalogue::describe(entry.slug).expect("it is in the catalogue");
+    for entry in catalog::protocols() {
+        let info = catalog::describe(entry.slug).expect("the slug comes from the catalog");
         let sandbox = PageSource {
             path: format!("sandbox/{}/", info.slug),
-            title: format!("{}, free play · Faultline", info.name),
+            title: format!("{} sandbox · Faultline", info.name),
             description: info.claim.to_owned(),
             html: sandbox_html(&info),
             protocol: Some(info.slug.to_owned()),
@@ -63,19 +68,19 @@ pub fn pages() -> Result<Vec<PageSource>, crate::AuthorError> {
         pages.push(sandbox);
     }
     pages.push(incidents::page()?);
-    let map = content::map();
-    pages.extend(own::pages(&map));
-    // The app takes it from there before the prose goes.
-    let map = format!("<pre id=\"course\" hidden>{}</pre>\n", escape(&map));
-    pages.iter_mut().for_each(|page| page.html.push_str(&map));
+    let outline = content::outline();
+    pages.extend(tools::pages(&outline));
+    // The app reads the outline before it replaces the static content.
+    let outline = format!("<pre id=\"course\" hidden>{}</pre>\n", escape(&outline));
+    pages.iter_mut().for_each(|page| page.html.push_str(&outline));
     Ok(pages)
 }
 
-fn json(lesson: &Lesson) -> Vec<u8> {
-    serde_json::to_vec(lesson).expect("a lesson has only text for keys")
+fn to_json(lesson: &Lesson) -> Vec<u8> {
+    serde_json::to_vec(lesson).expect("a lesson has only string keys")
 }
 
-fn page(path: String, lesson: &Lesson, html: String, data: Vec<(String, Vec<u8>)>) -> PageSource {
+fn lesson_page(path: String, lesson: &Lesson, html: String, data: Vec<(String, Vec<u8>)>) -> PageSource {
     PageSource {
         path,
         title: [&lesson.title, &lesson.topic, "Faultline"]
@@ -90,7 +95,7 @@ fn page(path: String, lesson: &Lesson, html: String, data: Vec<(String, Vec<u8>)
     }
 }
 
-fn home(lessons: &[Lesson]) -> PageSource {
+fn home_page(lessons: &[Lesson]) -> PageSource {
     let mut html = String::from("<h1>Break a distributed system. See exactly why.</h1>\n");
     html.push_str(
         "<p>Real protocols in your browser. Predict what happens, drop a packet, skew a clock, crash a server, \
@@ -98,15 +103,15 @@ fn home(lessons: &[Lesson]) -> PageSource {
     );
     for chapter in chapters() {
         let _ = writeln!(html, "<h2>{}. {}</h2>\n<ol>", chapter.number, escape(chapter.title));
-        for planned in chapter.lessons {
-            let written = lessons.iter().find(|lesson| lesson.slug == planned.slug);
-            let _ = writeln!(html, "<li>{}</li>", entry(planned, written));
+        for entry in chapter.lessons {
+            let published = lessons.iter().find(|lesson| lesson.slug == entry.slug);
+            let _ = writeln!(html, "<li>{}</li>", entry_html(entry, published));
         }
         html.push_str("</ol>\n");
     }
-    html.push_str("<h2>Free play</h2>\n<ul>\n");
-    for protocol in catalogue::protocols() {
-        let info = catalogue::describe(protocol.slug).expect("it is in the catalogue");
+    html.push_str("<h2>Sandbox</h2>\n<ul>\n");
+    for protocol in catalog::protocols() {
+        let info = catalog::describe(protocol.slug).expect("the slug comes from the catalog");
         let _ = writeln!(
             html,
             "<li><a href=\"sandbox/{}/\">{}</a>: {}</li>",
@@ -116,12 +121,12 @@ fn home(lessons: &[Lesson]) -> PageSource {
         );
     }
     html.push_str(
-        "</ul>\n<p><a href=\"incidents/\">Incidents, played</a> · \
+        "</ul>\n<p><a href=\"incidents/\">Incident replays</a> · \
                   <a href=\"trace/\">Your own traces</a></p>\n",
     );
     PageSource {
         path: String::new(),
-        title: "Faultline: break a distributed system, see exactly why".to_owned(),
+        title: faultline_i18n::msg!("Faultline: break a distributed system, see exactly why").to_owned(),
         description:
             "Real protocols in your browser. Predict what happens, drop a packet, skew a clock, crash a \
                       server, then step back and try again."
@@ -132,7 +137,7 @@ fn home(lessons: &[Lesson]) -> PageSource {
     }
 }
 
-/// The JSON Schemas of lesson files, for editors: `schema/front.json`, `schema/goal.json` …
+/// Returns the JSON Schemas for lesson files, such as `schema/front.json` and `schema/goal.json`.
 fn schemas() -> Vec<(String, Vec<u8>)> {
     let schema = crate::schema();
     let files = schema.as_object().into_iter().flatten();
@@ -142,81 +147,83 @@ fn schemas() -> Vec<(String, Vec<u8>)> {
     files.map(file).collect()
 }
 
-/// The words of the field, beneath the lesson that introduces them.
-fn words_page(lessons: &[Lesson]) -> PageSource {
+/// Generates the glossary, grouped by the lesson that introduces each term.
+fn glossary_page(lessons: &[Lesson]) -> PageSource {
     let mut html = String::from(
-        "<p><a href=\"./\">All lessons</a></p>\n<h1>The words of the field</h1>\n\
-         <p>Each in one line, with the lesson in which you see it.</p>\n",
+        "<p><a href=\"./\">All lessons</a></p>\n<h1>Glossary</h1>\n\
+         <p>One-line definitions, grouped by the lesson that introduces each term.</p>\n",
     );
     for lesson in lessons {
-        let words = glossary::words().iter().filter(|word| word.lesson == lesson.id);
-        let words: String = words
-            .map(|Word { word, meaning, .. }| {
-                let (id, word) = (word.replace(' ', "-"), escape(word));
-                format!("<dt id=\"{id}\">{word}</dt><dd>{}</dd>\n", escape(meaning))
+        let entries = glossary::entries().iter().filter(|entry| entry.lesson == lesson.id);
+        let definitions: String = entries
+            .map(|Entry { term, definition, .. }| {
+                let (id, escaped_term) = (term.replace(' ', "-"), escape(term));
+                format!("<dt id=\"{id}\">{escaped_term}</dt><dd>{}</dd>\n", escape(definition))
             })
             .collect();
-        if !words.is_empty() {
+        if !definitions.is_empty() {
             let (slug, title) = (escape(&lesson.slug), escape(&lesson.title));
-            let _ = writeln!(html, "<h2><a href=\"lesson/{slug}/\">{title}</a></h2>\n<dl>\n{words}</dl>");
+            let _ =
+                writeln!(html, "<h2><a href=\"lesson/{slug}/\">{title}</a></h2>\n<dl>\n{definitions}</dl>");
         }
     }
     PageSource {
-        path: "words/".to_owned(),
-        title: "The words of the field · Faultline".to_owned(),
-        description: "What engineers of distributed systems say, each word in one line.".to_owned(),
+        path: "glossary/".to_owned(),
+        title: "Glossary · Faultline".to_owned(),
+        description: "One-line definitions of common terms in distributed systems.".to_owned(),
         html,
         protocol: None,
         data: vec![],
     }
 }
 
-fn entry(planned: &Planned, lesson: Option<&Lesson>) -> String {
-    let (title, minutes) = (escape(planned.title), planned.minutes);
+fn entry_html(entry: &LessonEntry, lesson: Option<&Lesson>) -> String {
+    let (title, minutes) = (escape(entry.title), entry.minutes);
     match lesson {
         Some(lesson) => format!(
             "<a href=\"lesson/{}/\">{title}</a> ({minutes} min): {}",
-            escape(planned.slug),
+            escape(entry.slug),
             escape(&lesson.summary)
         ),
-        None => format!("{title} (coming)"),
+        None => format!("{title} (coming soon)"),
     }
 }
 
 fn lesson_html(lesson: &Lesson) -> String {
     let mut html = format!("<h1>{}</h1>\n<p>{}</p>\n", escape(&lesson.title), escape(&lesson.summary));
-    html.push_str("<h2>After this lesson you can</h2>\n<ul>\n");
+    html.push_str("<h2>Learning objectives</h2>\n<ul>\n");
     for objective in &lesson.objectives {
         let _ = writeln!(html, "<li>{}</li>", escape(objective));
     }
     html.push_str("</ul>\n<h2>Steps</h2>\n<ol>\n");
-    for step in lesson.story() {
+    for step in lesson.main_steps() {
         let _ = writeln!(html, "<li>{}</li>", step_html(step));
     }
     html.push_str("</ol>\n");
     for (_, step) in lesson.challenges() {
         let _ = writeln!(html, "<h2>Challenge</h2>\n{}", step_html(step));
     }
-    for offer in &lesson.experiments {
-        let (title, about) = (escape(&offer.title), escape(&offer.about));
-        let _ = writeln!(html, "<h2>Measure it: {title}</h2>\n<p>{about}</p>");
+    for experiment in &lesson.experiments {
+        let (title, description) = (escape(&experiment.title), escape(&experiment.about));
+        let _ = writeln!(html, "<h2>Experiment: {title}</h2>\n<p>{description}</p>");
     }
     html.push_str("<h2>Sources</h2>\n<ul>\n");
-    let (read, unread): (Vec<_>, Vec<_>) = lesson.sources.iter().partition(|source| source.is_read());
-    for source in read {
+    let (verified, unverified): (Vec<_>, Vec<_>) =
+        lesson.sources.iter().partition(|source| source.is_verified());
+    for source in verified {
         let number = source.number.as_ref().map(|n| format!(" ({})", escape(&n.value))).unwrap_or_default();
         let _ = writeln!(
             html,
             "<li>{} <cite>{}, {}</cite>{number}: {}</li>",
-            inlines(&source.what),
+            inlines_html(&source.claim),
             escape(&source.citation),
             escape(&source.section),
-            source.status.meaning()
+            source.status.description()
         );
     }
-    if !unread.is_empty() {
+    if !unverified.is_empty() {
         html.push_str("</ul>\n<h2>Further reading</h2>\n<ul>\n");
-        for source in unread {
+        for source in unverified {
             let _ = writeln!(html, "<li><cite>{}</cite></li>", escape(&source.citation));
         }
     }
@@ -225,38 +232,39 @@ fn lesson_html(lesson: &Lesson) -> String {
 }
 
 fn step_html(step: &Step) -> String {
-    let mut html = format!("<h3>{}</h3>\n{}", escape(&step.title), blocks(&step.prose));
+    let mut html = format!("<h3>{}</h3>\n{}", escape(&step.title), blocks_html(&step.prose));
     if let Some(prediction) = &step.prediction {
-        let _ = write!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>\n", inlines(&prediction.question));
+        let _ =
+            write!(html, "<p><strong>Predict:</strong> {}</p>\n<ul>\n", inlines_html(&prediction.question));
         for option in &prediction.options {
-            let _ = writeln!(html, "<li>{}</li>", inlines(&option.text));
+            let _ = writeln!(html, "<li>{}</li>", inlines_html(&option.text));
         }
         html.push_str("</ul>\n");
     }
     if let Some(matching) = &step.matching {
-        let _ = write!(html, "<p><strong>Match:</strong> {}</p>\n<ul>\n", inlines(&matching.question));
+        let _ = write!(html, "<p><strong>Match:</strong> {}</p>\n<ul>\n", inlines_html(&matching.question));
         let causes = matching.pairs.iter().map(|pair| &pair.cause);
-        let effects = matching.offered().into_iter().map(|index| &matching.pairs[index].effect);
+        let effects = matching.effect_order().into_iter().map(|index| &matching.pairs[index].effect);
         for side in causes.chain(effects) {
-            let _ = writeln!(html, "<li>{}</li>", inlines(side));
+            let _ = writeln!(html, "<li>{}</li>", inlines_html(side));
         }
         html.push_str("</ul>\n");
     }
     for goal in &step.goals {
-        let _ = writeln!(html, "<p><strong>Goal:</strong> {}</p>", inlines(&goal.text));
+        let _ = writeln!(html, "<p><strong>Goal:</strong> {}</p>", inlines_html(&goal.text));
     }
     html
 }
 
-/// What an embed says without the program, with the way to its own page.
-fn embed_html(title: &str, about: &str, path: &str) -> String {
-    let (title, about, path) = (escape(title), escape(about), escape(path));
-    format!("<h1>{title}</h1>\n<p>{about}</p>\n<p><a href=\"{path}\">Open it in Faultline</a></p>\n")
+/// Renders an embed's static fallback, which links to the full page.
+fn embed_html(title: &str, description: &str, path: &str) -> String {
+    let (title, about, path) = (escape(title), escape(description), escape(path));
+    format!("<h1>{title}</h1>\n<p>{about}</p>\n<p><a href=\"{path}\">Open in Faultline</a></p>\n")
 }
 
 fn sandbox_html(info: &ProtocolInfo) -> String {
     let mut html = format!(
-        "<h1>{}, free play</h1>\n<p>{}</p>\n<p><cite>{}</cite></p>\n<h2>What must hold</h2>\n<ul>\n",
+        "<h1>{} sandbox</h1>\n<p>{}</p>\n<p><cite>{}</cite></p>\n<h2>Properties</h2>\n<ul>\n",
         escape(info.name),
         escape(info.claim),
         escape(info.source)
@@ -271,58 +279,59 @@ fn sandbox_html(info: &ProtocolInfo) -> String {
     }
     html.push_str("</ul>\n<h2>Knobs</h2>\n<dl>\n");
     for knob in &info.knobs {
-        let rule = matches!(knob.knob.kind, KnobKind::Rule { .. });
+        let is_rule = matches!(knob.knob.kind, KnobKind::Rule { .. });
         let _ = writeln!(
             html,
             "<dt><code>{}</code>{} ({})</dt><dd>{}</dd>",
             escape(knob.knob.name),
-            if rule { ", a rule" } else { "" },
+            if is_rule { ", toggles a rule" } else { "" },
             escape(&knob.default),
-            escape(knob.knob.about)
+            escape(knob.knob.description)
         );
     }
     html.push_str("</dl>\n");
     html
 }
 
-fn blocks(blocks: &[Block]) -> String {
+fn blocks_html(blocks: &[Block]) -> String {
     let block = |block: &Block| match block {
-        Block::Paragraph(line) => format!("<p>{}</p>\n", inlines(line)),
+        Block::Paragraph(line) => format!("<p>{}</p>\n", inlines_html(line)),
         Block::List(items) => {
-            let items: String = items.iter().map(|item| format!("<li>{}</li>\n", inlines(item))).collect();
+            let items: String =
+                items.iter().map(|item| format!("<li>{}</li>\n", inlines_html(item))).collect();
             format!("<ul>\n{items}</ul>\n")
         }
     };
     blocks.iter().map(block).collect()
 }
 
-fn inlines(line: &[Inline]) -> String {
+fn inlines_html(line: &[Inline]) -> String {
     let inline = |inline: &Inline| match inline {
         Inline::Text(text) | Inline::Term { text, .. } => escape(text),
-        Inline::Emphasis(inner) => format!("<em>{}</em>", inlines(inner)),
-        Inline::Strong(inner) => format!("<strong>{}</strong>", inlines(inner)),
+        Inline::Emphasis(inner) => format!("<em>{}</em>", inlines_html(inner)),
+        Inline::Strong(inner) => format!("<strong>{}</strong>", inlines_html(inner)),
         Inline::Code(text) => format!("<code>{}</code>", escape(text)),
         Inline::Formula(text) => format!("<var>{}</var>", escape(text)),
         Inline::Link { text, href } => {
-            format!("<a href=\"{}\" rel=\"noopener\">{}</a>", escape(href.as_str()), inlines(text))
+            format!("<a href=\"{}\" rel=\"noopener\">{}</a>", escape(href.as_str()), inlines_html(text))
         }
     };
     line.iter().map(inline).collect()
 }
 
-/// For text and for attributes in double quotes.
+/// Escapes text for use in element content and double-quoted attributes.
 fn escape(text: &str) -> String {
-    let mut safe = String::with_capacity(text.len());
+    let mut escaped = String::with_capacity(text.len());
     for c in text.chars() {
         match c {
-            '&' => safe.push_str("&amp;"),
-            '<' => safe.push_str("&lt;"),
-            '>' => safe.push_str("&gt;"),
-            '"' => safe.push_str("&quot;"),
-            _ => safe.push(c),
+            '&' => escaped.push_str("&amp;"),
+            '<' => escaped.push_str("&lt;"),
+            '>' => escaped.push_str("&gt;"),
+            '"' => escaped.push_str("&quot;"),
+            _ => escaped.push(c),
         }
     }
-    safe
+    escaped
 }
 
 #[cfg(test)]
@@ -330,15 +339,15 @@ mod tests {
     use super::*;
 
     #[test]
-    fn every_lesson_and_protocol_has_its_pages_and_links_lead_to_pages() {
+    fn lessons_have_pages_and_links_resolve() {
         let pages = pages().unwrap();
         let paths: Vec<&str> = pages.iter().map(|page| page.path.as_str()).collect();
         for lesson in content::lessons().unwrap() {
-            for folder in ["lesson", "embed"] {
-                let path = format!("{folder}/{}/", lesson.slug);
+            for dir in ["lesson", "embed"] {
+                let path = format!("{dir}/{}/", lesson.slug);
                 let page = pages.iter().find(|page| page.path == path).unwrap();
-                let read: Lesson = serde_json::from_slice(&page.data[0].1).unwrap();
-                assert_eq!(read, lesson);
+                let parsed: Lesson = serde_json::from_slice(&page.data[0].1).unwrap();
+                assert_eq!(parsed, lesson);
             }
         }
         for page in &pages {
@@ -352,15 +361,15 @@ mod tests {
     }
 
     #[test]
-    fn text_is_escaped_wherever_it_stands() {
-        let nasty = "<img src=x onerror=\"a\">&".to_owned();
+    fn escapes_all_inline_kinds() {
+        let payload = "<img src=x onerror=\"a\">&".to_owned();
         let line = vec![
-            Inline::Text(nasty.clone()),
-            Inline::Code(nasty.clone()),
-            Inline::Formula(nasty.clone()),
-            Inline::Emphasis(vec![Inline::Strong(vec![Inline::Text(nasty)])]),
+            Inline::Text(payload.clone()),
+            Inline::Code(payload.clone()),
+            Inline::Formula(payload.clone()),
+            Inline::Emphasis(vec![Inline::Strong(vec![Inline::Text(payload)])]),
         ];
-        let html = blocks(&[Block::Paragraph(line.clone()), Block::List(vec![line])]);
+        let html = blocks_html(&[Block::Paragraph(line.clone()), Block::List(vec![line])]);
         assert!(!html.contains("<img") && !html.contains("=\"a\""), "{html}");
     }
 }

@@ -1,129 +1,133 @@
-//! What a learner has done, as it is kept between visits.
+//! The learner's progress, as persisted between visits.
 
 use faultline_model::SortedMap;
 use serde::{Deserialize, Serialize};
 
 use crate::Review;
 
-/// The version of this layout; another one is not read as this one.
+/// The version of the storage format. Data with any other version is not loaded.
 pub const PROGRESS_VERSION: u16 = 1;
 
 /// One learner's progress through the course.
 ///
-/// Maps have text for keys and lists hold the rest: that is what a browser's own JSON gives back.
+/// All map keys are strings, so that the data survives a round trip through the browser's JSON.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Progress {
-    /// Which layout this is: [`PROGRESS_VERSION`].
+    /// The storage format version, normally [`PROGRESS_VERSION`].
     pub version: u16,
-    /// By lesson slug.
+    /// The progress in each lesson, by slug.
     #[serde(default)]
     pub lessons: SortedMap<String, LessonProgress>,
-    /// What the learner answered wrongly, the oldest first.
+    /// The wrong answers scheduled for review, oldest first.
+    #[serde(rename = "comebacks")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub comebacks: Vec<Review>,
+    pub reviews: Vec<Review>,
 }
 
 /// Progress through one lesson.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default)]
 pub struct LessonProgress {
-    /// The step on screen, from 0.
+    /// The index of the current step.
     pub step: u32,
-    /// The furthest step reached, from 0.
+    /// The index of the furthest step reached.
     pub reached: u32,
-    /// Locked predictions, at most one a step.
-    pub predictions: Vec<Predicted>,
-    /// Locked matchings, at most one a step.
-    pub matchings: Vec<Matched>,
-    /// Goals met, by the goal's id.
+    /// The answers to predictions, at most one per step.
+    pub predictions: Vec<PredictionAnswer>,
+    /// The answers to matching exercises, at most one per step.
+    pub matchings: Vec<MatchingAnswer>,
+    /// The lowest cost of each completed goal, by goal ID.
     pub goals: SortedMap<String, GoalCost>,
-    /// Quiz answers, at most one a question: what was chosen first.
-    pub quiz: Vec<Answered>,
-    /// How many hints were taken, by the goal's id.
+    /// The first answer to each quiz question.
+    pub quiz: Vec<QuizAnswer>,
+    /// The number of hints revealed, by goal ID.
     pub hints: SortedMap<String, u32>,
-    /// How many attempts at its goals failed.
-    pub tries: u32,
-    /// Whether its end has been reached.
+    /// The number of failed attempts at goals.
+    #[serde(rename = "tries")]
+    pub failed_attempts: u32,
+    /// Whether the learner has reached the final screen.
     pub completed: bool,
 }
 
-/// A locked prediction.
+/// An answer to a prediction.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Predicted {
-    /// In which step, from 0.
+pub struct PredictionAnswer {
+    /// The index of the step.
     pub step: u32,
-    /// Which option, from 0.
+    /// The index of the chosen option.
     pub option: u32,
-    /// Whether it was right.
-    pub right: bool,
+    /// Whether the answer was correct.
+    #[serde(rename = "right")]
+    pub correct: bool,
 }
 
-/// A locked matching.
+/// An answer to a matching exercise.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Matched {
-    /// In which step, from 0.
+pub struct MatchingAnswer {
+    /// The index of the step.
     pub step: u32,
-    /// For each cause the effect that it was paired with, both by their places in the lesson.
+    /// The index of the effect chosen for each cause.
     pub effects: Vec<u32>,
 }
 
-impl Matched {
-    /// Whether the cause in that place was paired with its own effect.
-    pub fn is_right(&self, cause: usize) -> bool {
+impl MatchingAnswer {
+    /// Returns `true` if `cause` was paired correctly.
+    pub fn is_correct(&self, cause: usize) -> bool {
         self.effects.get(cause).is_some_and(|&effect| effect as usize == cause)
     }
 
-    /// How many causes were paired with their own effects.
-    pub fn rights(&self) -> usize {
-        (0..self.effects.len()).filter(|&cause| self.is_right(cause)).count()
+    /// Returns the number of correct pairs.
+    pub fn correct_count(&self) -> usize {
+        (0..self.effects.len()).filter(|&cause| self.is_correct(cause)).count()
     }
 }
 
-/// A goal that was met; the best of all attempts.
+/// The cost of reaching a goal.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct GoalCost {
-    /// Steps used.
+    /// The number of steps taken.
     pub steps: u32,
-    /// Faults used, drops among them.
+    /// The number of faults injected, including drops.
     pub faults: u32,
 }
 
 /// A quiz answer.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Answered {
-    /// Which question, from 0.
+pub struct QuizAnswer {
+    /// The index of the question.
     pub question: u32,
-    /// Which option, from 0.
+    /// The index of the chosen option.
     pub option: u32,
-    /// Whether it was right.
-    pub right: bool,
+    /// Whether the answer was correct.
+    #[serde(rename = "right")]
+    pub correct: bool,
 }
 
 impl Default for Progress {
     fn default() -> Progress {
-        Progress { version: PROGRESS_VERSION, lessons: SortedMap::new(), comebacks: vec![] }
+        Progress { version: PROGRESS_VERSION, lessons: SortedMap::new(), reviews: vec![] }
     }
 }
 
 impl LessonProgress {
-    /// Whether anything has been done in it.
-    pub fn begun(&self) -> bool {
-        self.reached > 0 || !self.goals.is_empty() || self.predicted().1 > 0
+    /// Returns `true` if the learner has made any progress.
+    pub fn is_started(&self) -> bool {
+        self.reached > 0 || !self.goals.is_empty() || self.prediction_score().1 > 0
     }
 
-    /// How many predictions were right, and how many there were; each pair of a matching is one.
-    pub fn predicted(&self) -> (usize, usize) {
-        let right = self.predictions.iter().filter(|known| known.right).count();
-        let pairs: usize = self.matchings.iter().map(|known| known.effects.len()).sum();
-        let paired: usize = self.matchings.iter().map(Matched::rights).sum();
-        (right + paired, self.predictions.len() + pairs)
+    /// Returns the number of correct predictions and the total. Each pair of a matching counts as one.
+    pub fn prediction_score(&self) -> (usize, usize) {
+        let correct = self.predictions.iter().filter(|answer| answer.correct).count();
+        let pair_count: usize = self.matchings.iter().map(|answer| answer.effects.len()).sum();
+        let correct_pairs: usize = self.matchings.iter().map(MatchingAnswer::correct_count).sum();
+        (correct + correct_pairs, self.predictions.len() + pair_count)
     }
 }
 
 impl Progress {
-    /// How many lessons are completed.
-    pub fn completed(&self) -> usize {
+    /// Returns the number of completed lessons.
+    pub fn completed_count(&self) -> usize {
         self.lessons.values().filter(|lesson| lesson.completed).count()
     }
 }
@@ -133,17 +137,17 @@ mod tests {
     use super::*;
 
     #[test]
-    fn progress_survives_json_and_ignores_what_it_does_not_know() {
+    fn round_trips_json_and_ignores_unknown_fields() {
         let mut progress = Progress::default();
         let lesson = progress.lessons.entry("raft-elections".to_owned()).or_default();
-        let predicted = Predicted { step: 1, option: 2, right: true };
+        let predicted = PredictionAnswer { step: 1, option: 2, correct: true };
         lesson.predictions.push(predicted);
         lesson.goals.insert("two-leaders".to_owned(), GoalCost { steps: 3, faults: 1 });
         lesson.completed = true;
         let json = serde_json::to_string(&progress).unwrap();
         assert_eq!(serde_json::from_str::<Progress>(&json).unwrap(), progress);
-        assert_eq!(progress.completed(), 1);
-        let older = r#"{"version":1,"lessons":{"x":{"step":3,"later":true}}}"#;
-        assert_eq!(serde_json::from_str::<Progress>(older).unwrap().lessons["x"].step, 3);
+        assert_eq!(progress.completed_count(), 1);
+        let with_unknown_field = r#"{"version":1,"lessons":{"x":{"step":3,"later":true}}}"#;
+        assert_eq!(serde_json::from_str::<Progress>(with_unknown_field).unwrap().lessons["x"].step, 3);
     }
 }

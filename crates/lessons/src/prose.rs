@@ -1,5 +1,4 @@
-//! Prose as a typed tree. Text from outside can never become markup: there is nothing here that could
-//! hold it.
+//! Rich text as a typed tree. No variant can hold raw HTML, so untrusted lessons cannot inject markup.
 
 use std::fmt;
 
@@ -10,7 +9,7 @@ use serde::{Deserialize, Serialize};
 #[serde(rename_all = "kebab-case")]
 pub enum Block {
     Paragraph(Vec<Inline>),
-    /// Items, each a line of text.
+    /// A list of single-line items.
     List(Vec<Vec<Inline>>),
 }
 
@@ -23,78 +22,80 @@ pub enum Inline {
     Emphasis(Vec<Inline>),
     /// Strong emphasis.
     Strong(Vec<Inline>),
-    /// Code: a field's name, a value.
+    /// Inline code, such as a field name or a value.
     Code(String),
-    /// A word that wears the mark of what it speaks of on the stage.
+    /// Text linked to an element on the stage or to a glossary entry.
     Term {
-        /// The word.
+        /// The displayed text.
         text: String,
-        /// What it speaks of.
-        mark: TermMark,
+        /// The element that the text refers to.
+        #[serde(rename = "mark")]
+        target: TermTarget,
     },
     Link {
         text: Vec<Inline>,
-        /// Its target.
+        /// The link target.
         href: Href,
     },
-    /// A formula in plain Unicode: "p³".
+    /// A formula in plain Unicode, such as "p³".
     Formula(String),
 }
 
-/// What a term speaks of; pointing at the term lights it on the stage.
+/// The target of a term. Hovering over the term highlights the target on the stage.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
-pub enum TermMark {
+pub enum TermTarget {
     /// A node, by name.
     Node(String),
-    /// A role, by its word.
+    /// A role, by name.
     Role(String),
-    /// An epoch (term, ballot), by its number.
+    /// An epoch (term or ballot), by number.
     Epoch(u64),
-    /// A kind of message.
+    /// A message kind.
     Message(String),
-    /// A property, by its id.
+    /// A property, by ID.
     Property(String),
-    /// A rule of the protocol, by its id.
+    /// A protocol rule, by ID.
     Rule(String),
-    /// A word of the field; this is what it means.
+    /// A glossary term. The string is its definition.
     Word(String),
 }
 
-/// The target of a link: `http:`, `https:`, or an address within the site.
+/// A validated link target: an `http:` or `https:` URL, or a relative URL within the site.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
 pub struct Href(String);
 
-/// Why a text is no target for a link.
+/// The error returned for an invalid link target.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error(
-    "`{0}` is no target for a link: write an address with https:// or http://, or a relative one such as \
+    "invalid link target `{0}`; expected an https:// or http:// URL, or a relative one such as \
      lesson/raft-logs/"
 )]
-pub struct BadHref(pub String);
+pub struct InvalidHref(pub String);
 
-/// A longer address is refused.
 const MAX_HREF_LENGTH: usize = 2_000;
 
 impl Href {
-    /// Checks a target. Every scheme but `http` and `https` is refused, and so is what a browser would
-    /// read as another host (`//host`) or silently repair (control characters, backslashes).
-    pub fn new(text: &str) -> Result<Href, BadHref> {
-        let refuse = || Err(BadHref(text.chars().take(80).collect()));
-        let odd = |c: char| c.is_control() || c.is_whitespace() || matches!(c, '\\' | '<' | '>' | '"' | '`');
-        if text.is_empty() || text.len() > MAX_HREF_LENGTH || text.contains(odd) {
-            return refuse();
+    /// Validates a link target. Rejects schemes other than `http` and `https`, protocol-relative URLs
+    /// (`//host`), and characters that browsers silently normalize, such as control characters and
+    /// backslashes.
+    pub fn new(text: &str) -> Result<Href, InvalidHref> {
+        let invalid = || Err(InvalidHref(text.chars().take(80).collect()));
+        let is_forbidden =
+            |c: char| c.is_control() || c.is_whitespace() || matches!(c, '\\' | '<' | '>' | '"' | '`');
+        if text.is_empty() || text.len() > MAX_HREF_LENGTH || text.contains(is_forbidden) {
+            return invalid();
         }
         let lower = text.to_ascii_lowercase();
         let rest = lower.strip_prefix("https://").or_else(|| lower.strip_prefix("http://"));
         match rest {
-            Some(host) if host.is_empty() || host.starts_with(['/', ':', '?', '#']) => refuse(),
+            Some(host) if host.is_empty() || host.starts_with(['/', ':', '?', '#']) => invalid(),
             Some(_) => Ok(Href(text.to_owned())),
             None => {
                 let path = text.split(['?', '#']).next().unwrap_or("");
                 if path.contains(':') || text.starts_with("//") {
-                    refuse()
+                    invalid()
                 } else {
                     Ok(Href(text.to_owned()))
                 }
@@ -102,20 +103,20 @@ impl Href {
         }
     }
 
-    /// The address.
+    /// Returns the URL.
     pub fn as_str(&self) -> &str {
         &self.0
     }
 
-    /// Whether it leads to another site.
+    /// Returns `true` if the link is absolute.
     pub fn is_external(&self) -> bool {
         self.0.get(..4).is_some_and(|scheme| scheme.eq_ignore_ascii_case("http")) && self.0.contains("://")
     }
 }
 
 impl TryFrom<String> for Href {
-    type Error = BadHref;
-    fn try_from(text: String) -> Result<Href, BadHref> {
+    type Error = InvalidHref;
+    fn try_from(text: String) -> Result<Href, InvalidHref> {
         Href::new(&text)
     }
 }
@@ -132,8 +133,8 @@ impl fmt::Display for Href {
     }
 }
 
-/// The text of a line without its marks.
-pub fn plain(line: &[Inline]) -> String {
+/// Returns the text of a line without formatting.
+pub fn plain_text(line: &[Inline]) -> String {
     let mut text = String::new();
     for inline in line {
         match inline {
@@ -141,20 +142,20 @@ pub fn plain(line: &[Inline]) -> String {
                 text.push_str(t);
             }
             Inline::Emphasis(inner) | Inline::Strong(inner) | Inline::Link { text: inner, .. } => {
-                text.push_str(&plain(inner));
+                text.push_str(&plain_text(inner));
             }
         }
     }
     text
 }
 
-/// How many words a learner reads in these blocks. A formula counts as one.
-pub fn words(blocks: &[Block]) -> usize {
-    let lines = |block: &Block| match block {
-        Block::Paragraph(line) => plain(line).split_whitespace().count(),
-        Block::List(items) => items.iter().map(|item| plain(item).split_whitespace().count()).sum(),
+/// Counts the whitespace-separated words in `blocks`.
+pub fn word_count(blocks: &[Block]) -> usize {
+    let count = |block: &Block| match block {
+        Block::Paragraph(line) => plain_text(line).split_whitespace().count(),
+        Block::List(items) => items.iter().map(|item| plain_text(item).split_whitespace().count()).sum(),
     };
-    blocks.iter().map(lines).sum()
+    blocks.iter().map(count).sum()
 }
 
 #[cfg(test)]
@@ -162,7 +163,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn links_lead_to_web_addresses_or_into_the_site() {
+    fn accepts_only_http_and_relative_links() {
         for good in
             ["https://raft.github.io/raft.pdf", "http://a.b/c:d", "lesson/raft-logs/", "../x?y=a:b", "#s=abc"]
         {
@@ -188,18 +189,18 @@ mod tests {
     }
 
     #[test]
-    fn only_absolute_links_leave_the_site() {
+    fn only_absolute_links_are_external() {
         assert!(Href::new("https://a.b").unwrap().is_external());
         assert!(!Href::new("http-notes/").unwrap().is_external());
     }
 
     #[test]
-    fn words_are_counted_across_marks() {
+    fn counts_words_across_formatting() {
         let line = vec![
             Inline::Text("S2 wins ".to_owned()),
-            Inline::Term { text: "term 3".to_owned(), mark: TermMark::Epoch(3) },
+            Inline::Term { text: "term 3".to_owned(), target: TermTarget::Epoch(3) },
             Inline::Strong(vec![Inline::Text(" at once".to_owned())]),
         ];
-        assert_eq!(words(&[Block::Paragraph(line.clone()), Block::List(vec![line.clone(), line])]), 18);
+        assert_eq!(word_count(&[Block::Paragraph(line.clone()), Block::List(vec![line.clone(), line])]), 18);
     }
 }

@@ -1,98 +1,103 @@
-//! A learner's way through one lesson: which screen is on, what waits for the learner, what is told.
+//! The lesson state machine: the current screen, the phase of the current step, and the learner's answers.
 //!
-//! Pure bookkeeping over a [`Lesson`] and a [`LessonProgress`]. It draws nothing and runs nothing; who
-//! shows the lesson tells it what the learner did and what the simulation reached.
+//! [`LessonRunner`] only keeps state for a [`Lesson`] and a [`LessonProgress`]. It doesn't render or simulate
+//! anything; the UI reports the learner's actions and the simulation's results to it.
 //!
-//! Nothing here ever refuses to go on: a learner predicts and then sees the outcome at once, which is what makes
-//! a demonstration teach (Crouch et al. 2004; Miller et al. 2013), and may leave out whatever does not invite.
+//! The learner can always skip ahead. A prediction is followed immediately by the outcome, which is what
+//! makes demonstrations effective (Crouch et al. 2004; Miller et al. 2013).
 
 mod link;
 mod matching;
-mod rehearsal;
+mod prepare;
 mod watch;
 
 use std::sync::Arc;
 
-use crate::{Answered, Goal, GoalCost, Lesson, LessonProgress, Predicted, Step};
+use crate::{Goal, GoalCost, Lesson, LessonProgress, PredictionAnswer, QuizAnswer, Step};
 
 pub use matching::Pairing;
-pub use rehearsal::{
-    Attempt, RehearsalError, Rehearsed, Trying, attempt, opening, parting, rehearse, scene, searched, stage,
-    turned,
+pub use prepare::{
+    PrepareError, PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, prepare_dial, prepare_scene,
+    prepare_search, prepare_setup, prepare_step, run_trial,
 };
-pub use watch::{Watch, WatchReport};
+pub use watch::{WatchReport, Watcher};
 
-/// What the learner sees.
+/// A screen of a lesson.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Screen {
-    /// A step, from 0.
+    /// The step with this index.
     Step(usize),
-    /// What there is to take away, and where one can go on.
+    /// The final screen, with the takeaway and suggestions for what to do next.
     End,
 }
 
-/// What a step waits for. A step that has several parts has them in this order.
+/// The phase of a step. Phases occur in declaration order, and a step skips those it doesn't need.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub enum Phase {
-    /// For an answer, which starts the run.
-    Ask,
-    /// For the outcome of its run.
+    /// Waiting for the answer that starts the run.
+    Predict,
+    /// Waiting for the run to reach its outcome.
     Watch,
-    /// For the learner to turn the dial to where it does what is asked, or to put the history into an order.
-    Turn,
-    /// For the learner to bring its goals about.
-    Do,
-    /// For nothing: all is told.
-    Told,
+    /// Waiting for the learner to find the right dial value or to order the history.
+    Adjust,
+    /// Waiting for the learner to reach the goals.
+    Solve,
+    /// The step is complete.
+    Done,
 }
 
 impl Phase {
-    /// Its name in `window.faultline.lesson()`.
-    pub fn word(self) -> &'static str {
+    /// Returns the name reported by `window.faultline.lesson()`.
+    pub fn as_str(self) -> &'static str {
         match self {
-            Phase::Ask => "ask",
+            Phase::Predict => "ask",
             Phase::Watch => "watch",
-            Phase::Turn => "turn",
-            Phase::Do => "do",
-            Phase::Told => "told",
+            Phase::Adjust => "turn",
+            Phase::Solve => "do",
+            Phase::Done => "told",
         }
     }
 }
 
-/// A learner in a lesson.
+/// A learner's position and answers in one lesson.
 #[derive(Clone, Debug)]
-pub struct Runner {
+pub struct LessonRunner {
     lesson: Arc<Lesson>,
-    record: LessonProgress,
+    progress: LessonProgress,
     screen: Screen,
-    /// Up to which phase the step on screen is done in this visit.
-    done: Option<Phase>,
-    /// Whether nobody answers here: a question's run can then be seen without an answer.
-    asks_nobody: bool,
+    /// The last phase of the current step that was completed during this visit.
+    completed_phase: Option<Phase>,
+    /// Whether runs play without waiting for a prediction.
+    skips_predictions: bool,
 }
 
-impl Runner {
-    /// Takes up a lesson where it was left. A record of another edition of the lesson is used as far as
-    /// it fits.
-    pub fn new(lesson: Arc<Lesson>, mut record: LessonProgress) -> Runner {
-        let last = lesson.story().len().saturating_sub(1) as u32;
-        record.step = record.step.min(last);
-        record.reached = record.reached.clamp(record.step, last);
-        record.predictions.retain(|known| {
-            let prediction = lesson.steps.get(known.step as usize).and_then(|step| step.prediction.as_ref());
-            prediction.is_some_and(|prediction| (known.option as usize) < prediction.options.len())
+impl LessonRunner {
+    /// Resumes a lesson from saved progress, discarding any entries that don't fit this version of the
+    /// lesson.
+    pub fn new(lesson: Arc<Lesson>, mut progress: LessonProgress) -> LessonRunner {
+        let last = lesson.main_steps().len().saturating_sub(1) as u32;
+        progress.step = progress.step.min(last);
+        progress.reached = progress.reached.clamp(progress.step, last);
+        progress.predictions.retain(|answer| {
+            let prediction = lesson.steps.get(answer.step as usize).and_then(|step| step.prediction.as_ref());
+            prediction.is_some_and(|prediction| (answer.option as usize) < prediction.options.len())
         });
-        record.matchings.retain(|known| matching::fits(&lesson, known));
-        record.quiz.retain(|known| {
-            let question = lesson.quiz.get(known.question as usize);
-            question.is_some_and(|question| (known.option as usize) < question.options.len())
+        progress.matchings.retain(|answer| matching::is_valid(&lesson, answer));
+        progress.quiz.retain(|answer| {
+            let question = lesson.quiz.get(answer.question as usize);
+            question.is_some_and(|question| (answer.option as usize) < question.options.len())
         });
-        record.goals.retain(|id, _| goals(&lesson).any(|goal| goal.id == *id));
-        record.hints.retain(|id, _| goals(&lesson).any(|goal| goal.id == *id));
-        let step = record.step as usize;
-        let mut runner =
-            Runner { lesson, record, screen: Screen::Step(step), done: None, asks_nobody: false };
-        runner.show(step);
+        progress.goals.retain(|id, _| goals(&lesson).any(|goal| goal.id == *id));
+        progress.hints.retain(|id, _| goals(&lesson).any(|goal| goal.id == *id));
+        let step = progress.step as usize;
+        let mut runner = LessonRunner {
+            lesson,
+            progress,
+            screen: Screen::Step(step),
+            completed_phase: None,
+            skips_predictions: false,
+        };
+        runner.enter_step(step);
         runner
     }
 
@@ -100,186 +105,191 @@ impl Runner {
         &self.lesson
     }
 
-    /// The record to be kept between visits.
-    pub fn record(&self) -> &LessonProgress {
-        &self.record
+    /// Returns the progress to persist between visits.
+    pub fn progress(&self) -> &LessonProgress {
+        &self.progress
     }
 
     pub fn screen(&self) -> Screen {
         self.screen
     }
 
-    /// The step that is on screen or, at the end, the last one.
-    pub fn step(&self) -> usize {
-        self.record.step as usize
+    /// Returns the index of the current step or, on the final screen, of the step displayed last.
+    pub fn step_index(&self) -> usize {
+        self.progress.step as usize
     }
 
-    /// That step's content; `None` only in a lesson without steps.
-    pub fn content(&self) -> Option<&Step> {
-        self.lesson.steps.get(self.step())
+    /// Returns the current step, or `None` if the lesson has no steps.
+    pub fn current_step(&self) -> Option<&Step> {
+        self.lesson.steps.get(self.step_index())
     }
 
-    /// What the step on screen waits for.
+    /// Returns the phase of the current step.
     pub fn phase(&self) -> Phase {
-        let Some(step) = self.content() else { return Phase::Told };
-        if step.predicts() && !self.answered_here() && !self.asks_nobody {
-            return Phase::Ask;
+        let Some(step) = self.current_step() else { return Phase::Done };
+        if step.has_prediction() && !self.is_answered() && !self.skips_predictions {
+            return Phase::Predict;
         }
-        // Who comes back has seen it all, but what came of an answer that is given only now.
-        let seen = self.record.completed || self.record.reached > self.record.step;
-        if seen && !step.challenge && !(step.predicts() && self.done.is_none()) {
-            return Phase::Told;
+        // A revisited step is complete, unless its prediction was only just answered.
+        let is_revisit = self.progress.completed || self.progress.reached > self.progress.step;
+        if is_revisit && !step.challenge && !(step.has_prediction() && self.completed_phase.is_none()) {
+            return Phase::Done;
         }
-        let open = |phase: Phase| self.done.is_none_or(|done| done < phase);
-        let solved = step.goals.iter().all(|goal| self.record.goals.contains_key(&goal.id));
-        if step.plays() && open(Phase::Watch) {
+        let is_pending = |phase: Phase| self.completed_phase.is_none_or(|done| done < phase);
+        let solved = step.goals.iter().all(|goal| self.progress.goals.contains_key(&goal.id));
+        if step.has_script() && is_pending(Phase::Watch) {
             Phase::Watch
-        } else if (step.dial.is_some() || step.order.is_some()) && open(Phase::Turn) {
-            Phase::Turn
-        } else if !solved && open(Phase::Do) {
-            Phase::Do
+        } else if (step.dial.is_some() || step.order.is_some()) && is_pending(Phase::Adjust) {
+            Phase::Adjust
+        } else if !solved && is_pending(Phase::Solve) {
+            Phase::Solve
         } else {
-            Phase::Told
+            Phase::Done
         }
     }
 
-    /// Whether the step's "why" may be read: where it asks, as soon as the outcome has been seen; else it
-    /// explains what the learner is to find out.
-    pub fn explained(&self) -> bool {
+    /// Returns `true` if the step's explanation can be displayed: after the outcome for a step with a
+    /// prediction, and otherwise only once the step is complete, so as not to reveal the solution.
+    pub fn shows_explanation(&self) -> bool {
         let phase = self.phase();
-        phase == Phase::Told || phase > Phase::Watch && self.content().is_some_and(Step::predicts)
+        phase == Phase::Done || phase > Phase::Watch && self.current_step().is_some_and(Step::has_prediction)
     }
 
-    /// What the step waited for has come about, or the learner has seen enough of it.
+    /// Marks `phase` and all earlier phases as completed or skipped.
     pub fn finish(&mut self, phase: Phase) {
-        self.done = self.done.max(Some(phase));
+        self.completed_phase = self.completed_phase.max(Some(phase));
     }
 
-    /// Has no step wait for an answer, for a class that answers aloud.
-    pub fn ask_nobody(&mut self) {
-        self.asks_nobody = true;
+    /// Plays runs without waiting for predictions, for a class that answers aloud.
+    pub fn skip_predictions(&mut self) {
+        self.skips_predictions = true;
     }
 
-    /// The answer to the question of the step on screen.
-    pub fn predicted(&self) -> Option<Predicted> {
-        self.record.predictions.iter().copied().find(|known| known.step == self.record.step)
+    /// Returns the learner's answer to the current step's prediction.
+    pub fn prediction_answer(&self) -> Option<PredictionAnswer> {
+        self.progress.predictions.iter().copied().find(|answer| answer.step == self.progress.step)
     }
 
-    fn answered_here(&self) -> bool {
-        self.predicted().is_some() || self.matched().is_some()
+    fn is_answered(&self) -> bool {
+        self.prediction_answer().is_some() || self.matching_answer().is_some()
     }
 
-    /// Answers the question of the step on screen. What was answered first stays; `None` where there is no
-    /// such answer.
-    pub fn predict(&mut self, option: usize) -> Option<Predicted> {
-        if let Some(known) = self.predicted() {
-            return Some(known);
+    /// Records an answer to the current step's prediction. Only the first answer counts. Returns the recorded
+    /// answer, or `None` if `option` doesn't exist.
+    pub fn predict(&mut self, option: usize) -> Option<PredictionAnswer> {
+        if let Some(answer) = self.prediction_answer() {
+            return Some(answer);
         }
-        let right = self.content()?.prediction.as_ref()?.options.get(option)?.right;
-        let known = Predicted { step: self.record.step, option: option as u32, right };
-        self.record.predictions.push(known);
-        Some(known)
+        let correct = self.current_step()?.prediction.as_ref()?.options.get(option)?.correct;
+        let answer = PredictionAnswer { step: self.progress.step, option: option as u32, correct };
+        self.progress.predictions.push(answer);
+        Some(answer)
     }
 
-    /// A goal has become true at this cost. Keeps the best of all attempts; says whether it is the first.
-    pub fn meet(&mut self, goal: &str, cost: GoalCost) -> bool {
-        if !goals(&self.lesson).any(|known| known.id == goal) {
+    /// Records that a goal was met, keeping the lowest cost. Returns `true` the first time.
+    pub fn complete_goal(&mut self, id: &str, cost: GoalCost) -> bool {
+        if !goals(&self.lesson).any(|goal| goal.id == id) {
             return false;
         }
-        let first = !self.record.goals.contains_key(goal);
-        let best = self.record.goals.entry(goal.to_owned()).or_insert(cost);
+        let is_first = !self.progress.goals.contains_key(id);
+        let best = self.progress.goals.entry(id.to_owned()).or_insert(cost);
         if (cost.faults, cost.steps) < (best.faults, best.steps) {
             *best = cost;
         }
-        first
+        is_first
     }
 
-    /// At what cost a goal has been met.
-    pub fn met(&self, goal: &str) -> Option<GoalCost> {
-        self.record.goals.get(goal).copied()
+    /// Returns the lowest cost at which a goal was met, if it was.
+    pub fn goal_cost(&self, goal: &str) -> Option<GoalCost> {
+        self.progress.goals.get(goal).copied()
     }
 
-    /// An attempt at the step's goals has failed.
-    pub fn fail(&mut self) {
-        self.record.tries = self.record.tries.saturating_add(1);
+    /// Counts a failed attempt at the step's goals.
+    pub fn record_failure(&mut self) {
+        self.progress.failed_attempts = self.progress.failed_attempts.saturating_add(1);
     }
 
-    /// Takes the next of a goal's hints and says how many are taken.
-    pub fn hint(&mut self, goal: &str) -> usize {
-        let all = goals(&self.lesson).find(|known| known.id == goal).map_or(0, |known| known.hints.len());
-        if all == 0 {
+    /// Reveals a goal's next hint and returns the number of hints revealed.
+    pub fn reveal_hint(&mut self, id: &str) -> usize {
+        let hint_count = goals(&self.lesson).find(|goal| goal.id == id).map_or(0, |goal| goal.hints.len());
+        if hint_count == 0 {
             return 0;
         }
-        let taken = self.record.hints.entry(goal.to_owned()).or_default();
-        *taken = (*taken + 1).min(all as u32);
-        *taken as usize
+        let revealed = self.progress.hints.entry(id.to_owned()).or_default();
+        *revealed = (*revealed + 1).min(hint_count as u32);
+        *revealed as usize
     }
 
-    /// How many of a goal's hints are taken.
-    pub fn hints(&self, goal: &str) -> usize {
-        self.record.hints.get(goal).map_or(0, |taken| *taken as usize)
+    /// Returns the number of hints revealed for a goal.
+    pub fn revealed_hints(&self, goal: &str) -> usize {
+        self.progress.hints.get(goal).map_or(0, |revealed| *revealed as usize)
     }
 
-    /// Answers a question of the quiz; `None` where there is no such answer. What was chosen first stays.
-    pub fn answer(&mut self, question: usize, option: usize) -> Option<bool> {
-        if let Some(answered) = self.answered(question) {
-            return Some(answered.right);
+    /// Records an answer to a quiz question. Only the first answer counts. Returns whether the recorded
+    /// answer is correct, or `None` if the question or option doesn't exist.
+    pub fn answer_quiz(&mut self, question: usize, option: usize) -> Option<bool> {
+        if let Some(answer) = self.quiz_answer(question) {
+            return Some(answer.correct);
         }
-        let right = self.lesson.quiz.get(question)?.options.get(option)?.right;
-        self.record.quiz.push(Answered { question: question as u32, option: option as u32, right });
-        Some(right)
+        let correct = self.lesson.quiz.get(question)?.options.get(option)?.correct;
+        self.progress.quiz.push(QuizAnswer { question: question as u32, option: option as u32, correct });
+        Some(correct)
     }
 
-    /// The answer to a question of the quiz.
-    pub fn answered(&self, question: usize) -> Option<Answered> {
-        self.record.quiz.iter().copied().find(|known| known.question as usize == question)
+    /// Returns the learner's answer to a quiz question.
+    pub fn quiz_answer(&self, question: usize) -> Option<QuizAnswer> {
+        self.progress.quiz.iter().copied().find(|answer| answer.question as usize == question)
     }
 
-    /// Which share of the answers were right and of the goals met, from 0 to 1.
+    /// Returns the fraction of the main steps' predictions and goals that the learner got right, from 0 to 1.
     pub fn score(&self) -> f64 {
-        let asked = self.lesson.story().iter().filter(|step| step.predicts()).count();
-        let right = self.record.predictions.iter().filter(|known| known.right).count();
-        let paired =
-            self.record.matchings.iter().filter(|known| known.rights() == known.effects.len()).count();
-        let aims = || self.lesson.story().iter().flat_map(|step| &step.goals);
-        let met = aims().filter(|goal| self.record.goals.contains_key(&goal.id)).count();
-        (right + paired + met) as f64 / (asked + aims().count()).max(1) as f64
+        let question_count = self.lesson.main_steps().iter().filter(|step| step.has_prediction()).count();
+        let correct = self.progress.predictions.iter().filter(|answer| answer.correct).count();
+        let correct_matchings = self
+            .progress
+            .matchings
+            .iter()
+            .filter(|answer| answer.correct_count() == answer.effects.len())
+            .count();
+        let main_goals = || self.lesson.main_steps().iter().flat_map(|step| &step.goals);
+        let met = main_goals().filter(|goal| self.progress.goals.contains_key(&goal.id)).count();
+        (correct + correct_matchings + met) as f64 / (question_count + main_goals().count()).max(1) as f64
     }
 
-    /// One screen on.
+    /// Moves to the next screen.
     pub fn advance(&mut self) -> Screen {
         match self.screen {
-            Screen::Step(step) if step + 1 < self.lesson.story().len() => self.show(step + 1),
+            Screen::Step(step) if step + 1 < self.lesson.main_steps().len() => self.enter_step(step + 1),
             _ => {
                 self.screen = Screen::End;
-                self.record.completed = true;
+                self.progress.completed = true;
             }
         }
         self.screen
     }
 
-    /// One screen back; nothing at the beginning. From a challenge that is the end, where it was chosen.
+    /// Moves to the previous screen, if any. From a challenge, returns to the final screen.
     pub fn back(&mut self) -> Screen {
         match self.screen {
-            Screen::Step(step) if step >= self.lesson.story().len() => self.screen = Screen::End,
-            Screen::Step(step) => self.show(step.saturating_sub(1)),
-            Screen::End => self.show(self.lesson.story().len().saturating_sub(1)),
+            Screen::Step(step) if step >= self.lesson.main_steps().len() => self.screen = Screen::End,
+            Screen::Step(step) => self.enter_step(step.saturating_sub(1)),
+            Screen::End => self.enter_step(self.lesson.main_steps().len().saturating_sub(1)),
         }
         self.screen
     }
 
-    /// To any step: what an address names, or a challenge. Its own question still comes first.
-    pub fn open_at(&mut self, step: usize) {
-        self.show(step.min(self.lesson.steps.len().saturating_sub(1)));
+    /// Jumps to a step or challenge, clamping the index. An unanswered prediction still comes first.
+    pub fn go_to(&mut self, step: usize) {
+        self.enter_step(step.min(self.lesson.steps.len().saturating_sub(1)));
     }
 
-    fn show(&mut self, step: usize) {
+    fn enter_step(&mut self, step: usize) {
         self.screen = Screen::Step(step);
-        self.record.step = step as u32;
-        // Who has answered has seen what came of it.
-        self.done = self.answered_here().then_some(Phase::Watch);
-        let last = self.lesson.story().len().saturating_sub(1) as u32;
-        self.record.reached = self.record.reached.max(self.record.step.min(last));
+        self.progress.step = step as u32;
+        // If the prediction was answered earlier, the learner has already seen the outcome.
+        self.completed_phase = self.is_answered().then_some(Phase::Watch);
+        let last = self.lesson.main_steps().len().saturating_sub(1) as u32;
+        self.progress.reached = self.progress.reached.max(self.progress.step.min(last));
     }
 }
 

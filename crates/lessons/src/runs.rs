@@ -1,144 +1,156 @@
-//! Every run that a lesson contains, with the settings it starts from and what is played in it.
+//! Enumerates all runs in a lesson, with their settings and scripts.
 
 use std::borrow::Cow;
 
 use crate::lesson::{Choice, Dial, Fix, Lesson, Matching, Settings, Stage, Trial};
-use crate::prose::plain;
+use crate::prose::plain_text;
 
 pub(crate) struct LessonRun<'l> {
-    /// How a person finds it: "step 3, goal new-leader, solution".
-    pub what: String,
-    /// The step that it belongs to; `None` in the quiz.
+    /// A description for error messages, such as "step 3, goal new-leader, solution".
+    pub name: String,
+    /// The index of the step, or `None` for the quiz.
     pub step: Option<usize>,
-    /// What part it plays.
-    pub part: Part<'l>,
-    /// What it starts from.
+    pub kind: RunKind<'l>,
     pub settings: Settings,
-    /// The scripts, one after the other.
+    /// The scripts to execute, in order.
     pub scripts: Vec<Cow<'l, str>>,
 }
 
-/// What part a run plays in its lesson.
+/// The purpose of a run, which determines its expected result.
 #[derive(Clone, Copy, PartialEq)]
-pub(crate) enum Part<'l> {
-    /// A step's own run, and those that follow it.
+pub(crate) enum RunKind<'l> {
+    /// A step's main, follow-up or dial run.
     Stage,
-    /// A belief that holds.
-    Right,
-    /// A belief that must fail.
-    Wrong,
+    /// A correct answer, which must pass.
+    CorrectAnswer,
+    /// A wrong answer, which must fail.
+    WrongAnswer,
     /// A side of a contrast.
-    Side,
-    /// A run that a question speaks of.
-    Shown,
+    ContrastSide,
+    /// The run that a quiz question refers to.
+    QuizSetup,
     Solution(&'l crate::lesson::Goal),
     WrongPath(&'l crate::lesson::Goal),
-    /// An attempt that fails, by the number of its try.
-    Try(&'l crate::lesson::Goal, usize),
-    /// The solution where the goal must be out of reach.
-    Resisted(&'l crate::lesson::Goal),
+    /// The goal's mistake with this index.
+    Mistake(&'l crate::lesson::Goal, usize),
+    /// The solution with the fix applied, which must not reach the goal.
+    Fixed(&'l crate::lesson::Goal),
 }
 
-/// All runs of a lesson, in its order.
+/// Returns all runs of a lesson, in order.
 pub(crate) fn all(lesson: &Lesson) -> Vec<LessonRun<'_>> {
     let mut runs = vec![];
     for index in 0..lesson.steps.len() {
-        of_step(lesson, index, &mut runs);
+        add_step_runs(lesson, index, &mut runs);
     }
     for (index, question) in lesson.quiz.iter().enumerate() {
         let name = format!("quiz question {}", index + 1);
         let base = question.stage.as_ref().map(|trial| trial.settings.clone()).unwrap_or_default();
         let before = question.stage.as_ref().map(|trial| trial.script.as_str());
         if let Some(Trial { settings, script }) = &question.stage {
-            let (what, part) = (name.clone(), Part::Shown);
             runs.push(LessonRun {
-                what,
+                name: name.clone(),
                 step: None,
-                part,
+                kind: RunKind::QuizSetup,
                 settings: settings.clone(),
                 scripts: vec![script.into()],
             });
         }
-        beliefs(&name, None, &question.options, &base, before, &mut runs);
+        add_answer_runs(&name, None, &question.options, &base, before, &mut runs);
     }
     runs
 }
 
-fn of_step<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<'l>>) {
+fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<'l>>) {
     let step = &lesson.steps[index];
     let name = format!("step {} ({})", index + 1, step.title);
     let settings = lesson.settings_at(index);
-    let before = lesson.staged_by(index).map(|(_, stage)| stage.before.as_str());
-    let mut push = |what: &str, part, settings: Settings, scripts: Vec<&'l str>| {
+    let before = lesson.stage_at(index).map(|(_, stage)| stage.before.as_str());
+    let mut push = |label: &str, kind, settings: Settings, scripts: Vec<&'l str>| {
         let scripts = scripts.into_iter().map(Cow::from).collect();
-        runs.push(LessonRun { what: format!("{name}, {what}"), step: Some(index), part, settings, scripts });
+        runs.push(LessonRun { name: format!("{name}, {label}"), step: Some(index), kind, settings, scripts });
     };
     if let Some(Stage { settings, before, script }) = &step.stage {
-        push("its run", Part::Stage, settings.clone(), vec![before, script]);
+        push("main run", RunKind::Stage, settings.clone(), vec![before, script]);
     }
-    for (number, scene) in step.again.iter().enumerate() {
-        let (settings, before) = lesson.begins(index, scene);
-        push(&format!("run {}", number + 2), Part::Stage, settings, vec![before, &scene.script]);
+    for (position, scene) in step.follow_ups.iter().enumerate() {
+        let (settings, before) = lesson.scene_setup(index, scene);
+        push(&format!("run {}", position + 2), RunKind::Stage, settings, vec![before, &scene.script]);
     }
     if let Some(contrast) = &step.contrast {
         for side in [&contrast.failing, &contrast.fixed] {
-            let what = format!("contrast “{}”", side.label);
-            push(&what, Part::Side, settings.with(&side.trial.settings), vec![&side.trial.script]);
+            let label = format!("contrast “{}”", side.label);
+            push(
+                &label,
+                RunKind::ContrastSide,
+                settings.with(&side.trial.settings),
+                vec![&side.trial.script],
+            );
         }
     }
     for goal in &step.goals {
         let scripts = |script: &'l str| before.into_iter().chain([script]).collect::<Vec<_>>();
-        let what = |what: &str| format!("goal {}, {what}", goal.id);
-        push(&what("solution"), Part::Solution(goal), settings.clone(), scripts(&goal.solution));
-        push(&what("wrong path"), Part::WrongPath(goal), settings.clone(), scripts(&goal.wrong));
-        for (number, failed) in goal.tries.iter().enumerate() {
-            let what = what(&format!("“{}”", plain(&failed.says)));
-            push(&what, Part::Try(goal, number), settings.clone(), scripts(&failed.by));
+        let goal_label = |suffix: &str| format!("goal {}, {suffix}", goal.id);
+        push(&goal_label("solution"), RunKind::Solution(goal), settings.clone(), scripts(&goal.solution));
+        push(
+            &goal_label("wrong path"),
+            RunKind::WrongPath(goal),
+            settings.clone(),
+            scripts(&goal.wrong_path),
+        );
+        for (position, mistake) in goal.mistakes.iter().enumerate() {
+            let label = goal_label(&format!("“{}”", plain_text(&mistake.feedback)));
+            push(&label, RunKind::Mistake(goal, position), settings.clone(), scripts(&mistake.script));
         }
-        if let Some(Fix { settings: fixed, before: instead }) = &goal.resists {
-            let first = instead.as_deref().or(before);
-            let scripts = first.into_iter().chain([goal.solution.as_str()]).collect();
-            push(&what("mended"), Part::Resisted(goal), settings.with(fixed), scripts);
+        if let Some(Fix { settings: fixed, before: fixed_setup }) = &goal.fix {
+            let setup = fixed_setup.as_deref().or(before);
+            let scripts = setup.into_iter().chain([goal.solution.as_str()]).collect();
+            push(&goal_label("with the fix"), RunKind::Fixed(goal), settings.with(fixed), scripts);
         }
     }
     if let Some(prediction) = &step.prediction {
-        beliefs(&name, Some(index), &prediction.options, &settings, before, runs);
+        add_answer_runs(&name, Some(index), &prediction.options, &settings, before, runs);
     }
     if let Some(matching) = &step.matching {
-        pairings(&name, index, matching, runs);
+        add_matching_runs(&name, index, matching, runs);
     }
     if let Some(dial) = &step.dial {
-        turned(lesson, &name, index, dial, runs);
+        add_dial_runs(lesson, &name, index, dial, runs);
     }
 }
 
-/// A dial's run at each of its values.
-fn turned(lesson: &Lesson, name: &str, step: usize, dial: &Dial, runs: &mut Vec<LessonRun<'_>>) {
-    let scenes = dial.values.iter().enumerate().filter_map(|(value, words)| Some((words, dial.at(value)?)));
-    for (words, scene) in scenes {
-        let (settings, before) = lesson.begins(step, &scene);
+/// Adds one run per dial value.
+fn add_dial_runs(lesson: &Lesson, name: &str, step: usize, dial: &Dial, runs: &mut Vec<LessonRun<'_>>) {
+    let scenes =
+        dial.values.iter().enumerate().filter_map(|(index, value)| Some((value, dial.scene_at(index)?)));
+    for (value, scene) in scenes {
+        let (settings, before) = lesson.scene_setup(step, &scene);
         let scripts = vec![Cow::from(before.to_owned()), Cow::from(scene.script.clone())];
-        let what = format!("{name}, dial at “{}”", words.knob);
-        runs.push(LessonRun { what, step: Some(step), part: Part::Stage, settings, scripts });
+        let name = format!("{name}, dial at “{}”", value.knob);
+        runs.push(LessonRun { name, step: Some(step), kind: RunKind::Stage, settings, scripts });
     }
 }
 
-/// Each cause with each effect: its own must come of it, and none of the others.
-fn pairings<'l>(name: &str, step: usize, matching: &'l Matching, runs: &mut Vec<LessonRun<'l>>) {
-    for (cause, made) in matching.pairs.iter().enumerate() {
-        for (effect, shown) in matching.pairs.iter().enumerate() {
+/// Adds one run for each combination of cause and effect. Only the matching ones should pass.
+fn add_matching_runs<'l>(name: &str, step: usize, matching: &'l Matching, runs: &mut Vec<LessonRun<'l>>) {
+    for (cause, cause_pair) in matching.pairs.iter().enumerate() {
+        for (effect, effect_pair) in matching.pairs.iter().enumerate() {
             runs.push(LessonRun {
-                what: format!("{name}, “{}” makes “{}”", plain(&made.cause), plain(&shown.effect)),
+                name: format!(
+                    "{name}, “{}” causes “{}”",
+                    plain_text(&cause_pair.cause),
+                    plain_text(&effect_pair.effect)
+                ),
                 step: Some(step),
-                part: if cause == effect { Part::Right } else { Part::Wrong },
-                settings: made.run.settings.clone(),
-                scripts: vec![Cow::from(&made.run.script), Cow::from(&shown.shows)],
+                kind: if cause == effect { RunKind::CorrectAnswer } else { RunKind::WrongAnswer },
+                settings: cause_pair.run.settings.clone(),
+                scripts: vec![Cow::from(&cause_pair.run.script), Cow::from(&effect_pair.expectations)],
             });
         }
     }
 }
 
-fn beliefs<'l>(
+fn add_answer_runs<'l>(
     name: &str,
     step: Option<usize>,
     options: &'l [Choice],
@@ -151,9 +163,9 @@ fn beliefs<'l>(
             continue;
         };
         runs.push(LessonRun {
-            what: format!("{name}, belief “{}”", plain(&choice.text)),
+            name: format!("{name}, belief “{}”", plain_text(&choice.text)),
             step,
-            part: if choice.right { Part::Right } else { Part::Wrong },
+            kind: if choice.correct { RunKind::CorrectAnswer } else { RunKind::WrongAnswer },
             settings: base.with(&belief.settings),
             scripts: before.into_iter().chain([belief.script.as_str()]).map(Cow::from).collect(),
         });

@@ -1,96 +1,95 @@
-//! Playing a lesson's runs.
+//! Helpers for executing a lesson's scripts.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_sim::script::FailureReason;
-use faultline_sim::{Action, ActionCounts, Moment, Predicate, Progress, Script, Timeline, What};
+use faultline_sim::{Action, ActionCounts, EventKind, Moment, Predicate, Progress, Script, Timeline};
 
 use crate::lesson::{Lesson, Par, Settings};
 
-/// How a sequence of scripts ended.
+/// The result of executing a sequence of scripts.
 pub(super) enum PlayOutcome {
-    /// All were played.
-    Well,
-    /// An `expect` was not met; the sentence says what was found instead.
+    /// All scripts ran to completion.
+    Completed,
+    /// An `expect` failed, with this message.
     Unmet(String),
-    /// Something else went wrong.
-    Broken(String),
+    /// A script failed for another reason.
+    Error(String),
 }
 
-/// A world of that lesson at its start.
+/// Creates a timeline for the lesson with the given settings.
 pub(super) fn start(lesson: &Lesson, settings: &Settings) -> Result<Timeline, String> {
     let scenario = lesson.scenario(settings);
-    let world = catalogue::build(&scenario).map_err(|error| error.to_string())?;
-    Ok(Timeline::new(scenario, world).within(Lesson::MAX_EVENTS))
+    let world = catalog::build(&scenario).map_err(|error| error.to_string())?;
+    Ok(Timeline::new(scenario, world).with_event_limit(Lesson::MAX_EVENTS))
 }
 
-/// Plays scripts one after the other.
+/// Executes scripts in order, stopping at the first failure.
 pub(super) fn play(timeline: &mut Timeline, scripts: &[impl AsRef<str>]) -> PlayOutcome {
     for script in scripts {
         let script = match Script::parse(script.as_ref()) {
             Ok(script) => script,
-            Err(error) => return PlayOutcome::Broken(error.to_string()),
+            Err(error) => return PlayOutcome::Error(error.to_string()),
         };
         if let Err(failure) = script.run(timeline) {
-            return match &failure.why {
-                FailureReason::Unmet { .. } => PlayOutcome::Unmet(failure.to_string()),
-                _ => PlayOutcome::Broken(failure.to_string()),
+            return match &failure.reason {
+                FailureReason::ExpectationFailed { .. } => PlayOutcome::Unmet(failure.to_string()),
+                _ => PlayOutcome::Error(failure.to_string()),
             };
         }
     }
-    PlayOutcome::Well
+    PlayOutcome::Completed
 }
 
-/// The first event after which a goal was met, if any, looking at every moment from event `from` on. The
-/// cursor ends at the end of the run.
+/// Returns the first cursor position at or after `from` where `goal` holds. Leaves the cursor at the end.
 pub(super) fn first_met(goal: &Predicate, timeline: &mut Timeline, from: u32) -> Option<u32> {
     timeline.seek(from);
     let mut progress = Progress::new(goal);
-    let mut found = None;
+    let mut first = None;
     loop {
-        let facts = ActionCounts::at_cursor(timeline);
-        let moment = Moment::new(timeline.world(), &facts);
+        let counts = ActionCounts::at_cursor(timeline);
+        let moment = Moment::new(timeline.world(), &counts);
         progress.observe(goal, &moment);
-        if found.is_none() && goal.met(&moment, &progress) {
-            found = Some(timeline.cursor());
+        if first.is_none() && goal.is_met(&moment, &progress) {
+            first = Some(timeline.cursor());
         }
         if timeline.cursor() == timeline.len() {
-            return found;
+            return first;
         }
         timeline.step();
     }
 }
 
-/// What a run cost from event `from` up to event `to`, by the measure of that par.
+/// Returns the cost of the events from `from` to `to`, in the unit of `par`.
 pub(super) fn cost(timeline: &Timeline, par: Par, from: u32, to: u32) -> u32 {
-    let done = || timeline.interventions().iter().filter(|each| (from..to).contains(&each.after));
+    let interventions =
+        || timeline.interventions().iter().filter(|intervention| (from..to).contains(&intervention.after));
     let count = match par {
         Par::Steps(_) => {
-            timeline.events()[from as usize..to as usize].iter().filter(|event| is_step(event.what)).count()
+            timeline.events()[from as usize..to as usize].iter().filter(|event| is_step(event.kind)).count()
         }
-        Par::Drops(_) => {
-            done().filter(|each| matches!(each.action, Action::Drop(_) | Action::DropAll(..))).count()
-        }
-        Par::Faults(_) => done().filter(|each| each.action.is_fault()).count(),
+        Par::Drops(_) => interventions()
+            .filter(|intervention| matches!(intervention.action, Action::Drop(_) | Action::DropAll(..)))
+            .count(),
+        Par::Faults(_) => interventions().filter(|intervention| intervention.action.is_fault()).count(),
     };
     count as u32
 }
 
-/// One event that a learner can click: an invocation, a delivery, a timer, a crash, a restart, a local
-/// setting. What happens to a message on its way is none.
-fn is_step(what: What) -> bool {
+/// Returns `true` if an event counts toward [`Par::Steps`]. Network faults don't.
+fn is_step(kind: EventKind) -> bool {
     matches!(
-        what,
-        What::Delivered
-            | What::Fired
-            | What::Invoked
-            | What::Crashed
-            | What::Restarted
-            | What::RestartedEmpty
-            | What::Paused
-            | What::Resumed
-            | What::Killed
-            | What::ClockSet
-            | What::ClockSynced
-            | What::SpeedSet
+        kind,
+        EventKind::Delivered
+            | EventKind::Fired
+            | EventKind::Invoked
+            | EventKind::Crashed
+            | EventKind::Restarted
+            | EventKind::RestartedEmpty
+            | EventKind::Paused
+            | EventKind::Resumed
+            | EventKind::Killed
+            | EventKind::ClockSet
+            | EventKind::ClockSynced
+            | EventKind::SpeedSet
     )
 }

@@ -1,82 +1,90 @@
-//! The gates that search: par is the least there is, and the mended system has no way at all.
+//! Checks that use bounded search to prove that a goal's [`Par`] is optimal and that its fix leaves no
+//! violation.
 
 use faultline_check::{Bounds, Counterexample, Search, SearchOutcome};
 use faultline_sim::{Predicate, Timeline};
 
 use super::play::cost;
-use super::{Gate, Report};
-use crate::lesson::{Goal, Lesson, Par, Searched};
-use crate::runner::searched;
+use super::{LessonCheck, Report};
+use crate::lesson::{Goal, GoalSearch, Lesson, Par};
+use crate::runner::prepare_search;
 
-/// Runs the searches of all goals of a step that have one.
-pub(super) fn searches(lesson: &Lesson, index: usize, report: &mut Report) {
+/// Runs the searches for a step's goals.
+pub(super) fn check_searches(lesson: &Lesson, index: usize, report: &mut Report) {
     let step = &lesson.steps[index];
     for goal in &step.goals {
         let Some(search) = &goal.search else { continue };
-        let what = format!("step {} ({}), goal {}, search", index + 1, step.title, goal.id);
-        let asked = |mended| match searched(lesson, index, goal, mended)? {
-            Ok((timeline, bounds)) => Some(answer(search, timeline, bounds)),
+        let subject = format!("step {} ({}), goal {}, search", index + 1, step.title, goal.id);
+        let search_system = |with_fix| match prepare_search(lesson, index, goal, with_fix)? {
+            Ok((timeline, bounds)) => Some(run_search(search, timeline, bounds)),
             Err(error) => Some(Err(error.to_string())),
         };
-        if let Some(asked) = asked(false) {
-            let shortest = asked.and_then(|(verdict, timeline)| shortest(goal, &verdict, timeline));
-            report.note(Gate::GoalsCanBeReached, &what, shortest);
+        if let Some(result) = search_system(false) {
+            let par_result =
+                result.and_then(|(search_result, timeline)| check_par(goal, &search_result, timeline));
+            report.record(LessonCheck::GoalsCanBeReached, &subject, par_result);
         }
-        let none = match (asked(true), search.states) {
-            (Some(asked), states) => asked.and_then(|(verdict, _)| none(&verdict, states)),
+        let fix_result = match (search_system(true), search.states) {
+            (Some(result), states) => {
+                result.and_then(|(search_result, _)| check_no_violation(&search_result, states))
+            }
             (None, None) => continue,
-            (None, Some(_)) => Err("`states` belongs to a goal that `resists`".to_owned()),
+            (None, Some(_)) => Err("`states` requires the goal to have `resists`".to_owned()),
         };
-        report.note(Gate::MendedResists, &format!("{what} of the mended system"), none);
+        report.record(LessonCheck::FixesHold, &format!("{subject} of the fixed system"), fix_result);
     }
 }
 
-/// How a search ended, with its states if it tried everything.
-enum SearchEnding {
+/// The result of a search. `Exhausted` and `CutOff` hold the number of states visited.
+enum SearchResult {
     Found(Counterexample),
     Exhausted(u32),
     CutOff(u32),
 }
 
-fn answer(search: &Searched, timeline: Timeline, bounds: Bounds) -> Result<(SearchEnding, Timeline), String> {
+fn run_search(
+    spec: &GoalSearch,
+    timeline: Timeline,
+    bounds: Bounds,
+) -> Result<(SearchResult, Timeline), String> {
     let world = timeline.world();
-    let mut asked = Search::new(world, Some(&search.property), bounds).map_err(|error| error.to_string())?;
-    let verdict = asked.finish().clone();
-    let states = asked.progress().states;
-    let ended = match verdict {
-        SearchOutcome::Found(found) => SearchEnding::Found(found),
-        SearchOutcome::Exhausted if !asked.cut_off() => SearchEnding::Exhausted(states),
-        SearchOutcome::Exhausted | SearchOutcome::TooMany => SearchEnding::CutOff(states),
+    let mut search = Search::new(world, Some(&spec.property), bounds).map_err(|error| error.to_string())?;
+    let outcome = search.finish().clone();
+    let states = search.progress().states;
+    let result = match outcome {
+        SearchOutcome::Found(found) => SearchResult::Found(found),
+        SearchOutcome::Exhausted if !search.is_truncated() => SearchResult::Exhausted(states),
+        SearchOutcome::Exhausted | SearchOutcome::LimitReached => SearchResult::CutOff(states),
     };
-    Ok((ended, timeline))
+    Ok((result, timeline))
 }
 
-/// A goal that is nothing but the violation has the shortest one as its par.
-fn shortest(goal: &Goal, ended: &SearchEnding, mut timeline: Timeline) -> Result<String, String> {
-    let SearchEnding::Found(found) = ended else {
-        return Err("the search finds no way to break it".to_owned());
+/// Compares par with the shortest counterexample. They must be equal if the goal is just the violation.
+fn check_par(goal: &Goal, result: &SearchResult, mut timeline: Timeline) -> Result<String, String> {
+    let SearchResult::Found(counterexample) = result else {
+        return Err("the search found no violation".to_owned());
     };
     let from = timeline.cursor();
-    faultline_check::play(&mut timeline, found).map_err(|refused| refused.to_string())?;
-    let least = cost(&timeline, Par::Steps(0), from, timeline.len());
+    faultline_check::play(&mut timeline, counterexample).map_err(|error| error.to_string())?;
+    let shortest = cost(&timeline, Par::Steps(0), from, timeline.len());
     match goal.par {
-        Some(Par::Steps(par)) if least > par => Err(format!(
-            "the shortest way that the search finds takes {least} steps and the solution {par}: its bounds are too narrow"
+        Some(Par::Steps(par)) if shortest > par => Err(format!(
+            "the shortest counterexample has {shortest} steps, but the solution has {par}; widen the search bounds"
         )),
-        Some(Par::Steps(par)) if least < par && matches!(goal.predicate, Predicate::Violated(_)) => {
-            Err(format!("par is stated as {par}, and the search finds a way of {least} steps"))
+        Some(Par::Steps(par)) if shortest < par && matches!(goal.predicate, Predicate::Violated(_)) => {
+            Err(format!("par is {par}, but the search found a counterexample with {shortest} steps"))
         }
-        _ => Ok(format!("the shortest way has {least} steps")),
+        _ => Ok(format!("the shortest counterexample has {shortest} steps")),
     }
 }
 
-fn none(ended: &SearchEnding, stated: Option<u32>) -> Result<String, String> {
-    match (ended, stated) {
-        (SearchEnding::Found(found), _) => Err(format!("it breaks in {} steps", found.steps)),
-        (SearchEnding::CutOff(states), _) => Err(format!("not everything was tried, only {states} states")),
-        (SearchEnding::Exhausted(found), Some(stated)) if *found == stated => {
-            Ok(format!("all {found} states within the bounds are good"))
+fn check_no_violation(result: &SearchResult, expected_states: Option<u32>) -> Result<String, String> {
+    match (result, expected_states) {
+        (SearchResult::Found(found), _) => Err(format!("found a violation in {} steps", found.steps)),
+        (SearchResult::CutOff(states), _) => Err(format!("the search was cut off after {states} states")),
+        (SearchResult::Exhausted(states), Some(expected)) if *states == expected => {
+            Ok(format!("no violation in any of the {states} states within the bounds"))
         }
-        (SearchEnding::Exhausted(found), _) => Err(format!("it has {found} states: say `states: {found}`")),
+        (SearchResult::Exhausted(states), _) => Err(format!("found {states} states; set `states: {states}`")),
     }
 }

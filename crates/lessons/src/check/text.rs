@@ -1,139 +1,150 @@
-//! The gates that need no run: sizes, the quiz, numbers and their sources.
+//! Static checks: size limits, lesson structure and quoted numbers.
 
 use std::collections::BTreeSet;
 
-use super::{Gate, Report};
+use super::{LessonCheck, Report};
 use crate::lesson::{
-    Goal, Lesson, MAX_PAIR_WORDS, MAX_STEPS, MAX_STORY_STEPS, MAX_STORY_WORDS, MAX_WORDS, Mark, QUIZ_LENGTH,
-    QuestionKind, Step,
+    Goal, Lesson, MAX_PAIR_WORDS, MAX_STEPS, MAX_STORY_STEPS, MAX_STORY_WORDS, MAX_WORDS, Provenance,
+    QUIZ_LENGTH, QuestionKind, Step,
 };
-use crate::oracles;
-use crate::prose::{Inline, plain, words};
+use crate::prose::{Inline, plain_text, word_count};
+use crate::reference_values;
 
-/// Steps, words, questions, and what every step must have.
-pub(super) fn sizes(lesson: &Lesson, report: &mut Report) {
-    let gate = Gate::SizesAreKept;
-    let within = |what: &str, found: usize, most: usize| {
-        if found <= most {
-            Ok(format!("{found} {what}"))
+/// Checks step and word counts, and the structure of the steps, quiz and goals.
+pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
+    let check = LessonCheck::SizesAreWithinLimits;
+    let check_limit = |unit: &str, count: usize, limit: usize| {
+        if count <= limit {
+            Ok(format!("{count} {unit}"))
         } else {
-            Err(format!("{found} {what}; at most {most}"))
+            Err(format!("{count} {unit}; the limit is {limit}"))
         }
     };
-    let (most_steps, most_words) =
+    let (max_steps, max_words) =
         if lesson.is_story() { (MAX_STORY_STEPS, MAX_STORY_WORDS) } else { (MAX_STEPS, MAX_WORDS) };
-    report.note(gate, "the lesson", within("steps", lesson.story().len(), most_steps));
+    report.record(check, "the lesson", check_limit("steps", lesson.main_steps().len(), max_steps));
     for (index, step) in lesson.steps.iter().enumerate() {
-        let what = format!("step {} ({})", index + 1, step.title);
-        let most_words = if step.challenge { MAX_WORDS } else { most_words };
-        report.note(gate, &what, within("words", words(&step.prose), most_words));
-        report.note(
-            gate,
-            &format!("{what}, explanation"),
-            within("words", words(&step.explanation), MAX_WORDS),
+        let subject = format!("step {} ({})", index + 1, step.title);
+        let max_words = if step.challenge { MAX_WORDS } else { max_words };
+        report.record(check, &subject, check_limit("words", word_count(&step.prose), max_words));
+        report.record(
+            check,
+            &format!("{subject}, explanation"),
+            check_limit("words", word_count(&step.explanation), MAX_WORDS),
         );
         if step.prose.is_empty() {
-            report.note(gate, &what, Err("it has no prose".to_owned()));
+            report.record(check, &subject, Err("the step has no prose".to_owned()));
         }
         for choice in step.prediction.iter().flat_map(|prediction| &prediction.options) {
             if choice.belief.is_none() {
-                let why =
-                    "a prediction without the run of its belief is answered by a sentence only".to_owned();
-                report.note(gate, &format!("{what}, “{}”", plain(&choice.text)), Err(why));
+                let message = "every answer to a prediction needs a `belief` run".to_owned();
+                report.record(check, &format!("{subject}, “{}”", plain_text(&choice.text)), Err(message));
             }
         }
     }
-    for pair in lesson.steps.iter().filter_map(|step| step.matching.as_ref()).flat_map(|all| &all.pairs) {
+    for pair in
+        lesson.steps.iter().filter_map(|step| step.matching.as_ref()).flat_map(|matching| &matching.pairs)
+    {
         for side in [&pair.cause, &pair.effect] {
-            let what = format!("“{}”", plain(side));
-            report.note(gate, &what, within("words", count(side), MAX_PAIR_WORDS));
+            let subject = format!("“{}”", plain_text(side));
+            report.record(check, &subject, check_limit("words", count_words(side), MAX_PAIR_WORDS));
         }
     }
-    report.note(gate, "the first step", begins(lesson));
-    report.note(gate, "the quiz", quiz(lesson));
-    report.note(gate, "the goals", aims(lesson));
+    report.record(check, "the first step", check_first_step(lesson));
+    report.record(check, "the quiz", check_quiz(lesson));
+    report.record(check, "the goals", check_goals(lesson));
 }
 
-/// One tap, and something happens.
-fn begins(lesson: &Lesson) -> Result<String, String> {
+/// Checks that the first step is interactive or animated.
+fn check_first_step(lesson: &Lesson) -> Result<String, String> {
     let first = lesson.steps.first();
-    if first.is_some_and(Step::predicts) {
-        return Ok("it asks".to_owned());
+    if first.is_some_and(Step::has_prediction) {
+        return Ok("starts with a prediction".to_owned());
     }
-    let moves =
-        |step: &Step| step.dial.is_some() || step.order.is_some() || step.plays() || !step.tap.is_empty();
-    match first.is_some_and(moves) {
-        true if lesson.is_story() => Ok("it moves".to_owned()),
+    let has_activity = |step: &Step| {
+        step.dial.is_some() || step.order.is_some() || step.has_script() || !step.tap.is_empty()
+    };
+    match first.is_some_and(has_activity) {
+        true if lesson.is_story() => Ok("starts with an activity".to_owned()),
         true => Err("the first run has no prediction".to_owned()),
-        false => Err("the first step has nothing to answer, to turn, to tap or to watch".to_owned()),
+        false => Err("the first step has nothing to answer, adjust, tap or watch".to_owned()),
     }
 }
 
-/// What the learner brings about: goals, each with a name of its own, or in a story a dial.
-fn aims(lesson: &Lesson) -> Result<String, String> {
+/// Checks that goal IDs are unique and that there is at least one goal or, in a story, a dial or ordering.
+fn check_goals(lesson: &Lesson) -> Result<String, String> {
     let ids: BTreeSet<&str> = goals(lesson).map(|goal| goal.id.as_str()).collect();
-    let dials = lesson.steps.iter().filter(|step| step.dial.is_some() || step.order.is_some()).count();
+    let exercise_count =
+        lesson.steps.iter().filter(|step| step.dial.is_some() || step.order.is_some()).count();
     if ids.len() < goals(lesson).count() {
-        Err("two of one id".to_owned())
-    } else if ids.is_empty() && !(lesson.is_story() && dials > 0) {
-        Err("there are none".to_owned())
+        Err("duplicate goal ID".to_owned())
+    } else if ids.is_empty() && !(lesson.is_story() && exercise_count > 0) {
+        Err("the lesson has no goals".to_owned())
     } else {
-        Ok(format!("{} goals, {dials} dials", ids.len()))
+        Ok(format!("{} goals, {exercise_count} dials", ids.len()))
     }
 }
 
-fn count(line: &[Inline]) -> usize {
-    plain(line).split_whitespace().count()
+fn count_words(line: &[Inline]) -> usize {
+    plain_text(line).split_whitespace().count()
 }
 
 fn goals(lesson: &Lesson) -> impl Iterator<Item = &Goal> {
     lesson.steps.iter().flat_map(|step| &step.goals)
 }
 
-fn quiz(lesson: &Lesson) -> Result<String, String> {
+fn check_quiz(lesson: &Lesson) -> Result<String, String> {
     use QuestionKind::{Invariant, Observation, Prediction, Transfer};
     let count = |kind| lesson.quiz.iter().filter(|question| question.kind == kind).count();
     let kinds = [Prediction, Observation, Invariant, Transfer].map(count);
     if lesson.quiz.len() == QUIZ_LENGTH && kinds == [2, 1, 1, 1] {
         Ok("two predictions and one of each other kind".to_owned())
     } else {
-        Err(format!("{QUIZ_LENGTH} questions, two predictions and one of each other kind; here: {kinds:?}"))
+        Err(format!(
+            "expected {QUIZ_LENGTH} questions, two predictions and one of each other kind; found {kinds:?}"
+        ))
     }
 }
 
-/// Numbers and marks of the source cards.
-pub(super) fn numbers(lesson: &Lesson, report: &mut Report) {
-    let gate = Gate::NumbersAreSourced;
+/// Checks quoted numbers and their verification status against the reference table.
+pub(super) fn check_numbers(lesson: &Lesson, report: &mut Report) {
+    let check = LessonCheck::NumbersAreSourced;
     if lesson.sources.is_empty() {
-        report.note(gate, "the sources", Err("there are none".to_owned()));
+        report.record(check, "the sources", Err("the lesson has no sources".to_owned()));
     }
     for source in &lesson.sources {
-        let what = format!("{}, {}", source.citation, source.section);
+        let subject = format!("{}, {}", source.citation, source.section);
         let Some(number) = &source.number else {
-            report.note(gate, &what, Ok("no number".to_owned()));
+            report.record(check, &subject, Ok("no number".to_owned()));
             continue;
         };
-        let row = oracles::find(&number.oracle, &number.value);
-        report.note(
-            gate,
-            &what,
+        let row = reference_values::find(&number.oracle, &number.value);
+        report.record(
+            check,
+            &subject,
             match row {
-                None => Err(format!("{} is not what row {} of the table says", number.value, number.oracle)),
-                Some((_, mark)) if rank(source.status) < rank(mark) => {
-                    Err(format!("the mark {:?} is better than the table’s {mark:?}", source.status))
+                None => Err(format!(
+                    "{} doesn't match row {} of the reference table",
+                    number.value, number.oracle
+                )),
+                Some((_, provenance)) if rank(source.status) < rank(provenance) => Err(format!(
+                    "status {:?} is stronger than the reference table’s {provenance:?}",
+                    source.status
+                )),
+                Some((value, provenance)) => {
+                    Ok(format!("{value} as in row {}, {provenance:?}", number.oracle))
                 }
-                Some((value, mark)) => Ok(format!("{value} as in row {}, {mark:?}", number.oracle)),
             },
         );
     }
 }
 
-/// Marks from the best on.
-fn rank(mark: Mark) -> u8 {
-    match mark {
-        Mark::P => 0,
-        Mark::Q => 1,
-        Mark::C => 2,
-        Mark::R => 3,
+/// Ranks a verification status. Lower is stronger.
+fn rank(provenance: Provenance) -> u8 {
+    match provenance {
+        Provenance::P => 0,
+        Provenance::Q => 1,
+        Provenance::C => 2,
+        Provenance::R => 3,
     }
 }

@@ -1,78 +1,82 @@
-//! What grows below the stage while a run goes on.
+//! Live charts below the stage.
 
-use faultline_model::Span;
+use faultline_model::Duration;
 use serde::{Deserialize, Serialize};
 
 use super::{Setting, Settings};
 
-/// A chart of what a protocol measures.
+/// A chart of a protocol metric.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Chart {
-    /// What it shows, for people.
     pub title: String,
-    /// The measured series, by its name or the beginning of it: "response time".
-    pub of: String,
-    pub shows: Shows,
-    /// Only values above this count, for a share.
+    /// The name of the metric, or a prefix of it, such as "response time".
+    #[serde(rename = "of")]
+    pub metric: String,
+    #[serde(rename = "shows")]
+    pub statistic: Statistic,
+    /// The threshold for [`Statistic::Share`].
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub above: Option<Span>,
+    pub above: Option<Duration>,
+    #[serde(rename = "across")]
     #[serde(default)]
-    pub across: Across,
-    /// What the runs of the step are called, in their order; each stays when the next one begins.
+    pub x_axis: XAxis,
+    /// The labels of the step's runs, in order. Earlier runs stay on the chart.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub names: Vec<String>,
-    /// The same run under another setting, as it would have gone: what it is called, and the setting.
+    /// Comparison runs, each with a label and the one setting that differs.
+    #[serde(rename = "beside")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub beside: Vec<(String, Setting)>,
-    /// Another series of the same run: what it is called, and its name.
+    pub comparisons: Vec<(String, Setting)>,
+    /// Additional metrics of the same run, each as a label and a metric name.
+    #[serde(rename = "also")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub also: Vec<Setting>,
-    /// What a source's formula gives at each value of the dial: microseconds, a count, or a share from 0 to 1.
+    pub extra_series: Vec<Setting>,
+    /// The theoretical result for each dial value: microseconds, a count, or a fraction from 0 to 1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub formula: Vec<f64>,
 }
 
-/// What is drawn of the measured values.
+/// The statistic that a chart plots.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-pub enum Shows {
-    /// Their mean so far.
+pub enum Statistic {
+    /// The running mean.
     Mean,
-    /// The 90th percentile so far: nine of ten were no greater.
+    /// The running 90th percentile.
     P90,
-    /// Little's law, of response times: how many came in a second times how long they stayed. The series in `also` is
-    /// their arrivals, and is drawn as how many were there on average.
+    /// Little's law: arrival rate times mean response time. The additional series holds the arrivals and is
+    /// drawn as the mean number of requests in the system.
     Little,
-    /// A dot for each.
+    /// One dot per sample.
     Each,
-    /// How many there were, in short windows of time; across a dial, how many in all.
+    /// The number of samples per time window or, with a dial on the x-axis, in total.
     Count,
-    /// Which share of them is above a limit.
+    /// The fraction of samples above a threshold.
     Share,
-    /// The value itself, where the protocol has worked it out.
+    /// The value as reported by the protocol.
     Value,
-    /// No values, but the trace of the last request: for each node how long it had the question. `of` names the kinds
-    /// of messages by which one asks and answers: "Request Answer".
+    /// A trace of the latest request, with one span per node. In place of a metric, the chart names the
+    /// request and response message kinds, separated by a space.
     Spans,
 }
 
-/// What the chart goes across.
+/// The x-axis of a chart.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-pub enum Across {
+pub enum XAxis {
     #[default]
     Time,
-    /// The values of the step's dial: a dot for each that has been tried.
+    /// The values of the step's dial, with a dot for each value tried.
     Dial,
 }
 
 impl Chart {
-    /// The settings of the runs that stand beside the one on stage.
-    pub fn others(&self) -> impl Iterator<Item = (&str, Settings)> {
-        self.beside.iter().map(|(name, setting)| {
+    /// Returns the label and settings of each comparison run.
+    pub fn comparison_settings(&self) -> impl Iterator<Item = (&str, Settings)> {
+        self.comparisons.iter().map(|(name, setting)| {
             (name.as_str(), Settings { set: vec![setting.clone()], ..Settings::default() })
         })
     }

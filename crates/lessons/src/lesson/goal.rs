@@ -1,4 +1,4 @@
-//! What a learner must make true.
+//! Goals that the learner reaches by intervening in a run.
 
 use faultline_check::Bounds;
 use faultline_sim::Predicate;
@@ -7,91 +7,94 @@ use serde::{Deserialize, Serialize};
 use super::Settings;
 use crate::prose::Inline;
 
-/// Something that the learner must make true, by any route.
+/// A condition that the learner has to bring about, by any means.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Goal {
-    /// Stable short name, `kebab-case`, unique within the lesson.
+    /// A stable `kebab-case` identifier, unique within the lesson.
     pub id: String,
-    /// What must become true, in words.
+    /// The task as presented to the learner.
     pub text: Vec<Inline>,
-    /// What must become true.
+    /// The condition that completes the goal.
     pub predicate: Predicate,
-    /// The least that it takes.
+    /// The cost of an optimal solution.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub par: Option<Par>,
-    /// What is said to typical attempts that fail. The first that fits is said.
+    /// Common mistakes and their feedback. The first match is displayed.
+    #[serde(rename = "tries")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub tries: Vec<Try>,
-    /// From vague to explicit.
+    pub mistakes: Vec<Mistake>,
+    /// Hints, from vague to explicit.
     pub hints: Vec<Vec<Inline>>,
-    /// A script that reaches it from the step's stage.
+    /// A script that reaches the goal from the step's stage.
     pub solution: String,
-    /// A script that a learner might try and that does not reach it.
-    pub wrong: String,
-    /// What takes it out of reach of its solution: the missing rule, or a right clock. `None` for a goal
-    /// that is possible in the correct protocol, too.
+    /// A plausible script that doesn't reach the goal.
+    #[serde(rename = "wrong")]
+    pub wrong_path: String,
+    /// A fix that defeats the solution, or `None` if the goal is reachable in the correct protocol too.
+    #[serde(rename = "resists")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub resists: Option<Fix>,
-    /// The search that stands behind it.
+    pub fix: Option<Fix>,
+    /// The search that verifies par and the fix.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub search: Option<Searched>,
+    pub search: Option<GoalSearch>,
 }
 
-/// An attempt that failed.
+/// A common mistake and its feedback.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Try {
-    /// When it has failed so.
+pub struct Mistake {
+    /// The condition that detects the mistake.
     pub when: Predicate,
-    /// What it did, and what came of it.
-    pub says: Vec<Inline>,
-    /// A script that fails so, from the step's stage.
-    pub by: String,
+    /// The feedback for the learner.
+    #[serde(rename = "says")]
+    pub feedback: Vec<Inline>,
+    /// A script that makes the mistake, starting from the step's stage.
+    #[serde(rename = "by")]
+    pub script: String,
 }
 
-/// A search that stands behind a goal: the system as it is cannot be broken in fewer steps than par, and
-/// the mended one not at all, within these bounds.
+/// A bounded search that shows that no violation is shorter than par, and that the fixed system has none.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Searched {
-    /// The property that is broken or not.
+pub struct GoalSearch {
+    /// The ID of the property to violate.
     pub property: String,
-    /// A smaller system that shows the same, on top of the step's settings.
+    /// Overrides of the step's settings that shrink the state space.
     #[serde(default)]
     pub settings: Settings,
-    /// What is played first instead of the stage's `before`.
+    /// Replaces the stage's `before` script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
-    /// How far it goes; the requests stand in [`Searched::requests`].
+    /// The search bounds, except for the requests, which are in [`GoalSearch::requests`].
     #[serde(default)]
     pub bounds: Bounds,
-    /// What may be asked, as "P1: propose A".
+    /// The client requests that can be issued, such as "P1: propose A".
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub requests: Vec<String>,
-    /// How many states the mended system has within the bounds; `None` where no rule mends it.
+    /// The expected number of states of the fixed system, or `None` if the goal has no fix.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub states: Option<u32>,
 }
 
-/// What mends the system that a goal breaks.
+/// A fix for the flaw that a goal exploits.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Fix {
-    /// Settings on top of the step's.
+    /// Overrides of the step's settings.
     #[serde(default)]
     pub settings: Settings,
-    /// What is played first instead of the stage's `before`.
+    /// Replaces the stage's `before` script.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub before: Option<String>,
 }
 
-/// The least that a goal takes.
+/// The cost of an optimal solution to a goal, like par in golf.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Par {
-    /// Steps: deliveries, timers, invocations, crashes, restarts and local settings. Losing a message
-    /// costs none, for it is only never delivered.
+    /// The number of deliveries, timeouts, requests, crashes, restarts and other changes to a node. Dropping
+    /// a message is free, since it is equivalent to never delivering it.
     Steps(u32),
-    /// Messages dropped.
+    /// The number of dropped messages.
     Drops(u32),
-    /// Faults of any kind.
+    /// The number of faults of any kind.
     Faults(u32),
 }

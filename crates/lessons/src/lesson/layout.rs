@@ -1,99 +1,98 @@
-//! How the stage arranges the nodes: data that a lesson names, a learner chooses and a page remembers.
+//! Arrangements of nodes on the stage, set by a lesson or chosen by the learner.
 
+use faultline_i18n::tr;
 use faultline_model::{Cast, SortedSet};
 use serde::{Deserialize, Serialize};
 use thiserror::Error;
 
-/// How nodes are arranged. Those with parameters also stand for their usual arrangement when the
-/// list is empty.
+/// An arrangement of nodes. Variants that take a list fall back to a default arrangement if it is empty.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
 pub enum Layout {
-    /// Servers side by side, their clients outside.
+    /// Servers side by side, with their clients on the outside.
     Pair,
     /// Servers on a circle, clients outside it.
     #[default]
     Ring,
-    /// Servers one after the other, the first at the head.
+    /// Servers in a line, starting with the head.
     Chain,
     /// The first server in the middle, the others around it.
     Star,
     /// Servers in rows and columns.
     Grid,
-    /// Servers on a circle, each at the place to which its name hashes: a new one moves no other.
+    /// Servers on a circle, positioned by the hash of their names, so that adding one moves no others.
     HashRing,
-    /// Nodes that talk to each other stand close: a graph drawn by its forces.
+    /// A force-directed graph that keeps communicating nodes close together.
     Overlay,
-    /// Rows of nodes by name, top to bottom: `{tiers: [[C1], [S1, S2]]}`. Without rows, nodes that are for the same
-    /// stand together, clients on top.
+    /// Rows of nodes from top to bottom: `{tiers: [[C1], [S1, S2]]}`. By default, nodes are grouped by
+    /// function, with clients on top.
     Tiers(Vec<Vec<String>>),
-    /// Regions with their nodes: `{regions: [{name: Europe, nodes: [S1, S2]}]}`. Without regions,
-    /// servers are dealt to three.
+    /// Geographic regions: `{regions: [{name: Europe, nodes: [S1, S2]}]}`. By default, servers are spread
+    /// over three regions.
     Regions(Vec<Region>),
-    /// Every node at a place of its own: `{free: [{node: S1, x: 500, y: 100}]}`. Nodes that are not
-    /// named stand on the ring.
-    Free(Vec<Spot>),
+    /// Explicit positions: `{free: [{node: S1, x: 500, y: 100}]}`. Unlisted nodes are placed on the ring.
+    Free(Vec<NodePosition>),
 }
 
-/// A part of the map.
+/// A geographic group of nodes.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
 pub struct Region {
-    /// What it is called: "Europe".
+    /// The display name, such as "Europe".
     pub name: String,
-    /// The nodes in it, by name.
+    /// The names of the nodes in the region.
     pub nodes: Vec<String>,
-    /// Its place on the map, `[x, y]` in per cent from the left and from the top. Only which region is
-    /// farther west or north counts. Without it, regions stand in the order in which they are named.
+    /// The position as `[x, y]`, in percent from the top left. Only the relative order of regions matters.
+    /// Defaults to the order in which they are listed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub at: Option<[u8; 2]>,
 }
 
-/// A node's own place on the stage.
+/// An explicit position for a node.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Spot {
+pub struct NodePosition {
     /// The node's name.
     pub node: String,
-    /// How far from the left edge, in thousandths of the width.
+    /// The distance from the left edge, in thousandths of the width.
     pub x: u16,
-    /// How far from the top, in thousandths of the height.
+    /// The distance from the top edge, in thousandths of the height.
     pub y: u16,
 }
 
-/// What is wrong with a layout's parameters, and what would be right.
+/// An error in a layout's parameters.
 #[derive(Clone, Debug, PartialEq, Eq, Error)]
 pub enum LayoutError {
-    /// No node has that name.
-    #[error("`layout` speaks of `{name}`, and there is no such node: the nodes are {nodes}")]
-    Unknown {
-        /// The name.
+    /// The layout refers to a node that doesn't exist.
+    #[error("`layout` refers to unknown node `{name}`; expected one of: {nodes}")]
+    UnknownNode {
+        /// The unknown name.
         name: String,
-        /// The first of those that exist.
+        /// The first few valid names, separated by commas.
         nodes: String,
     },
-    /// A node would stand in two places.
-    #[error("`layout` puts `{0}` in two places: name every node once")]
-    Twice(String),
-    /// A server would stand nowhere.
-    #[error("`layout` has no place for `{0}`: name every server in a tier or region")]
-    Nowhere(String),
-    /// A tier or region without nodes.
-    #[error("`layout` has an empty {0}: name at least one node in it, or leave it out")]
+    /// A node is listed more than once.
+    #[error("`layout` lists `{0}` more than once")]
+    DuplicateNode(String),
+    /// A server is not listed.
+    #[error("`layout` is missing `{0}`; every server must be in a tier or region")]
+    MissingServer(String),
+    /// A tier or region has no nodes.
+    #[error("`layout` has an empty {0}; add a node or remove it")]
     Empty(&'static str),
-    /// A place outside the stage.
+    /// A position is outside the stage.
     #[error("`layout` puts `{0}` outside the stage: {1}")]
-    Outside(String, &'static str),
+    OutOfBounds(String, &'static str),
 }
 
 /// The maximum number of names that an error lists.
-const NAMED: usize = 8;
+const MAX_LISTED_NAMES: usize = 8;
 
 impl Layout {
-    /// Every kind of layout with its usual parameters, in the order in which they are offered.
+    /// Returns every kind of layout with default parameters, in menu order.
     pub fn all() -> [Layout; 10] {
         [
             Layout::Pair,
@@ -109,8 +108,8 @@ impl Layout {
         ]
     }
 
-    /// Its name in addresses and choosers: "hash-ring".
-    pub fn word(&self) -> &'static str {
+    /// Returns the identifier used in URLs and menus, such as "hash-ring".
+    pub fn slug(&self) -> &'static str {
         match self {
             Layout::Pair => "pair",
             Layout::Ring => "ring",
@@ -125,35 +124,34 @@ impl Layout {
         }
     }
 
-    /// What people call it.
+    /// Returns the translated display name.
     pub fn label(&self) -> &'static str {
         match self {
-            Layout::Pair => "Pair",
-            Layout::Ring => "Ring",
-            Layout::Chain => "Chain",
-            Layout::Star => "Star",
-            Layout::Grid => "Grid",
-            Layout::HashRing => "Hash ring",
-            Layout::Overlay => "Overlay graph",
-            Layout::Tiers(_) => "Tiers",
-            Layout::Regions(_) => "Regions",
-            Layout::Free(_) => "Free",
+            Layout::Pair => tr!("Pair"),
+            Layout::Ring => tr!("Ring"),
+            Layout::Chain => tr!("Chain"),
+            Layout::Star => tr!("Star"),
+            Layout::Grid => tr!("Grid"),
+            Layout::HashRing => tr!("Hash ring"),
+            Layout::Overlay => tr!("Overlay graph"),
+            Layout::Tiers(_) => tr!("Tiers"),
+            Layout::Regions(_) => tr!("Regions"),
+            Layout::Free(_) => tr!("Free"),
         }
     }
 
-    /// The layout of that [`Layout::word`] with its usual parameters.
-    pub fn named(word: &str) -> Option<Layout> {
-        Layout::all().into_iter().find(|layout| layout.word() == word)
+    /// Returns the layout with the given [`Layout::slug`] and default parameters.
+    pub fn from_slug(slug: &str) -> Option<Layout> {
+        Layout::all().into_iter().find(|layout| layout.slug() == slug)
     }
 
-    /// Whether its parameters fit the nodes that there are.
+    /// Validates the layout's parameters against `cast`.
     ///
     /// # Errors
     ///
-    /// The first name that is unknown, doubled or missing, the first empty group, the first place
-    /// outside the stage.
+    /// Returns the first unknown, duplicate or missing node, empty group, or out-of-bounds position.
     pub fn check(&self, cast: &Cast) -> Result<(), LayoutError> {
-        let (names, whole): (Vec<&String>, bool) = match self {
+        let (names, must_list_all): (Vec<&String>, bool) = match self {
             Layout::Tiers(tiers) => {
                 if tiers.iter().any(Vec::is_empty) {
                     return Err(LayoutError::Empty("tier"));
@@ -164,32 +162,38 @@ impl Layout {
                 regions.iter().try_for_each(Region::check)?;
                 (regions.iter().flat_map(|region| &region.nodes).collect(), !regions.is_empty())
             }
-            Layout::Free(spots) => {
-                if let Some(spot) = spots.iter().find(|spot| spot.x > 1_000 || spot.y > 1_000) {
-                    return Err(LayoutError::Outside(spot.node.clone(), "x and y lie between 0 and 1000"));
+            Layout::Free(positions) => {
+                if let Some(position) =
+                    positions.iter().find(|position| position.x > 1_000 || position.y > 1_000)
+                {
+                    return Err(LayoutError::OutOfBounds(
+                        position.node.clone(),
+                        "x and y must be between 0 and 1000",
+                    ));
                 }
-                (spots.iter().map(|spot| &spot.node).collect(), false)
+                (positions.iter().map(|position| &position.node).collect(), false)
             }
             _ => (vec![], false),
         };
         let mut seen = SortedSet::new();
         for name in names {
             if cast.find(name).is_none() {
-                let nodes: Vec<&str> = cast.iter().take(NAMED).map(|(_, member)| &*member.name).collect();
-                let more = if cast.len() > NAMED { ", …" } else { "" };
-                return Err(LayoutError::Unknown {
+                let nodes: Vec<&str> =
+                    cast.iter().take(MAX_LISTED_NAMES).map(|(_, member)| &*member.name).collect();
+                let ellipsis = if cast.len() > MAX_LISTED_NAMES { ", …" } else { "" };
+                return Err(LayoutError::UnknownNode {
                     name: name.clone(),
-                    nodes: format!("{}{more}", nodes.join(", ")),
+                    nodes: format!("{}{ellipsis}", nodes.join(", ")),
                 });
             }
             if !seen.insert(name.as_str()) {
-                return Err(LayoutError::Twice(name.clone()));
+                return Err(LayoutError::DuplicateNode(name.clone()));
             }
         }
         let missing =
             cast.of_kind(faultline_model::Kind::Server).find(|&node| !seen.contains(cast.name(node)));
         match missing {
-            Some(node) if whole => Err(LayoutError::Nowhere(cast.name(node).to_owned())),
+            Some(node) if must_list_all => Err(LayoutError::MissingServer(cast.name(node).to_owned())),
             _ => Ok(()),
         }
     }
@@ -201,9 +205,10 @@ impl Region {
             return Err(LayoutError::Empty("region"));
         }
         match self.at {
-            Some([x, y]) if x > 100 || y > 100 => {
-                Err(LayoutError::Outside(self.name.clone(), "`at` is [x, y] in per cent, each from 0 to 100"))
-            }
+            Some([x, y]) if x > 100 || y > 100 => Err(LayoutError::OutOfBounds(
+                self.name.clone(),
+                "`at` must be [x, y] in percent, each from 0 to 100",
+            )),
             _ => Ok(()),
         }
     }
@@ -222,34 +227,34 @@ mod tests {
     }
 
     #[test]
-    fn every_layout_is_found_by_its_word_and_fits_any_cast() {
+    fn default_layouts_round_trip_and_validate() {
         let cast = Cast::servers_and_clients(3, 1);
         for layout in Layout::all() {
-            assert_eq!(Layout::named(layout.word()), Some(layout.clone()));
+            assert_eq!(Layout::from_slug(layout.slug()), Some(layout.clone()));
             assert_eq!(layout.check(&cast), Ok(()));
             let json = serde_json::to_string(&layout).unwrap();
             assert_eq!(serde_json::from_str::<Layout>(&json).unwrap(), layout);
         }
         assert_eq!(serde_json::to_string(&Layout::HashRing).unwrap(), "\"hash-ring\"");
-        assert_eq!(Layout::named("circle"), None);
+        assert_eq!(Layout::from_slug("circle"), None);
     }
 
     #[test]
-    fn what_is_wrong_with_parameters_is_said() {
+    fn rejects_invalid_parameters() {
         let cast = Cast::servers_and_clients(3, 1);
         assert_eq!(tiers(&[&["C1"], &["S1", "S2", "S3"]]).check(&cast), Ok(()));
         assert_eq!(tiers(&[&["S1", "S2", "S3"]]).check(&cast), Ok(()), "clients may be left out");
-        for (layout, words) in [
-            (tiers(&[&["S1", "S2"]]), "no place for `S3`"),
-            (tiers(&[&["S1", "S2", "S3"], &["S1"]]), "`S1` in two places"),
-            (tiers(&[&["S1", "S9"]]), "no such node: the nodes are S1, S2, S3, C1"),
+        for (layout, expected) in [
+            (tiers(&[&["S1", "S2"]]), "is missing `S3`"),
+            (tiers(&[&["S1", "S2", "S3"], &["S1"]]), "`S1` more than once"),
+            (tiers(&[&["S1", "S9"]]), "unknown node `S9`; expected one of: S1, S2, S3, C1"),
             (tiers(&[&["S1", "S2", "S3"], &[]]), "empty tier"),
             (Layout::Regions(vec![region("Asia", &[], None)]), "empty region"),
-            (Layout::Regions(vec![region("Asia", &["S1", "S2", "S3"], Some([3, 101]))]), "per cent"),
-            (Layout::Free(vec![Spot { node: "S1".into(), x: 0, y: 1_001 }]), "between 0 and 1000"),
+            (Layout::Regions(vec![region("Asia", &["S1", "S2", "S3"], Some([3, 101]))]), "percent"),
+            (Layout::Free(vec![NodePosition { node: "S1".into(), x: 0, y: 1_001 }]), "between 0 and 1000"),
         ] {
             let error = layout.check(&cast).unwrap_err().to_string();
-            assert!(error.contains(words), "{error}");
+            assert!(error.contains(expected), "{error}");
         }
     }
 }

@@ -1,10 +1,10 @@
-//! Things to be paired with what comes of them, each pair a run.
+//! Matching exercises, in which the learner pairs causes with effects.
 
 use faultline_model::sort_by_key;
 use serde::{Deserialize, Serialize};
 
 use super::Trial;
-use crate::prose::{Inline, plain};
+use crate::prose::{Inline, plain_text};
 
 /// The minimum number of pairs in a matching.
 pub const MIN_PAIRS: usize = 3;
@@ -13,36 +13,34 @@ pub const MAX_PAIRS: usize = 8;
 /// The maximum number of words on either side of a pair.
 pub const MAX_PAIR_WORDS: usize = 10;
 
-/// A prediction of another kind: what is done is paired with what comes of it, and locked with a confidence
-/// before the step's run starts.
+/// A prediction in which the learner pairs each cause with its effect before the step's run starts.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Matching {
     pub question: Vec<Inline>,
-    /// What belongs together, in the order of its causes.
+    /// The correct pairs, in the order in which the causes are displayed.
     pub pairs: Vec<Pair>,
 }
 
-/// What is done, and what comes of it.
+/// A cause and its effect.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Pair {
-    /// What is done.
     pub cause: Vec<Inline>,
-    /// What comes of it.
     pub effect: Vec<Inline>,
-    /// What is said of the two once the answer is known.
+    /// The explanation displayed after the learner answers.
     pub feedback: Vec<Inline>,
-    /// The cause as a run. It starts like the lesson, whatever the step's own stage is: all causes begin alike.
+    /// A run that demonstrates the cause. It starts from the lesson's settings and ignores the step's stage.
     pub run: Trial,
-    /// The effect: lines of `expect`. All pass at the end of this pair's run, and one of them fails at the
-    /// end of every other pair's.
-    pub shows: String,
+    /// The effect as `expect` lines. All pass after this pair's run, and at least one fails after every other
+    /// pair's run.
+    #[serde(rename = "shows")]
+    pub expectations: String,
 }
 
 impl Matching {
-    /// In which order the effects are offered: by their words, which gives nothing away.
-    pub fn offered(&self) -> Vec<usize> {
+    /// Returns the display order of the effects: alphabetical, or reversed if that would reveal the solution.
+    pub fn effect_order(&self) -> Vec<usize> {
         let mut order: Vec<usize> = (0..self.pairs.len()).collect();
-        sort_by_key(&mut order, |&index| plain(&self.pairs[index].effect).to_lowercase());
+        sort_by_key(&mut order, |&index| plain_text(&self.pairs[index].effect).to_lowercase());
         if order.is_sorted() {
             order.reverse();
         }

@@ -1,4 +1,4 @@
-//! Runs that are played before the learner's eyes, and what the picture says in them.
+//! Scripted runs, their annotations, and dials.
 
 use std::fmt;
 use std::str::FromStr;
@@ -9,172 +9,182 @@ use serde::{Deserialize, Serialize};
 use super::{Setting, Settings, Step};
 use crate::prose::Inline;
 
-/// What the picture says, where and when.
+/// An annotation that appears on the stage during a run.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Note {
-    pub at: NotePlace,
-    /// It appears at the first event after which this is so.
+    #[serde(rename = "at")]
+    pub anchor: NoteAnchor,
+    /// The condition that triggers the note.
     pub when: Predicate,
-    /// At most [`Note::MAX_WORDS`] words. Without any it takes away the note that stands there.
-    pub says: String,
+    /// At most [`Note::MAX_WORDS`] words. Empty text clears the current note at this anchor.
+    #[serde(rename = "says")]
+    pub text: String,
 }
 
 impl Note {
-    /// What can be read while a picture waits.
+    /// The maximum length of a note. Playback pauses while the learner reads it.
     pub const MAX_WORDS: usize = 8;
 }
 
-/// Where a note stands: at a node, or on the way between two.
+/// The node or link that a note is attached to.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(try_from = "String", into = "String")]
-pub enum NotePlace {
-    /// At a node, by its name.
+pub enum NoteAnchor {
+    /// A node, by name.
     Node(String),
-    /// Between two nodes, by their names: `A->B`.
-    Way(String, String),
+    /// The link between two named nodes, written `A->B`.
+    Link(String, String),
 }
 
-impl FromStr for NotePlace {
+impl FromStr for NoteAnchor {
     type Err = String;
 
-    fn from_str(text: &str) -> Result<NotePlace, String> {
+    fn from_str(text: &str) -> Result<NoteAnchor, String> {
         let name = |text: &str| {
             let name = text.trim();
-            let wrong = || "a note stands at a node or between two: `B` or `A->B`".to_owned();
-            if name.is_empty() { Err(wrong()) } else { Ok(name.to_owned()) }
+            let error = || "expected a node or a link, such as `B` or `A->B`".to_owned();
+            if name.is_empty() { Err(error()) } else { Ok(name.to_owned()) }
         };
         match text.split_once("->") {
-            Some((from, to)) => Ok(NotePlace::Way(name(from)?, name(to)?)),
-            None => Ok(NotePlace::Node(name(text)?)),
+            Some((from, to)) => Ok(NoteAnchor::Link(name(from)?, name(to)?)),
+            None => Ok(NoteAnchor::Node(name(text)?)),
         }
     }
 }
 
-impl TryFrom<String> for NotePlace {
+impl TryFrom<String> for NoteAnchor {
     type Error = String;
-    fn try_from(text: String) -> Result<NotePlace, String> {
+    fn try_from(text: String) -> Result<NoteAnchor, String> {
         text.parse()
     }
 }
 
-impl From<NotePlace> for String {
-    fn from(place: NotePlace) -> String {
-        place.to_string()
+impl From<NoteAnchor> for String {
+    fn from(anchor: NoteAnchor) -> String {
+        anchor.to_string()
     }
 }
 
-impl fmt::Display for NotePlace {
+impl fmt::Display for NoteAnchor {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
         match self {
-            NotePlace::Node(name) => f.write_str(name),
-            NotePlace::Way(from, to) => write!(f, "{from}->{to}"),
+            NoteAnchor::Node(name) => f.write_str(name),
+            NoteAnchor::Link(from, to) => write!(f, "{from}->{to}"),
         }
     }
 }
 
 impl Step {
-    /// How many runs a learner can make of it: its own and those that follow, or one at each value of its dial; and
-    /// last the attempt at its goals.
-    pub fn runs(&self) -> usize {
-        let own = if self.plays() { 1 + self.again.len() } else { 0 };
-        self.dial.as_ref().map_or(own, |dial| dial.values.len()) + usize::from(!self.goals.is_empty())
+    /// Returns the number of runs in the step: the scripted runs or one per dial value, followed by the
+    /// learner's attempt if the step has goals.
+    pub fn run_count(&self) -> usize {
+        let scripted = if self.has_script() { 1 + self.follow_ups.len() } else { 0 };
+        self.dial.as_ref().map_or(scripted, |dial| dial.values.len()) + usize::from(!self.goals.is_empty())
     }
 }
 
-/// A run that is played by itself, from its beginning to its end.
+/// A scripted run that plays automatically from start to finish.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Scene {
-    /// What is said as it begins.
-    pub about: Vec<Inline>,
-    /// What differs from the step's settings.
+    /// The caption displayed when the run starts.
+    #[serde(rename = "about")]
+    pub caption: Vec<Inline>,
+    /// Overrides of the step's settings.
     pub settings: Settings,
-    /// Played at once.
+    /// A setup script that runs without animation.
+    #[serde(rename = "before")]
     #[serde(skip_serializing_if = "String::is_empty")]
-    pub before: String,
-    /// Played before the learner's eyes.
+    pub setup: String,
+    /// The script that the learner watches.
     pub script: String,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<Note>,
 }
 
-/// One thing that the learner turns; the run is played anew at each value.
+/// A parameter that the learner adjusts. The run is replayed for each value.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Dial {
-    /// What is turned, for people.
     pub label: String,
-    /// The values: what each is called, and what stands in the run for it. It begins at the first.
+    /// The dial's values, starting with the initial one. Here [`Setting::knob`] holds the value's label on
+    /// the dial rather than a knob name, and [`Setting::value`] holds the text to substitute.
     pub values: Vec<Setting>,
-    /// What a second dial turns, and how many values it has. [`Dial::values`] then has every pair, named with
-    /// [`Dial::AND`] between both; the second one changes first.
+    /// The label and value count of a second dial. If set, [`Dial::values`] lists every combination, with
+    /// labels joined by [`Dial::SEPARATOR`] and the second dial varying fastest.
+    #[serde(rename = "second")]
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub second: Option<(String, usize)>,
-    /// The run, with [`Dial::MARK`] where the value goes.
+    pub second_dial: Option<(String, usize)>,
+    /// The run, with [`Dial::PLACEHOLDER`] in place of the value.
     pub scene: Scene,
-    /// The value does what is asked for if this is so at the run's end.
+    /// The condition that must hold at the end of the run for a value to be correct.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub goal: Option<Predicate>,
-    /// What a button says that is right: that no value does it. Empty where one does.
+    /// The label of the "no solution" button. Empty if a solution exists.
+    #[serde(rename = "none")]
     #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub none: String,
-    /// Whether each value is a button: they have no order, and none is chosen at first.
+    pub no_solution_label: String,
+    /// Whether the values are unordered buttons, with none selected initially.
     #[serde(default)]
     pub buttons: bool,
-    /// What is said where a value, by its name, does not do what is asked.
+    /// Feedback for incorrect values. [`Setting::knob`] holds the value's label on the dial, and
+    /// [`Setting::value`] holds the feedback.
+    #[serde(rename = "says")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub says: Vec<Setting>,
+    pub feedback: Vec<Setting>,
 }
 
 impl Dial {
-    /// Where the value goes.
-    pub const MARK: char = '$';
-    /// What stands between the names of two dials' values.
-    pub const AND: &str = " & ";
+    /// The character that is replaced by the dial's value.
+    pub const PLACEHOLDER: char = '$';
+    /// The separator between the labels of two dials.
+    pub const SEPARATOR: &str = " & ";
 
-    /// What is turned, by one dial or by both.
-    pub fn labels(&self) -> String {
-        let second = self.second.as_ref().map(|(label, _)| [Dial::AND, label].concat());
+    /// Returns the dial's label, joined with the second dial's if there is one.
+    pub fn combined_label(&self) -> String {
+        let second = self.second_dial.as_ref().map(|(label, _)| [Dial::SEPARATOR, label].concat());
         self.label.clone() + &second.unwrap_or_default()
     }
 
-    /// What is said to a value, by its number, that does not do what is asked.
-    pub fn said_to(&self, value: usize) -> Option<&str> {
-        let name = &self.values.get(value)?.knob;
-        self.says.iter().find(|says| says.knob == *name).map(|says| says.value.as_str())
+    /// Returns the feedback for the value at `index`, if any.
+    pub fn feedback_for(&self, index: usize) -> Option<&str> {
+        let name = &self.values.get(index)?.knob;
+        self.feedback.iter().find(|entry| entry.knob == *name).map(|entry| entry.value.as_str())
     }
 
-    /// The run at a value, by its number. Of a value of several words `$1` is the first, and so on.
-    pub fn at(&self, value: usize) -> Option<Scene> {
-        let value = &self.values.get(value)?.value;
-        let put = |text: &str| {
+    /// Returns the run for the value at `index`. `$` expands to the whole value, and `$1`, `$2`, … to its
+    /// words.
+    pub fn scene_at(&self, index: usize) -> Option<Scene> {
+        let value = &self.values.get(index)?.value;
+        let substitute = |text: &str| {
             let parts = value.split(' ').enumerate();
-            let each = |text: String, (number, part): (usize, &str)| {
-                text.replace(&format!("{}{}", Dial::MARK, number + 1), part)
+            let substitute_word = |text: String, (position, part): (usize, &str)| {
+                text.replace(&format!("{}{}", Dial::PLACEHOLDER, position + 1), part)
             };
-            parts.fold(text.to_owned(), each).replace(Dial::MARK, value)
+            parts.fold(text.to_owned(), substitute_word).replace(Dial::PLACEHOLDER, value)
         };
         let mut scene = self.scene.clone();
         for setting in &mut scene.settings.set {
-            setting.value = put(&setting.value);
+            setting.value = substitute(&setting.value);
         }
-        scene.before = put(&scene.before);
-        scene.script = put(&scene.script);
+        scene.setup = substitute(&scene.setup);
+        scene.script = substitute(&scene.script);
         Some(scene)
     }
 }
 
-/// The learner puts the operations of the step's run into an order that explains every answer, or says that none does.
+/// An exercise in which the learner linearizes the run's history or declares that impossible.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Ordering {
-    /// Whether there is such an order.
-    pub possible: bool,
+pub struct OrderingTask {
+    /// Whether the history is linearizable.
+    #[serde(rename = "possible")]
+    pub linearizable: bool,
 }
 
 /// A pane that a step opens beside the stage.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(rename_all = "kebab-case")]
-pub enum Shown {
+pub enum StepPane {
     /// The space-time diagram.
     Diagram,
 }

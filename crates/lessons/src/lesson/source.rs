@@ -1,40 +1,41 @@
-//! Where claims and numbers come from.
+//! Citations for a lesson's claims and numbers.
 
-pub use faultline_experiments::Mark;
+pub use faultline_experiments::Provenance;
 use serde::{Deserialize, Serialize};
 
 use crate::prose::Inline;
 
-/// One claim and where it comes from.
+/// A claim and its citation.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Source {
-    /// Authors, title, place, year.
+    /// The authors, title, venue and year.
     pub citation: String,
-    /// Section, figure or table.
+    /// The section, figure or table.
     pub section: String,
-    /// What it says there.
-    pub what: Vec<Inline>,
-    /// A number of it, if one is quoted.
+    /// The claim that the source supports.
+    #[serde(rename = "what")]
+    pub claim: Vec<Inline>,
+    /// A number quoted from the source.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub number: Option<Number>,
-    /// How it was verified.
-    pub status: Mark,
+    pub number: Option<QuotedNumber>,
+    /// The verification status of the claim.
+    pub status: Provenance,
 }
 
 impl Source {
-    /// Whether its claim was looked up. What is told from memory is further reading, without a mark.
-    pub fn is_read(&self) -> bool {
-        self.status != Mark::R
+    /// Returns `true` if the claim was verified. Unverified sources are listed as further reading.
+    pub fn is_verified(&self) -> bool {
+        self.status != Provenance::R
     }
 }
 
-/// A number from a source.
+/// A number quoted from a source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
 #[serde(deny_unknown_fields)]
-pub struct Number {
-    /// Which row of the project's table of reference numbers it is: "E2".
+pub struct QuotedNumber {
+    /// The ID of its row in the reference table, such as "E2".
     pub oracle: String,
-    /// The number as that row gives it: "287 ms".
+    /// The number exactly as it appears in that row, such as "287 ms".
     pub value: String,
 }

@@ -2,7 +2,7 @@
 
 use faultline_sim::Scenario;
 
-use super::{Runner, Screen};
+use super::{LessonRunner, Screen};
 
 impl Screen {
     /// Parses the `step` URL parameter: a step number starting at 1, or `end`.
@@ -22,7 +22,7 @@ impl Screen {
     }
 }
 
-impl Runner {
+impl LessonRunner {
     /// Moves to `screen`. Returns `false` and changes nothing if the lesson has no such step.
     ///
     /// Opening the end screen this way doesn't complete the lesson, so a link can't earn a pass.
@@ -30,9 +30,9 @@ impl Runner {
         match screen {
             _ if screen == self.screen => {}
             Screen::Step(step) if step >= self.lesson.steps.len() => return false,
-            Screen::Step(step) => self.show(step),
+            Screen::Step(step) => self.enter_step(step),
             Screen::End => {
-                self.show(self.lesson.story().len().saturating_sub(1));
+                self.enter_step(self.lesson.main_steps().len().saturating_sub(1));
                 self.screen = Screen::End;
             }
         }
@@ -43,11 +43,11 @@ impl Runner {
     ///
     /// This is the fallback for runs that don't name their step, such as exported files.
     pub fn open_step_of(&mut self, scenario: &Scenario) {
-        let mut candidates = std::iter::once(self.step()).chain(0..self.lesson.steps.len());
+        let mut candidates = std::iter::once(self.step_index()).chain(0..self.lesson.steps.len());
         if let Some(step) = candidates.find(|step| self.step_uses(*step, scenario))
-            && step != self.step()
+            && step != self.step_index()
         {
-            self.show(step);
+            self.enter_step(step);
         }
     }
 
@@ -55,9 +55,9 @@ impl Runner {
         let lesson = &self.lesson;
         let Some(step) = lesson.steps.get(index) else { return false };
         let matches = |settings| lesson.scenario(&settings) == *scenario;
-        let mut dial_scenes = (0..).map_while(|value| step.dial.as_ref()?.at(value));
+        let mut dial_scenes = (0..).map_while(|value| step.dial.as_ref()?.scene_at(value));
         matches(lesson.settings_at(index))
-            || step.again.iter().any(|scene| matches(lesson.begins(index, scene).0))
-            || dial_scenes.any(|scene| matches(lesson.begins(index, &scene).0))
+            || step.follow_ups.iter().any(|scene| matches(lesson.scene_setup(index, scene).0))
+            || dial_scenes.any(|scene| matches(lesson.scene_setup(index, &scene).0))
     }
 }

@@ -1,33 +1,33 @@
-use faultline_sim::{Amount, Predicate};
+use faultline_sim::{CountRange, Predicate};
 use proptest::prelude::*;
 
 use super::*;
 use crate::prose::Inline;
 use crate::{
-    Choice, Contrast, Dial, Goal, Layout, Note, NotePlace, Prediction, Question, QuestionKind, Scene,
-    Setting, Settings, Side, Stage, Trial, Try, Words,
+    Choice, Contrast, ContrastSide, Dial, Goal, Labels, Layout, Mistake, Note, NoteAnchor, Prediction,
+    Question, QuestionKind, Scene, Setting, Settings, Stage, Trial,
 };
 
 mod links;
-mod pairs;
+mod matching;
 mod scenes;
 mod trials;
-mod watching;
+mod watcher;
 
-fn text(words: &str) -> Vec<Inline> {
-    vec![Inline::Text(words.to_owned())]
+fn text(content: &str) -> Vec<Inline> {
+    vec![Inline::Text(content.to_owned())]
 }
 
-fn choice(words: &str, right: bool) -> Choice {
-    Choice { text: text(words), right, feedback: text("because"), belief: None }
+fn choice(label: &str, correct: bool) -> Choice {
+    Choice { text: text(label), correct, feedback: text("because"), belief: None }
 }
 
 fn leaders(count: u32) -> Predicate {
-    Predicate::Role { role: "leader".to_owned(), amount: Amount::exactly(count) }
+    Predicate::Role { role: "leader".to_owned(), amount: CountRange::exactly(count) }
 }
 
 fn crashes(count: u32) -> Predicate {
-    Predicate::Fault { verb: "crash".to_owned(), amount: Amount::exactly(count) }
+    Predicate::Fault { verb: "crash".to_owned(), amount: CountRange::exactly(count) }
 }
 
 fn goal(id: &str, predicate: Predicate) -> Goal {
@@ -36,11 +36,11 @@ fn goal(id: &str, predicate: Predicate) -> Goal {
         text: text(id),
         predicate,
         par: None,
-        tries: vec![],
+        mistakes: vec![],
         hints: vec![text("look closer"), text("do it")],
         solution: String::new(),
-        wrong: String::new(),
-        resists: None,
+        wrong_path: String::new(),
+        fix: None,
         search: None,
     }
 }
@@ -49,29 +49,29 @@ fn step(title: &str) -> Step {
     Step { title: title.to_owned(), ..Step::default() }
 }
 
-fn note(when: Predicate, says: &str) -> Note {
-    Note { at: NotePlace::Node("S1".to_owned()), when, says: says.to_owned() }
+fn note(when: Predicate, text: &str) -> Note {
+    Note { anchor: NoteAnchor::Node("S1".to_owned()), when, text: text.to_owned() }
 }
 
-/// Who leads? The cluster loses its leader, and then another one. That was it.
+/// Builds a three-step lesson: predict a Raft election, crash the leader, and read a summary.
 fn lesson() -> Lesson {
-    let ask = Prediction {
+    let prediction = Prediction {
         question: text("Who leads?"),
         options: vec![choice("S1", false), choice("One", true)],
         needs_all: false,
     };
     let first = Step {
         stage: Some(Stage { script: "run until leader\nrun 200ms".to_owned(), ..Stage::default() }),
-        prediction: Some(ask),
+        prediction: Some(prediction),
         until: Some(leaders(1)),
         notes: vec![note(leaders(1), "Two of three are enough.")],
         ..step("Ask")
     };
     let lost = Predicate::Then(vec![leaders(1), leaders(0), leaders(1)]);
     let mut lose = goal("lose", lost);
-    lose.tries = vec![
-        Try { when: crashes(3), says: text("Nobody is left to lead."), by: String::new() },
-        Try { when: crashes(2), says: text("One alone is no majority."), by: String::new() },
+    lose.mistakes = vec![
+        Mistake { when: crashes(3), feedback: text("Nobody is left to lead."), script: String::new() },
+        Mistake { when: crashes(2), feedback: text("One alone is no majority."), script: String::new() },
     ];
     let second = Step {
         stage: Some(Stage { before: "run until leader".to_owned(), ..Stage::default() }),
@@ -100,7 +100,7 @@ fn lesson() -> Lesson {
         seed: 7,
         set: vec![Setting { knob: "clients".to_owned(), value: "0".to_owned() }],
         layout: Layout::Ring,
-        words: Words::default(),
+        labels: Labels::default(),
         takeaway: String::new(),
         panels: vec![],
         palette: vec![],
@@ -113,195 +113,201 @@ fn lesson() -> Lesson {
     }
 }
 
-/// By how much the servers' patience differs. If all wait equally long, nobody ever leads.
-fn patience() -> Dial {
-    let value = |words: &str, value: &str| Setting { knob: words.to_owned(), value: value.to_owned() };
+/// Builds a dial for the maximum election timeout. With identical timeouts, no leader is ever elected.
+fn timeout_dial() -> Dial {
+    let value = |label: &str, value: &str| Setting { knob: label.to_owned(), value: value.to_owned() };
     let settings = Settings { set: vec![value("election-max", "$")], ..Settings::default() };
     Dial {
-        second: None,
+        second_dial: None,
         label: "Up to".to_owned(),
         values: vec![value("no longer", "150ms"), value("twice as long", "300ms")],
         scene: Scene { settings, script: "run 2s".to_owned(), ..Scene::default() },
         goal: Some(leaders(1)),
-        none: String::new(),
+        no_solution_label: String::new(),
         buttons: false,
-        says: vec![],
+        feedback: vec![],
     }
 }
 
-fn runner() -> Runner {
-    Runner::new(Arc::new(lesson()), LessonProgress::default())
+fn runner() -> LessonRunner {
+    LessonRunner::new(Arc::new(lesson()), LessonProgress::default())
 }
 
-/// A step that has everything that a step can have.
-fn with_all_parts() -> Runner {
+/// Returns a runner whose first step goes through every phase.
+fn runner_with_all_phases() -> LessonRunner {
     let mut lesson = lesson();
-    lesson.steps[0].dial = Some(patience());
+    lesson.steps[0].dial = Some(timeout_dial());
     lesson.steps[0].goals = std::mem::take(&mut lesson.steps[1].goals);
-    Runner::new(Arc::new(lesson), LessonProgress::default())
+    LessonRunner::new(Arc::new(lesson), LessonProgress::default())
 }
 
 #[test]
-fn a_class_that_answers_aloud_sees_what_comes_of_each_question() {
-    let mut runner = Runner::new(Arc::new(lesson()), LessonProgress::default());
-    assert_eq!(runner.phase(), Phase::Ask);
-    runner.ask_nobody();
-    assert_eq!((runner.phase(), runner.explained()), (Phase::Watch, false));
+fn skipping_predictions_still_plays_the_run() {
+    let mut runner = LessonRunner::new(Arc::new(lesson()), LessonProgress::default());
+    assert_eq!(runner.phase(), Phase::Predict);
+    runner.skip_predictions();
+    assert_eq!((runner.phase(), runner.shows_explanation()), (Phase::Watch, false));
     runner.finish(Phase::Watch);
-    assert!(runner.phase() > Phase::Watch && runner.explained());
-    assert!(runner.record().predictions.is_empty(), "nobody has answered");
+    assert!(runner.phase() > Phase::Watch && runner.shows_explanation());
+    assert!(runner.progress().predictions.is_empty(), "no answer is recorded");
 }
 
 #[test]
-fn an_answer_starts_the_run_and_stays() {
+fn first_prediction_starts_run_and_is_final() {
     let mut runner = runner();
-    assert_eq!((runner.phase(), runner.predict(9)), (Phase::Ask, None));
+    assert_eq!((runner.phase(), runner.predict(9)), (Phase::Predict, None));
     let first = runner.predict(0).unwrap();
-    assert_eq!((first.right, runner.phase()), (false, Phase::Watch));
+    assert_eq!((first.correct, runner.phase()), (false, Phase::Watch));
     assert_eq!(runner.predict(1), Some(first));
-    assert_eq!(runner.record().predictions, [first]);
+    assert_eq!(runner.progress().predictions, [first]);
 }
 
 #[test]
-fn a_step_asks_shows_is_turned_is_done_and_then_all_is_told() {
-    let mut runner = with_all_parts();
-    let mut seen = vec![(runner.phase().word(), runner.explained())];
+fn phases_advance_in_order() {
+    let mut runner = runner_with_all_phases();
+    let mut seen = vec![(runner.phase().as_str(), runner.shows_explanation())];
     runner.predict(1);
-    for phase in [Phase::Watch, Phase::Turn, Phase::Do] {
-        seen.push((runner.phase().word(), runner.explained()));
+    for phase in [Phase::Watch, Phase::Adjust, Phase::Solve] {
+        seen.push((runner.phase().as_str(), runner.shows_explanation()));
         assert_eq!(runner.phase(), phase);
         runner.finish(phase);
     }
-    seen.push((runner.phase().word(), runner.explained()));
+    seen.push((runner.phase().as_str(), runner.shows_explanation()));
     assert_eq!(seen, [("ask", false), ("watch", false), ("turn", true), ("do", true), ("told", true)]);
     runner.finish(Phase::Watch);
-    assert_eq!(runner.phase(), Phase::Told, "what is done stays done");
+    assert_eq!(runner.phase(), Phase::Done, "phases never go backward");
 }
 
 #[test]
-fn met_goals_finish_a_step_and_its_why_does_not_give_them_away() {
+fn explanation_is_hidden_until_all_goals_are_met() {
     let mut runner = runner();
-    runner.open_at(1);
-    assert_eq!((runner.phase(), runner.explained()), (Phase::Do, false));
-    runner.meet("lose", GoalCost { steps: 9, faults: 2 });
-    assert_eq!((runner.phase(), runner.explained()), (Phase::Do, false), "one goal is open");
-    runner.meet("crash-two", GoalCost { steps: 2, faults: 2 });
-    assert_eq!((runner.phase(), runner.explained()), (Phase::Told, true));
+    runner.go_to(1);
+    assert_eq!((runner.phase(), runner.shows_explanation()), (Phase::Solve, false));
+    runner.complete_goal("lose", GoalCost { steps: 9, faults: 2 });
+    assert_eq!((runner.phase(), runner.shows_explanation()), (Phase::Solve, false), "one goal remains");
+    runner.complete_goal("crash-two", GoalCost { steps: 2, faults: 2 });
+    assert_eq!((runner.phase(), runner.shows_explanation()), (Phase::Done, true));
 }
 
 #[test]
-fn nothing_refuses_to_go_on_and_reaching_the_end_completes() {
+fn skipping_to_the_end_completes_the_lesson() {
     let mut runner = runner();
     let screens: Vec<Screen> = (0..4).map(|_| runner.advance()).collect();
     assert_eq!(screens, [Screen::Step(1), Screen::Step(2), Screen::End, Screen::End]);
-    assert!(runner.record().completed);
-    assert_eq!((runner.back(), runner.phase()), (Screen::Step(2), Phase::Told));
-    assert_eq!((runner.back(), runner.phase()), (Screen::Step(1), Phase::Told), "its why can be read");
+    assert!(runner.progress().completed);
+    assert_eq!((runner.back(), runner.phase()), (Screen::Step(2), Phase::Done));
+    assert_eq!((runner.back(), runner.phase()), (Screen::Step(1), Phase::Done), "revisited steps are done");
     assert_eq!(
         (runner.back(), runner.phase()),
-        (Screen::Step(0), Phase::Ask),
-        "its question still comes first"
+        (Screen::Step(0), Phase::Predict),
+        "an unanswered prediction still comes first"
     );
     assert_eq!(runner.back(), Screen::Step(0));
-    runner.open_at(99);
+    runner.go_to(99);
     assert_eq!(runner.screen(), Screen::Step(2));
 }
 
 #[test]
-fn the_best_attempt_at_a_goal_is_kept() {
+fn keeps_lowest_goal_cost() {
     let mut runner = runner();
-    assert!(runner.meet("lose", GoalCost { steps: 9, faults: 2 }));
-    assert!(!runner.meet("lose", GoalCost { steps: 30, faults: 1 }));
-    assert!(!runner.meet("lose", GoalCost { steps: 40, faults: 3 }));
-    assert_eq!(runner.met("lose"), Some(GoalCost { steps: 30, faults: 1 }));
-    assert!(!runner.meet("no-such-goal", GoalCost { steps: 1, faults: 1 }));
+    assert!(runner.complete_goal("lose", GoalCost { steps: 9, faults: 2 }));
+    assert!(!runner.complete_goal("lose", GoalCost { steps: 30, faults: 1 }));
+    assert!(!runner.complete_goal("lose", GoalCost { steps: 40, faults: 3 }));
+    assert_eq!(runner.goal_cost("lose"), Some(GoalCost { steps: 30, faults: 1 }));
+    assert!(!runner.complete_goal("no-such-goal", GoalCost { steps: 1, faults: 1 }));
 }
 
 #[test]
-fn hints_come_one_rung_at_a_time_and_end() {
+fn reveals_hints_one_at_a_time() {
     let mut runner = runner();
-    let taken: Vec<usize> = (0..4).map(|_| runner.hint("lose")).collect();
-    assert_eq!(taken, [1, 2, 2, 2]);
-    assert_eq!((runner.hint("no-such-goal"), runner.hints("crash-two")), (0, 0));
+    let revealed: Vec<usize> = (0..4).map(|_| runner.reveal_hint("lose")).collect();
+    assert_eq!(revealed, [1, 2, 2, 2]);
+    assert_eq!((runner.reveal_hint("no-such-goal"), runner.revealed_hints("crash-two")), (0, 0));
 }
 
 #[test]
-fn an_answer_that_is_given_on_the_way_back_is_shown_like_any_other() {
+fn late_prediction_still_plays_the_run() {
     let mut runner = runner();
     runner.advance();
     runner.back();
-    assert_eq!(runner.phase(), Phase::Ask);
+    assert_eq!(runner.phase(), Phase::Predict);
     runner.predict(0);
     assert_eq!(runner.phase(), Phase::Watch);
     runner.finish(Phase::Watch);
-    assert_eq!(runner.phase(), Phase::Told);
+    assert_eq!(runner.phase(), Phase::Done);
 }
 
 #[test]
-fn the_first_answer_of_the_quiz_counts() {
+fn only_first_quiz_answer_counts() {
     let mut runner = runner();
-    assert_eq!((runner.answer(0, 7), runner.answer(7, 0)), (None, None));
-    assert_eq!((runner.answer(0, 1), runner.answer(0, 0)), (Some(false), Some(false)));
-    assert_eq!(runner.answered(0).map(|answered| answered.option), Some(1));
-    assert!(!runner.record().completed, "it stands behind the end");
+    assert_eq!((runner.answer_quiz(0, 7), runner.answer_quiz(7, 0)), (None, None));
+    assert_eq!((runner.answer_quiz(0, 1), runner.answer_quiz(0, 0)), (Some(false), Some(false)));
+    assert_eq!(runner.quiz_answer(0).map(|answer| answer.option), Some(1));
+    assert!(!runner.progress().completed, "the quiz doesn't complete the lesson");
 }
 
 #[test]
-fn the_score_is_the_share_of_answers_and_goals() {
+fn score_counts_predictions_and_goals() {
     let mut runner = runner();
     assert!(runner.score().abs() < f64::EPSILON);
     runner.predict(1);
-    runner.meet("lose", GoalCost { steps: 9, faults: 2 });
+    runner.complete_goal("lose", GoalCost { steps: 9, faults: 2 });
     assert!((runner.score() - 2.0 / 3.0).abs() < 1e-9);
-    runner.meet("crash-two", GoalCost { steps: 9, faults: 2 });
+    runner.complete_goal("crash-two", GoalCost { steps: 9, faults: 2 });
     assert!((runner.score() - 1.0).abs() < f64::EPSILON);
 }
 
 #[test]
-fn a_record_survives_and_one_of_another_edition_is_used_as_far_as_it_fits() {
+fn resumes_progress_and_drops_stale_entries() {
     let mut runner = runner();
     runner.predict(0);
     runner.advance();
-    let again = Runner::new(Arc::new(lesson()), runner.record().clone());
-    assert_eq!((again.screen(), again.record()), (Screen::Step(1), runner.record()));
-    let mut odd = runner.record().clone();
-    odd.step = 900;
-    odd.reached = 3;
-    odd.predictions.push(Predicted { step: 7, option: 0, right: true });
-    odd.quiz.push(Answered { question: 44, option: 0, right: true });
-    odd.goals.insert("gone".to_owned(), GoalCost { steps: 1, faults: 0 });
-    let fitted = Runner::new(Arc::new(lesson()), odd);
-    assert_eq!(fitted.screen(), Screen::Step(2));
+    let resumed = LessonRunner::new(Arc::new(lesson()), runner.progress().clone());
+    assert_eq!((resumed.screen(), resumed.progress()), (Screen::Step(1), runner.progress()));
+    let mut stale = runner.progress().clone();
+    stale.step = 900;
+    stale.reached = 3;
+    stale.predictions.push(PredictionAnswer { step: 7, option: 0, correct: true });
+    stale.quiz.push(QuizAnswer { question: 44, option: 0, correct: true });
+    stale.goals.insert("gone".to_owned(), GoalCost { steps: 1, faults: 0 });
+    let repaired = LessonRunner::new(Arc::new(lesson()), stale);
+    assert_eq!(repaired.screen(), Screen::Step(2));
     assert_eq!(
-        (fitted.record().predictions.len(), fitted.record().quiz.len(), fitted.record().goals.len()),
+        (
+            repaired.progress().predictions.len(),
+            repaired.progress().quiz.len(),
+            repaired.progress().goals.len()
+        ),
         (1, 0, 0)
     );
 }
 
 #[test]
-fn a_lesson_without_steps_or_quiz_neither_panics_nor_traps() {
-    let mut runner =
-        Runner::new(Arc::new(Lesson { steps: vec![], quiz: vec![], ..lesson() }), LessonProgress::default());
-    assert_eq!((runner.phase(), runner.predict(0)), (Phase::Told, None));
+fn handles_empty_lesson() {
+    let mut runner = LessonRunner::new(
+        Arc::new(Lesson { steps: vec![], quiz: vec![], ..lesson() }),
+        LessonProgress::default(),
+    );
+    assert_eq!((runner.phase(), runner.predict(0)), (Phase::Done, None));
     assert_eq!(runner.advance(), Screen::End);
     assert_eq!(runner.back(), Screen::Step(0));
-    runner.open_at(5);
+    runner.go_to(5);
 }
 
 proptest! {
-    /// Whatever a learner does in whatever order: within a visit a step never waits for something again, and
-    /// it is always one tap to the next screen.
+    /// For any sequence of actions, the phase never goes backward within a visit to a step, and `advance`
+    /// always moves to the next screen.
     #[test]
-    fn a_step_only_goes_forward(deeds in prop::collection::vec((0u8..7, 0usize..4), 0..40)) {
-        let mut runner = with_all_parts();
-        for (deed, which) in deeds {
+    fn phase_never_goes_backward(actions in prop::collection::vec((0u8..7, 0usize..4), 0..40)) {
+        let mut runner = runner_with_all_phases();
+        for (action, index) in actions {
             let (screen, phase) = (runner.screen(), runner.phase());
-            match deed {
-                0 => drop(runner.predict(which)),
-                1 => runner.finish([Phase::Ask, Phase::Watch, Phase::Turn, Phase::Do][which]),
-                2 => drop(runner.meet(["lose", "crash-two", "none", ""][which], GoalCost { steps: 1, faults: 1 })),
-                3 => drop(runner.hint("lose")),
-                4 => runner.fail(),
+            match action {
+                0 => drop(runner.predict(index)),
+                1 => runner.finish([Phase::Predict, Phase::Watch, Phase::Adjust, Phase::Solve][index]),
+                2 => drop(runner.complete_goal(["lose", "crash-two", "none", ""][index], GoalCost { steps: 1, faults: 1 })),
+                3 => drop(runner.reveal_hint("lose")),
+                4 => runner.record_failure(),
                 5 => drop(runner.back()),
                 _ => {
                     let next = match screen {
@@ -311,7 +317,7 @@ proptest! {
                     prop_assert_eq!(runner.advance(), next);
                 }
             }
-            prop_assert!(deed > 4 || runner.phase() >= phase, "{:?} after {:?}", runner.phase(), phase);
+            prop_assert!(action > 4 || runner.phase() >= phase, "{:?} after {:?}", runner.phase(), phase);
         }
     }
 }

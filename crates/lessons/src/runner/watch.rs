@@ -1,195 +1,203 @@
-//! What is waited for while a run goes on: its outcome, its notes, the step's goals, and attempts that fail.
+//! Monitors a run for its outcome, notes, goals and common mistakes.
 //!
-//! Told every event in order. When the learner went back and took another way, the sequences within
-//! goals are followed again from where the attempt began.
+//! Predicates can describe sequences of events, so they have to see every event in order. After a seek or a
+//! switch to another branch, the watcher replays the run from the start of the attempt.
 
 use faultline_sim::{ActionCounts, AnyWorld, Event, Moment, Predicate, Progress, Timeline};
 
 use crate::{Goal, GoalCost, Note};
 
-/// One predicate that is being watched.
+/// A predicate that fires when it changes from false to true.
 #[derive(Clone, Debug)]
-struct Watched {
+struct Trigger {
     predicate: Predicate,
     progress: Progress,
     held: bool,
 }
 
-impl Watched {
-    fn new(predicate: &Predicate) -> Watched {
-        Watched { progress: Progress::new(predicate), predicate: predicate.clone(), held: false }
+impl Trigger {
+    fn new(predicate: &Predicate) -> Trigger {
+        Trigger { progress: Progress::new(predicate), predicate: predicate.clone(), held: false }
     }
 
-    fn restart(&mut self) {
+    fn reset(&mut self) {
         self.progress = Progress::new(&self.predicate);
         self.held = false;
     }
 
-    /// Takes note of a moment; true when it became true there.
+    /// Evaluates the predicate at `moment`. Returns `true` if it just became true.
     fn observe(&mut self, moment: &Moment<'_>) -> bool {
         self.progress.observe(&self.predicate, moment);
-        let holds = self.predicate.met(moment, &self.progress);
-        let became = holds && !self.held;
+        let holds = self.predicate.is_met(moment, &self.progress);
+        let fired = holds && !self.held;
         self.held = holds;
-        became
+        fired
     }
 }
 
-/// What was seen at an event.
+/// The triggers that fired at an event.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct WatchReport {
-    /// Whether the run has reached its outcome.
+    /// Whether the run just reached its outcome.
     pub outcome: bool,
-    /// Notes that appear now, by their numbers.
+    /// The indexes of the notes to display.
     pub notes: Vec<usize>,
-    /// Goals that became true, by id, and what the attempt has cost.
+    /// The ID and cost of each goal that was just met.
     pub goals: Vec<(String, GoalCost)>,
-    /// Attempts that have failed now: the goal's number and that of its try.
-    pub tries: Vec<(usize, usize)>,
+    /// The goal index and mistake index of each mistake that was just made.
+    pub mistakes: Vec<(usize, usize)>,
 }
 
-/// The watch over one run.
+/// A monitor for one run.
 #[derive(Clone, Debug)]
-pub struct Watch {
-    outcome: Option<Watched>,
-    notes: Vec<Watched>,
-    goals: Vec<(String, Watched)>,
-    tries: Vec<(usize, usize, Watched)>,
-    /// After how many events the attempt began.
-    mark: u32,
-    /// The last event that was observed; the next one continues it.
-    last: u32,
-    /// That event itself, to recognise another branch by.
+pub struct Watcher {
+    outcome: Option<Trigger>,
+    notes: Vec<Trigger>,
+    goals: Vec<(String, Trigger)>,
+    mistakes: Vec<(usize, usize, Trigger)>,
+    /// The cursor position at which the attempt started.
+    start: u32,
+    /// The cursor position of the last observation.
+    last_cursor: u32,
+    /// The event at `last_cursor`, used to detect a switch to another branch.
     last_event: Option<Event>,
 }
 
-impl Watch {
-    /// Watches a run from where `timeline` stands: the start of the attempt.
-    pub fn over(until: Option<&Predicate>, notes: &[Note], goals: &[Goal], timeline: &Timeline) -> Watch {
-        let tries = goals.iter().enumerate().flat_map(|(goal, content)| {
-            let tries = content.tries.iter().enumerate();
-            tries.map(move |(number, failed)| (goal, number, Watched::new(&failed.when)))
+impl Watcher {
+    /// Starts watching an attempt at the timeline's cursor.
+    pub fn new(until: Option<&Predicate>, notes: &[Note], goals: &[Goal], timeline: &Timeline) -> Watcher {
+        let mistakes = goals.iter().enumerate().flat_map(|(goal_index, goal)| {
+            let mistakes = goal.mistakes.iter().enumerate();
+            mistakes.map(move |(index, mistake)| (goal_index, index, Trigger::new(&mistake.when)))
         });
-        let mut watch = Watch {
-            outcome: until.map(Watched::new),
-            notes: notes.iter().map(|note| Watched::new(&note.when)).collect(),
-            goals: goals.iter().map(|goal| (goal.id.clone(), Watched::new(&goal.predicate))).collect(),
-            tries: tries.collect(),
-            mark: timeline.cursor(),
-            last: timeline.cursor(),
+        let mut watcher = Watcher {
+            outcome: until.map(Trigger::new),
+            notes: notes.iter().map(|note| Trigger::new(&note.when)).collect(),
+            goals: goals.iter().map(|goal| (goal.id.clone(), Trigger::new(&goal.predicate))).collect(),
+            mistakes: mistakes.collect(),
+            start: timeline.cursor(),
+            last_cursor: timeline.cursor(),
             last_event: None,
         };
-        watch.settle(timeline);
-        watch.look(timeline.world(), timeline);
-        watch
+        watcher.save_position(timeline);
+        watcher.evaluate(timeline.world(), timeline);
+        watcher
     }
 
-    /// After how many events the attempt began.
-    pub fn mark(&self) -> u32 {
-        self.mark
+    /// Returns the cursor position at which the attempt started.
+    pub fn start(&self) -> u32 {
+        self.start
     }
 
-    /// How far a goal's sequences have come, for [`Predicate::truth`].
+    /// Returns the progress of a goal's event sequences, for [`Predicate::truth`].
     pub fn progress(&self, goal: &str) -> Option<&Progress> {
-        self.goals.iter().find(|(id, _)| id == goal).map(|(_, watched)| &watched.progress)
+        self.goals.iter().find(|(id, _)| id == goal).map(|(_, trigger)| &trigger.progress)
     }
 
-    /// Takes note of the event at the cursor.
+    /// Processes the event at the cursor and reports the triggers that fired.
     pub fn observe(&mut self, timeline: &Timeline) -> WatchReport {
         let cursor = timeline.cursor();
-        if cursor <= self.mark {
-            // Back where the attempt began: what is so there has not come about in it.
-            self.restart();
-            self.settle(timeline);
-            self.look(timeline.world(), timeline);
+        if cursor <= self.start {
+            // Back at the start. Conditions that already hold here must not fire.
+            self.reset();
+            self.save_position(timeline);
+            self.evaluate(timeline.world(), timeline);
             return WatchReport::default();
         }
-        let before = cursor.checked_sub(2).and_then(|index| timeline.events().get(index as usize)).copied();
-        let continues = cursor == self.last + 1 && (self.last == self.mark || before == self.last_event);
-        let mut passed = WatchReport::default();
-        if !continues {
-            let last =
-                self.last.checked_sub(1).and_then(|index| timeline.events().get(index as usize)).copied();
-            let ahead = cursor > self.last && (self.last == self.mark || last == self.last_event);
-            passed = self.retrace(timeline, if ahead { self.last } else { u32::MAX });
+        let previous_event =
+            cursor.checked_sub(2).and_then(|index| timeline.events().get(index as usize)).copied();
+        let is_next_event = cursor == self.last_cursor + 1
+            && (self.last_cursor == self.start || previous_event == self.last_event);
+        let mut skipped = WatchReport::default();
+        if !is_next_event {
+            let last = self
+                .last_cursor
+                .checked_sub(1)
+                .and_then(|index| timeline.events().get(index as usize))
+                .copied();
+            let moved_forward =
+                cursor > self.last_cursor && (self.last_cursor == self.start || last == self.last_event);
+            skipped = self.catch_up(timeline, if moved_forward { self.last_cursor } else { u32::MAX });
         }
-        self.settle(timeline);
-        let mut noticed = self.look(timeline.world(), timeline);
-        noticed.outcome |= passed.outcome;
-        noticed.goals.splice(0..0, passed.goals);
-        noticed.tries.splice(0..0, passed.tries);
-        noticed
+        self.save_position(timeline);
+        let mut report = self.evaluate(timeline.world(), timeline);
+        report.outcome |= skipped.outcome;
+        report.goals.splice(0..0, skipped.goals);
+        report.mistakes.splice(0..0, skipped.mistakes);
+        report
     }
 
-    fn settle(&mut self, timeline: &Timeline) {
-        self.last = timeline.cursor();
-        let index = self.last.checked_sub(1);
+    fn save_position(&mut self, timeline: &Timeline) {
+        self.last_cursor = timeline.cursor();
+        let index = self.last_cursor.checked_sub(1);
         self.last_event = index.and_then(|index| timeline.events().get(index as usize)).copied();
     }
 
-    fn look(&mut self, world: &dyn AnyWorld, timeline: &Timeline) -> WatchReport {
-        let facts = ActionCounts::at_cursor(timeline);
-        let moment = Moment::new(world, &facts);
+    fn evaluate(&mut self, world: &dyn AnyWorld, timeline: &Timeline) -> WatchReport {
+        let counts = ActionCounts::at_cursor(timeline);
+        let moment = Moment::new(world, &counts);
         let outcome = self.outcome.as_mut().is_some_and(|outcome| outcome.observe(&moment));
         let notes = self.notes.iter_mut().enumerate();
-        let notes = notes.filter_map(|(number, note)| note.observe(&moment).then_some(number)).collect();
-        let tries = self.tries.iter_mut();
-        let tries =
-            tries.filter_map(|(goal, number, failed)| failed.observe(&moment).then_some((*goal, *number)));
-        let tries = tries.collect();
-        let became = self.goals.iter_mut().filter_map(|(id, goal)| goal.observe(&moment).then(|| id.clone()));
-        let goals: Vec<String> = became.collect();
-        // Counting goes through the whole attempt: only when there is something to say.
+        let notes = notes.filter_map(|(index, note)| note.observe(&moment).then_some(index)).collect();
+        let mistakes = self.mistakes.iter_mut();
+        let mistakes =
+            mistakes.filter_map(|(goal, index, trigger)| trigger.observe(&moment).then_some((*goal, *index)));
+        let mistakes = mistakes.collect();
+        let met = self.goals.iter_mut().filter_map(|(id, goal)| goal.observe(&moment).then(|| id.clone()));
+        let goals: Vec<String> = met.collect();
+        // Computing the cost scans the whole attempt, so do it only for goals that were just met.
         let goals = goals.into_iter().map(|id| (id, self.cost(timeline))).collect();
-        WatchReport { outcome, notes, goals, tries }
+        WatchReport { outcome, notes, goals, mistakes }
     }
 
-    fn restart(&mut self) {
-        let (notes, tries) = (self.notes.iter_mut(), self.tries.iter_mut().map(|(.., failed)| failed));
+    fn reset(&mut self) {
+        let (notes, mistakes) =
+            (self.notes.iter_mut(), self.mistakes.iter_mut().map(|(.., trigger)| trigger));
         let goals = self.goals.iter_mut().map(|(_, goal)| goal);
-        self.outcome.iter_mut().chain(notes).chain(tries).chain(goals).for_each(Watched::restart);
+        self.outcome.iter_mut().chain(notes).chain(mistakes).chain(goals).for_each(Trigger::reset);
     }
 
-    /// Follows the run again from the start of the attempt to the event before the cursor. Returns what came
-    /// about behind event `known`: at events that were passed over without being shown. Notes belong to theirs.
-    fn retrace(&mut self, timeline: &Timeline, known: u32) -> WatchReport {
-        self.restart();
-        let before = timeline.cursor().saturating_sub(1);
-        let mut passed = WatchReport::default();
-        let Some(mut again) = replay(timeline, self.mark) else { return passed };
+    /// Replays the attempt up to the event before the cursor. Reports what fired after position `reported`,
+    /// except for notes, which only make sense at their own event.
+    fn catch_up(&mut self, timeline: &Timeline, reported: u32) -> WatchReport {
+        self.reset();
+        let end = timeline.cursor().saturating_sub(1);
+        let mut skipped = WatchReport::default();
+        let Some(mut replayed) = replay(timeline, self.start) else { return skipped };
         loop {
-            let noticed = self.look(again.world(), &again);
-            if again.cursor() > known {
-                passed.outcome |= noticed.outcome;
-                passed.goals.extend(noticed.goals);
-                passed.tries.extend(noticed.tries);
+            let report = self.evaluate(replayed.world(), &replayed);
+            if replayed.cursor() > reported {
+                skipped.outcome |= report.outcome;
+                skipped.goals.extend(report.goals);
+                skipped.mistakes.extend(report.mistakes);
             }
-            if again.cursor() >= before || again.step().is_none() {
-                return passed;
+            if replayed.cursor() >= end || replayed.step().is_none() {
+                return skipped;
             }
         }
     }
 
-    /// What the attempt has cost up to the cursor.
+    /// Returns the cost of the attempt up to the cursor.
     pub fn cost(&self, timeline: &Timeline) -> GoalCost {
-        let (from, to) = (self.mark as usize, timeline.cursor() as usize);
+        let (from, to) = (self.start as usize, timeline.cursor() as usize);
         let events = timeline.events().get(from..to).unwrap_or_default();
-        let done = timeline.interventions().iter();
-        let here = done.filter(|each| each.after >= self.mark && each.after < timeline.cursor());
-        let facts = ActionCounts::of(0, timeline.world().now(), here);
+        let interventions = timeline.interventions().iter();
+        let in_attempt =
+            interventions.filter(|entry| entry.after >= self.start && entry.after < timeline.cursor());
+        let counts = ActionCounts::new(0, timeline.world().now(), in_attempt);
         GoalCost {
-            steps: events.iter().filter(|event| event.what.is_step()).count() as u32,
-            faults: facts.faults(),
+            steps: events.iter().filter(|event| event.kind.is_step()).count() as u32,
+            faults: counts.faults(),
         }
     }
 }
 
-/// The current branch once more, its cursor behind event `cursor`.
+/// Rebuilds the current branch in a new timeline, positioned at `cursor`.
 fn replay(timeline: &Timeline, cursor: u32) -> Option<Timeline> {
-    let mut run = timeline.run();
+    let mut run = timeline.to_run();
     run.length = timeline.cursor();
     run.cursor = cursor;
-    run.interventions.retain(|done| done.after < run.length);
-    let world = faultline_catalogue::build(&run.scenario).ok()?;
+    run.interventions.retain(|intervention| intervention.after < run.length);
+    let world = faultline_catalog::build(&run.scenario).ok()?;
     Timeline::restore(&run, world).ok()
 }

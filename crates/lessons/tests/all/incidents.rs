@@ -1,10 +1,10 @@
-//! Each incident is played as it was and with what would have helped, and shows both.
+//! Tests that each incident reproduces its failure and that its fixes prevent it.
 
-use faultline_lessons::runner::{Watch, turned};
-use faultline_lessons::story::{Showing, Story};
-use faultline_lessons::{Block, Lesson, content, plain};
+use faultline_lessons::pacing::{Pacing, PlaybackMode};
+use faultline_lessons::runner::{Watcher, prepare_dial};
+use faultline_lessons::{Block, Lesson, content, plain_text};
 
-/// How long a run may be on show, milliseconds.
+/// The maximum screen time of a run.
 const MAX_RUN_MS: f64 = 16_000.0;
 
 fn incidents() -> Vec<Lesson> {
@@ -12,37 +12,40 @@ fn incidents() -> Vec<Lesson> {
 }
 
 #[test]
-fn what_happened_happens_and_what_would_have_helped_helps() {
-    let all = incidents();
-    assert_eq!(all.len(), 6);
-    for incident in all {
+fn failures_reproduce_and_fixes_work() {
+    let incidents = incidents();
+    assert_eq!(incidents.len(), 6);
+    for incident in incidents {
         let dial = incident.steps[0].dial.as_ref().expect("an incident has a dial");
-        let mut said = vec![false; dial.scene.notes.len()];
+        let mut note_fired = vec![false; dial.scene.notes.len()];
         for (value, setting) in dial.values.iter().enumerate() {
-            let what = format!("{}, {}", incident.slug, setting.knob);
-            let (run, helps) = turned(&incident, 0, value).unwrap().unwrap_or_else(|e| panic!("{what}: {e}"));
-            assert_eq!(helps, value > 0, "{what}");
+            let context = format!("{}, {}", incident.slug, setting.knob);
+            let (run, is_fixed) =
+                prepare_dial(&incident, 0, value).unwrap().unwrap_or_else(|e| panic!("{context}: {e}"));
+            assert_eq!(is_fixed, value > 0, "{context}");
             let (mut timeline, outcome) = (run.timeline, run.outcome.unwrap_or(0));
-            let story = Story::of(Showing::Alone, &timeline, Some(outcome), &incident.words_at(0));
-            let ms = story.length(&timeline, outcome);
-            assert!((2_000.0..=MAX_RUN_MS).contains(&ms), "{what}: {ms} ms on show");
-            let mut watch = Watch::over(None, &run.notes, &[], &timeline);
+            let pacing = Pacing::new(PlaybackMode::Single, &timeline, Some(outcome), &incident.labels_at(0));
+            let ms = pacing.duration_ms(&timeline, outcome);
+            assert!((2_000.0..=MAX_RUN_MS).contains(&ms), "{context}: plays for {ms} ms");
+            let mut watcher = Watcher::new(None, &run.notes, &[], &timeline);
             while timeline.cursor() < timeline.len() && timeline.step().is_some() {
-                watch.observe(&timeline).notes.iter().for_each(|&note| said[note] = true);
+                watcher.observe(&timeline).notes.iter().for_each(|&note| note_fired[note] = true);
             }
         }
-        let silent = said.iter().position(|said| !said).map(|note| &dial.scene.notes[note].says);
-        assert_eq!(silent, None, "{}: a note that never appears", incident.slug);
+        let unused = note_fired.iter().position(|fired| !fired).map(|note| &dial.scene.notes[note].text);
+        assert_eq!(unused, None, "{}: this note never appears", incident.slug);
     }
 }
 
 #[test]
-fn each_tells_its_story_in_three_sentences_and_names_its_source() {
+fn incidents_have_three_sentences_and_a_source() {
     for incident in incidents() {
-        let [step] = &incident.steps[..] else { panic!("{}: one step", incident.slug) };
-        let [Block::Paragraph(told)] = &step.prose[..] else { panic!("{}: one paragraph", incident.slug) };
-        let told = plain(told);
-        assert_eq!(told.matches(['.', '!', '?']).count(), 3, "{}: {told}", incident.slug);
+        let [step] = &incident.steps[..] else { panic!("{}: expected one step", incident.slug) };
+        let [Block::Paragraph(intro)] = &step.prose[..] else {
+            panic!("{}: expected one paragraph", incident.slug)
+        };
+        let intro = plain_text(intro);
+        assert_eq!(intro.matches(['.', '!', '?']).count(), 3, "{}: {intro}", incident.slug);
         assert!(!incident.sources.is_empty() && !step.explanation.is_empty(), "{}", incident.slug);
     }
 }

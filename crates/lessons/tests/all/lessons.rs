@@ -1,164 +1,165 @@
-//! Every lesson through every gate, and what single lessons say.
+//! Runs all checks on every lesson, and verifies specific claims that lessons make.
 
 use std::sync::atomic::{AtomicUsize, Ordering};
 
-use faultline_catalogue as catalogue;
-use faultline_lessons::check::{Gate, check};
+use faultline_catalog as catalog;
+use faultline_lessons::check::{LessonCheck, check};
 use faultline_lessons::content::{self, LessonFile};
-use faultline_lessons::{Block, Fix, Inline, Lesson, Mark, Note, NotePlace, Par, Searched, Settings};
+use faultline_lessons::{
+    Block, Fix, GoalSearch, Inline, Lesson, Note, NoteAnchor, Par, Provenance, Settings,
+};
 use faultline_sim::{Action, Predicate, Scenario, Script, Timeline, Tree};
 
-/// Why a lesson does not pass.
+/// Returns the reason a lesson fails, if it does.
 fn failure(file: &LessonFile) -> Option<String> {
     let lesson = match file.compile() {
         Ok(lesson) => lesson,
         Err(error) => return Some(error.to_string()),
     };
     let report = check(&lesson);
-    // A gate that looked at nothing has shown nothing. Only stories are read, and not each of them has a rule as its
-    // remedy.
-    let looked_at = |gate: &Gate| report.findings.iter().any(|finding| finding.gate == *gate);
-    let demanded = |gate: &Gate| match gate {
-        Gate::LanguageIsPlain => lesson.is_story(),
-        Gate::MendedResists => !lesson.is_story(),
-        // Where the learner does everything himself no run is shown.
-        Gate::StoriesAreTold => lesson.steps.iter().any(|step| step.prediction.is_some()),
+    // A check with no findings proves nothing, so require findings from every check that applies.
+    let has_findings = |kind: &LessonCheck| report.findings.iter().any(|finding| finding.check == *kind);
+    let applies = |kind: &LessonCheck| match kind {
+        LessonCheck::LanguageIsPlain => lesson.is_story(),
+        LessonCheck::FixesHold => !lesson.is_story(),
+        // A lesson without predictions may have no scripted runs.
+        LessonCheck::RunsAreWatchable => lesson.steps.iter().any(|step| step.prediction.is_some()),
         _ => true,
     };
-    let idle = |gate: &Gate| demanded(gate) && !looked_at(gate);
-    let idle: Vec<Gate> = Gate::ALL.into_iter().filter(idle).collect();
-    let passed = report.passed() && idle.is_empty();
-    (!passed).then(|| format!("{}: nothing to look at for {idle:?}\n{report}", file.slug()))
+    let is_vacuous = |kind: &LessonCheck| applies(kind) && !has_findings(kind);
+    let vacuous: Vec<LessonCheck> = LessonCheck::ALL.into_iter().filter(is_vacuous).collect();
+    let passed = report.passed() && vacuous.is_empty();
+    (!passed).then(|| format!("{}: checks without findings: {vacuous:?}\n{report}", file.slug()))
 }
 
-/// On all cores: the slowest lesson has searches of some seconds. `faultline verify <slug>` plays one of them.
+/// Uses all cores, since some searches take seconds. To check one lesson, run `faultline verify <slug>`.
 #[test]
-fn every_lesson_passes_every_gate() {
+fn all_lessons_pass_all_checks() {
     let files = content::files().unwrap();
     let next = AtomicUsize::new(0);
-    let check_some = || {
-        let taken = std::iter::from_fn(|| files.get(next.fetch_add(1, Ordering::Relaxed)));
-        taken.filter_map(failure).collect::<Vec<String>>()
+    let work = || {
+        let claimed = std::iter::from_fn(|| files.get(next.fetch_add(1, Ordering::Relaxed)));
+        claimed.filter_map(failure).collect::<Vec<String>>()
     };
     let failures: Vec<String> = std::thread::scope(|scope| {
         let threads = std::thread::available_parallelism().map_or(1, usize::from);
-        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(check_some)).collect();
-        workers.into_iter().flat_map(|worker| worker.join().expect("gates that end")).collect()
+        let workers: Vec<_> = (0..threads).map(|_| scope.spawn(work)).collect();
+        workers.into_iter().flat_map(|worker| worker.join().expect("a worker panicked")).collect()
     });
     assert!(!files.is_empty() && failures.is_empty(), "\n{}", failures.join("\n"));
 }
 
-/// What a page has to fetch before it can play a lesson: a step, a belief or a question may use another
-/// protocol than the lesson's own.
+/// The page must fetch every protocol that a step, answer or quiz question uses, not just the lesson's
+/// default.
 #[test]
-fn a_lesson_names_all_its_protocols() {
-    assert_eq!(written("leases-and-fencing").protocols(), ["lease-lock", "raft"]);
-    assert_eq!(written("total-order").protocols(), ["state-machine", "ben-or"]);
-    assert_eq!(written("total-order").protocols_to_begin(), ["state-machine"]);
-    let mut lesson = written("leases-and-fencing");
+fn lists_protocols_of_all_runs() {
+    assert_eq!(load("leases-and-fencing").protocols(), ["lease-lock", "raft"]);
+    assert_eq!(load("total-order").protocols(), ["state-machine", "ben-or"]);
+    assert_eq!(load("total-order").initial_protocols(), ["state-machine"]);
+    let mut lesson = load("leases-and-fencing");
     lesson.quiz[0].options[0].belief.as_mut().expect("a run").settings.protocol = Some("paxos".to_owned());
     assert!(lesson.protocols().contains(&"paxos"));
 }
 
-fn written(slug: &str) -> Lesson {
-    content::lesson(slug).expect("it is listed").expect("it compiles")
+fn load(slug: &str) -> Lesson {
+    content::lesson(slug).expect("the lesson should exist").expect("the lesson should compile")
 }
 
-/// A gate that lets everything through is worth nothing: each of these faults must be caught by its own.
+/// Mutates a valid lesson and verifies that the responsible check fails.
 #[test]
-fn every_gate_catches_what_it_is_for() {
-    type Damage = fn(&mut Lesson);
-    let cases: [(Gate, Damage); 15] = [
-        (Gate::WrongBeliefsFail, |lesson| {
+fn each_check_catches_its_defect() {
+    type Mutation = fn(&mut Lesson);
+    let cases: [(LessonCheck, Mutation); 15] = [
+        (LessonCheck::WrongBeliefsFail, |lesson| {
             let options = &mut lesson.steps[0].prediction.as_mut().unwrap().options;
-            options.iter_mut().for_each(|option| option.right = !option.right);
+            options.iter_mut().for_each(|option| option.correct = !option.correct);
         }),
-        (Gate::GoalsCanBeReached, |lesson| {
+        (LessonCheck::GoalsCanBeReached, |lesson| {
             goal(lesson).par = Some(Par::Steps(3));
         }),
-        (Gate::GoalsCanBeReached, |lesson| {
+        (LessonCheck::GoalsCanBeReached, |lesson| {
             goal(lesson).predicate = Predicate::Before(faultline_model::Time(1 << 50));
         }),
-        (Gate::GoalsCanBeReached, |lesson| {
-            goal(lesson).wrong = goal(lesson).solution.clone();
+        (LessonCheck::GoalsCanBeReached, |lesson| {
+            goal(lesson).wrong_path = goal(lesson).solution.clone();
         }),
-        (Gate::MendedResists, |lesson| {
-            goal(lesson).resists = Some(Fix::default());
+        (LessonCheck::FixesHold, |lesson| {
+            goal(lesson).fix = Some(Fix::default());
         }),
-        (Gate::StepsAreReversible, |lesson| {
-            lesson.steps[0].until = Some(Predicate::Violated("exclusion-of-effect".to_owned()));
+        (LessonCheck::StepsAreReversible, |lesson| {
+            lesson.steps[0].until = Some(Predicate::Violated("no-stale-write".to_owned()));
         }),
-        (Gate::SizesAreKept, |lesson| {
+        (LessonCheck::SizesAreWithinLimits, |lesson| {
             lesson.steps[0].prose.push(Block::Paragraph(vec![Inline::Text("word ".repeat(41))]));
         }),
-        (Gate::SizesAreKept, |lesson| drop(lesson.quiz.pop())),
-        (Gate::NumbersAreSourced, |lesson| {
+        (LessonCheck::SizesAreWithinLimits, |lesson| drop(lesson.quiz.pop())),
+        (LessonCheck::NumbersAreSourced, |lesson| {
             lesson
                 .sources
                 .iter_mut()
                 .filter_map(|source| source.number.as_mut())
                 .for_each(|n| n.value.push('1'));
         }),
-        (Gate::NumbersAreSourced, |lesson| {
-            lesson.sources.iter_mut().for_each(|source| source.status = Mark::P);
+        (LessonCheck::NumbersAreSourced, |lesson| {
+            lesson.sources.iter_mut().for_each(|source| source.status = Provenance::P);
         }),
-        (Gate::ToolsAreOffered, |lesson| {
+        (LessonCheck::FaultsAreOnPalette, |lesson| {
             lesson.steps.iter_mut().for_each(|step| step.palette = Some(vec![]));
         }),
-        (Gate::StoriesAreTold, |lesson| {
-            let when = Predicate::Violated("exclusion-of-effect".to_owned());
-            let at = NotePlace::Node("C1".to_owned());
-            lesson.steps[0].notes.push(Note { at, when, says: "Never seen.".to_owned() });
+        (LessonCheck::RunsAreWatchable, |lesson| {
+            let when = Predicate::Violated("no-stale-write".to_owned());
+            let anchor = NoteAnchor::Node("C1".to_owned());
+            lesson.steps[0].notes.push(Note { anchor, when, text: "Never seen.".to_owned() });
         }),
-        // Within bounds without a timer that fires a lease never ends.
-        (Gate::GoalsCanBeReached, |lesson| {
-            searched(lesson).bounds.timeouts = 0;
+        // If no timer can fire, the lease never expires.
+        (LessonCheck::GoalsCanBeReached, |lesson| {
+            search(lesson).bounds.timeouts = 0;
         }),
-        (Gate::MendedResists, |lesson| {
-            searched(lesson).states = Some(7);
+        (LessonCheck::FixesHold, |lesson| {
+            search(lesson).states = Some(7);
         }),
-        (Gate::MendedResists, |lesson| {
-            goal(lesson).resists = Some(Fix::default());
-            searched(lesson).states = None;
+        (LessonCheck::FixesHold, |lesson| {
+            goal(lesson).fix = Some(Fix::default());
+            search(lesson).states = None;
         }),
     ];
-    for (number, (gate, damage)) in cases.into_iter().enumerate() {
-        let mut lesson = written("leases-and-fencing");
-        damage(&mut lesson);
+    for (index, (expected, mutate)) in cases.into_iter().enumerate() {
+        let mut lesson = load("leases-and-fencing");
+        mutate(&mut lesson);
         let report = check(&lesson);
-        let caught: Vec<Gate> = report.failures().map(|finding| finding.gate).collect();
-        assert!(caught.contains(&gate), "case {number}: {gate:?} let it through; {report}");
+        let caught: Vec<LessonCheck> = report.failures().map(|finding| finding.check).collect();
+        assert!(caught.contains(&expected), "case {index}: {expected:?} missed the defect; {report}");
         assert!(report.to_string().contains('✗'));
     }
 }
 
-/// A matching in which a wrong pair would come true, or a right one would not, is caught.
+/// The checks fail if a wrong pair holds or a correct pair doesn't.
 #[test]
-fn every_pair_of_a_matching_is_run() {
-    let at = |lesson: &mut Lesson, cause: usize, shows: &str| {
+fn checks_every_cause_effect_combination() {
+    let set_effect = |lesson: &mut Lesson, cause: usize, expectations: &str| {
         let matching = lesson.steps.iter_mut().find_map(|step| step.matching.as_mut()).expect("a matching");
-        shows.clone_into(&mut matching.pairs[cause].shows);
+        expectations.clone_into(&mut matching.pairs[cause].expectations);
     };
-    let wrong = |lesson: &Lesson| -> Vec<String> {
-        let pairs = |finding: &&faultline_lessons::check::Finding| finding.what.contains("” makes “");
-        check(lesson).failures().filter(pairs).map(|finding| finding.what.clone()).collect()
+    let failed_pairs = |lesson: &Lesson| -> Vec<String> {
+        let is_pair = |finding: &&faultline_lessons::check::Finding| finding.subject.contains("” causes “");
+        check(lesson).failures().filter(is_pair).map(|finding| finding.subject.clone()).collect()
     };
-    let mut lesson = written("eight-fallacies");
-    at(&mut lesson, 3, "expect holds no-error");
-    let found = wrong(&lesson);
-    assert!(found.len() >= 3, "a page without an error comes of more than one dial: {found:?}");
-    let mut lesson = written("eight-fallacies");
-    at(&mut lesson, 4, "expect Browser.operation = 13 likes");
-    assert_eq!(wrong(&lesson).len(), 1);
+    let mut lesson = load("eight-fallacies");
+    set_effect(&mut lesson, 3, "expect holds no-errors");
+    let failures = failed_pairs(&lesson);
+    assert!(failures.len() >= 3, "several causes produce an error-free page: {failures:?}");
+    let mut lesson = load("eight-fallacies");
+    set_effect(&mut lesson, 4, "expect Browser.operation = 13 likes");
+    assert_eq!(failed_pairs(&lesson).len(), 1);
 }
 
-/// The goal that is searched for a shorter way, and in the mended system for any.
+/// Returns the first goal that has both a search and a fix.
 fn goal(lesson: &mut Lesson) -> &mut faultline_lessons::Goal {
     let mut goals = lesson.steps.iter_mut().flat_map(|step| &mut step.goals);
-    goals.find(|goal| goal.search.is_some() && goal.resists.is_some()).expect("one that is searched")
+    goals.find(|goal| goal.search.is_some() && goal.fix.is_some()).expect("a goal with a search and a fix")
 }
 
-fn searched(lesson: &mut Lesson) -> &mut Searched {
+fn search(lesson: &mut Lesson) -> &mut GoalSearch {
     goal(lesson).search.as_mut().expect("a search")
 }
 
@@ -166,10 +167,10 @@ fn run(set: &[(&str, &str)], script: &str) -> Timeline {
     let scenario = Scenario {
         protocol: "unreliable-link".to_owned(),
         seed: 7,
-        set: set.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect(),
+        overrides: set.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect(),
         ..Scenario::default()
     };
-    let world = catalogue::build(&scenario).unwrap();
+    let world = catalog::build(&scenario).unwrap();
     let mut timeline = Timeline::new(scenario, world);
     Script::parse(script).unwrap().run(&mut timeline).unwrap();
     timeline
@@ -177,35 +178,35 @@ fn run(set: &[(&str, &str)], script: &str) -> Timeline {
 
 fn state_of_b(timeline: &Timeline) -> Tree {
     let world = timeline.world();
-    world.detail(world.cast().find("B").unwrap()).unwrap()
+    world.node_state(world.cast().find("B").unwrap()).unwrap()
 }
 
-/// What the first lesson says and the learner is to see.
+/// Verifies the central claim of the first lesson.
 #[test]
-fn b_is_in_the_same_state_whether_m2_was_lost_is_late_or_was_never_sent() {
+fn lost_late_and_unsent_messages_are_indistinguishable() {
     let lost = run(&[], "at 11ms drop A->B Message\nat 40ms expect B.received.len = 2");
     let late = run(&[], "at 11ms delay A->B Message by 1s\nat 40ms expect B.received.len = 2");
     let never = run(&[("messages", "1")], "at 20ms invoke A send m3\nat 40ms expect B.received.len = 2");
     assert_eq!(state_of_b(&lost), state_of_b(&late));
     assert_eq!(state_of_b(&lost), state_of_b(&never));
-    // With all three messages it is another state: the comparison can fail.
+    // Control: receiving all three messages leads to a different state.
     assert_ne!(state_of_b(&lost), state_of_b(&run(&[], "run 40ms")));
 }
 
-/// Par for the generals is 2 drops: with one, whichever message it hits, nobody attacks alone.
+/// The two generals goal needs two drops: no single drop makes one general attack alone.
 #[test]
-fn one_captured_messenger_parts_no_generals() {
+fn generals_agree_after_any_single_drop() {
     for depth in ["1", "2", "3"] {
         let set = [("mode", "generals"), ("ack-depth", depth), ("retries", "1")];
-        let all = run(&set, "run 2s");
-        let messages = all.world().events();
+        let lossless = run(&set, "run 2s");
+        let messages = lossless.world().event_count();
         for nth in 0..messages {
             let mut timeline = run(&set, "run 0s");
             let mut seen = std::collections::BTreeSet::new();
             loop {
-                for flight in timeline.world().view().flights {
-                    if seen.insert(flight.id) && seen.len() as u32 == nth + 1 {
-                        timeline.act(Action::Drop(flight.msg)).unwrap();
+                for message in timeline.world().view().in_flight {
+                    if seen.insert(message.id) && seen.len() as u32 == nth + 1 {
+                        timeline.act(Action::Drop(message.msg_id)).unwrap();
                     }
                 }
                 if timeline.step().is_none() {
@@ -214,7 +215,7 @@ fn one_captured_messenger_parts_no_generals() {
             }
             let decided = |node: &str| {
                 let world = timeline.world();
-                let state = world.detail(world.cast().find(node).unwrap()).unwrap();
+                let state = world.node_state(world.cast().find(node).unwrap()).unwrap();
                 state.get("decided", world.cast()).unwrap().text(world.cast())
             };
             assert_eq!(decided("A"), decided("B"), "depth {depth}, message {}", nth + 1);
@@ -223,28 +224,33 @@ fn one_captured_messenger_parts_no_generals() {
 }
 
 #[test]
-fn settings_lie_on_top_of_each_other() {
-    let lesson = written("leases-and-fencing");
+fn settings_overrides_compose() {
+    let lesson = load("leases-and-fencing");
     let step = lesson.settings_at(3);
-    let over = Settings { nodes: Some(3), ..Settings::default() };
-    let both = step.with(&over);
-    assert_eq!((both.nodes, both.set.len()), (Some(3), step.set.len()));
-    let scenario = lesson.scenario(&both);
+    let overrides = Settings { nodes: Some(3), ..Settings::default() };
+    let merged = step.with(&overrides);
+    assert_eq!((merged.nodes, merged.set.len()), (Some(3), step.set.len()));
+    let scenario = lesson.scenario(&merged);
     assert_eq!((scenario.nodes, scenario.protocol.as_str()), (3, "lease-lock"));
     let other = Settings { protocol: Some("unreliable-link".to_owned()), ..Settings::default() };
-    assert!(lesson.scenario(&step.with(&other)).set.is_empty(), "another protocol has other knobs");
+    assert!(
+        lesson.scenario(&step.with(&other)).overrides.is_empty(),
+        "changing the protocol discards the knobs"
+    );
 }
 
-/// What L31 says of equal timeouts and of fifty milliseconds of spread holds whatever the seed.
+/// Verifies that the claims of `raft-elections` about identical and randomized timeouts hold for any seed.
 #[test]
-fn equal_timeouts_never_converge_and_a_spread_does_whatever_the_seed() {
-    for (longest, ends) in [("150ms", "run 10s\nexpect not leader"), ("200ms", "run 2s\nexpect leader")] {
+fn only_randomized_timeouts_elect_a_leader() {
+    for (max_timeout, expectation) in
+        [("150ms", "run 10s\nexpect not leader"), ("200ms", "run 2s\nexpect leader")]
+    {
         for seed in 0..20 {
             let set = [
                 ("clients", "0"),
                 ("start", "shorter-logs"),
                 ("election-min", "150ms"),
-                ("election-max", longest),
+                ("election-max", max_timeout),
                 ("heartbeat", "75ms"),
                 ("latency", "constant 2750us"),
                 ("disk", "9500us"),
@@ -253,51 +259,30 @@ fn equal_timeouts_never_converge_and_a_spread_does_whatever_the_seed() {
                 protocol: "raft".to_owned(),
                 nodes: 5,
                 seed,
-                set: set.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect(),
+                overrides: set.iter().map(|(k, v)| ((*k).to_owned(), (*v).to_owned())).collect(),
                 ..Scenario::default()
             };
-            let world = catalogue::build(&scenario).unwrap();
+            let world = catalog::build(&scenario).unwrap();
             let mut timeline = Timeline::new(scenario, world);
-            let script = format!("run 1ms\ncrash S1\n{ends}");
-            let played = Script::parse(&script).unwrap().run(&mut timeline);
-            assert!(played.is_ok(), "up to {longest}, seed {seed}: {}", played.unwrap_err());
+            let script = format!("run 1ms\ncrash S1\n{expectation}");
+            let result = Script::parse(&script).unwrap().run(&mut timeline);
+            assert!(result.is_ok(), "up to {max_timeout}, seed {seed}: {}", result.unwrap_err());
         }
     }
 }
 
-/// A translation shows what its original shows: it has the same steps, and passes the gates by itself.
+/// The summary map at the end of `choose-two` is computed from the runs themselves.
 #[test]
-fn a_translation_differs_in_its_words_alone() {
-    for file in content::translations().unwrap() {
-        let translated = file.compile().unwrap_or_else(|error| panic!("{error}"));
-        assert_eq!(Some(&*translated.lang), file.language(), "{}", file.path);
-        let shape = |lesson: &Lesson| {
-            let right = |step: &faultline_lessons::Step| {
-                let options = step.prediction.iter().flat_map(|asked| &asked.options);
-                let dialled = step.dial.as_ref().map_or(0, |dial| dial.values.len());
-                let goals: Vec<_> = step.goals.iter().map(|goal| (goal.id.clone(), goal.par)).collect();
-                (options.map(|option| option.right).collect::<Vec<_>>(), dialled, goals, step.challenge)
-            };
-            lesson.steps.iter().map(right).collect::<Vec<_>>()
-        };
-        assert_eq!(shape(&translated), shape(&written(file.slug())), "{}", file.path);
-        let report = check(&translated);
-        assert!(report.passed(), "{}\n{report}", file.path);
-    }
-}
-
-/// What the map at the end of "The cable is cut" rests on: the runs themselves.
-#[test]
-fn runs_on_the_map_are_judged_and_each_has_its_name() {
-    let mut lesson = written("choose-two");
-    let found = |lesson: &Lesson| -> Vec<(bool, String)> {
+fn summary_map_evaluates_and_labels_each_run() {
+    let mut lesson = load("choose-two");
+    let map_findings = |lesson: &Lesson| -> Vec<(bool, String)> {
         let findings = check(lesson).findings;
-        let on_map = findings.into_iter().filter(|finding| finding.what.ends_with("on the map"));
-        on_map.map(|finding| (finding.passed, finding.why)).collect()
+        let on_map = findings.into_iter().filter(|finding| finding.subject.ends_with("on the map"));
+        on_map.map(|finding| (finding.passed, finding.detail)).collect()
     };
-    let points = "Only Oslo answers: 1 of 2 answered, 0 old; \
-                  Only Rome answers: 1 of 2 answered, 0 old";
-    assert_eq!(found(&lesson)[2], (true, points.to_owned()));
-    lesson.steps[2].map.pop();
-    assert_eq!(found(&lesson)[2], (false, "1 names for 2 runs".to_owned()));
+    let points = "Only Oslo answers: 1 of 2 answered, 0 stale; \
+                  Only Rome answers: 1 of 2 answered, 0 stale";
+    assert_eq!(map_findings(&lesson)[2], (true, points.to_owned()));
+    lesson.steps[2].summary_labels.pop();
+    assert_eq!(map_findings(&lesson)[2], (false, "expected 2 labels, found 1".to_owned()));
 }

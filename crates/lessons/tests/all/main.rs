@@ -1,8 +1,9 @@
-//! All tests of this crate in one program: each further one would link the engine and every protocol again.
+//! Integration tests, built as one binary to avoid linking the simulator and every protocol repeatedly.
 
-mod author;
 mod authoring;
-mod damaged;
+mod compiler;
 mod incidents;
 mod lessons;
 mod schema;
+mod translation;
+mod untrusted;

@@ -1,14 +1,14 @@
-//! Opening a lesson from a link.
+//! Tests for opening a lesson from a link.
 
 use super::*;
 
 /// Returns a runner for three steps and a challenge. Only the second step has its own seed.
-fn new_runner() -> Runner {
+fn new_runner() -> LessonRunner {
     let mut lesson = lesson();
     lesson.steps[1].stage.as_mut().unwrap().settings.seed = Some(99);
     lesson.steps[2].stage = Some(Stage::default());
     lesson.steps.push(Step { challenge: true, ..step("Challenge") });
-    Runner::new(Arc::new(lesson), LessonProgress::default())
+    LessonRunner::new(Arc::new(lesson), LessonProgress::default())
 }
 
 #[test]
@@ -17,7 +17,7 @@ fn every_screen_round_trips_through_its_parameter() {
         let mut runner = new_runner();
         assert!(runner.open_screen(Screen::from_parameter(&screen.to_parameter()).unwrap()));
         assert_eq!(runner.screen(), screen);
-        assert!(!runner.record().completed, "{screen:?}");
+        assert!(!runner.progress().completed, "{screen:?}");
     }
 }
 
@@ -34,8 +34,9 @@ fn rejects_invalid_steps() {
 #[test]
 fn finds_the_step_of_a_run_by_its_scenario() {
     let mut runner = new_runner();
-    let scenario_at =
-        |step| stage(new_runner().lesson(), step, &Settings::default()).unwrap().timeline.scenario().clone();
+    let scenario_at = |step| {
+        prepare_step(new_runner().lesson(), step, &Settings::default()).unwrap().timeline.scenario().clone()
+    };
     runner.open_step_of(&scenario_at(1));
     assert_eq!(runner.screen(), Screen::Step(1));
 

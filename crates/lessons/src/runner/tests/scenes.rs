@@ -1,58 +1,58 @@
-//! Runs that are made ready: a step's own, those that follow it, and its dial's.
+//! Tests for preparing a step's main, follow-up and dial runs.
 
 use super::*;
 
 #[test]
-fn the_scripted_run_is_played_ahead_to_its_outcome_and_stands_at_its_start() {
-    let rehearsed = stage(&lesson(), 0, &Settings::default()).unwrap();
-    assert_eq!((rehearsed.timeline.cursor(), rehearsed.notes.len()), (0, 1));
-    let outcome = rehearsed.outcome.unwrap();
-    assert!(outcome > 0 && outcome < rehearsed.timeline.len(), "it goes on beyond the outcome");
-    assert_eq!(stage(&lesson(), 1, &Settings::default()).unwrap().outcome, None);
-    let other = stage(&lesson(), 0, &Settings { seed: Some(8), ..Settings::default() }).unwrap();
-    assert_ne!(other.timeline.events(), rehearsed.timeline.events(), "the address may change the seed");
+fn prepared_run_is_rewound_and_knows_its_outcome() {
+    let prepared = prepare_step(&lesson(), 0, &Settings::default()).unwrap();
+    assert_eq!((prepared.timeline.cursor(), prepared.notes.len()), (0, 1));
+    let outcome = prepared.outcome.unwrap();
+    assert!(outcome > 0 && outcome < prepared.timeline.len(), "the script continues past the outcome");
+    assert_eq!(prepare_step(&lesson(), 1, &Settings::default()).unwrap().outcome, None);
+    let reseeded = prepare_step(&lesson(), 0, &Settings { seed: Some(8), ..Settings::default() }).unwrap();
+    assert_ne!(reseeded.timeline.events(), prepared.timeline.events(), "the seed can be overridden");
 
     let mut lesson = lesson();
     lesson.steps[0].until = None;
-    let whole = stage(&lesson, 0, &Settings::default()).unwrap();
-    assert_eq!(whole.outcome, Some(whole.timeline.len()), "without `until` it is played to its end");
+    let full = prepare_step(&lesson, 0, &Settings::default()).unwrap();
+    assert_eq!(full.outcome, Some(full.timeline.len()), "without `until`, the outcome is the end");
 }
 
 #[test]
-fn a_run_that_follows_begins_like_the_steps_own_unless_it_says_otherwise() {
+fn follow_up_inherits_settings_and_setup() {
     let mut lesson = lesson();
     let settings = Settings { nodes: Some(5), seed: Some(3), ..Settings::default() };
     lesson.steps[0].stage =
         Some(Stage { settings, before: "run until leader".to_owned(), script: "run 100ms".to_owned() });
-    let same = Scene { script: "crash S1\nrun 50ms".to_owned(), ..Scene::default() };
-    let run = scene(&lesson, 0, &same).unwrap();
+    let inheriting = Scene { script: "crash S1\nrun 50ms".to_owned(), ..Scene::default() };
+    let run = prepare_scene(&lesson, 0, &inheriting).unwrap();
     let scenario = run.timeline.scenario();
     assert_eq!((scenario.nodes, scenario.seed), (5, 3));
     let view = run.timeline.world().view();
-    assert!(view.nodes.iter().any(|node| node.role == "leader"), "it stands behind `before`");
+    assert!(view.nodes.iter().any(|node| node.role == "leader"), "the setup script has run");
     assert_eq!(run.outcome, Some(run.timeline.len()));
 
-    let other = Scene {
+    let overriding = Scene {
         settings: Settings { seed: Some(4), ..Settings::default() },
-        before: "run 1ms".to_owned(),
+        setup: "run 1ms".to_owned(),
         notes: vec![note(leaders(1), "Here.")],
-        ..same
+        ..inheriting
     };
-    let run = scene(&lesson, 0, &other).unwrap();
+    let run = prepare_scene(&lesson, 0, &overriding).unwrap();
     assert_eq!((run.timeline.scenario().nodes, run.timeline.scenario().seed), (5, 4));
     assert!(run.timeline.world().view().nodes.iter().all(|node| node.role != "leader"));
-    assert_eq!(run.notes, other.notes);
+    assert_eq!(run.notes, overriding.notes);
 }
 
 #[test]
-fn a_dial_plays_its_run_at_each_value_and_says_which_does_what_is_asked() {
+fn dial_evaluates_goal_for_each_value() {
     let mut lesson = lesson();
-    assert!(turned(&lesson, 0, 0).is_none(), "no dial");
-    lesson.steps[2].dial = Some(patience());
-    let does = |value| turned(&lesson, 2, value).map(|run| run.unwrap().1);
-    assert_eq!([does(0), does(1), does(2)], [Some(false), Some(true), None]);
-    let (run, _) = turned(&lesson, 2, 1).unwrap().unwrap();
+    assert!(prepare_dial(&lesson, 0, 0).is_none(), "no dial");
+    lesson.steps[2].dial = Some(timeout_dial());
+    let meets_goal = |value| prepare_dial(&lesson, 2, value).map(|run| run.unwrap().1);
+    assert_eq!([meets_goal(0), meets_goal(1), meets_goal(2)], [Some(false), Some(true), None]);
+    let (run, _) = prepare_dial(&lesson, 2, 1).unwrap().unwrap();
     assert_eq!((run.timeline.cursor(), run.outcome), (0, Some(run.timeline.len())));
-    let set = &run.timeline.scenario().set;
+    let set = &run.timeline.scenario().overrides;
     assert!(set.contains(&("election-max".to_owned(), "300ms".to_owned())), "{set:?}");
 }

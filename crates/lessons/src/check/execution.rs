@@ -1,0 +1,371 @@
+//! Checks that execute a lesson's runs and steps.
+
+use std::collections::BTreeSet;
+
+use faultline_catalog as catalog;
+use faultline_sim::script::Command;
+use faultline_sim::{Script, Timeline, link, variant_name};
+
+use super::play::{PlayOutcome, cost, first_met, play, start};
+use super::{LessonCheck, Report};
+use crate::Settings;
+use crate::lesson::{Goal, Lesson, Par, Verb};
+use crate::pacing::{Pacing, PlaybackMode, reading_ms};
+use crate::prose::plain_text;
+use crate::runner::{PreparedRun, Watcher, prepare_dial, prepare_scene, prepare_step};
+use crate::runs::{self, LessonRun, RunKind};
+
+/// Executes the run at `index` and checks its result, the faults it uses and its determinism.
+pub(super) fn check_run(lesson: &Lesson, index: usize, report: &mut Report) {
+    let Some(run) = runs::all(lesson).into_iter().nth(index) else { return };
+    let mut timeline = match start(lesson, &run.settings) {
+        Ok(timeline) => timeline,
+        Err(error) => return report.record(LessonCheck::StepsAreReversible, &run.name, Err(error)),
+    };
+    let (prefix, main) = run.scripts.split_at(run.scripts.len() - 1);
+    if let PlayOutcome::Unmet(reason) | PlayOutcome::Error(reason) = play(&mut timeline, prefix) {
+        return report.record(
+            LessonCheck::StepsAreReversible,
+            &run.name,
+            Err(format!("`before` failed: {reason}")),
+        );
+    }
+    let from = timeline.cursor();
+    let result = match check_ends_with_expect(&run) {
+        Ok(()) => play(&mut timeline, main),
+        Err(reason) => PlayOutcome::Error(reason),
+    };
+    check_result(&run, result, &mut timeline, from, report);
+    report.record(LessonCheck::FaultsAreOnPalette, &run.name, check_palette(lesson, &run, &timeline, from));
+    report.record(LessonCheck::ReplaysAreIdentical, &run.name, check_replay(lesson, &run, &mut timeline));
+}
+
+fn check_result(
+    run: &LessonRun<'_>,
+    result: PlayOutcome,
+    timeline: &mut Timeline,
+    from: u32,
+    report: &mut Report,
+) {
+    let subject = &run.name;
+    match (run.kind, result) {
+        (RunKind::WrongAnswer, PlayOutcome::Unmet(reason)) => {
+            report.record(LessonCheck::WrongBeliefsFail, subject, Ok(reason))
+        }
+        (RunKind::WrongAnswer, PlayOutcome::Completed) => {
+            report.record(
+                LessonCheck::WrongBeliefsFail,
+                subject,
+                Err("the run for this wrong answer passes".to_owned()),
+            );
+        }
+        (RunKind::WrongAnswer, PlayOutcome::Error(reason)) => {
+            let message = format!("the run must fail at an `expect`, but failed elsewhere: {reason}");
+            report.record(LessonCheck::WrongBeliefsFail, subject, Err(message));
+        }
+        (RunKind::CorrectAnswer, result) => {
+            report.record(LessonCheck::WrongBeliefsFail, subject, check_completed(result))
+        }
+        (RunKind::Stage, result) => {
+            report.record(LessonCheck::StepsAreReversible, subject, check_completed(result))
+        }
+        (RunKind::ContrastSide | RunKind::QuizSetup, result) => {
+            report.record(LessonCheck::FixesHold, subject, check_completed(result))
+        }
+        (RunKind::Solution(goal), result) => {
+            let reached = check_completed(result).and_then(|_| check_solved(goal, timeline, from));
+            let reached = reached.and_then(|detail| check_no_feedback(goal, timeline, from).map(|()| detail));
+            report.record(LessonCheck::GoalsCanBeReached, subject, reached);
+        }
+        (RunKind::WrongPath(goal), result) => {
+            let missed = check_completed(result).and_then(|_| check_unsolved(goal, timeline, from));
+            report.record(LessonCheck::GoalsCanBeReached, subject, missed);
+        }
+        (RunKind::Mistake(goal, index), result) => {
+            let feedback = check_completed(result)
+                .and_then(|_| check_unsolved(goal, timeline, from))
+                .and_then(|_| check_feedback(goal, index, timeline, from));
+            report.record(LessonCheck::GoalsCanBeReached, subject, feedback);
+        }
+        // The fix may make a command of the solution impossible, which also counts as defeating it.
+        (RunKind::Fixed(goal), PlayOutcome::Completed | PlayOutcome::Unmet(_) | PlayOutcome::Error(_)) => {
+            report.record(LessonCheck::FixesHold, subject, check_unsolved(goal, timeline, from));
+        }
+    }
+}
+
+/// Checks that the script of an answer or of a contrast side ends with an `expect`.
+fn check_ends_with_expect(run: &LessonRun<'_>) -> Result<(), String> {
+    if !matches!(run.kind, RunKind::CorrectAnswer | RunKind::WrongAnswer | RunKind::ContrastSide) {
+        return Ok(());
+    }
+    let script = run.scripts.last().map_or("", |script| script.as_ref());
+    let script = Script::parse(script).map_err(|error| error.to_string())?;
+    match script.steps().last() {
+        Some((_, step)) if matches!(step.command, Command::Expect(_)) => Ok(()),
+        _ => Err("the script must end with an `expect`".to_owned()),
+    }
+}
+
+fn check_completed(outcome: PlayOutcome) -> Result<String, String> {
+    match outcome {
+        PlayOutcome::Completed => Ok("ran to completion".to_owned()),
+        PlayOutcome::Unmet(reason) | PlayOutcome::Error(reason) => Err(reason),
+    }
+}
+
+fn check_solved(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<String, String> {
+    let met = first_met(&goal.predicate, timeline, from)
+        .ok_or_else(|| "the solution does not reach the goal".to_owned())?;
+    if met == from {
+        return Err("the goal is already met at the start".to_owned());
+    }
+    let Some(par) = goal.par else {
+        return Ok(format!("met after event {met}"));
+    };
+    let (Par::Steps(stated) | Par::Drops(stated) | Par::Faults(stated)) = par;
+    let actual = cost(timeline, par, from, met);
+    if actual == stated {
+        Ok(format!("met after event {met}, at par: {stated}"))
+    } else {
+        Err(format!("par is {stated}, but the solution takes {actual}"))
+    }
+}
+
+fn check_unsolved(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<String, String> {
+    match first_met(&goal.predicate, timeline, from) {
+        None => Ok("does not reach the goal".to_owned()),
+        Some(event) => Err(format!("reaches the goal after event {event}")),
+    }
+}
+
+/// Checks that the solution triggers no mistake feedback.
+fn check_no_feedback(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<(), String> {
+    timeline.seek(from);
+    let mut watcher = Watcher::new(None, &[], std::slice::from_ref(goal), timeline);
+    while timeline.step().is_some() {
+        let report = watcher.observe(timeline);
+        if !report.goals.is_empty() {
+            break;
+        }
+        if let Some(mistake) = report.mistakes.first().and_then(|(_, index)| goal.mistakes.get(*index)) {
+            return Err(format!("the solution triggers the feedback “{}”", plain_text(&mistake.feedback)));
+        }
+    }
+    Ok(())
+}
+
+/// Checks that a mistake's script triggers its own feedback first.
+fn check_feedback(goal: &Goal, index: usize, timeline: &mut Timeline, from: u32) -> Result<String, String> {
+    timeline.seek(from);
+    let mut watcher = Watcher::new(None, &[], std::slice::from_ref(goal), timeline);
+    while timeline.cursor() < timeline.len() {
+        timeline.step();
+        match watcher.observe(timeline).mistakes.first() {
+            Some(&(_, first)) if first == index => {
+                return Ok(format!("feedback triggered after event {}", timeline.cursor()));
+            }
+            Some((_, first)) => return Err(format!("triggers the feedback of try {} instead", first + 1)),
+            None => {}
+        }
+    }
+    Err("triggers no feedback".to_owned())
+}
+
+/// Checks a run's faults against the palette. Faults that the learner has to inject must be on the step's
+/// palette; those that are only demonstrated must be on the lesson's.
+fn check_palette(
+    lesson: &Lesson,
+    run: &LessonRun<'_>,
+    timeline: &Timeline,
+    from: u32,
+) -> Result<String, String> {
+    let by_learner = matches!(run.kind, RunKind::Solution(_) | RunKind::WrongPath(_) | RunKind::Mistake(..));
+    let (first, palette) = match run.step {
+        Some(step) if by_learner => (from, lesson.palette_at(step)),
+        _ => (0, lesson.palette.as_slice()),
+    };
+    let interventions = timeline.interventions().iter().filter(|intervention| intervention.after >= first);
+    let used_faults: BTreeSet<Verb> =
+        interventions.filter_map(|intervention| Verb::from_action(&intervention.action)).collect();
+    let missing: Vec<&str> =
+        used_faults.iter().filter(|verb| !palette.contains(verb)).map(variant_name).collect();
+    if missing.is_empty() {
+        Ok(format!("{} kinds of fault, all on the palette", used_faults.len()))
+    } else {
+        Err(format!("not on the palette: {}", missing.join(", ")))
+    }
+}
+
+/// Checks that repeating the run and restoring it from its link both reproduce its digest.
+fn check_replay(lesson: &Lesson, run: &LessonRun<'_>, timeline: &mut Timeline) -> Result<String, String> {
+    timeline.seek(timeline.len());
+    let digest = timeline.digest();
+    let mut rerun = start(lesson, &run.settings)?;
+    play(&mut rerun, &run.scripts);
+    rerun.seek(rerun.len());
+    if rerun.digest() != digest {
+        return Err(format!("the second run has digest {:016x}, expected {digest:016x}", rerun.digest()));
+    }
+    let recorded = link::decode(&link::encode(&timeline.to_run())).map_err(|error| error.to_string())?;
+    let world = catalog::build(&recorded.scenario).map_err(|error| error.to_string())?;
+    let restored = Timeline::restore(&recorded, world).map_err(|error| error.to_string())?;
+    if restored.digest() == digest {
+        Ok(format!("digest {digest:016x}"))
+    } else {
+        Err(format!(
+            "the run restored from its link has digest {:016x}, expected {digest:016x}",
+            restored.digest()
+        ))
+    }
+}
+
+/// Checks a step's reversibility, palette, outcome, playback and exercises.
+pub(super) fn check_step(lesson: &Lesson, index: usize, report: &mut Report) {
+    let step = &lesson.steps[index];
+    let subject = format!("step {} ({})", index + 1, step.title);
+    report.record(LessonCheck::StepsAreReversible, &subject, check_reversible(lesson, index));
+    let unlisted = lesson.palette_at(index).iter().find(|verb| !lesson.palette.contains(verb));
+    let palette_result = match unlisted {
+        None => Ok(format!("{} faults available", lesson.palette_at(index).len())),
+        Some(verb) => Err(format!("{} is not on the lesson’s palette", variant_name(verb))),
+    };
+    report.record(LessonCheck::FaultsAreOnPalette, &subject, palette_result);
+    if let Some(until) = &step.until {
+        report.record(LessonCheck::StepsAreReversible, &subject, check_until(lesson, index, until));
+    }
+    for (position, run) in scripted_runs(lesson, index).into_iter().enumerate() {
+        let subject = format!("{subject}, run {}", position + 1);
+        report.record(
+            LessonCheck::RunsAreWatchable,
+            &subject,
+            run.and_then(|run| check_playback(lesson, index, &run)),
+        );
+    }
+    if !step.summary_labels.is_empty() {
+        report.record(
+            LessonCheck::RunsAreWatchable,
+            &format!("{subject}, on the map"),
+            super::summary_map::check_summary_map(lesson, index),
+        );
+    }
+    if let Some(order) = step.order {
+        let subject = format!("{subject}, ordering");
+        report.record(
+            LessonCheck::GoalsCanBeReached,
+            &subject,
+            super::ordering::check_ordering(lesson, index, order),
+        );
+    }
+    if let Some(dial) = &step.dial {
+        let subject = format!("{subject}, dial");
+        report.record(
+            LessonCheck::GoalsCanBeReached,
+            &subject,
+            check_dial(lesson, index, dial.no_solution_label.is_empty()),
+        );
+    }
+}
+
+/// Prepares the runs that a step plays automatically.
+pub(super) fn scripted_runs(lesson: &Lesson, index: usize) -> Vec<Result<PreparedRun, String>> {
+    let step = &lesson.steps[index];
+    let first = step.has_script().then(|| prepare_step(lesson, index, &Settings::default()));
+    let follow_ups = step.follow_ups.iter().map(|follow_up| prepare_scene(lesson, index, follow_up));
+    first.into_iter().chain(follow_ups).map(|run| run.map_err(|error| error.to_string())).collect()
+}
+
+/// Checks that every note appears before the outcome and that the playback has a watchable length.
+fn check_playback(lesson: &Lesson, index: usize, run: &PreparedRun) -> Result<String, String> {
+    let Some(outcome) = run.outcome else { return Err("the run has no events".to_owned()) };
+    let step = &lesson.steps[index];
+    let pacing =
+        Pacing::new(PlaybackMode::for_step(step), &run.timeline, Some(outcome), &lesson.labels_at(index));
+    let mut ms = pacing.duration_ms(&run.timeline, outcome);
+    let lookahead = faultline_sim::Lookahead::new(&run.timeline);
+    for note in &run.notes {
+        let names = match &note.anchor {
+            crate::NoteAnchor::Node(name) => vec![name],
+            crate::NoteAnchor::Link(from, to) => vec![from, to],
+        };
+        let cast = lookahead.world().cast();
+        if let Some(name) = names.into_iter().find(|name| cast.find(name).is_none()) {
+            return Err(format!("the note “{}” is attached to unknown node {name}", note.text));
+        }
+        note.when.validate(lookahead.world()).map_err(|error| error.to_string())?;
+    }
+    let mut recorded = run.timeline.to_run();
+    recorded.cursor = run.timeline.cursor();
+    let world = catalog::build(&recorded.scenario).map_err(|error| error.to_string())?;
+    let mut timeline = Timeline::restore(&recorded, world).map_err(|error| error.to_string())?;
+    let mut watcher = Watcher::new(None, &run.notes, &[], &timeline);
+    let mut seen = BTreeSet::new();
+    while timeline.cursor() < outcome && timeline.step().is_some() {
+        seen.extend(watcher.observe(&timeline).notes);
+    }
+    if let Some(unseen) = (0..run.notes.len()).find(|number| !seen.contains(number)) {
+        return Err(format!("the note “{}” never appears", run.notes[unseen].text));
+    }
+    ms += run.notes.iter().map(|note| reading_ms(&note.text)).sum::<f64>();
+    let seconds = ms / 1_000.0;
+    let strict = lesson.is_story() && step.has_prediction() && !step.challenge;
+    if strict && !(3.0..=15.0).contains(&seconds) {
+        return Err(format!("the outcome comes {seconds:.1} s after the answer; expected 3 to 15 s"));
+    }
+    Ok(format!("{} notes, {seconds:.1} s", run.notes.len()))
+}
+
+/// Checks that the dial's initial value is not a solution and, if `is_solvable`, that another value is.
+fn check_dial(lesson: &Lesson, index: usize, is_solvable: bool) -> Result<String, String> {
+    let mut results = vec![];
+    for value in 0.. {
+        match prepare_dial(lesson, index, value) {
+            None => break,
+            Some(run) => results.push(run.map_err(|error| error.to_string())?.1),
+        }
+    }
+    match (results.first(), results.iter().filter(|meets_goal| **meets_goal).count()) {
+        (Some(true), _) => Err("the initial value already meets the goal".to_owned()),
+        (_, 0) if is_solvable => Err("no value meets the goal".to_owned()),
+        (_, count) => Ok(format!("{count} of {} values meet the goal", results.len())),
+    }
+}
+
+fn execute_stage(lesson: &Lesson, index: usize) -> Result<(Timeline, u32), String> {
+    let (_, stage) = lesson.stage_at(index).ok_or("neither this step nor an earlier one defines a run")?;
+    let mut timeline = start(lesson, &stage.settings)?;
+    check_completed(play(&mut timeline, &[&stage.before]))?;
+    let from = timeline.cursor();
+    check_completed(play(&mut timeline, &[&stage.script]))?;
+    Ok((timeline, from))
+}
+
+fn check_reversible(lesson: &Lesson, index: usize) -> Result<String, String> {
+    let (mut timeline, _) = execute_stage(lesson, index)?;
+    let (length, end) = (timeline.len(), timeline.digest());
+    while timeline.step_back() && timeline.cursor() > length.saturating_sub(20) {}
+    timeline.seek(0);
+    let fresh = start(lesson, &lesson.settings_at(index))?.digest();
+    if timeline.digest() != fresh {
+        return Err("rewinding to the start doesn't restore the initial digest".to_owned());
+    }
+    while timeline.cursor() < length {
+        timeline.step().ok_or("the recorded run ends early")?;
+    }
+    if timeline.digest() == end {
+        Ok(format!("rewound and replayed {length} events"))
+    } else {
+        Err("replaying produces a different digest".to_owned())
+    }
+}
+
+/// Checks that a step's run reaches its `until` condition.
+fn check_until(lesson: &Lesson, index: usize, until: &faultline_sim::Predicate) -> Result<String, String> {
+    let (mut timeline, from) = execute_stage(lesson, index)?;
+    until.validate(timeline.world()).map_err(|error| error.to_string())?;
+    match first_met(until, &mut timeline, from) {
+        None => Err("the outcome is never reached".to_owned()),
+        Some(event) if event == from => Err("the outcome already holds at the start".to_owned()),
+        Some(event) => Ok(format!("the outcome is reached after event {event}")),
+    }
+}

@@ -1,0 +1,378 @@
+//! The YAML syntax of the front matter and the fenced blocks. Each `*Form` type is one block as written,
+//! before validation.
+//!
+//! Field names are the keys of the lesson format, and doc comments end up in the published JSON Schemas.
+
+mod scene;
+mod values;
+
+use faultline_sim::Predicate;
+#[cfg(feature = "site")]
+use schemars::JsonSchema;
+use serde::Deserialize;
+
+pub(super) use self::scene::{
+    ChartForm, DialForm, FollowUpForm, MapForm, NoteForm, NotesForm, OrderForm, UntilForm,
+};
+pub(super) use self::values::{OrderedMap, SpannedText};
+use crate::lesson::{Layout, Panel, Par, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
+
+/// The front matter, between two `---` lines.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct FrontMatter {
+    /// The lesson's position in the course, such as `L31`.
+    pub id: SpannedText,
+    /// The name used in URLs: lowercase letters, digits and hyphens.
+    pub slug: SpannedText,
+    /// The language the lesson is written in, such as `es`. Defaults to English.
+    #[serde(default)]
+    pub lang: String,
+    /// A title that a newcomer to the field can understand.
+    pub title: String,
+    /// The technical name of the subject, such as "Raft elections".
+    #[serde(default)]
+    pub topic: String,
+    /// The chapter number, from 1 to 9.
+    pub chapter: u8,
+    /// The estimated duration, in minutes.
+    pub minutes: u8,
+    /// One sentence for cards and previews.
+    pub summary: String,
+    /// The learning objectives.
+    pub objectives: Vec<String>,
+    /// The slugs of the lessons to take first.
+    #[serde(default)]
+    pub prerequisites: Vec<String>,
+    /// The protocol's slug, such as `raft`.
+    pub protocol: String,
+    /// The number of servers. Defaults to the protocol's default.
+    #[serde(default)]
+    pub nodes: u16,
+    /// The default seed for all runs.
+    pub seed: u64,
+    /// Knobs that differ from their defaults.
+    #[serde(default)]
+    pub set: OrderedMap,
+    /// The arrangement of nodes on the stage.
+    pub layout: Layout,
+    /// Display names for nodes, such as `{A: Ana, B: Bo}`. Scripts can use either name.
+    #[serde(default)]
+    pub names: OrderedMap,
+    /// Labels that replace the protocol's terms until the learner opens the details.
+    #[serde(default)]
+    pub words: LabelsForm,
+    /// The one-sentence takeaway. Setting it makes the lesson a story, which is checked more strictly.
+    #[serde(default)]
+    pub takeaway: String,
+    /// The panels next to the stage.
+    #[serde(default)]
+    pub panels: Vec<Panel>,
+    /// The faults that the learner can inject.
+    pub palette: Vec<Verb>,
+    /// The knobs that the learner can adjust.
+    #[serde(default)]
+    pub knobs: Vec<String>,
+    /// The slugs of experiments that the learner can run, such as `raft-figure-16`.
+    #[serde(default)]
+    pub experiments: Vec<SpannedText>,
+    /// Notes for teachers on the lesson's design.
+    #[serde(default)]
+    pub notes: Vec<String>,
+}
+
+/// Learner-friendly replacements for the protocol's terms.
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
+pub(super) struct LabelsForm {
+    /// Role labels, such as `{follower: follows}`.
+    pub roles: OrderedMap,
+    /// Message labels by verb or kind, such as `{grant vote: yes, Message: "{text}"}`. `{text}` is the payload and
+    /// `{value}` its last word. An empty label hides the message.
+    pub messages: OrderedMap,
+    /// Labels for the cells under nodes, such as `{got: ""}`. If any are listed, all others are hidden.
+    pub cells: OrderedMap,
+    /// Narration for client requests by their first word, such as `{write: "saves {value}"}`.
+    pub requests: OrderedMap,
+    /// Whether each node displays its local clock.
+    pub clocks: bool,
+    /// Whether timers are hidden.
+    pub no_timers: bool,
+    /// Whether the stage displays the elapsed time.
+    pub elapsed: bool,
+}
+
+/// The `stage` block: settings for a step's run. A step with no `stage`, `before` or `script` block continues
+/// the previous step's run.
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct StageForm {
+    /// Overrides the protocol.
+    pub protocol: Option<String>,
+    /// Overrides the number of servers.
+    pub nodes: Option<u16>,
+    /// Overrides the seed.
+    pub seed: Option<u64>,
+    /// Knobs that differ from the lesson's.
+    pub set: OrderedMap,
+    /// The faults available in this step. Defaults to the lesson's palette.
+    pub palette: Option<Vec<Verb>>,
+    /// A pane to open below the stage, such as `diagram`.
+    pub show: Option<StepPane>,
+    /// A constant playback speed in virtual time per second, such as `100ms`. Messages are drawn as dots.
+    #[serde(rename = "per-second")]
+    pub per_second: Option<String>,
+    /// The request that tapping a node sends to it, such as `ask 1`.
+    pub tap: String,
+    /// The caption of the step's first run, if others follow.
+    pub about: String,
+}
+
+/// A run, defined by a script and overrides of the step's settings.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct TrialForm {
+    /// Overrides the protocol.
+    pub protocol: Option<String>,
+    /// Overrides the number of servers.
+    pub nodes: Option<u16>,
+    /// Overrides the seed.
+    pub seed: Option<u64>,
+    /// Knob overrides.
+    #[serde(default)]
+    pub set: OrderedMap,
+    /// The script, which must end with an `expect`.
+    pub script: SpannedText,
+}
+
+/// The `predict` block: a question that the learner answers before the run starts.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct PredictForm {
+    /// The question.
+    pub question: SpannedText,
+    /// Two to four answers, each with a run that tests it.
+    pub options: Vec<ChoiceForm>,
+    /// Whether the answer is revealed only after all of the step's runs, rather than after the first.
+    #[serde(default, rename = "needs-all")]
+    pub needs_all: bool,
+}
+
+/// The `match` block: an alternative to `predict` in which the learner pairs causes with effects.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct MatchForm {
+    /// The question.
+    pub question: SpannedText,
+    /// Three to eight pairs.
+    pub pairs: Vec<PairForm>,
+}
+
+/// A cause and its effect.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct PairForm {
+    /// The cause.
+    pub cause: SpannedText,
+    /// The effect.
+    pub effect: SpannedText,
+    /// The explanation displayed after the learner answers.
+    pub feedback: SpannedText,
+    /// A run that demonstrates the cause, starting from the lesson's settings.
+    pub run: TrialForm,
+    /// The effect as `expect` lines. All must pass after this pair's run, and at least one must fail after
+    /// every other pair's run.
+    pub shows: SpannedText,
+}
+
+/// A multiple-choice answer.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct ChoiceForm {
+    /// The answer.
+    pub text: SpannedText,
+    /// Whether this is the correct answer.
+    #[serde(default)]
+    pub right: bool,
+    /// The explanation displayed when this answer is chosen.
+    pub feedback: SpannedText,
+    /// A run that tests this answer. Its final `expect` must pass if and only if the answer is correct.
+    pub belief: Option<TrialForm>,
+}
+
+/// The `contrast` block: a failing run next to a fixed one.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct ContrastForm {
+    /// A description of the difference.
+    pub about: SpannedText,
+    /// The run that fails.
+    pub failing: SideForm,
+    /// The run with the fix applied.
+    pub fixed: SideForm,
+}
+
+/// One side of a contrast.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct SideForm {
+    /// The label of this side.
+    pub label: String,
+    /// The run for this side.
+    pub trial: TrialForm,
+}
+
+/// The `goal` block: a condition that the learner has to bring about.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct GoalForm {
+    /// An identifier that is unique within the lesson.
+    pub id: SpannedText,
+    /// The task as presented to the learner.
+    pub text: SpannedText,
+    /// The condition that completes the goal.
+    pub predicate: Predicate,
+    /// The cost of an optimal solution: `{steps: 3}`, `{drops: 2}` or `{faults: 1}`.
+    pub par: Option<Par>,
+    /// Feedback for common mistakes. The first match is displayed.
+    #[serde(default)]
+    pub tries: Vec<MistakeForm>,
+    /// Hints, from vague to explicit.
+    pub hints: Vec<SpannedText>,
+    /// A script that reaches the goal, starting after the step's `before` script.
+    pub solution: SpannedText,
+    /// A script that doesn't reach the goal.
+    pub wrong: SpannedText,
+    /// A fix that must defeat the solution, such as restoring a disabled rule.
+    pub resists: Option<FixForm>,
+    /// A bounded search that proves par is optimal and that the fixed system has no violation.
+    pub search: Option<SearchForm>,
+}
+
+/// A common mistake and its feedback.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct MistakeForm {
+    /// The condition that detects the mistake.
+    pub when: Predicate,
+    /// The feedback for the learner.
+    pub says: SpannedText,
+    /// A script that makes the mistake, starting after the step's `before` script.
+    pub by: SpannedText,
+}
+
+/// A bounded search from the goal's initial state. It must find no violation shorter than par, and none at all
+/// once `resists` is applied. Learners can run it too.
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct SearchForm {
+    /// The property to violate. Defaults to the one in the goal's predicate.
+    pub property: Option<String>,
+    /// Overrides the number of servers, to shrink the state space.
+    pub nodes: Option<u16>,
+    /// Knob overrides, to shrink the state space.
+    pub set: OrderedMap,
+    /// Replaces the step's `before` script.
+    pub before: Option<SpannedText>,
+    /// The maximum number of timers that fire, in any order.
+    pub timeouts: u8,
+    /// The maximum number of explicit drops. A message can also simply stay undelivered, at no cost.
+    pub drops: u8,
+    /// The maximum number of duplicated messages.
+    pub duplicates: u8,
+    /// The maximum number of restarts, with the disk intact.
+    pub restarts: u8,
+    /// The maximum number of permanent crashes.
+    pub crashes: u8,
+    /// The client requests that can be issued, once each, such as `["P1: propose A"]`.
+    pub requests: Vec<String>,
+    /// Whether timers fire in the order of the nodes' clocks.
+    pub clocks: bool,
+    /// The maximum run length, in steps. Defaults to 40.
+    pub depth: Option<u32>,
+    /// The expected number of states of the fixed system within these bounds.
+    pub states: Option<u32>,
+}
+
+/// A fix for the flaw that a goal exploits.
+#[derive(Debug, Default, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct FixForm {
+    /// Knob overrides.
+    pub set: OrderedMap,
+    /// Replaces the step's `before` script.
+    pub before: Option<SpannedText>,
+}
+
+/// The `quiz` block: one quiz question.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct QuizForm {
+    /// The skill that the question tests.
+    pub kind: QuestionKind,
+    /// The question.
+    pub question: SpannedText,
+    /// The run that the question refers to.
+    pub stage: Option<TrialForm>,
+    /// The possible answers.
+    pub options: Vec<ChoiceForm>,
+}
+
+/// The `source` block: a claim and its citation.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct SourceForm {
+    /// The authors, title, venue and year.
+    pub citation: String,
+    /// The section, figure or table.
+    pub section: String,
+    /// The claim that the source supports.
+    pub what: SpannedText,
+    /// A number quoted from the source.
+    pub number: Option<QuotedNumber>,
+    /// The verification status of the claim.
+    pub status: Provenance,
+}
+
+/// Returns the JSON Schemas of the front matter and of each fenced block, keyed by block name.
+#[cfg(feature = "site")]
+pub fn schema() -> serde_json::Value {
+    macro_rules! blocks {
+        ($($name:literal: $form:ty,)+) => {
+            serde_json::json!({ $($name: schemars::schema_for!($form),)+ })
+        };
+    }
+    blocks! {
+        "front": FrontMatter,
+        "stage": StageForm,
+        "predict": PredictForm,
+        "match": MatchForm,
+        "until": UntilForm,
+        "notes": NotesForm,
+        "again": FollowUpForm,
+        "dial": DialForm,
+        "order": OrderForm,
+        "chart": ChartForm,
+        "map": MapForm,
+        "contrast": ContrastForm,
+        "goal": GoalForm,
+        "quiz": QuizForm,
+        "source": SourceForm,
+    }
+}

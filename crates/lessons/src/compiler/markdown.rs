@@ -1,0 +1,248 @@
+//! Parses the subset of Markdown allowed in lessons. Raw HTML is always rejected.
+
+use std::ops::Range;
+
+use pulldown_cmark::{CodeBlockKind, Event, HeadingLevel, Options, Parser, Tag, TagEnd};
+
+use super::error::{CompileResult, Diagnostic};
+use crate::glossary::{self, Entry};
+use crate::prose::{Block, Href, Inline, TermTarget};
+
+/// The maximum nesting depth of emphasis and links.
+const MAX_NESTING: usize = 8;
+
+/// A top-level element of a lesson's body.
+#[derive(Debug)]
+pub(super) enum Part {
+    /// A level-2 heading.
+    Heading(Range<usize>, String),
+    /// A paragraph or list.
+    Prose(Range<usize>, Block),
+    /// A fenced block, with its info string and the byte range of its content.
+    Fence { span: Range<usize>, info: String, body: Range<usize> },
+}
+
+const TERM_EXAMPLES: &str =
+    "node:S1, role:leader, epoch:3, message:RequestVote, property:election-safety or rule:grant-vote";
+
+/// Splits `text[range]` into parts. All returned ranges index into `text`.
+pub(super) fn parse_parts(text: &str, range: Range<usize>) -> CompileResult<Vec<Part>> {
+    let offset = range.start;
+    let mut events = Parser::new_ext(&text[range], Options::ENABLE_MATH)
+        .into_offset_iter()
+        .map(|(event, span)| (event, span.start + offset..span.end + offset));
+    let mut parts = vec![];
+    while let Some((event, span)) = events.next() {
+        match event {
+            Event::Start(Tag::Heading { level: HeadingLevel::H2, .. }) => {
+                let line = parse_line(&mut events, TagEnd::Heading(HeadingLevel::H2))?;
+                parts.push(Part::Heading(span, crate::prose::plain_text(&line)));
+            }
+            Event::Start(Tag::Heading { .. }) => {
+                return Diagnostic::err(span, "headings must be level 2; write `## Title`");
+            }
+            Event::Start(Tag::Paragraph) => {
+                let line = parse_line(&mut events, TagEnd::Paragraph)?;
+                parts.push(Part::Prose(span, Block::Paragraph(line)));
+            }
+            Event::Start(Tag::List(_)) => {
+                let items = parse_list(&mut events)?;
+                parts.push(Part::Prose(span, Block::List(items)));
+            }
+            Event::Start(Tag::CodeBlock(kind)) => parts.push(parse_fence(&mut events, &kind, span)?),
+            other => return unsupported(&other, span),
+        }
+    }
+    Ok(parts)
+}
+
+/// Parses the content of an `explain` block, which can only contain prose.
+pub(super) fn parse_blocks(text: &str, range: Range<usize>) -> CompileResult<Vec<Block>> {
+    let block = |part| match part {
+        Part::Prose(_, block) => Ok(block),
+        Part::Heading(span, _) => Diagnostic::err(span, "only paragraphs and lists are allowed here"),
+        Part::Fence { span, .. } => Diagnostic::err(span, "only paragraphs and lists are allowed here"),
+    };
+    parse_parts(text, range)?.into_iter().map(block).collect()
+}
+
+/// Parses a single paragraph from a YAML string. Errors point to `span`, the location of the whole string.
+pub(super) fn parse_inlines(source: &str, span: &Range<usize>) -> CompileResult<Vec<Inline>> {
+    let relocate = |error: Diagnostic| Diagnostic { span: span.clone(), message: error.message };
+    let mut parsed = parse_parts(source, 0..source.len()).map_err(relocate)?.into_iter();
+    match (parsed.next(), parsed.next()) {
+        (Some(Part::Prose(_, Block::Paragraph(line))), None) => Ok(line),
+        _ => Diagnostic::err(span.clone(), "expected a single paragraph of text"),
+    }
+}
+
+fn parse_fence<'a>(
+    events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+    kind: &CodeBlockKind<'_>,
+    fence_span: Range<usize>,
+) -> CompileResult<Part> {
+    let CodeBlockKind::Fenced(info) = kind else {
+        return Diagnostic::err(
+            fence_span,
+            "indented code blocks are not supported; use a fenced block (```script) or remove the indentation",
+        );
+    };
+    let mut body: Option<Range<usize>> = None;
+    for (event, span) in events {
+        match event {
+            Event::End(TagEnd::CodeBlock) => break,
+            _ => body = Some(body.map_or(span.clone(), |body| body.start..span.end)),
+        }
+    }
+    let body = body.unwrap_or(fence_span.start..fence_span.start);
+    Ok(Part::Fence { span: fence_span, info: info.trim().to_owned(), body })
+}
+
+fn parse_list<'a>(
+    events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+) -> CompileResult<Vec<Vec<Inline>>> {
+    let mut items = vec![];
+    while let Some((event, span)) = events.next() {
+        match event {
+            Event::Start(Tag::Item) => items.push(parse_line(events, TagEnd::Item)?),
+            Event::End(TagEnd::List(_)) => break,
+            other => return unsupported(&other, span),
+        }
+    }
+    Ok(items)
+}
+
+/// An inline element that has been opened but not yet closed.
+struct Frame {
+    inlines: Vec<Inline>,
+    link: Option<(String, Range<usize>)>,
+}
+
+/// Parses inline content up to the `end` tag.
+fn parse_line<'a>(
+    events: &mut impl Iterator<Item = (Event<'a>, Range<usize>)>,
+    end: TagEnd,
+) -> CompileResult<Vec<Inline>> {
+    let mut stack = vec![Frame { inlines: vec![], link: None }];
+    for (event, span) in events {
+        if stack.len() > MAX_NESTING {
+            return Diagnostic::err(
+                span,
+                format!("emphasis and links are nested more than {MAX_NESTING} levels deep"),
+            );
+        }
+        let top = stack.last_mut().expect("the root frame is never popped");
+        match event {
+            Event::End(tag) if tag == end => break,
+            // A loose list wraps its items in paragraphs.
+            Event::Start(Tag::Paragraph) | Event::End(TagEnd::Paragraph) => {
+                push_text(&mut top.inlines, " ");
+            }
+            Event::Text(text) => push_text(&mut top.inlines, &text),
+            Event::SoftBreak | Event::HardBreak => push_text(&mut top.inlines, " "),
+            Event::Code(text) => top.inlines.push(Inline::Code(text.into_string())),
+            Event::InlineMath(text) => top.inlines.push(Inline::Formula(text.into_string())),
+            Event::Start(Tag::Emphasis | Tag::Strong) => stack.push(Frame { inlines: vec![], link: None }),
+            Event::Start(Tag::Link { dest_url, title, .. }) if title.is_empty() => {
+                stack.push(Frame { inlines: vec![], link: Some((dest_url.into_string(), span)) });
+            }
+            Event::End(tag @ (TagEnd::Emphasis | TagEnd::Strong | TagEnd::Link)) => {
+                let closed = stack.pop().expect("every end tag has a start tag");
+                let inline = close_frame(tag, closed)?;
+                stack.last_mut().expect("the root frame is never popped").inlines.push(inline);
+            }
+            other => return unsupported(&other, span),
+        }
+    }
+    let mut inlines = stack.swap_remove(0).inlines;
+    trim(&mut inlines);
+    Ok(inlines)
+}
+
+fn close_frame(tag: TagEnd, frame: Frame) -> CompileResult<Inline> {
+    match (tag, frame.link) {
+        (TagEnd::Link, Some((target, span))) => parse_link(frame.inlines, &target, span),
+        (TagEnd::Strong, _) => Ok(Inline::Strong(frame.inlines)),
+        _ => Ok(Inline::Emphasis(frame.inlines)),
+    }
+}
+
+fn parse_link(text: Vec<Inline>, target: &str, span: Range<usize>) -> CompileResult<Inline> {
+    let term_target = match target.split_once(':') {
+        Some(("node", name)) => Some(TermTarget::Node(name.to_owned())),
+        Some(("role", role)) => Some(TermTarget::Role(role.to_owned())),
+        Some(("epoch", number)) => match number.parse() {
+            Ok(number) => Some(TermTarget::Epoch(number)),
+            Err(_) => {
+                return Diagnostic::err(span, format!("expected a number as in epoch:3, found `{number}`"));
+            }
+        },
+        Some(("message", kind)) => Some(TermTarget::Message(kind.to_owned())),
+        Some(("property", id)) => Some(TermTarget::Property(id.to_owned())),
+        Some(("rule", id)) => Some(TermTarget::Rule(id.to_owned())),
+        Some(("word", word)) => match glossary::find(word) {
+            // If the link text paraphrases the term, the tooltip names the term as well.
+            Some(Entry { term, definition, .. }) => {
+                let names_term =
+                    crate::prose::plain_text(&text).to_lowercase().contains(&term.to_lowercase());
+                Some(TermTarget::Word(if names_term {
+                    definition.clone()
+                } else {
+                    format!("{term}: {definition}")
+                }))
+            }
+            None => {
+                return Diagnostic::err(
+                    span,
+                    format!("unknown glossary term `{word}`; add it to content/words.txt"),
+                );
+            }
+        },
+        _ => None,
+    };
+    match term_target {
+        Some(target) => Ok(Inline::Term { text: crate::prose::plain_text(&text), target }),
+        None => match Href::new(target) {
+            Ok(href) => Ok(Inline::Link { text, href }),
+            Err(error) => Diagnostic::err(
+                span,
+                format!("{error}; to mark a term, use a target such as {TERM_EXAMPLES}"),
+            ),
+        },
+    }
+}
+
+fn push_text(inlines: &mut Vec<Inline>, text: &str) {
+    match inlines.last_mut() {
+        Some(Inline::Text(last)) => last.push_str(text),
+        _ => inlines.push(Inline::Text(text.to_owned())),
+    }
+}
+
+fn trim(inlines: &mut Vec<Inline>) {
+    if let Some(Inline::Text(first)) = inlines.first_mut() {
+        *first = first.trim_start().to_owned();
+    }
+    if let Some(Inline::Text(last)) = inlines.last_mut() {
+        last.truncate(last.trim_end().len());
+    }
+    inlines.retain(|inline| !matches!(inline, Inline::Text(text) if text.is_empty()));
+}
+
+fn unsupported<T>(event: &Event<'_>, span: Range<usize>) -> CompileResult<T> {
+    let message = match event {
+        Event::Html(_) | Event::InlineHtml(_) | Event::Start(Tag::HtmlBlock) => {
+            "HTML is not allowed in lessons; use Markdown, or `\\<` for a literal `<`"
+        }
+        Event::Start(Tag::Image { .. }) => "images are not supported; use the stage instead",
+        Event::DisplayMath(_) => "display math is not supported; use single dollar signs",
+        Event::Rule => "horizontal rules are not supported; start a new step with `## Title`",
+        Event::Start(Tag::BlockQuote(_)) => "block quotes are not supported; use a `source` block",
+        Event::Start(Tag::List(_)) => "nested lists are not supported",
+        Event::Start(Tag::Link { .. }) => "link titles are not supported; write [text](target)",
+        _ => {
+            "unsupported Markdown; use paragraphs, lists, *emphasis*, **strong**, `code`, links and fenced blocks"
+        }
+    };
+    Diagnostic::err(span, message)
+}

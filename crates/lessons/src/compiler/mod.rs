@@ -1,0 +1,315 @@
+//! The compiler from Markdown to [`Lesson`].
+//!
+//! A lesson file starts with YAML front matter, followed by one `## Title` section per step, each with prose
+//! and fenced blocks. Optional steps go under `## Challenges`; `## Quiz` and `## Sources` come last. Fenced
+//! blocks contain YAML, except for `before` and `script` (the script language) and `explain` (Markdown).
+
+mod error;
+mod form;
+mod lower;
+mod markdown;
+mod matching;
+mod resolve;
+mod step;
+#[cfg(feature = "site")]
+mod translation;
+mod yaml;
+
+use std::ops::Range;
+
+use faultline_catalog as catalog;
+use faultline_sim::Scenario;
+
+pub use error::CompileError;
+#[cfg(feature = "site")]
+pub use form::schema;
+#[cfg(feature = "site")]
+pub use translation::{Translation, TranslationProblem};
+
+use self::error::{CompileResult, Diagnostic};
+use self::form::{FrontMatter, OrderedMap};
+use self::lower::BlockContext;
+use self::markdown::Part;
+use crate::find_lesson;
+use crate::lesson::{Lesson, Setting, Step};
+
+/// The maximum size of a lesson file, in bytes.
+pub const MAX_FILE_BYTES: usize = 128 * 1024;
+/// The maximum number of top-level parts (paragraphs, lists, headings and fenced blocks) in a lesson file.
+pub const MAX_PARTS: usize = 500;
+
+/// Compiles a lesson file, returning only the first error. `file` is the name used in error messages.
+pub fn compile(file: &str, text: &str) -> Result<Lesson, CompileError> {
+    compile_all(file, text).map_err(|mut errors| errors.swap_remove(0))
+}
+
+/// Compiles a lesson file, returning every independent error. The list of errors is never empty.
+pub fn compile_all(file: &str, text: &str) -> Result<Lesson, Vec<CompileError>> {
+    compile_lesson(text)
+        .map_err(|errors| errors.into_iter().map(|error| error.into_error(file, text)).collect())
+}
+
+fn compile_lesson(text: &str) -> Result<Lesson, Vec<Diagnostic>> {
+    let ParsedFile { mut lesson, front, parts } = parse_file(text).map_err(|error| vec![error])?;
+    let (mut section, mut errors) = (Section::Preamble, vec![]);
+    for part in parts {
+        match add_part(text, &mut lesson, section, part) {
+            Ok(next) => section = next,
+            Err(error) => errors.push(error),
+        }
+    }
+    if errors.is_empty() {
+        errors.extend(validate(text, &lesson, &front).err());
+    }
+    if errors.is_empty() { Ok(lesson) } else { Err(errors) }
+}
+
+/// A lesson file with its front matter compiled and its body split into parts.
+struct ParsedFile {
+    /// The lesson, with no steps yet.
+    lesson: Lesson,
+    front: Range<usize>,
+    parts: Vec<Part>,
+}
+
+fn parse_file(text: &str) -> CompileResult<ParsedFile> {
+    if text.len() > MAX_FILE_BYTES {
+        return Diagnostic::err(
+            0..0,
+            format!("a lesson file can have at most {MAX_FILE_BYTES} bytes, found {}", text.len()),
+        );
+    }
+    let (front, body) = split_front_matter(text)?;
+    let lesson = compile_front_matter(text, &front)?;
+    let parts = markdown::parse_parts(text, body)?;
+    if parts.len() > MAX_PARTS {
+        return Diagnostic::err(
+            0..0,
+            format!("a lesson can have at most {MAX_PARTS} parts, found {}", parts.len()),
+        );
+    }
+    Ok(ParsedFile { lesson, front, parts })
+}
+
+fn validate(text: &str, lesson: &Lesson, front: &Range<usize>) -> CompileResult<()> {
+    if lesson.steps.is_empty() {
+        return Diagnostic::err(
+            text.len()..text.len(),
+            "the lesson has no steps; add a `## Title` heading and some prose",
+        );
+    }
+    resolve::check(text, lesson, front)
+}
+
+/// A lesson's entry in the course outline.
+#[cfg(feature = "site")]
+pub(crate) struct OutlineEntry {
+    pub chapter: u8,
+    /// The entry in the format of [`crate::init_outline`].
+    pub line: String,
+}
+
+/// Returns the outline entry for a lesson file, or `None` if it fails to parse or has no steps.
+#[cfg(feature = "site")]
+pub(crate) fn outline_entry(text: &str) -> Option<OutlineEntry> {
+    let (front, body) = split_front_matter(text).ok()?;
+    let FrontMatter { id, slug, minutes, title, topic, chapter, .. } = yaml::parse(text, &front).ok()?;
+    let parts = markdown::parse_parts(text, body).ok()?;
+    let titles =
+        parts.iter().filter_map(|part| if let Part::Heading(_, title) = part { Some(title) } else { None });
+    let steps = titles.take_while(|title| !matches!(title.as_str(), CHALLENGES | "Quiz" | "Sources")).count();
+    let line = format!("{} {} {minutes} {steps} {title} | {topic}", id.0.value, slug.0.value);
+    (steps > 0).then_some(OutlineEntry { chapter, line })
+}
+
+/// Returns the byte ranges of the front matter and the body.
+fn split_front_matter(text: &str) -> CompileResult<(Range<usize>, Range<usize>)> {
+    let opening = ["---\n", "---\r\n"].into_iter().find(|open| text.starts_with(open));
+    let Some(opening) = opening else {
+        return Diagnostic::err(0..text.len().min(3), "expected front matter between two `---` lines");
+    };
+    let mut offset = opening.len();
+    for line in text[offset..].split_inclusive('\n') {
+        if line.trim_end() == "---" {
+            return Ok((opening.len()..offset, offset + line.len()..text.len()));
+        }
+        offset += line.len();
+    }
+    Diagnostic::err(0..3, "unterminated front matter; add a closing `---` line")
+}
+
+fn compile_front_matter(text: &str, range: &Range<usize>) -> CompileResult<Lesson> {
+    let front: FrontMatter = yaml::parse(text, range)?;
+    let context = BlockContext { text, range: range.clone() };
+    if !(1..=9).contains(&front.chapter) {
+        return Diagnostic::err(range.clone(), "`chapter` must be a number from 1 to 9");
+    }
+    check_seed(front.seed, range)?;
+    let unknown = front.prerequisites.iter().find(|slug| find_lesson(slug).is_none());
+    if let Some(slug) = unknown {
+        return Diagnostic::err(
+            range.clone(),
+            format!("unknown prerequisite `{slug}`; expected a lesson slug such as `lost-message`"),
+        );
+    }
+    if front.objectives.is_empty() {
+        return Diagnostic::err(range.clone(), "`objectives` must list at least one learning objective");
+    }
+    check_names(&front, text, range)?;
+    Ok(Lesson {
+        id: front.id.0.value,
+        slug: context.identifier(front.slug)?,
+        lang: front.lang,
+        title: front.title,
+        topic: front.topic,
+        chapter: front.chapter,
+        minutes: front.minutes,
+        summary: front.summary,
+        objectives: front.objectives,
+        prerequisites: front.prerequisites,
+        protocol: front.protocol,
+        nodes: front.nodes,
+        seed: front.seed,
+        set: name_settings(front.names).into_iter().chain(front.set.0).collect(),
+        layout: front.layout,
+        labels: lower::labels(front.words),
+        takeaway: front.takeaway,
+        panels: front.panels,
+        palette: front.palette,
+        knobs: front.knobs,
+        experiments: front
+            .experiments
+            .iter()
+            .map(|name| context.experiment(name))
+            .collect::<CompileResult<Vec<_>>>()?,
+        notes: front.notes,
+        steps: vec![],
+        quiz: vec![],
+        sources: vec![],
+    })
+}
+
+/// Converts node display names to the corresponding `name-*` settings.
+fn name_settings(names: OrderedMap) -> Vec<Setting> {
+    let setting = |name: Setting| Setting { knob: format!("name-{}", name.knob), value: name.value };
+    names.0.into_iter().map(setting).collect()
+}
+
+/// The largest integer that a JavaScript number represents exactly.
+const MAX_SEED: u64 = (1 << 53) - 1;
+
+fn check_seed(seed: u64, range: &Range<usize>) -> CompileResult<()> {
+    if seed <= MAX_SEED {
+        return Ok(());
+    }
+    Diagnostic::err(range.clone(), format!("`seed` must be a whole number up to {MAX_SEED}"))
+}
+
+/// Checks that the layout and panels refer only to existing nodes and rules. Unknown protocols and knobs are
+/// reported later, by `resolve`.
+fn check_names(front: &FrontMatter, text: &str, range: &Range<usize>) -> CompileResult<()> {
+    let scenario = Scenario {
+        protocol: front.protocol.clone(),
+        nodes: front.nodes,
+        seed: front.seed,
+        overrides: name_settings(front.names.clone())
+            .iter()
+            .chain(&front.set.0)
+            .map(|setting| (setting.knob.clone(), setting.value.clone()))
+            .collect(),
+        ..Scenario::default()
+    };
+    let (Ok(cast), Ok(metadata)) = (catalog::cast(&scenario), catalog::metadata(&front.protocol)) else {
+        return Ok(());
+    };
+    let key_span = |key: &str| {
+        let lines = text[range.clone()].lines().scan(range.start, |offset, line| {
+            let start = *offset;
+            *offset += line.len() + 1;
+            Some(start..start + line.len())
+        });
+        lines.into_iter().find(|line| text[line.clone()].starts_with(key)).unwrap_or(range.clone())
+    };
+    front.layout.check(&cast).or_else(|error| Diagnostic::err(key_span("layout"), error.to_string()))?;
+    let mut panels = front.panels.iter();
+    panels
+        .try_for_each(|panel| panel.check(&cast, metadata))
+        .or_else(|error| Diagnostic::err(key_span("panels"), error))
+}
+
+/// The heading that introduces the optional steps.
+const CHALLENGES: &str = "Challenges";
+
+/// The section of the file being compiled.
+#[derive(Clone, Copy, PartialEq)]
+enum Section {
+    Preamble,
+    Step,
+    /// After `## Challenges`, but before the first challenge.
+    Challenges,
+    Challenge,
+    Quiz,
+    Sources,
+}
+
+fn add_part(text: &str, lesson: &mut Lesson, section: Section, part: Part) -> CompileResult<Section> {
+    match (section, part) {
+        (_, Part::Heading(span, title)) => start_section(lesson, section, &span, title),
+        (Section::Step | Section::Challenge, Part::Prose(_, block)) => {
+            current_step(lesson).prose.push(block);
+            Ok(section)
+        }
+        (Section::Step | Section::Challenge, Part::Fence { span, info, body }) => {
+            let fence = step::Fence { text, info: &info, span, body };
+            step::add_block(current_step(lesson), &fence)?;
+            Ok(section)
+        }
+        (Section::Quiz, Part::Fence { info, body, .. }) if info == "quiz" => {
+            let form = yaml::parse(text, &body)?;
+            lesson.quiz.push(BlockContext { text, range: body }.question(form)?);
+            Ok(section)
+        }
+        (Section::Sources, Part::Fence { info, body, .. }) if info == "source" => {
+            let form = yaml::parse(text, &body)?;
+            lesson.sources.push(BlockContext { text, range: body }.source(form)?);
+            Ok(section)
+        }
+        (section, Part::Prose(span, _) | Part::Fence { span, .. }) => Diagnostic::err(
+            span,
+            match section {
+                Section::Preamble | Section::Challenges => {
+                    "expected a step heading; write `## Title` before this"
+                }
+                Section::Quiz => "the Quiz section can only contain `quiz` blocks",
+                _ => "the Sources section can only contain `source` blocks",
+            },
+        ),
+    }
+}
+
+fn start_section(
+    lesson: &mut Lesson,
+    section: Section,
+    span: &Range<usize>,
+    title: String,
+) -> CompileResult<Section> {
+    match (title.as_str(), section) {
+        (CHALLENGES, Section::Step) => Ok(Section::Challenges),
+        ("Quiz", Section::Step | Section::Challenge) => Ok(Section::Quiz),
+        ("Sources", Section::Step | Section::Challenge | Section::Quiz) => Ok(Section::Sources),
+        (CHALLENGES | "Quiz" | "Sources", _) => Diagnostic::err(
+            span.clone(),
+            "section out of order; the order is steps, `## Challenges`, `## Quiz`, `## Sources`",
+        ),
+        (_, Section::Preamble | Section::Step | Section::Challenges | Section::Challenge) => {
+            let challenge = matches!(section, Section::Challenges | Section::Challenge);
+            lesson.steps.push(Step { title, challenge, ..Step::default() });
+            Ok(if challenge { Section::Challenge } else { Section::Step })
+        }
+        _ => Diagnostic::err(span.clone(), "steps must come before `## Quiz` and `## Sources`"),
+    }
+}
+
+fn current_step(lesson: &mut Lesson) -> &mut Step {
+    lesson.steps.last_mut().expect("a step section starts by adding a step")
+}

@@ -1,0 +1,141 @@
+//! Compiles the fenced blocks of a step.
+
+use std::ops::Range;
+
+use super::error::{CompileResult, Diagnostic};
+use super::form::{MapForm, NotesForm, OrderForm, StageForm, UntilForm};
+use super::lower::{BlockContext, check_script};
+use super::{check_seed, markdown, yaml};
+use crate::lesson::{OrderingTask, Settings, Stage, Step};
+
+const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, again, dial, order, chart, map, explain, contrast, goal \
+                      (in a step), quiz, source";
+
+/// A fenced block in the file `text`. `span` covers the whole block, and `body` only its content.
+pub(super) struct Fence<'a> {
+    pub text: &'a str,
+    pub info: &'a str,
+    pub span: Range<usize>,
+    pub body: Range<usize>,
+}
+
+impl Fence<'_> {
+    /// Fails if the step already has a block of this kind.
+    fn reject_duplicate(&self, is_duplicate: bool) -> CompileResult<()> {
+        if is_duplicate {
+            return Diagnostic::err(
+                self.span.clone(),
+                format!("a step can have only one `{}` block", self.info),
+            );
+        }
+        Ok(())
+    }
+
+    /// Fails if the step would have both a `predict` and a `match` block.
+    fn reject_second_prediction(&self, has_prediction: bool) -> CompileResult<()> {
+        if has_prediction {
+            return Diagnostic::err(
+                self.span.clone(),
+                "a step can have either `predict` or `match`, but not both",
+            );
+        }
+        Ok(())
+    }
+}
+
+/// Compiles a fenced block and adds it to `step`.
+pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>) -> CompileResult<()> {
+    let Fence { text, info, span, body } = fence;
+    let context = BlockContext { text, range: body.clone() };
+    match *info {
+        "stage" | "before" | "script" => return add_run_block(step, fence),
+        "predict" => {
+            fence.reject_duplicate(step.prediction.is_some())?;
+            fence.reject_second_prediction(step.matching.is_some())?;
+            step.prediction = Some(context.prediction(yaml::parse(text, body)?)?);
+        }
+        "match" => {
+            fence.reject_duplicate(step.matching.is_some())?;
+            fence.reject_second_prediction(step.prediction.is_some())?;
+            step.matching = Some(context.matching(yaml::parse(text, body)?)?);
+        }
+        "until" => {
+            fence.reject_duplicate(step.until.is_some())?;
+            let UntilForm(until) = yaml::parse(text, body)?;
+            step.until = Some(until);
+        }
+        "notes" => {
+            fence.reject_duplicate(!step.notes.is_empty())?;
+            let NotesForm(notes) = yaml::parse(text, body)?;
+            step.notes = context.notes(notes)?;
+        }
+        "again" => step.follow_ups.push(context.follow_up(yaml::parse(text, body)?)?),
+        "dial" => {
+            fence.reject_duplicate(step.dial.is_some())?;
+            step.dial = Some(context.dial(yaml::parse(text, body)?)?);
+        }
+        "order" => {
+            fence.reject_duplicate(step.order.is_some())?;
+            let OrderForm { possible } = yaml::parse(text, body)?;
+            step.order = Some(OrderingTask { linearizable: possible });
+        }
+        "chart" => {
+            fence.reject_duplicate(step.chart.is_some())?;
+            step.chart = Some(context.chart(yaml::parse(text, body)?)?);
+        }
+        "map" => {
+            fence.reject_duplicate(!step.summary_labels.is_empty())?;
+            let MapForm(names) = yaml::parse(text, body)?;
+            step.summary_labels = names;
+        }
+        "explain" => {
+            fence.reject_duplicate(!step.explanation.is_empty())?;
+            step.explanation = markdown::parse_blocks(text, body.clone())?;
+        }
+        "contrast" => {
+            fence.reject_duplicate(step.contrast.is_some())?;
+            step.contrast = Some(context.contrast(yaml::parse(text, body)?)?);
+        }
+        "goal" => step.goals.push(context.goal(yaml::parse(text, body)?)?),
+        "quiz" | "source" => {
+            return Diagnostic::err(
+                span.clone(),
+                "`quiz` blocks belong under `## Quiz`, and `source` blocks under `## Sources`",
+            );
+        }
+        other => {
+            return Diagnostic::err(
+                span.clone(),
+                format!("unknown block `{other}`; the blocks are: {BLOCK_NAMES}"),
+            );
+        }
+    }
+    Ok(())
+}
+
+/// Compiles a `stage`, `before` or `script` block.
+fn add_run_block(step: &mut Step, fence: &Fence<'_>) -> CompileResult<()> {
+    let Fence { text, info, body, .. } = fence;
+    let context = BlockContext { text, range: body.clone() };
+    let content = &text[body.clone()];
+    if *info == "stage" {
+        let form = if content.trim().is_empty() { StageForm::default() } else { yaml::parse(text, body)? };
+        check_seed(form.seed.unwrap_or(0), body)?;
+        let stage = step.stage.get_or_insert_default();
+        fence.reject_duplicate(stage.settings != Settings::default())?;
+        stage.settings =
+            Settings { protocol: form.protocol, nodes: form.nodes, seed: form.seed, set: form.set.0 };
+        step.palette = form.palette;
+        step.show = form.show;
+        step.tap = form.tap;
+        step.caption = form.about;
+        step.per_second = form.per_second.map(|text| context.duration(&text)).transpose()?;
+        return Ok(());
+    }
+    check_script(text, body)?;
+    let Stage { before, script, .. } = step.stage.get_or_insert_default();
+    let target = if *info == "before" { before } else { script };
+    fence.reject_duplicate(!target.is_empty())?;
+    content.clone_into(target);
+    Ok(())
+}

@@ -1,0 +1,381 @@
+//! Lesson translations: gettext PO files that overlay the text of an English lesson.
+//!
+//! `<slug>.<language>.po` sits next to `<slug>.md` and has two kinds of entries:
+//!
+//! - Text entries have no context. The `msgid` is a heading, paragraph, answer or label from the lesson file,
+//!   in Markdown and with line breaks collapsed. Every text needs an entry.
+//! - Value entries have the context `value`. They replace a whole word or phrase in the lesson's scripts,
+//!   predicates and settings, such as a node name or a value that a client writes. They are optional.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::BufWriter;
+
+use polib::catalog::Catalog;
+use polib::message::Message;
+use polib::metadata::CatalogMetadata;
+use serde_json::Value;
+
+use super::markdown;
+use crate::glossary;
+use crate::lesson::{Choice, Dial, Layout, Lesson, Note, Scene, Step};
+use crate::prose::{Block, Inline, TermTarget};
+
+/// The `msgctxt` of value entries.
+const VALUE_CONTEXT: &str = "value";
+
+/// The keys of a lesson's JSON under which value entries apply.
+const VALUE_KEYS: [&str; 20] = [
+    "at",
+    "before",
+    "beside",
+    "by",
+    "goal",
+    "knows",
+    "node",
+    "nodes",
+    "predicate",
+    "script",
+    "search",
+    "set",
+    "shows",
+    "solution",
+    "tap",
+    "tiers",
+    "until",
+    "values",
+    "when",
+    "wrong",
+];
+
+/// The translation of one lesson into one language.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Translation {
+    language: String,
+    texts: BTreeMap<String, String>,
+    values: BTreeMap<String, String>,
+}
+
+/// A mismatch between a translation and its lesson.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum TranslationProblem {
+    /// A text of the lesson has no entry, or its entry is empty or fuzzy.
+    #[error("missing translation for {0:?}")]
+    Missing(String),
+    /// An entry matches nothing in the lesson, usually because the English was reworded.
+    #[error("unused entry {0:?}")]
+    Unused(String),
+    /// An entry cannot be applied.
+    #[error("invalid translation of {text:?}: {reason}")]
+    Invalid { text: String, reason: String },
+}
+
+impl Translation {
+    /// Creates a translation with no entries.
+    pub fn new(language: &str) -> Translation {
+        Translation { language: language.to_owned(), ..Translation::default() }
+    }
+
+    /// Parses a PO file, skipping empty and fuzzy entries.
+    ///
+    /// # Errors
+    ///
+    /// Returns the parser's message if `po` is malformed or has no header.
+    pub fn parse(language: &str, po: &str) -> Result<Translation, String> {
+        // Some editors start the file with an empty comment, which makes polib panic.
+        let po = po.trim_start_matches("#\n");
+        let catalog = polib::po_file::parse_from_reader(po.as_bytes()).map_err(|error| error.to_string())?;
+        let mut translation = Translation::new(language);
+        for message in catalog.messages().filter(|message| message.is_translated() && !message.is_fuzzy()) {
+            let is_value = message.msgctxt() == Some(VALUE_CONTEXT);
+            let entries = if is_value { &mut translation.values } else { &mut translation.texts };
+            let translated = message.msgstr().map_err(|error| error.to_string())?;
+            entries.insert(message.msgid().to_owned(), translated.to_owned());
+        }
+        Ok(translation)
+    }
+
+    /// Returns the translated lesson and all problems found. Text without a usable entry stays in English.
+    pub fn apply(&self, lesson: &Lesson) -> (Lesson, Vec<TranslationProblem>) {
+        let mut translator = Translator::new(self);
+        let mut translated = translator.replace_values(lesson);
+        translator.lesson(&mut translated);
+        translated.lang.clone_from(&self.language);
+
+        let Translator { texts, used_values, mut problems, .. } = translator;
+        let unused_texts = self.texts.keys().filter(|text| !texts.contains(text));
+        let unused_values = self.values.keys().filter(|value| !used_values.contains(value.as_str()));
+        problems.extend(unused_texts.chain(unused_values).cloned().map(TranslationProblem::Unused));
+        (translated, problems)
+    }
+
+    /// Returns a PO file with an entry for each node name and text of `lesson`, in reading order.
+    ///
+    /// Existing translations are filled in, the other entries are blank, and unused entries are dropped.
+    pub fn to_po(&self, lesson: &Lesson) -> String {
+        let mut translator = Translator::new(self);
+        let mut scratch = translator.replace_values(lesson);
+        translator.lesson(&mut scratch);
+
+        let mut metadata = CatalogMetadata::new();
+        metadata.language.clone_from(&self.language);
+        metadata.content_type = String::from("text/plain; charset=UTF-8");
+        let mut catalog = Catalog::new(metadata);
+        let mut add = |context: &str, english: &str, entries: &BTreeMap<String, String>| {
+            let message = Message::build_singular()
+                .with_msgctxt(context.to_owned())
+                .with_msgid(english.to_owned())
+                .with_msgstr(entries.get(english).cloned().unwrap_or_default())
+                .done();
+            catalog.append_or_update(message);
+        };
+        let names = lesson.set.iter().filter(|setting| setting.knob.starts_with("name-"));
+        let mut values = translator.used_values;
+        values.extend(names.map(|setting| setting.value.as_str()));
+        for value in values {
+            add(VALUE_CONTEXT, value, &self.values);
+        }
+        for text in &translator.texts {
+            add("", text, &self.texts);
+        }
+
+        let mut writer = BufWriter::new(Vec::new());
+        polib::po_file::write(&catalog, &mut writer).expect("writing to a Vec cannot fail");
+        let bytes = writer.into_inner().expect("flushing to a Vec cannot fail");
+        String::from_utf8(bytes).expect("all entries are UTF-8")
+    }
+}
+
+/// A single pass over a lesson that applies a translation and records which entries it needed.
+struct Translator<'t> {
+    translation: &'t Translation,
+    /// The distinct English texts visited so far, in reading order.
+    texts: Vec<String>,
+    used_values: BTreeSet<&'t str>,
+    problems: Vec<TranslationProblem>,
+}
+
+impl<'t> Translator<'t> {
+    fn new(translation: &'t Translation) -> Translator<'t> {
+        Translator { translation, texts: vec![], used_values: BTreeSet::new(), problems: vec![] }
+    }
+
+    /// Applies the value entries. Goes through JSON, which reaches into predicates of any shape.
+    fn replace_values(&mut self, lesson: &Lesson) -> Lesson {
+        let mut json = serde_json::to_value(lesson).expect("a lesson has only string keys");
+        self.replace_in_json(&mut json, false);
+        serde_json::from_value(json).unwrap_or_else(|error| {
+            let (text, reason) = (VALUE_CONTEXT.to_owned(), error.to_string());
+            self.problems.push(TranslationProblem::Invalid { text, reason });
+            lesson.clone()
+        })
+    }
+
+    fn replace_in_json(&mut self, json: &mut Value, in_scope: bool) {
+        match json {
+            Value::String(text) if in_scope => *text = self.replace_words(text),
+            Value::Array(items) => items.iter_mut().for_each(|item| self.replace_in_json(item, in_scope)),
+            Value::Object(fields) => {
+                // `knob` holds a knob name or a dial label, and `mark` a link target. Text entries cover
+                // both.
+                for (key, field) in fields.iter_mut().filter(|(key, _)| *key != "knob" && *key != "mark") {
+                    self.replace_in_json(field, in_scope || VALUE_KEYS.contains(&key.as_str()));
+                }
+            }
+            _ => {}
+        }
+    }
+
+    /// Replaces whole words from left to right, preferring the longest match.
+    fn replace_words(&mut self, text: &str) -> String {
+        let is_word_char = |c: char| c.is_alphanumeric() || c == '_';
+        let values = &self.translation.values;
+        let (mut output, mut rest) = (String::new(), text);
+        while let Some(first) = rest.chars().next() {
+            let at_boundary = !text[..text.len() - rest.len()].ends_with(is_word_char);
+            // Of two keys that both match, the longer one sorts last.
+            let entry = values.iter().rev().find(|(english, _)| {
+                let tail = rest.strip_prefix(english.as_str());
+                at_boundary && !english.is_empty() && tail.is_some_and(|tail| !tail.starts_with(is_word_char))
+            });
+            if let Some((english, translated)) = entry {
+                self.used_values.insert(english);
+                output.push_str(translated);
+                rest = &rest[english.len()..];
+            } else {
+                output.push(first);
+                rest = &rest[first.len_utf8()..];
+            }
+        }
+        output
+    }
+
+    /// Looks up a text entry. Text without letters, such as `3` or `{value}`, needs none.
+    fn lookup(&mut self, english: &str) -> Option<&'t str> {
+        if !english.replace("{text}", "").replace("{value}", "").contains(char::is_alphabetic) {
+            return None;
+        }
+        let id = english.split_whitespace().collect::<Vec<_>>().join(" ");
+        let translated = self.translation.texts.get(&id).map(String::as_str);
+        if !self.texts.contains(&id) {
+            if translated.is_none() {
+                self.problems.push(TranslationProblem::Missing(id.clone()));
+            }
+            self.texts.push(id);
+        }
+        translated
+    }
+
+    fn text(&mut self, text: &mut String) {
+        if let Some(translated) = self.lookup(text) {
+            translated.clone_into(text);
+        }
+    }
+
+    fn inlines(&mut self, inlines: &mut Vec<Inline>) {
+        let text = to_markdown(inlines);
+        match self.lookup(&text).map(|translated| markdown::parse_inlines(translated, &(0..0))) {
+            Some(Ok(translated)) => *inlines = translated,
+            Some(Err(error)) => {
+                self.problems.push(TranslationProblem::Invalid { text, reason: error.message })
+            }
+            None => {}
+        }
+    }
+
+    fn blocks(&mut self, blocks: &mut [Block]) {
+        for block in blocks {
+            match block {
+                Block::Paragraph(inlines) => self.inlines(inlines),
+                Block::List(items) => items.iter_mut().for_each(|item| self.inlines(item)),
+            }
+        }
+    }
+
+    fn lesson(&mut self, lesson: &mut Lesson) {
+        let metadata = [&mut lesson.title, &mut lesson.topic, &mut lesson.summary, &mut lesson.takeaway];
+        for text in metadata.into_iter().chain(&mut lesson.objectives).chain(&mut lesson.notes) {
+            self.text(text);
+        }
+        let labels = &mut lesson.labels;
+        for table in [&mut labels.roles, &mut labels.messages, &mut labels.cells, &mut labels.requests] {
+            table.iter_mut().for_each(|(_, label)| self.text(label));
+        }
+        if let Layout::Regions(regions) = &mut lesson.layout {
+            regions.iter_mut().for_each(|region| self.text(&mut region.name));
+        }
+        lesson.steps.iter_mut().for_each(|step| self.step(step));
+        for question in &mut lesson.quiz {
+            self.inlines(&mut question.question);
+            self.choices(&mut question.options);
+        }
+        lesson.sources.iter_mut().for_each(|source| self.inlines(&mut source.claim));
+    }
+
+    fn step(&mut self, step: &mut Step) {
+        self.text(&mut step.title);
+        self.blocks(&mut step.prose);
+        self.text(&mut step.caption);
+        if let Some(prediction) = &mut step.prediction {
+            self.inlines(&mut prediction.question);
+            self.choices(&mut prediction.options);
+        }
+        if let Some(matching) = &mut step.matching {
+            self.inlines(&mut matching.question);
+            for pair in &mut matching.pairs {
+                self.inlines(&mut pair.cause);
+                self.inlines(&mut pair.effect);
+                self.inlines(&mut pair.feedback);
+            }
+        }
+        self.notes(&mut step.notes);
+        step.follow_ups.iter_mut().for_each(|scene| self.scene(scene));
+        if let Some(dial) = &mut step.dial {
+            self.dial(dial);
+        }
+        if let Some(chart) = &mut step.chart {
+            self.text(&mut chart.title);
+            chart.names.iter_mut().for_each(|name| self.text(name));
+            chart.comparisons.iter_mut().for_each(|(name, _)| self.text(name));
+            chart.extra_series.iter_mut().for_each(|series| self.text(&mut series.knob));
+        }
+        step.summary_labels.iter_mut().for_each(|name| self.text(name));
+        for goal in &mut step.goals {
+            self.inlines(&mut goal.text);
+            goal.mistakes.iter_mut().for_each(|mistake| self.inlines(&mut mistake.feedback));
+            goal.hints.iter_mut().for_each(|hint| self.inlines(hint));
+        }
+        self.blocks(&mut step.explanation);
+        if let Some(contrast) = &mut step.contrast {
+            self.inlines(&mut contrast.about);
+            self.text(&mut contrast.failing.label);
+            self.text(&mut contrast.fixed.label);
+        }
+    }
+
+    fn choices(&mut self, choices: &mut [Choice]) {
+        for choice in choices {
+            self.inlines(&mut choice.text);
+            self.inlines(&mut choice.feedback);
+        }
+    }
+
+    fn notes(&mut self, notes: &mut [Note]) {
+        for note in notes {
+            self.text(&mut note.text);
+        }
+    }
+
+    fn scene(&mut self, scene: &mut Scene) {
+        self.inlines(&mut scene.caption);
+        self.notes(&mut scene.notes);
+    }
+
+    fn dial(&mut self, dial: &mut Dial) {
+        self.text(&mut dial.label);
+        if let Some((label, _)) = &mut dial.second_dial {
+            self.text(label);
+        }
+        // With two dials, each value's label joins one label from each dial.
+        let dial_count = 1 + usize::from(dial.second_dial.is_some());
+        for value in dial.values.iter_mut().chain(&mut dial.feedback) {
+            let mut labels: Vec<String> =
+                value.knob.splitn(dial_count, Dial::SEPARATOR).map(str::to_owned).collect();
+            labels.iter_mut().for_each(|label| self.text(label));
+            value.knob = labels.join(Dial::SEPARATOR);
+        }
+        dial.feedback.iter_mut().for_each(|feedback| self.text(&mut feedback.value));
+        self.text(&mut dial.no_solution_label);
+        self.scene(&mut dial.scene);
+    }
+}
+
+/// Converts compiled text back to the Markdown in the lesson file.
+fn to_markdown(inlines: &[Inline]) -> String {
+    let convert = |inline: &Inline| match inline {
+        Inline::Text(text) => text.clone(),
+        Inline::Emphasis(inner) => format!("*{}*", to_markdown(inner)),
+        Inline::Strong(inner) => format!("**{}**", to_markdown(inner)),
+        Inline::Code(code) => format!("`{code}`"),
+        Inline::Formula(formula) => format!("${formula}$"),
+        Inline::Link { text, href } => format!("[{}]({href})", to_markdown(text)),
+        Inline::Term { text, target } => format!("[{text}]({})", link_target(target)),
+    };
+    inlines.iter().map(convert).collect()
+}
+
+fn link_target(target: &TermTarget) -> String {
+    match target {
+        TermTarget::Node(name) => format!("node:{name}"),
+        TermTarget::Role(role) => format!("role:{role}"),
+        TermTarget::Epoch(number) => format!("epoch:{number}"),
+        TermTarget::Message(kind) => format!("message:{kind}"),
+        TermTarget::Property(id) => format!("property:{id}"),
+        TermTarget::Rule(id) => format!("rule:{id}"),
+        TermTarget::Word(tooltip) => {
+            let entry = glossary::entries().iter().find(|entry| {
+                *tooltip == entry.definition || *tooltip == format!("{}: {}", entry.term, entry.definition)
+            });
+            format!("word:{}", entry.map(|entry| entry.term.replace(' ', "-")).unwrap_or_default())
+        }
+    }
+}

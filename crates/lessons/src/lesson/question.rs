@@ -1,0 +1,71 @@
+//! Multiple-choice questions in steps and in the quiz.
+
+use serde::{Deserialize, Serialize};
+
+use super::Trial;
+use crate::prose::Inline;
+
+/// A question about the outcome of a run. Answering it starts the run.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Prediction {
+    /// The question.
+    pub question: Vec<Inline>,
+    /// Two to four answers.
+    pub options: Vec<Choice>,
+    /// Whether the answer is revealed only after all of the step's runs, rather than after the first.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_all: bool,
+}
+
+/// A multiple-choice answer.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Choice {
+    /// The answer.
+    pub text: Vec<Inline>,
+    /// Whether this is the correct answer.
+    #[serde(rename = "right")]
+    #[serde(default)]
+    pub correct: bool,
+    /// The explanation displayed when this answer is chosen.
+    pub feedback: Vec<Inline>,
+    /// A run that tests this answer. Its final `expect` passes if and only if the answer is correct. It
+    /// continues from the step's `before` script or, in the quiz, from the question's run.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub belief: Option<Trial>,
+}
+
+/// A quiz question.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Question {
+    /// The skill that the question tests.
+    pub kind: QuestionKind,
+    /// The question.
+    pub question: Vec<Inline>,
+    /// The run that the question refers to, if any.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stage: Option<Trial>,
+    /// The answers, exactly one of which is correct.
+    pub options: Vec<Choice>,
+}
+
+/// The skill that a quiz question tests. A quiz has two predictions and one of each other kind.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
+#[serde(rename_all = "kebab-case")]
+pub enum QuestionKind {
+    /// Predicting an outcome.
+    Prediction,
+    /// Reading the state of a run.
+    Observation,
+    /// Identifying the violated invariant.
+    Invariant,
+    /// Applying the idea to a different system.
+    Transfer,
+}
+
+impl Question {
+    /// Returns the runs of the question and its answers.
+    pub(super) fn trials(&self) -> impl Iterator<Item = &Trial> {
+        self.stage.iter().chain(self.options.iter().filter_map(|option| option.belief.as_ref()))
+    }
+}

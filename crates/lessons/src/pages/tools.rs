@@ -1,0 +1,76 @@
+//! The pages outside the course: the lesson editor, the external-lesson player, the authoring guide and the
+//! trace viewer.
+
+use pulldown_cmark::{Options, Parser, html};
+
+use super::PageSource;
+use crate::content;
+
+/// The values substituted for the placeholders in the lesson template.
+const PLACEHOLDERS: [(&str, &str); 5] =
+    [("id", "L99"), ("slug", "my-lesson"), ("title", "My lesson"), ("chapter", "9"), ("minutes", "3")];
+
+/// Generates the pages. The editor needs the course `outline` to resolve prerequisites.
+pub(super) fn pages(outline: &str) -> Vec<PageSource> {
+    let guide = content::read_repository_file("docs/authoring.md");
+    let template = content::read_repository_file("xtask/templates/lesson.md");
+    let starter =
+        PLACEHOLDERS.iter().fold(template, |text, (name, value)| text.replace(&format!("__{name}__"), value));
+    let page = |path: &str, title: &str, description: &str, html: String| PageSource {
+        path: path.to_owned(),
+        title: format!("{title} · Faultline"),
+        description: description.to_owned(),
+        html,
+        protocol: None,
+        data: vec![],
+    };
+    let (editor_summary, player_summary) =
+        ("Write your own lesson with a live preview.", "Play a lesson hosted on another site.");
+    let trace_summary = "Open a vector-clock log, a trace or a history to see what your system did.";
+    let intro = |title: &str, text: &str| format!("<h1>{title}</h1>\n<p>{text}</p>\n");
+    let mut author =
+        page("author/", "Write a lesson", editor_summary, intro("Write a lesson", editor_summary));
+    author.data = [
+        ("course.txt", outline),
+        ("words.txt", &content::read_content_file("words.txt")),
+        ("example.md", example(&guide)),
+        ("new.md", &starter),
+    ]
+    .map(|(name, text)| (name.to_owned(), text.as_bytes().to_vec()))
+    .into();
+    let mut guide_html =
+        String::from("<p><a href=\"./\">All lessons</a> · <a href=\"author/\">Write a lesson</a></p>\n");
+    // The protocol reference isn't published on the site, so the link would be broken.
+    let markdown =
+        guide.replace("[`docs/protocols.md`](protocols.md)", "`docs/protocols.md` in the repository");
+    html::push_html(&mut guide_html, Parser::new_ext(&markdown, Options::ENABLE_TABLES));
+    vec![
+        author,
+        page("trace/", "Your own traces", trace_summary, intro("Your own traces", trace_summary)),
+        page("play/", "Custom lesson", player_summary, intro("Custom lesson", player_summary)),
+        page("guide/", "Writing a lesson", "A complete reference for the lesson format.", guide_html),
+    ]
+}
+
+/// Extracts the complete example lesson from the guide's first four-backtick fence.
+fn example(guide: &str) -> &str {
+    let rest = guide.split_once("````markdown\n").map_or("", |(_, rest)| rest);
+    rest.split("\n````").next().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::compile;
+
+    #[test]
+    fn starter_lessons_compile() {
+        let pages = pages("");
+        for file in ["example.md", "new.md"] {
+            let (_, text) = pages[0].data.iter().find(|(name, _)| name == file).unwrap();
+            let text = std::str::from_utf8(text).unwrap();
+            compile(file, text).unwrap_or_else(|error| panic!("{error}"));
+            assert!(!text.contains("__"), "{file} has an unfilled placeholder");
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! Spaced review of wrong answers.
+//!
+//! Errors are corrected best by retrieval practice that is spaced out and in a new context (Pan & Rickard
+//! 2018). A missed question is offered at the end of subsequent lessons until it is answered correctly, and
+//! then once more in a later chapter or after a week. Two correct answers retire it. Each lesson offers at
+//! most one review, which the learner can skip.
+
+use serde::{Deserialize, Serialize};
+
+use crate::prose::{Inline, plain_text};
+use crate::{Choice, Lesson, MatchingAnswer, PredictionAnswer, Progress, find_lesson};
+
+/// The number of days after a wrong answer at which its second review is due, regardless of chapter.
+pub const REVIEW_INTERVAL_DAYS: u32 = 7;
+/// A cap on stored reviews, well above the number of predictions in the course.
+const MAX_REVIEWS: usize = 200;
+
+/// A wrong answer that is scheduled for review.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Review {
+    /// The slug of the lesson that asked the question.
+    pub lesson: String,
+    /// The index of the step.
+    pub step: u32,
+    /// For a matching exercise, the index of the cause that was paired incorrectly.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub cause: Option<u32>,
+    /// The index of the chosen option or effect.
+    pub chosen: u32,
+    /// The date of the wrong answer, in days since the Unix epoch.
+    pub day: u32,
+    /// The lesson in which the review was first answered correctly.
+    #[serde(rename = "once")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub first_correct_in: Option<String>,
+    /// The lessons in which the review was answered or skipped.
+    #[serde(rename = "passed")]
+    #[serde(default)]
+    pub offered_in: Vec<String>,
+}
+
+/// The question presented for a review.
+#[derive(Clone, Debug, PartialEq)]
+pub struct ReviewQuestion {
+    pub question: Vec<Inline>,
+    /// The answers, in a different order than in the original lesson.
+    pub options: Vec<Choice>,
+}
+
+impl Review {
+    fn is_same_question(&self, other: &Review) -> bool {
+        (&self.lesson, self.step, self.cause) == (&other.lesson, other.step, other.cause)
+    }
+
+    /// Returns `true` if the review should be offered in `lesson` on `day`.
+    fn is_due(&self, lesson: &str, day: u32) -> bool {
+        if self.lesson == lesson || self.offered_in.iter().any(|slug| slug == lesson) {
+            return false;
+        }
+        let chapter = |slug| find_lesson(slug).map(|(chapter, _)| chapter.number);
+        let is_later_chapter = chapter(lesson) > chapter(&self.lesson);
+        self.first_correct_in.is_none()
+            || is_later_chapter
+            || day >= self.day.saturating_add(REVIEW_INTERVAL_DAYS)
+    }
+
+    /// Builds the review question, or returns `None` if the lesson has changed and no longer contains it.
+    pub fn question(&self, lesson: &Lesson) -> Option<ReviewQuestion> {
+        let step = lesson.steps.get(self.step as usize)?;
+        let chosen = self.chosen as usize;
+        let (question, mut options) = match (self.cause, &step.prediction, &step.matching) {
+            (None, Some(prediction), _) => (prediction.question.clone(), prediction.options.clone()),
+            (Some(cause), _, Some(matching)) => {
+                let pair = matching.pairs.get(cause as usize)?;
+                let candidates = matching.effect_order().into_iter();
+                let distractor =
+                    candidates.into_iter().find(|&other| other != chosen && other != cause as usize);
+                let effects = [Some(cause as usize), Some(chosen), distractor].into_iter().flatten();
+                let option = |effect: usize| {
+                    let text = matching.pairs.get(effect)?.effect.clone();
+                    let correct = effect == cause as usize;
+                    Some(Choice { text, correct, feedback: pair.feedback.clone(), belief: None })
+                };
+                let mut question = pair.cause.clone();
+                question.push(Inline::Text(". ".to_owned()));
+                question.extend(matching.question.iter().cloned());
+                (question, effects.map(option).collect::<Option<Vec<_>>>()?)
+            }
+            _ => return None,
+        };
+        if options.iter().all(|option| !option.correct) || self.chosen_text(lesson).is_none() {
+            return None;
+        }
+        // Reorder the options, so that remembering the position doesn't help.
+        match self.first_correct_in {
+            None => options.rotate_left(1),
+            Some(_) => options.reverse(),
+        }
+        Some(ReviewQuestion { question, options })
+    }
+
+    /// Returns the text of the original wrong answer, or `None` if it no longer exists.
+    pub fn chosen_text(&self, lesson: &Lesson) -> Option<String> {
+        let step = lesson.steps.get(self.step as usize)?;
+        let chosen = self.chosen as usize;
+        match self.cause {
+            None => Some(plain_text(&step.prediction.as_ref()?.options.get(chosen)?.text)),
+            Some(_) => Some(plain_text(&step.matching.as_ref()?.pairs.get(chosen)?.effect)),
+        }
+    }
+}
+
+impl Progress {
+    /// Schedules a review if `answer` is wrong.
+    pub fn schedule_review(&mut self, lesson: &str, answer: &PredictionAnswer, day: u32) {
+        if !answer.correct {
+            self.add_review(lesson, answer.step, None, answer.option, day);
+        }
+    }
+
+    /// Schedules a review for each wrong pair in `answer`.
+    pub fn schedule_matching_reviews(&mut self, lesson: &str, answer: &MatchingAnswer, day: u32) {
+        let wrong = (0..answer.effects.len()).filter(|&cause| !answer.is_correct(cause));
+        for cause in wrong {
+            self.add_review(lesson, answer.step, Some(cause as u32), answer.effects[cause], day);
+        }
+    }
+
+    fn add_review(&mut self, lesson: &str, step: u32, cause: Option<u32>, chosen: u32, day: u32) {
+        let lesson = lesson.to_owned();
+        let review = Review { lesson, step, cause, chosen, day, first_correct_in: None, offered_in: vec![] };
+        let is_duplicate = self.reviews.iter().any(|existing| existing.is_same_question(&review));
+        if !is_duplicate && self.reviews.len() < MAX_REVIEWS {
+            self.reviews.push(review);
+        }
+    }
+
+    /// Returns the oldest review that is due, unless `lesson` has already offered one.
+    pub fn due_review(&self, lesson: &str, day: u32) -> Option<&Review> {
+        let was_offered = |review: &Review| review.offered_in.iter().any(|slug| slug == lesson);
+        if self.reviews.iter().any(was_offered) {
+            return None;
+        }
+        self.reviews.iter().find(|review| review.is_due(lesson, day))
+    }
+
+    /// Records the result of a review offered in `lesson`. `correct` is `None` if the learner skipped it. The
+    /// second correct answer removes the review.
+    pub fn answer_review(&mut self, offered: &Review, lesson: &str, correct: Option<bool>) {
+        let Some(index) = self.reviews.iter().position(|review| review.is_same_question(offered)) else {
+            return;
+        };
+        let review = &mut self.reviews[index];
+        match (correct, &review.first_correct_in) {
+            (Some(true), Some(_)) => {
+                self.reviews.remove(index);
+                return;
+            }
+            (Some(true), None) => review.first_correct_in = Some(lesson.to_owned()),
+            _ => {}
+        }
+        if !review.offered_in.iter().any(|slug| slug == lesson) {
+            review.offered_in.push(lesson.to_owned());
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

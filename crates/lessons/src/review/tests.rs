@@ -1,0 +1,160 @@
+use proptest::prelude::*;
+
+use super::*;
+use crate::chapters;
+
+const FIRST_LESSON: &str = "lost-message";
+
+fn wrong(step: u32) -> PredictionAnswer {
+    PredictionAnswer { step, option: 1, correct: false }
+}
+
+fn after_wrong_answer(day: u32) -> Progress {
+    let mut progress = Progress::default();
+    progress.schedule_review(FIRST_LESSON, &wrong(0), day);
+    progress
+}
+
+fn answer(progress: &mut Progress, lesson: &str, day: u32, correct: Option<bool>) -> bool {
+    let Some(review) = progress.due_review(lesson, day).cloned() else { return false };
+    progress.answer_review(&review, lesson, correct);
+    true
+}
+
+#[test]
+fn schedules_each_wrong_answer_once() {
+    let mut progress = Progress::default();
+    progress.schedule_review(FIRST_LESSON, &PredictionAnswer { correct: true, ..wrong(0) }, 1);
+    assert!(progress.reviews.is_empty());
+    progress.schedule_review(FIRST_LESSON, &wrong(0), 1);
+    progress.schedule_review(FIRST_LESSON, &wrong(0), 2);
+    assert_eq!(progress.reviews.len(), 1);
+    let pairs = MatchingAnswer { step: 6, effects: vec![0, 2, 1, 3] };
+    progress.schedule_matching_reviews("eight-fallacies", &pairs, 1);
+    assert_eq!(progress.reviews.len(), 3, "one review per wrong pair");
+}
+
+#[test]
+fn due_in_next_lesson_and_again_a_chapter_later() {
+    let mut progress = after_wrong_answer(100);
+    assert!(progress.due_review(FIRST_LESSON, 200).is_none(), "never in its own lesson");
+    assert!(answer(&mut progress, "retry-and-idempotency", 100, Some(true)));
+    assert!(progress.due_review("retry-and-idempotency", 300).is_none(), "at most once per lesson");
+    assert!(progress.due_review("partial-failure", 106).is_none(), "too soon within the same chapter");
+    assert!(progress.due_review("partial-failure", 107).is_some(), "due after a week");
+    assert!(answer(&mut progress, "last-writer-wins", 100, Some(true)), "due in the next chapter");
+    assert!(progress.reviews.is_empty(), "retired after two correct answers");
+}
+
+#[test]
+fn skipped_or_failed_review_stays_due() {
+    let mut progress = after_wrong_answer(100);
+    assert!(answer(&mut progress, "retry-and-idempotency", 100, None));
+    assert!(answer(&mut progress, "partial-failure", 100, Some(false)));
+    assert!(answer(&mut progress, "eight-fallacies", 100, Some(true)));
+    assert!(answer(&mut progress, "gossip", 100, Some(false)));
+    assert!(answer(&mut progress, "swim", 100, Some(true)));
+    assert!(progress.reviews.is_empty());
+}
+
+#[test]
+fn lesson_offers_only_the_oldest_review() {
+    let mut progress = after_wrong_answer(100);
+    progress.schedule_review(FIRST_LESSON, &wrong(2), 100);
+    assert_eq!(progress.due_review("swim", 100).map(|review| review.step), Some(0));
+    assert!(answer(&mut progress, "swim", 100, Some(true)));
+    assert!(progress.due_review("swim", 100).is_none());
+    // The first review is due again because this chapter comes after the one where the mistake was made. It
+    // is still the oldest.
+    assert_eq!(progress.due_review("gossip", 100).map(|review| review.step), Some(0));
+}
+
+#[test]
+fn reviews_round_trip_json_and_default_to_empty() {
+    let mut progress = after_wrong_answer(20_000);
+    answer(&mut progress, "swim", 20_001, Some(true));
+    let json = serde_json::to_string(&progress).unwrap();
+    assert_eq!(serde_json::from_str::<Progress>(&json).unwrap(), progress);
+    assert!(serde_json::from_str::<Progress>(r#"{"version":1}"#).unwrap().reviews.is_empty());
+}
+
+#[cfg(feature = "site")]
+#[test]
+fn review_question_reorders_original_options() {
+    let lesson = |slug: &str| crate::content::lesson(slug).unwrap().unwrap();
+    let (with_prediction, with_matching) = (lesson("leases-and-fencing"), lesson("eight-fallacies"));
+    let mut review = after_wrong_answer(1).reviews.remove(0);
+    let question = review.question(&with_prediction).unwrap();
+    let original = &with_prediction.steps[0].prediction.as_ref().unwrap().options;
+    assert_eq!(question.options.len(), original.len());
+    assert!(
+        question.options[0] != original[0]
+            && question.options.iter().filter(|option| option.correct).count() == 1
+    );
+    assert_eq!(review.chosen_text(&with_prediction).unwrap(), plain_text(&original[1].text));
+    review.first_correct_in = Some("swim".to_owned());
+    assert_ne!(review.question(&with_prediction).unwrap().options, question.options);
+    assert!(review.question(&with_matching).is_some(), "its first step has a prediction, too");
+
+    let (step, matching) = with_matching
+        .steps
+        .iter()
+        .enumerate()
+        .find_map(|(index, step)| Some((index, step.matching.as_ref()?)))
+        .unwrap();
+    let review = Review { cause: Some(2), chosen: 5, step: step as u32, first_correct_in: None, ..review };
+    let question = review.question(&with_matching).unwrap();
+    let correct: Vec<_> = question.options.iter().filter(|option| option.correct).collect();
+    assert_eq!((question.options.len(), correct.len()), (3, 1));
+    assert_eq!(correct[0].text, matching.pairs[2].effect);
+    assert!(question.options.iter().any(|option| option.text == matching.pairs[5].effect));
+    for stale in [
+        Review { step: 99, ..review.clone() },
+        Review { cause: Some(99), ..review.clone() },
+        Review { chosen: 99, ..review.clone() },
+        Review { cause: None, ..review.clone() },
+    ] {
+        assert_eq!(stale.question(&with_matching), None, "{stale:?}");
+    }
+}
+
+fn slug() -> impl Strategy<Value = &'static str> {
+    let slugs: Vec<&str> =
+        chapters().iter().flat_map(|chapter| chapter.lessons).map(|lesson| lesson.slug).collect();
+    prop::sample::select(slugs)
+}
+
+proptest! {
+    /// The scheduling rules hold for any sequence of lessons, dates and answers.
+    #[test]
+    fn schedule_invariants_hold(
+        visits in prop::collection::vec((slug(), 0u32..4, prop::option::of(any::<bool>())), 0..60)
+    ) {
+        let (mut progress, mut day, wrong_answer_day) = (after_wrong_answer(100), 100, 100);
+        let (mut correct_in, mut offered, mut eligible_count) = (vec![], vec![], 0);
+        for (lesson, days, answer) in visits {
+            day += days;
+            let review = progress.due_review(lesson, day).cloned();
+            // Until the review is answered correctly, each lesson except its own offers it once.
+            let is_eligible = lesson != FIRST_LESSON && !offered.contains(&lesson);
+            if correct_in.is_empty() && is_eligible {
+                prop_assert!(review.is_some(), "{} offers no review", lesson);
+            }
+            eligible_count += usize::from(is_eligible);
+            let Some(review) = review else { continue };
+            prop_assert!(is_eligible, "offered in its own lesson, or twice in the same lesson");
+            if !correct_in.is_empty() {
+                let chapter = |slug: &str| find_lesson(slug).unwrap().0.number;
+                let is_spaced =
+                    chapter(lesson) > chapter(FIRST_LESSON) || day >= wrong_answer_day + REVIEW_INTERVAL_DAYS;
+                prop_assert!(is_spaced && correct_in[0] != lesson, "the second review came too soon");
+            }
+            progress.answer_review(&review, lesson, answer);
+            offered.push(lesson);
+            if answer == Some(true) { correct_in.push(lesson); }
+            prop_assert!(correct_in.len() <= 2);
+            prop_assert_eq!(progress.reviews.is_empty(), correct_in.len() == 2);
+        }
+        prop_assert!(offered.len() <= eligible_count);
+    }
+}

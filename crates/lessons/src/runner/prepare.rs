@@ -1,0 +1,279 @@
+//! Executes a lesson's scripts to prepare its runs for display.
+
+use faultline_catalog::{self as catalog, ScenarioError};
+use faultline_check::{Bounds, Request};
+use faultline_i18n::tr;
+use faultline_sim::script::FailureReason;
+use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
+
+use super::Watcher;
+use crate::{Goal, Lesson, Note, Scene, Settings, Stage, Trial};
+
+/// An error while preparing a run.
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+pub enum PrepareError {
+    /// The protocol or its settings are invalid.
+    #[error(transparent)]
+    Scenario(#[from] ScenarioError),
+    /// The script failed to parse or to execute.
+    #[error("the script for this run failed: {0}")]
+    Script(String),
+    /// A search request is malformed or names an unknown node.
+    #[error("expected a request such as `C1: write x=1`, found `{0}`")]
+    Request(String),
+}
+
+/// A run that was executed in advance, with the cursor at the learner's starting point.
+pub struct PreparedRun {
+    pub timeline: Timeline,
+    /// The cursor position of the outcome, or `None` if there is nothing to play.
+    pub outcome: Option<u32>,
+    /// The annotations for the run.
+    pub notes: Vec<Note>,
+}
+
+/// A trial that ran to completion or to its first failure.
+pub struct TrialResult {
+    /// The run, with the cursor at the end.
+    pub timeline: Timeline,
+    /// The failure message, or `None` if all expectations held.
+    pub failure: Option<String>,
+}
+
+/// Prepares the run for `step`, using the stage in effect there. `overrides` come from the learner or the
+/// URL.
+pub fn prepare_step(lesson: &Lesson, step: usize, overrides: &Settings) -> Result<PreparedRun, PrepareError> {
+    let default_stage = Stage::default();
+    let (index, stage) = lesson.stage_at(step).unwrap_or((step, &default_stage));
+    let current_step = lesson.steps.get(step);
+    let notes = current_step.map(|step| step.notes.clone()).unwrap_or_default();
+    let mut timeline = new_timeline(lesson.scenario(&stage.settings.with(overrides)))?;
+    run_script(&mut timeline, &stage.before)?;
+    let start = timeline.cursor();
+    run_script(&mut timeline, &stage.script)?;
+    let end = timeline.cursor();
+    if index != step {
+        // This step continues an earlier step's run. Rewind it only if the learner has goals to reach.
+        if current_step.is_some_and(|step| !step.goals.is_empty()) {
+            timeline.seek(start);
+        }
+        return Ok(PreparedRun { timeline, outcome: None, notes });
+    }
+    timeline.seek(start);
+    let until = current_step.and_then(|step| step.until.as_ref());
+    let outcome = (end > start).then(|| until.map_or(end, |until| find_outcome(&mut timeline, until, end)));
+    timeline.seek(start);
+    Ok(PreparedRun { timeline, outcome, notes })
+}
+
+/// Prepares the run for `step` without its script, so that no future events are recorded.
+pub fn prepare_setup(
+    lesson: &Lesson,
+    step: usize,
+    overrides: &Settings,
+) -> Result<PreparedRun, PrepareError> {
+    let default_stage = Stage::default();
+    let (_, stage) = lesson.stage_at(step).unwrap_or((step, &default_stage));
+    let mut timeline = new_timeline(lesson.scenario(&stage.settings.with(overrides)))?;
+    run_script(&mut timeline, &stage.before)?;
+    let notes = lesson.steps.get(step).map(|step| step.notes.clone()).unwrap_or_default();
+    Ok(PreparedRun { timeline, outcome: None, notes })
+}
+
+/// Prepares a follow-up or dial run. Its settings and setup default to the step's.
+pub fn prepare_scene(lesson: &Lesson, step: usize, scene: &Scene) -> Result<PreparedRun, PrepareError> {
+    let (settings, before) = lesson.scene_setup(step, scene);
+    let mut timeline = new_timeline(lesson.scenario(&settings))?;
+    run_script(&mut timeline, before)?;
+    let start = timeline.cursor();
+    run_script(&mut timeline, &scene.script)?;
+    let end = timeline.cursor();
+    timeline.seek(start);
+    Ok(PreparedRun { timeline, outcome: (end > start).then_some(end), notes: scene.notes.clone() })
+}
+
+/// Prepares the run for a dial value and evaluates whether it meets the dial's goal. Returns `None` if the
+/// step has no dial or no such value.
+pub fn prepare_dial(
+    lesson: &Lesson,
+    step: usize,
+    value: usize,
+) -> Option<Result<(PreparedRun, bool), PrepareError>> {
+    let dial = lesson.steps.get(step)?.dial.as_ref()?;
+    let dial_scene = dial.scene_at(value)?;
+    Some(prepare_scene(lesson, step, &dial_scene).map(|mut run| {
+        let start = run.timeline.cursor();
+        run.timeline.seek(run.timeline.len());
+        let counts = ActionCounts::at_cursor(&run.timeline);
+        let moment = Moment::new(run.timeline.world(), &counts);
+        let meets_goal = dial.goal.as_ref().is_some_and(|goal| goal.is_met(&moment, &Progress::new(goal)));
+        run.timeline.seek(start);
+        (run, meets_goal)
+    }))
+}
+
+/// Executes every run that the lesson page plays automatically, ignoring errors.
+///
+/// Call this on an untrusted lesson in a worker that can be terminated, to make sure it won't hang the page.
+pub fn dry_run(lesson: &Lesson) {
+    let overrides = Settings::default();
+    for (index, step) in lesson.steps.iter().enumerate() {
+        let main_runs =
+            [prepare_step(lesson, index, &overrides), prepare_setup(lesson, index, &overrides)].into_iter();
+        let follow_ups = step.follow_ups.iter().map(|follow_up| prepare_scene(lesson, index, follow_up));
+        let dial_runs =
+            (0..).map_while(|value| prepare_dial(lesson, index, value)).map(|run| run.map(|(run, _)| run));
+        for run in main_runs.chain(follow_ups).chain(dial_runs).flatten() {
+            let mut timeline = run.timeline;
+            let mut watcher = Watcher::new(None, &run.notes, &step.goals, &timeline);
+            while timeline.cursor() < timeline.len() && timeline.step().is_some() {
+                watcher.observe(&timeline);
+            }
+        }
+    }
+}
+
+/// Returns the first cursor position at which `until` becomes true, or `end`.
+fn find_outcome(timeline: &mut Timeline, until: &Predicate, end: u32) -> u32 {
+    let mut progress = Progress::new(until);
+    let mut held = true;
+    loop {
+        let counts = ActionCounts::at_cursor(timeline);
+        let moment = Moment::new(timeline.world(), &counts);
+        progress.observe(until, &moment);
+        let holds = until.is_met(&moment, &progress);
+        // A condition that already holds at the start has to become false first.
+        if timeline.cursor() >= end || holds && !held || timeline.step().is_none() {
+            return timeline.cursor();
+        }
+        held = holds;
+    }
+}
+
+/// Identifies one of a lesson's trials.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum TrialId {
+    /// The run for an answer to the step's prediction.
+    Belief(usize),
+    /// The run for a cause in the step's matching, checked against an effect: `(cause, effect)`.
+    Pair(usize, usize),
+    /// One side of the step's contrast.
+    Side {
+        /// Whether this is the fixed side.
+        fixed: bool,
+    },
+    /// The run that a quiz question refers to.
+    Question(usize),
+    /// The run for an answer in the quiz: `(question, option)`.
+    Answer(usize, usize),
+}
+
+/// Returns the initial state and bounds for a goal's search. Returns `None` if the goal has no search, or if
+/// `with_fix` is set and it has no fix.
+pub fn prepare_search(
+    lesson: &Lesson,
+    step: usize,
+    goal: &Goal,
+    with_fix: bool,
+) -> Option<Result<(Timeline, Bounds), PrepareError>> {
+    let search = goal.search.as_ref()?;
+    let fix = goal.fix.as_ref().filter(|_| with_fix);
+    if with_fix && fix.is_none() {
+        return None;
+    }
+    let (mut settings, mut before) = (Settings::default(), "");
+    if let Some((_, stage)) = lesson.stage_at(step) {
+        (settings, before) = (stage.settings.clone(), &stage.before);
+    }
+    settings = settings.with(&search.settings);
+    if let Some(fix) = fix {
+        settings = settings.with(&fix.settings);
+    }
+    let before = fix.and_then(|fix| fix.before.as_deref()).or(search.before.as_deref()).unwrap_or(before);
+    Some(new_timeline(lesson.scenario(&settings)).and_then(|mut timeline| {
+        run_script(&mut timeline, before)?;
+        let cast = timeline.world().cast();
+        let request = |text: &String| {
+            let (node, op) = text.split_once(": ")?;
+            Some(Request { node: cast.find(node)?, op: op.to_owned() })
+        };
+        let requests = search.requests.iter().map(|text| request(text).ok_or_else(|| text.clone()));
+        let requests = requests.collect::<Result<_, _>>().map_err(PrepareError::Request)?;
+        let bounds = Bounds { requests, ..search.bounds.clone() };
+        Ok((timeline, bounds))
+    }))
+}
+
+/// Executes a trial, or returns `None` if it doesn't exist. An answer's run continues from the setup script,
+/// whereas the sides of a contrast start from scratch.
+pub fn run_trial(lesson: &Lesson, step: usize, id: TrialId) -> Option<Result<TrialResult, PrepareError>> {
+    let current_step = lesson.steps.get(step);
+    let stage = || lesson.stage_at(step).map(|(_, stage)| stage);
+    let execute = |trial: &Trial, base: &Settings, before: Option<&str>| {
+        let scripts: Vec<&str> = before.into_iter().chain([trial.script.as_str()]).collect();
+        run_scripts(lesson.scenario(&base.with(&trial.settings)), &scripts)
+    };
+    match id {
+        TrialId::Belief(option) => {
+            let belief = current_step?.prediction.as_ref()?.options.get(option)?.belief.as_ref()?;
+            Some(execute(belief, &lesson.settings_at(step), stage().map(|stage| stage.before.as_str())))
+        }
+        TrialId::Pair(cause, effect) => {
+            let pairs = &current_step?.matching.as_ref()?.pairs;
+            let (run, expectations) = (&pairs.get(cause)?.run, &pairs.get(effect)?.expectations);
+            Some(run_scripts(lesson.scenario(&run.settings), &[&run.script, expectations]))
+        }
+        TrialId::Side { fixed } => {
+            let contrast = current_step?.contrast.as_ref()?;
+            let side = if fixed { &contrast.fixed } else { &contrast.failing };
+            Some(execute(&side.trial, &lesson.settings_at(step), None))
+        }
+        TrialId::Question(question) => {
+            let trial = lesson.quiz.get(question)?.stage.as_ref()?;
+            Some(execute(trial, &Settings::default(), None))
+        }
+        TrialId::Answer(question, option) => {
+            let question = lesson.quiz.get(question)?;
+            let belief = question.options.get(option)?.belief.as_ref()?;
+            let base = question.stage.as_ref();
+            let settings = base.map(|trial| trial.settings.clone()).unwrap_or_default();
+            Some(execute(belief, &settings, base.map(|trial| trial.script.as_str())))
+        }
+    }
+}
+
+fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, PrepareError> {
+    let mut timeline = new_timeline(scenario)?;
+    for script in scripts {
+        let script = Script::parse(script).map_err(|error| PrepareError::Script(error.to_string()))?;
+        if let Err(failure) = script.run(&mut timeline) {
+            let failure = match failure.reason {
+                FailureReason::ExpectationFailed { expected, found } => {
+                    tr!("Expected: {expected}. Found: {found}.", expected = expected, found = found)
+                }
+                reason => reason.to_string(),
+            };
+            return Ok(TrialResult { timeline, failure: Some(failure) });
+        }
+    }
+    Ok(TrialResult { timeline, failure: None })
+}
+
+/// Returns the number of events that two runs share before they diverge.
+pub fn common_prefix_len(left: &Timeline, right: &Timeline) -> u32 {
+    left.events().iter().zip(right.events()).take_while(|(a, b)| a == b).count() as u32
+}
+
+fn new_timeline(scenario: Scenario) -> Result<Timeline, PrepareError> {
+    let world = catalog::build(&scenario)?;
+    Ok(Timeline::new(scenario, world).with_event_limit(Lesson::MAX_EVENTS))
+}
+
+fn run_script(timeline: &mut Timeline, script: &str) -> Result<(), PrepareError> {
+    if script.trim().is_empty() {
+        return Ok(());
+    }
+    let script = Script::parse(script).map_err(|error| PrepareError::Script(error.to_string()))?;
+    script.run(timeline).map_err(|failure| PrepareError::Script(failure.to_string()))?;
+    Ok(())
+}

@@ -1,0 +1,40 @@
+//! Formats a transcript as plain text.
+
+use std::fmt;
+
+use super::{Line, LineKind, Transcript};
+
+impl fmt::Display for Transcript {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        writeln!(f, "{}: {:.1} minutes", self.title, self.minutes)?;
+        self.lines.iter().try_for_each(|line| writeln!(f, "{line}"))
+    }
+}
+
+impl fmt::Display for Line {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let text = &self.text;
+        if let Some(ms) = self.time_ms {
+            write!(f, "  {:>7.1} s  ", ms / 1_000.0)?;
+            return match self.kind {
+                LineKind::Note => write!(f, "! {}: {text}", self.anchor),
+                LineKind::NodeState => write!(f, "  {text}"),
+                _ => write!(f, "{text}"),
+            };
+        }
+        match self.kind {
+            LineKind::Title => write!(f, "\n{}. {text}", self.step),
+            LineKind::Takeaway => write!(f, "\nTakeaway: {text}"),
+            LineKind::Question => write!(f, "? {text}"),
+            LineKind::Wrong => write!(f, "  - {text}"),
+            LineKind::Right => write!(f, "  + {text}"),
+            LineKind::Feedback => write!(f, "      {text}"),
+            LineKind::Run => write!(f, "  ({text})"),
+            LineKind::Task => write!(f, "> {text}"),
+            LineKind::MistakeFeedback => write!(f, "  “{text}”"),
+            LineKind::Hint => write!(f, "  Hint: {text}"),
+            LineKind::Explanation => write!(f, "Why: {text}"),
+            _ => write!(f, "{text}"),
+        }
+    }
+}

@@ -1,0 +1,298 @@
+//! Tests for the lesson compiler, especially the locations and wording of its errors.
+
+use faultline_lessons::{Block, Inline, MAX_FILE_BYTES, Settings, TermTarget, compile, compile_all, schema};
+
+const FRONT: &str = "---\nid: L99\nslug: a-lesson\ntitle: A lesson\nchapter: 6\nminutes: 7\nsummary: One.\n\
+                     objectives: [see]\nprotocol: raft\nseed: 1\nlayout: ring\npalette: [crash]\n---\n";
+
+pub fn file(body: &str) -> String {
+    format!("{FRONT}{body}")
+}
+
+/// Returns the compile error for `body`, which starts at line 14 of the file.
+pub fn error(body: &str) -> String {
+    compile("a.md", &file(body)).expect_err("the file should be rejected").to_string()
+}
+
+#[test]
+fn parses_term_links() {
+    let lesson = compile("a.md", &file("## One\n\nA [leader](role:leader) of [term 3](epoch:3).\n")).unwrap();
+    let Block::Paragraph(line) = &lesson.steps[0].prose[0] else { panic!("a paragraph") };
+    assert_eq!(line[1], Inline::Term { text: "leader".into(), target: TermTarget::Role("leader".into()) });
+    assert_eq!(line[3], Inline::Term { text: "term 3".into(), target: TermTarget::Epoch(3) });
+}
+
+#[test]
+fn glossary_links_carry_definitions() {
+    let lesson = compile("a.md", &file("## One\n\nA [majority](word:majority) votes.\n")).unwrap();
+    let Block::Paragraph(line) = &lesson.steps[0].prose[0] else { panic!("a paragraph") };
+    let Inline::Term { target: TermTarget::Word(definition), .. } = &line[1] else { panic!("{line:?}") };
+    assert!(definition.starts_with("More than half"));
+    assert!(error("## One\n\nA [thing](word:thing).\n").contains("content/words.txt"));
+}
+
+#[test]
+fn rejects_unknown_link_targets() {
+    let body = |target: &str| format!("## One\n\nLook at [it]({target}).\n");
+    for good in ["node:S1", "node:C1", "role:leader", "rule:grant-vote", "property:election-safety"] {
+        compile("a.md", &file(&body(good))).unwrap_or_else(|error| panic!("{error}"));
+    }
+    for (bad, expected) in
+        [("node:S9", "S1, S2"), ("rule:grant-votes", "grant-vote"), ("property:safety", "election-safety")]
+    {
+        let error = error(&body(bad));
+        assert!(error.starts_with("a.md:16:") && error.contains(expected), "{error}");
+    }
+    // Links inside YAML strings are resolved too.
+    let prediction = "## One\n\n```predict\nquestion: Does [Ana](node:Anna) lead?\noptions:\n  \
+                 - { text: A, right: true, feedback: F }\n  - { text: B, feedback: F }\n```\n";
+    let text = file(prediction).replace("seed: 1", "seed: 1\nnames: { S1: Ana }");
+    let error = compile("a.md", &text).unwrap_err().to_string();
+    assert!(error.starts_with("a.md:18:27:") && error.contains("`Anna`"), "{error}");
+    for name in ["Ana", "S1"] {
+        compile("a.md", &text.replace("node:Anna", &format!("node:{name}"))).unwrap();
+    }
+}
+
+#[test]
+fn reports_all_errors() {
+    let body = "## One\n\n```script\nrum 5s\n```\n\n## Two\n\n```stage\nnods: 3\n```\n";
+    let errors = compile_all("a.md", &file(body)).unwrap_err();
+    assert_eq!(errors.iter().map(|error| error.line).collect::<Vec<_>>(), [17, 23], "{errors:?}");
+}
+
+#[test]
+fn errors_have_location_and_suggestion() {
+    let cases = [
+        ("text\n", "a.md:14:1:", "write `## Title`"),
+        ("## One\n\n<b>bold</b>\n", "a.md:16:1:", "HTML"),
+        ("## One\n\nA <script>alert(1)</script> b\n", "a.md:16:3:", "HTML"),
+        ("## One\n\n[x](javascript:alert(1))\n", "a.md:16:1:", "https://"),
+        ("## One\n\n[x](epoch:three)\n", "a.md:16:1:", "epoch:3"),
+        ("## One\n\n![x](a.png)\n", "a.md:16:1:", "images are not supported"),
+        ("# One\n", "a.md:14:1:", "level 2"),
+        ("## One\n\n```scrip\nrun 5s\n```\n", "a.md:16:1:", "the blocks are: stage"),
+        ("## One\n\n```script\nrun 5s\ncrush S2\n```\n", "a.md:18:1:", "crash"),
+        ("## One\n\n```stage\nnods: 3\n```\n", "a.md:17:1:", "nodes"),
+        ("## One\n\n```until\n{ rolle: leader }\n```\n", "a.md:17:", "role"),
+        (
+            "## One\n\n```predict\nquestion: Q\noptions:\n  - text: A\n    feedback: B\n```\n",
+            "a.md:17:1:",
+            "two to four",
+        ),
+        (
+            "## One\n\n```match\nquestion: Q\npairs:\n  - { cause: A, effect: B, feedback: F, run: { script: run 1s }, shows: expect quiet }\n```\n",
+            "a.md:17:1:",
+            "3 to 8 pairs, found 1",
+        ),
+        ("## One\n\ntext\n\n## Quiz\n\nmore\n", "a.md:20:1:", "`quiz` blocks"),
+        ("## Quiz\n", "a.md:14:1:", "the order is"),
+        ("## One\n\n```script\nrun 5s\n```\n\n```script\nrun 5s\n```\n", "a.md:20:1:", "one `script` block"),
+    ];
+    for (body, location, expected) in cases {
+        let error = error(body);
+        assert!(error.starts_with(location), "{body:?}: expected location {location}, got {error:?}");
+        assert!(error.contains(expected), "{body:?}: expected {expected:?} in {error:?}");
+    }
+}
+
+#[test]
+fn validates_match_blocks() {
+    let match_block = |effect: &str, shows: &str| {
+        let pair = |n: usize, effect: &str, shows: &str| {
+            format!(
+                "  - cause: C{n}\n    effect: {effect}\n    feedback: F\n    run: {{ script: run 1s }}\n    shows: {shows}\n"
+            )
+        };
+        let pairs = pair(1, "E1", "expect quiet") + &pair(2, "E2", "expect quiet") + &pair(3, effect, shows);
+        format!("## One\n\n```match\nquestion: Q\npairs:\n{pairs}```\n")
+    };
+    compile("a.md", &file(&match_block("E3", "expect quiet"))).unwrap();
+    for (effect, shows, location, expected) in [
+        ("E2", "expect quiet", "a.md:30:13:", "must be distinct"),
+        ("C1", "expect quiet", "a.md:30:13:", "twice"),
+        ("E3", "run 1s", "a.md:33:12:", "can only contain `expect` lines"),
+        ("E3", "at 1s expect quiet", "a.md:33:12:", "can only contain `expect` lines"),
+        ("E3", "expct quiet", "a.md:33:12:", "in this script"),
+        ("<b>x</b>", "expect quiet", "a.md:30:13:", "HTML"),
+    ] {
+        let error = error(&match_block(effect, shows));
+        assert!(error.starts_with(location), "{error:?} should begin with {location}");
+        assert!(error.contains(expected), "{error:?} should contain {expected:?}");
+    }
+    let predict = "```predict\nquestion: Q\noptions:\n  - { text: A, right: true, feedback: F }\n  - { text: B, feedback: F }\n```\n";
+    let both = match_block("E3", "expect quiet") + predict;
+    assert!(error(&both).contains("either `predict` or `match`"), "{}", error(&both));
+    let both = format!(
+        "## One\n\n{predict}\n{}",
+        match_block("E3", "expect quiet").trim_start_matches("## One\n\n")
+    );
+    assert!(error(&both).contains("either `predict` or `match`"), "{}", error(&both));
+}
+
+#[test]
+fn validates_panel_references() {
+    let with = |panels: &str| {
+        compile(
+            "a.md",
+            &file("## One\n\ntext\n").replace("layout: ring", &format!("layout: ring\npanels: {panels}")),
+        )
+    };
+    let lesson = with("[{knows: S1}, happened, {code: [{text: vote(), rules: [grant-vote]}]}]").unwrap();
+    assert_eq!(lesson.panels.len(), 3);
+    for (panels, expected) in [
+        ("[{knows: S9}]", "expected one of: S1"),
+        ("[{code: [{text: vote(), rules: [grant]}]}]", "grant-vote"),
+    ] {
+        let error = with(panels).unwrap_err().to_string();
+        assert!(error.contains("a.md:") && error.contains(expected), "{error}");
+    }
+}
+
+#[test]
+fn validates_layouts() {
+    let with = |layout: &str| compile("a.md", &file("## One\n\ntext\n").replace("layout: ring", layout));
+    let parse = |layout: &str| with(layout).map(|lesson| lesson.layout).unwrap();
+    assert_eq!(parse("layout: hash-ring").slug(), "hash-ring");
+    assert_eq!(parse("layout: {tiers: [[C1], [S1, S2], [S3, S4, S5]]}").slug(), "tiers");
+    let regions = "layout:\n  regions:\n    - {name: Europe, nodes: [S1, S2], at: [20, 30]}\n    \
+               - {name: Asia, nodes: [S3, S4, S5], at: [80, 30]}";
+    assert_eq!(parse(regions).slug(), "regions");
+    for (layout, expected) in [
+        ("layout: circle", "hash-ring"),
+        ("layout: {tiers: [[S1, S9]]}", "unknown node `S9`; expected one of: S1, S2"),
+        ("layout: {tiers: [[S1, S2]]}", "is missing `S3`"),
+        ("layout: {regions: [{name: Asia, nodes: [S1, S1, S2, S3, S4, S5]}]}", "more than once"),
+        ("layout: {free: [{node: S1, x: 2000, y: 0}]}", "between 0 and 1000"),
+        ("layout: {regions: [{name: Asia, nods: [S1]}]}", "nodes"),
+    ] {
+        let error = with(layout).expect_err(layout).to_string();
+        assert!(error.starts_with("a.md:11:"), "{layout:?} gives {error:?}");
+        assert!(error.contains(expected), "{layout:?}: expected {expected:?} in {error:?}");
+    }
+}
+
+#[test]
+fn validates_notes_follow_ups_and_dials() {
+    let block = |info: &str, content: &str| error(&format!("## One\n\n```{info}\n{content}\n```\n"));
+    let note =
+        |anchor: &str, text: &str| format!("- at: {anchor}\n  when: {{ role: leader }}\n  says: {text}");
+    let dial = |rest: &str| format!("label: L\nvalues: {{ a: 1s, b: 2s }}\nscript: run $\n{rest}");
+    for (error, location, expected) in [
+        (block("notes", &note("S1->", "Here.")), "a.md:17:7:", "expected a node or a link"),
+        (
+            block("notes", &note("S1", "one two three four five six seven eight nine")),
+            "a.md:19:9:",
+            "at most 8",
+        ),
+        (block("again", "about: A\nscript: rum 1s"), "a.md:18:9:", "in this script"),
+        (block("dial", &dial("")), "a.md:17:1:", "either `goal`"),
+        (block("dial", &dial("none: No\ngoal: { quiet: true }")), "a.md:17:1:", "either `goal`"),
+        (block("dial", &dial("none: No").replace(", b: 2s", "")), "a.md:17:1:", "at least two"),
+        (block("dial", &dial("none: No").replace("b: 2s", "b: soon")), "a.md:17:1:", "at “b”"),
+    ] {
+        assert!(
+            error.starts_with(location) && error.contains(expected),
+            "expected {location} {expected}, got {error:?}"
+        );
+    }
+}
+
+#[test]
+fn renamed_nodes_accept_both_names() {
+    let body = "## One\n\ntext\n\n```script\ncrash S1\nrestart Ana\nrun 1ms\n```\n";
+    let text = file(body).replace("seed: 1", "seed: 1\nnames: { S1: Ana }\nnodes: 3");
+    let lesson = compile("a.md", &text).unwrap();
+    let run = faultline_lessons::runner::prepare_step(&lesson, 0, &Settings::default()).unwrap();
+    assert_eq!(run.timeline.world().view().nodes[0].id, "Ana");
+    let text = text.replace("layout: ring", "layout: { tiers: [[Ana], [S2, S3]] }");
+    assert!(compile("a.md", &text).is_ok(), "layouts accept display names too");
+}
+
+#[test]
+fn errors_within_yaml_strings_point_at_the_string() {
+    let body = "## One\n\n```goal\nid: g\ntext: a <b>x</b>\npredicate: { quiet: true }\nhints: [h]\n\
+                solution: run 1s\nwrong: run 1s\n```\n";
+    assert!(error(body).starts_with("a.md:18:7:"), "{}", error(body));
+    let body = body.replace("a <b>x</b>", "fine").replace("solution: run 1s", "solution: rum 1s");
+    assert!(error(&body).starts_with("a.md:21:11:"), "{}", error(&body));
+    assert!(error(&body).contains("run"), "{}", error(&body));
+}
+
+#[test]
+fn front_matter_is_checked() {
+    let with = |from: &str, to: &str| {
+        let text = file("## One\n\ntext\n").replace(from, to);
+        compile("a.md", &text).expect_err("the front matter should be rejected").to_string()
+    };
+    assert!(with("slug: a-lesson", "slug: A lesson").starts_with("a.md:3:7:"));
+    assert!(with("chapter: 6", "chapter: 12").contains("1 to 9"));
+    assert!(with("protocol: raft", "protocol: raftt").contains("unreliable-link"));
+    assert!(with("seed: 1", "seed: 1\nset: { electionmax: 1s }").contains("election-max"));
+    assert!(with("seed: 1", "seed: 1\nknobs: [electionmax]").contains("election-max"));
+    assert!(with("layout: ring", "layout: square").contains("ring"));
+    assert!(with("palette: [crash]", "palette: [smash]").contains("crash"));
+    assert!(with("title: A lesson\n", "").contains("title"));
+    assert!(with("seed: 1", "seed: 9007199254740992").contains("up to"));
+    assert!(with("seed: 1", "seed: 1\nprerequisites: [nothing]").contains("lost-message"));
+    let error = with("seed: 1", "seed: 1\nexperiments: [raft-figure-61]");
+    assert!(error.starts_with("a.md:11:15:") && error.contains("raft-figure-16"), "{error}");
+    assert!(with("seed: 1", "seed: one").contains("whole number"));
+    assert!(with("id: L99", "id: [a]").contains("expected a string"));
+    assert!(compile("a.md", "no front").unwrap_err().message.contains("---"));
+    assert!(compile("a.md", "---\nid: x\n").unwrap_err().message.contains("unterminated"));
+}
+
+#[test]
+fn sizes_are_bounded() {
+    let long = file(&format!("## One\n\n{}\n", "word ".repeat(MAX_FILE_BYTES / 5)));
+    assert!(compile("a.md", &long).unwrap_err().message.contains("at most"));
+    let many = file(&format!("## One\n\n{}", "text\n\n".repeat(600)));
+    assert!(compile("a.md", &many).unwrap_err().message.contains("parts"));
+    let deep = file(&format!("## One\n\n{}x{}\n", "*a ".repeat(20), "*".repeat(20)));
+    assert!(compile("a.md", &deep).unwrap_err().message.contains("deep"));
+    // A "billion laughs" attack using YAML aliases.
+    let mut bomb = "## One\n\n```stage\nset:\n  a: &a [x, x]\n".to_owned();
+    for i in 0..40 {
+        let (last, next) = (if i == 0 { "a".to_owned() } else { format!("a{i}") }, i + 1);
+        bomb.push_str(&format!("  b{next}: &a{next} [*{last}, *{last}]\n"));
+    }
+    bomb.push_str("```\n");
+    assert!(compile("a.md", &file(&bomb)).is_err());
+}
+
+/// The output of `cargo xtask new-lesson` compiles, and its failing checks serve as a to-do list.
+#[test]
+fn lesson_template_compiles() {
+    let template = include_str!("../../../../xtask/templates/lesson.md");
+    let placeholders =
+        [("slug", "a-lesson"), ("title", "A lesson"), ("chapter", "1"), ("id", "L99"), ("minutes", "7")];
+    let text = placeholders
+        .iter()
+        .fold(template.to_owned(), |text, (name, value)| text.replace(&format!("__{name}__"), value));
+    let lesson = compile("template.md", &text).unwrap_or_else(|error| panic!("{error}"));
+    let report = faultline_lessons::check::check(&lesson);
+    let failures: Vec<&str> = report.failures().map(|finding| finding.subject.as_str()).collect();
+    assert_eq!(
+        failures,
+        ["step 2 (Your turn), goal one-is-lost, solution", "the time", "the quiz"],
+        "{report}"
+    );
+}
+
+#[test]
+fn schema_covers_every_block() {
+    let schema = schema();
+    let blocks: Vec<&String> = schema.as_object().unwrap().keys().collect();
+    for block in [
+        "front", "stage", "predict", "match", "until", "notes", "again", "dial", "contrast", "goal", "quiz",
+        "source",
+    ] {
+        assert!(blocks.iter().any(|name| *name == block), "{block}");
+    }
+    let goal = &schema["goal"];
+    assert!(
+        goal["properties"]["par"].is_object() && goal["required"].as_array().unwrap().len() >= 5,
+        "{goal}"
+    );
+}
