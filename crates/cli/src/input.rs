@@ -1,4 +1,4 @@
-//! Reading what the user names: files, `-` for standard input, sizes bounded.
+//! Size-limited reading of input files. The path `-` means standard input.
 
 use std::fs::File;
 use std::io::{self, Read};
@@ -6,15 +6,16 @@ use std::path::Path;
 
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 
-/// No input is larger: lessons and runs are small, and a mistaken path must not fill the memory.
-const MAX: u64 = 16 * 1024 * 1024;
+/// The size limit for lessons, scripts and runs. It keeps a mistyped path from exhausting memory.
+const MAX_INPUT_BYTES: u64 = 16 * 1024 * 1024;
 
-/// A log of a long run is larger than what people write.
-const MAX_HISTORY: u64 = 64 * 1024 * 1024;
+/// The size limit for recorded histories, which can be much larger than handwritten files.
+const MAX_HISTORY_BYTES: u64 = 64 * 1024 * 1024;
 
-/// The text of a file, or of standard input for `-`.
+/// Reads a UTF-8 text file, or standard input if `path` is `-`.
 pub fn read(path: &Path) -> Result<String> {
-    let bytes = bytes(path, MAX)?.ok_or_else(|| miette!("{} is larger than 16 MiB", path.display()))?;
+    let bytes = read_limited(path, MAX_INPUT_BYTES)?
+        .ok_or_else(|| miette!("{} is larger than 16 MiB", path.display()))?;
     String::from_utf8(bytes)
         .into_diagnostic()
         .wrap_err_with(|| format!("cannot read {} as text", path.display()))
@@ -22,23 +23,23 @@ pub fn read(path: &Path) -> Result<String> {
 
 /// Reads a recorded history without decoding it.
 pub fn read_history(path: &Path) -> Result<Vec<u8>> {
-    bytes(path, MAX_HISTORY)?.ok_or_else(|| {
+    read_limited(path, MAX_HISTORY_BYTES)?.ok_or_else(|| {
         let message =
-            "is larger than 64 MiB: take only the lines with :invoke, :ok, :fail and :info, or a shorter run";
+            "is larger than 64 MiB; keep only the :invoke, :ok, :fail and :info lines, or use a shorter run";
         miette!("{} {message}", path.display())
     })
 }
 
-/// What a file, or standard input for `-`, holds; `None` if that is more than `most`.
-fn bytes(path: &Path, most: u64) -> Result<Option<Vec<u8>>> {
+/// Reads a file or standard input. Returns `None` if it's larger than `max_bytes`.
+fn read_limited(path: &Path, max_bytes: u64) -> Result<Option<Vec<u8>>> {
     let mut bytes = vec![];
-    let read = if path == Path::new("-") {
-        io::stdin().lock().take(most + 1).read_to_end(&mut bytes)
+    let result = if path == Path::new("-") {
+        io::stdin().lock().take(max_bytes + 1).read_to_end(&mut bytes)
     } else {
         let file =
             File::open(path).into_diagnostic().wrap_err_with(|| format!("cannot open {}", path.display()))?;
-        file.take(most + 1).read_to_end(&mut bytes)
+        file.take(max_bytes + 1).read_to_end(&mut bytes)
     };
-    read.into_diagnostic().wrap_err_with(|| format!("cannot read {}", path.display()))?;
-    Ok(Some(bytes).filter(|bytes| bytes.len() as u64 <= most))
+    result.into_diagnostic().wrap_err_with(|| format!("cannot read {}", path.display()))?;
+    Ok(Some(bytes).filter(|bytes| bytes.len() as u64 <= max_bytes))
 }

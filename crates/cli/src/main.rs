@@ -1,17 +1,16 @@
-//! The `faultline` command.
+//! The `faultline` command-line tool.
 //!
-//! It owns reading arguments and files, printing, and exit status: 0 when what was asked for holds, 1
-//! when it does not, 2 for arguments or input that cannot be used. Everything else is the library's.
+//! The exit status is 0 if the requested check passes, 1 if it fails, and 2 for invalid arguments or input.
 
-// Names and types explain themselves mostly; a comment stands only where it adds something.
+// Self-explanatory items are left undocumented.
 #![allow(missing_docs)]
 
+mod commands;
 mod input;
 mod memory;
 mod outcome;
-mod stopwatch;
-mod together;
-mod verbs;
+mod parallel_search;
+mod timing;
 
 use std::process::ExitCode;
 
@@ -19,58 +18,61 @@ use clap::{Parser, Subcommand};
 
 use outcome::Outcome;
 
-/// A laboratory for distributed systems: run a protocol, break it, see why.
+/// Simulate distributed protocols, inject faults and check the results.
 #[derive(Debug, Parser)]
 #[command(name = "faultline", version, about, disable_help_subcommand = true)]
 struct Cli {
     #[command(subcommand)]
-    verb: Verb,
+    command: Command,
     /// Print one JSON document instead of text.
     #[arg(long, global = true)]
     json: bool,
 }
 
 #[derive(Debug, Subcommand)]
-enum Verb {
-    /// List the lessons: slug, title, chapter, protocol, steps, goals.
+enum Command {
+    /// List the lessons.
     Lessons,
-    /// List the protocols: knobs with ranges, rules, properties.
-    Protocols(verbs::protocols::Args),
-    /// Run a lesson's scenario or a protocol and print the trace; the last line is its digest.
-    Run(verbs::run::Args),
-    /// Print what a learner reads and hears in a lesson, in order and on every path.
-    Read(verbs::read::Args),
-    /// Play every lesson's solutions and wrong paths and check what they claim.
-    Verify(verbs::verify::Args),
+    /// List the protocols with their knobs, rules and properties.
+    Protocols(commands::protocols::Args),
+    /// Run a lesson or protocol, and print the trace and its digest.
+    Run(commands::run::Args),
+    /// Print the text of a lesson, including the feedback for every answer.
+    Read(commands::read::Args),
+    /// Check lessons by playing their solutions and wrong answers.
+    Verify(commands::verify::Args),
+    /// Print a PO file for translating a lesson, with any existing translations filled in.
+    Translate(commands::translate::Args),
     /// Check lesson files, scripts and exported runs.
-    Validate(verbs::validate::Args),
+    Validate(commands::validate::Args),
     /// Check histories recorded by Jepsen, Maelstrom, Porcupine or Elle.
-    History(verbs::history::Args),
-    /// Try everything that can happen within bounds; print the shortest run that breaks a property.
-    Search(verbs::search::Args),
-    /// Measure the numbers of a figure or table, beside the source's.
-    Experiment(verbs::experiment::Args),
-    /// Measure the engine on this machine.
-    Bench(verbs::bench::Args),
+    History(commands::history::Args),
+    /// Model-check a protocol within bounds and print the shortest counterexample.
+    Search(commands::search::Args),
+    /// Reproduce a published figure or table and compare it with the source.
+    Experiment(commands::experiment::Args),
+    /// Benchmark the simulator on this machine.
+    Bench(commands::bench::Args),
 }
 
 fn main() -> ExitCode {
     let cli = Cli::parse();
-    let outcome = match &cli.verb {
-        Verb::Lessons => verbs::lessons::run(cli.json),
-        Verb::Protocols(args) => verbs::protocols::run(args, cli.json),
-        Verb::Run(args) => verbs::run::run(args, cli.json),
-        Verb::Read(args) => verbs::read::run(args, cli.json),
-        Verb::Verify(args) => verbs::verify::run(args, cli.json),
-        Verb::Validate(args) => verbs::validate::run(args, cli.json),
-        Verb::History(args) => verbs::history::run(args, cli.json),
-        Verb::Search(args) => verbs::search::run(args, cli.json),
-        Verb::Experiment(args) => verbs::experiment::run(args, cli.json),
-        Verb::Bench(args) => verbs::bench::run(args, cli.json),
+    let outcome = match &cli.command {
+        Command::Lessons => commands::lessons::run(cli.json),
+        Command::Protocols(args) => commands::protocols::run(args, cli.json),
+        Command::Run(args) => commands::run::run(args, cli.json),
+        Command::Read(args) => commands::read::run(args, cli.json),
+        Command::Verify(args) => commands::verify::run(args, cli.json),
+        Command::Translate(args) => commands::translate::run(args, cli.json),
+        Command::Validate(args) => commands::validate::run(args, cli.json),
+        Command::History(args) => commands::history::run(args, cli.json),
+        Command::Search(args) => commands::search::run(args, cli.json),
+        Command::Experiment(args) => commands::experiment::run(args, cli.json),
+        Command::Bench(args) => commands::bench::run(args, cli.json),
     };
     match outcome {
-        Ok(Outcome::Holds) => ExitCode::SUCCESS,
-        Ok(Outcome::DoesNotHold) => ExitCode::from(1),
+        Ok(Outcome::Pass) => ExitCode::SUCCESS,
+        Ok(Outcome::Fail) => ExitCode::from(1),
         Err(report) => {
             eprintln!("{report:?}");
             ExitCode::from(2)

@@ -1,10 +1,9 @@
-//! How much memory this program takes.
+//! Memory usage of the current process.
 
-/// Mebibytes in use, where the system says so; 0 elsewhere, so that a bound is never reached.
-pub fn mebibytes() -> u64 {
-    // Linux: the second number is the resident set, in pages of 4 KiB on every machine that this is built
-    // for with that page size; larger pages make a search end earlier than asked.
-    let said = std::fs::read_to_string("/proc/self/statm").unwrap_or_default();
-    let pages: u64 = said.split_whitespace().nth(1).and_then(|pages| pages.parse().ok()).unwrap_or(0);
+/// Returns the resident set size in MiB, or 0 on systems without `/proc`, where memory limits have no effect.
+pub fn resident_mib() -> u64 {
+    // The second field counts resident pages. This assumes 4 KiB pages and underestimates if they are larger.
+    let statm = std::fs::read_to_string("/proc/self/statm").unwrap_or_default();
+    let pages: u64 = statm.split_whitespace().nth(1).and_then(|pages| pages.parse().ok()).unwrap_or(0);
     pages / 256
 }

@@ -1,23 +1,23 @@
-//! What a verb comes to.
+//! Command results and output helpers.
 
 use std::io::Write;
 
 use miette::{IntoDiagnostic, Result};
 use serde::Serialize;
 
-/// Whether what was asked for holds. Input that cannot be used is an error instead.
+/// The result of a command's check. Invalid input is reported as an error instead.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Outcome {
     /// Exit status 0.
-    Holds,
+    Pass,
     /// Exit status 1.
-    DoesNotHold,
+    Fail,
 }
 
 impl Outcome {
-    /// `Holds` if it does.
-    pub fn of(holds: bool) -> Outcome {
-        if holds { Outcome::Holds } else { Outcome::DoesNotHold }
+    /// Returns `Pass` if `passed` is true, and `Fail` otherwise.
+    pub fn from_passed(passed: bool) -> Outcome {
+        if passed { Outcome::Pass } else { Outcome::Fail }
     }
 }
 
@@ -27,7 +27,7 @@ pub fn print_json(value: &impl Serialize) -> Result<()> {
     Ok(())
 }
 
-/// Prints; a reader that has gone away (`faultline run … | head`) is no error.
+/// Writes to standard output, ignoring errors such as the broken pipe in `faultline run … | head`.
 pub fn print(text: &str) {
     let _ = std::io::stdout().lock().write_all(text.as_bytes());
 }

@@ -2,7 +2,9 @@
 
 use std::path::{Path, PathBuf};
 
-use faultline_check::history::{Analysis, Details, History, Options, Report, Trouble, Verdict, Workload};
+use faultline_check::history::{
+    Analysis, Details, History, HistoryErrorKind, Options, Report, Verdict, Workload,
+};
 use faultline_check::isolation::Isolation;
 use faultline_check::linear::OrderVerdict;
 use faultline_trace::Format;
@@ -32,7 +34,8 @@ pub struct Args {
     /// Ignore real-time order between transactions. Same as `--isolation serializable`.
     #[arg(long, conflicts_with = "isolation")]
     any_order: bool,
-    /// Histories in EDN, JSON or JSON Lines, or Jepsen's history.txt or jepsen.log. Use `-` for standard input.
+    /// Histories in EDN, JSON or JSON Lines, or Jepsen's history.txt or jepsen.log. Use `-` for standard
+    /// input.
     #[arg(required = true)]
     files: Vec<PathBuf>,
 }
@@ -84,7 +87,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         return Err(miette!("{}", errors.join("\n")));
     }
     errors.iter().for_each(|error| eprintln!("{error}"));
-    Ok(Outcome::of(worst == Verdict::Valid))
+    Ok(Outcome::from_passed(worst == Verdict::Valid))
 }
 
 fn check_file(path: &Path, options: &Options) -> Result<Report> {
@@ -101,9 +104,9 @@ fn check_file(path: &Path, options: &Options) -> Result<Report> {
         Format::History => {}
         other => return Err(wrong_format(other)),
     }
-    let analysis = Analysis::new(&text, options).map_err(|error| match (error.line, &error.trouble) {
+    let analysis = Analysis::new(&text, options).map_err(|error| match (error.line, &error.kind) {
         (Some(line), kind) => miette!("{file}:{line}: {kind}"),
-        (None, Trouble::UnknownWorkload(_)) => {
+        (None, HistoryErrorKind::UnknownWorkload(_)) => {
             miette!("{file}: {error}. If you know the workload, pass --model.")
         }
         (None, _) => miette!("{file}: {error}"),
@@ -184,9 +187,9 @@ fn add_order_fields(document: &mut Value, history: &History, verdict: &OrderVerd
     document["order"] = match verdict {
         OrderVerdict::Holds { order } => describe_all(order),
         OrderVerdict::Undecided { .. } => json!([]),
-        OrderVerdict::Broken(violation) => {
+        OrderVerdict::Violated(violation) => {
             let line = violation.prefix.and_then(|event| history.line(event));
-            let (involved, key) = (describe_all(&violation.concerned), violation.key.as_deref());
+            let (involved, key) = (describe_all(&violation.involved), violation.key.as_deref());
             document["blamed"] = json!(violation.blamed.as_ref().map(describe));
             document["unwritten"] = json!(violation.unwritten.as_deref());
             document["prefix"] = json!({

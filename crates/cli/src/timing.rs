@@ -1,13 +1,10 @@
-//! Wall-clock time, for measuring: the only place that may look at it.
+//! Wall-clock timing. No other module may read the system clock.
 
 use std::time::Duration;
-#[expect(
-    clippy::disallowed_types,
-    reason = "the command line tool measures how long things really take"
-)]
+#[expect(clippy::disallowed_types, reason = "benchmarks measure real time")]
 use std::time::Instant;
 
-/// How long some work takes.
+/// Runs `work` and returns how long it took.
 #[expect(clippy::disallowed_types, reason = "see above")]
 pub fn timed(work: impl FnOnce()) -> Duration {
     let start = Instant::now();

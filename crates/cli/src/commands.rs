@@ -1,4 +1,4 @@
-//! One module a verb.
+//! The subcommands, one per module.
 
 pub mod bench;
 pub mod experiment;
@@ -8,5 +8,6 @@ pub mod protocols;
 pub mod read;
 pub mod run;
 pub mod search;
+pub mod translate;
 pub mod validate;
 pub mod verify;

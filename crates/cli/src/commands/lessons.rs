@@ -1,4 +1,4 @@
-//! `faultline lessons`: one line a lesson.
+//! `faultline lessons`: lists the lessons, one per line.
 
 use std::fmt::Write;
 
@@ -9,7 +9,7 @@ use serde::Serialize;
 use crate::outcome::{Outcome, print, print_json};
 
 #[derive(Serialize)]
-struct Line<'a> {
+struct LessonSummary<'a> {
     slug: &'a str,
     title: &'a str,
     chapter: &'a str,
@@ -21,31 +21,31 @@ struct Line<'a> {
 /// Lists all lessons.
 pub fn run(json: bool) -> Result<Outcome> {
     let lessons = content::lessons().into_diagnostic()?;
-    let lines: Vec<Line<'_>> = lessons.iter().map(line).collect();
+    let summaries: Vec<LessonSummary<'_>> = lessons.iter().map(summarize).collect();
     if json {
-        print_json(&lines)?;
-        return Ok(Outcome::Holds);
+        print_json(&summaries)?;
+        return Ok(Outcome::Pass);
     }
     let mut text = String::new();
-    for line in lines {
-        let Line { slug, title, chapter, protocol, steps, goals } = line;
+    for summary in summaries {
+        let LessonSummary { slug, title, chapter, protocol, steps, goals } = summary;
         let _ = writeln!(
             text,
             "{slug:<20} {title:<50} {chapter:<24} {protocol:<18} {steps} steps, {goals} goals"
         );
     }
     print(&text);
-    Ok(Outcome::Holds)
+    Ok(Outcome::Pass)
 }
 
-fn line(lesson: &Lesson) -> Line<'_> {
+fn summarize(lesson: &Lesson) -> LessonSummary<'_> {
     let chapter = chapters().iter().find(|chapter| chapter.number == lesson.chapter);
-    Line {
+    LessonSummary {
         slug: &lesson.slug,
         title: &lesson.title,
         chapter: chapter.map_or("", |chapter| chapter.title),
         protocol: &lesson.protocol,
-        steps: lesson.story().len(),
+        steps: lesson.main_steps().len(),
         goals: lesson.steps.iter().map(|step| step.goals.len()).sum(),
     }
 }

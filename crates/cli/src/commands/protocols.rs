@@ -1,8 +1,8 @@
-//! `faultline protocols`: what can be run, and what can be set.
+//! `faultline protocols`: describes the available protocols.
 
 use std::fmt::Write;
 
-use faultline_catalogue::{self as catalogue, KnobInfo, ProtocolInfo};
+use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
 use faultline_model::KnobKind;
 use miette::{IntoDiagnostic, Result};
 
@@ -11,37 +11,37 @@ use crate::outcome::{Outcome, print, print_json};
 /// The arguments of `faultline protocols`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// Only these protocols; all of them when none is named.
+    /// The protocols to describe (default: all).
     protocols: Vec<String>,
 }
 
 /// Lists protocols with knobs, rules and properties.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     let slugs: Vec<&str> = if args.protocols.is_empty() {
-        catalogue::protocols().iter().map(|entry| entry.slug).collect()
+        catalog::protocols().iter().map(|entry| entry.slug).collect()
     } else {
         args.protocols.iter().map(String::as_str).collect()
     };
     let infos: Vec<ProtocolInfo> =
-        slugs.into_iter().map(catalogue::describe).collect::<Result<_, _>>().into_diagnostic()?;
+        slugs.into_iter().map(catalog::describe).collect::<Result<_, _>>().into_diagnostic()?;
     if json {
         print_json(&infos)?;
     } else {
-        print(&infos.iter().map(describe).collect::<Vec<_>>().join("\n"));
+        print(&infos.iter().map(format_protocol).collect::<Vec<_>>().join("\n"));
     }
-    Ok(Outcome::Holds)
+    Ok(Outcome::Pass)
 }
 
-fn describe(info: &ProtocolInfo) -> String {
+fn format_protocol(info: &ProtocolInfo) -> String {
     let mut text = format!("{}  {}: {}\n", info.slug, info.name, info.claim);
     let _ = writeln!(text, "  source      {}", info.source);
-    let _ = writeln!(text, "  nodes       {} unless said otherwise", info.nodes);
+    let _ = writeln!(text, "  nodes       {} by default", info.nodes);
     for operation in &info.operations {
-        let who = if operation.client { "client" } else { "server" };
-        let _ = writeln!(text, "  operation   {} (at a {who})", operation.example);
+        let target = if operation.client { "client" } else { "server" };
+        let _ = writeln!(text, "  operation   {} (on a {target})", operation.example);
     }
     for knob in &info.knobs {
-        let _ = writeln!(text, "  knob        {}", describe_knob(knob));
+        let _ = writeln!(text, "  knob        {}", format_knob(knob));
     }
     for rule in &info.rules {
         let _ = writeln!(text, "  rule        {}: {} [{}]", rule.id, rule.sentence, rule.source);
@@ -52,17 +52,17 @@ fn describe(info: &ProtocolInfo) -> String {
     text
 }
 
-fn describe_knob(knob: &KnobInfo) -> String {
-    let range = match knob.knob.kind {
+fn format_knob(info: &KnobInfo) -> String {
+    let range = match info.knob.kind {
         KnobKind::Flag => "on, off".to_owned(),
-        KnobKind::Rule { rule } => format!("on, off: the rule {rule}"),
-        KnobKind::Span { min, max } => format!("{min} to {max}"),
+        KnobKind::Rule { rule } => format!("on, off; toggles the rule {rule}"),
+        KnobKind::Duration { min, max } => format!("{min} to {max}"),
         KnobKind::Count { min, max } => format!("{min} to {max}"),
-        KnobKind::Chance => "0% to 100%".to_owned(),
+        KnobKind::Probability => "0% to 100%".to_owned(),
         KnobKind::Choice { options } => options.join(", "),
         KnobKind::Latency => "a distribution".to_owned(),
-        KnobKind::Bandwidth => "bytes or bits a second, or unlimited".to_owned(),
-        KnobKind::Texts => "texts with | between them".to_owned(),
+        KnobKind::Bandwidth => "bytes or bits per second, or unlimited".to_owned(),
+        KnobKind::StringList => "a list separated by |".to_owned(),
     };
-    format!("{} = {} ({range}) {}", knob.knob.name, knob.default, knob.knob.about)
+    format!("{} = {} ({range}) {}", info.knob.name, info.default, info.knob.description)
 }

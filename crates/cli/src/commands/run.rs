@@ -1,10 +1,10 @@
-//! `faultline run`: a scenario, played, a sentence an event; the last line is the digest.
+//! `faultline run`: simulates a scenario and prints one line per event, followed by the trace digest.
 
 use std::path::PathBuf;
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_lessons::content::{self, LessonFile};
-use faultline_model::{Span, Time};
+use faultline_model::{Duration, Time};
 use faultline_sim::{
     Chaos, MAX_EVENTS, Scenario, Script, ScriptError, ScriptFailure, Timeline, script::Header,
 };
@@ -17,42 +17,42 @@ use crate::outcome::{Outcome, print, print_json};
 /// The arguments of `faultline run`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// A lesson's or a protocol's slug; not needed when the script says `protocol …`.
-    what: Option<String>,
-    /// The seed of every draw.
+    /// A lesson or protocol slug. Optional if the script has a `protocol` line.
+    slug: Option<String>,
+    /// The random seed.
     #[arg(long)]
     seed: Option<u64>,
-    /// How many servers.
+    /// The number of servers.
     #[arg(long)]
     nodes: Option<u16>,
-    /// A knob, such as `election-min=150ms`; may be given more than once.
-    #[arg(long = "set", value_name = "KNOB=VALUE", value_parser = knob)]
+    /// Set a knob, such as `election-min=150ms`. Can be repeated.
+    #[arg(long = "set", value_name = "KNOB=VALUE", value_parser = parse_knob)]
     set: Vec<(String, String)>,
-    /// A script to play; `-` reads standard input.
+    /// A script to run, or `-` for standard input.
     #[arg(long, value_name = "FILE")]
     script: Option<PathBuf>,
-    /// Random faults from a seed, planned before the run begins, such as
+    /// Inject random faults, such as
     /// "10/min crash partition down 1 within 5s until 30s seed 7".
-    #[arg(long, value_name = "CHAOS", value_parser = chaos)]
+    #[arg(long, value_name = "CHAOS", value_parser = parse_chaos)]
     chaos: Option<Chaos>,
-    /// Run to this simulated time.
-    #[arg(long, value_name = "TIME", value_parser = str::parse::<Span>, conflicts_with = "events")]
-    until: Option<Span>,
+    /// Run until this simulated time.
+    #[arg(long, value_name = "TIME", value_parser = str::parse::<Duration>, conflicts_with = "events")]
+    until: Option<Duration>,
     /// Run this many events.
     #[arg(long, value_parser = clap::value_parser!(u32).range(0..=i64::from(MAX_EVENTS)))]
     events: Option<u32>,
 }
 
-/// A knob and its value, as `--set` takes them.
-pub fn knob(text: &str) -> Result<(String, String), String> {
+/// Parses the `KNOB=VALUE` argument of `--set`.
+pub fn parse_knob(text: &str) -> Result<(String, String), String> {
     match text.split_once('=') {
         Some((name, value)) => Ok((name.trim().to_owned(), value.trim().to_owned())),
-        None => Err("write it as knob=value, such as election-min=150ms".to_owned()),
+        None => Err("expected KNOB=VALUE, such as election-min=150ms".to_owned()),
     }
 }
 
-/// Random faults as `--chaos` takes them: what a script says behind `chaos`.
-fn chaos(text: &str) -> Result<Chaos, String> {
+/// Parses the argument of `--chaos`, which has the same syntax as a script's `chaos` command.
+fn parse_chaos(text: &str) -> Result<Chaos, String> {
     text.parse().map_err(|error: ScriptError| match error.help.as_str() {
         "" => error.message,
         help => format!("{}; {help}", error.message),
@@ -60,16 +60,16 @@ fn chaos(text: &str) -> Result<Chaos, String> {
 }
 
 #[derive(Serialize)]
-struct Printed {
+struct JsonOutput {
     scenario: Scenario,
-    events: Vec<Line>,
+    events: Vec<TraceLine>,
     failure: Option<String>,
     trace: String,
     algorithm: &'static str,
 }
 
 #[derive(Serialize)]
-struct Line {
+struct TraceLine {
     event: u32,
     time: u64,
     node: String,
@@ -77,50 +77,50 @@ struct Line {
     source: String,
 }
 
-/// How far a run goes when nothing says otherwise.
-const USUAL: Time = Time(1_000_000);
+/// The simulated time to run for when there is no script, `--until` or `--events`.
+const DEFAULT_END: Time = Time(1_000_000);
 
-/// Plays and prints.
+/// Runs the scenario and prints its trace. Returns [`Outcome::Fail`] if the script fails.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     let script = args.script.as_ref().map(|path| read_script(path)).transpose()?;
-    let scenario = scenario(args, script.as_ref())?;
-    let world = catalogue::build(&scenario).into_diagnostic()?;
+    let scenario = build_scenario(args, script.as_ref())?;
+    let world = catalog::build(&scenario).into_diagnostic()?;
     let mut timeline = Timeline::new(scenario, world);
     if let Some(chaos) = &args.chaos {
         timeline.plan_chaos(chaos).into_diagnostic()?;
     }
     let failure = script.as_ref().and_then(|script| script.run(&mut timeline).err());
     if failure.is_none() {
-        run_for(args, script.is_some(), &mut timeline)?;
+        run_to_limit(args, script.is_some(), &mut timeline)?;
     }
     if json {
-        print_json(&printed(&timeline, failure.as_ref()))?;
+        print_json(&json_output(&timeline, failure.as_ref()))?;
     } else {
         print_trace(&timeline, failure.as_ref());
     }
-    Ok(Outcome::of(failure.is_none()))
+    Ok(Outcome::from_passed(failure.is_none()))
 }
 
-fn run_for(args: &Args, scripted: bool, timeline: &mut Timeline) -> Result<()> {
+fn run_to_limit(args: &Args, scripted: bool, timeline: &mut Timeline) -> Result<()> {
     let until = match (args.until, args.events) {
         (_, Some(events)) => {
             while timeline.len() < events && timeline.step().is_some() {}
             return Ok(());
         }
-        (Some(span), None) => Time(span.0),
+        (Some(duration), None) => Time(duration.0),
         (None, None) if scripted => return Ok(()),
-        (None, None) => USUAL,
+        (None, None) => DEFAULT_END,
     };
     if timeline.world().now() < until && !timeline.run_to(until, MAX_EVENTS) {
-        return Err(miette!("{MAX_EVENTS} events happen before {until}: a run has at most so many"));
+        return Err(miette!("the run reaches the limit of {MAX_EVENTS} events before {until}"));
     }
     Ok(())
 }
 
-/// Arguments win over the script's header, and that over the lesson.
-fn scenario(args: &Args, script: Option<&Script>) -> Result<Scenario> {
-    let mut scenario = match &args.what {
-        Some(slug) if catalogue::find(slug).is_ok() => {
+/// Builds the scenario. Arguments override the script's header, which overrides the lesson's settings.
+fn build_scenario(args: &Args, script: Option<&Script>) -> Result<Scenario> {
+    let mut scenario = match &args.slug {
+        Some(slug) if catalog::find(slug).is_ok() => {
             Scenario { protocol: slug.clone(), ..Scenario::default() }
         }
         Some(slug) => match content::lesson(slug) {
@@ -128,7 +128,7 @@ fn scenario(args: &Args, script: Option<&Script>) -> Result<Scenario> {
                 let lesson = lesson.into_diagnostic()?;
                 lesson.scenario(&lesson.settings_at(0))
             }
-            None => return Err(unknown(slug)),
+            None => return Err(unknown_slug_error(slug)),
         },
         None => Scenario::default(),
     };
@@ -138,28 +138,28 @@ fn scenario(args: &Args, script: Option<&Script>) -> Result<Scenario> {
             Header::Lesson(slug) => scenario.lesson = Some(slug.clone()),
             Header::Nodes(nodes) => scenario.nodes = *nodes,
             Header::Seed(seed) => scenario.seed = *seed,
-            Header::Set(name, value) => scenario.set.push((name.clone(), value.clone())),
+            Header::Set(name, value) => scenario.overrides.push((name.clone(), value.clone())),
         }
     }
     if scenario.protocol.is_empty() {
         return Err(miette!(
-            "say what to run: a lesson, a protocol, or a script that begins with `protocol …`"
+            "nothing to run: name a lesson or protocol, or pass a script that starts with `protocol …`"
         ));
     }
     scenario.nodes = args.nodes.unwrap_or(scenario.nodes);
     scenario.seed = args.seed.unwrap_or(scenario.seed);
-    scenario.set.extend(args.set.iter().cloned());
+    scenario.overrides.extend(args.set.iter().cloned());
     if scenario.nodes == 0 {
-        scenario.nodes = catalogue::describe(&scenario.protocol).into_diagnostic()?.nodes as u16;
+        scenario.nodes = catalog::describe(&scenario.protocol).into_diagnostic()?.nodes as u16;
     }
     Ok(scenario)
 }
 
-fn unknown(slug: &str) -> Report {
-    let protocols = catalogue::protocols().iter().map(|entry| entry.slug);
+fn unknown_slug_error(slug: &str) -> Report {
+    let protocols = catalog::protocols().iter().map(|entry| entry.slug);
     let lessons = content::files().unwrap_or_default();
     let known: Vec<&str> = lessons.iter().map(LessonFile::slug).chain(protocols).collect();
-    miette!("there is no lesson or protocol `{slug}`; there are: {}", known.join(", "))
+    miette!("unknown lesson or protocol `{slug}`; expected one of: {}", known.join(", "))
 }
 
 fn read_script(path: &std::path::Path) -> Result<Script> {
@@ -167,7 +167,7 @@ fn read_script(path: &std::path::Path) -> Result<Script> {
     parse_script(&path.display().to_string(), &text)
 }
 
-/// A script, or an error that shows the place.
+/// Parses a script. Errors point to the offending span of `text`.
 pub fn parse_script(file: &str, text: &str) -> Result<Script> {
     Script::parse(text).map_err(|error| {
         let mut diagnostic = MietteDiagnostic::new(error.to_string())
@@ -179,37 +179,37 @@ pub fn parse_script(file: &str, text: &str) -> Result<Script> {
     })
 }
 
-fn lines(timeline: &Timeline) -> impl Iterator<Item = Line> + '_ {
+fn trace_lines(timeline: &Timeline) -> impl Iterator<Item = TraceLine> + '_ {
     (1..=timeline.len()).filter_map(|event| {
         let record = timeline.events()[event as usize - 1];
-        let sentence = timeline.narrate(event)?;
-        Some(Line {
+        let narration = timeline.narrate(event)?;
+        Some(TraceLine {
             event,
             time: record.at.0,
             node: timeline.world().cast().name(record.node).to_owned(),
-            text: sentence.text,
-            source: sentence.source,
+            text: narration.text,
+            source: narration.source,
         })
     })
 }
 
-fn printed(timeline: &Timeline, failure: Option<&ScriptFailure>) -> Printed {
-    Printed {
+fn json_output(timeline: &Timeline, failure: Option<&ScriptFailure>) -> JsonOutput {
+    JsonOutput {
         scenario: timeline.scenario().clone(),
-        events: lines(timeline).collect(),
+        events: trace_lines(timeline).collect(),
         failure: failure.map(ToString::to_string),
-        trace: timeline.digest_text(),
+        trace: timeline.digest_hex(),
         algorithm: Timeline::DIGEST,
     }
 }
 
 fn print_trace(timeline: &Timeline, failure: Option<&ScriptFailure>) {
-    for Line { event, time, text, source, .. } in lines(timeline) {
+    for TraceLine { event, time, text, source, .. } in trace_lines(timeline) {
         let source = if source.is_empty() { source } else { format!("  [{source}]") };
         print(&format!("{event:>7}  {:>12}  {text}{source}\n", Time(time).to_string()));
     }
     if let Some(failure) = failure {
         print(&format!("failed: {failure}\n"));
     }
-    print(&format!("trace {}\n", timeline.digest_text()));
+    print(&format!("trace {}\n", timeline.digest_hex()));
 }
