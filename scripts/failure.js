@@ -82,7 +82,8 @@ export function showFailure(kind) {
     notice.appendChild(create('p')).append(button);
   }
   document.head.append(create('style', { textContent: STYLE }));
-  // Replace the prerendered controls, which will never work, with the text meant for readers without JavaScript.
+  // Replace the prerendered controls, which will never work, with the text meant for readers without
+  // JavaScript.
   document.getElementById('first')?.remove();
   document.documentElement.classList.remove('first');
   for (const fallback of document.querySelectorAll('body > noscript')) fallback.outerHTML = fallback.textContent;

@@ -1,5 +1,5 @@
-// Runs before the first paint. Shows the prerendered page (`#first`) while the WebAssembly module downloads, and
-// records clicks on it as CSS selectors for src/first.rs to replay.
+// Runs before the first paint. Shows the prerendered page (`#first`) while the WebAssembly module downloads,
+// and records clicks on it as CSS selectors for src/prerender.rs to replay.
 {
   const root = document.documentElement;
   const readStorage = (key) => {
@@ -21,8 +21,9 @@
       return true;
     }
   };
-  // The prerendered page is only accurate for a first visit with no URL parameters.
-  if (!location.search && !location.hash && readStorage('faultline.details') !== 'open' && !hasProgress()) {
+  const isEnglish = (readStorage('faultline.language') ?? 'en') === 'en';
+  // The prerendered page is only accurate for a first visit in English with no URL parameters.
+  if (isEnglish && !location.search && !location.hash && readStorage('faultline.details') !== 'open' && !hasProgress()) {
     root.classList.add('first');
   }
 
@@ -33,7 +34,8 @@
     if (!prerendered || prerendered.querySelector('.answer.mine, [role=alert]')) return;
     const { children, classList } = button.parentElement;
     const selector = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
-    // Every click on a node sends a request, so all are replayed. Only the last button click is, and an answer is final.
+    // Every click on a node sends a request, so all of them are replayed. For other buttons, only the last
+    // click is replayed, and an answer is final.
     if (button.matches('.handle')) nodeClicks.push(selector);
     prerendered.dataset.tapped = [...nodeClicks, ...(button.matches('.handle') ? [] : [selector])].join();
     if (button.matches('.answer')) {

@@ -1,15 +1,17 @@
 // The service worker, which makes every visited page available offline.
 //
-// The build prepends two constants: `SITE` lists the app's files, and `EDITION` is a hash of the whole site. Each
-// edition has its own cache with a full copy of the app. Pages are network-first, so online visitors never see a
-// stale lesson. A page and its lesson data always come from the same source, so the app never reads a lesson from
-// another edition. A new edition fills its cache alongside the old one and takes over once the old pages are closed.
+// The build prepends two constants: `SITE` lists the app's files, and `EDITION` is a hash that identifies
+// this version of the site. Each version has its own cache with a full copy of the app. Pages are
+// network-first, so online visitors never see a stale lesson. A page and its lesson data always come from the
+// same source, so the app never reads a lesson from another version. A new version fills its cache alongside
+// the old one and takes over once the old pages are closed.
 
 // Other sites on the same origin may have caches too.
 const CACHE_PREFIX = `faultline ${registration.scope} `;
 const CACHE_NAME = CACHE_PREFIX + EDITION;
 const resolve = (path) => new URL(path, registration.scope).href;
 const appFiles = SITE.files.map(resolve);
+const catalogs = SITE.catalogs.map(resolve);
 /** Responses for the lesson data of recently requested pages, by URL. */
 const pendingLessons = new Map();
 
@@ -22,6 +24,7 @@ addEventListener('fetch', (event) => {
   if (request.mode === 'navigate') event.respondWith(servePage(event, url));
   else if (appFiles.includes(url)) event.respondWith(fromCache(url).then((cached) => cached ?? fetch(request)));
   else if (url.endsWith('/lesson.json')) event.respondWith(serveLesson(url));
+  else if (catalogs.includes(url) || /\/lesson\.[\w-]+\.json$/.test(url)) event.respondWith(serveTranslation(event, url));
 });
 
 const stripQueryAndFragment = (url) => url.replace(/[?#].*/, '');
@@ -55,7 +58,24 @@ async function serveLesson(url) {
   return pending?.clone() ?? fromNetwork(url).catch(async () => (await fromCache(url)) ?? Response.error());
 }
 
-/** Caches a page and its lesson data, unless they belong to a newer edition, whose own worker will cache them. */
+/** Serves a message catalog or a translated lesson. Their names aren't hashed, so they are network-first. */
+async function serveTranslation(event, url) {
+  try {
+    const response = await fromNetwork(url);
+    // Catalogs are precached, and must keep matching this version of the app.
+    if (response.ok && !catalogs.includes(url)) {
+      const copy = response.clone();
+      event.waitUntil(caches.open(CACHE_NAME).then((cache) => cache.put(url, copy)));
+    }
+    return response;
+  } catch {
+    return (await fromCache(url)) ?? Response.error();
+  }
+}
+
+/**
+ * Caches a page and its lesson data, unless they belong to a newer version, whose own worker will cache them.
+ */
 async function cachePage(url, page, pendingLesson) {
   const lesson = pendingLesson && (await pendingLesson).clone();
   const cache = await caches.open(CACHE_NAME);
@@ -64,11 +84,12 @@ async function cachePage(url, page, pendingLesson) {
   await cache.put(url, page);
 }
 
-/** Caches the app, the home page, all open pages, and every page that an older edition had cached. */
+/** Caches the app, the home page, all open pages, and every page that an older version had cached. */
 async function precache() {
   const cache = await caches.open(CACHE_NAME);
   const cacheFile = async (url) => cache.put(url, (await caches.match(url)) ?? (await fetchOrThrow(url)));
   await Promise.all(appFiles.map(cacheFile));
+  await cache.addAll(catalogs.map((url) => new Request(url, { cache: 'no-cache' })));
   const windows = await clients.matchAll({ type: 'window', includeUncontrolled: true });
   const pages = new Set([registration.scope, ...windows.map((client) => stripQueryAndFragment(client.url))]);
   for (const name of await cacheNames()) {

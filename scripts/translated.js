@@ -1,8 +1,8 @@
 // Keeps the app working under a browser's built-in page translation.
 //
-// The translator replaces each text node with a <font> element, so the app's later updates would go to a detached
-// node. This script reattaches the original node, emptied, next to its translation, and removes the translation as
-// soon as the app writes to the node again.
+// The translator replaces each text node with a <font> element, so the app's later updates would go to a
+// detached node. This script reattaches the original node, emptied, next to its translation, and removes the
+// translation as soon as the app writes to the node again.
 if (globalThis.document) {
   // Maps a text node to its <font> and original text, and a <font> back to its text node.
   const translations = new WeakMap();

@@ -1,7 +1,7 @@
 // Prints a lesson's worksheet before the app is able to render it (see src/lesson/paper.rs).
 //
-// The build saves a prerendered copy at the URL in this script's `data-src`. It is only downloaded when needed.
-// A standalone handout supplies the copy in `data-html` instead.
+// The build saves a prerendered copy at the URL in this script's `data-src`. It is only downloaded when
+// needed. A standalone handout supplies the copy in `data-html` instead.
 {
   const { dataset } = document.currentScript;
   let worksheet;

@@ -1,6 +1,6 @@
-//! `window.faultline`: the page for scripts, tests and embedders. Values are plain JSON.
+//! `window.faultline`, the JavaScript API for scripts, tests and host pages. All values are plain JSON.
 //!
-//! The same calls travel by `postMessage`; see [`post`].
+//! The same calls are available through `postMessage`; see [`post`].
 
 mod act;
 mod calls;
@@ -20,117 +20,117 @@ use web_sys::MessageEvent;
 
 use crate::session::{LessonStatus, Session};
 use crate::ui::*;
-use crate::widgets::{Themes, use_themes, when_fetched};
+use crate::widgets::{ThemeState, use_theme, when_fetched};
 
-/// What a call gives back: a value, or the reason why not.
-type Answer = Result<JsValue, String>;
+/// The return value of an API call, or an error message.
+type ApiResult = Result<JsValue, String>;
 
-/// Every call by its name. Those that end in a promise say so.
-const CALLS: [(&str, Kind); 22] = [
-    ("load", Kind::Later),
-    ("view", Kind::Now),
-    ("detail", Kind::Now),
-    ("act", Kind::Later),
-    ("step", Kind::Now),
-    ("seek", Kind::Now),
-    ("play", Kind::Now),
-    ("pause", Kind::Now),
-    ("fork", Kind::Now),
-    ("branches", Kind::Now),
-    ("switchTo", Kind::Now),
-    ("digest", Kind::Now),
-    ("history", Kind::Now),
-    ("lesson", Kind::Now),
-    ("search", Kind::Later),
-    ("export", Kind::Later),
-    ("measure", Kind::Later),
-    ("selfTest", Kind::Later),
-    ("events", Kind::Now),
-    ("protocols", Kind::Later),
-    ("run", Kind::Now),
-    ("theme", Kind::Now),
+/// The name and kind of every API call.
+const CALLS: [(&str, CallKind); 22] = [
+    ("load", CallKind::Async),
+    ("view", CallKind::Sync),
+    ("detail", CallKind::Sync),
+    ("act", CallKind::Async),
+    ("step", CallKind::Sync),
+    ("seek", CallKind::Sync),
+    ("play", CallKind::Sync),
+    ("pause", CallKind::Sync),
+    ("fork", CallKind::Sync),
+    ("branches", CallKind::Sync),
+    ("switchTo", CallKind::Sync),
+    ("digest", CallKind::Sync),
+    ("history", CallKind::Sync),
+    ("lesson", CallKind::Sync),
+    ("search", CallKind::Async),
+    ("export", CallKind::Async),
+    ("measure", CallKind::Async),
+    ("selfTest", CallKind::Async),
+    ("events", CallKind::Sync),
+    ("protocols", CallKind::Async),
+    ("run", CallKind::Sync),
+    ("theme", CallKind::Sync),
 ];
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Kind {
+enum CallKind {
     /// Returns its value, or throws.
-    Now,
+    Sync,
     /// Returns a promise.
-    Later,
+    Async,
 }
 
-/// What the calls are about.
+/// The page state that API calls operate on.
 #[derive(Clone, Copy)]
 struct Page {
     session: Session,
-    themes: Themes,
-    /// The height that an embed wants, pixels; a page of its own is as high as it is.
+    theme_state: ThemeState,
+    /// The preferred height of an embed, in pixels. `None` for a standalone page.
     height: Option<Signal<f64>>,
 }
 
-/// What there was while the calls were on their way: a lesson can be answered before they have come.
+/// State buffered while the API chunk loads, since the learner can answer questions before then.
 #[derive(Default)]
-struct Meanwhile {
-    /// How far the learner was when the lesson began.
+struct Backlog {
+    /// The learner's progress when the lesson opened.
     lesson: Option<LessonStatus>,
-    /// What other windows have sent.
+    /// Messages received from other windows.
     messages: Vec<MessageEvent>,
 }
 
-chunk! { api: fn installer() -> fn(Page, Meanwhile) { install_at_once } }
+chunk! { api: fn installer() -> fn(Page, Backlog) { install_now } }
 
-/// Puts the object on the window and listens for messages, as soon as that part of the program has come.
+/// Loads the API chunk, then defines `window.faultline` and starts listening for messages.
 pub fn install(session: Session) {
-    fetch_and_install(Page { session, themes: use_themes(), height: None });
+    fetch_and_install(Page { session, theme_state: use_theme(), height: None });
 }
 
-/// [`install`] for an embed, which wants to be `height` pixels high.
+/// Like [`install`], for an embed whose preferred height is `height` pixels.
 pub fn install_embed(session: Session, height: Signal<f64>) {
-    fetch_and_install(Page { session, themes: use_themes(), height: Some(height) });
+    fetch_and_install(Page { session, theme_state: use_theme(), height: Some(height) });
 }
 
 fn fetch_and_install(page: Page) {
-    let meanwhile = StoredValue::new(Some(Meanwhile::default()));
+    let backlog = StoredValue::new(Some(Backlog::default()));
     on_window(leptos::ev::message, move |event| {
-        meanwhile.update_value(|kept| kept.iter_mut().for_each(|kept| kept.messages.push(event.clone())));
+        backlog.update_value(|slot| slot.iter_mut().for_each(|state| state.messages.push(event.clone())));
     });
     effect(move |_| {
-        meanwhile.update_value(|kept| {
-            if let Some(Meanwhile { lesson: lesson @ None, .. }) = kept {
+        backlog.update_value(|slot| {
+            if let Some(Backlog { lesson: lesson @ None, .. }) = slot {
                 *lesson = page.session.lesson.get();
             }
         });
     });
     let owner = Owner::current().unwrap_or_default();
     leptos::task::spawn_local(async move {
-        crate::first::begun().await;
-        // A script finds the page whole.
-        crate::first::fetch_extras().await;
-        let meanwhile = move || meanwhile.try_update_value(Option::take).flatten().unwrap_or_default();
-        owner.with(|| when_fetched(installer, move |install| install(page, meanwhile())));
+        crate::prerender::wait_for_first_run().await;
+        // Scripts expect the page to be fully loaded once the API exists.
+        crate::prerender::fetch_extras().await;
+        let take_backlog = move || backlog.try_update_value(Option::take).flatten().unwrap_or_default();
+        owner.with(|| when_fetched(installer, move |install| install(page, take_backlog())));
     });
 }
 
-fn install_at_once(page: Page, Meanwhile { lesson, messages }: Meanwhile) {
+fn install_now(page: Page, Backlog { lesson, messages }: Backlog) {
     let api = Object::new();
     for (name, kind) in CALLS {
         let call = Closure::<dyn Fn(JsValue) -> Result<JsValue, JsValue>>::new(move |argument| match kind {
-            Kind::Now => calls::now(page, name, &argument).map_err(|why| error(&why)),
-            Kind::Later => Ok(promise(page.session, name, argument).into()),
+            CallKind::Sync => calls::call_sync(page, name, &argument).map_err(|reason| js_error(&reason)),
+            CallKind::Async => Ok(promise(page.session, name, argument).into()),
         });
-        // The object lives as long as the page, and so do its functions.
-        put(&api, name, &call.into_js_value());
+        // The closure is leaked on purpose: the API lives as long as the page.
+        set_property(&api, name, &call.into_js_value());
     }
-    put(&api, "version", &version());
+    set_property(&api, "version", &version());
     subscribe::install(page, &api, lesson);
-    put(&window(), "faultline", &api);
+    set_property(&window(), "faultline", &api);
     post::listen(page, messages);
 }
 
-/// A call that takes a while, as a promise.
+/// Wraps an asynchronous call in a promise.
 fn promise(session: Session, name: &'static str, argument: JsValue) -> Promise {
     wasm_bindgen_futures::future_to_promise(async move {
-        calls::later(session, name, argument).await.map_err(|why| error(&why))
+        calls::call_async(session, name, argument).await.map_err(|reason| js_error(&reason))
     })
 }
 
@@ -146,56 +146,55 @@ fn version() -> JsValue {
         run: faultline_sim::Run::VERSION,
         digest: faultline_sim::Timeline::DIGEST,
     };
-    json(&version).unwrap_or_default()
+    to_js(&version).unwrap_or_default()
 }
 
-/// A value as plain JavaScript objects, as JSON would give them.
-fn json(value: &impl Serialize) -> Answer {
+/// Converts `value` to JSON-compatible JavaScript objects.
+fn to_js(value: &impl Serialize) -> ApiResult {
     let serializer = serde_wasm_bindgen::Serializer::json_compatible();
     value.serialize(&serializer).map_err(|error| error.to_string())
 }
 
-fn error(why: &str) -> JsValue {
-    js_sys::Error::new(why).into()
+fn js_error(message: &str) -> JsValue {
+    js_sys::Error::new(message).into()
 }
 
-/// Sets a property of an object of ours, which takes any.
-fn put(object: &JsValue, name: &str, value: &JsValue) {
-    let done = Reflect::set(object, &name.into(), value);
-    debug_assert!(done.is_ok(), "{name} could not be set");
+/// Sets a property on a plain, extensible object.
+fn set_property(object: &JsValue, name: &str, value: &JsValue) {
+    let result = Reflect::set(object, &name.into(), value);
+    debug_assert!(result.is_ok(), "failed to set property {name}");
 }
 
-/// An object with these properties.
+/// Creates an object with the given properties.
 fn object(fields: &[(&str, JsValue)]) -> JsValue {
     let object = Object::new();
     for (name, value) in fields {
-        put(&object, name, value);
+        set_property(&object, name, value);
     }
     object.into()
 }
 
-/// A property, if the value is an object that has it.
-fn get(object: &JsValue, name: &str) -> Option<JsValue> {
+/// Returns the named property, or `None` if `object` isn't an object or the property is null or undefined.
+fn get_property(object: &JsValue, name: &str) -> Option<JsValue> {
     if !object.is_object() {
         return None;
     }
     Reflect::get(object, &name.into()).ok().filter(|value| !value.is_undefined() && !value.is_null())
 }
 
-/// A whole number that is no larger than a `u32` can hold.
-fn number(value: &JsValue) -> Option<u32> {
+/// Converts `value` to a `u32` if it is an integer in range.
+fn as_u32(value: &JsValue) -> Option<u32> {
     let number = value.as_f64()?;
     (number >= 0.0 && number <= f64::from(u32::MAX) && number.fract() == 0.0).then_some(number as u32)
 }
 
-fn call(function: &Function, argument: &JsValue) {
-    if let Err(thrown) = function.call1(&JsValue::NULL, argument) {
-        // A subscriber's mistake is its own: it is shown where its author looks.
-        leptos::logging::error!("a faultline subscriber threw {thrown:?}");
+fn invoke_callback(function: &Function, argument: &JsValue) {
+    if let Err(exception) = function.call1(&JsValue::NULL, argument) {
+        // Log the exception rather than letting a faulty subscriber break the page.
+        leptos::logging::error!("a faultline subscriber threw {exception:?}");
     }
 }
 
-/// A JavaScript value as a function.
-fn function(value: &JsValue) -> Option<Function> {
+fn as_function(value: &JsValue) -> Option<Function> {
     value.dyn_ref::<Function>().cloned()
 }

@@ -1,13 +1,13 @@
-//! How the run went so far: latencies, throughput, availability, queues, messages, measured values.
+//! The Charts tab: latency, throughput, availability, queue lengths, messages and protocol metrics.
 //!
-//! [`build`] makes charts of what happened, [`draw`] makes shapes of them; this binds them to the session.
-//! Every chart has its numbers as a table, and shares one cursor with the stage.
+//! [`build`] turns a run into charts and [`draw`] turns charts into SVG paths. This module connects them to
+//! the session. Every chart can also be viewed as a table and shares the stage's cursor.
 
 mod build;
 mod chart;
 mod draw;
 mod figure;
-mod record;
+mod recorder;
 
 use std::rc::Rc;
 use std::sync::Arc;
@@ -19,52 +19,53 @@ use gloo_timers::callback::Timeout;
 use leptos::html::Div;
 
 use crate::session::{Session, use_session};
-use crate::spacetime::Story;
+use crate::spacetime::DiagramModel;
 use crate::ui::*;
-use crate::widgets::words;
-use crate::widgets::{LazyPane, hue_word};
-use build::Run;
+use crate::widgets::format;
+use crate::widgets::{LazyPane, hue_attr};
+use build::RunData;
 use chart::Chart;
-use record::Record;
+use recorder::Recorder;
 
-/// How often charts are drawn anew while time runs, milliseconds.
-const REDRAWN: u32 = 250;
-/// How many events are gone through before the page gets its turn.
-const PIECE: u32 = 2_000;
+/// The minimum interval between redraws during playback.
+const REDRAW_INTERVAL_MS: u32 = 250;
+/// The number of events replayed before yielding to the browser.
+const BATCH_EVENTS: u32 = 2_000;
 
-/// What every chart needs.
+/// State shared by all charts.
 #[derive(Clone, Copy)]
 struct Panel {
     session: Session,
     charts: RwSignal<Vec<Arc<Chart>>>,
-    /// The time that is pointed at, in any chart; microseconds.
-    aim: RwSignal<Option<u64>>,
+    /// The time under the pointer in any chart, in microseconds.
+    hover: RwSignal<Option<u64>>,
     width: Signal<f64>,
 }
 
-chunk! { rooms: pub fn show_charts() -> LazyPane { Rc::new(|| view! { <Charts/> }) } }
+chunk! { panels: pub fn load_charts() -> LazyPane { Rc::new(|| view! { <Charts/> }) } }
 
-/// The panel.
+/// The charts panel.
 #[component]
 fn Charts() -> impl IntoView {
     let session = use_session();
-    let field = NodeRef::<Div>::new();
-    let size = use_element_size(field);
-    let panel = Panel { session, charts: RwSignal::new(vec![]), aim: RwSignal::new(None), width: size.width };
-    let story = Story::of(session);
-    let gathered = gather(panel, story);
+    let container = NodeRef::<Div>::new();
+    let size = use_element_size(container);
+    let panel =
+        Panel { session, charts: RwSignal::new(vec![]), hover: RwSignal::new(None), width: size.width };
+    let model = DiagramModel::for_session(session);
+    let progress = watch_session(panel, model);
     let ids = Memo::new(move |_| {
         panel.charts.with(|charts| charts.iter().map(|chart| chart.id.clone()).collect::<Vec<_>>())
     });
     view! {
-        <div class="charts" node_ref=field>
-            {move || gathered.get().map(|(done, of)| view! {
-                <p class="nothing">
-                    <label>"Going through the run… " <progress max=of.max(1) value=done></progress></label>
+        <div class="charts" node_ref=container>
+            {move || progress.get().map(|(done, total)| view! {
+                <p class="empty-state">
+                    <label>{tr!("Analyzing the run…")}" " <progress max=total.max(1) value=done></progress></label>
                 </p>
             })}
-            <Show when=move || ids.with(Vec::is_empty) && gathered.get().is_none()>
-                <p class="nothing">"Nothing has happened yet: press Play, and the charts fill."</p>
+            <Show when=move || ids.with(Vec::is_empty) && progress.get().is_none()>
+                <p class="empty-state">{tr!("No data yet. Press Play to fill the charts.")}</p>
             </Show>
             <For each=move || ids.get() key=Clone::clone let(id)>
                 {figure::figure(panel, id)}
@@ -73,79 +74,82 @@ fn Charts() -> impl IntoView {
     }
 }
 
-/// Keeps the charts up to date; the signal says how far it is while it is behind.
-fn gather(panel: Panel, story: Memo<Story>) -> Signal<Option<(u32, u32)>> {
+/// Keeps the charts up to date. The returned signal holds `(processed, total)` events while catching up.
+fn watch_session(panel: Panel, model: Memo<DiagramModel>) -> Signal<Option<(u32, u32)>> {
     let session = panel.session;
-    let record = StoredValue::new(Record::default());
-    let behind = RwSignal::new(None::<(u32, u32)>);
-    let waiting = StoredValue::new(false);
-    let changed = Memo::new(move |_| session.story());
-    effect(move |before: Option<()>| {
-        changed.get();
-        if waiting.get_value() {
+    let recorder = StoredValue::new(Recorder::default());
+    let progress = RwSignal::new(None::<(u32, u32)>);
+    let scheduled = StoredValue::new(false);
+    let revision = Memo::new(move |_| session.events_revision());
+    effect(move |previous: Option<()>| {
+        revision.get();
+        if scheduled.get_value() {
             return;
         }
-        waiting.set_value(true);
-        // The first time at once; while time runs, not at every frame.
-        let playing = before.is_some() && session.playing.get_untracked();
-        Timeout::new(if playing { REDRAWN } else { 0 }, move || go_on(panel, story, record, behind, waiting))
-            .forget();
+        scheduled.set_value(true);
+        // Draw immediately the first time, but throttle redraws during playback.
+        let playing = previous.is_some() && session.playing.get_untracked();
+        Timeout::new(if playing { REDRAW_INTERVAL_MS } else { 0 }, move || {
+            process_batch(panel, model, recorder, progress, scheduled)
+        })
+        .forget();
     });
-    behind.into()
+    progress.into()
 }
 
-/// Goes a piece further; draws when it has caught up, else comes again after the browser's turn.
-fn go_on(
+/// Replays a batch of events, then either updates the charts or schedules the next batch.
+fn process_batch(
     panel: Panel,
-    story: Memo<Story>,
-    record: StoredValue<Record>,
-    behind: RwSignal<Option<(u32, u32)>>,
-    waiting: StoredValue<bool>,
+    model: Memo<DiagramModel>,
+    recorder: StoredValue<Recorder>,
+    progress: RwSignal<Option<(u32, u32)>>,
+    scheduled: StoredValue<bool>,
 ) {
-    // The panel may have been closed meanwhile.
-    let followed = record.try_update_value(|record| {
+    // The panel may have been closed since this call was scheduled.
+    let result = recorder.try_update_value(|recorder| {
         untrack(|| {
-            panel.session.look(|timeline| {
-                let done = record.follow(timeline, PIECE);
-                done.then(|| charts_of(record, timeline, story)).ok_or((record.gone(), timeline.len()))
+            panel.session.with_timeline(|timeline| {
+                let done = recorder.advance(timeline, BATCH_EVENTS);
+                done.then(|| build_charts(recorder, timeline, model))
+                    .ok_or((recorder.event_count(), timeline.len()))
             })
         })
     });
-    let Some(followed) = followed else { return };
-    match followed {
-        Some(Err(progress)) => {
-            behind.set(Some(progress));
-            Timeout::new(0, move || go_on(panel, story, record, behind, waiting)).forget();
+    let Some(result) = result else { return };
+    match result {
+        Some(Err(counts)) => {
+            progress.set(Some(counts));
+            Timeout::new(0, move || process_batch(panel, model, recorder, progress, scheduled)).forget();
         }
         done => {
-            behind.set(None);
-            waiting.set_value(false);
-            show(panel, done.and_then(Result::ok).unwrap_or_default());
+            progress.set(None);
+            scheduled.set_value(false);
+            set_charts(panel, done.and_then(Result::ok).unwrap_or_default());
         }
     }
 }
 
-/// Only what is another one is drawn anew.
-fn show(panel: Panel, charts: Vec<Chart>) {
-    panel.charts.update(|shown| {
-        let kept = |chart: Chart| {
-            let same = shown.iter().find(|old| ***old == chart);
-            same.cloned().unwrap_or_else(|| Arc::new(chart))
+/// Replaces the panel's charts, reusing the unchanged ones.
+fn set_charts(panel: Panel, charts: Vec<Chart>) {
+    panel.charts.update(|current| {
+        let reuse = |chart: Chart| {
+            let existing = current.iter().find(|old| ***old == chart);
+            existing.cloned().unwrap_or_else(|| Arc::new(chart))
         };
-        *shown = charts.into_iter().map(kept).collect();
+        *current = charts.into_iter().map(reuse).collect();
     });
 }
 
-fn charts_of(record: &Record, timeline: &Timeline, story: Memo<Story>) -> Vec<Chart> {
+fn build_charts(recorder: &Recorder, timeline: &Timeline, model: Memo<DiagramModel>) -> Vec<Chart> {
     let events = timeline.events();
     let last = events.last().map_or(Time::ZERO, |event| event.at);
-    let run = Run {
+    let run = RunData {
         events,
-        record,
-        history: &record.history(),
+        recorder,
+        history: &recorder.history(),
         until: last,
         name: &|node| timeline.world().cast().name(node).to_owned(),
-        hue: &|kind| story.with_untracked(|story| hue_word(story.ink(kind).hue)),
+        hue: &|kind| model.with_untracked(|model| hue_attr(model.style(kind).hue)),
     };
     run.charts()
 }

@@ -1,21 +1,21 @@
-//! The checks: what must hold, come true or may be seen, judged at the cursor; the rules that can be
-//! switched off; and a search for a run that breaks something.
+//! The Checks panel: property verdicts at the cursor, switches for protocol rules, and a search for
+//! counterexamples.
 //!
-//! It reads verdicts and knobs as data and knows no protocol. Searches run beside the page, in
+//! This module treats verdicts and knobs as data and has no protocol-specific code. Searches run in
 //! [`crate::worker`].
 
 mod budget;
 mod cards;
-mod clients;
+mod checkers;
 mod evidence;
-mod find;
 mod hint;
-mod judges;
+mod intervals;
 mod outcomes;
 mod probe;
 mod rules;
+mod search_form;
 mod search_panel;
-mod since;
+mod verdict_history;
 
 use std::rc::Rc;
 
@@ -24,32 +24,32 @@ use faultline_chunk::chunk;
 use crate::ui::*;
 use crate::widgets::LazyPane;
 
-pub use budget::{BUDGETS, Budgets, MEMORY};
+pub use budget::{BUDGETS, Budgets, MAX_MEMORY_MIB};
 pub use cards::Summary;
 pub use evidence::{Evidence, Highlights, use_evidence};
-pub use find::{grouped, told};
+pub use search_form::{format_stats, format_thousands};
 pub use search_panel::provide;
 
-chunk! { rooms: pub fn show_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }
+chunk! { panels: pub fn load_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }
 
 chunk! {
-    /// Says how far a violation of that property is, and the next step of a shortest way to one.
-    rooms: pub fn show_distance(property: Option<String>) -> LazyPane {
-        Rc::new(move || view! { <hint::Distance property=property.clone()/> })
+    /// Loads the hint that reports the distance to a violation of `property` and the next step toward it.
+    panels: pub fn load_distance(property: Option<String>) -> LazyPane {
+        Rc::new(move || view! { <hint::DistanceHint property=property.clone()/> })
     }
 }
 
-/// The panel.
+/// Renders the Checks panel.
 #[component]
 fn Checks() -> impl IntoView {
     let evidence = use_evidence();
     view! {
-        {evidence.shown()}
+        {evidence.render_selected()}
         <cards::Cards/>
-        <hint::Distance property=None/>
-        <judges::Judges/>
+        <hint::DistanceHint property=None/>
+        <checkers::CheckerResults/>
         <rules::Rules/>
-        <find::Find/>
+        <search_form::SearchForm/>
         <outcomes::Outcomes/>
     }
 }

@@ -1,143 +1,147 @@
-//! Runs and pictures out of the page and into it: files, links, scripts, recordings.
+//! Import and export of runs and images: files, links, scripts and video.
 //!
-//! [`Exchange`] is the handle; [`Share`] is the sheet that offers everything, [`ExportStatus`] the row under the
-//! header that says what is under way and what came of it. What was opened replaces the run on stage, and
-//! the one that was there is kept: nothing is lost by opening something.
+//! [`Exchange`] holds the state, [`Share`] is the sheet with the controls, and [`ExchangeStatusBar`] shows
+//! progress and results under the header. Opening a run replaces the current one, which is kept so that the
+//! user can go back to it.
 
 mod csv;
 mod embedded;
 mod events;
+mod formats;
 mod fragment;
-mod gather;
+mod handoff;
 mod handout;
+mod image;
 mod incoming;
 mod json;
-mod kinds;
 mod open;
-mod picture;
-mod play;
+mod replay;
+mod run_file;
 mod save;
 mod share;
 mod status;
 mod video;
-mod visit;
 
 use std::rc::Rc;
 
 use faultline_lessons::runner::Screen;
 use faultline_sim::Timeline;
 
-use crate::address::PageKind;
+use crate::page_url::PageKind;
 use crate::session::Session;
 use crate::ui::*;
 
-pub use csv::line as csv_line;
-pub use handout::HandOut;
-pub use json::run_of_json;
-pub use kinds::{Kind, text_of};
-pub use picture::picture;
+pub use csv::write_row as csv_line;
+pub use formats::{ExportFormat, export_text};
+pub use handout::HandoutControls;
+pub use image::capture_image;
+pub use json::run_from_json;
 pub use save::{download, file_name, text_blob};
 pub use share::Share;
-pub use status::{ExportStatus, listen};
+pub use status::{ExchangeStatusBar, on_drop_or_paste};
 
-/// What the status row says.
+/// The contents of the status bar.
 #[derive(Clone, Debug, Default, PartialEq)]
-pub enum State {
+pub enum ExchangeStatus {
     #[default]
     Idle,
-    /// Something takes a while: what, how much of it is done, of how much.
+    /// A job in progress: its label, the units of work done, and the total.
     Busy(String, u32, u32),
-    /// Something was done, or could not be.
-    Said {
-        /// Whether something is not as it should be.
+    /// The result of a job.
+    Message {
+        /// Whether to style the message as a warning.
         warning: bool,
-        /// What there is to say.
+        /// The message text.
         text: String,
-        /// Whether there is a run to go back to.
-        back: bool,
+        /// Whether to offer a button that returns to the previous run.
+        can_go_back: bool,
     },
 }
 
-/// A recording that is under way.
+/// A video recording in progress.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Recording {
-    /// Of what.
-    pub place: &'static str,
-    /// How long it is, seconds.
+    /// The view being recorded: "stage" or "diagram".
+    pub target: &'static str,
+    /// The duration so far.
     pub seconds: u32,
-    /// How large, kilobytes.
+    /// The size so far.
     pub kilobytes: u32,
 }
 
-/// What shall become of a recording.
+/// The user's latest command to the recorder.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum RecordingRequest {
-    Go,
+    Continue,
     Stop,
     Cancel,
 }
 
-/// What the page does when another run has been put on stage.
-type Adopt = Rc<dyn Fn()>;
+/// A callback that runs after the current run has been replaced.
+type OnRunReplaced = Rc<dyn Fn()>;
 
-/// The way in and out.
+/// A handle to the page's import and export state.
 #[derive(Clone, Copy)]
 pub struct Exchange {
-    /// The run on stage; a page without one can only send elsewhere what is opened.
+    /// The page's session. Without one, opened runs are handed off to another page.
     pub session: Option<Session>,
     page: StoredValue<PageKind>,
-    /// What the status row says.
-    pub state: RwSignal<State>,
-    /// The recording that is under way.
+    /// The contents of the status bar.
+    pub status: RwSignal<ExchangeStatus>,
+    /// The recording in progress, if any.
     pub recording: RwSignal<Option<Recording>>,
-    /// Whether something is being dragged over the page.
-    pub dragged: RwSignal<bool>,
-    request: StoredValue<RecordingRequest>,
-    /// Counts what takes a while; one that finds another number has been cancelled.
+    /// Whether a file or text is being dragged over the page.
+    pub dragging: RwSignal<bool>,
+    recording_request: StoredValue<RecordingRequest>,
+    /// The ID of the current job. A job with any other ID has been canceled.
     job: StoredValue<u32>,
-    /// The run that was on stage before.
+    /// The run that the current one replaced.
     previous: StoredValue<Option<Timeline>>,
     /// The lesson screens that the current and the previous run belong to, if known.
     screens: StoredValue<(Option<Screen>, Option<Screen>)>,
-    adopt: StoredValue<Option<Adopt>>,
-    /// The run that was left behind on another page, as JSON.
-    far: StoredValue<Option<String>>,
-    /// Counts the runs that were put on stage.
-    adopted: RwSignal<u32>,
+    on_run_replaced: StoredValue<Option<OnRunReplaced>>,
+    /// The run from the page that handed off to this one, as JSON.
+    previous_page_run: StoredValue<Option<String>>,
+    /// The number of times the run has been replaced.
+    replacement_count: RwSignal<u32>,
 }
 
-/// The exchange of this page. Panics outside a page that has one: a programming error.
+/// Returns the page's [`Exchange`].
+///
+/// # Panics
+///
+/// Panics if [`Exchange::provide`] hasn't been called.
 pub fn use_exchange() -> Exchange {
     expect_context::<Exchange>()
 }
 
 impl Exchange {
-    /// An exchange for this page, put into the context.
+    /// Creates the page's exchange and provides it as context.
     pub fn provide(page: &PageKind, session: Option<Session>) -> Exchange {
         let exchange = Exchange {
             session,
             page: StoredValue::new(page.clone()),
-            state: RwSignal::new(State::Idle),
+            status: RwSignal::new(ExchangeStatus::Idle),
             recording: RwSignal::new(None),
-            dragged: RwSignal::new(false),
-            request: StoredValue::new(RecordingRequest::Go),
+            dragging: RwSignal::new(false),
+            recording_request: StoredValue::new(RecordingRequest::Continue),
             job: StoredValue::new(0),
             previous: StoredValue::new(None),
             screens: StoredValue::new((None, None)),
-            adopt: StoredValue::new(None),
-            far: StoredValue::new(None),
-            adopted: RwSignal::new(0),
+            on_run_replaced: StoredValue::new(None),
+            previous_page_run: StoredValue::new(None),
+            replacement_count: RwSignal::new(0),
         };
         provide_context(exchange);
         fragment::watch(exchange);
         exchange
     }
 
-    /// The page has its run now; `adopt` is called whenever another one was put on stage. What another
-    /// page sent here is opened.
-    pub fn ready(self, adopt: impl Fn() + 'static) {
-        self.adopt.set_value(Some(Rc::new(adopt)));
-        visit::arrive(self);
+    /// Registers a callback for whenever the run is replaced, then opens any run handed off by another page.
+    /// Call this once the page has loaded its own run.
+    pub fn ready(self, on_run_replaced: impl Fn() + 'static) {
+        self.on_run_replaced.set_value(Some(Rc::new(on_run_replaced)));
+        handoff::receive(self);
     }
 
     /// Returns the lesson screen that the most recently opened run belongs to, if known.
@@ -145,59 +149,59 @@ impl Exchange {
         self.screens.get_value().0
     }
 
-    /// Says something in the status row and to screen readers.
-    fn say(self, warning: bool, text: String, back: bool) {
+    /// Shows a message in the status bar and announces it to screen readers.
+    fn show_message(self, warning: bool, text: String, can_go_back: bool) {
         if let Some(session) = self.session {
             session.announce(text.clone());
         }
-        self.state.set(State::Said { warning, text, back });
+        self.status.set(ExchangeStatus::Message { warning, text, can_go_back });
     }
 
-    /// A warning in the status row.
+    /// Shows a warning in the status bar.
     pub fn warn(self, text: impl Into<String>) {
-        self.say(true, text.into(), self.can_go_back());
+        self.show_message(true, text.into(), self.can_go_back());
     }
 
-    /// Begins something that takes a while; whatever else does is cancelled.
-    fn begin(self) -> u32 {
+    /// Cancels the current job and returns the ID for a new one.
+    fn start_job(self) -> u32 {
         self.job.update_value(|job| *job += 1);
         self.job.get_value()
     }
 
-    /// Whether that has been cancelled.
-    fn cancelled(self, job: u32) -> bool {
+    /// Returns `true` if `job` has been canceled or superseded.
+    fn is_canceled(self, job: u32) -> bool {
         self.job.try_get_value() != Some(job)
     }
 
-    /// Stops what takes a while.
+    /// Cancels the current job.
     pub fn cancel(self) {
-        self.begin();
-        self.say(false, "Cancelled; nothing has changed.".to_owned(), self.can_go_back());
+        self.start_job();
+        self.show_message(false, tr!("Canceled. Nothing was changed.").to_owned(), self.can_go_back());
     }
 
-    /// Puts a run on stage in place of the one that is there, which is kept.
-    fn adopt(self, timeline: Timeline, screen: Option<Screen>) {
+    /// Replaces the current run, keeping it as the previous one.
+    fn replace_run(self, timeline: Timeline, screen: Option<Screen>) {
         let Some(session) = self.session else { return };
         self.screens.set_value((screen, untrack(|| session.lesson_screen())));
         self.previous.set_value(session.swap(timeline));
-        if let Some(adopt) = self.adopt.get_value() {
-            adopt();
+        if let Some(callback) = self.on_run_replaced.get_value() {
+            callback();
         }
-        self.adopted.update(|count| *count += 1);
+        self.replacement_count.update(|count| *count += 1);
     }
 
-    /// Puts the run back on stage that was there before, and keeps this one.
-    pub fn back(self) {
+    /// Swaps the current run with the previous one.
+    pub fn go_back(self) {
         if let Some(timeline) = self.previous.try_update_value(Option::take).flatten() {
-            self.adopt(timeline, self.screens.get_value().1);
-            self.say(false, "Back at the previous run.".to_owned(), true);
+            self.replace_run(timeline, self.screens.get_value().1);
+            self.show_message(false, tr!("Returned to the previous run.").to_owned(), true);
         } else {
-            visit::back(self);
+            handoff::go_back(self);
         }
     }
 }
 
-/// Lets the browser draw and take in what was pressed.
-pub async fn breathe() {
+/// Yields to the event loop so that the browser can paint and handle input.
+pub async fn yield_to_browser() {
     gloo_timers::future::TimeoutFuture::new(0).await;
 }

@@ -1,15 +1,15 @@
-//! What a learner can do to the system: menus on its parts, tools on the stage's bar.
+//! Fault injection controls: context menus for nodes, messages and links, and the stage toolbar.
 //!
-//! What is offered follows from the view and from the lesson's palette; what cannot be done now is
-//! absent.
+//! The available actions depend on the world's state and the lesson's fault palette. Actions that don't
+//! currently apply are omitted rather than disabled.
 
 mod bar;
 mod density;
 mod entries;
 mod fields;
 mod form;
+mod form_view;
 mod menu;
-mod sheet;
 mod tools;
 mod workload;
 
@@ -18,20 +18,20 @@ use faultline_model::{MsgId, NodeId};
 use crate::session::Target;
 
 pub use bar::StageBar;
-pub use entries::drop_or_crash;
-pub use fields::{Field, Preview, Values, sentence};
-pub use menu::{Menu, can_be_touched, stay_on_stage};
-pub use sheet::Sheet;
-pub use tools::{Tool, tool_row};
+pub use entries::shortcut_action;
+pub use fields::{Field, Preview, Values, to_sentence};
+pub use form_view::FormView;
+pub use menu::{Menu, has_actions, keep_focus_on_stage};
+pub use tools::{Tool, tool_panel};
 
-/// An open menu: of what, and where on the stage.
+/// The target and position of an open menu.
 #[derive(Clone, Debug, PartialEq)]
 pub struct MenuAnchor {
-    /// What it acts on.
+    /// The node, message or link that the menu acts on.
     pub target: Target,
-    /// Its left edge, or its right one, pixels from the same edge of the stage.
+    /// Distance from the left or right edge of the stage, in pixels.
     side: Side,
-    /// Its top, pixels from the stage's.
+    /// Distance from the top of the stage, in pixels.
     top: f64,
 }
 
@@ -41,24 +41,24 @@ enum Side {
     Right(f64),
 }
 
-/// The greatest width of a menu, pixels.
-const MENU_WIDTH: f64 = 250.0;
+/// Maximum width of a menu.
+const MENU_WIDTH_PX: f64 = 250.0;
 
 impl MenuAnchor {
-    /// Beside something that reaches `clear` pixels around `at`, on a stage `width` wide: to its
-    /// right, else to its left, else under it.
-    pub fn beside(target: Target, at: (f64, f64), clear: f64, width: f64) -> MenuAnchor {
-        let (x, y) = at;
-        if x + clear + MENU_WIDTH <= width {
-            MenuAnchor { target, side: Side::Left(x + clear), top: y - 24.0 }
-        } else if x - clear - MENU_WIDTH >= 0.0 {
-            MenuAnchor { target, side: Side::Right(width - x + clear), top: y - 24.0 }
+    /// Places a menu `clearance` pixels from `center`: to the right if it fits on the stage, otherwise to
+    /// the left, otherwise below.
+    pub fn beside(target: Target, center: (f64, f64), clearance: f64, stage_width: f64) -> MenuAnchor {
+        let (x, y) = center;
+        if x + clearance + MENU_WIDTH_PX <= stage_width {
+            MenuAnchor { target, side: Side::Left(x + clearance), top: y - 24.0 }
+        } else if x - clearance - MENU_WIDTH_PX >= 0.0 {
+            MenuAnchor { target, side: Side::Right(stage_width - x + clearance), top: y - 24.0 }
         } else {
-            MenuAnchor { target, side: Side::Left(x - MENU_WIDTH / 2.0), top: y + clear }
+            MenuAnchor { target, side: Side::Left(x - MENU_WIDTH_PX / 2.0), top: y + clearance }
         }
     }
 
-    /// Its place as a style, kept on the stage for a menu of that height.
+    /// Returns the inline CSS that positions a menu `height` pixels tall within the stage.
     fn style(&self, height: usize) -> String {
         let (edge, x) = match self.side {
             Side::Left(x) => ("left", x),
@@ -66,13 +66,13 @@ impl MenuAnchor {
         };
         let top = self.top;
         format!(
-            "{edge}: clamp(4px, {x:.0}px, max(4px, 100% - {MENU_WIDTH}px)); \
+            "{edge}: clamp(4px, {x:.0}px, max(4px, 100% - {MENU_WIDTH_PX}px)); \
              top: clamp(4px, {top:.0}px, max(4px, 100% - {height}px))"
         )
     }
 }
 
-/// The document's id of a mark on the stage, for giving the focus back to it.
+/// Returns the DOM id of the element for `target`, or an empty string if it has no element.
 pub fn target_id(target: &Target) -> String {
     match target {
         Target::Node(node) => format!("node-{}", node.0),
@@ -83,16 +83,16 @@ pub fn target_id(target: &Target) -> String {
     }
 }
 
-/// The mark that has this id: the way back from [`target_id`].
-pub fn target_of(id: &str) -> Option<Target> {
+/// Parses the DOM id of a node, message or link. This is the inverse of [`target_id`].
+pub fn parse_target_id(id: &str) -> Option<Target> {
     let mut parts = id.split('-');
     let kind = parts.next()?;
-    let mut number = || parts.next()?.parse::<u32>().ok();
+    let mut next_number = || parts.next()?.parse::<u32>().ok();
     let node = |number: u32| u16::try_from(number).ok().map(NodeId);
     match kind {
-        "node" => Some(Target::Node(node(number()?)?)),
-        "msg" => Some(Target::Msg(MsgId(number()?))),
-        "link" => Some(Target::Link(node(number()?)?, node(number()?)?)),
+        "node" => Some(Target::Node(node(next_number()?)?)),
+        "msg" => Some(Target::Msg(MsgId(next_number()?))),
+        "link" => Some(Target::Link(node(next_number()?)?, node(next_number()?)?)),
         _ => None,
     }
 }
@@ -102,19 +102,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn ids_lead_back_to_their_targets() {
+    fn target_ids_round_trip() {
         for target in [Target::Node(NodeId(3)), Target::Msg(MsgId(17)), Target::Link(NodeId(0), NodeId(12))] {
-            assert_eq!(target_of(&target_id(&target)), Some(target));
+            assert_eq!(parse_target_id(&target_id(&target)), Some(target));
         }
-        assert_eq!(target_of("node-99999999"), None);
-        assert_eq!(target_of("inspector-tab-state"), None);
+        assert_eq!(parse_target_id("node-99999999"), None);
+        assert_eq!(parse_target_id("inspector-tab-state"), None);
     }
 
     #[test]
-    fn a_menu_stands_beside_what_it_is_of() {
-        let at = |x| MenuAnchor::beside(Target::Node(NodeId(0)), (x, 200.0), 46.0, 700.0).side;
-        assert_eq!(at(100.0), Side::Left(146.0));
-        assert_eq!(at(600.0), Side::Right(146.0));
+    fn menu_opens_on_the_side_with_room() {
+        let side_at = |x| MenuAnchor::beside(Target::Node(NodeId(0)), (x, 200.0), 46.0, 700.0).side;
+        assert_eq!(side_at(100.0), Side::Left(146.0));
+        assert_eq!(side_at(600.0), Side::Right(146.0));
         let narrow = MenuAnchor::beside(Target::Node(NodeId(0)), (180.0, 200.0), 46.0, 360.0);
         assert_eq!(narrow.top, 246.0);
     }

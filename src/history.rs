@@ -1,10 +1,9 @@
-//! What the lower pane shows of the run: the space-time diagram, the nodes' logs, the trace of a
-//! request, or two branches side by side. One at a time, in the same place.
+//! The lower pane, whose tabs show the space-time diagram, node logs, request traces and branch comparisons.
 
+mod branch_diagrams;
 mod compare;
 mod logs;
 mod order;
-mod plots;
 mod waterfall;
 
 use std::rc::Rc;
@@ -12,56 +11,57 @@ use std::rc::Rc;
 use faultline_check::history::History as Operations;
 use faultline_chunk::chunk;
 
-use crate::session::{Lower, Session, use_session};
-use crate::spacetime::show_diagram;
+use crate::session::{LowerTab, Session, use_session};
+use crate::spacetime::load_diagram;
 use crate::stage::Stage;
 use crate::ui::*;
 use crate::widgets::{LazyPane, Tabs, lazy};
 
-chunk! { rooms: fn show_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }) } }
-chunk! { rooms: fn show_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }) } }
-chunk! { rooms: fn show_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
+chunk! { panels: fn load_logs() -> LazyPane { Rc::new(|| view! { <logs::Logs/> }) } }
+chunk! { panels: fn load_trace() -> LazyPane { Rc::new(|| view! { <waterfall::Waterfall/> }) } }
+chunk! { panels: fn load_compare() -> LazyPane { Rc::new(|| view! { <compare::Compare/> }) } }
 
-chunk! { order: pub fn show_order() -> LazyPane { Rc::new(|| view! { <order::RunInOrder/> }) } }
+chunk! { order: pub fn load_order() -> LazyPane { Rc::new(|| view! { <order::OrderingExercise/> }) } }
 chunk! {
-    order: fn show_given(session: Session, history: Operations) -> LazyPane {
-        Rc::new(move || order::given(session, history.clone()))
+    order: fn load_imported(session: Session, history: Operations) -> LazyPane {
+        Rc::new(move || order::for_history(session, history.clone()))
     }
 }
 
-/// The operations of a history that somebody brought, to be put into an order by hand.
-pub fn in_order(session: Session, history: Operations) -> View {
-    lazy("The history", move || show_given(session, history.clone()))
+/// Renders the ordering exercise for an imported history.
+pub fn ordering_exercise(session: Session, history: Operations) -> View {
+    lazy(tr!("The history"), move || load_imported(session, history.clone()))
 }
 
-/// The stage, or in its place the operations of the run, where a lesson has them put into an order.
+/// The stage, or the ordering exercise if the current lesson step calls for it.
 #[component]
 pub fn StageOrHistory(
-    /// Whether the stage has the bar with the faults.
+    /// Whether to show the stage's fault toolbar.
     #[prop(default = true)]
     bar: bool,
 ) -> impl IntoView {
     let session = use_session();
-    let ordered = Memo::new(move |_| !session.details.get() && session.staging.with(|staging| staging.order));
-    move || match ordered.get() {
-        true => lazy("The history", show_order),
+    let show_exercise =
+        Memo::new(move |_| !session.details.get() && session.config.with(|config| config.show_ordering));
+    move || match show_exercise.get() {
+        true => lazy(tr!("The history"), load_order),
         false => view! { <Stage bar/> },
     }
 }
 
-/// The lower pane: a strip of tabs and the view that is chosen.
+/// The lower pane, with its tab strip and the active view.
 #[component]
 pub fn History() -> impl IntoView {
     let session = use_session();
-    let shown = Memo::new(move |_| session.lower.get());
-    let place = move || Lower::ALL.iter().position(|view| *view == shown.get()).unwrap_or(0);
+    let active = Memo::new(move |_| session.lower_tab.get());
+    let active_index = move || LowerTab::ALL.iter().position(|tab| *tab == active.get()).unwrap_or(0);
     let tabs = Tabs {
-        label: "Views of the run",
+        label: tr!("Views of the run"),
         class: "tab-strip lower-tabs",
         prefix: "lower",
-        names: Lower::ALL.map(Lower::name).to_vec(),
-        chosen: Signal::derive(place),
-        choose: Callback::new(move |index: usize| session.lower.set(Lower::ALL[index])),
+        names: LowerTab::ALL.map(|tab| translate(tab.name())).to_vec(),
+        selected: Signal::derive(active_index),
+        on_select: Callback::new(move |index: usize| session.lower_tab.set(LowerTab::ALL[index])),
         badge: Callback::new(|_| ().into_view()),
     };
     view! {
@@ -71,13 +71,13 @@ pub fn History() -> impl IntoView {
                 class="lower-panel"
                 id="lower-panel"
                 role="tabpanel"
-                aria-labelledby=move || format!("lower-{}", place())
+                aria-labelledby=move || format!("lower-{}", active_index())
             >
-                {move || match shown.get() {
-                    Lower::Spacetime => lazy("The diagram", show_diagram),
-                    Lower::Logs => lazy("The view of the logs", show_logs),
-                    Lower::Trace => lazy("The trace", show_trace),
-                    Lower::Compare => lazy("The comparison", show_compare),
+                {move || match active.get() {
+                    LowerTab::Spacetime => lazy(tr!("The diagram"), load_diagram),
+                    LowerTab::Logs => lazy(tr!("The log view"), load_logs),
+                    LowerTab::Trace => lazy(tr!("The trace"), load_trace),
+                    LowerTab::Compare => lazy(tr!("The comparison"), load_compare),
                 }}
             </div>
         </div>

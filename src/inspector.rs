@@ -1,13 +1,12 @@
-//! The inspector: what a node holds and why, what is under way, what comes next, what is checked,
-//! what has happened, and how it went.
+//! The inspector, a tabbed pane for node state, messages, pending events, checks, causes and charts.
 //!
-//! It reads the session and knows no protocol: state arrives as rows, events as sentences.
+//! It is protocol-independent: the session provides state as table rows and events as narrated text.
 
 mod event_list;
-mod lives;
+mod lifecycle;
 mod messages;
 mod next;
-mod past;
+mod provenance;
 mod scroll;
 mod state;
 mod why;
@@ -21,15 +20,15 @@ use crate::session::{Session, Target, use_session};
 use crate::ui::*;
 use crate::widgets::{LazyPane, Tabs, lazy, tab_id};
 
-pub use scroll::visible;
+pub use scroll::visible_rows;
 
-chunk! { panes: fn show_state() -> LazyPane { Rc::new(|| view! { <state::State/> }) } }
-chunk! { rooms: fn show_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }) } }
-chunk! { rooms: fn show_next() -> LazyPane { Rc::new(|| view! { <next::Next/> }) } }
-chunk! { rooms: fn show_events() -> LazyPane { Rc::new(|| view! { <event_list::EventList/> }) } }
-chunk! { rooms: fn show_why() -> LazyPane { Rc::new(|| view! { <why::Why/> }) } }
+chunk! { panes: fn load_state() -> LazyPane { Rc::new(|| view! { <state::State/> }) } }
+chunk! { panels: fn load_messages() -> LazyPane { Rc::new(|| view! { <messages::Messages/> }) } }
+chunk! { panels: fn load_next() -> LazyPane { Rc::new(|| view! { <next::Next/> }) } }
+chunk! { panels: fn load_events() -> LazyPane { Rc::new(|| view! { <event_list::EventList/> }) } }
+chunk! { panels: fn load_why() -> LazyPane { Rc::new(|| view! { <why::Why/> }) } }
 
-/// The panels.
+/// The inspector's tabs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Tab {
     State,
@@ -45,102 +44,108 @@ impl Tab {
     const ALL: [Tab; 7] =
         [Tab::State, Tab::Messages, Tab::Next, Tab::Checks, Tab::Events, Tab::Why, Tab::Charts];
 
+    /// Returns the untranslated name, which is also the panel's `data-tab` attribute.
     fn name(self) -> &'static str {
         match self {
-            Tab::State => "State",
-            Tab::Messages => "Messages",
-            Tab::Next => "Next",
-            Tab::Checks => "Checks",
-            Tab::Events => "Events",
-            Tab::Why => "Why",
-            Tab::Charts => "Charts",
+            Tab::State => msg!("State"),
+            Tab::Messages => msg!("Messages"),
+            Tab::Next => msg!("Next"),
+            Tab::Checks => msg!("Checks"),
+            Tab::Events => msg!("Events"),
+            Tab::Why => msg!("Why"),
+            Tab::Charts => msg!("Charts"),
         }
     }
 
-    fn place(self) -> usize {
+    fn index(self) -> usize {
         Tab::ALL.iter().position(|tab| *tab == self).unwrap_or(0)
     }
 }
 
-/// The tab that is shown: the one that somebody chose last, or that of what was selected since.
+/// The active tab, determined by the latest tab click or selection change, whichever is more recent.
 #[derive(Clone, Debug, PartialEq)]
-struct TabChoice {
+struct ActiveTab {
     tab: Tab,
-    /// Which choice of a tab it knows of.
-    choice: u32,
+    /// The number of tab clicks so far, used to detect a new one.
+    click_count: u32,
     selected: Option<Target>,
 }
 
-impl TabChoice {
-    fn next(before: Option<&TabChoice>, (choice, tab): (u32, Tab), selected: Option<Target>) -> TabChoice {
-        let tab = match before {
-            Some(before) if before.choice == choice => match &selected {
-                same if *same == before.selected => before.tab,
+impl ActiveTab {
+    fn next(
+        previous: Option<&ActiveTab>,
+        (click_count, tab): (u32, Tab),
+        selected: Option<Target>,
+    ) -> ActiveTab {
+        let tab = match previous {
+            Some(previous) if previous.click_count == click_count => match &selected {
+                target if *target == previous.selected => previous.tab,
                 Some(Target::Node(_)) => Tab::State,
                 Some(Target::Msg(_)) => Tab::Messages,
                 Some(Target::Event(_)) => Tab::Why,
-                _ => before.tab,
+                _ => previous.tab,
             },
             _ => tab,
         };
-        TabChoice { tab, choice, selected }
+        ActiveTab { tab, click_count, selected }
     }
 }
 
-/// The inspector of the session's run.
+/// The inspector pane for the current session.
 #[component]
 pub fn Inspector() -> impl IntoView {
     let session = use_session();
-    let choice = RwSignal::new((0, Tab::State));
-    let state = Memo::new(move |before| TabChoice::next(before, choice.get(), session.selected.get()));
-    let shown = Memo::new(move |_| state.with(|state| state.tab));
-    let choose = move |tab: Tab| choice.update(|choice| *choice = (choice.0 + 1, tab));
+    let last_click = RwSignal::new((0, Tab::State));
+    let state =
+        Memo::new(move |previous| ActiveTab::next(previous, last_click.get(), session.selected.get()));
+    let active = Memo::new(move |_| state.with(|state| state.tab));
+    let select_tab = move |tab: Tab| last_click.update(|click| *click = (click.0 + 1, tab));
     let tabs = Tabs {
-        label: "What the inspector shows",
+        label: tr!("Inspector panels"),
         class: "tab-strip inspector-tabs",
         prefix: "inspector",
-        names: Tab::ALL.map(Tab::name).to_vec(),
-        chosen: Signal::derive(move || shown.get().place()),
-        choose: Callback::new(move |index: usize| choose(Tab::ALL[index])),
+        names: Tab::ALL.map(|tab| translate(tab.name())).to_vec(),
+        selected: Signal::derive(move || active.get().index()),
+        on_select: Callback::new(move |index: usize| select_tab(Tab::ALL[index])),
         badge: Callback::new(move |index: usize| badge(session, Tab::ALL[index])),
     };
     view! {
-        <section class="inspector" aria-label="Inspector">
+        <section class="inspector" aria-label=tr!("Inspector")>
             {tabs.view()}
             <div
                 class="inspector-panel"
                 id="inspector-panel"
                 role="tabpanel"
                 tabindex="0"
-                aria-labelledby=move || tab_id("inspector", shown.get().place())
-                data-tab=move || shown.get().name()
+                aria-labelledby=move || tab_id("inspector", active.get().index())
+                data-tab=move || active.get().name()
             >
-                {move || match shown.get() {
-                    Tab::State => lazy("The state", show_state),
-                    Tab::Messages => lazy("The list of messages", show_messages),
-                    Tab::Next => lazy("What comes next", show_next),
-                    Tab::Checks => lazy("The checks", checks::show_checks),
-                    Tab::Events => lazy("The list of events", show_events),
-                    Tab::Why => lazy("Why it happened", show_why),
-                    Tab::Charts => lazy("The charts", crate::charts::show_charts),
+                {move || match active.get() {
+                    Tab::State => lazy(tr!("The state panel"), load_state),
+                    Tab::Messages => lazy(tr!("The message list"), load_messages),
+                    Tab::Next => lazy(tr!("The list of pending events"), load_next),
+                    Tab::Checks => lazy(tr!("The checks panel"), checks::load_checks),
+                    Tab::Events => lazy(tr!("The event list"), load_events),
+                    Tab::Why => lazy(tr!("The explanation"), load_why),
+                    Tab::Charts => lazy(tr!("The charts panel"), crate::charts::load_charts),
                 }}
             </div>
         </section>
     }
 }
 
-/// What a tab says beside its name: how many messages fly, that a check has failed.
+/// Renders a tab's badge: the number of in-flight messages, or a cross if a property is violated.
 fn badge(session: Session, tab: Tab) -> View {
     match tab {
         Tab::Messages => {
-            let count = session.view().flights.len();
+            let count = session.view().in_flight.len();
             (count > 0)
                 .then(|| view! { <span class="tab-badge" aria-hidden="true">{count}</span> })
                 .into_view()
         }
         Tab::Checks => {
-            let broken = session.view().verdicts.iter().any(faultline_sim::VerdictView::broken);
-            broken.then(|| view! { <span class="tab-badge bad" aria-hidden="true">"✕"</span> }).into_view()
+            let violated = session.view().verdicts.iter().any(faultline_sim::VerdictView::is_violated);
+            violated.then(|| view! { <span class="tab-badge bad" aria-hidden="true">"✕"</span> }).into_view()
         }
         _ => ().into_view(),
     }
@@ -153,20 +158,20 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_new_selection_leads_to_its_panel_and_a_choice_of_tab_holds_until_then() {
+    fn clicked_tab_stays_until_selection_changes() {
         let node = |index: u16| Some(Target::Node(NodeId(index)));
-        let first = TabChoice::next(None, (0, Tab::State), node(1));
-        let chosen = TabChoice::next(Some(&first), (1, Tab::Events), node(1));
-        assert_eq!(chosen.tab, Tab::Events);
-        let after = |selected: Option<Target>| TabChoice::next(Some(&chosen), (1, Tab::Events), selected);
+        let first = ActiveTab::next(None, (0, Tab::State), node(1));
+        let clicked = ActiveTab::next(Some(&first), (1, Tab::Events), node(1));
+        assert_eq!(clicked.tab, Tab::Events);
+        let after = |selected: Option<Target>| ActiveTab::next(Some(&clicked), (1, Tab::Events), selected);
         assert_eq!(after(node(1)).tab, Tab::Events);
         assert_eq!(after(node(2)).tab, Tab::State);
         assert_eq!(after(Some(Target::Msg(MsgId(2)))).tab, Tab::Messages);
         assert_eq!(after(Some(Target::Event(41))).tab, Tab::Why);
         assert_eq!(after(Some(Target::Link(NodeId(0), NodeId(2)))).tab, Tab::Events);
         assert_eq!(after(None).tab, Tab::Events);
-        // What was selected when the tab was chosen leads to its own panel, too, when it is selected again.
-        let away = after(Some(Target::Event(41)));
-        assert_eq!(TabChoice::next(Some(&away), (1, Tab::Events), node(1)).tab, Tab::State);
+        // Reselecting the target that was selected at the time of the click also switches tabs.
+        let switched = after(Some(Target::Event(41)));
+        assert_eq!(ActiveTab::next(Some(&switched), (1, Tab::Events), node(1)).tab, Tab::State);
     }
 }

@@ -1,167 +1,174 @@
-//! The keys of the player. They never fire while somebody is typing, and leave to buttons, lists
-//! and menus the keys that are theirs.
+//! Keyboard shortcuts. They are disabled while the user is typing, and never override keys that the
+//! focused control handles.
 
 use leptos::ev::{KeyboardEvent, keydown};
 use wasm_bindgen::JsCast;
 
-use crate::faults::{drop_or_crash, stay_on_stage, target_of};
-use crate::session::{Part, Session, Target, Turn, use_session};
+use crate::faults::{keep_focus_on_stage, parse_target_id, shortcut_action};
+use crate::session::{Feature, Session, StepDirection, Target, use_session};
 use crate::ui::*;
 use crate::widgets::focus_on;
 
-/// What a key does, for the list of keys.
-pub const KEYS: [(&[&str], &str); 15] = [
-    (&["Enter"], "in a lesson: the main button"),
-    (&["Space"], "play or pause"),
-    (&["←", "→"], "one event"),
-    (&["Shift ←", "Shift →"], "one lesson step"),
-    (&["Home", "End"], "to the start, to the end"),
-    (&["F"], "fork here"),
-    (&["B"], "branches"),
-    (&["W"], "in a lesson: open or shut the details"),
-    (&["D"], "drop the message"),
-    (&["C"], "crash or restart the node"),
-    (&["Enter"], "menu of what has the focus"),
-    (&["↑", "↓", "Esc"], "on the stage: the thing before, the next, away from it"),
-    (&["P", "F", "T"], "at an event of the diagram: light its past, its future, the path to it"),
-    (&["V", "+", "−"], "there: vector timestamps, zoom; arrows walk, F forks elsewhere"),
-    (&["?"], "this list"),
+/// The shortcuts and their untranslated descriptions, for the help dialog.
+pub const SHORTCUTS: [(&[&str], &str); 15] = [
+    (&["Enter"], msg!("Press the lesson’s main button")),
+    (&["Space"], msg!("Play or pause")),
+    (&["←", "→"], msg!("Previous or next event")),
+    (&["Shift ←", "Shift →"], msg!("Previous or next lesson step")),
+    (&["Home", "End"], msg!("Jump to the start or end")),
+    (&["F"], msg!("Fork here")),
+    (&["B"], msg!("Show branches")),
+    (&["W"], msg!("Show or hide details in a lesson")),
+    (&["D"], msg!("Drop the message")),
+    (&["C"], msg!("Crash or restart the node")),
+    (&["Enter"], msg!("Open the focused item’s menu")),
+    (&["↑", "↓", "Esc"], msg!("Stage: focus the previous or next item, or leave the stage")),
+    (&["P", "F", "T"], msg!("Diagram: highlight an event’s past, its future, or the path to it")),
+    (&["V", "+", "−"], msg!("Diagram: toggle vector timestamps, zoom in, or zoom out")),
+    (&["?"], msg!("Show keyboard shortcuts")),
 ];
 
-/// Listens for as long as the page lives; `help` shows the list of keys.
-pub fn listen(help: impl Fn() + 'static) {
+/// Handles shortcuts for the lifetime of the page. `show_help` opens the help dialog.
+pub fn listen(show_help: impl Fn() + 'static) {
     let session = use_session();
     on_window(keydown, move |event: KeyboardEvent| {
         if event.default_prevented() || event.ctrl_key() || event.meta_key() || event.alt_key() {
             return;
         }
-        let owner = owner_of(&event);
-        if obey(session, &event, owner, &help) {
+        let focus = focus_kind(&event);
+        if handle_key(session, &event, focus, &show_help) {
             event.prevent_default();
         }
     });
 }
 
-/// What has the focus, as far as keys are concerned.
+/// The kind of focused control, which determines the keys that it reserves.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Owner {
-    /// A field: every key is its own.
-    Typing,
-    /// Something that arrows, Home and End move in: a slider, a list of tabs, a diagram.
-    Arrows,
-    /// Something that Space presses.
+enum FocusKind {
+    /// A text field or select, which reserves every key.
+    TextInput,
+    /// A control that reserves the arrow keys, Home and End, such as a slider or tab list.
+    Navigable,
+    /// A control that reserves Space and Enter.
     Button,
-    /// Nothing of that kind.
-    Nobody,
+    /// Anything else.
+    Other,
 }
 
-fn owner_of(event: &KeyboardEvent) -> Owner {
+fn focus_kind(event: &KeyboardEvent) -> FocusKind {
     let Some(target) = event.target().and_then(|target| target.dyn_into::<web_sys::Element>().ok()) else {
-        return Owner::Nobody;
+        return FocusKind::Other;
     };
     let within = |selector: &str| target.closest(selector).ok().flatten().is_some();
     if within("input[type=range]") {
-        Owner::Arrows
+        FocusKind::Navigable
     } else if within("select, textarea, [contenteditable], input:not([type=checkbox], [type=radio])") {
-        Owner::Typing
+        FocusKind::TextInput
     } else if within(
-        "[role=menu], [role=tablist], [role=listbox], [role=radiogroup], input[type=radio], .keeps-arrows",
+        "[role=menu], [role=tablist], [role=listbox], [role=radiogroup], input[type=radio], .captures-arrow-keys",
     ) {
-        Owner::Arrows
+        FocusKind::Navigable
     } else if within("button, a[href], summary, input") {
-        Owner::Button
+        FocusKind::Button
     } else {
-        Owner::Nobody
+        FocusKind::Other
     }
 }
 
-/// Does what the key says; whether it said anything.
-fn obey(session: Session, event: &KeyboardEvent, owner: Owner, help: &impl Fn()) -> bool {
-    if owner == Owner::Typing {
+/// Runs the shortcut for a key press. Returns `true` if the key was handled.
+fn handle_key(session: Session, event: &KeyboardEvent, focus: FocusKind, show_help: &impl Fn()) -> bool {
+    if focus == FocusKind::TextInput {
         return false;
     }
     let key = event.key();
-    let free = owner != Owner::Arrows;
+    let arrows_available = focus != FocusKind::Navigable;
     match key.as_str() {
-        " " if owner == Owner::Nobody => session.toggle(),
-        "Enter" if owner == Owner::Nobody => press_main(),
-        "ArrowLeft" if free && event.shift_key() => session.turn(Turn::Back),
-        "ArrowRight" if free && event.shift_key() => session.turn(Turn::Next),
-        "ArrowLeft" if free => {
+        " " if focus == FocusKind::Other => session.toggle(),
+        "Enter" if focus == FocusKind::Other => click_main_button(),
+        "ArrowLeft" if arrows_available && event.shift_key() => session.navigate(StepDirection::Previous),
+        "ArrowRight" if arrows_available && event.shift_key() => session.navigate(StepDirection::Next),
+        "ArrowLeft" if arrows_available => {
             session.pause();
-            session.back();
+            session.step_back();
         }
-        "ArrowRight" if free => {
+        "ArrowRight" if arrows_available => {
             session.pause();
             session.step();
         }
         "w" | "W"
             if session.lesson.with_untracked(Option::is_some)
-                && !session.limits.with_value(|limits| limits.close(Part::Details)) =>
+                && !session
+                    .restrictions
+                    .with_value(|restrictions| restrictions.disables(Feature::Details)) =>
         {
             session.set_details(!session.details.get_untracked());
         }
-        "Home" if free => session.to_start(),
-        "End" if free => session.to_end(),
-        "?" => help(),
+        "Home" if arrows_available => session.seek_to_start(),
+        "End" if arrows_available => session.seek_to_end(),
+        "?" => show_help(),
         "f" | "F" => session.fork(),
         "b" | "B" => {
             if untrack(|| session.branches().len()) > 1 {
-                session.folded.set(false);
+                session.branches_collapsed.set(false);
                 request_animation_frame(|| {
                     focus_on(".branches [aria-current]");
                 });
             } else {
-                session.announce("There is one branch so far. F starts another.");
+                session.announce(tr!("There is only one branch. Press F to create another."));
             }
         }
-        "d" | "D" => return act(session, "D"),
-        "c" | "C" => return act(session, "C"),
+        "d" | "D" => return inject_fault(session, "D"),
+        "c" | "C" => return inject_fault(session, "C"),
         _ => return false,
     }
     true
 }
 
-/// Presses the main button of a lesson, if there is one.
-fn press_main() {
-    let main =
-        document().get_element_by_id("go").and_then(|main| main.dyn_into::<web_sys::HtmlElement>().ok());
-    if let Some(main) = main {
-        main.click();
+/// Clicks the lesson's main button, if there is one.
+fn click_main_button() {
+    let button = document()
+        .get_element_by_id("go")
+        .and_then(|element| element.dyn_into::<web_sys::HtmlElement>().ok());
+    if let Some(button) = button {
+        button.click();
     }
 }
 
-/// Drops, crashes or restarts what has the focus, or else what is pointed at, or what is chosen.
-fn act(session: Session, key: &str) -> bool {
-    let action = session.moment().with_untracked(|moment| {
-        session.staging.with_untracked(|staging| {
-            let what = |target: &Option<Target>| {
-                target.as_ref().and_then(|target| drop_or_crash(&moment.view, staging, target, key))
+/// Drops, crashes or restarts the focused, hovered or selected item, in that order of preference.
+fn inject_fault(session: Session, key: &str) -> bool {
+    let action = session.snapshot().with_untracked(|snapshot| {
+        session.config.with_untracked(|config| {
+            let action_for = |target: &Option<Target>| {
+                target.as_ref().and_then(|target| shortcut_action(&snapshot.view, config, target, key))
             };
-            what(&focused())
-                .or_else(|| session.lit.with_untracked(what))
-                .or_else(|| session.selected.with_untracked(what))
+            action_for(&focused_target())
+                .or_else(|| session.highlighted.with_untracked(action_for))
+                .or_else(|| session.selected.with_untracked(action_for))
         })
     });
     match action {
         Some(action) => {
-            let at_a_mark = focused().is_some();
-            session.attempt(action);
-            session.go_on();
-            if at_a_mark {
-                stay_on_stage(session);
+            let had_stage_focus = focused_target().is_some();
+            session.act_or_warn(action);
+            session.auto_resume();
+            if had_stage_focus {
+                keep_focus_on_stage(session);
             }
         }
         None => session.announce(match key {
-            "D" => "Choose a message first.",
-            _ => "Choose a node first.",
+            "D" => tr!("Select a message first."),
+            _ => tr!("Select a node first."),
         }),
     }
     true
 }
 
-/// The mark on the stage that the keyboard is at. A pointer that happens to rest elsewhere, where a
-/// menu was, must not win over it.
-fn focused() -> Option<Target> {
-    document().query_selector(".picture :focus-visible").ok().flatten().and_then(|mark| target_of(&mark.id()))
+/// Returns the stage element that has keyboard focus. It takes priority over the hovered element, since
+/// the pointer may simply be resting where a menu used to be.
+fn focused_target() -> Option<Target> {
+    document()
+        .query_selector(".picture :focus-visible")
+        .ok()
+        .flatten()
+        .and_then(|element| parse_target_id(&element.id()))
 }

@@ -1,38 +1,99 @@
-//! In which language the page speaks: English, or another one whose words are in `assets/language/`.
+//! Selects the page's language and loads its message catalog, `locales/<language>.mo`.
+
+use std::sync::OnceLock;
+
+use faultline_i18n::Catalog;
+use js_sys::{Function, Promise, Reflect, Uint8Array};
+use wasm_bindgen::JsCast;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::Response;
 
 use crate::ui::*;
 
-/// The languages that there are beside English, as addresses and files name them.
-const OTHERS: [&str; 1] = ["es"];
-/// Where the choice is kept.
-const KEY: &str = "faultline.language";
+/// The languages that have a catalog, as `(language tag, decimal separator)` pairs.
+const TRANSLATIONS: [(&str, &str); 1] = [("es", ",")];
+/// The local storage key for the visitor's choice of language.
+const STORAGE_KEY: &str = "faultline.language";
 
-/// Whether the page can speak it.
-pub fn is_spoken(language: &str) -> bool {
-    language == "en" || OTHERS.contains(&language)
+/// The entry of [`TRANSLATIONS`] whose catalog is installed.
+static ACTIVE: OnceLock<(&str, &str)> = OnceLock::new();
+
+/// Returns `true` if the app is available in `language`.
+pub fn is_supported(language: &str) -> bool {
+    language == "en" || TRANSLATIONS.iter().any(|(tag, _)| *tag == language)
 }
 
-/// Has the page speak the language that its address asks for, else the one of the last visit. What is `embedded` speaks
-/// as its host says, and changes nothing for other pages.
-pub fn speak(asked: Option<&str>, embedded: bool) {
-    let storage = window().local_storage().ok().flatten().filter(|_| !embedded);
-    let kept = storage.as_ref().and_then(|storage| storage.get_item(KEY).ok().flatten());
-    if let (Some(storage), Some(asked)) = (&storage, asked) {
-        let _ = storage.set_item(KEY, asked);
+/// Returns the tag of the active translation, or `None` if the app is in English.
+pub fn active() -> Option<&'static str> {
+    ACTIVE.get().map(|(tag, _)| *tag)
+}
+
+/// Replaces the decimal point in a formatted number with the active language's separator.
+pub fn localize_decimal(number: String) -> String {
+    match (ACTIVE.get(), number.split_once('.')) {
+        (Some((_, separator)), Some((whole, fraction))) => [whole, separator, fraction].concat(),
+        _ => number,
     }
-    let wanted = asked.map(str::to_owned).or(kept);
-    let Some(language) = wanted.filter(|language| OTHERS.contains(&&**language)) else { return };
-    let script = document().create_element("script");
-    let (Some(page), Ok(script)) = (document().document_element(), script) else { return };
-    // Where any of this fails the page goes on in English.
-    let _ = page.set_attribute("lang", &language);
-    let _ = script.set_attribute("type", "module");
-    let _ = script.set_attribute("src", "assets/language/language.js");
-    let _ = page.append_child(&script);
 }
 
-/// The language of the page if it is not English.
-pub fn other() -> Option<String> {
-    let language = document().document_element()?.get_attribute("lang")?;
-    OTHERS.contains(&&*language).then_some(language)
+/// Installs the page's catalog and sets the document's language and title. Call before producing any text.
+///
+/// English pages fetch nothing. The page stays in English if the catalog can't be loaded.
+pub async fn init() {
+    let Some(root) = document().document_element() else { return };
+    let is_embedded = root.get_attribute("data-page").is_some_and(|page| page.starts_with("embed:"));
+    let Some(language) = preferred(is_embedded, root.get_attribute("lang")) else { return };
+    install(&language).await;
+    // This only fails for an invalid attribute name.
+    let _ = root.set_attribute("lang", active().unwrap_or("en"));
+    document().set_title(&translate_title(&document().title()));
+}
+
+/// Returns the language in the URL, or else the one that a handout was exported in, or else the one saved by
+/// an earlier visit. Embedded pages neither read nor save the visitor's choice.
+fn preferred(is_embedded: bool, document_language: Option<String>) -> Option<String> {
+    let storage = window().local_storage().ok().flatten().filter(|_| !is_embedded);
+    let query = window().location().search().unwrap_or_default();
+    let mut parameters = query.trim_start_matches('?').split('&');
+    if let Some(requested) =
+        parameters.find_map(|pair| pair.strip_prefix("lang=").filter(|tag| is_supported(tag)))
+    {
+        if let Some(storage) = storage {
+            // If storage is full, the choice only applies to this page.
+            let _ = storage.set_item(STORAGE_KEY, requested);
+        }
+        return Some(requested.to_owned());
+    }
+    document_language.filter(|tag| tag != "en").or_else(|| storage?.get_item(STORAGE_KEY).ok()?)
+}
+
+/// Fetches and installs the catalog for `language`, if there is one. Works in both pages and workers.
+pub async fn install(language: &str) {
+    if let Some(translation) = TRANSLATIONS.into_iter().find(|(tag, _)| *tag == language)
+        && let Some(catalog) = fetch_catalog(language).await
+    {
+        catalog.install();
+        ACTIVE.get_or_init(|| translation);
+    }
+}
+
+async fn fetch_catalog(language: &str) -> Option<Catalog> {
+    // Workers have no `window`, so look up `fetch` on the global object.
+    let global = js_sys::global();
+    let fetch: Function = Reflect::get(&global, &"fetch".into()).ok()?.unchecked_into();
+    let request: Promise =
+        fetch.call1(&global, &format!("locales/{language}.mo").into()).ok()?.unchecked_into();
+    let response: Response = JsFuture::from(request).await.ok()?.unchecked_into();
+    let body = JsFuture::from(response.array_buffer().ok()?).await.ok()?;
+    // An error page fails to parse, so the status needs no separate check.
+    Catalog::from_mo(Uint8Array::new(&body).to_vec().leak())
+}
+
+/// Translates each part of a title such as "Who leads now? · Raft elections · Faultline".
+fn translate_title(title: &str) -> String {
+    let translate_part = |part: &str| match part.trim().strip_suffix(" sandbox") {
+        Some(protocol) => tr!("{name} sandbox", name = translate(protocol)),
+        None => translate(part.trim()).to_owned(),
+    };
+    title.split('·').map(translate_part).collect::<Vec<_>>().join(" · ")
 }

@@ -26,17 +26,17 @@ mod status;
 mod step;
 mod study;
 
-use faultline_catalogue as catalogue;
-use faultline_lessons::runner::{Phase, Runner, Screen};
-use faultline_lessons::{Lesson, planned};
+use faultline_catalog as catalog;
+use faultline_lessons::runner::{LessonRunner, Phase, Screen};
+use faultline_lessons::{Lesson, find_lesson};
 use serde::de::DeserializeOwned;
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use crate::first;
 use crate::language;
-use crate::progress::Shelf;
-use crate::session::{Part, Tone, Trouble, use_session};
+use crate::prerender;
+use crate::progress::ProgressStore;
+use crate::session::{Feature, SessionError, Severity, use_session};
 use crate::ui::*;
 use crate::widgets::lazy_from;
 pub use given::{Given, GivenPane};
@@ -53,11 +53,11 @@ pub fn LessonPane(
     #[prop(optional_no_strip)]
     step: Option<Screen>,
 ) -> impl IntoView {
-    let title = planned(&slug).map_or(slug.clone(), |(_, lesson)| lesson.title.to_owned());
+    let title = find_lesson(&slug).map_or(slug.clone(), |(_, lesson)| translate(lesson.title).to_owned());
     let TakenUp { study, tries } = taken_up(slug, step);
     effect(move |_| {
         if study.with(Option::is_some) {
-            first::give_way();
+            prerender::hand_over();
         }
     });
     move || match study.get() {
@@ -73,7 +73,8 @@ pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>
     let study = taken_up(slug, step).study;
     effect(move |_| match study.get() {
         Some(Err(why)) => {
-            use_session().notify(Tone::Warning, format!("The lesson could not be loaded: {why}."));
+            use_session()
+                .notify(Severity::Warning, tr!("The lesson could not be loaded: {reason}.", reason = why));
         }
         Some(Ok(study)) => study.show_how(),
         None => {}
@@ -89,7 +90,7 @@ struct TakenUp {
 
 /// Takes up the lesson of that slug as soon as it has been fetched.
 fn taken_up(slug: String, step: Option<Screen>) -> TakenUp {
-    let shelf = Shelf::provide();
+    let shelf = ProgressStore::provide();
     let session = use_session();
     legend::provide_legend(session);
     let tries = RwSignal::new(0u32);
@@ -102,7 +103,9 @@ fn taken_up(slug: String, step: Option<Screen>) -> TakenUp {
         leptos::task::spawn_local(async move {
             let fetched = fetch(&name).await;
             let ready = match &fetched {
-                Ok(lesson) => session.fetch(&lesson.protocol).await.map_err(|Trouble(why)| why),
+                Ok(lesson) => {
+                    session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(why)| why)
+                }
                 Err(_) => Ok(()),
             };
             let fetched = ready.and(fetched);
@@ -111,9 +114,9 @@ fn taken_up(slug: String, step: Option<Screen>) -> TakenUp {
             let lesson = begun.as_ref().ok().map(|study| study.lesson());
             study.set(Some(begun));
             if let Some(lesson) = lesson {
-                first::begun().await;
+                prerender::wait_for_first_run().await;
                 // What fails is asked for again, and said, when the learner goes on.
-                let _ = fetch_protocols(lesson.protocols_of_steps()).await;
+                let _ = fetch_protocols(lesson.step_protocols()).await;
             }
         });
     });
@@ -123,19 +126,23 @@ fn taken_up(slug: String, step: Option<Screen>) -> TakenUp {
 /// The lesson with the protocols of its steps. Where the page begins with the first one, those of the others follow.
 pub async fn fetch(slug: &str) -> Result<Lesson, String> {
     let lesson = read(slug).await?;
-    fetch_protocols(if first::stands() { lesson.protocols_to_begin() } else { lesson.protocols_of_steps() })
-        .await?;
-    if lesson.begins_with_figures() {
+    fetch_protocols(if prerender::is_deferring_downloads() {
+        lesson.initial_protocols()
+    } else {
+        lesson.step_protocols()
+    })
+    .await?;
+    if lesson.starts_with_figures() {
         // If it cannot be had, that is said where it would stand.
         let _ = step::show_chart::fetch().await;
-        first::fetch_the_rest();
+        prerender::resume_downloads();
     }
     Ok(lesson)
 }
 
 async fn fetch_protocols(protocols: Vec<&str>) -> Result<(), String> {
     for protocol in protocols {
-        catalogue::fetch(protocol).await.map_err(|error| error.to_string())?;
+        catalog::fetch(protocol).await.map_err(|error| error.to_string())?;
     }
     Ok(())
 }
@@ -145,11 +152,11 @@ async fn read(slug: &str) -> Result<Lesson, String> {
     // A slug may come from another site's page; it must not become a way out of the folder.
     let known = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if slug.is_empty() || !slug.chars().all(known) {
-        return Err("there is no lesson of that name".to_owned());
+        return Err(tr!("there is no lesson of that name").to_owned());
     }
     let file = |name: &str| format!("lesson/{slug}/{name}");
-    let translated = match language::other() {
-        Some(language) => Some(ask(&file(&format!("lesson.{language}.json"))).await?),
+    let translated = match language::active() {
+        Some(language) => ask(&file(&format!("lesson.{language}.json"))).await.ok(),
         None => None,
     };
     // Not every lesson is translated.
@@ -163,29 +170,29 @@ async fn read(slug: &str) -> Result<Lesson, String> {
 async fn read_json<T: DeserializeOwned>(address: &str) -> Result<T, String> {
     let response = ask(address).await?;
     if !response.ok() {
-        return Err(format!("the server answers {}", response.status()));
+        return Err(tr!("the server responded with status {status}", status = response.status()));
     }
     typed(response).await
 }
 
 async fn ask(address: &str) -> Result<web_sys::Response, String> {
-    let unreachable = |_| "the network does not answer".to_owned();
+    let unreachable = |_| tr!("the network does not answer").to_owned();
     let response = JsFuture::from(window().fetch_with_str(address)).await.map_err(unreachable)?;
     response.dyn_into().map_err(unreachable)
 }
 
 async fn typed<T: DeserializeOwned>(response: web_sys::Response) -> Result<T, String> {
-    let damaged = |_: JsValue| "the file is damaged".to_owned();
+    let damaged = |_: JsValue| tr!("the file is damaged").to_owned();
     let json = JsFuture::from(response.json().map_err(damaged)?).await.map_err(damaged)?;
-    crate::json::read(&json).ok_or_else(|| damaged(json))
+    crate::json::from_value(&json).ok_or_else(|| damaged(json))
 }
 
 fn waiting(title: &str) -> View {
     view! {
-        <section class="lesson" aria-label="Lesson" aria-busy="true">
+        <section class="lesson" aria-label=tr!("Lesson") aria-busy="true">
             <div class="lesson-page">
                 <h1>{title.to_owned()}</h1>
-                <p class="lesson-quiet">"Loading…"</p>
+                <p class="lesson-quiet">{tr!("Loading…")}</p>
             </div>
         </section>
     }
@@ -193,11 +200,11 @@ fn waiting(title: &str) -> View {
 
 fn missing(why: &str, tries: RwSignal<u32>) -> View {
     view! {
-        <section class="lesson" aria-label="Lesson">
+        <section class="lesson" aria-label=tr!("Lesson")>
             <div class="lesson-page">
-                <h1>"The lesson could not be loaded"</h1>
-                <p>{format!("What went wrong: {why}. Your progress is untouched.")}</p>
-                <p><button type="button" class="btn p" on:click=move |_| tries.update(|n| *n += 1)>"Try again"</button></p>
+                <h1>{tr!("The lesson could not be loaded")}</h1>
+                <p>{tr!("What went wrong: {reason}. Your progress is untouched.", reason = why)}</p>
+                <p><button type="button" class="btn p" on:click=move |_| tries.update(|n| *n += 1)>{tr!("Try again")}</button></p>
             </div>
         </section>
     }
@@ -207,20 +214,21 @@ fn missing(why: &str, tries: RwSignal<u32>) -> View {
 fn Pane(study: Study) -> impl IntoView {
     provide_context(study);
     paper::listen(study);
-    let screen = Memo::new(move |_| study.with(Runner::screen));
-    let untranslated = language::other().is_some_and(|language| language != study.lesson().lang);
+    let screen = Memo::new(move |_| study.with(LessonRunner::screen));
+    let untranslated = language::active().is_some_and(|language| language != study.lesson().lang);
     // What the step waits for: on a small screen that decides how much of it the stage has.
-    let phase = move || if screen.get() == Screen::End { "end" } else { study.with(Runner::phase).word() };
+    let phase =
+        move || if screen.get() == Screen::End { "end" } else { study.with(LessonRunner::phase).as_str() };
     view! {
-        <section class="lesson" aria-label="Lesson" data-phase=phase>
+        <section class="lesson" aria-label=tr!("Lesson") data-phase=phase>
             <div class="lesson-page">
                 {move || match screen.get() {
                     Screen::Step(step) => view! { <step::StepScreen study step/> },
-                    Screen::End => lazy_from("The end", move || end::fetch(study)),
+                    Screen::End => lazy_from(tr!("The end"), move || end::fetch(study)),
                 }}
                 {experiment::place(study)}
                 <StorageProblem/>
-                {untranslated.then(|| view! { <p class="lesson-notice">"This lesson has not been translated yet."</p> })}
+                {untranslated.then(|| view! { <p class="lesson-notice">{tr!("This lesson has not been translated yet.")}</p> })}
             </div>
             <Foot study/>
         </section>
@@ -230,29 +238,31 @@ fn Pane(study: Study) -> impl IntoView {
 /// The main button, and beside it what helps on where the learner is to do something.
 #[component]
 fn Foot(study: Study) -> impl IntoView {
-    let end = Memo::new(move |_| study.with(Runner::screen) == Screen::End);
+    let end = Memo::new(move |_| study.with(LessonRunner::screen) == Screen::End);
     let way = Memo::new(move |_| study.way());
-    let last = Memo::new(move |_| study.with(|runner| runner.step() + 1 >= runner.lesson().story().len()));
+    let last = Memo::new(move |_| {
+        study.with(|runner| runner.step_index() + 1 >= runner.lesson().main_steps().len())
+    });
     let stuck = Memo::new(move |_| study.said.with(Option::is_some) && !study.goes_on_by_taps());
     let word = move || match way.get() {
         Way::Answer | Way::Skip => "",
-        Way::Watch => "Watch",
-        Way::Watching => "Skip ahead",
-        Way::Try => "Your turn",
-        Way::Start => "Let it run",
-        Way::Again => "Start again",
-        Way::Next if last.get() => "Finish",
-        Way::Next => "Next",
+        Way::Watch => tr!("Watch"),
+        Way::Watching => tr!("Skip ahead"),
+        Way::Try => tr!("Your turn"),
+        Way::Start => tr!("Let it run"),
+        Way::Again => tr!("Reset"),
+        Way::Next if last.get() => tr!("Finish"),
+        Way::Next => tr!("Next"),
     };
-    let skips = move || matches!(study.with(Runner::phase), Phase::Turn | Phase::Do) && !end.get();
+    let skips = move || matches!(study.with(LessonRunner::phase), Phase::Adjust | Phase::Solve) && !end.get();
     let next = end::next_lesson(&study.lesson().slug);
-    let stays = study.session().limits.with_value(|limits| limits.close(Part::Share));
+    let stays = study.session().restrictions.with_value(|limits| limits.disables(Feature::Share));
     let on = move || match next {
         _ if stays => ().into_view(),
         Some((slug, _)) => {
-            view! { <a id="go" class="go" href=format!("lesson/{slug}/")>"Next lesson"</a> }
+            view! { <a id="go" class="go" href=format!("lesson/{slug}/")>{tr!("Next lesson")}</a> }
         }
-        None => view! { <a id="go" class="go" href="./">"All lessons"</a> },
+        None => view! { <a id="go" class="go" href="./">{tr!("All lessons")}</a> },
     };
     view! {
         <div class="lesson-foot">
@@ -270,7 +280,7 @@ fn Foot(study: Study) -> impl IntoView {
             {move || study.said_to_dial().map(|says| view! { <p class="foot-said">{says}</p> })}
             <Show when=skips>
                 <goals::HintButton study/>
-                <button type="button" class="btn quiet" on:click=move |_| study.next()>"Skip"</button>
+                <button type="button" class="btn quiet" on:click=move |_| study.next()>{tr!("Skip")}</button>
             </Show>
         </div>
     }
@@ -279,6 +289,6 @@ fn Foot(study: Study) -> impl IntoView {
 /// Says so when the progress cannot be kept.
 #[component]
 fn StorageProblem() -> impl IntoView {
-    let shelf = Shelf::provide();
-    move || shelf.trouble().map(|trouble| view! { <p class="lesson-notice">{trouble.sentence()}</p> })
+    let shelf = ProgressStore::provide();
+    move || shelf.error().map(|trouble| view! { <p class="lesson-notice">{trouble.message()}</p> })
 }

@@ -1,24 +1,24 @@
-//! The web app: reads which page it is on, and mounts that page in place of its prose.
+//! The web app's entry point, which replaces the static HTML with the page that the URL selects.
 //!
-//! It draws what `faultline_sim` says and does what its reader asks. It must never know a
-//! particular protocol, and nothing in it may change a world but [`session::Session`].
+//! The app renders views from `faultline_sim` and forwards user input to it. It must never depend on a
+//! specific protocol, and only [`session::Session`] may modify a world.
 
-mod address;
 mod api;
 mod charts;
 mod checks;
 mod exchange;
 mod faults;
-mod first;
 mod history;
 mod inspector;
 mod json;
 mod keys;
 mod language;
 mod lesson;
+mod page_url;
 mod pages;
 mod plan;
 mod playback;
+mod prerender;
 mod progress;
 mod session;
 mod shell;
@@ -29,10 +29,10 @@ mod ui;
 mod widgets;
 mod worker;
 
-use crate::address::{Address, PageKind};
+use crate::page_url::{PageKind, PageUrl};
 use crate::ui::*;
 
-/// Smaller and quicker than the standard library's.
+/// Smaller and faster than the default allocator.
 #[cfg(target_family = "wasm")]
 #[global_allocator]
 static ALLOCATOR: talc::wasm::WasmDynamicTalc = talc::wasm::new_wasm_dynamic_allocator();
@@ -42,27 +42,27 @@ fn main() {
     if worker::is_worker() {
         return worker::serve();
     }
-    first::arrive();
-    wasm_bindgen_futures::spawn_local(show_page());
+    prerender::init();
+    wasm_bindgen_futures::spawn_local(mount_page());
 }
 
-async fn show_page() {
-    any_spawner::Executor::init_wasm_bindgen().expect("nothing has been spawned yet");
-    let address = Address::of_this_page().await;
-    if matches!(address.page, PageKind::Sandbox(_)) || shell::details_were_open() {
+async fn mount_page() {
+    any_spawner::Executor::init_wasm_bindgen().expect("the executor should only be initialized once");
+    language::init().await;
+    let url = PageUrl::current().await;
+    if matches!(url.page, PageKind::Sandbox(_)) || shell::details_were_open() {
         shell::fetch_workbench().await;
     }
-    language::speak(address.language.as_deref(), matches!(address.page, PageKind::Embed(_)));
-    // The start page has a part of that name, too.
-    if let Ok(Some(map)) = document().query_selector("pre#course") {
-        faultline_lessons::open_map(|| map.text_content().unwrap_or_default());
+    // Match on the tag as well, because the home page has a section with the same ID.
+    if let Ok(Some(outline)) = document().query_selector("pre#course") {
+        faultline_lessons::init_outline(|| outline.text_content().unwrap_or_default());
     }
-    // The prose was for readers without the program.
+    // Remove the static fallback content.
     if let Some(prose) = document().get_element_by_id("prose") {
         prose.remove();
     }
     if let Some(body) = document().body() {
-        // It stays as long as the page does.
-        std::mem::forget(mount_to(&body, || view! { <pages::Page address/> }));
+        // Keep the view mounted for the lifetime of the page.
+        std::mem::forget(mount_to(&body, || view! { <pages::Page url=url/> }));
     }
 }

@@ -1,12 +1,12 @@
-//! The pages: which one the document is, and what stands on it.
+//! The site's pages and the router that selects one from the URL.
 
 mod author;
+mod custom;
 mod embed;
 pub mod home;
 mod incidents;
 mod lesson;
 mod not_found;
-mod own;
 mod sandbox;
 mod trace;
 
@@ -14,60 +14,60 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 
-use crate::address::{Address, PageKind};
+use crate::page_url::{PageKind, PageUrl};
 use crate::ui::*;
 use crate::widgets::{LazyPane, apply_theme, lazy};
 
 chunk! {
-    home: fn show_home(address: Address) -> LazyPane {
-        Rc::new(move || view! { <home::Home warnings=address.warnings.clone()/> })
+    home: fn load_home(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <home::Home warnings=url.warnings.clone()/> })
     }
 }
 chunk! {
-    sandbox: fn show_sandbox(address: Address) -> LazyPane {
-        Rc::new(move || view! { <sandbox::Sandbox address=address.clone()/> })
+    sandbox: fn load_sandbox(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <sandbox::Sandbox url=url.clone()/> })
     }
 }
 chunk! {
-    embed: fn show_embed(address: Address) -> LazyPane {
-        Rc::new(move || view! { <embed::Embed address=address.clone()/> })
+    embed: fn load_embed(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <embed::Embed url=url.clone()/> })
     }
 }
 chunk! {
-    author: fn show_own(address: Address) -> LazyPane {
-        Rc::new(move || view! { <own::OwnLesson address=address.clone()/> })
+    author: fn load_custom_lesson(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <custom::CustomLesson url=url.clone()/> })
     }
 }
 chunk! {
-    author: fn show_author(address: Address) -> LazyPane {
-        Rc::new(move || view! { <author::Author address=address.clone()/> })
+    author: fn load_author(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <author::Author url=url.clone()/> })
     }
 }
 
 chunk! {
-    incidents: fn show_incidents(address: Address) -> LazyPane {
-        Rc::new(move || view! { <incidents::Incidents address=address.clone()/> })
+    incidents: fn load_incidents(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <incidents::Incidents url=url.clone()/> })
     }
 }
 chunk! {
-    trace: fn show_trace(address: Address) -> LazyPane {
-        Rc::new(move || view! { <trace::TracePage address=address.clone()/> })
+    trace: fn load_trace(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <trace::TracePage url=url.clone()/> })
     }
 }
 
-/// The page that the address names.
+/// Renders the page that the URL refers to.
 #[component]
-pub fn Page(address: Address) -> impl IntoView {
-    apply_theme(address.theme);
-    match address.page.clone() {
-        PageKind::Home => lazy("The page", move || show_home(address.clone())),
-        PageKind::Lesson(slug) => view! { <lesson::LessonPage address slug/> },
-        PageKind::Sandbox(_) => lazy("The page", move || show_sandbox(address.clone())),
-        PageKind::Embed(_) => lazy("The page", move || show_embed(address.clone())),
-        PageKind::OwnLesson => lazy("The page", move || show_own(address.clone())),
-        PageKind::Author => lazy("The page", move || show_author(address.clone())),
-        PageKind::Incidents => lazy("The page", move || show_incidents(address.clone())),
-        PageKind::Trace => lazy("The page", move || show_trace(address.clone())),
+pub fn Page(url: PageUrl) -> impl IntoView {
+    apply_theme(url.theme);
+    match url.page.clone() {
+        PageKind::Home => lazy(tr!("The page"), move || load_home(url.clone())),
+        PageKind::Lesson(slug) => view! { <lesson::LessonPage url slug/> },
+        PageKind::Sandbox(_) => lazy(tr!("The page"), move || load_sandbox(url.clone())),
+        PageKind::Embed(_) => lazy(tr!("The page"), move || load_embed(url.clone())),
+        PageKind::CustomLesson => lazy(tr!("The page"), move || load_custom_lesson(url.clone())),
+        PageKind::Author => lazy(tr!("The page"), move || load_author(url.clone())),
+        PageKind::Incidents => lazy(tr!("The page"), move || load_incidents(url.clone())),
+        PageKind::Trace => lazy(tr!("The page"), move || load_trace(url.clone())),
         PageKind::Other(name) => view! { <not_found::NotFound name/> },
     }
 }

@@ -1,7 +1,7 @@
-//! The plan of a run: faults set down on the timeline before their time has come.
+//! The fault plan: faults scheduled for a future point in virtual time.
 //!
-//! A lane under the timeline has a marker for each, which is dragged along it by pointer or by arrow
-//! keys. Beside it: any line of the script language, and random chaos within a budget.
+//! A lane below the timeline has a marker for each entry, which can be moved by dragging or with the arrow
+//! keys. The editor schedules script commands and generates random faults.
 
 mod axis;
 mod editor;
@@ -11,117 +11,118 @@ mod marker;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_sim::{Plan, PlanError, PlanView, Replaced, Timeline};
+use faultline_sim::{Plan, PlanChange, PlanError, PlanView, Timeline};
 
-use crate::session::{Session, Tone, Trouble, use_session};
+use crate::session::{Session, SessionError, Severity, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, focus_on, lazy};
 
 use axis::Axis;
 
-/// What the editor under the lane asks for.
+/// The form that is open in the editor.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum PlanForm {
-    /// A new entry.
+    /// Adds an entry.
     Add,
-    /// Random chaos.
+    /// Generates random faults.
     Chaos,
-    /// Another line or time for an entry.
+    /// Edits the command or time of the entry with this id.
     Edit(u32),
 }
 
-/// A change that can be taken back.
+/// An undoable change to the plan.
 #[derive(Clone, Debug)]
-struct PlanChange {
-    /// The branch that it led to, or on which it was made.
+struct UndoRecord {
+    /// The current branch after the change.
     branch: usize,
-    /// The branch that it left, if what it changed had happened already.
-    left: Option<usize>,
-    /// The plan before.
-    before: Plan,
-    /// The entry that was moved, if it was a move: several in a row are one.
-    moved: Option<u32>,
+    /// The previous branch, if the change altered the past and therefore forked the run.
+    previous_branch: Option<usize>,
+    /// The plan before the change.
+    previous_plan: Plan,
+    /// The entry that was moved, if any. Consecutive moves of an entry are undone together.
+    moved_entry: Option<u32>,
 }
 
-chunk! { rooms: fn show_plan(plan: Planning) -> LazyPane { Rc::new(move || plan.opened()) } }
+chunk! { panels: fn load_plan(plan: Planner) -> LazyPane { Rc::new(move || plan.render_panel()) } }
 
-/// How many changes can be taken back.
-const MAX_DONE: usize = 100;
+const MAX_UNDO_DEPTH: usize = 100;
 
-/// The plan of the run on stage, as far as it is drawn and edited.
+/// The UI state for displaying and editing the current run's plan.
 #[derive(Clone, Copy)]
-pub struct Planning {
+pub struct Planner {
     session: Session,
     entries: Memo<Vec<PlanView>>,
     axis: Memo<Axis>,
     /// Whether the editor is open.
-    open: RwSignal<bool>,
-    asked: RwSignal<Option<PlanForm>>,
-    /// The entry that is being dragged, and where to, microseconds.
+    is_editor_open: RwSignal<bool>,
+    active_form: RwSignal<Option<PlanForm>>,
+    /// The id of the entry being dragged and its tentative time, in microseconds.
     dragged: RwSignal<Option<(u32, u64)>>,
-    /// The entry that Tab reaches.
-    roving: RwSignal<u32>,
-    done: RwSignal<Vec<PlanChange>>,
+    /// The id of the entry that is in the tab order (a roving tabindex).
+    tab_stop: RwSignal<u32>,
+    undo_stack: RwSignal<Vec<UndoRecord>>,
 }
 
-impl Planning {
-    /// The plan of this page's session.
-    pub fn new() -> Planning {
+impl Planner {
+    /// Creates a planner for the session in the current context.
+    pub fn new() -> Planner {
         let session = use_session();
         let entries = Memo::new(move |_| session.view().plan.clone());
         let axis = Memo::new(move |_| {
             let view = session.view();
-            let recorded = session.look(|timeline| timeline.events().last().map_or(0, |event| event.at.0));
+            let recorded =
+                session.with_timeline(|timeline| timeline.events().last().map_or(0, |event| event.at.0));
             let planned = entries.with(|entries| entries.last().map_or(0, |entry| entry.at.0));
-            Axis::reaching(recorded.unwrap_or(0).max(view.time.0).max(planned))
+            Axis::covering(recorded.unwrap_or(0).max(view.time.0).max(planned))
         });
-        Planning {
+        Planner {
             session,
             entries,
             axis,
-            open: RwSignal::new(false),
-            asked: RwSignal::new(None),
+            is_editor_open: RwSignal::new(false),
+            active_form: RwSignal::new(None),
             dragged: RwSignal::new(None),
-            roving: RwSignal::new(0),
-            done: RwSignal::new(vec![]),
+            tab_stop: RwSignal::new(0),
+            undo_stack: RwSignal::new(vec![]),
         }
     }
 
-    /// The button that opens the editor. A lesson that narrows the faults has none, unless it plans some.
+    /// Renders the editor's toggle button. It is hidden if the faults are restricted and none are planned.
     pub fn button(self) -> View {
-        let offered = Memo::new(move |_| {
-            self.session.staging.with(|staging| staging.palette.is_none())
+        let is_visible = Memo::new(move |_| {
+            self.session.config.with(|config| config.palette.is_none())
                 || self.entries.with(|entries| !entries.is_empty())
         });
         let button = move || {
             view! {
                 <button
                     class="btn plan-open"
-                    aria-label="Plan"
-                    aria-expanded=move || self.open.get().to_string()
-                    title="Faults that come at a time"
-                    on:click=move |_| self.open.update(|open| *open = !*open)
+                    aria-label=tr!("Plan")
+                    aria-expanded=move || self.is_editor_open.get().to_string()
+                    title=tr!("Schedule faults")
+                    on:click=move |_| self.is_editor_open.update(|open| *open = !*open)
                 >
                     {Icon::Plan.view()}
-                    <span class="word">"Plan"</span>
+                    <span class="word">{tr!("Plan")}</span>
                 </button>
             }
         };
-        (move || offered.get().then(button)).into_view()
+        (move || is_visible.get().then(button)).into_view()
     }
 
-    /// The lane and, while it is open, the editor.
+    /// Renders the lane and, if it is open, the editor.
     pub fn view(self) -> View {
-        let shown = Memo::new(move |_| self.open.get() || self.entries.with(|entries| !entries.is_empty()));
-        let content = move || lazy("The plan", move || show_plan(self));
-        (move || shown.get().then(content)).into_view()
+        let is_visible =
+            Memo::new(move |_| self.is_editor_open.get() || self.entries.with(|entries| !entries.is_empty()));
+        let content = move || lazy(tr!("The plan"), move || load_plan(self));
+        (move || is_visible.get().then(content)).into_view()
     }
 
-    fn opened(self) -> View {
+    fn render_panel(self) -> View {
         view! {
-            <section class="plan" aria-label="Plan">
+            <section class="plan" aria-label=tr!("Plan")>
                 {lane::view(self)}
-                {move || self.open.get().then(|| editor::view(self))}
+                {move || self.is_editor_open.get().then(|| editor::view(self))}
             </section>
         }
     }
@@ -130,97 +131,104 @@ impl Planning {
         self.entries.with(|entries| entries.iter().find(|entry| entry.id == id).cloned())
     }
 
-    /// Changes the plan and remembers how it was.
-    fn change(
+    /// Applies `change` to the plan and records it for undo.
+    fn edit_plan(
         self,
-        moved: Option<u32>,
-        change: impl FnOnce(&mut Timeline) -> Result<Replaced, PlanError>,
-    ) -> Result<Replaced, Trouble> {
-        let replaced = self.session.replan(change)?;
-        let (before, left) = (replaced.before.clone(), replaced.left);
-        let branch = self.branch();
-        self.done.update(|done| {
-            let same = |last: &PlanChange| moved.is_some() && last.moved == moved && last.branch == branch;
-            if left.is_some() || !done.last().is_some_and(same) {
-                done.push(PlanChange { branch, left, before, moved });
+        moved_entry: Option<u32>,
+        change: impl FnOnce(&mut Timeline) -> Result<PlanChange, PlanError>,
+    ) -> Result<PlanChange, SessionError> {
+        let outcome = self.session.edit_plan(change)?;
+        let (previous_plan, previous_branch) = (outcome.previous_plan.clone(), outcome.previous_branch);
+        let branch = self.current_branch();
+        self.undo_stack.update(|stack| {
+            let continues_move = |last: &UndoRecord| {
+                moved_entry.is_some() && last.moved_entry == moved_entry && last.branch == branch
+            };
+            if previous_branch.is_some() || !stack.last().is_some_and(continues_move) {
+                stack.push(UndoRecord { branch, previous_branch, previous_plan, moved_entry });
             }
-            let over = done.len().saturating_sub(MAX_DONE);
-            done.drain(..over);
+            let excess = stack.len().saturating_sub(MAX_UNDO_DEPTH);
+            stack.drain(..excess);
         });
-        Ok(replaced)
+        Ok(outcome)
     }
 
-    /// The same, where only the engine's reason is missing.
-    fn attempt(
+    /// Like [`Self::edit_plan`], but reports a failure as a warning.
+    fn edit_plan_or_warn(
         self,
-        moved: Option<u32>,
-        change: impl FnOnce(&mut Timeline) -> Result<Replaced, PlanError>,
-    ) -> Option<Replaced> {
-        let done = self.change(moved, change);
-        done.map_err(|Trouble(why)| self.session.notify(Tone::Warning, why)).ok()
+        moved_entry: Option<u32>,
+        change: impl FnOnce(&mut Timeline) -> Result<PlanChange, PlanError>,
+    ) -> Option<PlanChange> {
+        let result = self.edit_plan(moved_entry, change);
+        result.map_err(|SessionError(message)| self.session.notify(Severity::Warning, message)).ok()
     }
 
-    fn branch(self) -> usize {
+    fn current_branch(self) -> usize {
         let branches = untrack(|| self.session.branches());
         branches.iter().position(|branch| branch.current).unwrap_or(0)
     }
 
-    /// Takes the last change back. What was changed on another branch stays.
+    /// Undoes the last change, provided that it was made on the current branch.
     fn undo(self) {
-        let branch = self.branch();
-        let last = self.done.try_update(|done| done.pop_if(|last| last.branch == branch)).flatten();
+        let branch = self.current_branch();
+        let last = self.undo_stack.try_update(|stack| stack.pop_if(|last| last.branch == branch)).flatten();
         match last {
-            None => self.session.announce("Nothing was changed on this branch."),
-            Some(PlanChange { left: Some(left), .. }) => self.session.switch(left),
-            Some(PlanChange { before, .. }) => {
-                if let Err(Trouble(why)) = self.session.plan_instead(before) {
-                    self.session.notify(Tone::Warning, why);
+            None => self.session.announce(tr!("Nothing to undo on this branch.")),
+            Some(UndoRecord { previous_branch: Some(branch), .. }) => self.session.switch(branch),
+            Some(UndoRecord { previous_plan, .. }) => {
+                if let Err(SessionError(message)) = self.session.set_plan(previous_plan) {
+                    self.session.notify(Severity::Warning, message);
                 }
-                self.session.announce("The plan is as it was.");
+                self.session.announce(tr!("Plan change undone."));
             }
         }
     }
 
-    /// Moves an entry and says so.
-    fn shift(self, id: u32, to: u64) {
+    /// Moves an entry to the time `to`, in microseconds, and announces the change.
+    fn reschedule(self, id: u32, to: u64) {
         let to = faultline_model::Time(to);
-        let Some(replaced) = self.attempt(Some(id), |timeline| timeline.plan_move(id, to)) else { return };
+        let Some(outcome) = self.edit_plan_or_warn(Some(id), |timeline| timeline.plan_move(id, to)) else {
+            return;
+        };
         if let Some(entry) = untrack(|| self.entry(id)) {
-            let branch = if replaced.left.is_some() { ", on a new branch" } else { "" };
-            self.session.announce(format!("{} at {}{branch}", entry.text, entry.at));
+            self.session.announce(if outcome.previous_branch.is_some() {
+                tr!("{command} at {time}, on a new branch", command = entry.text, time = entry.at)
+            } else {
+                tr!("{command} at {time}", command = entry.text, time = entry.at)
+            });
         }
     }
 
-    /// Takes an entry out; the focus goes to its neighbour.
+    /// Removes an entry and moves the focus to its neighbor.
     fn remove(self, id: u32) {
-        let after = self.beside(id, 1).or_else(|| self.beside(id, -1));
+        let neighbor = self.neighbor(id, 1).or_else(|| self.neighbor(id, -1));
         let Some(entry) = untrack(|| self.entry(id)) else { return };
-        if self.attempt(None, |timeline| timeline.plan_remove(id)).is_none() {
+        if self.edit_plan_or_warn(None, |timeline| timeline.plan_remove(id)).is_none() {
             return;
         }
-        if self.asked.get_untracked() == Some(PlanForm::Edit(id)) {
-            self.asked.set(None);
+        if self.active_form.get_untracked() == Some(PlanForm::Edit(id)) {
+            self.active_form.set(None);
         }
-        self.session.announce(format!("{} is no longer planned", entry.text));
+        self.session.announce(tr!("{command} is no longer planned", command = entry.text));
         request_animation_frame(move || {
-            if !after.is_some_and(|id| focus_on(&format!("#plan-{id}"))) {
+            if !neighbor.is_some_and(|id| focus_on(&format!("#plan-{id}"))) {
                 focus_on(".plan-open");
             }
         });
     }
 
-    /// The entry before (−1) or after (1) another one in time.
-    fn beside(self, id: u32, way: isize) -> Option<u32> {
+    /// Returns the id of the entry `offset` positions from `id` in time order.
+    fn neighbor(self, id: u32, offset: isize) -> Option<u32> {
         self.entries.with_untracked(|entries| {
-            let here = entries.iter().position(|entry| entry.id == id)?;
-            entries.get(here.checked_add_signed(way)?).map(|entry| entry.id)
+            let index = entries.iter().position(|entry| entry.id == id)?;
+            entries.get(index.checked_add_signed(offset)?).map(|entry| entry.id)
         })
     }
 
-    /// Asks for an entry's line and time.
-    fn edit(self, id: u32) {
-        self.open.set(true);
-        self.asked.set(Some(PlanForm::Edit(id)));
+    /// Opens the edit form for an entry.
+    fn open_edit_form(self, id: u32) {
+        self.is_editor_open.set(true);
+        self.active_form.set(Some(PlanForm::Edit(id)));
         request_animation_frame(|| {
             focus_on(".plan-editor input");
         });

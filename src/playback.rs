@@ -1,53 +1,52 @@
-//! The clock behind Play: once a frame it moves the drawn time on, and the session lets happen what
-//! is due until then.
+//! The playback loop. Each frame advances the displayed time and runs the events that are due.
 
 use std::cell::Cell;
 
-use faultline_lessons::story::{Beat, in_words};
-use faultline_model::{MsgId, Span};
+use faultline_lessons::pacing::{Segment, format_approximate};
+use faultline_model::{Duration, MsgId};
 
 use crate::session::{Session, Speed, use_session};
 use crate::ui::*;
 
-/// The longest step of one frame, milliseconds: a tab that slept does not jump.
-const MAX_FRAME: f64 = 100.0;
-/// How long an event takes when every event takes the same, milliseconds.
-const EVENT: f64 = 700.0;
-/// How long it takes when it is due at the same moment as the one before.
-const SAME_MOMENT: f64 = 260.0;
-/// While time runs, sentences are said at least this far apart, milliseconds.
-const SENTENCE: f64 = 1_500.0;
-/// and those of a story, which are short.
-const TOLD: f64 = 900.0;
+/// Caps the frame duration so that time doesn't jump when a background tab wakes up.
+const MAX_FRAME_MS: f64 = 100.0;
+/// The duration of an event at [`Speed::ByEvent`].
+const EVENT_MS: f64 = 700.0;
+/// The duration at [`Speed::ByEvent`] of an event with the same timestamp as its predecessor.
+const SIMULTANEOUS_EVENT_MS: f64 = 260.0;
+/// The minimum interval between screen reader announcements during playback.
+const ANNOUNCE_INTERVAL_MS: f64 = 1_500.0;
+/// The minimum interval during guided playback, whose narration is shorter.
+const GUIDED_ANNOUNCE_INTERVAL_MS: f64 = 900.0;
 
-/// While the learner points at a message that is to be touched, a story goes on this much more slowly,
-const NEAR: f64 = 0.2;
-/// but not for longer than this, milliseconds: the pointer may lie there by chance.
-const NEAR_MS: f64 = 2_500.0;
+/// The speed factor for guided playback while the learner hovers over a tappable message.
+const HOVER_SPEED_FACTOR: f64 = 0.2;
+/// Limits the hover slowdown, since the pointer may be there by accident.
+const MAX_HOVER_MS: f64 = 2_500.0;
 
-/// How much quiet time is worth a word when it is left out.
-const WORTH_A_WORD: Span = Span::millis(750);
+/// The shortest skipped interval that gets a "later" label.
+const MIN_LABELED_SKIP: Duration = Duration::millis(750);
 
-/// What the clock remembers from frame to frame.
+/// Playback state carried between frames.
 #[derive(Clone, Copy, Debug, Default)]
 struct Clock {
-    /// The time reached, drawn or not, microseconds.
+    /// The simulation time reached, in microseconds. With reduced motion, the display may lag behind it.
     time: f64,
-    /// How long the present event has been on show, milliseconds.
-    on_show: f64,
-    /// How long ago the last sentence was said, milliseconds.
-    silent: f64,
-    /// The beat of the story that is on show, and how much had been done by hand when it began.
-    beat: Option<(Beat, usize)>,
-    /// The message that the pointer is at, and for how long, milliseconds.
-    near: Option<(MsgId, f64)>,
+    /// The real time spent on the current event or segment.
+    elapsed_ms: f64,
+    /// The real time since the last announcement.
+    since_announcement_ms: f64,
+    /// The current segment of guided playback and the intervention count when it started.
+    segment: Option<(Segment, usize)>,
+    /// The hovered message and the hover duration in milliseconds.
+    hover: Option<(MsgId, f64)>,
 }
 
-/// Runs the clock for as long as the page lives.
+/// Runs the playback loop for the lifetime of the page.
 pub fn run() {
     let session = use_session();
-    let still = use_media_query("(prefers-reduced-motion: reduce)");
-    effect(move |_| session.still.set(still.get()));
+    let reduced_motion = use_media_query("(prefers-reduced-motion: reduce)");
+    effect(move |_| session.reduced_motion.set(reduced_motion.get()));
 
     effect(move |_| {
         if session.playing.get() {
@@ -55,7 +54,7 @@ pub fn run() {
             let clock = Cell::new(Clock { time, ..Clock::default() });
             every_frame(move |delta| {
                 if session.playing.get_untracked() {
-                    clock.set(tick(session, delta.clamp(0.0, MAX_FRAME), clock.get()));
+                    clock.set(tick(session, delta.clamp(0.0, MAX_FRAME_MS), clock.get()));
                 }
             });
         } else {
@@ -64,90 +63,95 @@ pub fn run() {
     });
 }
 
-/// One frame of `delta` milliseconds.
+/// Advances playback by one frame of `delta` milliseconds.
 fn tick(session: Session, delta: f64, clock: Clock) -> Clock {
-    let (world, due, cursor) =
-        session.moment().with_untracked(|moment| (moment.view.time.0 as f64, moment.next_due, moment.cursor));
-    if session.speed.get_untracked() == Speed::Story {
-        return tell(session, delta, clock);
+    let (world_time, due, cursor) = session
+        .snapshot()
+        .with_untracked(|snapshot| (snapshot.view.time.0 as f64, snapshot.next_due, snapshot.cursor));
+    if session.speed.get_untracked() == Speed::Guided {
+        return tick_guided(session, delta, clock);
     }
     let Some(due) = due else {
         session.pause();
-        session.announce("Nothing more is due: the run has come to rest.");
+        session.announce(tr!("The run has finished: no events are pending."));
         return clock;
     };
     let due = due.0 as f64;
-    let still = session.still.get_untracked();
-    let now = if still { clock.time } else { session.display_time.get_untracked() }.max(world);
-    let mut clock = Clock { on_show: clock.on_show + delta, silent: clock.silent + delta, ..clock };
+    let reduced_motion = session.reduced_motion.get_untracked();
+    let now = if reduced_motion { clock.time } else { session.display_time.get_untracked() }.max(world_time);
+    let mut clock = Clock {
+        elapsed_ms: clock.elapsed_ms + delta,
+        since_announcement_ms: clock.since_announcement_ms + delta,
+        ..clock
+    };
     match session.speed.get_untracked() {
         Speed::Scaled(factor) => {
-            // A millisecond of the viewer's is a thousand microseconds of the run's.
+            // `delta` is in milliseconds, but simulation time is in microseconds.
             clock.time = now + delta * 1_000.0 * factor;
-            if !still || clock.time >= due {
-                // Time that nobody sees passing is drawn only where something happens.
-                session.advance(if still { due } else { clock.time });
+            if !reduced_motion || clock.time >= due {
+                // With reduced motion, jump from event to event instead of interpolating.
+                session.advance(if reduced_motion { due } else { clock.time });
             }
         }
-        Speed::Story => {}
+        Speed::Guided => {}
         Speed::ByEvent => {
-            let takes = if due - world >= 1.0 { EVENT } else { SAME_MOMENT };
-            clock.time = world + (due - world) * (clock.on_show / takes).min(1.0);
-            if clock.on_show >= takes {
+            let duration_ms = if due - world_time >= 1.0 { EVENT_MS } else { SIMULTANEOUS_EVENT_MS };
+            clock.time = world_time + (due - world_time) * (clock.elapsed_ms / duration_ms).min(1.0);
+            if clock.elapsed_ms >= duration_ms {
                 session.step();
-                clock.on_show = 0.0;
-            } else if !still {
+                clock.elapsed_ms = 0.0;
+            } else if !reduced_motion {
                 session.display_time.set(clock.time.max(now));
             }
         }
     }
-    let happened = session.moment().with_untracked(|moment| moment.cursor != cursor);
-    if happened && clock.silent >= SENTENCE {
-        session.say_what_happened();
-        clock.silent = 0.0;
+    let stepped = session.snapshot().with_untracked(|snapshot| snapshot.cursor != cursor);
+    if stepped && clock.since_announcement_ms >= ANNOUNCE_INTERVAL_MS {
+        session.announce_event();
+        clock.since_announcement_ms = 0.0;
     }
     clock
 }
 
-/// One frame of a run that is told as a story.
-fn tell(session: Session, delta: f64, mut clock: Clock) -> Clock {
-    clock.silent += delta;
-    if session.stands_still(delta) {
+/// Advances guided playback by one frame.
+fn tick_guided(session: Session, delta: f64, mut clock: Clock) -> Clock {
+    clock.since_announcement_ms += delta;
+    if session.tick_reading_delay(delta) {
         return clock;
     }
-    let deeds = session.deeds();
-    let going = clock.beat.filter(|(_, then)| *then == deeds).map(|(beat, _)| beat);
-    let beat = going.or_else(|| {
-        clock.on_show = 0.0;
-        session.beat()
+    let intervention_count = session.intervention_count();
+    let current = clock.segment.filter(|(_, count)| *count == intervention_count).map(|(segment, _)| segment);
+    let segment = current.or_else(|| {
+        clock.elapsed_ms = 0.0;
+        session.next_segment()
     });
-    let Some(beat) = beat else {
-        session.come_to_rest();
+    let Some(segment) = segment else {
+        session.finish_playback();
         return Clock::default();
     };
-    clock.beat = Some((beat, deeds));
-    if let Some(gap) = beat.skipped.filter(|gap| clock.on_show == 0.0 && *gap >= WORTH_A_WORD) {
-        session.later.set(Some(format!("{} later", in_words(gap))));
+    clock.segment = Some((segment, intervention_count));
+    if let Some(gap) = segment.skipped.filter(|gap| clock.elapsed_ms == 0.0 && *gap >= MIN_LABELED_SKIP) {
+        session.time_skip_label.set(Some(tr!("{duration} later", duration = format_approximate(gap))));
     }
-    clock.near = session.pointed_at().map(|msg| match clock.near {
-        Some((before, ms)) if before == msg => (msg, ms + delta),
-        _ => (msg, 0.0),
+    clock.hover = session.hovered_message().map(|id| match clock.hover {
+        Some((previous, ms)) if previous == id => (id, ms + delta),
+        _ => (id, 0.0),
     });
-    let near = clock.near.is_some_and(|(_, ms)| ms < NEAR_MS);
-    clock.on_show += if near { delta * NEAR } else { delta };
-    let share = (clock.on_show / beat.ms.max(1.0)).min(1.0);
-    if share < 1.0 && session.still.get_untracked() {
+    let hovering = clock.hover.is_some_and(|(_, ms)| ms < MAX_HOVER_MS);
+    clock.elapsed_ms += if hovering { delta * HOVER_SPEED_FACTOR } else { delta };
+    let fraction = (clock.elapsed_ms / segment.screen_ms.max(1.0)).min(1.0);
+    if fraction < 1.0 && session.reduced_motion.get_untracked() {
         return clock;
     }
-    let (from, until) = (beat.from.0 as f64, beat.until.0 as f64);
-    let (sentence, said) = (session.sentence(), session.spoken.get_untracked());
-    session.advance(from + (until - from) * share);
-    if clock.silent >= TOLD && session.sentence() != sentence {
-        session.say_with_note(&said);
-        clock.silent = 0.0;
+    let (from, until) = (segment.from.0 as f64, segment.until.0 as f64);
+    let (narration, announcement) = (session.narration(), session.announcement.get_untracked());
+    session.advance(from + (until - from) * fraction);
+    if clock.since_announcement_ms >= GUIDED_ANNOUNCE_INTERVAL_MS && session.narration() != narration {
+        session.announce_event_with_note(&announcement);
+        clock.since_announcement_ms = 0.0;
     }
-    if share >= 1.0 {
-        clock.beat = None;
+    if fraction >= 1.0 {
+        clock.segment = None;
     }
     clock
 }

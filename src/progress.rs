@@ -1,7 +1,7 @@
-//! Where a learner's progress is kept: the browser's own storage, and nowhere else.
+//! Persistence of the learner's progress in the browser's local storage.
 //!
-//! A storage that is full or forbidden loses nothing on screen: the progress then lives as long as
-//! the page, and the learner is told so.
+//! If storage is full or blocked, progress is kept in memory for the lifetime of the page and the learner
+//! sees a warning.
 
 use faultline_lessons::{LessonProgress, PROGRESS_VERSION, Progress, Review};
 use serde::Serialize;
@@ -9,192 +9,196 @@ use wasm_bindgen::JsValue;
 
 use crate::ui::*;
 
-/// Under which name the course's is kept.
-const KEY: &str = "faultline.progress";
-/// Where text goes that could not be read, so that nothing is thrown away.
-const ASIDE: &str = "faultline.progress.unreadable";
+/// The storage key for course progress.
+const STORAGE_KEY: &str = "faultline.progress";
+/// The storage key under which unreadable data is backed up.
+const BACKUP_KEY: &str = "faultline.progress.unreadable";
 
-/// The name of a frame that shows a page to somebody who only looks how it would be: it begins as for a newcomer, and
-/// keeps nothing.
-pub const TRIED_OUT: &str = "faultline-tried-out";
+/// The window name of a preview frame. A preview starts with no progress and saves none.
+pub const PREVIEW_FRAME_NAME: &str = "faultline-tried-out";
 
-/// Why progress is not kept.
+/// The reason progress cannot be saved.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum StorageProblem {
-    /// The browser forbids it.
-    Forbidden,
-    /// There is no room.
+pub enum StorageError {
+    /// The browser blocks access to storage.
+    Blocked,
+    /// The storage quota is exhausted.
     Full,
-    /// A newer program wrote what is there; it is left alone.
-    Newer,
+    /// The stored data comes from a newer version of Faultline and must not be overwritten.
+    NewerVersion,
 }
 
-impl StorageProblem {
-    /// For the learner.
-    pub fn sentence(self) -> &'static str {
+impl StorageError {
+    /// Returns the warning to show to the learner.
+    pub fn message(self) -> &'static str {
         match self {
-            StorageProblem::Forbidden => {
-                "This browser does not let the page keep your progress. It lasts until you close the page."
+            StorageError::Blocked => {
+                tr!(
+                    "This browser is blocking storage, so your progress will be lost when you close the page."
+                )
             }
-            StorageProblem::Full => {
-                "This browser’s storage is full, so your progress is not kept. It lasts until you close the page."
+            StorageError::Full => {
+                tr!("This browser’s storage is full, so your progress will be lost when you close the page.")
             }
-            StorageProblem::Newer => {
-                "Your progress was kept by a newer Faultline and is left as it is. What you do now lasts until \
-                 you close the page."
+            StorageError::NewerVersion => {
+                tr!(
+                    "Your progress was saved by a newer version of Faultline and won’t be changed. New progress \
+                     will be lost when you close the page."
+                )
             }
         }
     }
 }
 
-/// Why a text is not somebody's progress.
+/// An error from parsing saved progress.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum ProgressError {
-    /// A newer program wrote it.
-    Newer,
-    /// It is something else, or damaged.
-    Other,
+    /// The data comes from a newer version of Faultline.
+    NewerVersion,
+    /// The data is corrupt or in another format.
+    Invalid,
 }
 
-/// The learner's progress, for every component of the page.
+/// A reactive store of the learner's progress, shared through the context.
 #[derive(Clone, Copy)]
-pub struct Shelf {
+pub struct ProgressStore {
     progress: RwSignal<Progress>,
-    trouble: RwSignal<Option<StorageProblem>>,
-    /// Under which name it is kept; `None` where it lasts as long as the page.
+    error: RwSignal<Option<StorageError>>,
+    /// The storage key, or `None` for an in-memory store.
     key: Option<&'static str>,
 }
 
-impl Shelf {
-    /// What was kept before, put into the context. Asking twice gives the same shelf.
-    pub fn provide() -> Shelf {
-        if let Some(shelf) = use_context::<Shelf>() {
-            return shelf;
+impl ProgressStore {
+    /// Returns the store from the context, loading the course progress on first use.
+    pub fn provide() -> ProgressStore {
+        if let Some(store) = use_context::<ProgressStore>() {
+            return store;
         }
-        Shelf::under(Some(KEY))
+        ProgressStore::provide_with_key(Some(STORAGE_KEY))
     }
 
-    /// A shelf of its own for a lesson that is no part of the course: by the address that it came from, or for as
-    /// long as the page lives.
-    pub fn apart(address: Option<&str>) -> Shelf {
-        // There is one such shelf a page.
-        let key = address.map(|address| &*format!("{KEY}:{address}").leak());
-        Shelf::under(key)
+    /// Provides a separate store for a lesson outside the course, keyed by its URL. Without a URL, the
+    /// store is in-memory only.
+    pub fn provide_separate(url: Option<&str>) -> ProgressStore {
+        // Leaking is fine, because a page creates at most one such store.
+        let key = url.map(|url| &*format!("{STORAGE_KEY}:{url}").leak());
+        ProgressStore::provide_with_key(key)
     }
 
-    fn under(key: Option<&'static str>) -> Shelf {
-        let (progress, trouble) = match key.map(read) {
+    fn provide_with_key(key: Option<&'static str>) -> ProgressStore {
+        let (progress, error) = match key.map(read) {
             None => (Progress::default(), None),
             Some(Ok(progress)) => (progress, None),
-            Some(Err(trouble)) => (Progress::default(), Some(trouble)),
+            Some(Err(error)) => (Progress::default(), Some(error)),
         };
-        let shelf = Shelf { progress: RwSignal::new(progress), trouble: RwSignal::new(trouble), key };
-        provide_context(shelf);
-        shelf
+        let store = ProgressStore { progress: RwSignal::new(progress), error: RwSignal::new(error), key };
+        provide_context(store);
+        store
     }
 
-    /// How far a lesson has come; subscribes.
+    /// Returns the progress in a lesson. Reactive.
     pub fn lesson(self, slug: &str) -> LessonProgress {
         self.progress.with(|progress| progress.lessons.get(slug).cloned().unwrap_or_default())
     }
 
-    /// How many lessons are completed; subscribes.
-    pub fn completed(self) -> usize {
-        self.progress.with(Progress::completed)
+    /// Returns the number of completed lessons. Reactive.
+    pub fn completed_count(self) -> usize {
+        self.progress.with(Progress::completed_count)
     }
 
-    /// Why progress is not kept, if it is not; subscribes.
-    pub fn trouble(self) -> Option<StorageProblem> {
-        self.trouble.get()
+    /// Returns the error that prevents saving, if any. Reactive.
+    pub fn error(self) -> Option<StorageError> {
+        self.error.get()
     }
 
-    /// What comes back today in a lesson; subscribes.
-    pub fn comeback(self, slug: &str) -> Option<Review> {
-        self.progress.with(|progress| progress.comeback(slug, today()).cloned())
+    /// Returns the review question to ask today in the given lesson, if any. Reactive.
+    pub fn due_review(self, slug: &str) -> Option<Review> {
+        self.progress.with(|progress| progress.due_review(slug, today()).cloned())
     }
 
-    /// All of it; subscribes.
-    pub fn all(self) -> Progress {
+    /// Returns all progress. Reactive.
+    pub fn get(self) -> Progress {
         self.progress.get()
     }
 
-    /// Whether nothing is kept; subscribes.
+    /// Returns `true` if no progress has been recorded. Reactive.
     pub fn is_empty(self) -> bool {
         self.progress.with(|progress| *progress == Progress::default())
     }
 
-    /// Keeps this and nothing of what was kept before.
+    /// Replaces all progress.
     pub fn replace(self, progress: &Progress) {
-        self.change(|kept| *kept = progress.clone());
+        self.update(|current| *current = progress.clone());
     }
 
-    /// Keeps a lesson's progress.
-    pub fn keep(self, slug: &str, record: &LessonProgress) {
-        self.change(|progress| drop(progress.lessons.insert(slug.to_owned(), record.clone())));
+    /// Saves a lesson's progress.
+    pub fn save_lesson(self, slug: &str, record: &LessonProgress) {
+        self.update(|progress| drop(progress.lessons.insert(slug.to_owned(), record.clone())));
     }
 
-    /// Changes what is kept. All else stays as it is in the storage: another tab may have written it since.
-    pub fn change(self, change: impl Fn(&mut Progress)) {
-        self.progress.update(&change);
-        let Some(key) = self.key.filter(|_| self.trouble.get_untracked() != Some(StorageProblem::Newer))
+    /// Applies `update` to the in-memory and stored progress. Storage is read again first, so that changes
+    /// from other tabs are preserved.
+    pub fn update(self, update: impl Fn(&mut Progress)) {
+        self.progress.update(&update);
+        let Some(key) = self.key.filter(|_| self.error.get_untracked() != Some(StorageError::NewerVersion))
         else {
             return;
         };
-        let kept = read(key).and_then(|mut stored| {
-            change(&mut stored);
+        let result = read(key).and_then(|mut stored| {
+            update(&mut stored);
             write(key, &stored)
         });
-        if self.trouble.get_untracked() != kept.err() {
-            self.trouble.set(kept.err());
+        if self.error.get_untracked() != result.err() {
+            self.error.set(result.err());
         }
     }
 }
 
-/// The day by the learner's clock, in whole days since 1970.
+/// Returns the number of days since the Unix epoch, according to the browser's clock.
 pub fn today() -> u32 {
     const DAY_MS: f64 = 86_400_000.0;
     (js_sys::Date::now() / DAY_MS) as u32
 }
 
-fn storage() -> Result<web_sys::Storage, StorageProblem> {
-    window().local_storage().ok().flatten().ok_or(StorageProblem::Forbidden)
+fn storage() -> Result<web_sys::Storage, StorageError> {
+    window().local_storage().ok().flatten().ok_or(StorageError::Blocked)
 }
 
-fn tried_out() -> bool {
-    window().name().is_ok_and(|name| name == TRIED_OUT)
+fn is_preview() -> bool {
+    window().name().is_ok_and(|name| name == PREVIEW_FRAME_NAME)
 }
 
-fn read(key: &str) -> Result<Progress, StorageProblem> {
-    if tried_out() {
+fn read(key: &str) -> Result<Progress, StorageError> {
+    if is_preview() {
         return Ok(Progress::default());
     }
     let storage = storage()?;
-    let text = storage.get_item(key).map_err(|_| StorageProblem::Forbidden)?;
+    let text = storage.get_item(key).map_err(|_| StorageError::Blocked)?;
     let Some(text) = text else {
         return Ok(Progress::default());
     };
-    match of_text(&text) {
+    match from_json(&text) {
         Ok(progress) => Ok(progress),
-        Err(ProgressError::Newer) => Err(StorageProblem::Newer),
-        Err(ProgressError::Other) => {
-            // Somebody else's text, or a damaged one: put aside rather than overwritten.
-            let _ = storage.set_item(ASIDE, &text);
+        Err(ProgressError::NewerVersion) => Err(StorageError::NewerVersion),
+        Err(ProgressError::Invalid) => {
+            // Back up the unreadable data before it is overwritten.
+            let _ = storage.set_item(BACKUP_KEY, &text);
             Ok(Progress::default())
         }
     }
 }
 
-/// Progress as it is kept and saved.
-pub fn of_text(text: &str) -> Result<Progress, ProgressError> {
-    let value = js_sys::JSON::parse(text).map_err(|_| ProgressError::Other)?;
+/// Parses progress from JSON.
+pub fn from_json(text: &str) -> Result<Progress, ProgressError> {
+    let value = js_sys::JSON::parse(text).map_err(|_| ProgressError::Invalid)?;
     if version_of(&value).is_some_and(|version| version > f64::from(PROGRESS_VERSION)) {
-        return Err(ProgressError::Newer);
+        return Err(ProgressError::NewerVersion);
     }
-    crate::json::read(&value).ok_or(ProgressError::Other)
+    crate::json::from_value(&value).ok_or(ProgressError::Invalid)
 }
 
-/// The text that [`of_text`] reads; nothing when there is no memory for it.
-pub fn to_text(progress: &Progress) -> Option<String> {
+/// Serializes progress as JSON. Returns `None` if serialization fails.
+pub fn to_json(progress: &Progress) -> Option<String> {
     let serializer = serde_wasm_bindgen::Serializer::json_compatible();
     let value = progress.serialize(&serializer).ok()?;
     js_sys::JSON::stringify(&value).ok().map(String::from)
@@ -204,10 +208,10 @@ fn version_of(value: &JsValue) -> Option<f64> {
     js_sys::Reflect::get(value, &JsValue::from_str("version")).ok()?.as_f64()
 }
 
-fn write(key: &str, progress: &Progress) -> Result<(), StorageProblem> {
-    if tried_out() {
+fn write(key: &str, progress: &Progress) -> Result<(), StorageError> {
+    if is_preview() {
         return Ok(());
     }
-    let text = to_text(progress).ok_or(StorageProblem::Full)?;
-    storage()?.set_item(key, &text).map_err(|_| StorageProblem::Full)
+    let text = to_json(progress).ok_or(StorageError::Full)?;
+    storage()?.set_item(key, &text).map_err(|_| StorageError::Full)
 }

@@ -1,270 +1,250 @@
-//! The one place that changes the world, and the one signal that says what it looks like.
+//! The state of the run shown on the page.
 //!
-//! A [`Session`] is a handle that every component gets from the context. Reading it subscribes;
-//! calling one of its verbs moves the timeline and writes [`Moment`] once. Nothing else owns a
-//! world, and no component calls another: down once, back once.
+//! Components get a [`Session`] from the context. Its getters are reactive, and its commands update the
+//! timeline and then publish one new [`Snapshot`]. Data flows in one direction: only the session owns a
+//! world, and components never call each other.
+//!
+//! Playback, cursor movement and publishing are in the `transport` module.
 
 mod branching;
-mod change;
-mod limits;
+mod engine;
+mod error;
+mod lesson;
 mod lost_messages;
-mod moment;
-mod opening;
-mod planning;
-mod staging;
-mod telling;
-mod travel;
+mod restrictions;
+mod startup;
+mod state;
+mod transport;
 
 use std::sync::Arc;
 
-use faultline_lessons::{Layout, story::Story};
-use faultline_model::{About, Cast, NodeId, Time};
+use faultline_catalog as catalog;
+use faultline_lessons::Layout;
+use faultline_lessons::runner::Screen;
+use faultline_model::{Cast, Metadata, NodeId, Time};
 use faultline_sim::{
-    Action, AnyWorld, BranchView, Event, NodeView, Operation, Row, Run, Scenario, Sentence, Timeline, Tree,
-    WorldView, rows,
+    Action, BranchView, Event, Narration, NodeView, Operation, Plan, PlanChange, PlanError, Row, Run,
+    Scenario, Timeline, Tree, WorldView, export, perform, rows,
 };
 
+use self::branching::{graft, shares_prefix};
+use self::engine::Engine;
 use crate::ui::*;
 
-pub use change::Trouble;
-pub use limits::{Limits, Part};
-pub use lost_messages::{HELD, LostMessage, progress};
-pub use moment::{Lower, Moment, Notice, Pane, Speed, Target, Tone};
-pub use opening::{Opening, RunPosition};
-pub use staging::{AnswerStatus, GoalStatus, LessonStatus, ShownNote, Staging, Touch, Turn};
+pub use error::SessionError;
+pub use lesson::{AnswerStatus, GoalStatus, LessonStatus, StageConfig, StageNote, StepDirection, TapTarget};
+pub use lost_messages::{HELD_PROGRESS, LostMessage, progress};
+pub use restrictions::{Feature, Restrictions};
+pub use startup::{RunPosition, StartupOptions};
+pub use state::{LowerTab, Notice, Pane, Severity, Snapshot, Speed, Target};
 
-/// What runs beside the timeline: it is told every event that is new to the learner, in order, and
-/// may stop the playback there.
-pub type Tap = Box<dyn FnMut(&Timeline) -> Flow>;
+/// A callback that runs after each event as the run advances, and can pause playback.
+pub type Observer = Box<dyn FnMut(&Timeline) -> Flow>;
 
-/// What a [`Tap`] wants.
+/// An [`Observer`]'s decision about playback.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Flow {
-    /// Go on.
-    On,
-    /// Pause the playback at this event.
+    /// Keep playing.
+    Continue,
+    /// Pause at this event.
     Pause,
 }
 
-/// The parts of a session that are no signals.
-struct Engine {
-    timeline: Option<Timeline>,
-    /// The world one event before the cursor, for what has changed since.
-    before: Option<Box<dyn AnyWorld>>,
-    /// Whether the events may be others than when the moment was last written.
-    story_changed: bool,
-    /// Where messages died, within the last events.
-    lost_messages: Vec<LostMessage>,
-    taps: Vec<(u32, Tap)>,
-    next_tap: u32,
-    /// Counts the frames in which time runs, round and round.
-    frame: u32,
-    turn: Option<Box<dyn Fn(Turn)>>,
-    /// What the address says, until the first run begins.
-    opening: Opening,
-    /// How long what happens is on show, where a lesson tells it.
-    story: Story,
-}
+/// The number of in-flight messages above which the UI is updated less often during playback.
+pub const HEAVY_TRAFFIC_THRESHOLD: usize = 300;
 
-/// More messages in flight than this are a crowd: while time runs, nobody follows a single one.
-pub const CROWD: usize = 300;
+/// The maximum number of events that a URL can fast-forward through on startup.
+const MAX_STARTUP_EVENTS: u32 = 100_000;
 
 handle! {
-    /// A handle on the run that the page shows.
+    /// A copyable handle to the page's run and UI state.
     Session of SessionSignals
 }
 
+/// The state behind a [`Session`].
 pub struct SessionSignals {
     engine: StoredValue<Engine>,
-    moment: RwSignal<Moment>,
-    /// The same, but only now and then while a crowd rushes by.
-    calm_moment: RwSignal<Moment>,
-    /// Which of the two this handle subscribes to.
-    followed: RwSignal<Moment>,
-    /// True time as drawn, microseconds: glides between events while playing.
+    snapshot: RwSignal<Snapshot>,
+    /// A copy of `snapshot` that is updated less often under heavy traffic.
+    throttled_snapshot: RwSignal<Snapshot>,
+    /// The snapshot that this handle subscribes to: `snapshot` or `throttled_snapshot`.
+    tracked_snapshot: RwSignal<Snapshot>,
+    /// The displayed simulation time in microseconds, interpolated between events during playback.
     pub display_time: RwSignal<f64>,
-    /// Whether time runs.
+    /// Whether playback is running.
     pub playing: RwSignal<bool>,
     pub speed: RwSignal<Speed>,
-    /// Whether nothing may glide, because the reader's system asks for less motion.
-    pub still: RwSignal<bool>,
-    /// What the learner has chosen; the inspector shows it.
+    /// Whether the user's system requests reduced motion.
+    pub reduced_motion: RwSignal<bool>,
+    /// The selection, which the inspector displays.
     pub selected: RwSignal<Option<Target>>,
-    /// What is pointed at or focused, here or in another pane: every pane lights its mark of it.
-    pub lit: RwSignal<Option<Target>>,
-    /// What the live region says.
-    pub spoken: RwSignal<String>,
-    /// What the learner must see: a refusal, a warning. Newest last.
+    /// The hovered or focused item, which every pane highlights.
+    pub highlighted: RwSignal<Option<Target>>,
+    /// The text of the ARIA live region.
+    pub announcement: RwSignal<String>,
+    /// The visible notices, oldest first.
     pub notices: RwSignal<Vec<Notice>>,
-    /// Which view of the run the lower pane shows.
-    pub lower: RwSignal<Lower>,
-    /// Which pane is shown where they share the screen.
+    /// The active tab of the lower pane.
+    pub lower_tab: RwSignal<LowerTab>,
+    /// The visible pane on small screens.
     pub pane: RwSignal<Pane>,
-    /// Which two branches are compared; `None` compares the current one with the one it left.
+    /// The two branches being compared. `None` compares the current branch with its parent.
     pub compared: RwSignal<Option<(usize, usize)>>,
-    /// Whether the tree of branches is folded away.
-    pub folded: RwSignal<bool>,
-    /// Whether everything there is to a run is shown; while it is not, the learner sees the stage in plain words.
+    /// Whether the branch tree is collapsed.
+    pub branches_collapsed: RwSignal<bool>,
+    /// Whether the workbench is open. When it is closed, the stage uses the lesson's simplified labels.
     pub details: RwSignal<bool>,
-    /// What the picture says now.
-    pub notes: RwSignal<Vec<ShownNote>>,
-    /// After how many events the run on stage began before the learner's eyes.
-    pub start: RwSignal<u32>,
-    /// For how many more milliseconds the picture stands still to be read.
+    /// The notes currently displayed on the stage.
+    pub notes: RwSignal<Vec<StageNote>>,
+    /// The cursor position when the run was opened. Earlier events are setup.
+    pub start_cursor: RwSignal<u32>,
+    /// The remaining time, in milliseconds, that playback waits for the learner to read.
     reading_ms: StoredValue<f64>,
-    /// Whether the last thing done by hand has already failed: then time does not go on by itself.
+    /// Whether the last intervention has already failed the goal, which prevents playback from resuming.
     halted: StoredValue<bool>,
-    /// Counts how often a story has come to where nothing more is to be seen.
-    pub rested: RwSignal<u32>,
-    /// How much quiet time has just been left out, in words.
-    pub later: RwSignal<Option<String>>,
-    /// When the run on stage began before the learner's eyes, microseconds.
-    pub began: RwSignal<f64>,
-    /// What was said of the run on stage before it began.
-    pub about: RwSignal<String>,
-    /// The place below the picture where a step's chart stands.
+    /// The number of times guided playback has run out of events to show.
+    pub finish_count: RwSignal<u32>,
+    /// The label for idle time that was just skipped, such as "2 seconds later".
+    pub time_skip_label: RwSignal<Option<String>>,
+    /// The simulation time, in microseconds, at which the visible part of the run starts.
+    pub start_time: RwSignal<f64>,
+    /// The introduction shown before the run starts.
+    pub intro: RwSignal<String>,
+    /// The container below the stage for a lesson step's chart.
     pub chart: NodeRef<leptos::html::Div>,
-    /// Counts how often the operations of a run have been put into an order, or shown to have none.
-    pub ordered: RwSignal<u32>,
-    /// How the lesson sets the stage.
-    pub staging: RwSignal<Staging>,
-    /// The layout that the learner has chosen; without one the staging's is in force.
+    /// The number of times the learner has ordered a run's operations or shown that no valid order exists.
+    pub ordering_count: RwSignal<u32>,
+    /// The lesson's stage configuration.
+    pub config: RwSignal<StageConfig>,
+    /// The layout chosen by the learner, which overrides the one in `config`.
     pub layout: RwSignal<Option<Layout>>,
-    /// Where the learner stands in the lesson; `None` without one.
+    /// The learner's status in the lesson, or `None` on a page without one.
     pub lesson: RwSignal<Option<LessonStatus>>,
-    /// What the address keeps from the learner. It is set before anything is drawn.
-    pub limits: StoredValue<Limits>,
+    /// The features that the URL hides or locks. Set before the first render.
+    pub restrictions: StoredValue<Restrictions>,
 }
 
-/// The session of this page. Panics outside a page that has one: a programming error.
+/// Returns the page's session.
+///
+/// # Panics
+///
+/// Panics if [`Session::provide`] has not been called.
 pub fn use_session() -> Session {
     expect_context::<Session>()
 }
 
 impl Session {
-    /// A session without a run, put into the context.
+    /// Creates a session with no run and adds it to the context.
     pub fn provide() -> Session {
-        let moment = RwSignal::new(Moment::empty());
-        let session = Session::of(SessionSignals {
-            engine: StoredValue::new(Engine {
-                timeline: None,
-                before: None,
-                story_changed: false,
-                lost_messages: vec![],
-                taps: vec![],
-                next_tap: 0,
-                frame: 0,
-                turn: None,
-                opening: Opening::default(),
-                story: Story::default(),
-            }),
-            moment,
-            calm_moment: RwSignal::new(Moment::empty()),
-            followed: moment,
+        let snapshot = RwSignal::new(Snapshot::empty());
+        let session = Session::from_signals(SessionSignals {
+            engine: StoredValue::new(Engine::default()),
+            snapshot,
+            throttled_snapshot: RwSignal::new(Snapshot::empty()),
+            tracked_snapshot: snapshot,
             display_time: RwSignal::new(0.0),
             playing: RwSignal::new(false),
             speed: RwSignal::new(Speed::default()),
-            still: RwSignal::new(false),
+            reduced_motion: RwSignal::new(false),
             selected: RwSignal::new(None),
-            lit: RwSignal::new(None),
-            spoken: RwSignal::new(String::new()),
+            highlighted: RwSignal::new(None),
+            announcement: RwSignal::new(String::new()),
             notices: RwSignal::new(vec![]),
-            lower: RwSignal::new(Lower::Spacetime),
+            lower_tab: RwSignal::new(LowerTab::Spacetime),
             pane: RwSignal::new(Pane::Stage),
             compared: RwSignal::new(None),
-            folded: RwSignal::new(false),
+            branches_collapsed: RwSignal::new(false),
             details: RwSignal::new(true),
             notes: RwSignal::new(vec![]),
-            start: RwSignal::new(0),
+            start_cursor: RwSignal::new(0),
             reading_ms: StoredValue::new(0.0),
             halted: StoredValue::new(false),
-            rested: RwSignal::new(0),
-            later: RwSignal::new(None),
-            began: RwSignal::new(0.0),
-            about: RwSignal::new(String::new()),
+            finish_count: RwSignal::new(0),
+            time_skip_label: RwSignal::new(None),
+            start_time: RwSignal::new(0.0),
+            intro: RwSignal::new(String::new()),
             chart: NodeRef::new(),
-            ordered: RwSignal::new(0),
-            staging: RwSignal::new(Staging::default()),
+            ordering_count: RwSignal::new(0),
+            config: RwSignal::new(StageConfig::default()),
             layout: RwSignal::new(None),
             lesson: RwSignal::new(None),
-            limits: StoredValue::new(Limits::default()),
+            restrictions: StoredValue::new(Restrictions::default()),
         });
         provide_context(session);
         session
     }
 
-    // Reading. Everything here subscribes to the moment; `untracked` twins do not exist because
-    // Leptos's `untrack` does it.
+    // These getters are reactive. Wrap a call in `untrack` to read without subscribing.
 
-    /// Everything that changes with the cursor, in one value.
-    pub fn moment(self) -> Signal<Moment> {
-        self.followed.into()
+    /// Returns the signal that holds all cursor-dependent state.
+    pub fn snapshot(self) -> Signal<Snapshot> {
+        self.tracked_snapshot.into()
     }
 
-    /// The world at the cursor.
+    /// Returns a view of the world at the cursor.
     pub fn view(self) -> Arc<WorldView> {
-        self.followed.with(|moment| moment.view.clone())
+        self.tracked_snapshot.with(|snapshot| snapshot.view.clone())
     }
 
-    /// Counts changes of any kind: of the cursor, of the branch, of the run.
+    /// Returns a counter that increases whenever the cursor, branch or run changes.
     pub fn revision(self) -> u64 {
-        self.followed.with(|moment| moment.revision)
+        self.tracked_snapshot.with(|snapshot| snapshot.revision)
     }
 
-    /// Changes only when the events themselves may have changed: another run, another branch, a
-    /// longer one. Moving the cursor leaves it alone.
-    pub fn story(self) -> u64 {
-        self.followed.with(|moment| moment.story)
+    /// Returns a counter that increases when the event list may have changed, but not when only the
+    /// cursor moves.
+    pub fn events_revision(self) -> u64 {
+        self.tracked_snapshot.with(|snapshot| snapshot.events_revision)
     }
 
-    /// How many events lie before the cursor.
+    /// Returns the number of events before the cursor.
     pub fn cursor(self) -> u32 {
-        self.followed.with(|moment| moment.cursor)
+        self.tracked_snapshot.with(|snapshot| snapshot.cursor)
     }
 
-    /// How many events this branch has.
+    /// Returns the number of events on the current branch.
     pub fn len(self) -> u32 {
-        self.followed.with(|moment| moment.len)
+        self.tracked_snapshot.with(|snapshot| snapshot.len)
     }
 
-    /// Whether a run is loaded.
-    pub fn loaded(self) -> bool {
-        self.followed.with(|moment| moment.loaded)
+    /// Returns `true` if a run is loaded.
+    pub fn is_loaded(self) -> bool {
+        self.tracked_snapshot.with(|snapshot| snapshot.loaded)
     }
 
-    /// One node at the cursor.
+    /// Returns a view of `node` at the cursor.
     pub fn node(self, node: NodeId) -> Option<NodeView> {
-        self.followed.with(|moment| moment.view.nodes.get(node.index()).cloned())
+        self.tracked_snapshot.with(|snapshot| snapshot.view.nodes.get(node.index()).cloned())
     }
 
-    /// The branches of this run, in the order in which they were started.
+    /// Returns the run's branches in creation order.
     pub fn branches(self) -> Vec<BranchView> {
-        self.look(Timeline::branches).unwrap_or_default()
+        self.with_timeline(Timeline::branches).unwrap_or_default()
     }
 
-    /// What the protocol says of itself.
-    pub fn about(self) -> Option<&'static About> {
-        self.look(|timeline| timeline.world().about())
+    /// Returns the protocol's metadata.
+    pub fn metadata(self) -> Option<&'static Metadata> {
+        self.with_timeline(|timeline| timeline.world().metadata())
     }
 
-    /// The nodes' names and kinds.
+    /// Returns the names and kinds of the nodes.
     pub fn cast(self) -> Cast {
-        self.look(|timeline| timeline.world().cast().clone()).unwrap_or_default()
+        self.with_timeline(|timeline| timeline.world().cast().clone()).unwrap_or_default()
     }
 
-    /// What the run started from.
+    /// Returns the scenario that the run started from.
     pub fn scenario(self) -> Option<Scenario> {
-        self.look(|timeline| timeline.scenario().clone())
+        self.with_timeline(|timeline| timeline.scenario().clone())
     }
 
-    /// The whole run as data, for links and files.
+    /// Returns the run in serializable form, for links and files.
     pub fn run(self) -> Option<Run> {
-        self.look(Timeline::run)
+        self.with_timeline(Timeline::to_run)
     }
 
-    /// The events from `from` (counted from 1) up to and including `to`.
+    /// Returns the events numbered `from..=to`. Event numbers start at 1.
     pub fn events(self, from: u32, to: u32) -> Vec<Event> {
-        self.look(|timeline| {
+        self.with_timeline(|timeline| {
             let events = timeline.events();
             let first = (from.max(1) - 1) as usize;
             let last = (to as usize).min(events.len());
@@ -273,126 +253,347 @@ impl Session {
         .unwrap_or_default()
     }
 
-    /// The `number`th event, counted from 1, as a sentence.
-    pub fn narrate(self, number: u32) -> Option<Sentence> {
-        self.look(|timeline| timeline.narrate(number)).flatten()
+    /// Describes the event with the given 1-based number.
+    pub fn narrate(self, number: u32) -> Option<Narration> {
+        self.with_timeline(|timeline| timeline.narrate(number)).flatten()
     }
 
-    /// The state of a node at the cursor.
+    /// Returns the state of `node` at the cursor.
     pub fn detail(self, node: NodeId) -> Option<Tree> {
-        self.look(|timeline| timeline.world().detail(node)).flatten()
+        self.with_timeline(|timeline| timeline.world().node_state(node)).flatten()
     }
 
-    /// The state of a node as lines, what the last event changed lit.
+    /// Returns the state of `node` as rows, marking those that the last event changed.
     pub fn rows(self, node: NodeId) -> Vec<Row> {
-        self.followed.track();
+        self.tracked_snapshot.track();
         self.engine.with_value(|engine| {
             let Some(timeline) = &engine.timeline else {
                 return vec![];
             };
             let world = timeline.world();
-            let Some(now) = world.detail(node) else {
+            let Some(current) = world.node_state(node) else {
                 return vec![];
             };
-            let before = engine.before.as_ref().and_then(|before| before.detail(node));
-            rows(before.as_ref(), &now, world.cast())
+            let before = engine.previous_world.as_ref().and_then(|before| before.node_state(node));
+            rows(before.as_ref(), &current, world.cast())
         })
     }
 
-    /// The client operations up to the cursor.
+    /// Returns the client operations up to the cursor.
     pub fn history(self) -> Vec<Operation> {
-        self.look(|timeline| timeline.world().history()).unwrap_or_default()
+        self.with_timeline(|timeline| timeline.world().history()).unwrap_or_default()
     }
 
-    /// Interventions of this branch: after how many events, and what was done.
+    /// Returns this branch's interventions, each with the number of events that precede it.
     pub fn interventions(self) -> Vec<(u32, Action)> {
-        self.look(|timeline| timeline.interventions().iter().map(|i| (i.after, i.action.clone())).collect())
-            .unwrap_or_default()
+        self.with_timeline(|timeline| {
+            timeline.interventions().iter().map(|i| (i.after, i.action.clone())).collect()
+        })
+        .unwrap_or_default()
     }
 
-    /// The digest of the trace up to the cursor.
+    /// Returns the digest of the trace up to the cursor.
     pub fn digest(self) -> Option<u64> {
-        self.look(Timeline::digest)
+        self.with_timeline(Timeline::digest)
     }
 
-    /// Reads the timeline, and subscribes.
-    pub fn look<T>(self, read: impl FnOnce(&Timeline) -> T) -> Option<T> {
-        self.followed.track();
+    /// Subscribes to changes and calls `read` with the timeline. Returns `None` if no run is loaded.
+    pub fn with_timeline<T>(self, read: impl FnOnce(&Timeline) -> T) -> Option<T> {
+        self.tracked_snapshot.track();
         self.engine.with_value(|engine| engine.timeline.as_ref().map(read))
     }
 
-    // Saying.
-
-    /// Has the live region say something.
+    /// Announces `text` to screen readers.
     pub fn announce(self, text: impl Into<String>) {
-        self.spoken.update(|spoken| *spoken = anew(spoken, text.into()));
+        self.announcement.update(|current| *current = make_distinct(current, text.into()));
     }
 
-    /// Shows a message above the stage and says it.
-    pub fn notify(self, tone: Tone, text: impl Into<String>) {
+    /// Shows a notice above the stage and announces it.
+    pub fn notify(self, severity: Severity, text: impl Into<String>) {
         let text = text.into();
         self.announce(text.clone());
-        self.notices.update(|notices| Notice::push(notices, tone, text));
+        self.notices.update(|notices| Notice::push(notices, severity, text));
     }
 
-    /// Takes a message away.
+    /// Removes a notice.
     pub fn dismiss(self, id: u32) {
         self.notices.update(|notices| notices.retain(|notice| notice.id != id));
     }
 
-    /// Has `tap` told of every event that is new, until the returned function is called.
-    pub fn tap(self, tap: impl FnMut(&Timeline) -> Flow + 'static) -> impl FnOnce() + 'static {
+    /// Registers an [`Observer`] and returns a function that unregisters it.
+    pub fn observe(self, observer: impl FnMut(&Timeline) -> Flow + 'static) -> impl FnOnce() + 'static {
         let id = self.engine.try_update_value(|engine| {
-            engine.next_tap += 1;
-            engine.taps.push((engine.next_tap, Box::new(tap)));
-            engine.next_tap
+            engine.last_observer_id += 1;
+            engine.observers.push((engine.last_observer_id, Box::new(observer)));
+            engine.last_observer_id
         });
         move || {
-            self.engine.try_update_value(|engine| engine.taps.retain(|(tap, _)| Some(*tap) != id));
+            self.engine
+                .try_update_value(|engine| engine.observers.retain(|(other_id, _)| Some(*other_id) != id));
         }
     }
 
-    /// Has the keys that turn a lesson's steps call `turn`.
-    pub fn on_turn(self, turn: impl Fn(Turn) + 'static) {
-        self.engine.update_value(|engine| engine.turn = Some(Box::new(turn)));
+    /// Sets the handler for the shortcuts that move between lesson steps.
+    pub fn on_navigate(self, handler: impl Fn(StepDirection) + 'static) {
+        self.engine.update_value(|engine| engine.navigation_handler = Some(Box::new(handler)));
     }
 
-    /// Goes to the lesson's next step, or back.
-    pub fn turn(self, turn: Turn) {
-        // Taken out while it runs: what it does may read the session.
-        let handler = self.drive(|engine| engine.turn.take());
+    /// Moves to the next or previous lesson step.
+    pub fn navigate(self, direction: StepDirection) {
+        // Take the handler out of the engine first, because it may access the session.
+        let handler = self.with_engine(|engine| engine.navigation_handler.take());
         if let Some(handler) = handler {
-            handler(turn);
-            self.drive(|engine| {
-                engine.turn.get_or_insert(handler);
+            handler(direction);
+            self.with_engine(|engine| {
+                engine.navigation_handler.get_or_insert(handler);
             });
         }
     }
 
-    /// The time that the learner sees.
-    pub fn shown(self) -> Time {
+    /// Returns the displayed simulation time without subscribing.
+    pub fn displayed_time(self) -> Time {
         Time(self.display_time.get_untracked().max(0.0) as u64)
+    }
+
+    /// Starts the page's first run: the run embedded in the URL if there is one, and otherwise `scenario`
+    /// with the URL's seed and position. Later calls behave like [`Session::load`].
+    ///
+    /// Returns `true` if the run came from the URL, in which case its setup has already been played.
+    pub fn load_initial(self, mut scenario: Scenario) -> Result<bool, SessionError> {
+        let options = self.with_engine(|engine| std::mem::take(&mut engine.startup_options));
+        if let Some(run) = options.run {
+            match self.restore(&run) {
+                Ok(()) => return Ok(true),
+                Err(SessionError(reason)) => {
+                    self.notify(
+                        Severity::Warning,
+                        tr!("The linked run could not be opened: {reason}.", reason = reason),
+                    );
+                }
+            }
+        }
+        if let Some(seed) = options.seed {
+            scenario.seed = seed;
+        }
+        self.load(scenario)?;
+        match options.position {
+            Some(RunPosition::Event(event)) => self.fast_forward(event.min(MAX_STARTUP_EVENTS), None),
+            Some(RunPosition::Time(time)) => self.fast_forward(MAX_STARTUP_EVENTS, Some(time)),
+            None => {}
+        }
+        Ok(false)
+    }
+
+    /// Fetches the code that [`Session::load_initial`] needs: `protocol` and the linked run's protocol.
+    pub async fn fetch_protocols(self, protocol: &str) -> Result<(), SessionError> {
+        let linked = self.with_engine(|engine| {
+            engine.startup_options.run.as_ref().map(|run| run.scenario.protocol.clone())
+        });
+        if let Some(linked) = linked.filter(|linked| linked != protocol) {
+            // A failure is reported when the run is opened.
+            let _ = catalog::fetch(&linked).await;
+        }
+        Ok(catalog::fetch(protocol).await?)
+    }
+
+    /// Sets the URL options for [`Session::load_initial`].
+    pub fn set_startup_options(self, options: StartupOptions) {
+        self.engine.update_value(|engine| engine.startup_options = options);
+    }
+
+    /// Runs the simulation until the branch has `events` events or the next one is due after `time`.
+    pub fn fast_forward(self, events: u32, time: Option<Time>) {
+        self.with_engine(|engine| {
+            let Some(timeline) = &mut engine.timeline else {
+                return;
+            };
+            while timeline.len() < events {
+                let due = timeline.next_due();
+                if due.is_none() || time.is_some_and(|time| due > Some(time)) {
+                    break;
+                }
+                timeline.step();
+            }
+            engine.events_changed = true;
+            let end = engine.timeline.as_ref().map_or(0, Timeline::cursor);
+            engine.seek(end);
+        });
+        self.publish_and_sync_time();
+    }
+
+    /// Starts a new run of `scenario`.
+    pub fn load(self, scenario: Scenario) -> Result<(), SessionError> {
+        let world = catalog::build(&scenario)?;
+        self.open(Timeline::new(scenario, world));
+        Ok(())
+    }
+
+    /// Restores a saved run, including its cursor position.
+    pub fn restore(self, run: &Run) -> Result<(), SessionError> {
+        let world = catalog::build(&run.scenario)?;
+        let timeline = Timeline::restore(run, world).map_err(|error| SessionError(error.to_string()))?;
+        self.open(timeline);
+        Ok(())
+    }
+
+    /// Displays an existing timeline at its current cursor position.
+    pub fn open(self, timeline: Timeline) {
+        self.swap(timeline);
+    }
+
+    /// Like [`Session::open`], but returns the previous timeline.
+    pub fn swap(self, timeline: Timeline) -> Option<Timeline> {
+        self.playing.set(false);
+        let cursor = timeline.cursor();
+        self.start_cursor.set(cursor);
+        self.intro.set(String::new());
+        let previous = self.with_engine(|engine| {
+            let previous = engine.timeline.replace(timeline);
+            engine.events_changed = true;
+            engine.seek(cursor);
+            previous
+        });
+        self.selected.set(None);
+        self.highlighted.set(None);
+        self.publish_and_sync_time();
+        previous
+    }
+
+    /// Applies an intervention at the displayed time. Intervening in the past creates a branch.
+    pub fn act(self, action: Action) -> Result<Event, SessionError> {
+        self.intervene(|timeline| timeline.act(action).map_err(SessionError::from))
+    }
+
+    /// Executes one script line at the displayed time.
+    pub fn perform(self, line: &str) -> Result<(), SessionError> {
+        self.intervene(|timeline| perform(timeline, line).map(drop).map_err(|e| SessionError(e.to_string())))
+    }
+
+    /// Exports the run up to the cursor as a script.
+    pub fn script(self) -> Option<String> {
+        self.with_engine(|engine| engine.timeline.as_mut().map(|timeline| export(timeline).to_string()))
+    }
+
+    /// Applies an intervention and shows a warning if it is rejected.
+    pub fn act_or_warn(self, action: Action) {
+        if let Err(SessionError(reason)) = self.act(action) {
+            self.notify(Severity::Warning, reason);
+        }
+    }
+
+    fn intervene<T>(
+        self,
+        act: impl FnOnce(&mut Timeline) -> Result<T, SessionError>,
+    ) -> Result<T, SessionError> {
+        let time = self.displayed_time();
+        self.halted.set_value(false);
+        let result = self.with_engine(|engine| {
+            engine.wait_until(time);
+            let Some(timeline) = &mut engine.timeline else {
+                return Err(SessionError::no_run());
+            };
+            let before = timeline.world().fork();
+            let value = act(timeline)?;
+            engine.previous_world = Some(before);
+            engine.events_changed = true;
+            engine.record_loss();
+            Ok(value)
+        });
+        if result.is_ok() {
+            self.notify_observers();
+            self.publish_and_sync_time();
+            self.announce_event();
+        }
+        result
+    }
+
+    /// Opens a run that diverged from this one after `base` events, such as a counterexample.
+    ///
+    /// If the current branch still shares that prefix, adds the run as a new branch and returns `true`.
+    /// Otherwise, replaces the current run and returns `false`.
+    pub fn open_as_branch(self, run: &Run, base: u32) -> Result<bool, SessionError> {
+        let grafted = self.with_engine(|engine| {
+            let timeline = engine.timeline.as_mut().filter(|timeline| shares_prefix(timeline, run, base))?;
+            Some(graft(timeline, run, base).map(|()| {
+                engine.events_changed = true;
+                engine.seek(run.cursor);
+            }))
+        });
+        match grafted {
+            None => self.restore(run).map(|()| false),
+            Some(result) => {
+                result?;
+                self.playing.set(false);
+                self.publish_and_sync_time();
+                self.announce_event();
+                Ok(true)
+            }
+        }
+    }
+
+    /// Edits the plan. An edit that affects past events creates a branch just before them.
+    pub fn edit_plan(
+        self,
+        edit: impl FnOnce(&mut Timeline) -> Result<PlanChange, PlanError>,
+    ) -> Result<PlanChange, SessionError> {
+        let displayed = self.display_time.get_untracked();
+        let change = self.with_engine(|engine| {
+            let Some(timeline) = &mut engine.timeline else {
+                return Err(SessionError::no_run());
+            };
+            let change = edit(timeline)?;
+            let cursor = timeline.cursor();
+            engine.events_changed = true;
+            if change.previous_branch.is_some() {
+                engine.seek(cursor);
+            }
+            Ok(change)
+        })?;
+        if change.previous_branch.is_some() {
+            self.playing.set(false);
+        }
+        self.publish_and_sync_time();
+        // Keep the displayed time unless the new plan schedules an event before it.
+        let due = self.snapshot.with_untracked(|snapshot| snapshot.next_due);
+        if change.previous_branch.is_none() && due.is_none_or(|due| due.0 as f64 >= displayed) {
+            self.display_time.maybe_update(|time| {
+                let changed = displayed > *time;
+                *time = displayed.max(*time);
+                changed
+            });
+        }
+        Ok(change)
+    }
+
+    /// Replaces the entire plan.
+    pub fn set_plan(self, plan: Plan) -> Result<PlanChange, SessionError> {
+        self.edit_plan(|timeline| Ok(timeline.set_plan(plan)))
+    }
+
+    /// Returns the current screen of the lesson, or `None` on a page without one. Reactive.
+    pub fn lesson_screen(self) -> Option<Screen> {
+        self.lesson.with(|lesson| lesson.as_ref()?.screen)
     }
 }
 
-/// What the live region is to hold so that it says `text`: the same words a second time are no change, which
-/// nobody would read out. A space at the end makes one.
-fn anew(before: &str, text: String) -> String {
-    if before == text { text + "\u{a0}" } else { text }
+/// Appends a no-break space if `text` equals `previous`, because screen readers only announce changes to a
+/// live region.
+fn make_distinct(previous: &str, text: String) -> String {
+    if previous == text { text + "\u{a0}" } else { text }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::anew;
+    use super::make_distinct;
 
     #[test]
-    fn what_is_said_twice_changes_twice() {
-        let mut said = String::new();
+    fn repeated_announcement_changes_live_region() {
+        let mut previous = String::new();
         for _ in 0..3 {
-            let now = anew(&said, "Right.".to_owned());
-            assert_ne!(now, said, "a live region reads changes out");
-            assert_eq!(now.trim(), "Right.");
-            said = now;
+            let current = make_distinct(&previous, "Right.".to_owned());
+            assert_ne!(current, previous, "screen readers only announce changes");
+            assert_eq!(current.trim(), "Right.");
+            previous = current;
         }
     }
 }

@@ -1,4 +1,4 @@
-//! The frame of every player: the header, the panes, and what the header's buttons open.
+//! The layout shared by all player pages: the header, its sheets and the panes.
 
 mod embedding;
 mod lesson_header;
@@ -12,131 +12,133 @@ use faultline_chunk::chunk;
 use gloo_timers::future::TimeoutFuture;
 use leptos::ev::KeyboardEvent;
 
-use crate::address::Address;
 use crate::checks;
-use crate::exchange::{Exchange, ExportStatus};
+use crate::exchange::{Exchange, ExchangeStatusBar};
 use crate::history::{History, StageOrHistory};
 use crate::inspector::Inspector;
 use crate::keys;
+use crate::page_url::PageUrl;
 use crate::playback;
 use crate::session::{Pane, Session, use_session};
 use crate::shell::lesson_header::LessonHeader;
 pub use crate::shell::lesson_header::details_were_open;
-use crate::shell::sheets::{Sheet, show_sheet};
-pub use crate::shell::transport::StoryTransport;
-use crate::spacetime::show_diagram;
+use crate::shell::sheets::{Sheet, load_sheet};
+pub use crate::shell::transport::CompactTransport;
+use crate::spacetime::load_diagram;
 use crate::transport::Transport;
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, LiveRegion, focus_on, lazy, soon, use_themes};
+use crate::widgets::{Icon, LazyPane, LiveRegion, deferred, focus_on, lazy, use_theme};
 
-/// What a player is called and where its header leads.
+/// The titles and links in a player's header.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Heading {
-    /// The way to here: the chapter, say. Not a link.
-    pub kick: String,
-    /// The page's own name.
+    /// The breadcrumb before the title, such as the chapter name.
+    pub breadcrumb: String,
+    /// The page title.
     pub title: String,
-    /// The folder among the embeds of what can be embedded: `lost-message`, `free/raft`.
+    /// The page's path under `embed/`, such as `lost-message` or `free/raft`, if it can be embedded.
     pub embed: Option<String>,
-    /// The slug of the protocol that can be played with freely.
-    pub free_play: Option<String>,
-    /// What the left pane is called on a small screen.
-    pub left: &'static str,
+    /// The slug of the protocol that the Sandbox link opens.
+    pub sandbox: Option<String>,
+    /// The label of the left pane's tab on small screens.
+    pub left_tab_label: &'static str,
 }
 
-/// A session for this page, with its clock; what the address says is laid out for it.
-pub fn begin(address: &Address) -> Session {
+/// Creates the page's session, applies the URL's settings and starts the playback loop.
+pub fn start_session(url: &PageUrl) -> Session {
     let session = Session::provide();
     checks::Evidence::provide(session);
     checks::provide(session);
-    address.prepare(session);
-    Exchange::provide(&address.page, Some(session));
+    url.apply_to(session);
+    Exchange::provide(&url.page, Some(session));
     playback::run();
-    fetch_ahead();
+    prefetch();
     session
 }
 
-/// A while after the start, when nothing waits for the network any more, fetches what the learner may open
-/// next, so that nothing is waited for then.
-fn fetch_ahead() {
+/// Prefetches the sheets and the workbench shortly after startup, so that they open without a delay.
+fn prefetch() {
     leptos::task::spawn_local(async {
-        crate::first::begun().await;
+        crate::prerender::wait_for_first_run().await;
         TimeoutFuture::new(1_500).await;
-        // What could not be had is asked for again when it is opened.
-        let _ = show_sheet::fetch().await;
+        // A chunk that fails to load is retried when it is opened.
+        let _ = load_sheet::fetch().await;
         fetch_workbench().await;
     });
 }
 
-/// Has the workbench ready, so that it is drawn in one go. If it cannot be had, that is said where it would stand.
+/// Loads the workbench so that it renders in one pass. A failure is reported when the pane is displayed.
 pub async fn fetch_workbench() {
-    crate::first::fetch_extras().await;
-    let _ = show_workbench::fetch().await;
+    crate::prerender::fetch_extras().await;
+    let _ = load_workbench::fetch().await;
 }
 
 chunk! {
-    panes: fn show_workbench() -> LazyPane {
+    panes: fn load_workbench() -> LazyPane {
         Rc::new(|| view! {
-            <div class="pane pane-inspector"><Provider value=use_session().calm()><Inspector/></Provider></div>
+            <div class="pane pane-inspector"><Provider value=use_session().throttled()><Inspector/></Provider></div>
             <div class="pane pane-transport"><Transport/></div>
-            <div class="pane pane-diagram"><Provider value=use_session().calm()><History/></Provider></div>
+            <div class="pane pane-diagram"><Provider value=use_session().throttled()><History/></Provider></div>
         })
     }
 }
 chunk! {
-    panes: fn show_header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> LazyPane {
+    panes: fn load_header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> LazyPane {
         Rc::new(move || view! { <Header heading sheet/> })
     }
 }
 chunk! {
-    extras: fn show_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
+    extras: fn load_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
         Rc::new(move || {
             keys::listen(move || {
                 sheet.update(|sheet| {
                     *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
                 });
             });
-            view! { <ExportStatus/> }
+            view! { <ExchangeStatusBar/> }
         })
     }
 }
-chunk! { extras: fn show_tabs(heading: Signal<Heading>) -> LazyPane { Rc::new(move || view! { <PaneTabs heading/> }) } }
+chunk! { extras: fn load_tabs(heading: Signal<Heading>) -> LazyPane { Rc::new(move || view! { <PaneTabs heading/> }) } }
 
-/// A whole player; `left` is what stands in the left pane. A lesson's is quiet until its details are opened.
+/// The player layout, with `left` in the left pane. A lesson hides the workbench until Details is opened.
 #[component]
 pub fn Player(
     #[prop(into)] heading: Signal<Heading>,
+    /// The pane that small screens show initially.
     first: Pane,
     left: LazyPane,
-    #[prop(optional)] lesson: bool,
+    /// Whether to use the lesson header instead of the sandbox header.
+    #[prop(optional)]
+    lesson: bool,
 ) -> impl IntoView {
     let session = use_session();
     session.pane.set(first);
     let details = session.details;
-    let diagram = move || session.staging.with(|staging| staging.diagram);
+    let has_diagram = move || session.config.with(|config| config.show_diagram);
     let sheet = RwSignal::new(None::<Sheet>);
     view! {
         <div class="app" class:plain=move || !details.get()>
-            {if lesson { view! { <LessonHeader heading sheet/> } } else { lazy("The header", move || show_header(heading, sheet)) }}
-            {move || sheet.get().map(|shown| {
+            {if lesson { view! { <LessonHeader heading sheet/> } } else { lazy(tr!("The header"), move || load_header(heading, sheet)) }}
+            {move || sheet.get().map(|current| {
                 let close = Callback::new(move |()| sheet.set(None));
-                lazy("The sheet", move || show_sheet(shown, heading, close))
+                lazy(tr!("The panel"), move || load_sheet(current, heading, close))
             })}
-            {soon(move || show_status(sheet))}
-            <main class="player" data-pane=move || session.pane.get().word() class:drawn=diagram>
+            {deferred(move || load_status(sheet))}
+            <main class="player" data-pane=move || session.pane.get().css_name() class:drawn=has_diagram>
                 <Show when=move || details.get()>
-                    {soon(move || show_tabs(heading))}
-                    // The page's own heading stands in the left pane, which a small screen may hide.
+                    {deferred(move || load_tabs(heading))}
+                    // The visible heading is in the left pane, which may be hidden on small screens.
                     <h1 class="sr pane-heading">{move || heading.with(|heading| heading.title.clone())}</h1>
                 </Show>
                 <div class="pane pane-lesson">{left()}</div>
                 <div class="pane pane-stage">
                     <StageOrHistory/>
-                    <Show when=move || !details.get()><StoryTransport/></Show>
+                    <Show when=move || !details.get()><CompactTransport/></Show>
                 </div>
-                <Show when=move || details.get()>{lazy("The workbench", show_workbench)}</Show>
-                <Show when=move || !details.get() && diagram()>
-                    <div class="pane pane-diagram">{lazy("The diagram", show_diagram)}</div>
+                <Show when=move || details.get()>{lazy(tr!("The workbench"), load_workbench)}</Show>
+                <Show when=move || !details.get() && has_diagram()>
+                    <div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}</div>
                 </Show>
             </main>
             <LiveRegion/>
@@ -146,22 +148,22 @@ pub fn Player(
 
 #[component]
 fn Header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
-    let themes = use_themes();
-    let opener = move |which: Sheet, icon: Icon, word: &'static str| {
+    let theme = use_theme();
+    let sheet_button = move |target: Sheet, icon: Icon, label: &'static str| {
         let expanded = move || {
-            if sheet.get() == Some(which) { "true" } else { "false" }
+            if sheet.get() == Some(target) { "true" } else { "false" }
         };
         view! {
             <button
                 class="btn"
-                aria-label=word
+                aria-label=label
                 aria-expanded=expanded
                 on:click=move |_| sheet.update(|sheet| {
-                    *sheet = if *sheet == Some(which) { None } else { Some(which) };
+                    *sheet = if *sheet == Some(target) { None } else { Some(target) };
                 })
             >
                 {icon.view()}
-                <span class="word">{word}</span>
+                <span class="word">{label}</span>
             </button>
         }
     };
@@ -169,23 +171,23 @@ fn Header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl Into
         <header class="top">
             <a class="brand" href="./">"Faultline"</a>
             <div class="crumbs">
-                <span>{move || heading.with(|heading| heading.kick.clone())}</span>
+                <span>{move || heading.with(|heading| heading.breadcrumb.clone())}</span>
                 <i aria-hidden="true">"/"</i>
                 <span>{move || heading.with(|heading| heading.title.clone())}</span>
             </div>
             <span class="grow"></span>
             <button
                 class="btn square quiet"
-                aria-label=move || themes.label()
-                title=move || themes.label()
-                on:click=move |_| themes.turn()
+                aria-label=move || theme.label()
+                title=move || theme.label()
+                on:click=move |_| theme.cycle()
             >
-                {move || themes.icon().view()}
+                {move || theme.icon().view()}
             </button>
             <button
                 class="btn square quiet help"
-                aria-label="Keys"
-                title="Keys (?)"
+                aria-label=tr!("Keys")
+                title=tr!("Keyboard shortcuts (?)")
                 aria-expanded=move || if sheet.get() == Some(Sheet::Keys) { "true" } else { "false" }
                 on:click=move |_| sheet.update(|sheet| {
                     *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
@@ -193,43 +195,43 @@ fn Header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl Into
             >
                 {Icon::Help.view()}
             </button>
-            {opener(Sheet::Share, Icon::Share, "Share")}
-            {move || heading.with(|heading| heading.embed.is_some()).then(|| opener(Sheet::Embed, Icon::Embed, "Embed"))}
-            {move || heading.with(|heading| heading.free_play.clone()).map(|slug| view! {
-                <a class="btn" aria-label="Free play" href=format!("sandbox/{slug}/")>
+            {sheet_button(Sheet::Share, Icon::Share, tr!("Share"))}
+            {move || heading.with(|heading| heading.embed.is_some()).then(|| sheet_button(Sheet::Embed, Icon::Embed, tr!("Embed")))}
+            {move || heading.with(|heading| heading.sandbox.clone()).map(|slug| view! {
+                <a class="btn" aria-label=tr!("Sandbox") href=format!("sandbox/{slug}/")>
                     {Icon::Flask.view()}
-                    <span class="word">"Free play"</span>
+                    <span class="word">{tr!("Sandbox")}</span>
                 </a>
             })}
         </header>
     }
 }
 
-/// On a small screen: which pane is shown.
+/// The tabs that select the visible pane on small screens.
 #[component]
 fn PaneTabs(heading: Signal<Heading>) -> impl IntoView {
     let pane = use_session().pane;
-    // What had the focus may be hidden by the next frame.
-    effect(move |before: Option<Pane>| {
-        let now = pane.get();
-        if before.is_some_and(|before| before != now) {
+    // Switching panes may hide the focused element, so move focus to the new tab.
+    effect(move |previous: Option<Pane>| {
+        let current = pane.get();
+        if previous.is_some_and(|before| before != current) {
             request_animation_frame(move || {
-                focus_on(&format!("#pane-tab-{}", now.word()));
+                focus_on(&format!("#pane-tab-{}", current.css_name()));
             });
         }
-        now
+        current
     });
-    let name = move |which: Pane| match which {
-        Pane::Lesson => heading.with(|heading| heading.left),
-        Pane::Stage => "Stage",
-        Pane::Diagram => "Diagram",
-        Pane::Inspector => "Inspector",
+    let label = move |tab: Pane| match tab {
+        Pane::Lesson => heading.with(|heading| heading.left_tab_label),
+        Pane::Stage => tr!("Stage"),
+        Pane::Diagram => tr!("Diagram"),
+        Pane::Inspector => tr!("Inspector"),
     };
     let on_key = move |event: KeyboardEvent| {
-        let here = Pane::ALL.iter().position(|which| *which == pane.get_untracked()).unwrap_or(0);
+        let index = Pane::ALL.iter().position(|tab| *tab == pane.get_untracked()).unwrap_or(0);
         let next = match event.key().as_str() {
-            "ArrowRight" => (here + 1) % 4,
-            "ArrowLeft" => (here + 3) % 4,
+            "ArrowRight" => (index + 1) % 4,
+            "ArrowLeft" => (index + 3) % 4,
             "Home" => 0,
             "End" => 3,
             _ => return,
@@ -238,19 +240,19 @@ fn PaneTabs(heading: Signal<Heading>) -> impl IntoView {
         pane.set(Pane::ALL[next]);
     };
     view! {
-        <div class="pane-tabs" role="tablist" aria-label="Panes" on:keydown=on_key>
+        <div class="pane-tabs" role="tablist" aria-label=tr!("Panes") on:keydown=on_key>
             {Pane::ALL
-                .map(|which| {
-                    let chosen = move || pane.get() == which;
+                .map(|tab| {
+                    let selected = move || pane.get() == tab;
                     view! {
                         <button
                             role="tab"
-                            id=format!("pane-tab-{}", which.word())
-                            aria-selected=move || if chosen() { "true" } else { "false" }
-                            tabindex=move || if chosen() { "0" } else { "-1" }
-                            on:click=move |_| pane.set(which)
+                            id=format!("pane-tab-{}", tab.css_name())
+                            aria-selected=move || if selected() { "true" } else { "false" }
+                            tabindex=move || if selected() { "0" } else { "-1" }
+                            on:click=move |_| pane.set(tab)
                         >
-                            {move || name(which)}
+                            {move || label(tab)}
                         </button>
                     }
                 })

@@ -1,39 +1,38 @@
-//! The space-time diagram: every node a lane, every message an arrow at its real times.
+//! The space-time diagram, which draws each node as a lane and each message as an arrow between lanes.
 //!
-//! [`trace`], [`geometry`], [`picture`], [`crowd`], [`cones`] and [`axis`] are plain data and arithmetic; the
-//! rest binds them to the session. Only what is visible is in the document, few marks as SVG, many on a
-//! canvas, and of a crowd only its counts, so that a run of a million events is as quick as one of a
-//! hundred.
+//! [`trace`], [`geometry`], [`drawing`], [`aggregate`], [`cones`] and [`axis`] are pure data and arithmetic.
+//! The other modules connect them to the session. Rendering cost depends on the visible window, not on the
+//! length of the run: sparse windows use SVG, dense ones use a canvas, and very dense ones show only counts.
 
+mod aggregate;
 mod axis;
 mod bands;
-mod board;
+mod canvas;
 mod chain;
 mod clocks;
 mod conditions;
 mod cones;
 mod controls;
-mod crowd;
 mod diagram;
+mod drawing;
+mod event_buttons;
 mod geometry;
 mod gestures;
+mod happened_before;
+mod hit_test;
 mod labels;
 mod lanes;
-mod lighting;
+mod model;
 mod palette;
-mod picture;
-mod plate;
-mod plot;
-mod pointer;
-mod spots;
-mod story;
+mod state;
+mod svg;
 mod trace;
 mod viewport;
 
 pub use diagram::Diagram;
+pub use drawing::Drawing;
 pub use geometry::Frame;
-pub use picture::Picture;
-pub use story::Story;
+pub use model::DiagramModel;
 
 use std::rc::Rc;
 
@@ -42,4 +41,4 @@ use faultline_chunk::chunk;
 use crate::ui::*;
 use crate::widgets::LazyPane;
 
-chunk! { panes: pub fn show_diagram() -> LazyPane { Rc::new(|| view! { <Diagram/> }) } }
+chunk! { panes: pub fn load_diagram() -> LazyPane { Rc::new(|| view! { <Diagram/> }) } }

@@ -39,12 +39,12 @@ mod words;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_sim::Sentence;
+use faultline_sim::Narration;
 use leptos::html::Div;
 
-use crate::faults::{Menu, StageBar, Tool, tool_row};
-use crate::first;
-use crate::session::{Touch, use_session};
+use crate::faults::{Menu, StageBar, Tool, tool_panel};
+use crate::prerender;
+use crate::session::{TapTarget, use_session};
 use crate::stage::bulk::show_painting;
 use crate::stage::context::{StageContext, StageSignals, use_stage};
 use crate::stage::gesture::Gestures;
@@ -53,18 +53,18 @@ use crate::stage::partition::PartitionTool;
 use crate::stage::picture::Picture;
 use crate::stage::roving::follow_focus;
 use crate::ui::*;
-use crate::widgets::{LazyPane, Notices, lazy, soon};
+use crate::widgets::{LazyPane, Notices, deferred, lazy};
 
-chunk! { panes: fn show_bar() -> LazyPane { Rc::new(|| view! { <StageBar show=show_tool/> }) } }
+chunk! { panes: fn show_bar() -> LazyPane { Rc::new(|| view! { <StageBar load_panel=show_tool/> }) } }
 chunk! {
-    rooms: fn show_tool(tool: Tool, close: Callback<()>) -> LazyPane {
+    panels: fn show_tool(tool: Tool, close: Callback<()>) -> LazyPane {
         Rc::new(move || {
             let own = match tool {
                 Tool::Partition => Some(view! { <PartitionTool/> }),
                 Tool::View => Some(view! { <ViewTool/> }),
                 _ => None,
             };
-            tool_row(tool, own, close)
+            tool_panel(tool, own, close)
         })
     }
 }
@@ -86,12 +86,13 @@ pub fn Stage(
 ) -> impl IntoView {
     let field = NodeRef::<Div>::new();
     let size = use_element_size(field);
-    let (size, gliding) = first::glide(Signal::derive(move || (size.width.get(), size.height.get())));
+    let (size, gliding) =
+        prerender::ease_stage_size(Signal::derive(move || (size.width.get(), size.height.get())));
     let stage = StageContext::provide(size);
     view! {
-        <section class="stage" class:gliding=gliding role="region" aria-label="Stage">
+        <section class="stage" class:animating=gliding role="region" aria-label=tr!("Stage")>
             <Show when=move || bar && !stage.plain.get()>
-                {lazy("The bar of faults", show_bar)}
+                {lazy(tr!("The fault bar"), show_bar)}
             </Show>
             <Notices/>
             <Field stage field/>
@@ -117,16 +118,16 @@ fn Field(stage: StageContext, field: NodeRef<Div>) -> impl IntoView {
             class:drawing=move || stage.drawing.armed.get()
             class:arranging=move || stage.can_arrange()
             class:near=move || stage.viewport.near()
-            data-touch=move || stage.beckons().map(Touch::word)
+            data-touch=move || stage.beckons().map(TapTarget::css_name)
             node_ref=field
             on:focusin=move |event| follow_focus(stage, &event, true)
             on:focusout=move |event| follow_focus(stage, &event, false)
         >
             <Show when=move || stage.bulk.get().any()>
-                {soon(move || show_painting(stage))}
+                {deferred(move || show_painting(stage))}
             </Show>
             <Picture stage/>
-            {soon(move || show_touch(stage, field))}
+            {deferred(move || show_touch(stage, field))}
         </div>
     }
 }
@@ -137,28 +138,29 @@ fn EventSentence() -> impl IntoView {
     let session = use_session();
     let sentence = Memo::new(move |_| session.view().because.clone());
     // Where a run has come to what the picture says of it, its last event is beside the point.
-    let over = move || session.plain() && !session.playing.get() && !session.notes.with(Vec::is_empty);
+    let over =
+        move || session.is_simplified() && !session.playing.get() && !session.notes.with(Vec::is_empty);
     view! {
         <p class="caption">
             {move || match sentence.get() {
                 // One of several runs keeps its name: whoever looks up late must know which one this is.
-                _ if session.plain() && !session.about.with(String::is_empty) => {
-                    view! { <span class="about">{session.about.get()}</span> }
+                _ if session.is_simplified() && !session.intro.with(String::is_empty) => {
+                    view! { <span class="about">{session.intro.get()}</span> }
                 }
-                Some(Sentence { text, source, .. }) => {
+                Some(Narration { text, source, .. }) => {
                     view! {
                         <span class:over=over>{text}</span>
                         " "
                         <cite>{source}</cite>
                     }
                 }
-                None if !session.loaded() => view! { <span>"Loading…"</span> },
-                None if session.plain() => ().into_view(),
+                None if !session.is_loaded() => view! { <span>{tr!("Loading…")}</span> },
+                None if session.is_simplified() => ().into_view(),
                 None => view! {
-                    <span>"Nothing has happened yet: press Play, or take one event forward."</span>
+                    <span>{tr!("Nothing has happened yet: press Play, or take one event forward.")}</span>
                 },
             }}
-            {move || session.later.get().map(|text| view! { <span class="later">{text}</span> })}
+            {move || session.time_skip_label.get().map(|text| view! { <span class="later">{text}</span> })}
         </p>
     }
 }

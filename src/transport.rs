@@ -1,45 +1,45 @@
-//! Moving through the run: the buttons, the timeline, the speed, the branches.
+//! Playback controls: step and play buttons, the timeline slider, the speed menu and the branch tree.
 
 mod tree;
 
 use faultline_model::SortedSet;
 
 use self::tree::BranchTree;
-pub use self::tree::left;
-use crate::address::Controls;
-use crate::plan::Planning;
+pub use self::tree::fork_origin;
+use crate::page_url::Controls;
+use crate::plan::Planner;
 use crate::session::{Session, Speed, use_session};
 use crate::ui::*;
 use crate::widgets::Icon;
 
-/// The whole transport, or the part of it that an embed asks for.
+/// The playback controls. Embeds can request a subset with `controls`.
 #[component]
 pub fn Transport(#[prop(default = Controls::Full)] controls: Controls) -> impl IntoView {
     let full = controls == Controls::Full;
-    let plan = full.then(Planning::new);
+    let plan = full.then(Planner::new);
     view! {
-        <div class="trans" role="group" aria-label="Transport">
-            {full.then(|| view! { <Button icon=Icon::Start label="To the start" act=Session::to_start/> })}
-            {full.then(|| view! { <Button icon=Icon::Back label="One event back" act=|session| { session.back(); }/> })}
+        <div class="trans" role="group" aria-label=tr!("Transport")>
+            {full.then(|| view! { <Button icon=Icon::Start label=tr!("To the start") action=Session::seek_to_start/> })}
+            {full.then(|| view! { <Button icon=Icon::Back label=tr!("One event back") action=|session| { session.step_back(); }/> })}
             <PlayButton/>
-            {full.then(|| view! { <Button icon=Icon::Forward label="One event forward" act=|session| { session.step(); }/> })}
-            {full.then(|| view! { <Button icon=Icon::End label="To the end" act=Session::to_end/> })}
+            {full.then(|| view! { <Button icon=Icon::Forward label=tr!("One event forward") action=|session| { session.step(); }/> })}
+            {full.then(|| view! { <Button icon=Icon::End label=tr!("To the end") action=Session::seek_to_end/> })}
             {full.then(|| view! { <Rail/> })}
-            <Place/>
-            {full.then(|| view! { <SpeedChoice/> })}
+            <Position/>
+            {full.then(|| view! { <SpeedMenu/> })}
             {full.then(|| view! { <ForkButton/> })}
-            {plan.map(Planning::button)}
+            {plan.map(Planner::button)}
         </div>
-        {plan.map(Planning::view)}
+        {plan.map(Planner::view)}
         {full.then(|| view! { <BranchTree/> })}
     }
 }
 
 #[component]
-fn Button(icon: Icon, label: &'static str, act: fn(Session)) -> impl IntoView {
+fn Button(icon: Icon, label: &'static str, action: fn(Session)) -> impl IntoView {
     let session = use_session();
     view! {
-        <button class="btn square" aria-label=label title=label on:click=move |_| act(session)>
+        <button class="btn square" aria-label=label title=label on:click=move |_| action(session)>
             {icon.view()}
         </button>
     }
@@ -48,60 +48,64 @@ fn Button(icon: Icon, label: &'static str, act: fn(Session)) -> impl IntoView {
 #[component]
 fn PlayButton() -> impl IntoView {
     let session = use_session();
-    let word = move || {
-        if session.playing.get() { "Pause" } else { "Play" }
+    let label = move || {
+        if session.playing.get() { tr!("Pause") } else { tr!("Play") }
     };
     view! {
         <button class="btn p play" on:click=move |_| session.toggle()>
             {move || if session.playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
-            {word}
+            {label}
         </button>
     }
 }
 
-/// The timeline with a mark for everything that somebody did.
+/// The timeline slider, with a mark for each intervention and fork.
 #[component]
 pub fn Rail() -> impl IntoView {
     let session = use_session();
     let marks = Memo::new(move |_| {
-        session.story();
+        session.events_revision();
         untrack(|| session.interventions().into_iter().map(|(after, _)| after + 1).collect::<Vec<_>>())
     });
-    // Where this branch was left, or left another.
+    // The events at which this branch forked from another, or another forked from it.
     let forks = Memo::new(move |_| {
-        session.story();
+        session.events_revision();
         let branches = untrack(|| session.branches());
-        let here = branches.iter().position(|branch| branch.current);
-        let own = branches.iter().filter(|branch| {
-            branch.parent.is_some() && (branch.current || left(&branches, branch.index) == here)
+        let current = branches.iter().position(|branch| branch.current);
+        let related = branches.iter().filter(|branch| {
+            branch.parent.is_some() && (branch.current || fork_origin(&branches, branch.index) == current)
         });
-        own.map(|branch| branch.base).collect::<SortedSet<_>>()
+        related.map(|branch| branch.base).collect::<SortedSet<_>>()
     });
-    let share = move |event: u32| {
+    let position_style = move |event: u32| {
         let len = session.len().max(1);
         format!("left: calc(8px + (100% - 16px) * {:.4})", f64::from(event) / f64::from(len))
     };
-    // What was played at once before a story began is no part of it.
-    let first = move || if session.plain() { session.start.get().min(session.cursor()) } else { 0 };
-    let done = move || f64::from(session.cursor() - first()) / f64::from((session.len() - first()).max(1));
+    // In a lesson, the slider skips the setup events that ran before the step started.
+    let first =
+        move || if session.is_simplified() { session.start_cursor.get().min(session.cursor()) } else { 0 };
+    let progress =
+        move || f64::from(session.cursor() - first()) / f64::from((session.len() - first()).max(1));
     let text = move || {
-        format!("event {} of {}, {}", session.cursor(), session.len(), seconds(session.view().time.0))
+        let time = format_seconds(session.view().time.0);
+        tr!("event {event} of {total}, {time}", event = session.cursor(), total = session.len())
     };
     view! {
-        <div class="rail" style:--done=move || format!("{:.4}", done())>
+        <div class="rail" style:--done=move || format!("{:.4}", progress())>
             <For each=move || forks.get() key=|base| *base let(base)>
-                <i class="fork" style=move || share(base)></i>
+                <i class="fork" style=move || position_style(base)></i>
             </For>
             <For each=move || marks.get() key=|mark| *mark let(mark)>
-                <i style=move || share(mark)></i>
+                <i style=move || position_style(mark)></i>
             </For>
             <input
                 type="range"
-                aria-label="Timeline"
+                aria-label=tr!("Timeline")
                 min=first
                 step="1"
                 max=move || session.len()
                 aria-valuetext=text
+                // The browser clamps the value to the range, so set it again when the range changes.
                 prop:value=move || { first(); session.len(); session.cursor().to_string() }
                 on:input=move |event| {
                     if let Ok(event) = event_target_value(&event).parse() {
@@ -114,41 +118,41 @@ pub fn Rail() -> impl IntoView {
     }
 }
 
-/// "event 128 / 188", and the time.
+/// The current event number and time.
 #[component]
-fn Place() -> impl IntoView {
+fn Position() -> impl IntoView {
     let session = use_session();
     view! {
         <span class="place">
-            <span class="place-event">
-                {move || format!("event {} / {} · ", session.cursor(), session.len())}
+            <span class="position-event">
+                {move || tr!("event {event} / {total}", event = session.cursor(), total = session.len()) + " · "}
             </span>
-            <span class="time-now">{move || seconds(session.display_time.get().max(0.0) as u64)}</span>
+            <span class="time-now">{move || format_seconds(session.display_time.get().max(0.0) as u64)}</span>
         </span>
     }
 }
 
-/// Microseconds as people read them on a clock.
-fn seconds(micros: u64) -> String {
-    format!("{}.{:03} s", micros / 1_000_000, micros % 1_000_000 / 1_000)
+/// Formats microseconds as seconds with three decimals.
+fn format_seconds(micros: u64) -> String {
+    crate::language::localize_decimal(format!("{}.{:03} s", micros / 1_000_000, micros % 1_000_000 / 1_000))
 }
 
 #[component]
-fn SpeedChoice() -> impl IntoView {
+fn SpeedMenu() -> impl IntoView {
     let session = use_session();
-    // A speed from the address that is none of the usual ones is offered too.
+    // Include a nonstandard speed that was set in the URL.
     let choices = move || {
-        let now = session.speed.get();
-        let mut all = Speed::CHOICES.to_vec();
-        if !all.contains(&now) {
-            all.push(now);
+        let current = session.speed.get();
+        let mut speeds = Speed::CHOICES.to_vec();
+        if !speeds.contains(&current) {
+            speeds.push(current);
         }
-        all
+        speeds
     };
     view! {
         <select
             class="select speed"
-            aria-label="Speed"
+            aria-label=tr!("Speed")
             on:change=move |event| {
                 if let Some(speed) = Speed::parse(&event_target_value(&event)) {
                     session.speed.set(speed);
@@ -156,33 +160,33 @@ fn SpeedChoice() -> impl IntoView {
             }
         >
             {move || choices().into_iter().map(|speed| view! {
-                <option value=speed.word() selected=speed == session.speed.get()>{speed.label()}</option>
+                <option value=speed.to_param() selected=speed == session.speed.get()>{speed.label()}</option>
             }).collect_view()}
         </select>
     }
 }
 
-/// Starts a branch; folds the tree of branches away, once there is one.
+/// The fork button, followed by a toggle for the branch tree if there are several branches.
 #[component]
 fn ForkButton() -> impl IntoView {
     let session = use_session();
     let count = Memo::new(move |_| {
-        session.story();
+        session.events_revision();
         untrack(|| session.branches().len())
     });
     view! {
-        <button class="btn square fork-here" aria-label="Fork here" title="Fork here (F)" on:click=move |_| session.fork()>
+        <button class="btn square fork-here" aria-label=tr!("Fork here") title=tr!("Fork here (F)") on:click=move |_| session.fork()>
             {Icon::Fork.view()}
         </button>
         {move || (count.get() > 1).then(|| view! {
             <button
                 class="btn fold-tree"
-                aria-expanded=move || (!session.folded.get()).to_string()
-                aria-label=move || format!("{} branches", count.get())
-                title="Show or hide the tree of branches"
-                on:click=move |_| session.folded.update(|folded| *folded = !*folded)
+                aria-expanded=move || (!session.branches_collapsed.get()).to_string()
+                aria-label=move || trn!("{n} branch", "{n} branches", count.get())
+                title=tr!("Show or hide the branch tree")
+                on:click=move |_| session.branches_collapsed.update(|collapsed| *collapsed = !*collapsed)
             >
-                {count.get()}<span class="word">" branches"</span>
+                {count.get()}<span class="word">" "{tr!("branches")}</span>
             </button>
         })}
     }

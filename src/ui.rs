@@ -1,12 +1,12 @@
-//! Leptos, compiled once. Every part of the page begins with `use crate::ui::*`.
+//! A type-erased layer over Leptos. UI modules import it with `use crate::ui::*`.
 //!
-//! Leptos compiles its machinery anew for each type that a signal holds, each closure and each shape of a view, and
-//! a visitor downloads every copy. So what is generic here only boxes its argument and hands it on: Leptos sees one
-//! type of value and one type of view. It still tracks, owns, schedules and reconciles them, and names and markup are
-//! those of its book.
+//! Leptos is monomorphized for every signal type, closure and view shape, and users download every copy.
+//! The generic functions here only box their arguments and forward them, so Leptos sees a single value
+//! type and a single view type. Leptos still does the tracking, ownership, scheduling and reconciliation,
+//! and the names and markup follow the Leptos book.
 
 mod browser;
-mod flow;
+mod control_flow;
 mod signal;
 mod tag;
 mod view;
@@ -19,13 +19,13 @@ pub use leptos::prelude::{
 };
 
 pub use self::browser::*;
-pub use self::flow::*;
+pub use self::control_flow::*;
 pub use self::signal::*;
 pub use self::tag::*;
 pub use self::view::*;
 
-/// Declares a handle on a struct of many signals. Closures then hold one word in place of a copy of each; for that
-/// the struct stays in memory until the page ends, though not what its signals hold.
+/// Declares a `Copy` handle to a struct of signals, so that closures capture one pointer instead of every
+/// signal. The struct is leaked, but the signals' values are still freed with their owner.
 macro_rules! handle {
     ($(#[$meta:meta])* $handle:ident of $signals:ident) => {
         $(#[$meta])*
@@ -33,7 +33,7 @@ macro_rules! handle {
         pub struct $handle(&'static $signals);
 
         impl $handle {
-            fn of(signals: $signals) -> $handle {
+            fn from_signals(signals: $signals) -> $handle {
                 $handle(Box::leak(Box::new(signals)))
             }
         }
@@ -48,12 +48,12 @@ macro_rules! handle {
 }
 pub(crate) use handle;
 
-/// A closure behind a pointer. `dyn Fn` would bring three functions for each, one for every way to call it.
-trait Call<A, R = ()> {
+/// A smaller `dyn Fn`, whose vtable has one call method instead of three (`Fn`, `FnMut` and `FnOnce`).
+trait DynFn<A, R = ()> {
     fn call(&self, argument: A) -> R;
 }
 
-impl<A, R, F: Fn(A) -> R> Call<A, R> for F {
+impl<A, R, F: Fn(A) -> R> DynFn<A, R> for F {
     fn call(&self, argument: A) -> R {
         self(argument)
     }

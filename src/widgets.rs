@@ -1,23 +1,23 @@
-//! Small parts that every pane uses.
+//! Reusable UI components and helpers.
 
-mod colours;
+mod colors;
+pub mod event_chain;
 mod file;
 mod focus;
+pub mod format;
 mod icons;
 mod lazy;
 mod menu;
 mod notice;
-pub mod steps;
 mod tabs;
 mod theme;
-pub mod words;
 
-pub use colours::{epoch_word, hue_word};
+pub use colors::{epoch_attr, hue_attr};
 pub use file::FileButton;
-pub use focus::{focus_first, focus_is_lost, focus_on, focused_number, hand_focus_on, keep_focus_by};
+pub use focus::{focus_first, focus_on, focused_index, hand_off_focus, is_focus_lost, preserve_focus};
 pub use icons::Icon;
-pub use lazy::{LazyPane, PaneFuture, lazy, lazy_from, soon, spawn_at_once, when_fetched};
+pub use lazy::{LazyPane, PaneFuture, deferred, lazy, lazy_from, spawn_eager, when_fetched};
 pub use menu::MenuBox;
 pub use notice::{LiveRegion, Notices};
 pub use tabs::{Tabs, id as tab_id};
-pub use theme::{ThemeButton, Themes, apply as apply_theme, use_themes};
+pub use theme::{ThemeButton, ThemeState, apply as apply_theme, use_theme};

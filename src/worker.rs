@@ -1,21 +1,23 @@
-//! Work beside the page: a worker that runs this same program, and the page's handle on it. It searches, performs
-//! experiments, and reads the lessons that are no part of the course.
+//! Background work: searches, experiments, and compiling custom lessons.
 //!
-//! The program notices that it has no window ([`is_worker`]) and serves what is asked of it ([`serve`]).
-//! The page asks with [`ask`], [`measure`] or [`read`]; dropping what that returns cancels it. Where no worker can be had (a sandboxed
-//! frame without an origin of its own), the page does it itself, in portions that leave it its frames.
+//! A web worker runs the same WebAssembly module as the page. On startup, the module detects that it is in a
+//! worker ([`is_worker`]) and handles requests ([`serve`]). The page starts a task with [`start_search`],
+//! [`start_experiment`] or [`compile_lesson`], and cancels it by dropping the returned handle.
+//!
+//! If workers are unavailable, as in a sandboxed frame with an opaque origin, the task runs on the main
+//! thread in short time slices.
 
 mod client;
+mod experiment;
 mod job;
 mod lessons;
 mod message;
+mod search;
 mod server;
-mod trials;
-mod work;
 
-pub use client::{WorkerTask, ask, measure, read};
+pub use client::{WorkerTask, compile_lesson, start_experiment, start_search};
 pub use message::{
-    Answer, ExperimentProgress, Fault, Finding, LessonReading, LessonText, Question, SearchEnd,
-    SearchProgress, SearchStats, Trials,
+    ExperimentProgress, ExperimentRequest, Finding, LessonDiagnostic, LessonRequest, LessonResponse,
+    SearchEnd, SearchProgress, SearchReport, SearchRequest, SearchStats,
 };
 pub use server::{is_worker, serve};

@@ -16,7 +16,8 @@ async function bootstrap(init, failure, { slugs, title, wasmPath }) {
     const path = sitePath(request.url ?? request);
     return path in files ? unpack(path) : new Response('', { status: 404 });
   };
-  // Learners who share a browser also share its localStorage, so in an LMS the SCORM session stores the progress.
+  // Learners who share a browser also share its localStorage, so in an LMS the SCORM session stores the
+  // progress.
   let scormStorage;
   try {
     scormStorage = parent.faultlineScormStorage;
@@ -70,7 +71,7 @@ async function bootstrap(init, failure, { slugs, title, wasmPath }) {
       // There is no progress yet, or storage is blocked.
     }
     // Use the styles of a text-only page.
-    document.documentElement.dataset.page = 'words';
+    document.documentElement.dataset.page = 'glossary';
     const [heading, list] = [document.createElement('h1'), document.createElement('ol')];
     heading.textContent = title;
     for (const line of document.getElementById('course').textContent.split('\n')) {

@@ -28,7 +28,10 @@ async function buildScormPackage(version, stem, slugs, title) {
 
 const escapeXml = (text) => text.replace(/[&<>"]/g, (char) => `&#${char.charCodeAt(0)};`);
 
-/** Returns `imsmanifest.xml`. See the Content Aggregation Model, §2.3 in SCORM 1.2 and §3.4 in SCORM 2004 4th Edition. */
+/**
+ * Returns `imsmanifest.xml`. See the Content Aggregation Model, §2.3 in SCORM 1.2 and §3.4 in SCORM 2004 4th
+ * Edition.
+ */
 function buildManifest(version, id, title) {
   const is12 = version === '1.2';
   const namespaces = is12

@@ -1,7 +1,7 @@
 // Builds a standalone HTML file with the app and its lessons inlined, from the files that the site serves.
 //
-// The build concatenates the files in this directory into one module, which a page loads when the user downloads
-// a handout. It also prepends `SITE`, the list of the app's files (see xtask/src/pages/handout.rs).
+// The build concatenates the files in this directory into one module, which a page loads when the user
+// downloads a handout. It also prepends `SITE`, the list of the app's files (see xtask/src/pages/handout.rs).
 
 /** A handout may run its own inline code but can't make network requests. */
 const CONTENT_SECURITY_POLICY = [
@@ -13,7 +13,9 @@ const CONTENT_SECURITY_POLICY = [
   "form-action 'none'",
 ].join('; ');
 
-/** Returns the HTML for the lessons in `slugs`. With several lessons, `title` is the heading of their index. */
+/**
+ * Returns the HTML for the lessons in `slugs`. With several lessons, `title` is the heading of their index.
+ */
 async function buildHtml(slugs, title) {
   const page = new DOMParser().parseFromString(await fetchText(`lesson/${slugs[0]}/`), 'text/html');
   const { head, body } = page;
@@ -44,10 +46,23 @@ async function buildHtml(slugs, title) {
   for (const path of [...lessonPaths, ...(await requiredChunks(lessonPaths))]) {
     files[path] = toBase64(await compress('gzip', await (await fetchFile(path)).arrayBuffer()));
   }
+  // A handout keeps the language of the page that exported it.
+  const { lang } = document.documentElement;
+  if (lang !== 'en') {
+    page.documentElement.lang = lang;
+    const catalogPath = `locales/${lang}.mo`;
+    files[catalogPath] = toBase64(await compress('gzip', await (await fetchFile(catalogPath)).arrayBuffer()));
+    for (const path of slugs.map((slug) => `lesson/${slug}/lesson.${lang}.json`)) {
+      // Not every lesson is translated.
+      const json = await fetchText(path).catch(() => '');
+      if (json) files[path] = toBase64(await compress('gzip', json));
+    }
+  }
   if (worksheetScript) {
     head.append(create('script', { id: 'worksheet' }, await fetchText(worksheetScript)));
     for (const path of slugs.map((slug) => `lesson/${slug}/worksheet.html`)) {
-      // Worksheets aren't cached for offline use. Without one, the handout can only print once the app has started.
+      // Worksheets aren't cached for offline use. Without one, the handout can only print once the app has
+      // started.
       const html = await fetchText(path).catch(() => '');
       // The handout already has the stylesheet.
       files[path] = toBase64(await compress('gzip', html.replace(/<style[^]*<\/style>/, '')));
@@ -62,7 +77,10 @@ import * as failure from "${SITE.scripts.find((name) => name.startsWith('failure
   return `<!doctype html>\n${page.documentElement.outerHTML}\n`;
 }
 
-/** Returns an import map of the app's scripts as data URLs. Those can't use relative imports, so they get bare names. */
+/**
+ * Returns an import map of the app's scripts as data URLs. Those can't use relative imports, so they get bare
+ * names.
+ */
 async function inlineModules() {
   const imports = {};
   for (const name of SITE.scripts) {
@@ -82,7 +100,10 @@ async function requiredChunks(lessonPaths) {
   return SITE.programs.filter((name) => !unused.includes(name.replace(/-[0-9a-f]+\.wasm$/, '')));
 }
 
-/** Removes all other lessons, and any chapters left empty, from the course map so that nothing links to them. */
+/**
+ * Removes all other lessons, and any chapters left empty, from the course outline so that nothing links to
+ * them.
+ */
 function filterCourseMap(map, slugs) {
   const isChapter = (line) => /^\d+ /.test(line);
   const lines = map.split('\n').filter((line) => isChapter(line) || slugs.includes(line.split(' ')[1]));

@@ -1,5 +1,5 @@
-// The adapter between a learning management system (LMS) and the lessons. Its source text is copied into the SCORM
-// package's launch page, so it can't refer to anything else in this directory.
+// The adapter between a learning management system (LMS) and the lessons. Its source text is copied into the
+// SCORM package's launch page, so it can't refer to anything else in this directory.
 
 /**
  * Opens a SCORM session, shows the lessons in a frame, and reports progress until the page is unloaded.
@@ -63,7 +63,8 @@ async function runScormSession(version, slugs) {
     if (source === frame.contentWindow && data?.name === 'ready') onProgress();
   });
   document.addEventListener('visibilitychange', () => document.visibilityState === 'hidden' && commit());
-  // There is deliberately no beforeunload handler: the user can cancel it, and Chrome blocks synchronous requests in it.
+  // There is deliberately no beforeunload handler: the user can cancel it, and Chrome blocks synchronous
+  // requests in it.
   addEventListener('pagehide', ({ persisted }) => {
     commit();
     // A page in the back/forward cache can be restored, and an LMS rejects all calls after Finish.
@@ -92,7 +93,9 @@ async function runScormSession(version, slugs) {
     commitTimer ??= setTimeout(commit, Math.max(0, lastCommitTime + COMMIT_INTERVAL_MS - Date.now()));
   }
 
-  /** Merges the lessons' progress into `results`. Returns whether the result of a completed lesson changed. */
+  /**
+   * Merges the lessons' progress into `results`. Returns whether the result of a completed lesson changed.
+   */
   function updateResults() {
     const lessons = JSON.parse(items[PROGRESS_KEY] ?? '{}').lessons ?? {};
     let current;
@@ -120,7 +123,8 @@ async function runScormSession(version, slugs) {
     lastCommitTime = Date.now();
     updateResults();
     takeSnapshot();
-    // The LMS may have closed the session on its own, for example while the page was in the back/forward cache.
+    // The LMS may have closed the session on its own, for example while the page was in the back/forward
+    // cache.
     if (report() || (call('Initialize', '') !== 'false' && report())) return warning.remove();
     showWarning('Your latest progress hasn’t been saved. If this message stays, reopen the activity from your course.');
     scheduleCommit();

@@ -1,28 +1,28 @@
-//! What each call does.
+//! Dispatches API calls and implements the simpler ones.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_model::{SortedMap, Time};
 use faultline_sim::{Run, Scenario, TreeJson};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use super::{Answer, Page, act, export, get, json, measure, number, search};
-use crate::address::Theme;
+use super::{ApiResult, Page, act, as_u32, export, get_property, measure, search, to_js};
 use crate::lesson;
-use crate::session::{Session, Trouble};
+use crate::page_url::Theme;
+use crate::session::{Session, SessionError};
 use crate::ui::*;
 
-/// A script that steps through more than this at once would stop the page.
+/// The limit for one `step` call, which blocks the page while it runs.
 const MAX_STEPS: u32 = 1_000_000;
 
-/// A call that answers at once.
-pub fn now(page: Page, name: &str, argument: &JsValue) -> Answer {
-    untrack(|| answer(page, name, argument))
+/// Handles a synchronous call.
+pub fn call_sync(page: Page, name: &str, argument: &JsValue) -> ApiResult {
+    untrack(|| dispatch_sync(page, name, argument))
 }
 
-fn answer(Page { session, themes, .. }: Page, name: &str, argument: &JsValue) -> Answer {
+fn dispatch_sync(Page { session, theme_state, .. }: Page, name: &str, argument: &JsValue) -> ApiResult {
     match name {
-        "view" => json(&*session.whole_view()),
+        "view" => to_js(&*session.full_view()),
         "detail" => detail(session, argument),
         "step" => step(session, argument),
         "seek" => seek(session, argument),
@@ -36,34 +36,33 @@ fn answer(Page { session, themes, .. }: Page, name: &str, argument: &JsValue) ->
         }
         "fork" => {
             session.fork();
-            json(&session.branches())
+            to_js(&session.branches())
         }
-        "branches" => json(&session.branches()),
+        "branches" => to_js(&session.branches()),
         "switchTo" => {
             let count = session.branches().len();
-            let branch = number(argument).map(|branch| branch as usize).filter(|branch| *branch < count);
-            let branch = branch.ok_or_else(|| {
-                format!("switchTo takes the index of a branch, from 0 to {}", count.max(1) - 1)
-            })?;
+            let branch = as_u32(argument).map(|branch| branch as usize).filter(|branch| *branch < count);
+            let branch = branch
+                .ok_or_else(|| format!("switchTo expects a branch index from 0 to {}", count.max(1) - 1))?;
             session.switch(branch);
-            json(&session.branches())
+            to_js(&session.branches())
         }
         "digest" => Ok(session.digest().map(|digest| format!("{digest:016x}")).into()),
-        "history" => json(&session.history()),
-        "lesson" => json(&session.lesson.get()),
+        "history" => to_js(&session.history()),
+        "lesson" => to_js(&session.lesson.get()),
         "events" => events(session, argument),
-        "run" => json(&session.run()),
+        "run" => to_js(&session.run()),
         "theme" => {
-            let theme = argument.as_string().and_then(|word| Theme::named(&word));
-            themes.0.set(theme.ok_or("theme takes \"light\", \"dark\" or \"auto\"")?);
+            let theme = argument.as_string().and_then(|name| Theme::from_name(&name));
+            theme_state.0.set(theme.ok_or("theme expects \"light\", \"dark\" or \"auto\"")?);
             Ok(JsValue::UNDEFINED)
         }
-        _ => Err(format!("there is no call `{name}`")),
+        _ => Err(format!("unknown method `{name}`")),
     }
 }
 
-/// A call that answers later.
-pub async fn later(session: Session, name: &str, argument: JsValue) -> Answer {
+/// Handles an asynchronous call.
+pub async fn call_async(session: Session, name: &str, argument: JsValue) -> ApiResult {
     match name {
         "load" => load(session, &argument).await,
         "act" => untrack(|| act::act(session, &argument)),
@@ -72,46 +71,47 @@ pub async fn later(session: Session, name: &str, argument: JsValue) -> Answer {
         "selfTest" => measure::self_test(&argument).await,
         "protocols" => protocols().await,
         "search" => search::search(session, &argument).await,
-        _ => Err(format!("there is no call `{name}`")),
+        _ => Err(format!("unknown method `{name}`")),
     }
 }
 
-fn detail(session: Session, argument: &JsValue) -> Answer {
-    let name = argument.as_string().ok_or("detail takes a node's id, such as \"S2\"")?;
+fn detail(session: Session, argument: &JsValue) -> ApiResult {
+    let name = argument.as_string().ok_or("detail expects a node ID such as \"S2\"")?;
     let cast = session.cast();
-    let node = cast.find(&name).ok_or_else(|| act::no_node(&name, &cast))?;
+    let node = cast.find(&name).ok_or_else(|| act::unknown_node_error(&name, &cast))?;
     match session.detail(node) {
-        Some(tree) => json(&TreeJson(&tree, &cast)),
+        Some(tree) => to_js(&TreeJson(&tree, &cast)),
         None => Ok(JsValue::NULL),
     }
 }
 
-fn step(session: Session, argument: &JsValue) -> Answer {
-    let count = if argument.is_undefined() { Some(1) } else { number(argument) };
+fn step(session: Session, argument: &JsValue) -> ApiResult {
+    let count = if argument.is_undefined() { Some(1) } else { as_u32(argument) };
     let count = count.filter(|count| *count <= MAX_STEPS);
-    let count = count.ok_or_else(|| format!("step takes a number of events, at most {MAX_STEPS}"))?;
+    let count = count.ok_or_else(|| format!("step expects an event count of at most {MAX_STEPS}"))?;
     session.pause();
-    session.steps(count);
-    json(&*session.whole_view())
+    session.step_by(count);
+    to_js(&*session.full_view())
 }
 
-fn seek(session: Session, argument: &JsValue) -> Answer {
+fn seek(session: Session, argument: &JsValue) -> ApiResult {
     session.pause();
-    let place = |name| get(argument, name).and_then(|value| value.as_f64()).filter(|value| *value >= 0.0);
-    if let Some(event) = place("event") {
+    let position =
+        |name| get_property(argument, name).and_then(|value| value.as_f64()).filter(|value| *value >= 0.0);
+    if let Some(event) = position("event") {
         session.seek(event as u32);
-    } else if let Some(time) = place("time") {
+    } else if let Some(time) = position("time") {
         session.seek_time(Time(time as u64));
-    } else if get(argument, "end").is_some_and(|end| end.is_truthy()) {
-        session.to_end();
+    } else if get_property(argument, "end").is_some_and(|end| end.is_truthy()) {
+        session.seek_to_end();
     } else {
-        return Err("seek takes {event: 128}, {time: 1871000} (microseconds) or {end: true}".to_owned());
+        return Err("seek expects {event: 128}, {time: 1871000} (microseconds) or {end: true}".to_owned());
     }
-    json(&*session.whole_view())
+    to_js(&*session.full_view())
 }
 
 #[derive(Serialize)]
-struct EventLine {
+struct NarratedEvent {
     event: u32,
     at: Time,
     text: String,
@@ -119,23 +119,29 @@ struct EventLine {
     rule: String,
 }
 
-/// The sentences of the events up to the cursor, or of those asked for: `{from, to}`.
-fn events(session: Session, argument: &JsValue) -> Answer {
-    let bound = |name| get(argument, name).as_ref().and_then(number);
+/// Returns the narration of the events in `{from, to}`, which defaults to all events up to the cursor.
+fn events(session: Session, argument: &JsValue) -> ApiResult {
+    let bound = |name| get_property(argument, name).as_ref().and_then(as_u32);
     let (from, to) = (bound("from").unwrap_or(1).max(1), bound("to").unwrap_or_else(|| session.cursor()));
     let records = session.events(from, to);
-    let lines: Vec<EventLine> = records
+    let narrated: Vec<NarratedEvent> = records
         .iter()
         .zip(from..)
         .filter_map(|(record, event)| {
-            let told = session.narrate(event)?;
-            Some(EventLine { event, at: record.at, text: told.text, source: told.source, rule: told.rule })
+            let narration = session.narrate(event)?;
+            Some(NarratedEvent {
+                event,
+                at: record.at,
+                text: narration.text,
+                source: narration.source,
+                rule: narration.rule,
+            })
         })
         .collect();
-    json(&lines)
+    to_js(&narrated)
 }
 
-/// `{protocol, nodes, params, seed}`; params as an object of knobs.
+/// The `{protocol, nodes, params, seed}` argument of `load`. `params` maps knob names to values.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields)]
 struct ScenarioObject {
@@ -148,52 +154,53 @@ struct ScenarioObject {
     seed: u64,
 }
 
-async fn load(session: Session, argument: &JsValue) -> Answer {
-    let said = |Trouble(why)| why;
-    if let Some(slug) = get(argument, "lesson").and_then(|slug| slug.as_string()) {
+async fn load(session: Session, argument: &JsValue) -> ApiResult {
+    let to_message = |SessionError(message)| message;
+    if let Some(slug) = get_property(argument, "lesson").and_then(|slug| slug.as_string()) {
         let lesson = lesson::fetch(&slug).await?;
-        session.load(lesson.scenario(&lesson.settings_at(0))).map_err(said)?;
-    } else if let Some(run) = get(argument, "run") {
-        let run = read_run(&run)?;
-        fetch(&run.scenario.protocol).await?;
-        session.restore(&run).map_err(said)?;
+        session.load(lesson.scenario(&lesson.settings_at(0))).map_err(to_message)?;
+    } else if let Some(run) = get_property(argument, "run") {
+        let run = parse_run(&run)?;
+        fetch_protocol(&run.scenario.protocol).await?;
+        session.restore(&run).map_err(to_message)?;
     } else {
-        let wanted: ScenarioObject = serde_wasm_bindgen::from_value(argument.clone()).map_err(|error| {
-            format!("load takes {{lesson}}, {{run}} or {{protocol, nodes, params, seed}}: {error}")
+        let options: ScenarioObject = serde_wasm_bindgen::from_value(argument.clone()).map_err(|error| {
+            format!("load expects {{lesson}}, {{run}} or {{protocol, nodes, params, seed}}: {error}")
         })?;
-        let ScenarioObject { protocol, nodes, params, seed } = wanted;
-        let scenario = Scenario { protocol, lesson: None, nodes, seed, set: params.into_iter().collect() };
-        fetch(&scenario.protocol).await?;
-        session.load(scenario).map_err(said)?;
+        let ScenarioObject { protocol, nodes, params, seed } = options;
+        let scenario =
+            Scenario { protocol, lesson: None, nodes, seed, overrides: params.into_iter().collect() };
+        fetch_protocol(&scenario.protocol).await?;
+        session.load(scenario).map_err(to_message)?;
     }
-    untrack(|| json(&*session.whole_view()))
+    untrack(|| to_js(&*session.full_view()))
 }
 
-async fn fetch(protocol: &str) -> Result<(), String> {
-    catalogue::fetch(protocol).await.map_err(|error| error.to_string())
+async fn fetch_protocol(protocol: &str) -> Result<(), String> {
+    catalog::fetch(protocol).await.map_err(|error| error.to_string())
 }
 
-/// All of them, each with its knobs, rules and properties.
-async fn protocols() -> Answer {
+/// Describes every protocol, including its knobs, rules and properties.
+async fn protocols() -> ApiResult {
     let mut infos = vec![];
-    for entry in catalogue::protocols() {
-        fetch(entry.slug).await?;
-        infos.push(catalogue::describe(entry.slug).map_err(|error| error.to_string())?);
+    for entry in catalog::protocols() {
+        fetch_protocol(entry.slug).await?;
+        infos.push(catalog::describe(entry.slug).map_err(|error| error.to_string())?);
     }
-    json(&infos)
+    to_js(&infos)
 }
 
-/// A run as an object, or as text: a link, or JSON with or without a file around it.
-fn read_run(value: &JsValue) -> Result<Run, String> {
+/// Parses a run from an object, a share link, or JSON text that holds a run or a run file.
+fn parse_run(value: &JsValue) -> Result<Run, String> {
     if let Some(text) = value.as_string() {
         if text.trim_start().starts_with('{') {
-            return crate::exchange::run_of_json(&text);
+            return crate::exchange::run_from_json(&text);
         }
         let text = text.rsplit_once("#s=").map_or(text.as_str(), |(_, run)| run);
         return faultline_sim::link::decode(text).map_err(|error| error.to_string());
     }
     let run: Run =
-        serde_wasm_bindgen::from_value(value.clone()).map_err(|error| format!("this is no run: {error}"))?;
-    run.check().map_err(|error| error.to_string())?;
+        serde_wasm_bindgen::from_value(value.clone()).map_err(|error| format!("invalid run: {error}"))?;
+    run.validate().map_err(|error| error.to_string())?;
     Ok(run)
 }

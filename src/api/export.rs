@@ -1,21 +1,23 @@
-//! `export`: the picture or the run, as text.
+//! The `export` call, which serializes the run or an image of it.
 
 use wasm_bindgen::JsValue;
 
-use super::{Answer, json};
-use crate::exchange::{Kind, text_of};
+use super::{ApiResult, to_js};
+use crate::exchange::{ExportFormat, export_text};
 use crate::session::Session;
 use crate::ui::*;
 
-/// `"json"` is the run as an object; all else is text, see [`Kind`]. A PNG is a `data:` address.
-pub async fn export(session: Session, argument: &JsValue) -> Answer {
-    let word = argument.as_string().unwrap_or_default();
-    if word == "json" {
-        return untrack(|| json(&session.run()));
+/// Returns the run as an object for `"json"`, and a string for every [`ExportFormat`]. A PNG is returned as
+/// a `data:` URL.
+pub async fn export(session: Session, argument: &JsValue) -> ApiResult {
+    let name = argument.as_string().unwrap_or_default();
+    if name == "json" {
+        return untrack(|| to_js(&session.run()));
     }
-    let kind = Kind::parse(&word).ok_or_else(|| {
-        let all: Vec<String> = Kind::ALL.iter().map(|kind| format!("\"{}\"", kind.word())).collect();
-        format!("export takes \"json\", {}", all.join(", "))
+    let format = ExportFormat::parse(&name).ok_or_else(|| {
+        let names: Vec<String> =
+            ExportFormat::ALL.iter().map(|format| format!("\"{}\"", format.name())).collect();
+        format!("export expects one of \"json\", {}", names.join(", "))
     })?;
-    text_of(session, kind, &|_, _| true).await.map(Into::into)
+    export_text(session, format, &|_, _| true).await.map(Into::into)
 }

@@ -1,21 +1,21 @@
-//! `measure`: how fast the engine is on this machine, without drawing; `selfTest`: whether it runs as elsewhere.
+//! The `measure` call, a headless benchmark, and `selfTest`, a cross-platform determinism check.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_model::SortedMap;
-use faultline_sim::{Action, AnyWorld, Scenario, Timeline, What};
+use faultline_sim::{Action, AnyWorld, EventKind, Scenario, Timeline};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-use super::{Answer, json};
+use super::{ApiResult, to_js};
 use crate::ui::*;
 
-/// `{protocol, deliveries, history}`, and `nodes`, `params` and `seed` as for `load`.
+/// The argument of `measure`. `nodes`, `params` and `seed` mean the same as in `load`.
 #[derive(Deserialize)]
 #[serde(deny_unknown_fields, default)]
 struct MeasureOptions {
     protocol: String,
     deliveries: u32,
-    /// Whether time travel keeps its record meanwhile.
+    /// Whether to record history for time travel.
     history: bool,
     nodes: u16,
     params: SortedMap<String, String>,
@@ -38,78 +38,78 @@ impl Default for MeasureOptions {
 #[derive(Serialize)]
 #[serde(rename_all = "camelCase")]
 struct Measurement {
-    /// How long it took, milliseconds.
+    /// The elapsed wall-clock time.
     milliseconds: f64,
-    /// How many messages were delivered.
+    /// The number of messages delivered.
     deliveries: u32,
-    /// How many events there were in all.
+    /// The total number of events.
     events: u32,
 }
 
-const MAX: u32 = 20_000_000;
+const MAX_DELIVERIES: u32 = 20_000_000;
 
-/// Runs that many deliveries and says how long it took.
-pub async fn measure(argument: &JsValue) -> Answer {
-    let wanted: MeasureOptions = match argument.is_undefined() {
+/// Times the requested number of deliveries.
+pub async fn measure(argument: &JsValue) -> ApiResult {
+    let options: MeasureOptions = match argument.is_undefined() {
         true => MeasureOptions::default(),
         false => serde_wasm_bindgen::from_value(argument.clone())
-            .map_err(|error| format!("measure takes {{protocol, deliveries, history}}: {error}"))?,
+            .map_err(|error| format!("measure expects {{protocol, deliveries, history}}: {error}"))?,
     };
-    let most = if wanted.history { faultline_sim::MAX_EVENTS / 2 } else { MAX };
-    if wanted.deliveries == 0 || wanted.deliveries > most {
-        return Err(format!("deliveries lie between 1 and {most}"));
+    let limit = if options.history { faultline_sim::MAX_EVENTS / 2 } else { MAX_DELIVERIES };
+    if options.deliveries == 0 || options.deliveries > limit {
+        return Err(format!("deliveries must be between 1 and {limit}"));
     }
     let scenario = Scenario {
-        protocol: wanted.protocol.clone(),
-        nodes: wanted.nodes,
-        seed: wanted.seed,
-        set: wanted.params.into_iter().collect(),
+        protocol: options.protocol.clone(),
+        nodes: options.nodes,
+        seed: options.seed,
+        overrides: options.params.into_iter().collect(),
         ..Scenario::default()
     };
-    catalogue::fetch(&scenario.protocol).await.map_err(|error| error.to_string())?;
-    let mut world = catalogue::build(&scenario).map_err(|error| error.to_string())?;
-    let clock = window().performance().ok_or("this browser has no clock to measure with")?;
+    catalog::fetch(&scenario.protocol).await.map_err(|error| error.to_string())?;
+    let mut world = catalog::build(&scenario).map_err(|error| error.to_string())?;
+    let clock = window().performance().ok_or("this browser doesn't support the Performance API")?;
     let start = clock.now();
-    let (deliveries, events) = if wanted.history {
+    let (deliveries, events) = if options.history {
         let mut timeline = Timeline::new(scenario, world);
         let mut delivered = 0;
-        while delivered < wanted.deliveries {
+        while delivered < options.deliveries {
             let Some(event) = timeline.step() else { break };
-            delivered += u32::from(event.what == What::Delivered);
+            delivered += u32::from(event.kind == EventKind::Delivered);
         }
         (delivered, timeline.len())
     } else {
-        let delivered = deliver(world.as_mut(), wanted.deliveries);
-        (delivered, world.events())
+        let delivered = deliver(world.as_mut(), options.deliveries);
+        (delivered, world.event_count())
     };
-    json(&Measurement { milliseconds: clock.now() - start, deliveries, events })
+    to_js(&Measurement { milliseconds: clock.now() - start, deliveries, events })
 }
 
-/// The digest of a protocol, by its slug, as it is pinned beside the protocol's scripts.
-pub async fn self_test(argument: &JsValue) -> Answer {
-    let slug = argument.as_string().ok_or("selfTest takes the slug of a protocol")?;
-    catalogue::fetch(&slug).await.map_err(|error| error.to_string())?;
-    json(&catalogue::digest::of_all_seeds(&slug).map_err(|error| error.to_string())?)
+/// Computes a protocol's digest, for comparison with the one pinned next to its golden scripts.
+pub async fn self_test(argument: &JsValue) -> ApiResult {
+    let slug = argument.as_string().ok_or("selfTest expects a protocol slug")?;
+    catalog::fetch(&slug).await.map_err(|error| error.to_string())?;
+    to_js(&catalog::digest::combined_digest(&slug).map_err(|error| error.to_string())?)
 }
 
-/// Steps until that many messages have been delivered. A system that rests is asked for something.
-fn deliver(world: &mut dyn AnyWorld, most: u32) -> u32 {
+/// Steps until `limit` messages have been delivered, invoking a client operation whenever the system is idle.
+fn deliver(world: &mut dyn AnyWorld, limit: u32) -> u32 {
     let (mut delivered, mut turn) = (0, 0);
-    while delivered < most {
+    while delivered < limit {
         match world.step() {
-            Some(event) => delivered += u32::from(event.what == What::Delivered),
-            None if !ask(world, turn) => break,
+            Some(event) => delivered += u32::from(event.kind == EventKind::Delivered),
+            None if !invoke_next(world, turn) => break,
             None => turn += 1,
         }
     }
     delivered
 }
 
-/// Hands a client its next operation; false when nobody takes any.
-fn ask(world: &mut dyn AnyWorld, turn: usize) -> bool {
+/// Invokes a client's next operation. Returns `false` if there is no client or it refuses.
+fn invoke_next(world: &mut dyn AnyWorld, turn: usize) -> bool {
     let view = world.view();
-    let asked = view.nodes.iter().find(|node| !node.operations.is_empty());
-    asked.is_some_and(|node| {
+    let client = view.nodes.iter().find(|node| !node.operations.is_empty());
+    client.is_some_and(|node| {
         let operation = node.operations[turn % node.operations.len()].clone();
         world.apply(&Action::Invoke(node.node, operation)).is_ok()
     })

@@ -1,109 +1,115 @@
-//! The same calls by `postMessage`, for pages that embed this one.
+//! The `postMessage` transport for the API, used by pages that embed this one.
 //!
-//! A request is `{faultline: "call", id, name, argument}`; its answer goes to where it came from as
-//! `{faultline: "answer", id, value}` or `{faultline: "answer", id, error}`. What happens is told to
-//! the embedding page as `{faultline: "event", name, value}`. Heights are told in the forms that
-//! Embedly, Canvas and H5P's resizer understand, too.
+//! A request is `{faultline: "call", id, name, argument}`. The response goes back to the sender as
+//! `{faultline: "answer", id, value}` or `{faultline: "answer", id, error}`. Events are posted to the host
+//! page as `{faultline: "event", name, value}`. Height changes are also posted in the formats that Embedly,
+//! Canvas and the H5P resizer use.
 
 use std::cell::Cell;
 
 use leptos::ev::message;
 use wasm_bindgen::{JsCast, JsValue};
 
-use super::{CALLS, Kind, Page, calls, get, object};
+use super::{CALLS, CallKind, Page, calls, get_property, object};
 use crate::ui::*;
 
 thread_local! {
-    /// Whether the page around us has H5P's resizer: it has greeted us. Both sides greet, and we answer once only,
-    /// for the resizer answers whatever greets it.
-    static RESIZER: Cell<bool> = const { Cell::new(false) };
+    /// Whether the host page's H5P resizer has contacted us. The resizer replies to every `hello`, so we
+    /// reply only once to avoid an endless exchange.
+    static HAS_H5P_RESIZER: Cell<bool> = const { Cell::new(false) };
 }
 
-/// Answers what other windows ask, and have asked `before`. They can do to this run what its reader can, and no more.
-pub fn listen(page: Page, before: Vec<web_sys::MessageEvent>) {
-    let hear = move |event: web_sys::MessageEvent| {
+/// Handles the messages in `backlog`, then listens for more.
+///
+/// The sender's origin isn't checked, because the API can do no more than the user can.
+pub fn listen(page: Page, backlog: Vec<web_sys::MessageEvent>) {
+    let on_message = move |event: web_sys::MessageEvent| {
         let data = event.data();
-        let text = |name| get(&data, name).and_then(|value| value.as_string());
-        if text("context").as_deref() == Some("h5p") {
-            return answer_resizer(page, &event, &text("action").unwrap_or_default());
+        let string_field = |name| get_property(&data, name).and_then(|value| value.as_string());
+        if string_field("context").as_deref() == Some("h5p") {
+            return handle_resizer_message(page, &event, &string_field("action").unwrap_or_default());
         }
-        if text("faultline").as_deref() != Some("call") {
+        if string_field("faultline").as_deref() != Some("call") {
             return;
         }
-        let (name, id) = (text("name").unwrap_or_default(), get(&data, "id").unwrap_or_default());
-        let argument = get(&data, "argument").unwrap_or_default();
+        let (name, id) =
+            (string_field("name").unwrap_or_default(), get_property(&data, "id").unwrap_or_default());
+        let argument = get_property(&data, "argument").unwrap_or_default();
         leptos::task::spawn_local(async move {
-            let kind = CALLS.iter().find(|(known, _)| *known == name).map(|(_, kind)| *kind);
+            let kind = CALLS.iter().find(|(candidate, _)| *candidate == name).map(|(_, kind)| *kind);
             let outcome = match kind {
-                Some(Kind::Now) => calls::now(page, &name, &argument),
-                Some(Kind::Later) => calls::later(page.session, &name, argument).await,
-                None => Err(format!("there is no call `{name}`")),
+                Some(CallKind::Sync) => calls::call_sync(page, &name, &argument),
+                Some(CallKind::Async) => calls::call_async(page.session, &name, argument).await,
+                None => Err(format!("unknown method `{name}`")),
             };
             let (key, value) = match outcome {
                 Ok(value) => ("value", value),
-                Err(why) => ("error", why.into()),
+                Err(reason) => ("error", reason.into()),
             };
-            send(&event, &object(&[("faultline", "answer".into()), ("id", id), (key, value)]));
+            reply(&event, &object(&[("faultline", "answer".into()), ("id", id), (key, value)]));
         });
     };
-    before.into_iter().for_each(hear);
-    on_window(message, hear);
+    backlog.into_iter().for_each(on_message);
+    on_window(message, on_message);
     if page.height.is_some() {
-        tell_parent(&h5p("hello", &[]));
+        post_to_parent(&h5p_message("hello", &[]));
     }
 }
 
-/// A message in the language of H5P's resizer, as `h5p-resizer.js` reads it.
-fn h5p(action: &str, more: &[(&str, JsValue)]) -> JsValue {
-    object(&[&[("context", "h5p".into()), ("action", action.into())], more].concat())
+/// Builds a message in the format that `h5p-resizer.js` expects.
+fn h5p_message(action: &str, fields: &[(&str, JsValue)]) -> JsValue {
+    object(&[&[("context", "h5p".into()), ("action", action.into())], fields].concat())
 }
 
-/// What H5P's resizer is told of a height.
-fn h5p_height(height: &JsValue) -> JsValue {
-    h5p("resize", &[("scrollHeight", height.clone())])
+fn h5p_resize_message(height: &JsValue) -> JsValue {
+    h5p_message("resize", &[("scrollHeight", height.clone())])
 }
 
-/// A page with H5P's resizer greets, or says that its own width has changed.
-fn answer_resizer(page: Page, event: &web_sys::MessageEvent, action: &str) {
+/// Responds to the H5P resizer's handshake or to its notification that the host page was resized.
+fn handle_resizer_message(page: Page, event: &web_sys::MessageEvent, action: &str) {
     if !["ready", "hello", "resize"].contains(&action) {
         return;
     }
-    if !RESIZER.replace(true) {
-        send(event, &h5p("hello", &[]));
+    if !HAS_H5P_RESIZER.replace(true) {
+        reply(event, &h5p_message("hello", &[]));
     }
     if let Some(height) = page.height.map(|height| height.get_untracked()).filter(|height| *height > 0.0) {
-        send(event, &h5p_height(&height.into()));
+        reply(event, &h5p_resize_message(&height.into()));
     }
 }
 
-/// Answers the window that asked.
-fn send(event: &web_sys::MessageEvent, answer: &JsValue) {
+/// Posts `response` to the window that sent `event`.
+fn reply(event: &web_sys::MessageEvent, response: &JsValue) {
     let Some(source) = event.source() else { return };
-    // Another site's window is no instance of ours, and may be asked for nothing but this.
+    // A cross-origin window fails `instanceof` checks, so the cast must be unchecked.
     let source: web_sys::Window = source.unchecked_into();
     let origin = event.origin();
-    // A sandboxed page calls itself "null" and can only be reached by whoever listens.
+    // A sandboxed frame has the origin "null", which can only be targeted with "*".
     let origin = if origin.is_empty() || origin == "null" { "*" } else { &origin };
-    // A window that has gone away meanwhile needs no answer.
-    let _ = source.post_message(answer, origin);
+    // Ignore failures: the window may have closed.
+    let _ = source.post_message(response, origin);
 }
 
-/// Tells the embedding page of something. It holds nothing that the page could not read by asking.
-pub fn tell(name: &str, value: &JsValue) {
-    tell_parent(&object(&[("faultline", "event".into()), ("name", name.into()), ("value", value.clone())]));
+/// Posts an event to the host page. Events expose nothing that the host couldn't get through a call.
+pub fn emit(name: &str, value: &JsValue) {
+    post_to_parent(&object(&[
+        ("faultline", "event".into()),
+        ("name", name.into()),
+        ("value", value.clone()),
+    ]));
     if name == "resize" {
-        tell_parent(&object(&[("context", "iframe.resize".into()), ("height", value.clone())]));
-        tell_parent(&object(&[("subject", "lti.frameResize".into()), ("height", value.clone())]));
-        if RESIZER.get() {
-            tell_parent(&h5p_height(value));
+        post_to_parent(&object(&[("context", "iframe.resize".into()), ("height", value.clone())]));
+        post_to_parent(&object(&[("subject", "lti.frameResize".into()), ("height", value.clone())]));
+        if HAS_H5P_RESIZER.get() {
+            post_to_parent(&h5p_resize_message(value));
         }
     }
 }
 
-fn tell_parent(told: &JsValue) {
+fn post_to_parent(payload: &JsValue) {
     if let Ok(Some(parent)) = window().parent()
         && parent != window()
     {
-        let _ = parent.post_message(told, "*");
+        let _ = parent.post_message(payload, "*");
     }
 }

@@ -1,8 +1,8 @@
-//! What a learner achieves, as statements to a learning record store (xAPI 1.0.3).
+//! Reports a learner's results to a learning record store (LRS) as xAPI 1.0.3 statements.
 //!
-//! The page's address names the store, the learner and the attempt in Rustici's launch convention, which learning
-//! platforms write: <https://github.com/RusticiSoftware/launch/blob/master/lms_lrs.md#launch>. Nothing here stands in
-//! the learner's way: what cannot be sent is said in the console.
+//! The URL identifies the store, the learner and the attempt, following Rustici's launch convention:
+//! <https://github.com/RusticiSoftware/launch/blob/master/lms_lrs.md#launch>. Failures are logged to the
+//! console and never interrupt the learner.
 
 mod delivery;
 
@@ -10,22 +10,22 @@ use js_sys::{Array, JSON, Reflect};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
-use super::{get, json, object, put};
-use crate::address::parameter;
+use super::{get_property, object, set_property, to_js};
+use crate::page_url::query_parameter;
 use crate::session::{AnswerStatus, LessonStatus};
 use crate::ui::*;
 
-/// Where statements go, and what is the same in each of them.
-pub struct Records {
-    /// Where to post them.
-    store: String,
+/// A connection to a learning record store, with the fields that all statements share.
+pub struct RecordStore {
+    /// The URL of the store's statements resource.
+    url: String,
     auth: Option<String>,
-    /// The learner, as xAPI has an agent.
+    /// The learner, as an xAPI agent.
     actor: JsValue,
-    /// The id of the whole lesson.
+    /// The activity ID of the lesson.
     activity: String,
-    /// When the page began, milliseconds.
-    began: f64,
+    /// The time the page was opened, in milliseconds since the Unix epoch.
+    started_at_ms: f64,
 }
 
 #[derive(Serialize)]
@@ -40,11 +40,11 @@ struct Statement<'a> {
 #[derive(Serialize)]
 struct Verb {
     id: &'static str,
-    display: English<'static>,
+    display: LanguageMap<'static>,
 }
 
 #[derive(Serialize)]
-struct English<'a> {
+struct LanguageMap<'a> {
     en: &'a str,
 }
 
@@ -59,7 +59,7 @@ struct Activity<'a> {
 struct Definition<'a> {
     #[serde(rename = "type")]
     kind: &'static str,
-    name: English<'a>,
+    name: LanguageMap<'a>,
     #[serde(skip_serializing_if = "Option::is_none")]
     interaction_type: Option<&'static str>,
 }
@@ -91,82 +91,84 @@ struct Context {
     registration: Option<String>,
     platform: String,
     language: &'static str,
-    context_activities: Around,
+    context_activities: ContextActivities,
 }
 
-/// What an activity belongs to.
+/// The activities that a statement's activity belongs to.
 #[derive(Serialize)]
-struct Around {
+struct ContextActivities {
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    parent: Vec<Named>,
+    parent: Vec<ActivityRef>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
-    grouping: Vec<Named>,
+    grouping: Vec<ActivityRef>,
 }
 
 #[derive(Serialize)]
-struct Named {
+struct ActivityRef {
     id: String,
 }
 
-impl Records {
-    /// The store that the address names; `None` when it names none or does not say who learns.
-    pub fn of_this_page() -> Option<Records> {
-        let endpoint = parameter("endpoint")?;
+impl RecordStore {
+    /// Reads the launch parameters from the URL. Returns `None` without a valid endpoint and actor.
+    pub fn from_url() -> Option<RecordStore> {
+        let endpoint = query_parameter("endpoint")?;
         if !endpoint.starts_with("https://") && !endpoint.starts_with("http://") {
-            leptos::logging::warn!("No record is kept: {endpoint} is no address of a learning record store.");
+            leptos::logging::warn!("xAPI reporting is disabled: {endpoint} is not an HTTP(S) URL.");
             return None;
         }
-        let actor = parameter("actor").and_then(|text| JSON::parse(&text).ok()).filter(JsValue::is_object);
+        let actor =
+            query_parameter("actor").and_then(|text| JSON::parse(&text).ok()).filter(JsValue::is_object);
         let Some(actor) = actor else {
-            leptos::logging::warn!("No record is kept: the address names no learner as `actor`.");
+            leptos::logging::warn!("xAPI reporting is disabled: the URL has no valid `actor` parameter.");
             return None;
         };
         let location = window().location();
         let page = location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default();
-        // A scheme has a space behind it; platforms that leave it out mean the basic one.
-        let auth = parameter("auth").map(|it| if it.contains(' ') { it } else { format!("Basic {it}") });
-        Some(Records {
-            store: format!("{}/statements", endpoint.trim_end_matches('/')),
+        // Some platforms omit the authentication scheme, which then defaults to Basic.
+        let auth = query_parameter("auth")
+            .map(|auth| if auth.contains(' ') { auth } else { format!("Basic {auth}") });
+        Some(RecordStore {
+            url: format!("{}/statements", endpoint.trim_end_matches('/')),
             auth,
             actor: agent(&actor),
-            activity: parameter("activity_id").unwrap_or(page),
-            began: js_sys::Date::now(),
+            activity: query_parameter("activity_id").unwrap_or(page),
+            started_at_ms: js_sys::Date::now(),
         })
     }
 
-    /// A question has been answered.
-    pub fn answered(&self, lesson: &LessonStatus, answer: &AnswerStatus) {
+    /// Reports that a question was answered.
+    pub fn report_answer(&self, lesson: &LessonStatus, answer: &AnswerStatus) {
         let definition = Definition {
             kind: "http://adlnet.gov/expapi/activities/cmi.interaction",
-            name: English { en: &answer.question },
+            name: LanguageMap { en: &answer.question },
             interaction_type: Some("other"),
         };
         let result =
-            Outcome { success: Some(answer.right), response: Some(&answer.chosen), ..Outcome::default() };
-        self.state(Statement {
+            Outcome { success: Some(answer.correct), response: Some(&answer.chosen), ..Outcome::default() };
+        self.send(Statement {
             verb: verb("http://adlnet.gov/expapi/verbs/answered", "answered"),
             object: Activity { id: format!("{}#{}-{}", self.activity, lesson.slug, answer.step), definition },
             result,
-            context: context(vec![Named { id: self.activity.clone() }]),
+            context: context(vec![ActivityRef { id: self.activity.clone() }]),
             timestamp: now(),
         });
     }
 
-    /// The end of the lesson has been reached.
-    pub fn completed(&self, lesson: &LessonStatus) {
+    /// Reports that the lesson was completed.
+    pub fn report_completion(&self, lesson: &LessonStatus) {
         let definition = Definition {
             kind: "http://adlnet.gov/expapi/activities/lesson",
-            name: English { en: &lesson.title },
+            name: LanguageMap { en: &lesson.title },
             interaction_type: None,
         };
-        let seconds = (js_sys::Date::now() - self.began) / 1_000.0;
+        let seconds = (js_sys::Date::now() - self.started_at_ms) / 1_000.0;
         let result = Outcome {
             completion: Some(true),
             score: Some(Score { scaled: lesson.score }),
             duration: Some(format!("PT{seconds:.0}S")),
             ..Outcome::default()
         };
-        self.state(Statement {
+        self.send(Statement {
             verb: verb("http://adlnet.gov/expapi/verbs/completed", "completed"),
             object: Activity { id: self.activity.clone(), definition },
             result,
@@ -175,11 +177,11 @@ impl Records {
         });
     }
 
-    fn state(&self, statement: Statement) {
-        let Ok(statement) = json(&statement) else { return };
-        put(&statement, "actor", &self.actor);
+    fn send(&self, statement: Statement) {
+        let Ok(statement) = to_js(&statement) else { return };
+        set_property(&statement, "actor", &self.actor);
         if let Some(id) = delivery::statement_id() {
-            put(&statement, "id", &id);
+            set_property(&statement, "id", &id);
         }
         let body = JSON::stringify(&statement).map(JsValue::from).unwrap_or_default();
         let headers = object(&[
@@ -187,53 +189,54 @@ impl Records {
             ("X-Experience-API-Version", "1.0.3".into()),
         ]);
         if let Some(auth) = &self.auth {
-            put(&headers, "Authorization", &auth.into());
+            set_property(&headers, "Authorization", &auth.into());
         }
-        // The last statement goes out even if the page is left at once.
+        // `keepalive` lets the last statement go out even if the page closes right away.
         let request = object(&[
             ("method", "POST".into()),
             ("headers", headers),
             ("body", body),
             ("keepalive", true.into()),
         ]);
-        leptos::task::spawn_local(delivery::deliver(self.store.clone(), request));
+        leptos::task::spawn_local(delivery::deliver(self.url.clone(), request));
     }
 }
 
-fn verb(id: &'static str, word: &'static str) -> Verb {
-    Verb { id, display: English { en: word } }
+fn verb(id: &'static str, display: &'static str) -> Verb {
+    Verb { id, display: LanguageMap { en: display } }
 }
 
 fn now() -> String {
     js_sys::Date::new_0().to_iso_string().into()
 }
 
-fn context(parent: Vec<Named>) -> Context {
+fn context(parent: Vec<ActivityRef>) -> Context {
     Context {
-        registration: parameter("registration"),
-        platform: parameter("activity_platform").unwrap_or_else(|| "Faultline".to_owned()),
+        registration: query_parameter("registration"),
+        platform: query_parameter("activity_platform").unwrap_or_else(|| "Faultline".to_owned()),
         language: "en",
-        context_activities: Around {
+        context_activities: ContextActivities {
             parent,
-            grouping: parameter("grouping").map(|id| Named { id }).into_iter().collect(),
+            grouping: query_parameter("grouping").map(|id| ActivityRef { id }).into_iter().collect(),
         },
     }
 }
 
-/// The learner as xAPI 1.0 has it: older platforms put each property into a list, and name an account otherwise.
+/// Converts `actor` to an xAPI 1.0 agent. Older platforms wrap each property in an array and use different
+/// field names for accounts.
 fn agent(actor: &JsValue) -> JsValue {
     let first =
         |value: JsValue| if Array::is_array(&value) { Reflect::get_u32(&value, 0).ok() } else { Some(value) };
     let agent = object(&[("objectType", "Agent".into())]);
     for name in ["name", "mbox", "mbox_sha1sum", "openid", "account"] {
-        if let Some(value) = get(actor, name).and_then(first) {
-            put(&agent, name, &value);
+        if let Some(value) = get_property(actor, name).and_then(first) {
+            set_property(&agent, name, &value);
         }
     }
-    let account = get(&agent, "account");
-    let old = |name| account.as_ref().and_then(|account| get(account, name));
-    if let (Some(page), Some(name)) = (old("accountServiceHomePage"), old("accountName")) {
-        put(&agent, "account", &object(&[("homePage", page), ("name", name)]));
+    let account = get_property(&agent, "account");
+    let legacy_field = |name| account.as_ref().and_then(|account| get_property(account, name));
+    if let (Some(page), Some(name)) = (legacy_field("accountServiceHomePage"), legacy_field("accountName")) {
+        set_property(&agent, "account", &object(&[("homePage", page), ("name", name)]));
     }
     agent
 }

@@ -1,4 +1,4 @@
-//! `on`: who wants to know what happens. Derived from the session's signals, never asked by them.
+//! The `on` call. Events are derived from the session's signals, so the session is unaware of subscribers.
 
 use std::cell::RefCell;
 use std::rc::Rc;
@@ -9,74 +9,81 @@ use serde::Serialize;
 use wasm_bindgen::JsValue;
 use wasm_bindgen::closure::Closure;
 
-use super::records::Records;
-use super::{Page, call, error, function, get, json, post, put};
+use super::records::RecordStore;
+use super::{Page, as_function, get_property, invoke_callback, js_error, post, set_property, to_js};
 use crate::session::{AnswerStatus, LessonStatus, Session};
 use crate::ui::*;
 
-const NAMES: [&str; 6] = ["ready", "event", "answer", "goal", "complete", "resize"];
+const EVENT_NAMES: [&str; 6] = ["ready", "event", "answer", "goal", "complete", "resize"];
 
-/// Those who asked to be told, by what of.
+/// The registered callbacks, each with its ID and event name.
 #[derive(Default)]
 struct Subscribers {
-    next: u32,
-    all: Vec<(u32, String, Function)>,
-    /// What came before anybody listened and is told to those who come late: readiness.
+    last_id: u32,
+    entries: Vec<(u32, String, Function)>,
+    /// The payload of the `ready` event, which is replayed to late subscribers.
     ready: Option<JsValue>,
 }
 
-/// Adds `on` to the object and watches the session. What the learner has achieved since `began` is told at once.
-pub fn install(page: Page, api: &Object, began: Option<LessonStatus>) {
+/// Adds `on` to `api` and starts watching the session. Progress made since `initial` is emitted immediately.
+pub fn install(page: Page, api: &Object, initial: Option<LessonStatus>) {
     let subscribers = Rc::new(RefCell::new(Subscribers::default()));
-    let known = subscribers.clone();
+    let registry = subscribers.clone();
     let on = Closure::<dyn Fn(JsValue, JsValue) -> Result<JsValue, JsValue>>::new(
-        move |name: JsValue, f: JsValue| {
-            let name = name.as_string().filter(|name| NAMES.contains(&name.as_str()));
-            let name = name.ok_or_else(|| error(&format!("on takes one of: {}", NAMES.join(", "))))?;
-            let f = function(&f).ok_or_else(|| error("on takes a function to call"))?;
-            Ok(subscribe(&known, name, f))
+        move |name: JsValue, callback: JsValue| {
+            let name = name.as_string().filter(|name| EVENT_NAMES.contains(&name.as_str()));
+            let name =
+                name.ok_or_else(|| js_error(&format!("on expects one of: {}", EVENT_NAMES.join(", "))))?;
+            let callback =
+                as_function(&callback).ok_or_else(|| js_error("on expects a callback function"))?;
+            Ok(subscribe(&registry, name, callback))
         },
     );
-    put(api, "on", &on.into_js_value());
-    let tell = move |name: &str, value: &JsValue| {
-        let told: Vec<Function> = {
+    set_property(api, "on", &on.into_js_value());
+    let emit = move |name: &str, value: &JsValue| {
+        let callbacks: Vec<Function> = {
             let mut subscribers = subscribers.borrow_mut();
             if name == "ready" {
                 subscribers.ready = Some(value.clone());
             }
-            subscribers.all.iter().filter(|(_, wanted, _)| wanted == name).map(|(.., f)| f.clone()).collect()
+            subscribers
+                .entries
+                .iter()
+                .filter(|(_, event, _)| event == name)
+                .map(|(.., callback)| callback.clone())
+                .collect()
         };
-        for f in told {
-            call(&f, value);
+        for callback in callbacks {
+            invoke_callback(&callback, value);
         }
-        post::tell(name, value);
+        post::emit(name, value);
     };
-    watch(page.session, began, tell.clone());
-    let Some(height) = page.height else { return resize(tell) };
+    watch(page.session, initial, emit.clone());
+    let Some(height) = page.height else { return watch_height(emit) };
     effect(move |_| {
         let height = height.get();
         if height > 0.0 {
-            tell("resize", &height.into());
-            ask_for_room(height);
+            emit("resize", &height.into());
+            request_frame_resize(height);
         }
     });
 }
 
-fn subscribe(subscribers: &Rc<RefCell<Subscribers>>, name: String, f: Function) -> JsValue {
-    let late = subscribers.borrow().ready.clone().filter(|_| name == "ready");
-    if let Some(value) = late {
-        call(&f, &value);
+fn subscribe(subscribers: &Rc<RefCell<Subscribers>>, name: String, callback: Function) -> JsValue {
+    let replay = subscribers.borrow().ready.clone().filter(|_| name == "ready");
+    if let Some(value) = replay {
+        invoke_callback(&callback, &value);
     }
     let id = {
         let mut subscribers = subscribers.borrow_mut();
-        subscribers.next += 1;
-        let id = subscribers.next;
-        subscribers.all.push((id, name, f));
+        subscribers.last_id += 1;
+        let id = subscribers.last_id;
+        subscribers.entries.push((id, name, callback));
         id
     };
     let subscribers = subscribers.clone();
     Closure::<dyn Fn()>::new(move || {
-        subscribers.borrow_mut().all.retain(|(other, ..)| *other != id);
+        subscribers.borrow_mut().entries.retain(|(other, ..)| *other != id);
     })
     .into_js_value()
 }
@@ -90,108 +97,109 @@ struct EventMessage {
     source: String,
 }
 
-/// How far the learner was when it was last told.
-struct Achieved {
+/// The learner's progress as of the last notification.
+struct ReportedProgress {
     answers: Vec<AnswerStatus>,
-    met: SortedSet<String>,
+    goals_met: SortedSet<String>,
     completed: bool,
     score: f64,
 }
 
-/// Tells of the session's changes.
-fn watch(session: Session, began: Option<LessonStatus>, tell: impl Fn(&str, &JsValue) + Clone + 'static) {
-    let say = tell.clone();
-    effect(move |was: Option<(bool, u64)>| {
-        let (loaded, revision) = session.moment().with(|moment| (moment.loaded, moment.revision));
-        let (was_loaded, was_revision) = was.unwrap_or_default();
+/// Emits events as the session changes.
+fn watch(session: Session, initial: Option<LessonStatus>, emit: impl Fn(&str, &JsValue) + Clone + 'static) {
+    let emit_run_event = emit.clone();
+    effect(move |previous: Option<(bool, u64)>| {
+        let (loaded, revision) = session.snapshot().with(|snapshot| (snapshot.loaded, snapshot.revision));
+        let (was_loaded, previous_revision) = previous.unwrap_or_default();
         if loaded && !was_loaded {
-            say("ready", &untrack(|| json(&*session.whole_view())).unwrap_or_default());
+            emit_run_event("ready", &untrack(|| to_js(&*session.full_view())).unwrap_or_default());
         }
-        if loaded && revision != was_revision {
-            let view = untrack(|| session.whole_view());
+        if loaded && revision != previous_revision {
+            let view = untrack(|| session.full_view());
             let because = view.because.clone().unwrap_or_default();
-            let told = EventMessage {
+            let message = EventMessage {
                 event: view.event,
                 time: view.time.0,
                 text: because.text,
                 source: because.source,
             };
-            say("event", &json(&told).unwrap_or_default());
+            emit_run_event("event", &to_js(&message).unwrap_or_default());
         }
         (loaded, revision)
     });
-    let records = Records::of_this_page();
-    let tell_news = move |was: Option<Achieved>, status: &LessonStatus| {
-        let met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();
-        let now = Achieved {
+    let record_store = RecordStore::from_url();
+    let report_changes = move |previous: Option<ReportedProgress>, status: &LessonStatus| {
+        let goals_met = status.goals.iter().filter(|goal| goal.met).map(|goal| goal.id.clone()).collect();
+        let current = ReportedProgress {
             answers: status.answers.clone(),
-            met,
+            goals_met,
             completed: status.completed,
             score: status.score,
         };
-        // Who keeps records must hear of what a learner brought from an earlier visit, too.
-        if let Some(records) = &records
+        // The record store also needs completions that were restored from an earlier visit.
+        if let Some(record_store) = &record_store
             && status.completed
             // Skipped questions can still be answered after the end, which raises the score.
-            && !was.as_ref().is_some_and(|was| was.completed && was.score >= status.score)
+            && !previous.as_ref().is_some_and(|reported| reported.completed && reported.score >= status.score)
         {
-            records.completed(status);
+            record_store.report_completion(status);
         }
-        // To others that is no news.
-        let Some(was) = was else { return now };
-        for answer in status.answers.iter().filter(|answer| !was.answers.contains(answer)) {
-            tell("answer", &json(answer).unwrap_or_default());
-            if let Some(records) = &records {
-                records.answered(status, answer);
+        // Subscribers are notified only of changes.
+        let Some(previous) = previous else { return current };
+        for answer in status.answers.iter().filter(|answer| !previous.answers.contains(answer)) {
+            emit("answer", &to_js(answer).unwrap_or_default());
+            if let Some(record_store) = &record_store {
+                record_store.report_answer(status, answer);
             }
         }
-        for goal in status.goals.iter().filter(|goal| goal.met && !was.met.contains(&goal.id)) {
-            tell("goal", &json(goal).unwrap_or_default());
+        for goal in status.goals.iter().filter(|goal| goal.met && !previous.goals_met.contains(&goal.id)) {
+            emit("goal", &to_js(goal).unwrap_or_default());
         }
-        if status.completed && !was.completed {
-            tell("complete", &json(status).unwrap_or_default());
+        if status.completed && !previous.completed {
+            emit("complete", &to_js(status).unwrap_or_default());
         }
-        now
+        current
     };
-    effect(move |was: Option<Option<Achieved>>| {
+    effect(move |previous: Option<Option<ReportedProgress>>| {
         let status = session.lesson.get()?;
-        let was = was.flatten().or_else(|| began.as_ref().map(|began| tell_news(None, began)));
-        Some(tell_news(was, &status))
+        let previous =
+            previous.flatten().or_else(|| initial.as_ref().map(|status| report_changes(None, status)));
+        Some(report_changes(previous, &status))
     });
 }
 
-/// Has a browser make room by itself where it can and the page around it wants that: `frame-sizing` of CSS
-/// (CSS Box Sizing 4, §5.3). It measures the document, so the document is that high for as long as it is measured.
-fn ask_for_room(height: f64) {
-    let ask = get(&window(), "requestResize").as_ref().and_then(function);
-    if let (Some(ask), Some(body)) = (ask, document().body()) {
+/// Asks the browser to resize the frame, if it supports `frame-sizing` (CSS Box Sizing 4, §5.3) and the host
+/// page opted in. The browser measures the document, so the body's height is fixed during the call.
+fn request_frame_resize(height: f64) {
+    let request_resize = get_property(&window(), "requestResize").as_ref().and_then(as_function);
+    if let (Some(request_resize), Some(body)) = (request_resize, document().body()) {
         let style = body.style();
         let _ = style.set_property("height", &format!("{height}px"));
-        // It is refused on a page that is in no frame.
-        let _ = ask.call0(&window());
+        // This throws if the page isn't in a frame.
+        let _ = request_resize.call0(&window());
         let _ = style.remove_property("height");
     }
 }
 
-/// Tells how high the page is, at first and whenever it changes.
-fn resize(tell: impl Fn(&str, &JsValue) + 'static) {
+/// Emits `resize` with the page's height, initially and on every change.
+fn watch_height(emit: impl Fn(&str, &JsValue) + 'static) {
     let Some(body) = document().body() else {
         return;
     };
-    let told = RefCell::new(-1.0);
+    let last_height = RefCell::new(-1.0);
     let observer = Closure::<dyn Fn()>::new(move || {
         let height = document().document_element().map_or(0.0, |html| f64::from(html.scroll_height()));
-        if (height - told.replace(height)).abs() >= 1.0 {
-            tell("resize", &JsValue::from_f64(height));
+        if (height - last_height.replace(height)).abs() >= 1.0 {
+            emit("resize", &JsValue::from_f64(height));
         }
     })
     .into_js_value();
-    let Some(observer) = function(&observer) else {
+    let Some(observer) = as_function(&observer) else {
         return;
     };
     if let Ok(observer) = web_sys::ResizeObserver::new(&observer) {
         observer.observe(&body);
-        // It watches as long as the page lives.
+        // The observer must live as long as the page.
         std::mem::forget(observer);
     }
 }

@@ -1,100 +1,103 @@
-//! How far a search may go: one table for the form, for `window.faultline.search` and for hints.
+//! Search bounds, shared by the search form, `window.faultline.search` and hints.
 
-use faultline_check::{Bounds, offered_requests};
+use faultline_check::{Bounds, default_requests};
+use faultline_i18n::{msg, tr, translate};
 use faultline_sim::{AnyWorld, Run, link};
 
 use crate::session::Session;
-use crate::worker::Question;
+use crate::worker::SearchRequest;
 
-/// One thing that a search may do a limited number of times.
+/// A configurable limit on a search.
 pub struct Budget {
-    /// Its name in `window.faultline.search`.
+    /// The option name in `window.faultline.search`.
     pub name: &'static str,
     pub label: &'static str,
-    /// The most that can be asked for.
-    pub most: u32,
-    /// What is asked for unless somebody says otherwise.
-    pub usual: u32,
+    /// The largest allowed value.
+    pub max: u32,
+    /// The default value.
+    pub default: u32,
 }
 
-const fn budget(name: &'static str, label: &'static str, most: u32, usual: u32) -> Budget {
-    Budget { name, label, most, usual }
+const fn budget(name: &'static str, label: &'static str, max: u32, default: u32) -> Budget {
+    Budget { name, label, max, default }
 }
 
-/// All budgets. A timer may fire at any time, for an asynchronous system has no clock to rely on.
+/// All budgets. Timeouts need one because, in an asynchronous system, a timer may fire at any time.
 pub const BUDGETS: [Budget; 8] = [
-    budget("timeouts", "Timers that fire", 20, 2),
-    budget("drops", "Messages dropped", 20, 0),
-    budget("duplicates", "Messages duplicated", 20, 0),
-    budget("restarts", "Crashes with restart", 20, 1),
-    budget("crashes", "Crashes for good", 20, 0),
-    budget("requests", "Requests of clients", 16, 0),
-    budget("depth", "Longest run, steps", 400, 40),
-    budget("maxStates", "Most states", 4_000_000, 500_000),
+    budget("timeouts", msg!("Timeouts"), 20, 2),
+    budget("drops", msg!("Messages dropped"), 20, 0),
+    budget("duplicates", msg!("Messages duplicated"), 20, 0),
+    budget("restarts", msg!("Crashes with restart"), 20, 1),
+    budget("crashes", msg!("Permanent crashes"), 20, 0),
+    budget("requests", msg!("Client requests"), 16, 0),
+    budget("depth", msg!("Max steps"), 400, 40),
+    budget("maxStates", msg!("Max states"), 4_000_000, 500_000),
 ];
 
-/// Where in [`BUDGETS`] the longest run stands.
-const DEPTH: usize = 6;
+/// Index of the depth limit in [`BUDGETS`].
+const DEPTH_INDEX: usize = 6;
 
-/// The most memory that a search may take, MiB: a tab has some 4,000, and the page needs its own.
-pub const MEMORY: u32 = 1_024;
+/// Memory limit for a search. A tab can address about 4 GiB, and the page needs some of that.
+pub const MAX_MEMORY_MIB: u32 = 1_024;
 
-/// A value for each of [`BUDGETS`], and a bound on all faults together.
+/// A value for each of [`BUDGETS`], plus a limit on the total number of faults.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Budgets {
-    /// In the order of [`BUDGETS`].
+    /// The values, in the same order as [`BUDGETS`].
     pub values: [u32; BUDGETS.len()],
-    /// Drops, duplicates, restarts and crashes together.
+    /// Limit on drops, duplicates, restarts and crashes combined.
     pub faults: u8,
-    /// Whether timers fire in the order of the nodes' clocks.
-    pub clocks: bool,
+    /// Whether timers must fire in deadline order, rather than at any time.
+    pub ordered_timers: bool,
 }
 
 impl Default for Budgets {
     fn default() -> Budgets {
-        Budgets { values: BUDGETS.map(|budget| budget.usual), faults: u8::MAX, clocks: false }
+        Budgets { values: BUDGETS.map(|budget| budget.default), faults: u8::MAX, ordered_timers: false }
     }
 }
 
 impl Budgets {
-    /// What a hint looks through, one after the other: a few steps with few kinds of trouble at a time,
-    /// for all kinds together have too many states to reach far.
-    pub fn near() -> [Budgets; 3] {
-        let near = |values| Budgets { values, faults: 1, clocks: false };
+    /// Returns the budgets that a hint tries in turn. Each allows only a few kinds of fault, because
+    /// allowing all of them would produce too many states to search deeply.
+    pub fn for_hints() -> [Budgets; 3] {
+        let with_values = |values| Budgets { values, faults: 1, ordered_timers: false };
+        // Timeouts, drops, duplicates, restarts, crashes, requests, depth, states.
         [
-            near([2, 0, 0, 1, 0, 0, 24, 120_000]),
-            near([1, 0, 0, 0, 1, 4, 24, 120_000]),
-            near([3, 0, 1, 1, 1, 2, 24, 120_000]),
+            with_values([2, 0, 0, 1, 0, 0, 24, 120_000]),
+            with_values([1, 0, 0, 0, 1, 4, 24, 120_000]),
+            with_values([3, 0, 1, 1, 1, 2, 24, 120_000]),
         ]
     }
 
-    /// The same, but only for runs with fewer steps than that.
+    /// Restricts the search to runs of fewer than `steps` steps.
     pub fn shorter_than(mut self, steps: u32) -> Budgets {
-        self.values[DEPTH] = self.values[DEPTH].min(steps.saturating_sub(1));
+        self.values[DEPTH_INDEX] = self.values[DEPTH_INDEX].min(steps.saturating_sub(1));
         self
     }
 
-    /// Sets one; says what would be right.
-    pub fn set(&mut self, place: usize, value: Option<u32>) -> Result<(), String> {
-        let Budget { label, most, .. } = BUDGETS[place];
-        let value = value.filter(|value| *value <= most);
-        self.values[place] =
-            value.ok_or_else(|| format!("{label}: write a whole number from 0 to {most}."))?;
+    /// Sets the budget at `index`, or returns a validation message if `value` is missing or too large.
+    pub fn set(&mut self, index: usize, value: Option<u32>) -> Result<(), String> {
+        let Budget { label, max, .. } = BUDGETS[index];
+        let value = value.filter(|value| *value <= max);
+        self.values[index] = value.ok_or_else(|| {
+            tr!("{label}: enter a whole number from 0 to {max}.", label = translate(label), max = max)
+        })?;
         Ok(())
     }
 
     fn bounds(self, world: &dyn AnyWorld) -> Bounds {
         let [timeouts, drops, duplicates, restarts, crashes, requests, depth, states] = self.values;
-        let few = |count: u32| count.min(u8::MAX.into()) as u8;
+        let clamp_to_u8 = |count: u32| count.min(u8::MAX.into()) as u8;
         Bounds {
-            timeouts: few(timeouts),
-            drops: few(drops),
-            duplicates: few(duplicates),
-            restarts: few(restarts),
-            crashes: few(crashes),
+            timeouts: clamp_to_u8(timeouts),
+            drops: clamp_to_u8(drops),
+            duplicates: clamp_to_u8(duplicates),
+            restarts: clamp_to_u8(restarts),
+            crashes: clamp_to_u8(crashes),
             faults: self.faults,
-            requests: offered_requests(world, requests as usize),
-            clocks: self.clocks,
+            requests: default_requests(world, requests as usize),
+            clocks: self.ordered_timers,
             symmetry: true,
             depth,
             states,
@@ -102,24 +105,29 @@ impl Budgets {
         }
     }
 
-    /// The question for a search of the run on stage, from its cursor or from its start; `None` without
-    /// a run.
-    pub fn question(self, session: Session, property: Option<String>, from_here: bool) -> Option<Question> {
-        session.look(|timeline| {
-            let run = cut(timeline.run(), from_here);
+    /// Builds a request to search the current run from its cursor or its start. Returns `None` if no run
+    /// is loaded.
+    pub fn to_request(
+        self,
+        session: Session,
+        property: Option<String>,
+        from_cursor: bool,
+    ) -> Option<SearchRequest> {
+        session.with_timeline(|timeline| {
+            let run = truncate(timeline.to_run(), from_cursor);
             let bounds = self.bounds(timeline.world());
-            Question { run: link::encode(&run), property, bounds, memory: MEMORY }
+            SearchRequest { run: link::encode(&run), property, bounds, memory: MAX_MEMORY_MIB }
         })
     }
 }
 
-/// The run up to its cursor, or before its first event.
-fn cut(mut run: Run, from_here: bool) -> Run {
-    if !from_here {
+/// Truncates `run` at its cursor, or before its first event if `from_cursor` is `false`.
+fn truncate(mut run: Run, from_cursor: bool) -> Run {
+    if !from_cursor {
         run.cursor = 0;
     }
     run.length = run.cursor;
-    run.interventions.retain(|done| done.after < run.length);
+    run.interventions.retain(|intervention| intervention.after < run.length);
     run
 }
 
@@ -128,19 +136,19 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_hint_asks_only_for_what_is_nearer_than_what_it_has() {
-        assert_eq!(BUDGETS[DEPTH].name, "depth");
-        assert_eq!(Budgets::default().shorter_than(7).values[DEPTH], 6);
-        assert_eq!(Budgets::near()[0].shorter_than(90).values, Budgets::near()[0].values);
+    fn shorter_than_only_lowers_the_depth() {
+        assert_eq!(BUDGETS[DEPTH_INDEX].name, "depth");
+        assert_eq!(Budgets::default().shorter_than(7).values[DEPTH_INDEX], 6);
+        assert_eq!(Budgets::for_hints()[0].shorter_than(90).values, Budgets::for_hints()[0].values);
     }
 
     #[test]
-    fn a_budget_beyond_its_range_is_refused_with_the_range() {
+    fn rejects_out_of_range_values() {
         let mut budgets = Budgets::default();
         assert_eq!(budgets.set(0, Some(3)), Ok(()));
         assert_eq!(budgets.values[0], 3);
         assert!(budgets.set(0, Some(21)).unwrap_err().contains("0 to 20"));
-        assert!(budgets.set(7, None).unwrap_err().contains("Most states"));
+        assert!(budgets.set(7, None).unwrap_err().contains("Max states"));
         assert_eq!(budgets.values[0], 3);
     }
 }

@@ -1,81 +1,80 @@
-//! Every property as it stands at the cursor: since when, and why.
+//! Displays each property's verdict at the cursor, with its explanation and the event that last changed it.
 
 use faultline_model::NodeId;
-use faultline_sim::{Since, VerdictView};
+use faultline_sim::{LastChange, VerdictView};
 
 use super::evidence::{Evidence, Violation, use_evidence};
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
 
-/// How a verdict is shown.
+/// The display state of a verdict.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum VerdictState {
     Holds,
-    Broken,
-    NotYet,
+    Violated,
+    Pending,
 }
 
 impl VerdictState {
-    fn of(verdict: &VerdictView) -> VerdictState {
+    fn from_verdict(verdict: &VerdictView) -> VerdictState {
         match (verdict.holds, verdict.scope) {
             (true, _) => VerdictState::Holds,
-            (false, "always") => VerdictState::Broken,
-            (false, _) => VerdictState::NotYet,
+            (false, "always") => VerdictState::Violated,
+            (false, _) => VerdictState::Pending,
         }
     }
 
-    fn sign(self) -> &'static str {
+    fn symbol(self) -> &'static str {
         match self {
             VerdictState::Holds => "✓",
-            VerdictState::Broken => "✕",
-            VerdictState::NotYet => "○",
+            VerdictState::Violated => "✕",
+            VerdictState::Pending => "○",
         }
     }
 
     fn class(self) -> &'static str {
         match self {
             VerdictState::Holds => "verdict holds",
-            VerdictState::Broken => "verdict broken",
-            VerdictState::NotYet => "verdict not-yet",
+            VerdictState::Violated => "verdict broken",
+            VerdictState::Pending => "verdict not-yet",
         }
     }
 
-    /// The sign in a word, for those who do not see it.
-    fn word(self, scope: &str) -> &'static str {
+    /// Returns the screen reader text for the symbol.
+    fn label(self, scope: &str) -> &'static str {
         match (self, scope) {
-            (VerdictState::Holds, "always") => "holds",
-            (VerdictState::Holds, _) => "has happened",
-            (VerdictState::Broken, _) => "is violated",
-            (VerdictState::NotYet, _) => "not yet",
+            (VerdictState::Holds, "always") => tr!("holds"),
+            (VerdictState::Holds, _) => tr!("has happened"),
+            (VerdictState::Violated, _) => tr!("is violated"),
+            (VerdictState::Pending, _) => tr!("not yet"),
         }
     }
 }
 
-fn line(verdict: &VerdictView) -> View {
-    let standing = VerdictState::of(verdict);
+fn render_headline(verdict: &VerdictView) -> View {
+    let state = VerdictState::from_verdict(verdict);
     view! {
-        <span class="sign" aria-hidden="true">{standing.sign()}</span>
-        <span class="sr">{standing.word(verdict.scope)}": "</span>
-        <span class="verdict-text">{verdict.sentence.clone()}</span>
+        <span class="sign" aria-hidden="true">{state.symbol()}</span>
+        <span class="sr">{state.label(verdict.scope)}": "</span>
+        <span class="verdict-text">{translate(&verdict.sentence).to_owned()}</span>
     }
 }
 
-/// One line for each property, below the state.
+/// Renders a one-line verdict for each property.
 #[component]
 pub fn Summary() -> impl IntoView {
     let session = use_session();
     let verdicts = Memo::new(move |_| session.view().verdicts.clone());
-    let item =
-        |verdict: VerdictView| view! { <li class=VerdictState::of(&verdict).class()>{line(&verdict)}</li> };
+    let item = |verdict: VerdictView| view! { <li class=VerdictState::from_verdict(&verdict).class()>{render_headline(&verdict)}</li> };
     move || {
         let verdicts = verdicts.get();
         (!verdicts.is_empty()).then(|| {
-            view! { <ul class="checks" aria-label="Checks">{verdicts.into_iter().map(item).collect_view()}</ul> }
+            view! { <ul class="checks" aria-label=tr!("Checks")>{verdicts.into_iter().map(item).collect_view()}</ul> }
         })
     }
 }
 
-/// The panel's first part: every property with its source, since when it stands so, and why.
+/// Renders a card for each property, with its verdict, source and evidence.
 #[component]
 pub fn Cards() -> impl IntoView {
     let session = use_session();
@@ -84,75 +83,80 @@ pub fn Cards() -> impl IntoView {
     move || {
         let verdicts = verdicts.get();
         if verdicts.is_empty() {
-            return view! { <p class="nothing">"This protocol promises nothing that could be checked."</p> };
+            return view! { <p class="empty-state">{tr!("This protocol has no properties to check.")}</p> };
         }
-        let cards = verdicts.into_iter().enumerate().map(|(place, verdict)| {
-            card(session, evidence, verdict, Signal::derive(move || evidence.since(place)))
+        let cards = verdicts.into_iter().enumerate().map(|(index, verdict)| {
+            render_card(session, evidence, verdict, Signal::derive(move || evidence.last_change(index)))
         });
         view! { <ul class="checks cards">{cards.collect_view()}</ul> }
     }
 }
 
-fn card(session: Session, evidence: Evidence, verdict: VerdictView, since: Signal<Option<Since>>) -> View {
-    let standing = VerdictState::of(&verdict);
+fn render_card(
+    session: Session,
+    evidence: Evidence,
+    verdict: VerdictView,
+    since: Signal<Option<LastChange>>,
+) -> View {
+    let state = VerdictState::from_verdict(&verdict);
     let kind = match verdict.scope {
-        "always" => "must always hold",
-        "eventually" => "must come true in the end",
-        _ => "can be seen",
+        "always" => tr!("must always hold"),
+        "eventually" => tr!("must eventually hold"),
+        _ => tr!("can happen"),
     };
-    let why = (!verdict.why.is_empty()).then(|| view! { <p class="verdict-why">{verdict.why.clone()}</p> });
-    let nodes = verdict.nodes.iter().map(|name| chip(session, name.clone())).collect_view();
+    let explanation = (!verdict.reason.is_empty())
+        .then(|| view! { <p class="verdict-reason">{verdict.reason.clone()}</p> });
+    let nodes = verdict.nodes.iter().map(|name| render_node_chip(session, name.clone())).collect_view();
     let source = verdict.source.clone();
-    let class = standing.class();
-    let head = line(&verdict);
-    let when = move || match since.get() {
-        None | Some(Since::Earlier) => ().into_view(),
-        Some(Since::Start) => "so since the start · ".into_view(),
-        Some(Since::Event(event)) => view! {
-            "so since "
-            <button type="button" class="link" on:click=move |_| session.seek(event)>{format!("event {event}")}</button>
+    let class = state.class();
+    let headline = render_headline(&verdict);
+    let last_change = move || match since.get() {
+        None | Some(LastChange::Earlier) => ().into_view(),
+        Some(LastChange::Start) => view! { {tr!("since the start")}" · " },
+        Some(LastChange::Event(event)) => view! {
+            <button type="button" class="link" on:click=move |_| session.seek(event)>{tr!("since event {event}")}</button>
             " · "
         },
     };
-    // What shows it takes a look back: once time stands still.
-    let pieces = move || {
-        let known = since.get().filter(|_| verdict.broken())?;
+    // Collecting evidence scans past events, so it is skipped during playback, when `since` is `None`.
+    let evidence_list = move || {
+        let last_change = since.get().filter(|_| verdict.is_violated())?;
         session
-            .look(|timeline| Violation::of_property(timeline, &verdict, Some(known)))
-            .map(|violation| evidence.list(violation))
+            .with_timeline(|timeline| Violation::from_property(timeline, &verdict, Some(last_change)))
+            .map(|violation| evidence.render_steps(violation))
     };
     view! {
         <li class=class>
-            {head}
+            {headline}
             <div class="verdict-more">
-                {why}
+                {explanation}
                 <p class="verdict-nodes">{nodes}</p>
-                <p class="verdict-source">{when}{kind}" · "<cite>{source}</cite></p>
-                {pieces}
+                <p class="verdict-source">{last_change}{kind}" · "<cite>{source}</cite></p>
+                {evidence_list}
             </div>
         </li>
     }
 }
 
-/// A node that the evidence speaks of: lights it, and shows it.
-fn chip(session: Session, name: String) -> View {
-    let find = {
+/// Renders a button that highlights the named node on hover or focus and selects it on click.
+fn render_node_chip(session: Session, name: String) -> View {
+    let find_node = {
         let name = name.clone();
         move || -> Option<NodeId> {
             untrack(|| session.view().nodes.iter().find(|node| node.id == name).map(|node| node.node))
         }
     };
-    let target = find().map(Target::Node);
-    let (select, light, focus) = (target.clone(), target.clone(), target);
+    let target = find_node().map(Target::Node);
+    let (click_target, hover_target, focus_target) = (target.clone(), target.clone(), target);
     view! {
         <button
             type="button"
             class="node-chip"
-            on:click=move |_| session.selected.set(select.clone())
-            on:mouseenter=move |_| session.lit.set(light.clone())
-            on:mouseleave=move |_| session.lit.set(None)
-            on:focus=move |_| session.lit.set(focus.clone())
-            on:blur=move |_| session.lit.set(None)
+            on:click=move |_| session.selected.set(click_target.clone())
+            on:mouseenter=move |_| session.highlighted.set(hover_target.clone())
+            on:mouseleave=move |_| session.highlighted.set(None)
+            on:focus=move |_| session.highlighted.set(focus_target.clone())
+            on:blur=move |_| session.highlighted.set(None)
         >
             {name}
         </button>
@@ -171,17 +175,17 @@ mod tests {
             checker: None,
             scope,
             holds,
-            why: String::new(),
+            reason: String::new(),
             nodes: vec![],
-            marks: vec![],
+            milestones: vec![],
         }
     }
 
     #[test]
-    fn only_what_must_always_hold_can_be_violated() {
-        assert_eq!(VerdictState::of(&verdict("always", false)), VerdictState::Broken);
-        assert_eq!(VerdictState::of(&verdict("eventually", false)), VerdictState::NotYet);
-        assert_eq!(VerdictState::of(&verdict("sometimes", false)), VerdictState::NotYet);
-        assert_eq!(VerdictState::of(&verdict("sometimes", true)), VerdictState::Holds);
+    fn only_invariants_can_be_violated() {
+        assert_eq!(VerdictState::from_verdict(&verdict("always", false)), VerdictState::Violated);
+        assert_eq!(VerdictState::from_verdict(&verdict("eventually", false)), VerdictState::Pending);
+        assert_eq!(VerdictState::from_verdict(&verdict("sometimes", false)), VerdictState::Pending);
+        assert_eq!(VerdictState::from_verdict(&verdict("sometimes", true)), VerdictState::Holds);
     }
 }

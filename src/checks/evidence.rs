@@ -1,27 +1,28 @@
-//! What shows that something is broken: nodes, events, messages. Every pane lights it: as long as a property
-//! that must always hold is broken at the cursor; and what the learner has chosen, wherever the cursor goes
-//! then, so that a piece of evidence can be gone to and is still lit there.
+//! Evidence for a violation: the nodes, events and messages involved.
+//!
+//! Every pane highlights the evidence for invariants that are violated at the cursor. A violation that the
+//! learner selects stays highlighted when the cursor moves, so its earlier events can be inspected.
 
 use std::rc::Rc;
 
-use faultline_check::registry::Judgement;
+use faultline_check::checkers::CheckResult;
 use faultline_chunk::chunk;
-use faultline_model::{Mark, MsgId, NodeId, sort_by_key};
-use faultline_sim::{Event, Operation, Since, Timeline, VerdictView, What};
+use faultline_model::{MilestoneRef, MsgId, NodeId, sort_by_key};
+use faultline_sim::{Event, EventKind, LastChange, Operation, Timeline, VerdictView};
 
-use super::since::VerdictHistory;
+use super::verdict_history::VerdictHistory;
 use crate::session::{Session, Target};
 use crate::ui::*;
-use crate::widgets::steps::Step;
+use crate::widgets::event_chain::ChainItem;
 use crate::widgets::{focus_on, when_fetched};
 
-/// What is lit.
+/// The nodes, events and messages to highlight.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Highlights {
     nodes: Vec<NodeId>,
-    /// Events, by their numbers.
+    /// Event numbers.
     pub events: Vec<u32>,
-    /// The messages that arrived, or died, with those events.
+    /// The messages that those events delivered or dropped.
     pub messages: Vec<MsgId>,
 }
 
@@ -30,296 +31,320 @@ impl Highlights {
         self.nodes.extend(&violation.nodes);
         for &event in &violation.events {
             self.events.push(event);
-            self.messages.extend(record(timeline, event).and_then(|event| event.msg));
+            self.messages.extend(find_event(timeline, event).and_then(|event| event.msg_id));
         }
     }
 }
 
-/// One thing that is broken, with what shows it.
+/// A violated property and its evidence.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Violation {
-    /// What is broken.
+    /// The property's display name.
     pub name: String,
-    /// Why, in a sentence.
-    pub why: String,
-    /// Behind which event it is broken: where it was seen.
-    pub at: u32,
-    /// On which branch.
+    /// A one-sentence explanation.
+    pub reason: String,
+    /// The cursor position at which the violation was observed.
+    pub cursor: u32,
+    /// The index of the branch on which it was observed.
     branch: usize,
-    /// The pieces of evidence that one can go to.
-    pub pieces: Vec<Step>,
+    /// The events that demonstrate the violation, in order.
+    pub steps: Vec<ChainItem>,
     nodes: Vec<NodeId>,
     events: Vec<u32>,
 }
 
 impl Violation {
-    /// What shows that a property of the protocol is broken at the cursor.
-    pub fn of_property(timeline: &Timeline, verdict: &VerdictView, since: Option<Since>) -> Violation {
-        let broke = match since {
-            Some(Since::Event(event)) => Some(event),
+    /// Collects the evidence for a protocol property that is violated at the cursor.
+    pub fn from_property(timeline: &Timeline, verdict: &VerdictView, since: Option<LastChange>) -> Violation {
+        let violating_event = match since {
+            Some(LastChange::Event(event)) => Some(event),
             _ => None,
         };
-        let mut pieces: Vec<Step> = verdict.marks.iter().filter_map(|mark| piece(timeline, *mark)).collect();
-        if let Some(event) = broke {
-            match pieces.iter_mut().find(|piece| piece.event == event) {
-                Some(known) => known.lead.push_str(": this breaks it"),
+        let mut steps: Vec<ChainItem> =
+            verdict.milestones.iter().filter_map(|mark| step_for_mark(timeline, *mark)).collect();
+        if let Some(event) = violating_event {
+            match steps.iter_mut().find(|step| step.event == event) {
+                Some(step) => step.relation = tr!("{fact}: this causes the violation", fact = step.relation),
                 None => {
-                    let cause = record(timeline, event).filter(|event| event.msg.is_some());
-                    let sent = cause.map(|event| event.cause).filter(|cause| *cause > 0);
-                    pieces.extend(sent.map(|cause| Step::of(timeline, cause, "before that")));
-                    pieces.push(Step::of(timeline, event, "this breaks it"));
+                    let delivery = find_event(timeline, event).filter(|event| event.msg_id.is_some());
+                    let send_event = delivery.map(|event| event.cause).filter(|cause| *cause > 0);
+                    steps.extend(send_event.map(|cause| ChainItem::new(timeline, cause, tr!("earlier"))));
+                    steps.push(ChainItem::new(timeline, event, tr!("this causes the violation")));
                 }
             }
         }
-        let find = |name: &String| timeline.world().cast().find(name);
-        let nodes = verdict.nodes.iter().filter_map(find).collect();
-        Violation::new(timeline, verdict.sentence.clone(), verdict.why.clone(), nodes, pieces)
+        let find_node = |name: &String| timeline.world().cast().find(name);
+        let nodes = verdict.nodes.iter().filter_map(find_node).collect();
+        Violation::new(
+            timeline,
+            translate(&verdict.sentence).to_owned(),
+            verdict.reason.clone(),
+            nodes,
+            steps,
+        )
     }
 
-    /// What shows that a judge finds the run broken.
-    pub fn of_judgement(timeline: &Timeline, judgement: &Judgement, operations: &[Operation]) -> Violation {
-        let Judgement { name, why, operations: places, events, .. } = judgement;
-        let asked = places.iter().filter_map(|&place| operations.get(place));
-        let told = |operation: &Operation| {
-            let answer = operation.result.as_deref().unwrap_or("no answer yet");
-            let lead = format!("{}: {} → {answer}", operation.process, operation.call);
-            Step::of(timeline, operation.returned_event.unwrap_or(operation.invoked_event), lead)
+    /// Collects the evidence for a violation that a checker reported.
+    pub fn from_check_result(
+        timeline: &Timeline,
+        result: &CheckResult,
+        operations: &[Operation],
+    ) -> Violation {
+        let CheckResult { name, reason, operations: indices, events, .. } = result;
+        let involved = indices.iter().filter_map(|&index| operations.get(index));
+        let to_step = |operation: &Operation| {
+            let response = operation.result.as_deref().unwrap_or(tr!("no response yet"));
+            let label = format!("{}: {} → {response}", operation.process, operation.call);
+            ChainItem::new(timeline, operation.returned_event.unwrap_or(operation.invoked_event), label)
         };
-        let mut pieces: Vec<Step> = asked.clone().map(told).collect();
-        pieces.extend(events.iter().map(|&event| Step::of(timeline, event, "")));
+        let mut steps: Vec<ChainItem> = involved.clone().map(to_step).collect();
+        steps.extend(events.iter().map(|&event| ChainItem::new(timeline, event, "")));
         let client = |operation: &Operation| timeline.world().cast().find(&operation.process);
-        let nodes = judgement.nodes.iter().copied().chain(asked.clone().filter_map(client)).collect();
-        let mut violation = Violation::new(timeline, (*name).to_owned(), why.clone(), nodes, pieces);
-        violation.events.extend(asked.map(|operation| operation.invoked_event));
+        let nodes = result.nodes.iter().copied().chain(involved.clone().filter_map(client)).collect();
+        let mut violation =
+            Violation::new(timeline, translate(name).to_owned(), reason.clone(), nodes, steps);
+        violation.events.extend(involved.map(|operation| operation.invoked_event));
         violation
     }
 
     fn new(
         timeline: &Timeline,
         name: String,
-        why: String,
+        reason: String,
         nodes: Vec<NodeId>,
-        mut pieces: Vec<Step>,
+        mut steps: Vec<ChainItem>,
     ) -> Violation {
-        sort_by_key(&mut pieces, |piece| piece.event);
+        sort_by_key(&mut steps, |step| step.event);
         let branch = timeline.branches().iter().position(|branch| branch.current).unwrap_or(0);
-        let events = pieces.iter().map(|piece| piece.event).filter(|event| *event > 0).collect();
-        Violation { name, why, at: timeline.cursor(), branch, pieces, nodes, events }
+        let events = steps.iter().map(|step| step.event).filter(|event| *event > 0).collect();
+        Violation { name, reason, cursor: timeline.cursor(), branch, steps, nodes, events }
     }
 }
 
-fn record(timeline: &Timeline, event: u32) -> Option<&Event> {
+fn find_event(timeline: &Timeline, event: u32) -> Option<&Event> {
     timeline.events().get((event as usize).checked_sub(1)?)
 }
 
-/// The event of a mark; and, because what a node did it need not be doing any more, whether it has crashed
-/// since. A shortest run to two leaders of one term has the first of them crash: it leads no longer when the
-/// second is elected, and election safety is broken all the same, for it speaks of the whole history.
-fn piece(timeline: &Timeline, mark: Mark) -> Option<Step> {
-    let same =
-        |fact: &faultline_model::Annotation| *fact == faultline_model::Annotation::Did(mark.did, mark.number);
-    let said = timeline.annotations().find(|said| said.node == mark.node && same(&said.fact))?;
-    let name = timeline.world().cast().name(mark.node);
-    let later = timeline.events()[..timeline.cursor() as usize].iter().zip(1..);
-    let ended = |(event, _): &(&Event, u32)| {
-        event.node == mark.node && matches!(event.what, What::Crashed | What::Killed | What::Left)
+/// Returns the step for the event that `mark` refers to, noting whether the node has crashed since.
+///
+/// The crash matters for properties over the whole history. In the shortest run with two leaders in one
+/// term, the first leader crashes before the second is elected, yet election safety is still violated.
+fn step_for_mark(timeline: &Timeline, mark: MilestoneRef) -> Option<ChainItem> {
+    let matches_mark = |fact: &faultline_model::Annotation| {
+        *fact == faultline_model::Annotation::Milestone(mark.label, mark.number)
     };
-    let crashed = later.skip(said.event as usize).find(ended);
-    let until = crashed.map_or(String::new(), |(_, event)| format!(" until it crashes in event {event}"));
-    Some(Step::of(timeline, said.event, format!("{name} {}{until}", mark.did)))
+    let annotation =
+        timeline.annotations().find(|record| record.node == mark.node && matches_mark(&record.annotation))?;
+    let name = timeline.world().cast().name(mark.node);
+    let events = timeline.events()[..timeline.cursor() as usize].iter().zip(1..);
+    let is_crash = |(event, _): &(&Event, u32)| {
+        event.node == mark.node
+            && matches!(event.kind, EventKind::Crashed | EventKind::Killed | EventKind::Left)
+    };
+    let crash = events.skip(annotation.event as usize).find(is_crash);
+    let fact = format!("{name} {}", translate(mark.label));
+    let label = match crash {
+        Some((_, event)) => tr!("{fact} until it crashes in event {event}"),
+        None => fact,
+    };
+    Some(ChainItem::new(timeline, annotation.event, label))
 }
 
-/// A handle on the evidence of this page's run.
+/// A handle to the evidence for the page's run.
 #[derive(Clone, Copy)]
 pub struct Evidence {
     session: Session,
-    /// Nothing is lit until the part of the program has come that finds it.
-    findings: RwSignal<Option<Findings>>,
-    chosen: RwSignal<Option<Violation>>,
+    /// `None` until the chunk that computes the evidence has loaded.
+    memos: RwSignal<Option<EvidenceMemos>>,
+    selected: RwSignal<Option<Violation>>,
 }
 
 #[derive(Clone, Copy)]
-struct Findings {
-    found: Memo<Option<VerdictHistory>>,
+struct EvidenceMemos {
+    history: Memo<Option<VerdictHistory>>,
     highlights: Memo<Highlights>,
 }
 
-chunk! { extras: fn finder() -> fn(Evidence) { Evidence::find } }
+chunk! { extras: fn load_tracker() -> fn(Evidence) { Evidence::start_tracking } }
 
-/// The evidence of this page.
+/// Returns the [`Evidence`] from the current context.
 pub fn use_evidence() -> Evidence {
     expect_context::<Evidence>()
 }
 
 impl Evidence {
-    /// The evidence of a session's run, put into the context.
+    /// Provides the evidence for `session` as context.
     pub fn provide(session: Session) {
-        let evidence = Evidence { session, findings: RwSignal::new(None), chosen: RwSignal::new(None) };
+        let evidence = Evidence { session, memos: RwSignal::new(None), selected: RwSignal::new(None) };
         provide_context(evidence);
-        when_fetched(finder, move |find| find(evidence));
+        when_fetched(load_tracker, move |start_tracking| start_tracking(evidence));
     }
 
-    fn find(self) {
-        let Evidence { session, chosen, findings } = self;
-        // While time runs nobody could read it.
-        let found = Memo::new(move |before: Option<&Option<VerdictHistory>>| {
-            let before = before.and_then(Option::as_ref);
+    fn start_tracking(self) {
+        let Evidence { session, selected, memos } = self;
+        // Don't recompute during playback, when the result would change too fast to read.
+        let history = Memo::new(move |previous: Option<&Option<VerdictHistory>>| {
+            let previous = previous.and_then(Option::as_ref);
             if session.playing.get() {
-                return before.cloned();
+                return previous.cloned();
             }
             let holds = session.view().verdicts.iter().map(|verdict| verdict.holds).collect();
-            let story = session.story();
-            session.look(|timeline| VerdictHistory::now(before, timeline, story, holds))
+            let run_id = session.events_revision();
+            session.with_timeline(|timeline| VerdictHistory::at_cursor(previous, timeline, run_id, holds))
         });
         let highlights = Memo::new(move |_| {
             let view = session.view();
             let mut highlights = Highlights::default();
-            for (place, verdict) in view.verdicts.iter().enumerate().filter(|(_, verdict)| verdict.broken()) {
-                let since = since(session, found, place);
-                session.look(|timeline| {
-                    highlights.add(&Violation::of_property(timeline, verdict, since), timeline)
+            for (index, verdict) in
+                view.verdicts.iter().enumerate().filter(|(_, verdict)| verdict.is_violated())
+            {
+                let since = last_change(session, history, index);
+                session.with_timeline(|timeline| {
+                    highlights.add(&Violation::from_property(timeline, verdict, since), timeline)
                 });
             }
-            if let Some(violation) = current(session, chosen) {
-                session.look(|timeline| highlights.add(&violation, timeline));
+            if let Some(violation) = valid_selection(session, selected) {
+                session.with_timeline(|timeline| highlights.add(&violation, timeline));
             }
             highlights
         });
-        findings.set(Some(Findings { found, highlights }));
+        memos.set(Some(EvidenceMemos { history, highlights }));
     }
 
-    /// What is lit.
+    /// Returns everything that is currently highlighted.
     pub fn highlights(self) -> Rc<Highlights> {
-        self.findings.get().map(|findings| findings.highlights.read()).unwrap_or_default()
+        self.memos.get().map(|memos| memos.highlights.read()).unwrap_or_default()
     }
 
-    /// Since when the property at that place of the verdicts stands as it does; `None` while time runs.
-    pub fn since(self, place: usize) -> Option<Since> {
-        since(self.session, self.findings.get()?.found, place)
+    /// Returns when the verdict at `index` last changed, or `None` during playback.
+    pub fn last_change(self, index: usize) -> Option<LastChange> {
+        last_change(self.session, self.memos.get()?.history, index)
     }
 
-    /// Whether a node is lit.
+    /// Returns `true` if `node` is highlighted.
     pub fn has_node(self, node: NodeId) -> bool {
         self.highlights().nodes.contains(&node)
     }
 
-    /// Whether a message is lit.
-    pub fn has_message(self, msg: MsgId) -> bool {
-        self.highlights().messages.contains(&msg)
+    /// Returns `true` if the message is highlighted.
+    pub fn has_message(self, id: MsgId) -> bool {
+        self.highlights().messages.contains(&id)
     }
 
-    /// Whether an event is lit.
+    /// Returns `true` if `event` is highlighted.
     pub fn has_event(self, event: u32) -> bool {
         self.highlights().events.contains(&event)
     }
 
-    /// What the learner has chosen.
-    pub fn chosen(self) -> Option<Violation> {
-        current(self.session, self.chosen)
+    /// Returns the violation that the learner selected.
+    pub fn selected(self) -> Option<Violation> {
+        valid_selection(self.session, self.selected)
     }
 
-    /// Keeps that lit, or nothing.
-    pub fn choose(self, violation: Option<Violation>) {
-        self.chosen.set(violation);
+    /// Keeps `violation` highlighted, or clears the selection if it is `None`.
+    pub fn select(self, violation: Option<Violation>) {
+        self.selected.set(violation);
     }
 
-    /// Goes to an event, the evidence lit.
+    /// Selects `violation` and seeks to `event`.
     fn go_to(self, violation: &Violation, event: u32) {
-        self.chosen.set(Some(violation.clone()));
-        self.session.lit.set(None);
+        self.selected.set(Some(violation.clone()));
+        self.session.highlighted.set(None);
         self.session.pause();
         self.session.seek(event);
-        // The list is drawn anew, and the one who went through it by keyboard goes on there.
+        // Seeking rerenders the list, so restore keyboard focus to the same step.
         request_animation_frame(move || {
-            focus_on(&format!(".exhibit [data-piece=\"{event}\"]"));
+            focus_on(&format!(".evidence-panel [data-piece=\"{event}\"]"));
         });
     }
 
-    /// The pieces as a list of buttons.
-    pub fn list(self, violation: Violation) -> View {
-        let name = format!("Evidence: {}", violation.name);
-        let whole = StoredValue::new(violation.clone());
-        let lit = self.session.lit;
-        let item = move |Step { event, lead, text, at }: Step| {
-            let light = move |on: bool| lit.set(on.then_some(Target::Event(event)));
-            let here = move || self.session.cursor() == event;
+    /// Renders a violation's steps as a list of buttons.
+    pub fn render_steps(self, violation: Violation) -> View {
+        let name = tr!("Evidence: {property}", property = violation.name);
+        let stored = StoredValue::new(violation.clone());
+        let highlighted = self.session.highlighted;
+        let item = move |ChainItem { event, relation, text, time }: ChainItem| {
+            let highlight = move |on: bool| highlighted.set(on.then_some(Target::Event(event)));
+            let is_current = move || self.session.cursor() == event;
             view! {
                 <li class="step">
                     <button
                         type="button"
                         data-piece=event
                         disabled=event == 0
-                        aria-current=move || here().then_some("true")
-                        on:click=move |_| whole.with_value(|violation| self.go_to(violation, event))
-                        on:mouseenter=move |_| light(true)
-                        on:mouseleave=move |_| light(false)
-                        on:focus=move |_| light(true)
-                        on:blur=move |_| light(false)
+                        aria-current=move || is_current().then_some("true")
+                        on:click=move |_| stored.with_value(|violation| self.go_to(violation, event))
+                        on:mouseenter=move |_| highlight(true)
+                        on:mouseleave=move |_| highlight(false)
+                        on:focus=move |_| highlight(true)
+                        on:blur=move |_| highlight(false)
                     >
-                        <span class="step-lead">{lead}</span>
+                        <span class="step-lead">{relation}</span>
                         <span class="step-text">{text}</span>
-                        <span class="step-place">{format!("event {event}, {at}")}</span>
+                        <span class="step-position">{tr!("event {event}, {time}", time = time)}</span>
                     </button>
                 </li>
             }
         };
-        let items = violation.pieces.into_iter().map(item).collect_view();
+        let items = violation.steps.into_iter().map(item).collect_view();
         view! { <ol class="steps evidence" aria-label=name>{items}</ol> }
     }
 
-    /// What the learner has gone away from to look at a piece of it: stays until it is put away.
-    pub fn shown(self) -> View {
-        let strip = move |violation: Violation| {
-            let at = violation.at;
-            let back = (self.session.cursor() != at).then(|| {
+    /// Renders the selected violation, which stays visible until dismissed.
+    pub fn render_selected(self) -> View {
+        let render = move |violation: Violation| {
+            let cursor = violation.cursor;
+            let back = (self.session.cursor() != cursor).then(|| {
                 view! {
-                    <button type="button" class="btn" on:click=move |_| self.session.seek(at)>
-                        {format!("Back to event {at}")}
+                    <button type="button" class="btn" on:click=move |_| self.session.seek(cursor)>
+                        {tr!("Back to event {event}", event = cursor)}
                     </button>
                 }
             });
             view! {
-                <section class="exhibit" aria-label="Evidence">
-                    <p class="exhibit-name"><b>{violation.name.clone()}</b></p>
-                    <p class="verdict-why">{violation.why.clone()}</p>
-                    {self.list(violation)}
-                    <div class="found-ways">
+                <section class="evidence-panel" aria-label=tr!("Evidence")>
+                    <p class="evidence-title"><b>{violation.name.clone()}</b></p>
+                    <p class="verdict-reason">{violation.reason.clone()}</p>
+                    {self.render_steps(violation)}
+                    <div class="result-actions">
                         {back}
-                        <button type="button" class="btn quiet" on:click=move |_| self.choose(None)>"Put away"</button>
+                        <button type="button" class="btn quiet" on:click=move |_| self.select(None)>{tr!("Dismiss")}</button>
                     </div>
                 </section>
             }
         };
-        (move || self.chosen().map(strip)).into_view()
+        (move || self.selected().map(render)).into_view()
     }
 }
 
-fn since(session: Session, found: Memo<Option<VerdictHistory>>, place: usize) -> Option<Since> {
-    let known = found.with(|found| found.as_ref()?.since.get(place).copied());
-    known.filter(|_| !session.playing.get())
+fn last_change(session: Session, history: Memo<Option<VerdictHistory>>, index: usize) -> Option<LastChange> {
+    let since = history.with(|history| history.as_ref()?.last_changes.get(index).copied());
+    since.filter(|_| !session.playing.get())
 }
 
-/// What was chosen, if its events are still those of the run on stage.
-fn current(session: Session, chosen: RwSignal<Option<Violation>>) -> Option<Violation> {
-    let violation = chosen.get()?;
-    session.story();
-    let branch = session.look(|timeline| timeline.branches().iter().position(|branch| branch.current));
-    (branch.flatten() == Some(violation.branch) && session.len() >= violation.at).then_some(violation)
+/// Returns the selected violation, provided that its events are still part of the current branch.
+fn valid_selection(session: Session, selected: RwSignal<Option<Violation>>) -> Option<Violation> {
+    let violation = selected.get()?;
+    session.events_revision();
+    let branch =
+        session.with_timeline(|timeline| timeline.branches().iter().position(|branch| branch.current));
+    (branch.flatten() == Some(violation.branch) && session.len() >= violation.cursor).then_some(violation)
 }
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_sim::{Scenario, Script};
 
     use super::*;
 
-    /// Two servers lead one term, because a vote was forgotten; by then the first of them is down.
-    fn rivals() -> Timeline {
-        let set = vec![("persist-vote".to_owned(), "off".to_owned()), ("clients".to_owned(), "0".to_owned())];
+    /// Returns a run in which a lost vote elects two leaders in one term. The first has already crashed.
+    fn two_leaders() -> Timeline {
+        let overrides =
+            vec![("persist-vote".to_owned(), "off".to_owned()), ("clients".to_owned(), "0".to_owned())];
         let scenario =
-            Scenario { protocol: "raft".to_owned(), nodes: 3, seed: 1, set, ..Scenario::default() };
-        let world = catalogue::build(&scenario).expect("a scenario");
+            Scenario { protocol: "raft".to_owned(), nodes: 3, seed: 1, overrides, ..Scenario::default() };
+        let world = catalog::build(&scenario).expect("the scenario should be valid");
         let mut timeline = Timeline::new(scenario, world);
         let lines = "\
             fire S1 election\n\
@@ -331,38 +356,38 @@ mod tests {
             fire S3 election\n\
             deliver S3->S2 RequestVote\n\
             deliver S2->S3 RequestVoteReply\n";
-        let script = Script::parse(lines).expect("a script");
-        script.run(&mut timeline).expect("every line can be done");
+        let script = Script::parse(lines).expect("the script should parse");
+        script.run(&mut timeline).expect("the script should run");
         timeline
     }
 
     #[test]
-    fn evidence_says_when_each_leader_was_elected_and_until_when_it_led() {
-        let mut timeline = rivals();
-        let broken = |timeline: &Timeline| {
+    fn evidence_covers_both_elections_and_the_crash() {
+        let mut timeline = two_leaders();
+        let election_safety = |timeline: &Timeline| {
             let view = timeline.view();
             view.verdicts
                 .into_iter()
                 .find(|verdict| verdict.property == "election-safety")
-                .expect("a verdict")
+                .expect("Raft should declare election-safety")
         };
-        let verdict = broken(&timeline);
+        let verdict = election_safety(&timeline);
         assert!(!verdict.holds, "{verdict:?}");
         let last = timeline.cursor();
-        let since = faultline_sim::standing(&timeline, last, last)[0];
-        assert_eq!(since, Since::Event(last));
-        let violation = Violation::of_property(&timeline, &verdict, Some(since));
-        let leads: Vec<&str> = violation.pieces.iter().map(|piece| piece.lead.as_str()).collect();
-        assert_eq!(leads, ["S1 leads until it crashes in event 6", "S3 leads: this breaks it"]);
+        let since = faultline_sim::verdict_changes(&timeline, last, last)[0];
+        assert_eq!(since, LastChange::Event(last));
+        let violation = Violation::from_property(&timeline, &verdict, Some(since));
+        let labels: Vec<&str> = violation.steps.iter().map(|step| step.relation.as_str()).collect();
+        assert_eq!(labels, ["S1 leads until it crashes in event 6", "S3 leads: this causes the violation"]);
         assert_eq!(violation.events, [3, last]);
         let mut highlights = Highlights::default();
         highlights.add(&violation, &timeline);
         assert_eq!(
             (highlights.nodes.len(), highlights.messages.len()),
             (2, 2),
-            "both nodes and both last votes"
+            "both leaders and their deciding votes should be highlighted"
         );
         timeline.seek(last - 1);
-        assert!(broken(&timeline).holds && broken(&timeline).marks.is_empty());
+        assert!(election_safety(&timeline).holds && election_safety(&timeline).milestones.is_empty());
     }
 }

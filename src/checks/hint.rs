@@ -1,107 +1,109 @@
-//! "You are 3 steps from a violation": searched for from where the learner stands.
+//! A hint such as "You are 3 steps from a violation", found by searching from the cursor.
 
 use super::budget::Budgets;
 use crate::session::{Session, use_session};
 use crate::ui::*;
-use crate::worker::{self, Answer, Finding, SearchEnd, SearchProgress, WorkerTask};
+use crate::worker::{self, Finding, SearchEnd, SearchProgress, SearchReport, WorkerTask};
 
-/// What is known of the way to a violation.
+/// The progress or result of a hint's search.
 #[derive(Clone, Debug, PartialEq)]
 enum HintState {
-    Unasked,
-    Asking,
-    /// The shortest that was found.
-    Known(Finding),
-    /// None was found, within these bounds.
-    Far(Vec<String>),
+    Idle,
+    Searching,
+    /// The shortest counterexample found.
+    Found(Finding),
+    /// No counterexample exists within any of these bounds.
+    NotFound(Vec<String>),
     Failed(String),
 }
 
-/// One hint: several searches, of which each looks only for what is nearer.
+/// A series of searches, each looking for a shorter counterexample than the best so far.
 #[derive(Clone, Copy)]
 struct Hint {
     session: Session,
     property: StoredValue<Option<String>>,
-    way: RwSignal<HintState>,
-    /// The revision of the session that it speaks of.
-    asked_at: RwSignal<u64>,
+    state: RwSignal<HintState>,
+    /// The session revision that the hint applies to.
+    revision: RwSignal<u64>,
     revealed: RwSignal<bool>,
     task: StoredValue<Option<WorkerTask>>,
 }
 
 impl Hint {
-    fn ask(self) {
+    fn start(self) {
         self.session.pause();
         self.revealed.set(false);
-        self.asked_at.set(untrack(|| self.session.revision()));
-        self.way.set(HintState::Asking);
-        self.look(0, None, vec![]);
+        self.revision.set(untrack(|| self.session.revision()));
+        self.state.set(HintState::Searching);
+        self.search(0, None, vec![]);
     }
 
-    /// Takes up the so-manieth search, or says what came of all.
-    fn look(self, turn: usize, best: Option<Finding>, tried: Vec<String>) {
-        let near = best.as_ref().is_some_and(|best| best.steps <= 1);
-        let Some(budgets) = Budgets::near().into_iter().nth(turn).filter(|_| !near) else {
-            return self.conclude(best.map_or(HintState::Far(tried), HintState::Known));
+    /// Runs the search numbered `round`, or reports the result if no further search is needed.
+    fn search(self, round: usize, best: Option<Finding>, searched_bounds: Vec<String>) {
+        let is_minimal = best.as_ref().is_some_and(|best| best.steps <= 1);
+        let Some(budgets) = Budgets::for_hints().into_iter().nth(round).filter(|_| !is_minimal) else {
+            return self.finish(best.map_or(HintState::NotFound(searched_bounds), HintState::Found));
         };
         let budgets = best.as_ref().map_or(budgets, |best| budgets.shorter_than(best.steps));
         let property = self.property.get_value();
-        let Some(question) = untrack(|| budgets.question(self.session, property, true)) else { return };
-        let mut known = Some((best, tried));
-        let told = move |told| match told {
+        let Some(request) = untrack(|| budgets.to_request(self.session, property, true)) else { return };
+        let mut previous_rounds = Some((best, searched_bounds));
+        let on_progress = move |progress| match progress {
             SearchProgress::Ready | SearchProgress::Progress(_) => {}
-            SearchProgress::Failed(why) => self.conclude(HintState::Failed(why)),
-            SearchProgress::Done(answer) => {
-                let Some((best, mut tried)) = known.take() else { return };
-                tried.push(bounds(&answer));
-                let best = answer.found.or(best);
-                // Not at once: what the next search replaces is what is being called.
+            SearchProgress::Failed(message) => self.finish(HintState::Failed(message)),
+            SearchProgress::Done(result) => {
+                let Some((best, mut searched_bounds)) = previous_rounds.take() else { return };
+                searched_bounds.push(describe_bounds(&result));
+                let best = result.finding.or(best);
+                // Deferred, because the next search drops the task whose callback is running.
                 leptos::task::spawn_local(async move {
-                    if self.way.try_get_untracked() == Some(HintState::Asking) {
-                        self.look(turn + 1, best, tried);
+                    if self.state.try_get_untracked() == Some(HintState::Searching) {
+                        self.search(round + 1, best, searched_bounds);
                     }
                 });
             }
         };
-        self.task.set_value(Some(worker::ask(question, told)));
+        self.task.set_value(Some(worker::start_search(request, on_progress)));
     }
 
-    fn conclude(self, way: HintState) {
-        self.session.announce(distance(&way));
-        self.way.set(way);
+    fn finish(self, state: HintState) {
+        self.session.announce(describe_distance(&state));
+        self.state.set(state);
     }
 }
 
-/// Says how far a violation is, and the next step of a shortest way to one.
+/// Renders the distance to a violation and, on request, the next step toward it.
 #[component]
-pub fn Distance(
-    /// The property that is to be broken; any unless given.
+pub fn DistanceHint(
+    /// The property to violate, or `None` for any invariant.
     property: Option<String>,
 ) -> impl IntoView {
     let hint = Hint {
         session: use_session(),
         property: StoredValue::new(property),
-        way: RwSignal::new(HintState::Unasked),
-        asked_at: RwSignal::new(0),
+        state: RwSignal::new(HintState::Idle),
+        revision: RwSignal::new(0),
         revealed: RwSignal::new(false),
         task: StoredValue::new(None),
     };
-    let Hint { session, way, revealed, .. } = hint;
-    // What was found holds where it was asked, and nowhere else.
+    let Hint { session, state, revealed, .. } = hint;
+    // A hint is valid only for the state that it was computed from.
     effect(move |_| {
         let revision = session.revision();
-        if revision != hint.asked_at.get_untracked() && way.with_untracked(|way| *way != HintState::Unasked) {
+        if revision != hint.revision.get_untracked()
+            && state.with_untracked(|state| *state != HintState::Idle)
+        {
             hint.task.set_value(None);
-            way.set(HintState::Unasked);
+            state.set(HintState::Idle);
         }
     });
-    let more = move || {
-        let step = way.with(next)?;
+    let next_step_view = move || {
+        let step = state.with(next_step)?;
         Some(if revealed.get() {
-            view! { <p class="distance-said" role="status">"Next: "{step}</p> }
+            view! { <p class="distance-result" role="status">{tr!("Next: {step}")}</p> }
         } else {
             view! {
-                <button type="button" class="btn" on:click=move |_| revealed.set(true)>"Show the next step"</button>
+                <button type="button" class="btn" on:click=move |_| revealed.set(true)>{tr!("Show the next step")}</button>
             }
         })
     };
@@ -110,47 +112,50 @@ pub fn Distance(
             <button
                 type="button"
                 class="btn"
-                disabled=move || way.with(|way| *way == HintState::Asking)
-                on:click=move |_| hint.ask()
+                disabled=move || state.with(|state| *state == HintState::Searching)
+                on:click=move |_| hint.start()
             >
-                "How far is a violation from here?"
+                {tr!("How far is a violation from here?")}
             </button>
-            <p class="distance-said">{move || way.with(distance)}</p>
-            {more}
+            <p class="distance-result">{move || state.with(describe_distance)}</p>
+            {next_step_view}
         </div>
     }
 }
 
-/// How far a search came, for the sentence that says that it found nothing.
-fn bounds(answer: &Answer) -> String {
-    match answer.ended {
+/// Describes the bounds that a search actually covered.
+fn describe_bounds(result: &SearchReport) -> String {
+    match result.end {
         SearchEnd::TooManyStates | SearchEnd::OutOfMemory => {
-            format!("{} (only as far as {} steps)", answer.bounds, answer.reached.depth)
+            tr!("{bounds} (only up to {depth} steps)", bounds = result.bounds, depth = result.stats.depth)
         }
-        _ => answer.bounds.clone(),
+        _ => result.bounds.clone(),
     }
 }
 
-fn distance(way: &HintState) -> String {
-    match way {
-        HintState::Unasked => String::new(),
-        HintState::Asking => "Looking …".to_owned(),
-        HintState::Failed(why) => format!("{why}."),
-        HintState::Far(tried) => {
-            format!("No violation was found within these bounds: {}.", tried.join("; or "))
+fn describe_distance(state: &HintState) -> String {
+    match state {
+        HintState::Idle => String::new(),
+        HintState::Searching => tr!("Searching…").to_owned(),
+        HintState::Failed(message) => format!("{message}."),
+        HintState::NotFound(tried) => {
+            tr!("No violation was found within these bounds: {bounds}.", bounds = tried.join(tr!("; or ")))
         }
-        HintState::Known(Finding { steps: 0, property, .. }) => format!("{property} is violated already."),
-        HintState::Known(Finding { steps, property, .. }) => {
-            let plural = if *steps == 1 { "step" } else { "steps" };
-            format!("You are {steps} {plural} from a violation of {property}.")
+        HintState::Found(Finding { steps: 0, property, .. }) => tr!("{property} is already violated."),
+        HintState::Found(Finding { steps, property, .. }) => {
+            trn!(
+                "You are {n} step from a violation of {property}.",
+                "You are {n} steps from a violation of {property}.",
+                *steps
+            )
         }
     }
 }
 
-/// The first step of the way, in a sentence.
-fn next(way: &HintState) -> Option<String> {
-    match way {
-        HintState::Known(found) => found.story.first().cloned(),
+/// Returns a description of the counterexample's first step.
+fn next_step(state: &HintState) -> Option<String> {
+    match state {
+        HintState::Found(finding) => finding.narration.first().cloned(),
         _ => None,
     }
 }
@@ -160,22 +165,25 @@ mod tests {
     use super::*;
 
     #[test]
-    fn distances_are_counted_in_steps() {
+    fn describes_distance_in_steps() {
         let found = |steps| {
-            HintState::Known(Finding {
+            HintState::Found(Finding {
                 property: "agreement".to_owned(),
                 steps,
                 run: String::new(),
                 base: 0,
                 script: String::new(),
-                story: vec!["S1 fires".to_owned()],
+                narration: vec!["S1 fires".to_owned()],
             })
         };
-        assert_eq!(distance(&found(0)), "agreement is violated already.");
-        assert_eq!(distance(&found(1)), "You are 1 step from a violation of agreement.");
-        assert_eq!(distance(&found(3)), "You are 3 steps from a violation of agreement.");
-        assert_eq!(next(&found(3)).as_deref(), Some("S1 fires"));
-        let far = HintState::Far(vec!["1 timeout".to_owned(), "1 drop".to_owned()]);
-        assert_eq!(distance(&far), "No violation was found within these bounds: 1 timeout; or 1 drop.");
+        assert_eq!(describe_distance(&found(0)), "agreement is already violated.");
+        assert_eq!(describe_distance(&found(1)), "You are 1 step from a violation of agreement.");
+        assert_eq!(describe_distance(&found(3)), "You are 3 steps from a violation of agreement.");
+        assert_eq!(next_step(&found(3)).as_deref(), Some("S1 fires"));
+        let not_found = HintState::NotFound(vec!["1 timeout".to_owned(), "1 drop".to_owned()]);
+        assert_eq!(
+            describe_distance(&not_found),
+            "No violation was found within these bounds: 1 timeout; or 1 drop."
+        );
     }
 }

@@ -1,88 +1,106 @@
-//! The liveness probe on the learner's run: a copy, in which everything is mended, is asked something.
+//! The liveness probe, which forks the current run, heals every fault and sends a request.
 
-use faultline_check::probe::{Probe, Probing};
-use faultline_check::registry::Judgement;
-use faultline_model::Span;
+use faultline_check::checkers::CheckResult;
+use faultline_check::probe::{LivenessProbe, ProbeOutcome};
+use faultline_model::{Checker, Duration};
 use faultline_sim::Timeline;
 use gloo_timers::future::TimeoutFuture;
 
 use crate::session::Session;
 use crate::ui::*;
 
-/// How long the copy may take to answer: longer than any timeout of the protocols, doubled a few times.
-const WITHIN: Span = Span::secs(10);
-/// And in at most this many events.
+/// Virtual time allowed for a response. It covers any protocol's timeout after a few doublings.
+const RESPONSE_TIMEOUT: Duration = Duration::secs(10);
+/// Maximum number of events to simulate.
 const MAX_EVENTS: u32 = 40_000;
-/// How many of them pass between two looks at whether the page wants to draw: some milliseconds.
-const PORTION: u32 = 250;
-/// How long the run must have stood still, milliseconds.
-const REST: u32 = 300;
+/// Number of events to simulate before yielding to the browser. A batch takes a few milliseconds.
+const BATCH_EVENTS: u32 = 250;
+/// Time that the run must stay unchanged before the probe starts.
+const DEBOUNCE_MS: u32 = 300;
 
-/// The verdict on the moment at the cursor, once time has stood still for a while; `None` where nobody can be
-/// asked anything.
-pub fn probed(session: Session) -> Signal<Option<Judgement>> {
-    let verdict = RwSignal::new(None::<Judgement>);
-    let turn = StoredValue::new(0_u32);
+/// Returns the liveness verdict at the cursor, recomputed shortly after playback pauses. The value is `None`
+/// if no node accepts requests.
+pub fn use_liveness_probe(session: Session) -> Signal<Option<CheckResult>> {
+    let verdict = RwSignal::new(None::<CheckResult>);
+    let generation = StoredValue::new(0_u32);
     effect(move |_| {
-        let (moment, playing) = (session.revision(), session.playing.get());
-        let mine = turn.try_update_value(|turn| {
-            *turn += 1;
-            *turn
+        let (revision, playing) = (session.revision(), session.playing.get());
+        let current = generation.try_update_value(|generation| {
+            *generation += 1;
+            *generation
         });
-        if playing || moment == 0 {
+        if playing || revision == 0 {
             return;
         }
-        let stale = move || turn.try_get_value() != mine;
+        let is_stale = move || generation.try_get_value() != current;
         leptos::task::spawn_local(async move {
-            TimeoutFuture::new(REST).await;
-            if stale() {
+            TimeoutFuture::new(DEBOUNCE_MS).await;
+            if is_stale() {
                 return;
             }
-            let begun = untrack(|| session.look(begin)).flatten();
-            let Some((asked, begun)) = begun else { return verdict.set(None) };
-            let mut probing = match begun {
-                Ok(probing) => probing,
-                Err(refused) => return verdict.set(Some(told(&asked, &Probe::Refused(refused), WITHIN))),
+            let started = untrack(|| session.with_timeline(start_probe)).flatten();
+            let Some((request, started)) = started else { return verdict.set(None) };
+            let mut probe = match started {
+                Ok(probe) => probe,
+                Err(reason) => {
+                    return verdict.set(Some(to_verdict(
+                        &request,
+                        &ProbeOutcome::Rejected(reason),
+                        RESPONSE_TIMEOUT,
+                    )));
+                }
             };
-            for _ in 0..MAX_EVENTS / PORTION {
-                if let Some(probe) = probing.run_for(PORTION) {
-                    return verdict.set(Some(told(&asked, &probe, probing.elapsed())));
+            for _ in 0..MAX_EVENTS / BATCH_EVENTS {
+                if let Some(outcome) = probe.run_for(BATCH_EVENTS) {
+                    return verdict.set(Some(to_verdict(&request, &outcome, probe.elapsed())));
                 }
                 TimeoutFuture::new(0).await;
-                if stale() {
+                if is_stale() {
                     return;
                 }
             }
-            verdict.set(Some(told(&asked, &Probe::Silent, probing.elapsed())));
+            verdict.set(Some(to_verdict(&request, &ProbeOutcome::TimedOut, probe.elapsed())));
         });
     });
     verdict.into()
 }
 
-/// Asks a copy of the world the first thing that a client, else a server, can be asked.
-fn begin(timeline: &Timeline) -> Option<(String, Result<Probing, String>)> {
+/// Starts a probe with the first operation of a client, or of a server if no client has one. Returns a
+/// description of the request along with the probe.
+fn start_probe(timeline: &Timeline) -> Option<(String, Result<LivenessProbe, String>)> {
     let view = timeline.world().view();
-    let takes =
-        |client: bool| view.nodes.iter().find(|node| node.client == client && !node.operations.is_empty());
-    let node = takes(true).or_else(|| takes(false))?;
+    let find_requester = |is_client: bool| {
+        view.nodes.iter().find(|node| node.is_client == is_client && !node.operations.is_empty())
+    };
+    let node = find_requester(true).or_else(|| find_requester(false))?;
     let operation = node.operations.first()?;
-    let probing = Probing::begin(timeline.world(), node.node, operation, WITHIN);
-    Some((format!("`{operation}` at {}", node.id), probing.map_err(|refused| refused.to_string())))
+    let probe = LivenessProbe::start(timeline.world(), node.node, operation, RESPONSE_TIMEOUT);
+    let request = tr!("`{operation}` at {node}", node = node.id);
+    Some((request, probe.map_err(|error| error.to_string())))
 }
 
-fn told(asked: &str, probe: &Probe, elapsed: Span) -> Judgement {
-    let mut verdict = Judgement::new("K17", "Answers once everything is mended");
-    match probe {
-        Probe::Answered { answer, after } => {
+fn to_verdict(request: &str, outcome: &ProbeOutcome, elapsed: Duration) -> CheckResult {
+    let mut verdict = CheckResult::new(Checker::Liveness, msg!("Responds once all faults are healed"));
+    match outcome {
+        ProbeOutcome::Completed { response, latency } => {
             verdict.holds = Some(true);
-            verdict.why =
-                format!("with every fault mended now, {asked} is answered `{answer}` after {after}");
+            verdict.reason = tr!(
+                "if all faults are healed now, {request} returns `{response}` after {latency}",
+                request = request,
+                response = response,
+                latency = latency
+            );
         }
-        Probe::Silent => {
+        ProbeOutcome::TimedOut => {
             verdict.holds = Some(false);
-            verdict.why = format!("with every fault mended now, {asked} is not answered within {elapsed}");
+            verdict.reason = tr!(
+                "if all faults are healed now, {request} gets no response within {elapsed}",
+                request = request
+            );
         }
-        Probe::Refused(why) => verdict.why = format!("{asked} cannot be asked: {why}"),
+        ProbeOutcome::Rejected(reason) => {
+            verdict.reason = tr!("{request} was rejected: {reason}", request = request)
+        }
     }
     verdict
 }

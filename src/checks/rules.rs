@@ -1,100 +1,111 @@
-//! A switch for every rule of the protocol's source: off shows what it is for.
+//! Switches for disabling individual protocol rules, to demonstrate why each is needed.
 
-use faultline_catalogue::{self as catalogue, KnobInfo, ProtocolInfo};
+use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
 use faultline_model::KnobKind;
 
-use super::search_panel::rules_off;
-use crate::session::{Session, Tone, Trouble, use_session};
+use super::search_panel::disabled_rules;
+use crate::session::{Session, SessionError, Severity, use_session};
 use crate::ui::*;
 
-/// The switches. A lesson sets its rules itself.
+/// Renders the rule switches, or a link to the sandbox if a lesson controls the rules.
 #[component]
 pub fn Rules() -> impl IntoView {
     let session = use_session();
     let slug = Memo::new(move |_| {
-        session.story();
+        session.events_revision();
         session.scenario().map(|scenario| scenario.protocol).unwrap_or_default()
     });
     let in_lesson = Memo::new(move |_| session.lesson.with(Option::is_some));
-    let off = Memo::new(move |_| {
-        session.story();
-        rules_off(session)
+    let disabled = Memo::new(move |_| {
+        session.events_revision();
+        disabled_rules(session)
     });
     move || {
-        let Ok(info) = catalogue::describe(&slug.get()) else { return ().into_view() };
-        let rules: Vec<(KnobInfo, String, String)> = rules(&info);
+        let Ok(info) = catalog::describe(&slug.get()) else { return ().into_view() };
+        let rules: Vec<(KnobInfo, String, String)> = rule_knobs(&info);
         if rules.is_empty() {
             return ().into_view();
         }
         let body = if in_lesson.get() {
-            let address = format!("sandbox/{}/", info.slug);
+            let url = format!("sandbox/{}/", info.slug);
             view! {
                 <p class="panel-lead">
-                    "This lesson sets its rules. "
-                    <a href=address>"Switch them off in free play"</a>"."
+                    {tr!("This lesson controls the rules.")}" "
+                    <a href=url>{tr!("Turn them off in the sandbox.")}</a>
                 </p>
             }
         } else {
-            let all = rules.into_iter().map(|(knob, source, sentence)| {
+            let switches = rules.into_iter().map(|(knob, source, sentence)| {
                 let name = knob.knob.name;
-                let on = Signal::derive(move || off.with(|off| !off.iter().any(|rule| rule == name)));
-                rule(session, name, source, sentence, on)
+                let enabled = Signal::derive(move || {
+                    disabled.with(|disabled| !disabled.iter().any(|rule| rule == name))
+                });
+                render_switch(session, name, source, sentence, enabled)
             });
             view! {
-                <p class="panel-lead">"Switching one starts the run again, with the same seed."</p>
-                {all.collect_view()}
+                <p class="panel-lead">{tr!("Toggling a rule restarts the run with the same seed.")}</p>
+                {switches.collect_view()}
             }
         };
         view! {
             <section class="check-part" aria-labelledby="rules-heading">
-                <h2 id="rules-heading">"Rules"</h2>
+                <h2 id="rules-heading">{tr!("Rules")}</h2>
                 {body}
             </section>
         }
     }
 }
 
-/// The knobs that switch rules, with source and sentence of what they switch.
-fn rules(info: &ProtocolInfo) -> Vec<(KnobInfo, String, String)> {
-    let switch = |knob: &KnobInfo| {
+/// Returns each rule knob with the rule's citation and translated description.
+fn rule_knobs(info: &ProtocolInfo) -> Vec<(KnobInfo, String, String)> {
+    let describe = |knob: &KnobInfo| {
         let KnobKind::Rule { rule } = knob.knob.kind else { return None };
-        let told = info.rules.iter().find(|known| known.id == rule);
+        let declared = info.rules.iter().find(|declared| declared.id == rule);
         let (source, sentence) =
-            told.map_or((knob.knob.name, knob.knob.about), |known| (known.source, known.sentence));
-        Some((knob.clone(), source.to_owned(), sentence.to_owned()))
+            declared.map_or((knob.knob.name, knob.knob.description), |rule| (rule.source, rule.sentence));
+        Some((knob.clone(), source.to_owned(), translate(sentence).to_owned()))
     };
-    info.knobs.iter().filter_map(switch).collect()
+    info.knobs.iter().filter_map(describe).collect()
 }
 
-fn rule(session: Session, name: &'static str, source: String, sentence: String, on: Signal<bool>) -> View {
-    let said = source.clone();
-    let flip = move |event| {
-        let on = event_target_checked(&event);
-        if let Err(Trouble(why)) = switch(session, name, on) {
-            session.notify(Tone::Warning, why);
+fn render_switch(
+    session: Session,
+    name: &'static str,
+    source: String,
+    sentence: String,
+    enabled: Signal<bool>,
+) -> View {
+    let label = source.clone();
+    let on_change = move |event| {
+        let enabled = event_target_checked(&event);
+        if let Err(SessionError(message)) = set_rule(session, name, enabled) {
+            session.notify(Severity::Warning, message);
             return;
         }
-        let word = if on { "on" } else { "off" };
-        session.announce(format!("{said} is {word}: the run starts again."));
+        session.announce(if enabled {
+            tr!("{rule} is on. The run has restarted.", rule = label)
+        } else {
+            tr!("{rule} is off. The run has restarted.", rule = label)
+        });
     };
     view! {
-        <div class="rule" class:off=move || !on.get()>
+        <div class="rule" class:off=move || !enabled.get()>
             <label class="switch">
-                <input type="checkbox" role="switch" data-rule=name prop:checked=move || on.get() on:change=flip/>
+                <input type="checkbox" role="switch" data-rule=name prop:checked=move || enabled.get() on:change=on_change/>
                 <span>{source}</span>
-                <span class="rule-off">{move || (!on.get()).then_some("off")}</span>
+                <span class="rule-off">{move || (!enabled.get()).then_some(tr!("off"))}</span>
             </label>
             <small>{sentence}</small>
         </div>
     }
 }
 
-/// Runs the scenario from its start with the rule on or off.
-fn switch(session: Session, name: &str, on: bool) -> Result<(), Trouble> {
+/// Restarts the scenario with the rule `name` enabled or disabled.
+fn set_rule(session: Session, name: &str, enabled: bool) -> Result<(), SessionError> {
     let Some(mut scenario) = untrack(|| session.scenario()) else { return Ok(()) };
-    scenario.set.retain(|(knob, _)| knob != name);
-    if !on {
-        scenario.set.push((name.to_owned(), "off".to_owned()));
+    scenario.overrides.retain(|(knob, _)| knob != name);
+    if !enabled {
+        scenario.overrides.push((name.to_owned(), "off".to_owned()));
     }
     session.load(scenario)
 }

@@ -1,216 +1,216 @@
-//! The search that the learner has under way, and what earlier ones found. It outlives the panel.
+//! The state of the counterexample search, including past results. It persists while the panel is closed.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_model::KnobKind;
 use faultline_sim::link;
 
 use super::budget::Budgets;
-use crate::session::{Session, Tone, Trouble};
+use crate::session::{Session, SessionError, Severity};
 use crate::ui::*;
 use crate::widgets::focus_on;
-use crate::worker::{self, Answer, SearchEnd, SearchProgress, SearchStats, WorkerTask};
+use crate::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchStats, WorkerTask};
 
-/// How the search stands.
+/// The status of the search.
 #[derive(Clone, Debug, PartialEq)]
 pub enum SearchStatus {
-    /// Nobody searches.
+    /// No search is running.
     Idle,
-    /// How far it has come.
+    /// A search is running, with these statistics so far.
     Searching(SearchStats),
-    /// It could not begin, or stopped by a mistake.
+    /// The search failed with this error message.
     Failed(String),
 }
 
-/// What was asked and what came of it.
+/// A completed search.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Outcome {
-    /// Counts searches.
+    /// A sequence number, starting at 1.
     pub number: u32,
-    /// What was to be broken, in words.
-    pub asked: String,
-    /// What was different from the protocol, and where the search began: "persist-vote off, from event 12".
-    pub setting: String,
-    /// What came of it.
-    pub answer: Answer,
+    /// A description of the property that was checked.
+    pub goal: String,
+    /// A summary of the configuration, such as "persist-vote off, 3 servers, from event 12".
+    pub config: String,
+    /// The result of the search.
+    pub result: SearchReport,
 }
 
-/// How many results are kept.
-const KEPT: usize = 8;
+const MAX_OUTCOMES: usize = 8;
 
-/// A handle on the search of this page.
+/// A handle to the page's search state.
 #[derive(Clone, Copy)]
 pub struct SearchPanel {
     session: Session,
-    /// How far to look.
+    /// The search bounds.
     pub budgets: RwSignal<Budgets>,
-    /// The property to break; empty is any.
+    /// The property to check, or an empty string for all invariants.
     pub property: RwSignal<String>,
-    /// Whether to begin where the run stands, and not at its start.
-    pub from_here: RwSignal<bool>,
-    /// How the search stands.
-    pub now: RwSignal<SearchStatus>,
-    /// What searches found, newest first.
+    /// Whether to search from the cursor instead of the start of the run.
+    pub from_cursor: RwSignal<bool>,
+    /// The status of the current search.
+    pub status: RwSignal<SearchStatus>,
+    /// Completed searches, newest first.
     pub outcomes: RwSignal<Vec<Outcome>>,
     task: StoredValue<Option<WorkerTask>>,
 }
 
-/// Puts the search of this page into the context.
+/// Provides the page's search state as context.
 pub fn provide(session: Session) {
     provide_context(SearchPanel {
         session,
         budgets: RwSignal::new(Budgets::default()),
         property: RwSignal::new(String::new()),
-        from_here: RwSignal::new(false),
-        now: RwSignal::new(SearchStatus::Idle),
+        from_cursor: RwSignal::new(false),
+        status: RwSignal::new(SearchStatus::Idle),
         outcomes: RwSignal::new(vec![]),
         task: StoredValue::new(None),
     });
 }
 
 impl SearchPanel {
-    /// Whether a search is under way; subscribes.
-    pub fn searching(self) -> bool {
-        self.now.with(|now| matches!(now, SearchStatus::Searching(_)))
+    /// Returns `true` if a search is running. This read is tracked.
+    pub fn is_searching(self) -> bool {
+        self.status.with(|status| matches!(status, SearchStatus::Searching(_)))
     }
 
-    /// Begins to search.
+    /// Starts a search.
     pub fn search(self) {
-        let (property, from_here) = (self.property.get_untracked(), self.from_here.get_untracked());
-        let wanted = (!property.is_empty()).then_some(property);
-        let (asked, setting) = untrack(|| (self.asked(wanted.as_deref()), self.setting(from_here)));
+        let (property, from_cursor) = (self.property.get_untracked(), self.from_cursor.get_untracked());
+        let target = (!property.is_empty()).then_some(property);
+        let (goal, config) =
+            untrack(|| (self.describe_goal(target.as_deref()), self.describe_config(from_cursor)));
         let budgets = self.budgets.get_untracked();
-        let Some(question) = untrack(|| budgets.question(self.session, wanted, from_here)) else { return };
-        self.now.set(SearchStatus::Searching(SearchStats::default()));
-        self.session.announce("Searching");
-        let task = worker::ask(question, move |told| match told {
+        let Some(request) = untrack(|| budgets.to_request(self.session, target, from_cursor)) else { return };
+        self.status.set(SearchStatus::Searching(SearchStats::default()));
+        self.session.announce(tr!("Searching"));
+        let task = worker::start_search(request, move |progress| match progress {
             SearchProgress::Ready => {}
-            SearchProgress::Progress(reached) => self.now.set(SearchStatus::Searching(reached)),
-            SearchProgress::Failed(why) => {
-                self.session.announce(&why);
-                self.now.set(SearchStatus::Failed(why));
-                self.let_go();
+            SearchProgress::Progress(stats) => self.status.set(SearchStatus::Searching(stats)),
+            SearchProgress::Failed(message) => {
+                self.session.announce(&message);
+                self.status.set(SearchStatus::Failed(message));
+                self.release_task();
             }
-            SearchProgress::Done(answer) => {
-                self.now.set(SearchStatus::Idle);
-                self.keep(Outcome {
+            SearchProgress::Done(result) => {
+                self.status.set(SearchStatus::Idle);
+                self.record_outcome(Outcome {
                     number: 0,
-                    asked: asked.clone(),
-                    setting: setting.clone(),
-                    answer: *answer,
+                    goal: goal.clone(),
+                    config: config.clone(),
+                    result: *result,
                 });
-                self.let_go();
+                self.release_task();
             }
         });
         self.task.set_value(Some(task));
     }
 
-    /// Ends the search. The run on stage was never touched.
+    /// Cancels the search. The current run is unaffected.
     pub fn cancel(self) {
         self.task.set_value(None);
-        self.now.set(SearchStatus::Idle);
-        self.session.announce("The search was cancelled.");
+        self.status.set(SearchStatus::Idle);
+        self.session.announce(tr!("Search canceled."));
     }
 
-    /// Not at once: what is dropped is what is being called.
-    fn let_go(self) {
+    /// Drops the worker task asynchronously, because the caller is running inside that task's callback.
+    fn release_task(self) {
         leptos::task::spawn_local(async move {
             self.task.set_value(None);
         });
     }
 
-    fn keep(self, mut outcome: Outcome) {
-        self.session.announce(summary(&outcome.answer));
+    fn record_outcome(self, mut outcome: Outcome) {
+        self.session.announce(summarize(&outcome.result));
         self.outcomes.update(|outcomes| {
             outcome.number = outcomes.first().map_or(1, |last| last.number + 1);
             outcomes.insert(0, outcome);
-            outcomes.truncate(KEPT);
+            outcomes.truncate(MAX_OUTCOMES);
         });
-        // Once it is drawn.
+        // Wait until the outcome has been rendered.
         request_animation_frame(|| {
-            focus_on(".found-list .outcome h3");
+            focus_on(".result-list .outcome h3");
         });
     }
 
-    /// Puts what was found on stage: before its last event, or where the search began.
-    pub fn play(self, number: u32, from_its_start: bool) {
-        let found = self.outcomes.with_untracked(|outcomes| {
+    /// Opens a counterexample just before its last event, or at the state where the search started.
+    pub fn open_counterexample(self, number: u32, from_start: bool) {
+        let counterexample = self.outcomes.with_untracked(|outcomes| {
             let outcome = outcomes.iter().find(|outcome| outcome.number == number)?;
-            outcome.answer.found.clone()
+            outcome.result.finding.clone()
         });
-        let Some(found) = found else { return };
-        let done =
-            link::decode(&found.run).map_err(|error| Trouble(error.to_string())).and_then(|mut run| {
-                if from_its_start {
-                    run.cursor = found.base;
+        let Some(counterexample) = counterexample else { return };
+        let result = link::decode(&counterexample.run)
+            .map_err(|error| SessionError(error.to_string()))
+            .and_then(|mut run| {
+                if from_start {
+                    run.cursor = counterexample.base;
                 }
-                self.session.branch_off(&run, found.base)
+                self.session.open_as_branch(&run, counterexample.base)
             });
-        match done {
-            Err(Trouble(why)) => self.session.notify(Tone::Warning, why),
-            Ok(branch) => {
-                let how = if branch { "On a branch of its own" } else { "As a run of its own" };
-                let next = if from_its_start { "step through it" } else { "one event forward breaks it" };
-                self.session.announce(format!("{how}: {next}."));
-            }
+        match result {
+            Err(SessionError(message)) => self.session.notify(Severity::Warning, message),
+            Ok(is_branch) => self.session.announce(match (is_branch, from_start) {
+                (true, true) => tr!("Opened on a new branch. Step through it."),
+                (true, false) => tr!("Opened on a new branch. The next event causes the violation."),
+                (false, true) => tr!("Opened as a new run. Step through it."),
+                (false, false) => tr!("Opened as a new run. The next event causes the violation."),
+            }),
         }
     }
 
-    fn asked(self, property: Option<&str>) -> String {
-        let Some(property) = property else { return "anything that must always hold".to_owned() };
+    fn describe_goal(self, property: Option<&str>) -> String {
+        let Some(property) = property else { return tr!("any invariant").to_owned() };
         let view = self.session.view();
-        let named = view.verdicts.iter().find(|verdict| verdict.property == property);
-        named.map_or_else(|| property.to_owned(), |verdict| verdict.sentence.clone())
+        let verdict = view.verdicts.iter().find(|verdict| verdict.property == property);
+        verdict.map_or(property, |verdict| translate(&verdict.sentence)).to_owned()
     }
 
-    fn setting(self, from_here: bool) -> String {
+    fn describe_config(self, from_cursor: bool) -> String {
         let Some(scenario) = self.session.scenario() else { return String::new() };
-        let mut words: Vec<String> =
-            rules_off(self.session).into_iter().map(|rule| format!("{rule} off")).collect();
-        if words.is_empty() {
-            words.push("every rule on".to_owned());
+        let mut parts: Vec<String> =
+            disabled_rules(self.session).into_iter().map(|rule| tr!("{rule} off")).collect();
+        if parts.is_empty() {
+            parts.push(tr!("all rules on").to_owned());
         }
-        words.push(match scenario.nodes {
-            1 => "1 server".to_owned(),
-            servers => format!("{servers} servers"),
+        parts.push(trn!("{n} server", "{n} servers", scenario.nodes));
+        parts.push(match self.session.cursor() {
+            cursor if from_cursor && cursor > 0 => tr!("from event {event}", event = cursor),
+            _ => tr!("from the start").to_owned(),
         });
-        words.push(match self.session.cursor() {
-            cursor if from_here && cursor > 0 => format!("from event {cursor}"),
-            _ => "from the start".to_owned(),
-        });
-        words.join(", ")
+        parts.join(", ")
     }
 }
 
-/// The names of the rules that are off in the run on stage; subscribes.
-pub fn rules_off(session: Session) -> Vec<String> {
+/// Returns the names of the rules that are disabled in the current run. This read is tracked.
+pub fn disabled_rules(session: Session) -> Vec<String> {
     let Some(scenario) = session.scenario() else { return vec![] };
-    let knobs = catalogue::describe(&scenario.protocol).map(|info| info.knobs).unwrap_or_default();
+    let knobs = catalog::describe(&scenario.protocol).map(|info| info.knobs).unwrap_or_default();
     let is_rule = |name: &str| {
         knobs.iter().any(|knob| knob.knob.name == name && matches!(knob.knob.kind, KnobKind::Rule { .. }))
     };
-    let off = scenario.set.into_iter().filter(|(name, value)| value == "off" && is_rule(name));
-    off.map(|(name, _)| name).collect()
+    let disabled = scenario.overrides.into_iter().filter(|(name, value)| value == "off" && is_rule(name));
+    disabled.map(|(name, _)| name).collect()
 }
 
-/// An answer in one sentence.
-pub fn summary(answer: &Answer) -> String {
-    let Answer { ended, bounds, found, .. } = answer;
-    let steps = found.as_ref().map_or(0, |found| found.steps);
-    match ended {
-        SearchEnd::Found if steps == 0 => "It is broken already where the search began.".to_owned(),
-        SearchEnd::Found if steps == 1 => "It breaks in 1 step.".to_owned(),
-        SearchEnd::Found => format!("It breaks in {steps} steps; no shorter run within the bounds does it."),
-        SearchEnd::Exhausted => format!("Exhausted: no violation within these bounds: {bounds}."),
+/// Summarizes a search result.
+pub fn summarize(result: &SearchReport) -> String {
+    let SearchReport { end, bounds, finding, .. } = result;
+    let steps = finding.as_ref().map_or(0, |counterexample| counterexample.steps);
+    match end {
+        SearchEnd::Found if steps == 0 => tr!("Already violated in the starting state.").to_owned(),
+        SearchEnd::Found => trn!(
+            "Violated in {n} step.",
+            "Violated in {n} steps, the shortest counterexample within the bounds.",
+            steps
+        ),
+        SearchEnd::Exhausted => tr!("Exhausted: no violation within these bounds: {bounds}."),
         SearchEnd::TooDeep => {
-            format!("No violation, but longer runs than allowed are possible. Within these bounds: {bounds}.")
+            tr!("No violation found, but some runs exceed the depth limit. Bounds: {bounds}.")
         }
         SearchEnd::TooManyStates => {
-            format!(
-                "Not exhausted: the bound on states was reached first. Nothing broke so far. Bounds: {bounds}."
-            )
+            tr!("Not exhausted: reached the state limit without finding a violation. Bounds: {bounds}.")
         }
         SearchEnd::OutOfMemory => {
-            format!("Not exhausted: the memory was used up first. Nothing broke so far. Bounds: {bounds}.")
+            tr!("Not exhausted: ran out of memory without finding a violation. Bounds: {bounds}.")
         }
     }
 }

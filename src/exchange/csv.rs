@@ -1,9 +1,9 @@
-//! Comma-separated values as RFC 4180 has them.
+//! A minimal CSV writer (RFC 4180).
 
-/// One line: its fields, quoted where they need it, and CRLF.
-pub fn line<T: AsRef<str>>(out: &mut String, fields: &[T]) {
-    for (place, field) in fields.iter().enumerate() {
-        if place > 0 {
+/// Appends a CRLF-terminated row to `out`, quoting fields where necessary.
+pub fn write_row<T: AsRef<str>>(out: &mut String, fields: &[T]) {
+    for (index, field) in fields.iter().enumerate() {
+        if index > 0 {
             out.push(',');
         }
         let field = field.as_ref();
@@ -23,10 +23,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn fields_are_quoted_only_where_they_must_be() {
+    fn quotes_fields_only_when_needed() {
         let mut out = String::new();
-        line(&mut out, &["a", "b c", "d,e", "say \"f\"", "g\nh", ""]);
-        line::<&str>(&mut out, &[]);
+        write_row(&mut out, &["a", "b c", "d,e", "say \"f\"", "g\nh", ""]);
+        write_row::<&str>(&mut out, &[]);
         assert_eq!(out, "a,b c,\"d,e\",\"say \"\"f\"\"\",\"g\nh\",\r\n\r\n");
     }
 }

@@ -1,31 +1,33 @@
-//! A run within a picture: in an SVG's metadata, in a text chunk of a PNG. So the picture of a run opens
-//! as the run.
+//! Stores a run inside an exported image, in SVG metadata or a PNG text chunk, so that the image can be
+//! reopened as the run.
 
-/// The id of the metadata element and the keyword of the text chunk.
+use crate::ui::msg;
+
+/// The ID of the SVG metadata element and the keyword of the PNG text chunk.
 pub const RUN_ID: &str = "faultline-run";
 
-/// Why a picture gives no run.
+/// An error extracting a run from an image.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum PictureError {
-    /// It is a picture without a run.
+pub enum ImageError {
+    /// The image contains no run.
     NoRun,
-    /// It breaks off, or was changed.
+    /// The image is truncated or corrupt. Holds the untranslated reason.
     Damaged(&'static str),
 }
 
 const SIGNATURE: [u8; 8] = [0x89, b'P', b'N', b'G', b'\r', b'\n', 0x1a, b'\n'];
 
-/// Whether these bytes begin like a PNG.
+/// Returns `true` if `bytes` starts with the PNG signature.
 pub fn is_png(bytes: &[u8]) -> bool {
     bytes.starts_with(&SIGNATURE)
 }
 
-/// The PNG with `text` in an international text chunk (PNG, third edition, §11.3.3.4) right behind its
-/// header. Bytes that are no PNG come back as they are.
-pub fn into_png(bytes: &[u8], text: &str) -> Vec<u8> {
-    // The signature, then the header: length, name, 13 bytes, checksum.
-    const BEHIND_HEADER: usize = 8 + 4 + 4 + 13 + 4;
-    let Some((head, rest)) = bytes.split_at_checked(BEHIND_HEADER).filter(|_| is_png(bytes)) else {
+/// Inserts `text` as an `iTXt` chunk (PNG, third edition, §11.3.3.4) right after the header. Returns `bytes`
+/// unchanged if they aren't a PNG.
+pub fn embed_in_png(bytes: &[u8], text: &str) -> Vec<u8> {
+    // The signature, then the IHDR chunk: length, type, 13 bytes of data, CRC.
+    const HEADER_END: usize = 8 + 4 + 4 + 13 + 4;
+    let Some((head, rest)) = bytes.split_at_checked(HEADER_END).filter(|_| is_png(bytes)) else {
         return bytes.to_vec();
     };
     // Keyword, not compressed, no language, no translated keyword.
@@ -37,33 +39,35 @@ pub fn into_png(bytes: &[u8], text: &str) -> Vec<u8> {
     [head, &length.to_be_bytes()[..], &chunk[..], &crc(&chunk).to_be_bytes()[..], rest].concat()
 }
 
-/// The text that [`into_png`] put there.
-pub fn from_png(bytes: &[u8]) -> Result<String, PictureError> {
-    let short = PictureError::Damaged("it breaks off");
-    let mut rest = bytes.get(SIGNATURE.len()..).ok_or(short)?;
+/// Extracts the text that [`embed_in_png`] stored.
+pub fn extract_from_png(bytes: &[u8]) -> Result<String, ImageError> {
+    let truncated = ImageError::Damaged(msg!("it is truncated"));
+    let mut rest = bytes.get(SIGNATURE.len()..).ok_or(truncated)?;
     while !rest.is_empty() {
-        let (length, behind) = rest.split_first_chunk::<4>().ok_or(short)?;
+        let (length, tail) = rest.split_first_chunk::<4>().ok_or(truncated)?;
         let length = u32::from_be_bytes(*length) as usize;
-        let (chunk, behind) = behind.split_at_checked(length.saturating_add(4)).ok_or(short)?;
-        let (sum, behind) = behind.split_first_chunk::<4>().ok_or(short)?;
-        if let Some(text) = chunk.strip_prefix(b"iTXt").and_then(own_text) {
-            if crc(chunk) != u32::from_be_bytes(*sum) {
-                return Err(PictureError::Damaged("the checksum of the run in it does not match"));
+        let (chunk, tail) = tail.split_at_checked(length.saturating_add(4)).ok_or(truncated)?;
+        let (checksum, tail) = tail.split_first_chunk::<4>().ok_or(truncated)?;
+        if let Some(text) = chunk.strip_prefix(b"iTXt").and_then(run_text) {
+            if crc(chunk) != u32::from_be_bytes(*checksum) {
+                return Err(ImageError::Damaged(msg!("the embedded run's checksum doesn't match")));
             }
             let text = std::str::from_utf8(text);
-            return text.map(str::to_owned).map_err(|_| PictureError::Damaged("the run in it is no text"));
+            return text
+                .map(str::to_owned)
+                .map_err(|_| ImageError::Damaged(msg!("the embedded run isn't valid UTF-8")));
         }
-        rest = behind;
+        rest = tail;
     }
-    Err(PictureError::NoRun)
+    Err(ImageError::NoRun)
 }
 
-/// The text of a chunk with our keyword, as we write it.
-fn own_text(chunk: &[u8]) -> Option<&[u8]> {
+/// Returns the text of an uncompressed `iTXt` chunk whose keyword is [`RUN_ID`].
+fn run_text(chunk: &[u8]) -> Option<&[u8]> {
     chunk.strip_prefix(RUN_ID.as_bytes())?.strip_prefix(&[0; 5])
 }
 
-/// The checksum of PNG chunks (PNG, annex D): CRC-32 with the polynomial of ISO 3309.
+/// Computes the CRC-32 of a PNG chunk (PNG, annex D; ISO 3309 polynomial).
 fn crc(bytes: &[u8]) -> u32 {
     let mut sum = u32::MAX;
     for byte in bytes {
@@ -75,48 +79,49 @@ fn crc(bytes: &[u8]) -> u32 {
     !sum
 }
 
-/// The text of our metadata element in an SVG. It is looked for as text: nothing of the file is taken
-/// into the page.
-pub fn from_svg(svg: &str) -> Result<String, PictureError> {
+/// Extracts the run from an SVG's metadata. This is a plain text search, so untrusted markup never reaches
+/// the DOM.
+pub fn extract_from_svg(svg: &str) -> Result<String, ImageError> {
     let mut rest = svg;
-    while let Some(at) = rest.find("<metadata") {
-        let element = &rest[at..];
-        let open = element.find('>').ok_or(PictureError::Damaged("it breaks off"))?;
-        rest = &element[open + 1..];
-        if !element[..open].contains(RUN_ID) {
+    while let Some(start) = rest.find("<metadata") {
+        let element = &rest[start..];
+        let tag_end = element.find('>').ok_or(ImageError::Damaged(msg!("it is truncated")))?;
+        rest = &element[tag_end + 1..];
+        if !element[..tag_end].contains(RUN_ID) {
             continue;
         }
-        let end = rest.find("</metadata").ok_or(PictureError::Damaged("it breaks off"))?;
+        let end = rest.find("</metadata").ok_or(ImageError::Damaged(msg!("it is truncated")))?;
         let text = rest[..end].trim();
         let text = text.strip_prefix("<![CDATA[").and_then(|text| text.strip_suffix("]]>")).unwrap_or(text);
         return Ok(unescape(text));
     }
-    Err(PictureError::NoRun)
+    Err(ImageError::NoRun)
 }
 
-/// The five named entities of XML and numbered ones; what is none stays as it is.
+/// Decodes XML's five predefined entities and numeric character references, leaving anything else as is.
 fn unescape(text: &str) -> String {
-    let mut plain = String::with_capacity(text.len());
+    let mut decoded = String::with_capacity(text.len());
     let mut rest = text;
-    while let Some(at) = rest.find('&') {
-        plain.push_str(&rest[..at]);
-        rest = &rest[at..];
+    while let Some(start) = rest.find('&') {
+        decoded.push_str(&rest[..start]);
+        rest = &rest[start..];
+        // Limit the search for `;`, so that a text full of ampersands doesn't take quadratic time.
         let end = rest.bytes().take(12).position(|byte| byte == b';');
-        match end.and_then(|end| entity(&rest[1..end])).zip(end) {
-            Some((letter, end)) => {
-                plain.push(letter);
+        match end.and_then(|end| decode_entity(&rest[1..end])).zip(end) {
+            Some((character, end)) => {
+                decoded.push(character);
                 rest = &rest[end + 1..];
             }
             None => {
-                plain.push('&');
+                decoded.push('&');
                 rest = &rest[1..];
             }
         }
     }
-    plain + rest
+    decoded + rest
 }
 
-fn entity(name: &str) -> Option<char> {
+fn decode_entity(name: &str) -> Option<char> {
     match name {
         "amp" => Some('&'),
         "lt" => Some('<'),
@@ -138,7 +143,7 @@ fn entity(name: &str) -> Option<char> {
 mod tests {
     use super::*;
 
-    /// One black pixel.
+    /// Returns a PNG with a single black pixel.
     fn pixel() -> Vec<u8> {
         let mut bytes = SIGNATURE.to_vec();
         let chunks: [(&[u8], &[u8]); 3] = [
@@ -156,47 +161,47 @@ mod tests {
     }
 
     #[test]
-    fn the_checksum_is_that_of_the_standard() {
+    fn crc_matches_reference_values() {
         // The check value of CRC-32/ISO-HDLC, and the checksum that every PNG ends with.
         assert_eq!(crc(b"123456789"), 0xcbf4_3926);
         assert_eq!(crc(b"IEND"), 0xae42_6082);
     }
 
     #[test]
-    fn a_png_gives_back_what_was_put_into_it() {
+    fn png_round_trip() {
         let text = "{\"who\": \"Ägäis 🌊\"}";
-        let with = into_png(&pixel(), text);
-        assert_eq!(from_png(&with), Ok(text.to_owned()));
-        assert_eq!(from_png(&pixel()), Err(PictureError::NoRun));
-        assert_eq!(into_png(b"GIF89a", text), b"GIF89a");
+        let png = embed_in_png(&pixel(), text);
+        assert_eq!(extract_from_png(&png), Ok(text.to_owned()));
+        assert_eq!(extract_from_png(&pixel()), Err(ImageError::NoRun));
+        assert_eq!(embed_in_png(b"GIF89a", text), b"GIF89a");
     }
 
     #[test]
-    fn a_damaged_png_is_refused_wherever_it_is_damaged() {
-        let whole = into_png(&pixel(), "{}");
-        for length in 0..whole.len() {
-            let cut = from_png(&whole[..length]);
-            assert!(cut.is_err() || cut == Ok("{}".to_owned()), "{length}: {cut:?}");
+    fn rejects_damaged_png() {
+        let png = embed_in_png(&pixel(), "{}");
+        for length in 0..png.len() {
+            let result = extract_from_png(&png[..length]);
+            assert!(result.is_err() || result == Ok("{}".to_owned()), "{length}: {result:?}");
         }
-        let mut changed = whole.clone();
-        let place = whole.windows(2).position(|pair| pair == b"{}").unwrap();
-        changed[place] = b'[';
-        assert!(matches!(from_png(&changed), Err(PictureError::Damaged(_))));
-        let mut endless = pixel();
-        endless[8..12].copy_from_slice(&u32::MAX.to_be_bytes());
-        assert_eq!(from_png(&endless), Err(PictureError::Damaged("it breaks off")));
+        let mut changed = png.clone();
+        let offset = png.windows(2).position(|pair| pair == b"{}").unwrap();
+        changed[offset] = b'[';
+        assert!(matches!(extract_from_png(&changed), Err(ImageError::Damaged(_))));
+        let mut oversized = pixel();
+        oversized[8..12].copy_from_slice(&u32::MAX.to_be_bytes());
+        assert_eq!(extract_from_png(&oversized), Err(ImageError::Damaged("it is truncated")));
     }
 
     #[test]
-    fn an_svg_gives_back_what_was_put_into_it() {
+    fn extracts_run_from_svg() {
         let svg = "<svg><metadata>other</metadata><metadata id=\"faultline-run\">{&quot;a&quot;: \
                    &lt;1&gt; &amp;amp; &#228;&#x1F30A; &bogus; &</metadata><rect/></svg>";
-        assert_eq!(from_svg(svg).unwrap(), "{\"a\": <1> &amp; ä🌊 &bogus; &");
+        assert_eq!(extract_from_svg(svg).unwrap(), "{\"a\": <1> &amp; ä🌊 &bogus; &");
         let quoted = "<metadata id='faultline-run'><![CDATA[{\"a\": 1}]]></metadata>";
-        assert_eq!(from_svg(quoted).unwrap(), "{\"a\": 1}");
-        assert_eq!(from_svg("<svg/>"), Err(PictureError::NoRun));
-        assert!(matches!(from_svg("<metadata id=\"faultline-run\">{"), Err(PictureError::Damaged(_))));
-        assert!(matches!(from_svg("<metadata id=\"faultline-run\""), Err(PictureError::Damaged(_))));
-        assert_eq!(from_svg("&ä;🌊<metadata>"), Err(PictureError::NoRun));
+        assert_eq!(extract_from_svg(quoted).unwrap(), "{\"a\": 1}");
+        assert_eq!(extract_from_svg("<svg/>"), Err(ImageError::NoRun));
+        assert!(matches!(extract_from_svg("<metadata id=\"faultline-run\">{"), Err(ImageError::Damaged(_))));
+        assert!(matches!(extract_from_svg("<metadata id=\"faultline-run\""), Err(ImageError::Damaged(_))));
+        assert_eq!(extract_from_svg("&ä;🌊<metadata>"), Err(ImageError::NoRun));
     }
 }

@@ -1,13 +1,13 @@
 //! Opens a shared link that differs from the current URL only in its fragment. The browser doesn't reload the
 //! page for such a link.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_sim::{Run, Timeline};
 
 use super::Exchange;
-use crate::address::Address;
-use crate::session::Tone;
+use crate::page_url::PageUrl;
+use crate::session::Severity;
 use crate::ui::*;
 
 chunk! { api: fn fragment_opener() -> fn(Exchange) { open_fragment } }
@@ -27,26 +27,28 @@ pub fn watch(exchange: Exchange) {
 fn open_fragment(exchange: Exchange) {
     let is_run = window().location().hash().is_ok_and(|hash| hash.starts_with("#s="));
     let Some(session) = exchange.session.filter(|_| is_run) else { return };
-    let job = exchange.begin();
+    let job = exchange.start_job();
     leptos::task::spawn_local(async move {
-        let Address { opening, step, mut warnings, .. } = Address::of_this_page().await;
-        if let Some(run) = &opening.run {
+        let PageUrl { startup, step, mut warnings, .. } = PageUrl::current().await;
+        if let Some(run) = &startup.run {
             match replay(run).await {
-                _ if exchange.cancelled(job) => return,
+                _ if exchange.is_canceled(job) => return,
                 // The page is still loading and will pick the run up when it starts.
-                Ok(_) if exchange.adopt.with_value(Option::is_none) => session.set_opening(opening),
-                Ok(timeline) => exchange.adopt(timeline, step),
+                Ok(_) if exchange.on_run_replaced.with_value(Option::is_none) => {
+                    session.set_startup_options(startup)
+                }
+                Ok(timeline) => exchange.replace_run(timeline, step),
                 Err(reason) => warnings.push(tr!("The linked run cannot be opened: {reason}.")),
             }
         }
         if !warnings.is_empty() {
-            session.notify(Tone::Warning, warnings.join(" "));
+            session.notify(Severity::Warning, warnings.join(" "));
         }
     });
 }
 
 async fn replay(run: &Run) -> Result<Timeline, String> {
-    catalogue::fetch(&run.scenario.protocol).await.map_err(|error| error.to_string())?;
-    let world = catalogue::build(&run.scenario).map_err(|error| error.to_string())?;
+    catalog::fetch(&run.scenario.protocol).await.map_err(|error| error.to_string())?;
+    let world = catalog::build(&run.scenario).map_err(|error| error.to_string())?;
     Timeline::restore(run, world).map_err(|error| error.to_string())
 }

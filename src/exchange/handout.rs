@@ -2,12 +2,12 @@
 //!
 //! The files are assembled by the script in `scripts/handout/`, which is loaded on first use.
 
-use faultline_lessons::{Chapter, planned};
+use faultline_lessons::{Chapter, find_lesson};
 use js_sys::{Array, Function, Promise, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use super::{Exchange, State, download, use_exchange};
+use super::{Exchange, ExchangeStatus, download, use_exchange};
 use crate::ui::*;
 
 /// The handout formats: the script's ID for the format, the button label, and the tooltip.
@@ -21,15 +21,15 @@ const FORMATS: [(&str, &str, &str); 4] = [
 /// Renders the download controls for the lesson `slug` and its chapter. Renders nothing inside a handout,
 /// which doesn't include the packaging script.
 #[component]
-pub fn HandOut(slug: String) -> impl IntoView {
+pub fn HandoutControls(slug: String) -> impl IntoView {
     let exchange = use_exchange();
     let packager = Reflect::get(&window(), &"handOut".into()).ok()?.dyn_into::<Function>().ok()?;
     let packager = StoredValue::new(packager);
-    let (chapter, lesson) = planned(&slug)?;
+    let (chapter, lesson) = find_lesson(&slug)?;
     let whole_chapter = RwSignal::new(false);
     let save = move |format: &'static str| {
         let contents = if whole_chapter.get_untracked() {
-            let lessons = chapter.lessons.iter().filter(|lesson| lesson.written());
+            let lessons = chapter.lessons.iter().filter(|lesson| lesson.is_published());
             Contents {
                 file_stem: chapter_slug(chapter),
                 title: chapter.title,
@@ -83,15 +83,15 @@ fn chapter_slug(chapter: &Chapter) -> String {
 
 impl Exchange {
     fn save_handout(self, packager: Function, format: &'static str, contents: Contents) {
-        let job = self.begin();
-        self.state.set(State::Busy(tr!("Packaging").to_owned(), 0, 1));
+        let job = self.start_job();
+        self.status.set(ExchangeStatus::Busy(tr!("Packaging").to_owned(), 0, 1));
         leptos::task::spawn_local(async move {
             let result = package(&packager, format, &contents).await;
-            if self.cancelled(job) {
+            if self.is_canceled(job) {
                 return;
             }
             match result.and_then(|(name, blob)| download(&name, &blob).map(|()| name)) {
-                Ok(name) => self.say(false, tr!("Saved as {name}."), self.can_go_back()),
+                Ok(name) => self.show_message(false, tr!("Saved as {name}."), self.can_go_back()),
                 Err(reason) => self.warn(tr!("Couldn't create the handout: {reason}.")),
             }
         });

@@ -2,7 +2,7 @@
 
 use faultline_lessons::runner::Screen;
 
-use super::embedded::{PictureError, from_png, from_svg, is_png};
+use super::embedded::{ImageError, extract_from_png, extract_from_svg, is_png};
 use crate::ui::*;
 
 /// The maximum size of an imported file. An image of a stage with a thousand nodes is far smaller.
@@ -14,7 +14,7 @@ const MIN_ENCODED_RUN_LEN: usize = 20;
 
 /// An unparsed run, tagged with its format.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub enum Incoming  {
+pub enum RunSource {
     /// JSON, in the format of [`faultline_sim::RunFile`].
     Json(String),
     Script(String),
@@ -22,10 +22,10 @@ pub enum Incoming  {
     Link(String),
 }
 
-impl Incoming {
+impl RunSource {
     /// Returns the lesson screen named by a link's `step` parameter.
     pub fn screen(&self) -> Option<Screen> {
-        let Incoming::Link(link) = self else { return None };
+        let RunSource::Link(link) = self else { return None };
         let (_, query) = link.split_once("#s=")?.0.split_once('?')?;
         query.split('&').find_map(|pair| Screen::from_parameter(pair.strip_prefix("step=")?))
     }
@@ -48,7 +48,7 @@ pub enum ImportError {
     /// The input is a URL without a run in its fragment.
     UrlWithoutRun,
     /// The input is an image in the named format whose embedded run is missing or damaged.
-    Image(&'static str, PictureError),
+    Image(&'static str, ImageError),
 }
 
 impl std::fmt::Display for ImportError {
@@ -70,22 +70,24 @@ impl std::fmt::Display for ImportError {
             ImportError::UrlWithoutRun => {
                 tr!("this URL doesn't contain a run; a shared link includes #s=").to_owned()
             }
-            ImportError::Image(kind, PictureError::NoRun) => {
+            ImportError::Image(kind, ImageError::NoRun) => {
                 tr!("this {kind} doesn't contain a run; only unedited images exported from Faultline do")
             }
-            ImportError::Image(kind, PictureError::Damaged(reason)) => tr!("this {kind} is damaged: {reason}"),
+            ImportError::Image(kind, ImageError::Damaged(reason)) => tr!("this {kind} is damaged: {reason}", reason = translate(reason)),
         };
         f.write_str(&message)
     }
 }
 
 /// Detects the format of `bytes` and extracts the run's text. Time and memory are bounded for any input.
-pub fn recognise(bytes: &[u8]) -> Result<Incoming, ImportError> {
+pub fn recognize(bytes: &[u8]) -> Result<RunSource, ImportError> {
     if bytes.len() > MAX_BYTES {
         return Err(ImportError::TooLarge(bytes.len()));
     }
     if is_png(bytes) {
-        return detect_text_format(&from_png(bytes).map_err(|error| ImportError::Image("PNG", error))?);
+        return detect_text_format(
+            &extract_from_png(bytes).map_err(|error| ImportError::Image("PNG", error))?,
+        );
     }
     let text = std::str::from_utf8(bytes).map_err(|_| ImportError::NotText)?;
     if text.contains('\0') {
@@ -93,12 +95,14 @@ pub fn recognise(bytes: &[u8]) -> Result<Incoming, ImportError> {
     }
     let text = text.trim_start_matches('\u{feff}');
     if text.trim_start().starts_with('<') {
-        return detect_text_format(&from_svg(text).map_err(|error| ImportError::Image("SVG", error))?);
+        return detect_text_format(
+            &extract_from_svg(text).map_err(|error| ImportError::Image("SVG", error))?,
+        );
     }
     detect_text_format(text)
 }
 
-fn detect_text_format(text: &str) -> Result<Incoming, ImportError> {
+fn detect_text_format(text: &str) -> Result<RunSource, ImportError> {
     let text = text.trim();
     if text.is_empty() {
         return Err(ImportError::Empty);
@@ -107,20 +111,20 @@ fn detect_text_format(text: &str) -> Result<Incoming, ImportError> {
         return Err(ImportError::TooLarge(text.len()));
     }
     if text.starts_with(['{', '[']) {
-        return Ok(Incoming::Json(text.to_owned()));
+        return Ok(RunSource::Json(text.to_owned()));
     }
     // Links never contain whitespace.
     if text.contains(char::is_whitespace) {
-        return Ok(Incoming::Script(text.to_owned()));
+        return Ok(RunSource::Script(text.to_owned()));
     }
     let is_base64url = text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-' || byte == b'_');
     if text.contains("#s=") || is_base64url && text.len() >= MIN_ENCODED_RUN_LEN {
-        return Ok(Incoming::Link(text.to_owned()));
+        return Ok(RunSource::Link(text.to_owned()));
     }
     if text.contains("://") {
         return Err(ImportError::UrlWithoutRun);
     }
-    Ok(Incoming::Script(text.to_owned()))
+    Ok(RunSource::Script(text.to_owned()))
 }
 
 #[cfg(test)]
@@ -130,16 +134,16 @@ mod tests {
     #[test]
     fn detects_each_format() {
         let url = "https://example.org/sandbox/raft/#s=AQab";
-        let cases: [(&str, Incoming); 6] = [
-            ("\u{feff} {\"run\": 1}\n", Incoming::Json("{\"run\": 1}".to_owned())),
-            ("crash S2", Incoming::Script("crash S2".to_owned())),
-            ("# none yet\r\ncrash S2\r\n", Incoming::Script("# none yet\r\ncrash S2".to_owned())),
-            (url, Incoming::Link(url.to_owned())),
-            ("AQabcdefghijklmnop_-rstuvw", Incoming::Link("AQabcdefghijklmnop_-rstuvw".to_owned())),
-            ("<svg><metadata id=\"faultline-run\">{}</metadata></svg>", Incoming::Json("{}".to_owned())),
+        let cases: [(&str, RunSource); 6] = [
+            ("\u{feff} {\"run\": 1}\n", RunSource::Json("{\"run\": 1}".to_owned())),
+            ("crash S2", RunSource::Script("crash S2".to_owned())),
+            ("# none yet\r\ncrash S2\r\n", RunSource::Script("# none yet\r\ncrash S2".to_owned())),
+            (url, RunSource::Link(url.to_owned())),
+            ("AQabcdefghijklmnop_-rstuvw", RunSource::Link("AQabcdefghijklmnop_-rstuvw".to_owned())),
+            ("<svg><metadata id=\"faultline-run\">{}</metadata></svg>", RunSource::Json("{}".to_owned())),
         ];
         for (text, expected) in cases {
-            assert_eq!(recognise(text.as_bytes()), Ok(expected), "{text}");
+            assert_eq!(recognize(text.as_bytes()), Ok(expected), "{text}");
         }
     }
 
@@ -152,7 +156,7 @@ mod tests {
             ("https://example.org/lesson/x/#s=AQab", None),
             ("AQab", None),
         ] {
-            assert_eq!((Incoming::Link(link.to_owned()).screen(), encoded_run(link)), (screen, "AQab"));
+            assert_eq!((RunSource::Link(link.to_owned()).screen(), encoded_run(link)), (screen, "AQab"));
         }
     }
 
@@ -164,14 +168,14 @@ mod tests {
             (b"a\0b", "neither text nor a PNG"),
             (b"https://example.org/", "includes #s="),
             (b"<html></html>", "this SVG doesn't contain a run"),
-            (b"\x89PNG\r\n\x1a\n\0\0", "this PNG is damaged: it breaks off"),
+            (b"\x89PNG\r\n\x1a\n\0\0", "this PNG is damaged: it is truncated"),
         ];
         for (bytes, expected) in cases {
-            let error = recognise(bytes).unwrap_err().to_string();
+            let error = recognize(bytes).unwrap_err().to_string();
             assert!(error.contains(expected), "{error}");
         }
         let large = vec![b' '; MAX_BYTES + 1];
-        assert_eq!(recognise(&large), Err(ImportError::TooLarge(MAX_BYTES + 1)));
-        assert!(matches!(recognise(&vec![b'x'; MAX_TEXT_BYTES + 1]), Err(ImportError::TooLarge(_))));
+        assert_eq!(recognize(&large), Err(ImportError::TooLarge(MAX_BYTES + 1)));
+        assert!(matches!(recognize(&vec![b'x'; MAX_TEXT_BYTES + 1]), Err(ImportError::TooLarge(_))));
     }
 }

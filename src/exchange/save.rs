@@ -1,4 +1,4 @@
-//! Handing something to the reader as a file.
+//! File downloads.
 
 use gloo_timers::callback::Timeout;
 use js_sys::{Array, Uint8Array};
@@ -8,44 +8,44 @@ use web_sys::{Blob, BlobPropertyBag, HtmlAnchorElement, Url};
 use crate::session::Session;
 use crate::ui::*;
 
-/// A text as the content of a file.
-pub fn text_blob(text: &str, kind: &str) -> Result<Blob, String> {
-    of_parts(&Array::of1(&JsValue::from_str(text)), kind)
+/// Creates a blob from text.
+pub fn text_blob(text: &str, media_type: &str) -> Result<Blob, String> {
+    blob_from_parts(&Array::of1(&JsValue::from_str(text)), media_type)
 }
 
-/// Bytes as the content of a file.
-pub fn byte_blob(bytes: &[u8], kind: &str) -> Result<Blob, String> {
-    of_parts(&Array::of1(&Uint8Array::from(bytes)), kind)
+/// Creates a blob from bytes.
+pub fn byte_blob(bytes: &[u8], media_type: &str) -> Result<Blob, String> {
+    blob_from_parts(&Array::of1(&Uint8Array::from(bytes)), media_type)
 }
 
-/// Parts, texts or blobs, one behind the other as the content of a file.
-pub fn of_parts(parts: &Array, kind: &str) -> Result<Blob, String> {
+/// Concatenates strings, byte arrays or blobs into one blob.
+pub fn blob_from_parts(parts: &Array, media_type: &str) -> Result<Blob, String> {
     let options = BlobPropertyBag::new();
-    options.set_type(kind);
+    options.set_type(media_type);
     Blob::new_with_str_sequence_and_options(parts, &options)
-        .map_err(|_| "there is not enough memory for the file".to_owned())
+        .map_err(|_| tr!("not enough memory to create the file").to_owned())
 }
 
-/// Has the browser save it under that name.
+/// Downloads `blob` as a file called `name`.
 pub fn download(name: &str, blob: &Blob) -> Result<(), String> {
-    let failed = |_: JsValue| "this browser does not save files from here".to_owned();
-    let address = Url::create_object_url_with_blob(blob).map_err(failed)?;
+    let failed = |_: JsValue| tr!("this browser doesn't allow downloads from this page").to_owned();
+    let url = Url::create_object_url_with_blob(blob).map_err(failed)?;
     let anchor: HtmlAnchorElement =
         document().create_element("a").map_err(failed)?.dyn_into().map_err(|_| failed(JsValue::NULL))?;
-    anchor.set_href(&address);
+    anchor.set_href(&url);
     anchor.set_download(name);
     anchor.click();
-    // Browsers begin to read it after the click has been handled.
+    // The browser reads the blob asynchronously after the click, so the URL can't be revoked yet.
     Timeout::new(60_000, move || {
-        let _ = Url::revoke_object_url(&address);
+        let _ = Url::revoke_object_url(&url);
     })
     .forget();
     Ok(())
 }
 
-/// What a file of this run is called: the protocol, the digest at the cursor, what it is.
-pub fn file_name(session: Session, ending: &str) -> String {
-    let slug = untrack(|| session.about()).map_or("run", |about| about.slug);
+/// Builds a file name from the protocol slug, the digest at the cursor and `suffix`.
+pub fn file_name(session: Session, suffix: &str) -> String {
+    let slug = untrack(|| session.metadata()).map_or("run", |metadata| metadata.slug);
     let digest = untrack(|| session.digest()).unwrap_or_default();
-    format!("faultline-{slug}-{digest:016x}{ending}")
+    format!("faultline-{slug}-{digest:016x}{suffix}")
 }

@@ -2,9 +2,9 @@
 
 use leptos::html::Textarea;
 
-use super::{Exchange, Kind, use_exchange, video};
+use super::{Exchange, ExportFormat, use_exchange, video};
 use crate::ui::*;
-use crate::widgets::{FileButton, focus_is_lost, focus_on};
+use crate::widgets::{FileButton, focus_on, is_focus_lost};
 
 /// Renders the Save, Record and Open rows.
 #[component]
@@ -14,27 +14,27 @@ pub fn Share(
 ) -> impl IntoView {
     let exchange = use_exchange();
     effect(move |previous: Option<u32>| {
-        let opened_count = exchange.adopted.get();
-        if previous.is_some_and(|previous| previous != opened_count) {
+        let replacement_count = exchange.replacement_count.get();
+        if previous.is_some_and(|previous| previous != replacement_count) {
             close.run(());
             // Closing the sheet drops the focus. Move it to the button that restores the previous run.
             request_animation_frame(|| {
-                if focus_is_lost() {
+                if is_focus_lost() {
                     focus_on(".export-status button");
                 }
             });
         }
-        opened_count
+        replacement_count
     });
-    let save_button = move |kind: Kind| {
-        let (label, tooltip) = kind.label();
-        button(label, tooltip, move || exchange.save(kind))
+    let save_button = move |format: ExportFormat| {
+        let (label, tooltip) = format.label();
+        button(label, tooltip, move || exchange.save(format))
     };
     view! {
         <div class="share">
             <div class="share-row" role="group" aria-label=tr!("Save")>
                 <span class="share-head" aria-hidden="true">{tr!("Save")}</span>
-                {Kind::ALL.into_iter().filter(|kind| *kind != Kind::Link).map(save_button).collect_view()}
+                {ExportFormat::ALL.into_iter().filter(|format| *format != ExportFormat::Link).map(save_button).collect_view()}
             </div>
             <div class="share-row" role="group" aria-label=tr!("Record")>
                 <span class="share-head" aria-hidden="true">{tr!("Record")}</span>
@@ -53,12 +53,12 @@ fn button(label: &'static str, tooltip: &'static str, on_click: impl Fn() + 'sta
 }
 
 fn record_controls(exchange: Exchange, close: Callback<()>) -> View {
-    if !video::possible() {
+    if !video::is_supported() {
         return view! { <small>{tr!("This browser cannot record video.")}</small> };
     }
-    let start = move |pane: &'static str| {
+    let start = move |target: &'static str| {
         close.run(());
-        exchange.record(pane);
+        exchange.record(target);
     };
     view! {
         {button(tr!("Record the stage"), tr!("Save a video of the stage"), move || start("stage"))}
@@ -76,10 +76,10 @@ fn open_controls(exchange: Exchange) -> View {
     };
     view! {
         <FileButton
-            word=tr!("Choose a file…")
-            about=tr!("A JSON run, a script, or an image exported from Faultline")
+            label=tr!("Choose a file…")
+            title=tr!("A JSON run, a script, or an image exported from Faultline")
             accept=".json,.txt,.svg,.png,application/json,text/plain,image/svg+xml,image/png"
-            chosen=move |file| exchange.open_file(file)
+            on_select=move |file| exchange.open_file(file)
         />
         <textarea
             node_ref=input

@@ -1,6 +1,6 @@
-//! Recording what is drawn as a video.
+//! Records the stage or the space-time diagram as a video.
 //!
-//! The picture is drawn on a canvas some times a second, and the browser's own recorder reads the canvas.
+//! Each frame is drawn onto a canvas, which the browser's `MediaRecorder` captures.
 
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Promise, Reflect};
@@ -9,58 +9,58 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{BlobEvent, HtmlCanvasElement, MediaRecorder, MediaRecorderOptions};
 
-use super::picture::{picture, place_of};
-use super::save::{download, file_name, of_parts};
+use super::image::{capture_image, find_target};
+use super::save::{blob_from_parts, download, file_name};
 use super::{Exchange, Recording, RecordingRequest};
 use crate::ui::*;
 use crate::widgets::focus_on;
 
-/// The time between two pictures, milliseconds.
-const FRAME: f64 = 80.0;
-/// No recording is longer, milliseconds.
-const MAX: f64 = 120_000.0;
-/// How long the page takes to find its new shape, milliseconds.
-const SETTLED: u32 = 150;
-/// How often the recorder hands over what it has, milliseconds.
-const SLICE: i32 = 500;
+/// The interval between frames.
+const FRAME_INTERVAL_MS: f64 = 80.0;
+/// The maximum length of a recording.
+const MAX_DURATION_MS: f64 = 120_000.0;
+/// The time allowed for the layout to settle before the first frame.
+const LAYOUT_DELAY_MS: u32 = 150;
+/// The interval at which the recorder delivers data.
+const TIME_SLICE_MS: i32 = 500;
 
-/// Whether this browser can record at all.
-pub fn possible() -> bool {
+/// Returns `true` if the browser can record video.
+pub fn is_supported() -> bool {
     Reflect::has(&window(), &"MediaRecorder".into()).unwrap_or(false)
 }
 
-/// The first of the media types that the recorder can write, and the ending of its files.
-fn media() -> Option<(&'static str, &'static str)> {
-    let all = [("video/webm;codecs=vp9", ".webm"), ("video/webm", ".webm"), ("video/mp4", ".mp4")];
-    all.into_iter().find(|(media, _)| MediaRecorder::is_type_supported(media))
+/// Returns the first supported media type and its file extension.
+fn supported_format() -> Option<(&'static str, &'static str)> {
+    let candidates = [("video/webm;codecs=vp9", ".webm"), ("video/webm", ".webm"), ("video/mp4", ".mp4")];
+    candidates.into_iter().find(|(media, _)| MediaRecorder::is_type_supported(media))
 }
 
-/// A recorder at work, and what it has handed over.
+/// An active `MediaRecorder` and the data it has delivered.
 struct Recorder {
     recorder: MediaRecorder,
     parts: Array,
-    /// Called by the browser for as long as the recorder works.
-    _take: Closure<dyn FnMut(BlobEvent)>,
+    /// Keeps the `dataavailable` callback alive while recording.
+    _on_data: Closure<dyn FnMut(BlobEvent)>,
 }
 
 impl Recorder {
-    fn start(canvas: &HtmlCanvasElement, media: &str) -> Result<Recorder, String> {
-        let failed = |_: JsValue| "this browser cannot record a canvas".to_owned();
+    fn start(canvas: &HtmlCanvasElement, media_type: &str) -> Result<Recorder, String> {
+        let failed = |_: JsValue| tr!("this browser can't record a canvas").to_owned();
         let stream = canvas.capture_stream().map_err(failed)?;
         let options = MediaRecorderOptions::new();
-        options.set_mime_type(media);
+        options.set_mime_type(media_type);
         let recorder = MediaRecorder::new_with_media_stream_and_media_recorder_options(&stream, &options)
             .map_err(failed)?;
         let parts = Array::new();
-        let taken = parts.clone();
-        let take = Closure::<dyn FnMut(BlobEvent)>::new(move |event: BlobEvent| {
+        let sink = parts.clone();
+        let on_data = Closure::<dyn FnMut(BlobEvent)>::new(move |event: BlobEvent| {
             if let Some(part) = event.data().filter(|part| part.size() > 0.0) {
-                taken.push(&part);
+                sink.push(&part);
             }
         });
-        recorder.set_ondataavailable(Some(take.as_ref().unchecked_ref()));
-        recorder.start_with_time_slice(SLICE).map_err(failed)?;
-        Ok(Recorder { recorder, parts, _take: take })
+        recorder.set_ondataavailable(Some(on_data.as_ref().unchecked_ref()));
+        recorder.start_with_time_slice(TIME_SLICE_MS).map_err(failed)?;
+        Ok(Recorder { recorder, parts, _on_data: on_data })
     }
 
     fn kilobytes(&self) -> u32 {
@@ -68,9 +68,9 @@ impl Recorder {
         (self.parts.iter().map(size).sum::<f64>() / 1_024.0) as u32
     }
 
-    /// Everything that was recorded.
+    /// Stops recording and returns the recorded blobs.
     async fn stop(self) -> Result<Array, String> {
-        let failed = |_: JsValue| "the recording broke off".to_owned();
+        let failed = |_: JsValue| tr!("the recording was interrupted").to_owned();
         let stopped = Promise::new(&mut |resolve, _| self.recorder.set_onstop(Some(&resolve)));
         self.recorder.stop().map_err(failed)?;
         JsFuture::from(stopped).await.map_err(failed)?;
@@ -80,59 +80,68 @@ impl Recorder {
 }
 
 impl Exchange {
-    /// Records "stage" or "diagram" while time runs, until somebody stops it.
-    pub fn record(self, place: &'static str) {
+    /// Plays the run and records `target` ("stage" or "diagram") until the user stops it or time runs out.
+    pub fn record(self, target: &'static str) {
         if self.recording.with_untracked(Option::is_some) {
-            return self.warn("Something is being recorded already: stop that first.");
+            return self.warn(tr!("A recording is already in progress. Stop it first."));
         }
-        self.request.set_value(RecordingRequest::Go);
+        self.recording_request.set_value(RecordingRequest::Continue);
         leptos::task::spawn_local(async move {
-            let done = self.film(place).await;
+            let result = self.capture(target).await;
             self.recording.set(None);
-            match done {
-                Ok(Some(name)) => self.say(false, format!("Saved as {name}."), self.can_go_back()),
-                Ok(None) => self.say(false, "The recording was thrown away.".to_owned(), self.can_go_back()),
-                Err(why) => self.warn(format!("It cannot be recorded: {why}.")),
+            match result {
+                Ok(Some(name)) => self.show_message(false, tr!("Saved as {name}."), self.can_go_back()),
+                Ok(None) => {
+                    self.show_message(false, tr!("Recording discarded.").to_owned(), self.can_go_back())
+                }
+                Err(reason) => self.warn(tr!("Couldn't record the video: {reason}.")),
             }
         });
     }
 
-    /// The name of the file; nothing when it was cancelled.
-    async fn film(self, name: &'static str) -> Result<Option<String>, String> {
-        let session = self.session.ok_or("there is no run on this page")?;
-        let (media, ending) = media().ok_or("this browser writes no kind of video that is known here")?;
-        // The row that says so takes its room before the first picture is drawn.
-        self.recording.set(Some(Recording { place: name, seconds: 0, kilobytes: 0 }));
-        TimeoutFuture::new(SETTLED).await;
-        focus_on(".export-status[aria-label=Recording] button");
-        let first = picture(&place_of(name)?, None)?;
-        let scale = if first.width < 900.0 { 2.0 } else { 1.0 };
-        let canvas = first.canvas(scale)?;
-        first.onto(&canvas).await?;
-        let file = file_name(session, ending);
-        let recorder = Recorder::start(&canvas, media)?;
-        session.announce(format!("Recording the {name}."));
+    /// Records and downloads a video. Returns its file name, or `None` if the recording was canceled.
+    async fn capture(self, target: &'static str) -> Result<Option<String>, String> {
+        let session = self.session.ok_or(tr!("this page has no run"))?;
+        let (media_type, extension) =
+            supported_format().ok_or(tr!("this browser supports neither WebM nor MP4"))?;
+        // The status bar changes the layout, so show it before measuring the first frame.
+        self.recording.set(Some(Recording { target, seconds: 0, kilobytes: 0 }));
+        TimeoutFuture::new(LAYOUT_DELAY_MS).await;
+        focus_on(".export-status[data-recording] button");
+        let first_frame = capture_image(&find_target(target)?, None)?;
+        // Record narrow views at double resolution, so that their text stays legible.
+        let scale = if first_frame.width < 900.0 { 2.0 } else { 1.0 };
+        let canvas = first_frame.create_canvas(scale)?;
+        first_frame.draw_on(&canvas).await?;
+        let file = file_name(session, extension);
+        let recorder = Recorder::start(&canvas, media_type)?;
+        session.announce(match target {
+            "stage" => tr!("Recording the stage."),
+            _ => tr!("Recording the diagram."),
+        });
         session.play();
         let start = now();
-        while self.request.try_get_value() == Some(RecordingRequest::Go) && now() - start < MAX {
-            let began = now();
-            // A picture that cannot be drawn, because its pane is hidden say, leaves the last one.
-            if let Ok(drawn) = place_of(name).and_then(|place| picture(&place, None)) {
-                drawn.onto(&canvas).await?;
+        while self.recording_request.try_get_value() == Some(RecordingRequest::Continue)
+            && now() - start < MAX_DURATION_MS
+        {
+            let frame_start = now();
+            // If a frame can't be drawn, for example because its pane is hidden, the previous frame repeats.
+            if let Ok(frame) = find_target(target).and_then(|element| capture_image(&element, None)) {
+                frame.draw_on(&canvas).await?;
             }
             let (seconds, kilobytes) = (((now() - start) / 1_000.0) as u32, recorder.kilobytes());
-            let recording = Some(Recording { place: name, seconds, kilobytes });
-            if self.recording.with_untracked(|shown| *shown != recording) {
+            let recording = Some(Recording { target, seconds, kilobytes });
+            if self.recording.with_untracked(|current| *current != recording) {
                 self.recording.set(recording);
             }
-            TimeoutFuture::new((FRAME - (now() - began)).max(4.0) as u32).await;
+            TimeoutFuture::new((FRAME_INTERVAL_MS - (now() - frame_start)).max(4.0) as u32).await;
         }
         let parts = recorder.stop().await?;
-        if self.request.try_get_value() == Some(RecordingRequest::Cancel) {
+        if self.recording_request.try_get_value() == Some(RecordingRequest::Cancel) {
             return Ok(None);
         }
         session.pause();
-        download(&file, &of_parts(&parts, media)?)?;
+        download(&file, &blob_from_parts(&parts, media_type)?)?;
         Ok(Some(file))
     }
 }

@@ -1,6 +1,6 @@
-//! The bar above the picture: the lesson's faults as tools, and what run this is.
+//! The toolbar above the stage, with the available fault tools and a summary of the run.
 
-use faultline_chunk::Fetching;
+use faultline_chunk::ChunkFuture;
 use faultline_lessons::Verb;
 use faultline_model::{Kind, SortedSet};
 use faultline_sim::Action;
@@ -10,41 +10,39 @@ use crate::session::{Session, use_session};
 use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 
-/// The chips, and under them the tool that is open.
+/// Renders the toolbar and, below it, the open tool.
 #[component]
 pub fn StageBar(
-    /// Fetches the row of a tool; the callback closes it.
-    show: fn(Tool, Callback<()>) -> Fetching<LazyPane>,
+    /// Loads a tool's panel. The callback argument closes the panel.
+    load_panel: fn(Tool, Callback<()>) -> ChunkFuture<LazyPane>,
 ) -> impl IntoView {
     let session = use_session();
     let open = RwSignal::new(None::<Tool>);
-    let tools = Memo::new(move |_| tools_of(session));
-    let state = Memo::new(move |_| State::of(session));
-    let run = move || {
+    let tools = Memo::new(move |_| available_tools(session));
+    let state = Memo::new(move |_| ToolbarState::from_session(session));
+    let run_summary = move || {
         let seed = session.scenario().map(|scenario| scenario.seed);
         let servers = session.cast().of_kind(Kind::Server).count();
-        seed.map(|seed| {
-            format!("seed {seed} · {servers} {}", if servers == 1 { "server" } else { "servers" })
-        })
+        seed.map(|seed| trn!("seed {seed} · {n} server", "seed {seed} · {n} servers", servers))
     };
-    // A lesson's next step may not offer what was open.
-    let shown = Memo::new(move |_| {
+    // The lesson's next step may no longer offer the open tool.
+    let active_tool = Memo::new(move |_| {
         open.get().filter(|tool| *tool == Tool::View || tools.with(|tools| tools.contains(tool)))
     });
     let chip = move |tool: Tool| {
-        let expanded = (tool != Tool::Add)
-            .then(|| Signal::derive(move || if shown.get() == Some(tool) { "true" } else { "false" }));
-        let press = move |_| match tool {
-            Tool::Add => session.attempt(Action::Add),
+        let expanded = (tool != Tool::AddNode)
+            .then(|| Signal::derive(move || if active_tool.get() == Some(tool) { "true" } else { "false" }));
+        let on_click = move |_| match tool {
+            Tool::AddNode => session.act_or_warn(Action::AddNode),
             tool => open.update(|open| *open = if *open == Some(tool) { None } else { Some(tool) }),
         };
         view! {
             <button
                 class="chip"
-                class:on=move || state.with(|state| state.marks(tool))
-                class:busy=move || tool == Tool::Workload && state.with(|state| state.asking)
+                class:on=move || state.with(|state| state.is_highlighted(tool))
+                class:busy=move || tool == Tool::Workload && state.with(|state| state.workload_running)
                 aria-expanded=move || expanded.map(|expanded| expanded.get())
-                on:click=press
+                on:click=on_click
             >
                 {move || state.with(|state| state.label(tool))}
             </button>
@@ -52,85 +50,85 @@ pub fn StageBar(
     };
     view! {
         <div class="bar">
-            <div class="tools" role="group" aria-label="Faults and requests">
+            <div class="tools" role="group" aria-label=tr!("Faults and requests")>
                 <For each=move || tools.get() key=|tool| *tool let(tool)>{chip(tool)}</For>
             </div>
-            <span class="run">{run}</span>
+            <span class="run">{run_summary}</span>
             {chip(Tool::View)}
         </div>
-        {move || shown.get().map(|tool| {
+        {move || active_tool.get().map(|tool| {
             let close = Callback::new(move |()| open.set(None));
-            lazy("The tool", move || show(tool, close))
+            lazy(tr!("The tool"), move || load_panel(tool, close))
         })}
     }
 }
 
-/// What of the run the chips tell.
+/// The parts of the run's state that the toolbar displays.
 #[derive(Clone, Debug, PartialEq)]
-struct State {
+struct ToolbarState {
     /// Whether any link is cut.
-    cut: bool,
-    /// Whether one is cut both ways: a single direction is called no partition.
-    split: bool,
-    /// Whether a workload runs.
-    asking: bool,
-    /// How many operations it has issued, if there is or was one.
+    has_cut_link: bool,
+    /// Whether any link is cut in both directions. A one-way cut isn't labeled a partition.
+    is_partitioned: bool,
+    /// Whether a workload is running.
+    workload_running: bool,
+    /// Number of operations issued by the current or most recent workload.
     issued: Option<u32>,
 }
 
-impl State {
-    fn of(session: Session) -> State {
+impl ToolbarState {
+    fn from_session(session: Session) -> ToolbarState {
         let view = session.view();
-        let cut: SortedSet<_> =
+        let cut_links: SortedSet<_> =
             view.links.iter().filter(|link| link.cut).map(|link| (link.from.node, link.to.node)).collect();
         let workload = view.workload.as_ref();
-        State {
-            split: cut.iter().any(|&(from, to)| cut.contains(&(to, from))),
-            cut: !cut.is_empty(),
-            asking: workload.is_some_and(|workload| !workload.finished),
+        ToolbarState {
+            is_partitioned: cut_links.iter().any(|&(from, to)| cut_links.contains(&(to, from))),
+            has_cut_link: !cut_links.is_empty(),
+            workload_running: workload.is_some_and(|workload| !workload.finished),
             issued: workload.map(|workload| workload.issued),
         }
     }
 
-    fn marks(&self, tool: Tool) -> bool {
-        tool == Tool::Partition && self.cut
+    fn is_highlighted(&self, tool: Tool) -> bool {
+        tool == Tool::Partition && self.has_cut_link
     }
 
     fn label(&self, tool: Tool) -> String {
         match (tool, self.issued) {
-            (Tool::Partition, _) if self.split => "Partition on".to_owned(),
-            (Tool::Workload, Some(issued)) => format!("Workload: {issued} so far"),
+            (Tool::Partition, _) if self.is_partitioned => tr!("Partition on").to_owned(),
+            (Tool::Workload, Some(issued)) => tr!("Workload: {issued} so far"),
             (tool, _) => tool.label().to_owned(),
         }
     }
 }
 
-/// The tools that the lesson's palette offers; requests where somebody takes them.
-fn tools_of(session: Session) -> Vec<Tool> {
+/// Returns the tools that the lesson's palette allows and the protocol supports.
+fn available_tools(session: Session) -> Vec<Tool> {
     let view = session.view();
-    let asks = view.nodes.iter().any(|node| !node.operations.is_empty());
+    let accepts_requests = view.nodes.iter().any(|node| !node.operations.is_empty());
     let verbs = |tool: Tool| -> &'static [Verb] {
         match tool {
             Tool::Crash => &[Verb::Crash, Verb::Restart],
             Tool::Partition => &[Verb::Partition],
             Tool::Latency => &[Verb::Latency],
-            Tool::Lose => &[Verb::Loss],
+            Tool::Loss => &[Verb::Loss],
             Tool::Clock => &[Verb::Skew, Verb::Drift],
             Tool::Workload => &[Verb::Workload],
-            Tool::Add => &[Verb::Add],
+            Tool::AddNode => &[Verb::Add],
             Tool::Request | Tool::View => &[],
         }
     };
-    session.staging.with(|staging| {
-        let offered = |tool: &Tool| {
-            let palette = verbs(*tool).iter().any(|verb| staging.offers(*verb));
+    session.config.with(|config| {
+        let is_available = |tool: &Tool| {
+            let in_palette = verbs(*tool).iter().any(|verb| config.allows(*verb));
             match tool {
-                Tool::Request => asks,
-                Tool::Workload => asks && palette,
-                Tool::Add => view.elastic && palette,
-                _ => palette,
+                Tool::Request => accepts_requests,
+                Tool::Workload => accepts_requests && in_palette,
+                Tool::AddNode => view.supports_membership_changes && in_palette,
+                _ => in_palette,
             }
         };
-        Tool::ALL.into_iter().filter(offered).collect()
+        Tool::RUN_TOOLS.into_iter().filter(is_available).collect()
     })
 }

@@ -1,52 +1,51 @@
-//! A distribution of latencies as a small picture.
+//! A small density plot of a latency distribution.
 
 use std::fmt::Write;
 
-use faultline_model::{Latency, ParamField, Span};
+use faultline_model::{Duration, Latency, ParamField};
 
 use crate::ui::*;
 
-/// How many points the curve is drawn through.
-const POINTS: usize = 61;
-/// The picture's size, in its own units.
+/// Number of samples along the curve.
+const SAMPLE_COUNT: usize = 61;
+/// Size of the plot, in SVG user units.
 const WIDTH: f64 = 180.0;
 const HEIGHT: f64 = 40.0;
 
-/// How likely which latency is.
+/// Renders the probability density of `latency`.
 pub fn view(latency: &Latency) -> View {
-    let density = latency.density(POINTS);
-    let name = format!("Density of {}", latency.write());
-    let (half, end) = (short(Span(density.end.0 / 2)), short(density.end));
+    let density = latency.density(SAMPLE_COUNT);
+    let label = tr!("Density of {distribution}", distribution = latency.format());
+    let (mid_label, end_label) = (axis_label(Duration(density.end.0 / 2)), axis_label(density.end));
     view! {
         <div class="density">
-            <svg viewBox=format!("0 0 {WIDTH} {HEIGHT}") preserveAspectRatio="none" role="img" aria-label=name>
-                <path d=path(&density.heights)/>
+            <svg viewBox=format!("0 0 {WIDTH} {HEIGHT}") preserveAspectRatio="none" role="img" aria-label=label>
+                <path d=area_path(&density.heights)/>
             </svg>
             <div class="density-scale" aria-hidden="true">
                 <span>"0"</span>
-                <span>{half}</span>
-                <span>{end}</span>
+                <span>{mid_label}</span>
+                <span>{end_label}</span>
             </div>
         </div>
     }
 }
 
-/// The curve as a path that begins and ends on the ground.
-fn path(heights: &[f64]) -> String {
+/// Returns a closed SVG path for the area under the curve.
+fn area_path(heights: &[f64]) -> String {
     let mut path = format!("M0 {HEIGHT}");
     let last = heights.len().max(2) - 1;
     for (i, height) in heights.iter().enumerate() {
-        // Whole tenths are finer than a pixel.
         let (x, y) = (WIDTH * i as f64 / last as f64, HEIGHT - (HEIGHT - 2.0) * height);
-        // Writing into a text never fails.
+        // Writing to a `String` can't fail.
         let _ = write!(path, "L{x:.1} {y:.1}");
     }
     path + &format!("L{WIDTH} {HEIGHT}Z")
 }
 
-/// A length of time as a mark on an axis: three digits at most where it is long.
-fn short(span: Span) -> String {
-    match span.0 {
+/// Formats a duration as a compact axis label.
+fn axis_label(duration: Duration) -> String {
+    match duration.0 {
         micros if micros >= 10_000_000 => format!("{} s", micros / 1_000_000),
         micros if micros >= 10_000 => format!("{} ms", micros / 1_000),
         micros if micros >= 1_000 => format!("{}.{} ms", micros / 1_000, micros % 1_000 / 100),
@@ -59,12 +58,12 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_curve_stands_on_the_ground() {
-        let path = path(&[0.0, 1.0, 0.5]);
+    fn formats_path_and_axis_labels() {
+        let path = area_path(&[0.0, 1.0, 0.5]);
         assert_eq!(path, "M0 40L0.0 40.0L90.0 2.0L180.0 21.0L180 40Z");
-        assert_eq!(short(Span(12)), "12 µs");
-        assert_eq!(short(Span(1_250)), "1.2 ms");
-        assert_eq!(short(Span::secs(90)), "90 s");
-        assert_eq!(short(Span::millis(160)), "160 ms");
+        assert_eq!(axis_label(Duration(12)), "12 µs");
+        assert_eq!(axis_label(Duration(1_250)), "1.2 ms");
+        assert_eq!(axis_label(Duration::secs(90)), "90 s");
+        assert_eq!(axis_label(Duration::millis(160)), "160 ms");
     }
 }

@@ -1,119 +1,297 @@
-//! What can be done to a node, a message or a link now. Pure.
+//! Computes the menu entries for a node, message or link, independently of the DOM.
 
 mod network;
 mod node;
-mod plain;
+mod simplified;
 
+use faultline_i18n::tr;
 use faultline_lessons::Verb;
 use faultline_sim::{Action, AnyWorld, WorldView};
 
 use super::form::Form;
-use crate::session::{Staging, Target};
+use crate::session::{StageConfig, Target};
 use crate::widgets::Icon;
-pub use plain::in_plain_words;
+pub use simplified::simplify;
 
-/// One item of a menu.
+/// A menu entry.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Entry {
-    /// Its accessible name, part of the public contract.
+    /// The translated label and accessible name. End-to-end tests rely on the English labels.
     pub label: String,
-    /// Its picture.
+    /// The icon next to the label.
     pub icon: Icon,
-    /// The key that does the same.
-    pub key: Option<&'static str>,
-    /// Whether a line sets it apart from those before it.
-    pub apart: bool,
-    /// What it does.
+    /// The keyboard shortcut, if any.
+    pub shortcut: Option<&'static str>,
+    /// Whether a separator precedes this entry.
+    pub starts_section: bool,
+    /// The effect of selecting this entry.
     pub action: MenuAction,
 }
 
-/// What an item does.
+/// The effect of selecting a menu entry.
 #[derive(Clone, Debug, PartialEq)]
 pub enum MenuAction {
-    /// Acts at once, one after the other.
-    Do(Vec<Action>),
-    /// Asks for more first.
-    Ask(Form),
-    /// Opens a menu of its own.
-    Open(Vec<Entry>),
+    /// Applies these actions in order.
+    Apply(Vec<Action>),
+    /// Opens a form for the action's parameters.
+    OpenForm(Form),
+    /// Opens a submenu.
+    OpenSubmenu(Vec<Entry>),
 }
 
 impl Entry {
     fn new(label: &str, icon: Icon, action: MenuAction) -> Entry {
-        Entry { label: label.to_owned(), icon, key: None, apart: false, action }
+        Entry { label: label.to_owned(), icon, shortcut: None, starts_section: false, action }
     }
-    fn act(label: &str, icon: Icon, action: Action) -> Entry {
-        Entry::new(label, icon, MenuAction::Do(vec![action]))
+    fn action(label: &str, icon: Icon, action: Action) -> Entry {
+        Entry::new(label, icon, MenuAction::Apply(vec![action]))
     }
-    fn ask(label: &str, icon: Icon, form: Form) -> Entry {
-        Entry::new(label, icon, MenuAction::Ask(form))
+    fn form(label: &str, icon: Icon, form: Form) -> Entry {
+        Entry::new(label, icon, MenuAction::OpenForm(form))
     }
-    fn with_key(self, key: &'static str) -> Entry {
-        Entry { key: Some(key), ..self }
+    fn with_shortcut(self, key: &'static str) -> Entry {
+        Entry { shortcut: Some(key), ..self }
     }
 }
 
-/// What a menu's items follow from.
+/// The state from which menu entries are computed.
 #[derive(Clone, Copy)]
-pub struct Scene<'a> {
-    /// The world as it is seen.
+pub struct MenuContext<'a> {
+    /// The current view of the world.
     pub view: &'a WorldView,
-    /// What is on offer.
-    pub staging: &'a Staging,
-    /// The world itself, for what only it knows; without it such items are left out.
+    /// The stage configuration, including the fault palette.
+    pub config: &'a StageConfig,
+    /// The world, for trying out actions. If `None`, entries that need it are omitted.
     pub world: Option<&'a dyn AnyWorld>,
 }
 
-impl Scene<'_> {
-    fn offers(&self, verb: Verb) -> bool {
-        self.staging.offers(verb)
+impl MenuContext<'_> {
+    fn allows(&self, verb: Verb) -> bool {
+        self.config.allows(verb)
     }
 
-    /// Whether an action could be done now: tried on a copy, for what no view tells.
-    fn can(&self, action: &Action) -> bool {
+    /// Returns `true` if `action` succeeds on a fork of the world.
+    fn can_apply(&self, action: &Action) -> bool {
         self.world.is_some_and(|world| world.fork().apply(action).is_ok())
     }
 }
 
-/// The menu of `target`: its title and its items; `None` when the target is no longer there.
-pub fn entries(scene: Scene<'_>, target: &Target) -> Option<(String, Vec<Entry>)> {
+/// Returns the menu title and entries for `target`, or `None` if it no longer exists or has no menu.
+pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec<Entry>)> {
     match target {
         Target::Node(node) => {
-            let view = scene.view.nodes.get(node.index())?;
-            Some((format!("{}, {}", view.id, view.role), node::items(view, scene)))
+            let view = context.view.nodes.get(node.index())?;
+            Some((format!("{}, {}", view.id, view.role), node::node_entries(view, context)))
         }
         Target::Msg(msg) => {
-            let flight = scene.view.flights.iter().find(|flight| flight.msg == *msg)?;
-            let title = format!("{} from {} to {}", flight.kind, flight.from.name, flight.to.name);
-            Some((title, network::of_message(flight, scene)))
+            let message = context.view.in_flight.iter().find(|message| message.msg_id == *msg)?;
+            let title = tr!(
+                "{kind} from {from} to {to}",
+                kind = message.kind,
+                from = message.from.name,
+                to = message.to.name
+            );
+            Some((title, network::message_entries(message, context)))
         }
         Target::Link(from, to) => {
-            let (here, back) =
-                (network::find(scene.view, *from, *to)?, network::find(scene.view, *to, *from));
-            let title = format!("link {} to {}", here.from.name, here.to.name);
-            Some((title, network::of_link(here, back, scene.staging)))
+            let (forward, reverse) =
+                (network::find_link(context.view, *from, *to)?, network::find_link(context.view, *to, *from));
+            let title = tr!("link {from} to {to}", from = forward.from.name, to = forward.to.name);
+            Some((title, network::link_entries(forward, reverse, context.config)))
         }
         Target::Event(_) | Target::Role(_) | Target::Epoch(_) | Target::Kind(_) => None,
     }
 }
 
-/// The first item of the second part is set apart from the first part.
-fn joined(mut first: Vec<Entry>, mut second: Vec<Entry>) -> Vec<Entry> {
+/// Concatenates two menu sections, with a separator if neither is empty.
+fn join_sections(mut first: Vec<Entry>, mut second: Vec<Entry>) -> Vec<Entry> {
     if let (false, Some(entry)) = (first.is_empty(), second.first_mut()) {
-        entry.apart = true;
+        entry.starts_section = true;
     }
     first.append(&mut second);
     first
 }
 
-/// What the keys D and C do to a target; `None` when the key means nothing there.
-pub fn drop_or_crash(view: &WorldView, staging: &Staging, target: &Target, key: &str) -> Option<Action> {
-    let (_, items) = entries(Scene { view, staging, world: None }, target)?;
-    items.into_iter().find(|entry| entry.key == Some(key)).and_then(|entry| match entry.action {
-        MenuAction::Do(mut actions) if actions.len() == 1 => actions.pop(),
+/// Returns the action that the shortcut `key` ("D" or "C") performs on `target`, if any.
+pub fn shortcut_action(view: &WorldView, config: &StageConfig, target: &Target, key: &str) -> Option<Action> {
+    let (_, items) = entries(MenuContext { view, config, world: None }, target)?;
+    items.into_iter().find(|entry| entry.shortcut == Some(key)).and_then(|entry| match entry.action {
+        MenuAction::Apply(mut actions) if actions.len() == 1 => actions.pop(),
         _ => None,
     })
 }
 
 #[cfg(test)]
-mod tests;
+mod tests {
+    use faultline_catalog as catalog;
+    use faultline_model::NodeId;
+    use faultline_sim::Scenario;
+
+    use super::*;
+
+    fn build_world(protocol: &str) -> Box<dyn AnyWorld> {
+        let scenario = Scenario { protocol: protocol.into(), nodes: 3, ..Scenario::default() };
+        catalog::build(&scenario).unwrap()
+    }
+
+    fn raft_world() -> Box<dyn AnyWorld> {
+        build_world("raft")
+    }
+
+    fn menu_entries(world: &dyn AnyWorld, config: &StageConfig, target: &Target) -> Vec<Entry> {
+        entries(MenuContext { view: &world.view(), config, world: Some(world) }, target).unwrap_or_default().1
+    }
+
+    fn labels(world: &dyn AnyWorld, config: &StageConfig, target: &Target) -> Vec<String> {
+        menu_entries(world, config, target).into_iter().map(|entry| entry.label).collect()
+    }
+
+    /// Replaces each submenu with its entries, recursively.
+    fn flatten_submenus(items: Vec<Entry>) -> Vec<Entry> {
+        let expand = |entry: Entry| match entry.action {
+            MenuAction::OpenSubmenu(items) => flatten_submenus(items),
+            _ => vec![entry],
+        };
+        items.into_iter().flat_map(expand).collect()
+    }
+
+    fn targets(world: &dyn AnyWorld) -> Vec<Target> {
+        let view = world.view();
+        let nodes = view.nodes.iter().map(|node| Target::Node(node.node));
+        let messages = view.in_flight.iter().map(|message| Target::Msg(message.msg_id));
+        let links = view.links.iter().map(|link| Target::Link(link.from.node, link.to.node));
+        nodes.chain(messages).chain(links).collect()
+    }
+
+    /// Applies every entry that needs no form to a fork of `world`. Returns the number of actions applied.
+    fn apply_all_entries(world: &dyn AnyWorld) -> usize {
+        let mut applied = 0;
+        for target in targets(world) {
+            for entry in flatten_submenus(menu_entries(world, &StageConfig::default(), &target)) {
+                let MenuAction::Apply(actions) = entry.action else {
+                    continue;
+                };
+                let mut fork = world.fork();
+                assert!(!actions.is_empty(), "{} does nothing", entry.label);
+                for action in actions {
+                    let result = fork.apply(&action);
+                    assert!(result.is_ok(), "{target:?}: {}: {result:?}", entry.label);
+                    applied += 1;
+                }
+            }
+        }
+        applied
+    }
+
+    #[test]
+    fn every_entry_without_a_form_succeeds() {
+        for protocol in catalog::protocols() {
+            let mut world = build_world(protocol.slug);
+            assert!(apply_all_entries(world.as_ref()) > 4, "{}", protocol.slug);
+            for _ in 0..12 {
+                world.step();
+            }
+            // Repeat with faults already in effect.
+            for target in targets(world.as_ref()).into_iter().step_by(2) {
+                for entry in flatten_submenus(menu_entries(world.as_ref(), &StageConfig::default(), &target))
+                {
+                    if let (MenuAction::Apply(actions), false) =
+                        (entry.action, entry.label.starts_with("Restart"))
+                    {
+                        actions.iter().for_each(|action| drop(world.apply(action)));
+                    }
+                }
+            }
+            assert!(apply_all_entries(world.as_ref()) > 4, "{}", protocol.slug);
+        }
+    }
+
+    #[test]
+    fn every_form_accepts_its_defaults() {
+        let mut world = raft_world();
+        for _ in 0..12 {
+            world.step();
+        }
+        let view = world.view();
+        let mut applied = 0;
+        for target in targets(world.as_ref()) {
+            for entry in flatten_submenus(menu_entries(world.as_ref(), &StageConfig::default(), &target)) {
+                let MenuAction::OpenForm(form) = entry.action else {
+                    continue;
+                };
+                let values = crate::faults::fields::Values::from_fields(&form.fields(&view));
+                let mut fork = world.fork();
+                for action in form.parse(&values, &view).unwrap() {
+                    fork.apply(&action).unwrap();
+                    applied += 1;
+                }
+            }
+        }
+        assert!(applied > 60, "{applied}");
+    }
+
+    #[test]
+    fn omits_inapplicable_entries() {
+        let mut world = raft_world();
+        let config = StageConfig::default();
+        let node = Target::Node(NodeId(0));
+        let while_up = labels(world.as_ref(), &config, &node);
+        assert_eq!(
+            while_up,
+            ["Write…", "Read…", "Cas…", "Crash", "Pause", "Set clock…", "Slow down…", "Clock", "Disk"]
+        );
+        world.apply(&Action::Crash(NodeId(0))).unwrap();
+        assert_eq!(labels(world.as_ref(), &config, &node), ["Restart", "Restart with empty disk"]);
+        let link = Target::Link(NodeId(0), NodeId(1));
+        let common = ["Lose packets…", "Duplicate packets…", "Preserve order", "Latency…", "Bandwidth…"];
+        let assert_link_menu = |world: &dyn AnyWorld, before: &[&str], after: &[&str]| {
+            assert_eq!(labels(world, &config, &link), [before, &common[..], after].concat());
+        };
+        assert_link_menu(world.as_ref(), &["Cut", "Cut one way"], &["Hold all on this link"]);
+        world.apply(&Action::Cut(NodeId(0), NodeId(1))).unwrap();
+        assert_link_menu(world.as_ref(), &["Cut", "Heal"], &["Hold all on this link"]);
+        world.apply(&Action::Heal(NodeId(0), NodeId(1))).unwrap();
+        world.apply(&Action::Hold(NodeId(0), NodeId(1))).unwrap();
+        world.apply(&Action::DropAll(NodeId(1), NodeId(0), "RequestVote".into())).unwrap();
+        let rule_entries = ["Hold all on this link", "Release", "Let RequestVote through"];
+        assert_link_menu(world.as_ref(), &["Cut", "Cut one way"], &rule_entries);
+        world.apply(&Action::Hold(NodeId(1), NodeId(0))).unwrap();
+        assert_link_menu(world.as_ref(), &["Cut", "Cut one way"], &rule_entries[1..]);
+    }
+
+    #[test]
+    fn omits_entries_the_protocol_does_not_support() {
+        let offers = |protocol: &str, label: &str| {
+            let world = build_world(protocol);
+            let nodes =
+                targets(world.as_ref()).into_iter().filter(|target| matches!(target, Target::Node(_)));
+            let mut entries = nodes.flat_map(|node| {
+                flatten_submenus(menu_entries(world.as_ref(), &StageConfig::default(), &node))
+            });
+            entries.any(|entry| entry.label == label)
+        };
+        assert!(!offers("raft", "Remove") && !offers("raft", "Lie…"));
+        let slugs = || catalog::protocols().iter().map(|entry| entry.slug);
+        assert!(slugs().any(|slug| offers(slug, "Remove")));
+        assert!(slugs().any(|slug| offers(slug, "Lie…")));
+    }
+
+    #[test]
+    fn palette_restricts_entries() {
+        let world = raft_world();
+        let crash_only = StageConfig { palette: Some(vec![Verb::Crash]), ..StageConfig::default() };
+        let node = labels(world.as_ref(), &crash_only, &Target::Node(NodeId(1)));
+        assert_eq!(node, ["Write…", "Read…", "Cas…", "Crash", "Crash, keep unsynced writes"]);
+        let link = Target::Link(NodeId(0), NodeId(1));
+        assert!(labels(world.as_ref(), &crash_only, &link).is_empty());
+    }
+
+    #[test]
+    fn shortcuts_match_their_entries() {
+        let world = raft_world();
+        let action_for =
+            |key| shortcut_action(&world.view(), &StageConfig::default(), &Target::Node(NodeId(2)), key);
+        assert_eq!(action_for("C"), Some(Action::Crash(NodeId(2))));
+        assert_eq!(action_for("D"), None);
+    }
+}

@@ -1,167 +1,172 @@
-//! A form as data: which fields there are, and what stands in them. One view draws them all.
+//! Form fields and their values, independent of how they are rendered.
 
-use faultline_model::{Latency, SortedMap, Span};
+use faultline_i18n::tr;
+use faultline_model::{Duration, Latency, SortedMap};
 
+/// A form field.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Field {
-    /// Its name among the form's values.
+    /// The field's key in [`Values`].
     pub key: &'static str,
-    /// What it is called.
+    /// The English label, which is translated when rendered.
     pub label: &'static str,
-    /// What can be put in.
+    /// The type of input control.
     pub input: Input,
-    /// What it holds at first.
-    pub start: String,
-    /// When it is shown.
-    pub when: Visibility,
+    /// The initial value.
+    pub initial: String,
+    /// The condition under which the field is visible.
+    pub visibility: Visibility,
 }
 
-/// When a field is shown.
+/// The condition under which a field is visible.
 #[derive(Clone, Copy, Debug, PartialEq)]
 pub enum Visibility {
     Always,
-    /// Never: it carries something along.
+    /// Hidden, but still holds a value.
     Never,
-    /// While the field of that name holds one of these.
-    Is(&'static str, &'static [&'static str]),
-    /// While what the field of that name holds contains this.
-    Has(&'static str, &'static str),
+    /// Visible while the named field has one of these values.
+    IfOneOf(&'static str, &'static [&'static str]),
+    /// Visible while the named field contains this substring.
+    IfContains(&'static str, &'static str),
 }
 
-/// What can be put into a field.
+/// A type of input control.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Input {
-    /// Any line of text.
+    /// A single line of text.
     Text,
-    /// A number, also with its unit.
+    /// A decimal number.
     Number,
-    /// A whole number from 0 to 100 on a slider.
-    Share,
-    /// One of these: what it stands for, and how it is called.
+    /// A slider from 0 to 100.
+    Slider,
+    /// A drop-down list of `(value, label)` pairs.
     Choice(Vec<(String, String)>),
-    /// Yes ("yes") or no ("").
-    Check,
+    /// A checkbox, whose value is [`CHECKED`] or empty.
+    Checkbox,
 }
 
 impl Field {
-    /// A line of text.
-    pub fn text(key: &'static str, label: &'static str, start: impl Into<String>) -> Field {
-        Field { key, label, input: Input::Text, start: start.into(), when: Visibility::Always }
+    /// Creates a text field.
+    pub fn text(key: &'static str, label: &'static str, initial: impl Into<String>) -> Field {
+        Field { key, label, input: Input::Text, initial: initial.into(), visibility: Visibility::Always }
     }
 
-    pub fn number(key: &'static str, label: &'static str, start: impl ToString) -> Field {
-        Field { input: Input::Number, ..Field::text(key, label, start.to_string()) }
+    /// Creates a numeric field.
+    pub fn number(key: &'static str, label: &'static str, initial: impl ToString) -> Field {
+        Field { input: Input::Number, ..Field::text(key, label, initial.to_string()) }
     }
 
-    /// Yes or no.
-    pub fn check(key: &'static str, label: &'static str, on: bool) -> Field {
-        Field { input: Input::Check, ..Field::text(key, label, if on { YES } else { "" }) }
+    /// Creates a checkbox.
+    pub fn checkbox(key: &'static str, label: &'static str, checked: bool) -> Field {
+        Field { input: Input::Checkbox, ..Field::text(key, label, if checked { CHECKED } else { "" }) }
     }
 
-    pub fn share(key: &'static str, label: &'static str, start: u32) -> Field {
-        Field { input: Input::Share, ..Field::number(key, label, start) }
+    /// Creates a slider from 0 to 100.
+    pub fn slider(key: &'static str, label: &'static str, initial: u32) -> Field {
+        Field { input: Input::Slider, ..Field::number(key, label, initial) }
     }
 
-    /// One of several; the first unless `start` is another.
-    pub fn choice(key: &'static str, label: &'static str, options: &[(&str, &str)], start: &str) -> Field {
-        let options = options.iter().map(|(value, word)| ((*value).to_owned(), (*word).to_owned())).collect();
-        Field { input: Input::Choice(options), ..Field::text(key, label, start) }
+    /// Creates a drop-down list from `(value, label)` pairs.
+    pub fn choice(key: &'static str, label: &'static str, options: &[(&str, &str)], initial: &str) -> Field {
+        let options =
+            options.iter().map(|(value, label)| ((*value).to_owned(), (*label).to_owned())).collect();
+        Field { input: Input::Choice(options), ..Field::text(key, label, initial) }
     }
 
-    /// The same, shown only then.
-    pub fn only(self, when: Visibility) -> Field {
-        Field { when, ..self }
+    /// Sets the field's visibility.
+    pub fn with_visibility(self, visibility: Visibility) -> Field {
+        Field { visibility, ..self }
     }
 
-    /// The same, shown only while the field `key` holds one of `values`.
-    pub fn when(self, key: &'static str, values: &'static [&'static str]) -> Field {
-        self.only(Visibility::Is(key, values))
+    /// Makes the field visible only while the field `key` has one of `values`.
+    pub fn visible_when(self, key: &'static str, values: &'static [&'static str]) -> Field {
+        self.with_visibility(Visibility::IfOneOf(key, values))
     }
 }
 
-/// What a ticked box holds.
-pub const YES: &str = "yes";
+/// The value of a checked checkbox.
+pub const CHECKED: &str = "yes";
 
-/// What stands in a form's fields.
+/// The values of a form's fields, by key.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Values(SortedMap<&'static str, String>);
 
 impl Values {
-    /// What the fields hold at first.
-    pub fn of(fields: &[Field]) -> Values {
-        Values(fields.iter().map(|field| (field.key, field.start.clone())).collect())
+    /// Returns the initial values of `fields`.
+    pub fn from_fields(fields: &[Field]) -> Values {
+        Values(fields.iter().map(|field| (field.key, field.initial.clone())).collect())
     }
 
-    /// What a field holds, without blanks around it; empty if there is no such field.
+    /// Returns a field's trimmed value, or an empty string if there is no such field.
     pub fn get(&self, key: &str) -> &str {
         self.0.get(key).map_or("", |value| value.trim())
     }
 
-    /// Whether a field is shown now.
-    pub fn shows(&self, when: Visibility) -> bool {
-        match when {
+    /// Returns `true` if a field with this visibility is currently visible.
+    pub fn is_visible(&self, visibility: Visibility) -> bool {
+        match visibility {
             Visibility::Always => true,
             Visibility::Never => false,
-            Visibility::Is(key, among) => among.contains(&self.get(key)),
-            Visibility::Has(key, part) => self.get(key).contains(part),
+            Visibility::IfOneOf(key, options) => options.contains(&self.get(key)),
+            Visibility::IfContains(key, substring) => self.get(key).contains(substring),
         }
     }
 
-    /// What a field holds, as it was typed.
+    /// Returns a field's value exactly as typed.
     pub fn raw(&self, key: &str) -> &str {
         self.0.get(key).map_or("", String::as_str)
     }
 
-    /// Whether a box is ticked.
-    pub fn is_on(&self, key: &str) -> bool {
-        self.get(key) == YES
+    /// Returns `true` if the checkbox `key` is checked.
+    pub fn is_checked(&self, key: &str) -> bool {
+        self.get(key) == CHECKED
     }
 
-    /// Puts something into a field.
+    /// Sets a field's value.
     pub fn set(&mut self, key: &'static str, value: String) {
         self.0.insert(key, value);
     }
 
-    /// A length of time: a number in the field `key`, its unit in the field "unit".
-    pub fn span(&self, key: &str) -> Result<Span, String> {
+    /// Parses a duration from the number in the field `key` and the unit in the field "unit".
+    pub fn duration_with_unit_field(&self, key: &str) -> Result<Duration, String> {
         let text = format!("{}{}", self.get(key), self.get("unit"));
-        text.parse().map_err(|_| "Write a number, such as 20 or 1.5.".to_owned())
+        text.parse().map_err(|_| tr!("Enter a number, such as 20 or 1.5.").to_owned())
     }
 
-    /// A length of time with its unit, such as "1.2s".
-    pub fn time(&self, key: &str) -> Result<Span, String> {
+    /// Parses a duration that includes its unit, such as "1.2s".
+    pub fn duration(&self, key: &str) -> Result<Duration, String> {
         let text = self.get(key);
-        let zero = if text == "0" { "0s" } else { text };
-        zero.parse().map_err(|_| "Write a time with its unit, such as 1.2s or 300ms.".to_owned())
+        let with_unit = if text == "0" { "0s" } else { text };
+        with_unit.parse().map_err(|_| tr!("Enter a duration with a unit, such as 1.2s or 300ms.").to_owned())
     }
 
-    /// A whole number within bounds.
-    pub fn whole(&self, key: &str, least: u32, most: u32) -> Result<u32, String> {
-        let number = self.get(key).parse().ok().filter(|number| (least..=most).contains(number));
-        number.ok_or_else(|| format!("Write a whole number from {least} to {most}."))
+    /// Parses an integer in `min..=max`.
+    pub fn integer(&self, key: &str, min: u32, max: u32) -> Result<u32, String> {
+        let number = self.get(key).parse().ok().filter(|number| (min..=max).contains(number));
+        number.ok_or_else(|| tr!("Enter a whole number from {min} to {max}.", min = min, max = max))
     }
 }
 
-/// What a form shows below its fields while they are filled in.
+/// The live preview displayed below a form's fields.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Preview {
-    /// A line of the script language that says the same.
-    pub line: String,
-    /// What it comes to, in words.
-    pub words: String,
-    /// How the latencies are distributed.
+    /// The equivalent script command.
+    pub script_line: String,
+    /// A description of the form's effect.
+    pub description: String,
+    /// A latency distribution to plot.
     pub latency: Option<Latency>,
 }
 
-/// What somebody else said, as a sentence.
-pub fn sentence(text: &str) -> String {
-    let mut letters = text.chars();
-    let mut said: String = letters.next().map(|first| first.to_uppercase().collect()).unwrap_or_default();
-    said.extend(letters);
-    if !said.ends_with(['.', '?']) {
-        said.push('.');
+/// Capitalizes `text` and appends a period unless it already ends in a period or question mark.
+pub fn to_sentence(text: &str) -> String {
+    let mut chars = text.chars();
+    let mut result: String = chars.next().map(|first| first.to_uppercase().collect()).unwrap_or_default();
+    result.extend(chars);
+    if !result.ends_with(['.', '?']) {
+        result.push('.');
     }
-    said
+    result
 }
 
 #[cfg(test)]
@@ -169,21 +174,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn values_are_read_as_what_they_are() {
+    fn parses_typed_values() {
         let fields = [
             Field::number("value", "Value", 2.5),
             Field::choice("unit", "Unit", &[("ms", "ms"), ("s", "s")], "s"),
             Field::text("at", "At", " 0 "),
-            Field::check("both", "both ways", true),
+            Field::checkbox("both", "both ways", true),
         ];
-        let mut values = Values::of(&fields);
-        assert_eq!(values.span("value"), Ok(Span::millis(2_500)));
-        assert_eq!(values.time("at"), Ok(Span::ZERO));
-        assert!(values.is_on("both") && !values.is_on("missing"));
-        assert!(values.whole("value", 1, 9).unwrap_err().ends_with("from 1 to 9."));
+        let mut values = Values::from_fields(&fields);
+        assert_eq!(values.duration_with_unit_field("value"), Ok(Duration::millis(2_500)));
+        assert_eq!(values.duration("at"), Ok(Duration::ZERO));
+        assert!(values.is_checked("both") && !values.is_checked("missing"));
+        assert!(values.integer("value", 1, 9).unwrap_err().ends_with("from 1 to 9."));
         values.set("at", "soon".to_owned());
-        assert!(values.time("at").unwrap_err().contains("1.2s"));
-        assert_eq!(sentence("at most 3600s"), "At most 3600s.");
-        assert_eq!(sentence("did you mean `crash`?"), "Did you mean `crash`?");
+        assert!(values.duration("at").unwrap_err().contains("1.2s"));
+        assert_eq!(to_sentence("at most 3600s"), "At most 3600s.");
+        assert_eq!(to_sentence("did you mean `crash`?"), "Did you mean `crash`?");
     }
 }

@@ -1,148 +1,183 @@
-//! The small forms behind items that end in "…": which fields each has. Pure; [`super::sheet`] draws
-//! them, [`read`] makes actions of what was filled in.
+//! Field definitions for the forms that menu entries ending in "…" open.
+//!
+//! [`super::form_view`] renders a form, and [`parse`] turns its values into actions.
 
 mod operation;
-mod read;
+mod parse;
 
+use faultline_i18n::{msg, tr, translate};
 use faultline_model::{KnobKind, Latency, MsgId, NodeId, OpForm, ParamField};
 use faultline_sim::{LinkView, NodeView, WorldView};
 
-pub use operation::{keep_in_step, operation_fields};
+pub use operation::{operation_fields, sync_operation_fields};
 
-use super::fields::{Field, Preview, Values, sentence};
+use super::fields::{Field, Preview, Values, to_sentence};
 
-/// What is asked for.
+/// A form that collects the parameters of an action.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Form {
-    /// How far a clock is ahead or behind, and its drift.
+    /// Sets a clock's offset and drift.
     Clock(NodeId),
-    /// By how much a clock jumps.
+    /// Makes a clock jump forward or backward.
     Jump(NodeId),
-    /// By which node's clock one is corrected, and how.
+    /// Synchronizes a clock with another node's.
     SyncClock(NodeId),
-    /// What work takes.
+    /// Scales a node's processing time.
     Slow(NodeId),
-    /// What a write takes.
+    /// Sets a disk's write latency.
     DiskLatency(NodeId),
-    /// How much longer a write takes than usual.
+    /// Scales a disk's write latency.
     DiskSlow(NodeId),
-    /// Which lie is told.
-    Lie(NodeId),
-    /// An operation of one of these forms.
+    /// Selects a Byzantine behavior.
+    Byzantine(NodeId),
+    /// Invokes one of the given operations on a node.
     Invoke(NodeId, Vec<OpForm>),
-    /// By how much a message is late.
+    /// Delays a message.
     Delay(MsgId),
-    /// The share of messages that a link loses.
-    Lose(NodeId, NodeId),
-    /// How many messages of a link arrive twice.
-    Repeat(NodeId, NodeId),
-    /// How long messages take on a link.
+    /// Sets a link's loss probability.
+    Loss(NodeId, NodeId),
+    /// Sets a link's duplication probability.
+    Duplication(NodeId, NodeId),
+    /// Sets a link's latency distribution.
     Latency(NodeId, NodeId),
-    /// How much a link carries.
+    /// Sets a link's bandwidth.
     Bandwidth(NodeId, NodeId),
 }
 
-const TIMES: &[(&str, &str)] = &[("ms", "ms"), ("s", "s")];
-const RATES: &[(&str, &str)] =
+const TIME_UNITS: &[(&str, &str)] = &[("ms", "ms"), ("s", "s")];
+const RATE_UNITS: &[(&str, &str)] =
     &[("KB/s", "KB/s"), ("MB/s", "MB/s"), ("B/s", "B/s"), ("kbit/s", "kbit/s"), ("Mbit/s", "Mbit/s")];
-const SHAPES: &[(&str, &str)] = &[
-    ("constant", "constant"),
-    ("uniform", "uniform"),
-    ("normal", "normal"),
-    ("exponential", "exponential"),
-    ("pareto", "Pareto"),
-    ("mixture", "mixture of two"),
-    ("usual", "as usual"),
+const DISTRIBUTIONS: &[(&str, &str)] = &[
+    ("constant", msg!("constant")),
+    ("uniform", msg!("uniform")),
+    ("normal", msg!("normal")),
+    ("exponential", msg!("exponential")),
+    ("pareto", msg!("Pareto")),
+    ("mixture", msg!("mixture of two")),
+    ("usual", msg!("default")),
 ];
 
 impl Form {
-    /// Its fields; they hold the state as it is, or a usual amount.
+    /// Returns the form's fields, prefilled with the current setting or a typical value.
     pub fn fields(&self, view: &WorldView) -> Vec<Field> {
         let node = |node: &NodeId| view.nodes.get(node.index());
         match self {
-            Form::Clock(id) => clock(node(id)),
+            Form::Clock(id) => clock_fields(node(id)),
             Form::Jump(_) => vec![
-                Field::number("value", "Jumps by", 5),
-                Field::choice("unit", "Unit", TIMES, "s"),
-                Field::choice("way", "Direction", &[("+", "forwards"), ("-", "backwards")], "+"),
+                Field::number("value", msg!("Jump by"), 5),
+                Field::choice("unit", msg!("Unit"), TIME_UNITS, "s"),
+                Field::choice(
+                    "way",
+                    msg!("Direction"),
+                    &[("+", msg!("forward")), ("-", msg!("backward"))],
+                    "+",
+                ),
             ],
-            Form::SyncClock(id) => reference(view, *id),
+            Form::SyncClock(id) => sync_clock_fields(view, *id),
             Form::Slow(id) => {
-                vec![percent("Work takes, % of the usual time", node(id).map_or(100, |node| node.slow))]
+                vec![slowdown_field(
+                    msg!("Processing time (% of normal)"),
+                    node(id).map_or(100, |node| node.slowdown_percent),
+                )]
             }
-            Form::DiskSlow(id) => vec![percent(
-                "A write takes, % of the usual time",
-                node(id).map_or(100, |node| node.disk_slow),
+            Form::DiskSlow(id) => vec![slowdown_field(
+                msg!("Write time (% of normal)"),
+                node(id).map_or(100, |node| node.disk_slowdown_percent),
             )],
             Form::DiskLatency(_) => vec![
                 Field::choice(
                     "kind",
-                    "A write takes",
-                    &[("fixed", "this long"), ("usual", "as long as usual")],
+                    msg!("Write latency"),
+                    &[("fixed", msg!("fixed")), ("usual", msg!("default"))],
                     "fixed",
                 ),
-                Field::number("value", "Time", 20).when("kind", &["fixed"]),
-                Field::choice("unit", "Unit", TIMES, "ms").when("kind", &["fixed"]),
+                Field::number("value", msg!("Duration"), 20).visible_when("kind", &["fixed"]),
+                Field::choice("unit", msg!("Unit"), TIME_UNITS, "ms").visible_when("kind", &["fixed"]),
             ],
-            Form::Lie(id) => {
-                let lies = node(id).map_or(&[][..], |node| &node.lies);
-                let words: Vec<String> = lies.iter().map(|lie| lie.id.replace('-', " ")).collect();
-                let options: Vec<_> =
-                    lies.iter().zip(&words).map(|(lie, word)| (lie.id, word.as_str())).collect();
-                vec![Field::choice("lie", "Lie", &options, lies.first().map_or("", |lie| lie.id))]
+            Form::Byzantine(id) => {
+                let behaviors = node(id).map_or(&[][..], |node| &node.byzantine_behaviors);
+                let labels: Vec<String> =
+                    behaviors.iter().map(|behavior| behavior.id.replace('-', " ")).collect();
+                let options: Vec<_> = behaviors
+                    .iter()
+                    .zip(&labels)
+                    .map(|(behavior, label)| (behavior.id, label.as_str()))
+                    .collect();
+                vec![Field::choice(
+                    "lie",
+                    msg!("Behavior"),
+                    &options,
+                    behaviors.first().map_or("", |first| first.id),
+                )]
             }
             Form::Invoke(_, forms) => operation_fields(forms),
             Form::Delay(_) => {
-                vec![Field::number("value", "Later by", 20), Field::choice("unit", "Unit", TIMES, "ms")]
-            }
-            Form::Lose(..) => vec![share("Lose, per cent"), both()],
-            Form::Repeat(..) => vec![share("Arrive twice, per cent"), both()],
-            Form::Latency(from, to) => latency(link(view, *from, *to)),
-            Form::Bandwidth(..) => {
-                let kinds = [("limited", "limited"), ("unlimited", "unlimited"), ("usual", "as usual")];
                 vec![
-                    Field::choice("kind", "Bandwidth", &kinds, "limited"),
-                    Field::number("value", "Carries", 10).when("kind", &["limited"]),
-                    Field::choice("unit", "Unit", RATES, "KB/s").when("kind", &["limited"]),
-                    both(),
+                    Field::number("value", msg!("Delay by"), 20),
+                    Field::choice("unit", msg!("Unit"), TIME_UNITS, "ms"),
+                ]
+            }
+            Form::Loss(..) => vec![probability_field(msg!("Loss (%)")), both_directions_field()],
+            Form::Duplication(..) => {
+                vec![probability_field(msg!("Duplication (%)")), both_directions_field()]
+            }
+            Form::Latency(from, to) => latency_fields(find_link(view, *from, *to)),
+            Form::Bandwidth(..) => {
+                let kinds = [
+                    ("limited", msg!("limited")),
+                    ("unlimited", msg!("unlimited")),
+                    ("usual", msg!("default")),
+                ];
+                vec![
+                    Field::choice("kind", msg!("Bandwidth"), &kinds, "limited"),
+                    Field::number("value", msg!("Rate"), 10).visible_when("kind", &["limited"]),
+                    Field::choice("unit", msg!("Unit"), RATE_UNITS, "KB/s")
+                        .visible_when("kind", &["limited"]),
+                    both_directions_field(),
                 ]
             }
         }
     }
 
-    /// What its button says.
-    pub fn verb(&self) -> &'static str {
+    /// Returns the translated label of the submit button.
+    pub fn submit_label(&self) -> &'static str {
         match self {
-            Form::Invoke(..) => "Send",
-            Form::Delay(_) => "Delay",
-            Form::Jump(_) => "Jump",
-            Form::SyncClock(_) => "Synchronise",
-            Form::Lie(_) => "Lie",
-            _ => "Set",
+            Form::Invoke(..) => tr!("Send"),
+            Form::Delay(_) => tr!("Delay"),
+            Form::Jump(_) => tr!("Jump"),
+            Form::SyncClock(_) => tr!("Synchronize"),
+            Form::Byzantine(_) => tr!("Lie"),
+            _ => tr!("Set"),
         }
     }
 
-    /// What it comes to so far; nothing while it cannot be read.
+    /// Returns a preview of the form's effect, which is empty while the values are invalid.
     pub fn preview(&self, values: &Values, view: &WorldView) -> Preview {
         let mut preview = Preview::default();
         match self {
-            Form::Latency(..) => preview.latency = read::latency(values).ok().flatten(),
+            Form::Latency(..) => preview.latency = parse::parse_latency(values).ok().flatten(),
             Form::Bandwidth(..) => {
-                if let Ok(Some(bandwidth)) = read::bandwidth(values)
+                if let Ok(Some(bandwidth)) = parse::parse_bandwidth(values)
                     && bandwidth.is_limited()
                 {
-                    preview.words = format!(
-                        "A message of 1000 bytes keeps the link busy for {}.",
-                        bandwidth.time_for(1_000)
+                    preview.description = tr!(
+                        "A 1000-byte message occupies the link for {duration}.",
+                        duration = bandwidth.transmission_time(1_000)
                     );
                 }
             }
-            Form::Lie(id) => {
+            Form::Byzantine(id) => {
                 let node = view.nodes.get(id.index());
-                let told = node
-                    .and_then(|node| Some((node, node.lies.iter().find(|lie| lie.id == values.get("lie"))?)));
-                preview.words = told
-                    .map(|(node, lie)| sentence(&format!("{} {}", node.id, lie.sentence)))
+                let selected = node.and_then(|node| {
+                    Some((
+                        node,
+                        node.byzantine_behaviors.iter().find(|behavior| behavior.id == values.get("lie"))?,
+                    ))
+                });
+                preview.description = selected
+                    .map(|(node, behavior)| {
+                        to_sentence(&format!("{} {}", node.id, translate(behavior.sentence)))
+                    })
                     .unwrap_or_default();
             }
             _ => {}
@@ -151,73 +186,85 @@ impl Form {
     }
 }
 
-fn link(view: &WorldView, from: NodeId, to: NodeId) -> Option<&LinkView> {
+fn find_link(view: &WorldView, from: NodeId, to: NodeId) -> Option<&LinkView> {
     view.links.iter().find(|link| (link.from.node, link.to.node) == (from, to))
 }
 
-/// A length of time as a number and its unit.
-fn amount(micros: u64) -> (String, &'static str) {
+/// Splits a clock offset into a number and a unit. Suggests 5 s if the offset is zero.
+fn offset_with_unit(micros: u64) -> (String, &'static str) {
     match micros {
         0 => ("5".to_owned(), "s"),
-        whole if whole % 1_000_000 == 0 => ((whole / 1_000_000).to_string(), "s"),
-        other => (millis(other), "ms"),
+        _ if micros.is_multiple_of(1_000_000) => ((micros / 1_000_000).to_string(), "s"),
+        _ => (format_millis(micros), "ms"),
     }
 }
 
-/// Microseconds as milliseconds, to the last digit.
-fn millis(micros: u64) -> String {
+/// Formats microseconds as milliseconds without rounding.
+fn format_millis(micros: u64) -> String {
     (micros as f64 / 1_000.0).to_string()
 }
 
-fn clock(node: Option<&NodeView>) -> Vec<Field> {
+fn clock_fields(node: Option<&NodeView>) -> Vec<Field> {
     let offset = node.map_or(0, |node| node.offset);
-    let (value, unit) = amount(offset.unsigned_abs());
-    let way = if offset < 0 { "-" } else { "+" };
+    let (value, unit) = offset_with_unit(offset.unsigned_abs());
+    let sign = if offset < 0 { "-" } else { "+" };
     vec![
-        Field::number("value", "Off by", value),
-        Field::choice("unit", "Unit", TIMES, unit),
-        Field::choice("way", "Direction", &[("+", "ahead"), ("-", "behind")], way),
+        Field::number("value", msg!("Offset"), value),
+        Field::choice("unit", msg!("Unit"), TIME_UNITS, unit),
+        Field::choice("way", msg!("Direction"), &[("+", msg!("ahead")), ("-", msg!("behind"))], sign),
         Field::text(
             "drift",
-            "Drift, ppm (microseconds gained a second)",
+            msg!("Drift (ppm, or microseconds gained per second)"),
             node.map_or(0, |node| node.drift).to_string(),
         ),
     ]
 }
 
-fn reference(view: &WorldView, id: NodeId) -> Vec<Field> {
+fn sync_clock_fields(view: &WorldView, id: NodeId) -> Vec<Field> {
     use faultline_sim::Status;
-    let fit = |node: &&NodeView| node.node != id && !matches!(node.status, Status::Down | Status::Left);
-    let numbers: Vec<(String, &str)> =
-        view.nodes.iter().filter(fit).map(|node| (node.node.0.to_string(), node.id.as_str())).collect();
-    let options: Vec<(&str, &str)> = numbers.iter().map(|(number, name)| (number.as_str(), *name)).collect();
+    let is_eligible =
+        |node: &&NodeView| node.node != id && !matches!(node.status, Status::Down | Status::Left);
+    let candidates: Vec<(String, &str)> = view
+        .nodes
+        .iter()
+        .filter(is_eligible)
+        .map(|node| (node.node.0.to_string(), node.id.as_str()))
+        .collect();
+    let options: Vec<(&str, &str)> =
+        candidates.iter().map(|(number, name)| (number.as_str(), *name)).collect();
     vec![
-        Field::choice("with", "By the clock of", &options, options.first().map_or("", |(number, _)| number)),
+        Field::choice(
+            "with",
+            msg!("Reference clock"),
+            &options,
+            options.first().map_or("", |(number, _)| number),
+        ),
         Field::choice(
             "how",
-            "How",
-            &[("step", "at once (step)"), ("slew", "little by little (slew)")],
+            msg!("Method"),
+            &[("step", msg!("step (immediate)")), ("slew", msg!("slew (gradual)"))],
             "step",
         ),
     ]
 }
 
-fn percent(label: &'static str, now: u32) -> Field {
-    Field::number("value", label, if now == 100 { 200 } else { now })
+/// Returns a percentage field that suggests 200% if nothing is slowed down yet.
+fn slowdown_field(label: &'static str, current: u32) -> Field {
+    Field::number("value", label, if current == 100 { 200 } else { current })
 }
 
-fn share(label: &'static str) -> Field {
+fn probability_field(label: &'static str) -> Field {
     Field::number("value", label, 10)
 }
 
-fn both() -> Field {
-    Field::check("both", "both ways", true)
+fn both_directions_field() -> Field {
+    Field::checkbox("both", msg!("both directions"), true)
 }
 
-fn latency(link: Option<&LinkView>) -> Vec<Field> {
-    let now = link.and_then(|link| link.latency.as_deref());
-    let now = now.and_then(|text| Latency::read(text, &KnobKind::Latency).ok());
-    let mut start = Values::default();
+fn latency_fields(link: Option<&LinkView>) -> Vec<Field> {
+    let current = link.and_then(|link| link.latency.as_deref());
+    let current = current.and_then(|text| Latency::parse(text, &KnobKind::Latency).ok());
+    let mut initial = Values::default();
     for (key, value) in [
         ("shape", "constant"),
         ("constant", "80"),
@@ -228,45 +275,45 @@ fn latency(link: Option<&LinkView>) -> Vec<Field> {
         ("exponent", "2.5"),
         ("mixture", "90% constant 10ms else exponential 200ms"),
     ] {
-        start.set(key, value.to_owned());
+        initial.set(key, value.to_owned());
     }
-    let mut put = |shape: &str, values: &[(&'static str, String)]| {
-        start.set("shape", shape.to_owned());
-        values.iter().for_each(|(key, value)| start.set(key, value.clone()));
+    let mut prefill = |shape: &str, values: &[(&'static str, String)]| {
+        initial.set("shape", shape.to_owned());
+        values.iter().for_each(|(key, value)| initial.set(key, value.clone()));
     };
-    match now {
+    match current {
         None => {}
-        Some(Latency::Constant(span)) => put("constant", &[("constant", millis(span.0))]),
+        Some(Latency::Constant(duration)) => prefill("constant", &[("constant", format_millis(duration.0))]),
         Some(Latency::Uniform(low, high)) => {
-            put("uniform", &[("low", millis(low.0)), ("high", millis(high.0))])
+            prefill("uniform", &[("low", format_millis(low.0)), ("high", format_millis(high.0))])
         }
         Some(Latency::Normal(mean, deviation)) => {
-            put("normal", &[("mean", millis(mean.0)), ("deviation", millis(deviation.0))]);
+            prefill("normal", &[("mean", format_millis(mean.0)), ("deviation", format_millis(deviation.0))]);
         }
-        Some(Latency::Exponential(mean)) => put("exponential", &[("mean", millis(mean.0))]),
+        Some(Latency::Exponential(mean)) => prefill("exponential", &[("mean", format_millis(mean.0))]),
         Some(Latency::Pareto(scale, shape)) => {
-            put(
+            prefill(
                 "pareto",
-                &[("low", millis(scale.0)), ("exponent", (f64::from(shape) / 1_000.0).to_string())],
+                &[("low", format_millis(scale.0)), ("exponent", (f64::from(shape) / 1_000.0).to_string())],
             );
         }
         Some(mixture @ Latency::Mixture(..)) => {
-            put("mixture", &[("mixture", mixture.write().trim_start_matches("mixture ").to_owned())]);
+            prefill("mixture", &[("mixture", mixture.format().trim_start_matches("mixture ").to_owned())]);
         }
     }
-    let number = |key, label, shapes| Field::number(key, label, start.get(key)).when("shape", shapes);
-    let times: &[&str] = &["constant", "uniform", "normal", "exponential", "pareto"];
+    let number =
+        |key, label, shapes| Field::number(key, label, initial.get(key)).visible_when("shape", shapes);
+    let shapes_with_unit: &[&str] = &["constant", "uniform", "normal", "exponential", "pareto"];
     vec![
-        Field::choice("shape", "Distribution", SHAPES, start.get("shape")),
-        number("constant", "Each message takes", &["constant"]),
-        number("low", "At least", &["uniform", "pareto"]),
-        number("high", "At most", &["uniform"]),
-        number("mean", "Mean", &["normal", "exponential"]),
-        number("deviation", "Deviation", &["normal"]),
-        number("exponent", "Exponent", &["pareto"]),
-        Field::text("mixture", "Share and one, else the other", start.get("mixture"))
-            .when("shape", &["mixture"]),
-        Field::choice("unit", "Unit", TIMES, "ms").when("shape", times),
-        both(),
+        Field::choice("shape", msg!("Distribution"), DISTRIBUTIONS, initial.get("shape")),
+        number("constant", msg!("Latency"), &["constant"]),
+        number("low", msg!("Minimum"), &["uniform", "pareto"]),
+        number("high", msg!("Maximum"), &["uniform"]),
+        number("mean", msg!("Mean"), &["normal", "exponential"]),
+        number("deviation", msg!("Standard deviation"), &["normal"]),
+        number("exponent", msg!("Exponent"), &["pareto"]),
+        Field::text("mixture", msg!("Mixture"), initial.get("mixture")).visible_when("shape", &["mixture"]),
+        Field::choice("unit", msg!("Unit"), TIME_UNITS, "ms").visible_when("shape", shapes_with_unit),
+        both_directions_field(),
     ]
 }

@@ -1,4 +1,4 @@
-//! The menu of a node, a message or a link. An item may open a menu of its own in the same place.
+//! The context menu of a node, message or link. Submenus replace the menu's contents in place.
 
 use std::rc::Rc;
 
@@ -7,31 +7,31 @@ use faultline_sim::{Action, Timeline};
 use leptos::ev::{KeyboardEvent, pointerdown};
 use wasm_bindgen::JsCast;
 
-use super::entries::{Entry, MenuAction, Scene, entries, in_plain_words};
-use super::form::{Form, keep_in_step};
-use super::sheet::Sheet;
+use super::entries::{Entry, MenuAction, MenuContext, entries, simplify};
+use super::form::{Form, sync_operation_fields};
+use super::form_view::FormView;
 use super::{MenuAnchor, target_id};
-use crate::session::{Session, Target, Tone, use_session};
+use crate::session::{Session, Severity, Target, use_session};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_is_lost, focus_on, lazy};
+use crate::widgets::{Icon, LazyPane, MenuBox, focus_first, focus_on, is_focus_lost, lazy};
 
-/// The open menu, if there is one.
+/// Renders the open menu, if any.
 #[component]
 pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
     let session = use_session();
-    // While a message is being chosen for, it must not arrive; and in a story nothing gets away meanwhile. That
-    // goes on by itself afterwards.
-    effect(move |played: Option<bool>| {
-        let story = !session.details.get_untracked();
-        let waits = open.with(|open| {
-            open.as_ref().is_some_and(|anchor| story || matches!(anchor.target, Target::Msg(_)))
+    // Pause while a message's menu is open, so that the message isn't delivered in the meantime. With
+    // Details closed, pause for every menu and resume when it closes.
+    effect(move |was_playing: Option<bool>| {
+        let details_closed = !session.details.get_untracked();
+        let should_pause = open.with(|open| {
+            open.as_ref().is_some_and(|anchor| details_closed || matches!(anchor.target, Target::Msg(_)))
         });
-        if waits {
-            let plays = session.playing.get_untracked();
+        if should_pause {
+            let is_playing = session.playing.get_untracked();
             session.pause();
-            return played.unwrap_or_default() || plays;
+            return was_playing.unwrap_or_default() || is_playing;
         }
-        if played == Some(true) && story {
+        if was_playing == Some(true) && details_closed {
             session.play();
         }
         false
@@ -46,47 +46,47 @@ pub fn Menu(open: RwSignal<Option<MenuAnchor>>) -> impl IntoView {
             open.set(None);
         }
     });
-    move || target.get().map(|target| lazy("The menu", move || show_menu(open, target.clone())))
+    move || target.get().map(|target| lazy(tr!("The menu"), move || load_menu(open, target.clone())))
 }
 
-/// What a menu is at.
+/// The state of an open menu.
 #[derive(Clone, Copy)]
-struct Place {
+struct MenuState {
     session: Session,
     open: RwSignal<Option<MenuAnchor>>,
-    /// The mark that the menu is of.
+    /// The DOM id of the menu's target.
     id: StoredValue<String>,
-    /// The items, and what the menu is called.
-    found: Memo<Option<(String, Vec<Entry>)>>,
-    /// Which item's own menu is shown, by its label.
-    inner: RwSignal<Option<String>>,
+    /// The title and entries, or `None` if the target no longer exists.
+    contents: Memo<Option<(String, Vec<Entry>)>>,
+    /// The label of the open submenu, if any.
+    submenu: RwSignal<Option<String>>,
     form: RwSignal<Option<Form>>,
 }
 
-impl Place {
-    fn close(self, back: bool) {
+impl MenuState {
+    fn close(self, restore_focus: bool) {
         self.open.set(None);
-        // What it acted on may be gone; then the picture takes the focus.
-        if back && !self.id.with_value(|id| focus_on(&format!("#{id}"))) {
+        // If the target no longer exists, focus a node instead.
+        if restore_focus && !self.id.with_value(|id| focus_on(&format!("#{id}"))) {
             focus_on(".nodes .handle");
         }
     }
 
-    fn choose(self, entry: &Entry) {
+    fn select(self, entry: &Entry) {
         match &entry.action {
-            MenuAction::Do(actions) => {
+            MenuAction::Apply(actions) => {
                 self.close(true);
-                carry_out(self.session, actions.clone());
-                stay_on_stage(self.session);
+                apply_actions(self.session, actions.clone());
+                keep_focus_on_stage(self.session);
             }
-            MenuAction::Ask(asked) => {
-                self.form.set(Some(asked.clone()));
+            MenuAction::OpenForm(form) => {
+                self.form.set(Some(form.clone()));
                 request_animation_frame(|| {
                     focus_first(".menu form");
                 });
             }
-            MenuAction::Open(_) => {
-                self.inner.set(Some(entry.label.clone()));
+            MenuAction::OpenSubmenu(_) => {
+                self.submenu.set(Some(entry.label.clone()));
                 request_animation_frame(|| {
                     focus_on(".menu [role=menuitem]:not(.menu-up)");
                 });
@@ -94,25 +94,25 @@ impl Place {
         }
     }
 
-    /// Back from an item's own menu to the item.
-    fn up(self) -> bool {
-        let Some(label) = self.inner.get_untracked() else { return false };
-        self.inner.set(None);
+    /// Returns to the parent menu. Returns `false` if no submenu was open.
+    fn close_submenu(self) -> bool {
+        let Some(label) = self.submenu.get_untracked() else { return false };
+        self.submenu.set(None);
         request_animation_frame(move || {
             focus_on(&format!(".menu [aria-label=\"{label}\"]"));
         });
         true
     }
 
-    /// The items that are shown.
+    /// Returns the entries of the current menu level.
     fn items(self) -> Vec<Entry> {
-        let Some((_, items)) = self.found.get() else { return vec![] };
-        match self.inner.get() {
+        let Some((_, items)) = self.contents.get() else { return vec![] };
+        match self.submenu.get() {
             None => items,
             Some(label) => {
-                let outer = items.into_iter().find(|entry| entry.label == label);
-                match outer.map(|entry| entry.action) {
-                    Some(MenuAction::Open(items)) => items,
+                let parent = items.into_iter().find(|entry| entry.label == label);
+                match parent.map(|entry| entry.action) {
+                    Some(MenuAction::OpenSubmenu(items)) => items,
                     _ => vec![],
                 }
             }
@@ -120,180 +120,182 @@ impl Place {
     }
 
     fn title(self) -> String {
-        let title =
-            self.found.with(|found| found.as_ref().map(|(title, _)| title.clone())).unwrap_or_default();
-        match self.inner.get() {
+        let title = self
+            .contents
+            .with(|contents| contents.as_ref().map(|(title, _)| title.clone()))
+            .unwrap_or_default();
+        match self.submenu.get() {
             Some(label) => format!("{title}: {label}"),
             None => title,
         }
     }
 }
 
-/// To be called when the focus is on a mark that what is done may take away: then the node where the last
-/// event happened has it.
-pub fn stay_on_stage(session: Session) {
+/// Keeps keyboard focus on the stage after an action that may remove the focused element. If focus is
+/// lost, it moves to the node of the most recent event.
+pub fn keep_focus_on_stage(session: Session) {
     request_animation_frame(move || {
-        if !focus_is_lost() {
+        if !is_focus_lost() {
             return;
         }
-        let last = untrack(|| {
-            session.look(|timeline| {
-                let before = (timeline.cursor() as usize).checked_sub(1)?;
-                timeline.events().get(before).map(|event| event.node)
+        let last_node = untrack(|| {
+            session.with_timeline(|timeline| {
+                let index = (timeline.cursor() as usize).checked_sub(1)?;
+                timeline.events().get(index).map(|event| event.node)
             })
         });
-        let node = last.flatten().map(|node| target_id(&Target::Node(node)));
+        let node = last_node.flatten().map(|node| target_id(&Target::Node(node)));
         if !node.is_some_and(|id| focus_on(&format!("#{id}"))) {
             focus_on(".nodes .handle");
         }
     });
 }
 
-/// Whether anything can be done to `target` now.
-pub fn can_be_touched(session: Session, target: &Target) -> bool {
-    untrack(|| find(session, target)).is_some_and(|(_, items)| !items.is_empty())
+/// Returns `true` if the menu for `target` has any entries.
+pub fn has_actions(session: Session, target: &Target) -> bool {
+    untrack(|| menu_contents(session, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
-/// What can be done to `target` now.
-fn find(session: Session, target: &Target) -> Option<(String, Vec<Entry>)> {
-    let plain = session.plain();
-    session.moment().with(|moment| {
-        session.staging.with(|staging| {
-            let look = |timeline: &Timeline| {
-                let scene = Scene { view: &moment.view, staging, world: Some(timeline.world()) };
-                let (title, items) = entries(scene, target)?;
-                let items = if plain { in_plain_words(items, scene, target) } else { items };
+/// Returns the current menu title and entries for `target`.
+fn menu_contents(session: Session, target: &Target) -> Option<(String, Vec<Entry>)> {
+    let is_simplified = session.is_simplified();
+    session.snapshot().with(|moment| {
+        session.config.with(|config| {
+            let build = |timeline: &Timeline| {
+                let context = MenuContext { view: &moment.view, config, world: Some(timeline.world()) };
+                let (title, items) = entries(context, target)?;
+                let items = if is_simplified { simplify(items, context, target) } else { items };
                 Some((title, items))
             };
-            session.look(look).flatten()
+            session.with_timeline(build).flatten()
         })
     })
 }
 
 chunk! {
-    rooms: fn show_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> LazyPane {
-        Rc::new(move || opened(open, target.clone()))
+    panels: fn load_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> LazyPane {
+        Rc::new(move || render_menu(open, target.clone()))
     }
 }
 
-fn opened(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
+fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
     let session = use_session();
     let id = StoredValue::new(target_id(&target));
-    let found = Memo::new(move |_| find(session, &target));
-    let place = Place { session, open, id, found, inner: RwSignal::new(None), form: RwSignal::new(None) };
-    let empty = Memo::new(move |_| place.items().is_empty());
+    let contents = Memo::new(move |_| menu_contents(session, &target));
+    let state =
+        MenuState { session, open, id, contents, submenu: RwSignal::new(None), form: RwSignal::new(None) };
+    let is_empty = Memo::new(move |_| state.items().is_empty());
     effect(move |_| {
-        if found.with(Option::is_none) {
+        if contents.with(Option::is_none) {
             open.set(None);
-        } else if empty.get() && place.form.with(Option::is_none) {
-            // Its last item is gone.
-            place.inner.set(None);
+        } else if is_empty.get() && state.form.with(Option::is_none) {
+            // The submenu has no entries left.
+            state.submenu.set(None);
         }
     });
     let style = Signal::derive(move || {
-        let height = if place.form.with(Option::is_some) { 350 } else { place.items().len() * 34 + 74 };
+        // Estimated height in pixels: 350 for a form, or 34 per entry plus the title and padding.
+        let height = if state.form.with(Option::is_some) { 350 } else { state.items().len() * 34 + 74 };
         open.with(|open| open.as_ref().map_or_else(String::new, |open| open.style(height)))
     });
-    let dialog = Signal::derive(move || place.form.with(Option::is_some) || empty.get());
-    let keys = move |event: KeyboardEvent| {
-        let up = match event.key().as_str() {
-            "ArrowLeft" | "Escape" => place.form.with_untracked(Option::is_none) && place.up(),
-            "ArrowRight" => forward(&event),
+    let dialog = Signal::derive(move || state.form.with(Option::is_some) || is_empty.get());
+    let on_keydown = move |event: KeyboardEvent| {
+        let handled = match event.key().as_str() {
+            "ArrowLeft" | "Escape" => state.form.with_untracked(Option::is_none) && state.close_submenu(),
+            "ArrowRight" => open_focused_submenu(&event),
             _ => false,
         };
-        if up {
+        if handled {
             event.prevent_default();
             event.stop_propagation();
         }
     };
-    let content = move || match place.form.get() {
-        Some(form) => asked(session, form, Callback::new(move |()| place.close(true))),
-        None => list(place),
+    let content = move || match state.form.get() {
+        Some(form) => render_form(session, form, Callback::new(move |()| state.close(true))),
+        None => render_entries(state),
     };
     view! {
-        <MenuBox label=untrack(move || place.title()) style dialog close=move |back| place.close(back)>
-            <Show when=move || !session.plain()>
-                <div class="menu-title" role="presentation">{move || place.title()}</div>
+        <MenuBox label=untrack(move || state.title()) style dialog close=move |restore_focus| state.close(restore_focus)>
+            <Show when=move || !session.is_simplified()>
+                <div class="menu-title" role="presentation">{move || state.title()}</div>
             </Show>
-            <div role="presentation" on:keydown=keys>{content}</div>
+            <div role="presentation" on:keydown=on_keydown>{content}</div>
         </MenuBox>
     }
 }
 
-/// The right arrow opens the menu of the item that has the focus.
-fn forward(event: &KeyboardEvent) -> bool {
+/// Opens the submenu of the focused entry. Returns `false` if it has none.
+fn open_focused_submenu(event: &KeyboardEvent) -> bool {
     let item = event.target().and_then(|target| target.dyn_into::<web_sys::HtmlElement>().ok());
-    let leads = item.filter(|item| item.has_attribute("aria-haspopup"));
-    leads.inspect(web_sys::HtmlElement::click).is_some()
+    let parent_item = item.filter(|item| item.has_attribute("aria-haspopup"));
+    parent_item.inspect(web_sys::HtmlElement::click).is_some()
 }
 
-/// The form that asks for more.
-pub fn asked(session: Session, form: Form, done: Callback<()>) -> View {
+/// Renders `form` and applies its actions on submit.
+pub fn render_form(session: Session, form: Form, on_success: Callback<()>) -> View {
     let view = untrack(|| session.view());
     let fields = form.fields(&view);
     let forms = match &form {
         Form::Invoke(_, forms) => forms.clone(),
         _ => vec![],
     };
-    let adjust = Callback::new(move |(mut values, changed)| {
-        keep_in_step(&forms, &mut values, changed);
+    let sync_fields = Callback::new(move |(mut values, changed_key)| {
+        sync_operation_fields(&forms, &mut values, changed_key);
         values
     });
-    let (shown, sent) = (form.clone(), form.clone());
-    Sheet {
+    let (preview_form, submit_form) = (form.clone(), form.clone());
+    FormView {
         fields,
-        verb: form.verb(),
-        adjust: matches!(form, Form::Invoke(..)).then_some(adjust),
-        preview: Callback::new(move |values| shown.preview(&values, &untrack(|| session.view()))),
+        submit_label: form.submit_label(),
+        on_change: matches!(form, Form::Invoke(..)).then_some(sync_fields),
+        preview: Callback::new(move |values| preview_form.preview(&values, &untrack(|| session.view()))),
         submit: Callback::new(move |values| {
-            let actions = sent.read(&values, &untrack(|| session.view()))?;
-            actions
-                .into_iter()
-                .try_for_each(|action| session.act(action).map(drop).map_err(|trouble| trouble.0))
+            let actions = submit_form.parse(&values, &untrack(|| session.view()))?;
+            actions.into_iter().try_for_each(|action| session.act(action).map(drop).map_err(|error| error.0))
         }),
-        done,
+        on_success,
     }
     .view()
 }
 
-fn list(place: Place) -> View {
-    let items = place.items();
+fn render_entries(state: MenuState) -> View {
+    let items = state.items();
     if items.is_empty() {
-        return view! { <p class="menu-form">"Nothing can be done to it in this step."</p> };
+        return view! { <p class="menu-form">{tr!("No actions are available in this step.")}</p> };
     }
     let mut rows: Vec<View> = vec![];
-    if place.inner.with(Option::is_some) {
+    if state.submenu.with(Option::is_some) {
         rows.push(view! {
-            <button class="menu-item menu-up" role="menuitem" tabindex="-1" on:click=move |_| { place.up(); }>
+            <button class="menu-item menu-up" role="menuitem" tabindex="-1" on:click=move |_| { state.close_submenu(); }>
                 {Icon::Back.view()}
-                <span>"Back"</span>
+                <span>{tr!("Back")}</span>
             </button>
         });
     }
     for entry in items {
-        if entry.apart {
+        if entry.starts_section {
             rows.push(view! { <div class="menu-rule" role="separator"></div> });
         }
-        rows.push(item(place, entry));
+        rows.push(render_entry(state, entry));
     }
     rows.into_view()
 }
 
-/// Acts one after the other; the first refusal is shown and ends it.
-fn carry_out(session: Session, actions: Vec<Action>) {
+/// Applies `actions` in order, stopping with a warning at the first failure.
+fn apply_actions(session: Session, actions: Vec<Action>) {
     for action in actions {
-        if let Err(trouble) = session.act(action) {
-            session.notify(Tone::Warning, trouble.0);
+        if let Err(error) = session.act(action) {
+            session.notify(Severity::Warning, error.0);
             return;
         }
     }
-    session.go_on();
+    session.auto_resume();
 }
 
-fn item(place: Place, entry: Entry) -> View {
-    let leads = matches!(entry.action, MenuAction::Open(_));
-    let (label, name, icon, key) = (entry.label.clone(), entry.label.clone(), entry.icon, entry.key);
-    let tail = match (leads, key) {
+fn render_entry(state: MenuState, entry: Entry) -> View {
+    let has_submenu = matches!(entry.action, MenuAction::OpenSubmenu(_));
+    let (label, text, icon, key) = (entry.label.clone(), entry.label.clone(), entry.icon, entry.shortcut);
+    let suffix = match (has_submenu, key) {
         (true, _) => Some(view! { <i class="more" aria-hidden="true">"›"</i> }),
         (false, Some(key)) => Some(view! { <i class="key" data-key=key></i> }),
         _ => None,
@@ -304,13 +306,13 @@ fn item(place: Place, entry: Entry) -> View {
             role="menuitem"
             tabindex="-1"
             aria-label=label
-            aria-haspopup=leads.then_some("menu")
-            aria-expanded=leads.then_some("false")
-            on:click=move |_| place.choose(&entry)
+            aria-haspopup=has_submenu.then_some("menu")
+            aria-expanded=has_submenu.then_some("false")
+            on:click=move |_| state.select(&entry)
         >
             {icon.view()}
-            <span>{name}</span>
-            {tail}
+            <span>{text}</span>
+            {suffix}
         </button>
     }
 }

@@ -1,89 +1,89 @@
-//! The tools behind the chips: the same acts as in the menus, for those who think of the fault first.
+//! Toolbar panels. They offer the same actions as the menus, organized by fault instead of by target.
 
 use faultline_model::NodeId;
 use faultline_sim::{Action, Disk, NodeView, Status};
 
 use super::form::Form;
-use super::menu::asked;
+use super::menu::render_form;
 use super::workload;
 use crate::session::{Session, use_session};
 use crate::ui::*;
 use crate::widgets::Icon;
 
-/// A tool of the bar.
+/// A toolbar tool.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 pub enum Tool {
-    /// Crash or restart a node.
+    /// Crashes or restarts a node.
     Crash,
-    /// Split the network.
+    /// Partitions the network.
     Partition,
-    /// Make a link slow.
+    /// Sets a link's latency.
     Latency,
-    /// Make a link lose messages.
-    Lose,
-    /// Set a clock.
+    /// Sets a link's packet loss.
+    Loss,
+    /// Skews a node's clock.
     Clock,
-    /// Hand an operation to a node.
+    /// Sends a client request to a node.
     Request,
-    /// Clients that ask by themselves.
+    /// Generates client requests automatically.
     Workload,
-    /// A node joins; that needs no row of its own.
-    Add,
-    /// Arrange the picture; it changes nothing in the run.
+    /// Adds a node. This tool acts immediately and has no panel.
+    AddNode,
+    /// Changes the stage layout without affecting the run.
     View,
 }
 
 impl Tool {
-    /// Every tool that acts, in the order of the bar.
-    pub const ALL: [Tool; 8] = [
+    /// The tools that affect the run, in toolbar order.
+    pub const RUN_TOOLS: [Tool; 8] = [
         Tool::Crash,
         Tool::Partition,
         Tool::Latency,
-        Tool::Lose,
+        Tool::Loss,
         Tool::Clock,
         Tool::Request,
         Tool::Workload,
-        Tool::Add,
+        Tool::AddNode,
     ];
 
-    /// What its chip says.
+    /// Returns the translated button label.
     pub fn label(self) -> &'static str {
         match self {
-            Tool::Crash => "Crash",
-            Tool::Partition => "Partition",
-            Tool::Latency => "Slow link",
-            Tool::Lose => "Lose packets",
-            Tool::Clock => "Skew clock",
-            Tool::Request => "Client request",
-            Tool::Workload => "Workload",
-            Tool::Add => "Add a node",
-            Tool::View => "View",
+            Tool::Crash => tr!("Crash"),
+            Tool::Partition => tr!("Partition"),
+            Tool::Latency => tr!("Slow link"),
+            Tool::Loss => tr!("Lose packets"),
+            Tool::Clock => tr!("Skew clock"),
+            Tool::Request => tr!("Client request"),
+            Tool::Workload => tr!("Workload"),
+            Tool::AddNode => tr!("Add a node"),
+            Tool::View => tr!("View"),
         }
     }
 }
 
-/// A tool, open under the bar. Those that belong to the picture bring their `own` content.
-pub fn tool_row(tool: Tool, own: Option<View>, close: Callback<()>) -> View {
+/// Renders the panel for `tool`. Tools that the stage implements supply their own `custom_content`.
+pub fn tool_panel(tool: Tool, custom_content: Option<View>, close: Callback<()>) -> View {
     let session = use_session();
     let content = match tool {
-        Tool::Crash => view! { <Crashes/> },
-        Tool::Latency | Tool::Lose => link_tool(session, tool, close),
-        Tool::Clock => node_tool(session, |_, node| Form::Clock(node.node), up, close),
+        Tool::Crash => view! { <CrashButtons/> },
+        Tool::Latency | Tool::Loss => link_tool(session, tool, close),
+        Tool::Clock => node_tool(session, |_, node| Form::Clock(node.node), is_up, close),
         Tool::Request => {
-            let make = |session: Session, node: &NodeView| {
-                let forms = session.look(|timeline| timeline.world().forms(node.node));
+            let make_form = |session: Session, node: &NodeView| {
+                let forms = session.with_timeline(|timeline| timeline.world().forms(node.node));
                 Form::Invoke(node.node, forms.unwrap_or_default())
             };
-            node_tool(session, make, |node| !node.operations.is_empty() && up(node), close)
+            node_tool(session, make_form, |node| !node.operations.is_empty() && is_up(node), close)
         }
         Tool::Workload => workload::panel(session),
-        Tool::Partition | Tool::View | Tool::Add => own.into_view(),
+        Tool::Partition | Tool::View | Tool::AddNode => custom_content.into_view(),
     };
     view! {
         <div class="tool" role="group" aria-label=tool.label()>
             {content}
             <span class="grow"></span>
-            <button class="btn square quiet" aria-label=format!("Close {}", tool.label()) on:click=move |_| {
+            <button class="btn square quiet" aria-label=tr!("Close {tool}", tool = tool.label()) on:click=move |_| {
                 close.run(());
                 session.announce("");
             }>
@@ -93,13 +93,13 @@ pub fn tool_row(tool: Tool, own: Option<View>, close: Callback<()>) -> View {
     }
 }
 
-fn up(node: &NodeView) -> bool {
+fn is_up(node: &NodeView) -> bool {
     !matches!(node.status, Status::Down | Status::Left)
 }
 
-/// One button a node: it crashes, or restarts.
+/// Renders a crash or restart button for each node.
 #[component]
-fn Crashes() -> impl IntoView {
+fn CrashButtons() -> impl IntoView {
     let session = use_session();
     let nodes = Memo::new(move |_| {
         let view = session.view();
@@ -109,29 +109,29 @@ fn Crashes() -> impl IntoView {
     view! {
         <For each=move || nodes.get() key=Clone::clone let((node, id, down))>
             <button class="chip" class:on=down on:click=move |_| {
-                session.attempt(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
+                session.act_or_warn(if down { Action::Restart(node, Disk::Kept) } else { Action::Crash(node) });
             }>
                 {if down { Icon::Restart.view() } else { Icon::Crash.view() }}
-                {if down { format!("Restart {id}") } else { format!("Crash {id}") }}
+                {if down { tr!("Restart {node}", node = id) } else { tr!("Crash {node}", node = id) }}
             </button>
         </For>
     }
 }
 
-/// Chooses a node among those that fit.
-fn chooser(
+/// Renders a drop-down list of `nodes`.
+fn node_select(
     label: &'static str,
     nodes: Memo<Vec<(NodeId, String)>>,
-    chosen: RwSignal<Option<NodeId>>,
+    selected: RwSignal<Option<NodeId>>,
 ) -> View {
     let option = move |(node, id): (NodeId, String)| {
-        view! { <option value=node.0 selected=move || chosen.get() == Some(node)>{id}</option> }
+        view! { <option value=node.0 selected=move || selected.get() == Some(node)>{id}</option> }
     };
     view! {
         <label class="field">
             <span>{label}</span>
             <select class="select" on:change=move |event| {
-                chosen.set(event_target_value(&event).parse().ok().map(NodeId));
+                selected.set(event_target_value(&event).parse().ok().map(NodeId));
             }>
                 {move || nodes.get().into_iter().map(option).collect::<Vec<_>>()}
             </select>
@@ -139,47 +139,47 @@ fn chooser(
     }
 }
 
-/// The nodes that fit, by name.
-fn fitting(session: Session, able: fn(&NodeView) -> bool) -> Memo<Vec<(NodeId, String)>> {
+/// Returns the id and name of each node that satisfies `is_eligible`.
+fn eligible_nodes(session: Session, is_eligible: fn(&NodeView) -> bool) -> Memo<Vec<(NodeId, String)>> {
     Memo::new(move |_| {
         let view = session.view();
-        view.nodes.iter().filter(|node| able(node)).map(|node| (node.node, node.id.clone())).collect()
+        view.nodes.iter().filter(|node| is_eligible(node)).map(|node| (node.node, node.id.clone())).collect()
     })
 }
 
-/// A form for a node that is chosen first.
+/// Renders a node selector and a form for the selected node.
 fn node_tool(
     session: Session,
-    make: fn(Session, &NodeView) -> Form,
-    able: fn(&NodeView) -> bool,
+    make_form: fn(Session, &NodeView) -> Form,
+    is_eligible: fn(&NodeView) -> bool,
     close: Callback<()>,
 ) -> View {
-    let nodes = fitting(session, able);
-    let chosen = RwSignal::new(untrack(|| nodes.with(|nodes| nodes.first().map(|(node, _)| *node))));
+    let nodes = eligible_nodes(session, is_eligible);
+    let selected = RwSignal::new(untrack(|| nodes.with(|nodes| nodes.first().map(|(node, _)| *node))));
     let form = Memo::new(move |_| {
-        let node = chosen.get()?;
-        untrack(|| session.node(node).map(|view| make(session, &view)))
+        let node = selected.get()?;
+        untrack(|| session.node(node).map(|view| make_form(session, &view)))
     });
     view! {
-        {chooser("Node", nodes, chosen)}
-        {move || form.get().map(|form| asked(session, form, close))}
+        {node_select(tr!("Node"), nodes, selected)}
+        {move || form.get().map(|form| render_form(session, form, close))}
     }
 }
 
-/// A form for a link that is chosen first.
+/// Renders two endpoint selectors and a form for the link between them.
 fn link_tool(session: Session, tool: Tool, close: Callback<()>) -> View {
-    let nodes = fitting(session, |node| node.status != Status::Left);
-    let end =
+    let nodes = eligible_nodes(session, |node| node.status != Status::Left);
+    let endpoint =
         |index: usize| RwSignal::new(untrack(|| nodes.with(|nodes| nodes.get(index).map(|(node, _)| *node))));
-    let (from, to) = (end(0), end(1));
+    let (from, to) = (endpoint(0), endpoint(1));
     let form = move || {
         let (from, to) = (from.get()?, to.get()?);
-        let form = if tool == Tool::Lose { Form::Lose(from, to) } else { Form::Latency(from, to) };
-        Some(asked(session, form, close))
+        let form = if tool == Tool::Loss { Form::Loss(from, to) } else { Form::Latency(from, to) };
+        Some(render_form(session, form, close))
     };
     view! {
-        {chooser("From", nodes, from)}
-        {chooser("To", nodes, to)}
+        {node_select(tr!("From"), nodes, from)}
+        {node_select(tr!("To"), nodes, to)}
         {form}
     }
 }

@@ -1,145 +1,159 @@
-//! The nodes' own logs, merged by their own clocks' stamps as an operator would see them, or in the
-//! order in which the lines were really written.
+//! The Logs tab, which merges the nodes' logs either by local timestamp, as an operator would see them, or
+//! in the order in which the lines were actually written.
 
 use std::ops::Range;
 
 use faultline_model::{NodeId, sort_by_key};
-use faultline_sim::{Journal, Line, Timeline};
+use faultline_sim::{LogLine, MergedLog, Timeline};
 use leptos::html::Div;
 
 use crate::checks::use_evidence;
-use crate::inspector::visible;
+use crate::inspector::visible_rows;
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::keep_focus_by;
-use crate::widgets::steps::select;
-use crate::widgets::words::moment;
+use crate::widgets::event_chain::select;
+use crate::widgets::format::format_time;
+use crate::widgets::preserve_focus;
 
-/// The height of a line, and of one that a finger must hit.
+/// The row height for mouse input and for touch input.
 const ROW_PX: f64 = 26.0;
 const TOUCH_ROW_PX: f64 = 44.0;
-/// How many events are looked through for lines.
+/// The maximum number of events scanned for log lines.
 const MAX_EVENTS: u32 = 20_000;
 
-/// The panel.
+/// The merged log panel.
 #[component]
 pub fn Logs() -> impl IntoView {
     let session = use_session();
-    let (truly, node, text) =
+    let (true_order, node, query) =
         (RwSignal::new(false), RwSignal::new(None::<NodeId>), RwSignal::new(String::new()));
-    // The cursor, and which events are meant by its number.
-    let read = Memo::new(move |before: Option<&(u32, u64)>| {
-        let (story, playing) = (session.story(), session.playing.get());
-        let cursor = settled(before.map(|before| before.0), session.cursor(), playing);
-        let kept = before.filter(|before| playing && before.0 == cursor);
-        kept.copied().unwrap_or((cursor, story))
+    // The cursor and the timeline revision at which the logs were last read.
+    let snapshot = Memo::new(move |previous: Option<&(u32, u64)>| {
+        let (revision, playing) = (session.events_revision(), session.playing.get());
+        let cursor = throttled_cursor(previous.map(|previous| previous.0), session.cursor(), playing);
+        let unchanged = previous.filter(|previous| playing && previous.0 == cursor);
+        unchanged.copied().unwrap_or((cursor, revision))
     });
-    let journal = Memo::new(move |_| {
-        let (cursor, _) = read.get();
-        untrack(|| session.look(|timeline| timeline.journal(cursor, MAX_EVENTS))).unwrap_or_default()
+    let log = Memo::new(move |_| {
+        let (cursor, _) = snapshot.get();
+        untrack(|| session.with_timeline(|timeline| timeline.merged_log(cursor, MAX_EVENTS)))
+            .unwrap_or_default()
     });
     let lines = Memo::new(move |_| {
-        let (truly, node, text) = (truly.get(), node.get(), text.get().to_lowercase());
-        journal.with(|journal| {
-            session.look(|timeline| chosen(timeline, journal, truly, node, &text)).unwrap_or_default()
+        let (true_order, node, query) = (true_order.get(), node.get(), query.get().to_lowercase());
+        log.with(|log| {
+            session
+                .with_timeline(|timeline| filter_lines(timeline, log, true_order, node, &query))
+                .unwrap_or_default()
         })
     });
-    let told = Memo::new(move |_| journal.with(summary));
+    let status = Memo::new(move |_| log.with(summary));
     view! {
         <div class="logs">
             <div class="history-bar">
-                {order(truly)}
-                {nodes(session, node)}
+                {order_toggle(true_order)}
+                {node_filter(session, node)}
                 <input
                     class="input"
                     type="search"
-                    aria-label="Only lines with this text"
-                    placeholder="Only lines with…"
-                    on:input=move |event| text.set(event_target_value(&event))
+                    aria-label=tr!("Filter by text")
+                    placeholder=tr!("Filter…")
+                    on:input=move |event| query.set(event_target_value(&event))
                 />
-                <p class="history-told" role="status">{told}</p>
+                <p class="history-status" role="status">{status}</p>
             </div>
-            {list(session, lines, truly)}
+            {list(session, lines, true_order)}
         </div>
     }
 }
 
-/// Up to which event the logs are read. While time runs over a long run they are read anew only now and
-/// then, because each time they are sorted.
-fn settled(before: Option<u32>, cursor: u32, playing: bool) -> u32 {
-    /// A part of what is read; a run of fewer events is read at each.
-    const PART: u32 = 64;
-    match before {
-        Some(before) if playing && cursor > before && cursor - before <= cursor.min(MAX_EVENTS) / PART => {
-            before
+/// Returns the event up to which to read the logs. Each read sorts them, so during playback of a long run
+/// the result advances in batches.
+fn throttled_cursor(previous: Option<u32>, cursor: u32, playing: bool) -> u32 {
+    /// The logs are reread once they have grown by more than one part in this many.
+    const REFRESH_DIVISOR: u32 = 64;
+    match previous {
+        Some(last)
+            if playing && cursor > last && cursor - last <= cursor.min(MAX_EVENTS) / REFRESH_DIVISOR =>
+        {
+            last
         }
         _ => cursor,
     }
 }
 
-/// The lines that are asked for, in the order that is asked for.
-fn chosen(
+/// Returns the lines that match the node and text filters, in the requested order.
+fn filter_lines(
     timeline: &Timeline,
-    journal: &Journal,
-    truly: bool,
+    log: &MergedLog,
+    true_order: bool,
     node: Option<NodeId>,
-    text: &str,
-) -> Vec<Line> {
-    let says = |line: &Line| {
-        text.is_empty()
-            || timeline.narrate(line.event).is_some_and(|told| told.text.to_lowercase().contains(text))
+    query: &str,
+) -> Vec<LogLine> {
+    let matches_query = |line: &LogLine| {
+        query.is_empty()
+            || timeline
+                .narrate(line.event)
+                .is_some_and(|narration| narration.text.to_lowercase().contains(query))
     };
-    let wanted = |line: &&Line| node.is_none_or(|node| line.node == node) && says(line);
-    let mut lines: Vec<Line> = journal.lines.iter().filter(wanted).copied().collect();
-    if truly {
+    let is_match = |line: &&LogLine| node.is_none_or(|node| line.node == node) && matches_query(line);
+    let mut lines: Vec<LogLine> = log.lines.iter().filter(is_match).copied().collect();
+    if true_order {
         sort_by_key(&mut lines, |line| line.event);
     }
     lines
 }
 
-/// How far the order of the stamps can be trusted, in a sentence.
-fn summary(journal: &Journal) -> String {
-    let all = journal.lines.len();
-    let of = |count: usize, one: &str, many: &str| format!("{count} {}", if count == 1 { one } else { many });
-    let cut = match journal.left_out {
-        0 => String::new(),
-        events => format!(" The first {events} events are left out."),
-    };
-    let told = match (all, journal.displaced, journal.before_cause) {
-        (0, ..) => "No node has written a line yet.".to_owned(),
-        (_, 0, _) => format!("{}, all in the order in which they were written.", of(all, "line", "lines")),
-        (_, moved, 0) => format!("{moved} of {all} lines stand in the wrong place."),
-        (_, moved, early) => {
-            let early = of(early, "line stands before its cause", "lines stand before their cause");
-            format!("{moved} of {all} lines stand in the wrong place; {early}.")
+/// Summarizes how much the timestamp order differs from the true order.
+fn summary(log: &MergedLog) -> String {
+    let total = log.lines.len();
+    let mut sentences = vec![match (total, log.displaced_count) {
+        (0, _) => tr!("No log lines yet.").to_owned(),
+        (_, 0) => trn!("{n} line, in the correct order.", "{n} lines, all in the correct order.", total),
+        (_, displaced) => {
+            trn!("{n} of {total} lines is out of order.", "{n} of {total} lines are out of order.", displaced)
         }
-    };
-    told + &cut
+    }];
+    if log.displaced_count > 0 && log.before_cause_count > 0 {
+        sentences.push(trn!(
+            "{n} line appears before its cause.",
+            "{n} lines appear before their causes.",
+            log.before_cause_count
+        ));
+    }
+    if log.omitted_count > 0 {
+        sentences.push(trn!(
+            "The first event is omitted.",
+            "The first {n} events are omitted.",
+            log.omitted_count
+        ));
+    }
+    sentences.join(" ")
 }
 
-/// By which order.
-fn order(truly: RwSignal<bool>) -> View {
-    let choice = |word: &'static str, value: bool| {
+/// Renders the toggle between timestamp order and true order.
+fn order_toggle(true_order: RwSignal<bool>) -> View {
+    let choice = |label: &'static str, value: bool| {
         view! {
             <button
                 type="button"
                 class="chip"
-                aria-pressed=move || (truly.get() == value).to_string()
-                on:click=move |_| truly.set(value)
+                aria-pressed=move || (true_order.get() == value).to_string()
+                on:click=move |_| true_order.set(value)
             >
-                {word}
+                {label}
             </button>
         }
     };
     view! {
-        <div class="history-choice" role="group" aria-label="Order">
-            {choice("By their stamps", false)}
-            {choice("True order", true)}
+        <div class="history-choice" role="group" aria-label=tr!("Order")>
+            {choice(tr!("By timestamp"), false)}
+            {choice(tr!("True order"), true)}
         </div>
     }
 }
 
-fn nodes(session: Session, node: RwSignal<Option<NodeId>>) -> View {
+fn node_filter(session: Session, node: RwSignal<Option<NodeId>>) -> View {
     let names = Memo::new(move |_| {
         session.view().nodes.iter().map(|node| (node.node, node.id.clone())).collect::<Vec<_>>()
     });
@@ -149,94 +163,94 @@ fn nodes(session: Session, node: RwSignal<Option<NodeId>>) -> View {
     view! {
         <select
             class="select"
-            aria-label="Lines of"
+            aria-label=tr!("Filter by node")
             on:change=move |event| node.set(event_target_value(&event).parse().ok().map(NodeId))
         >
-            <option value="">"every node"</option>
+            <option value="">{tr!("All nodes")}</option>
             {move || names.get().into_iter().map(option).collect_view()}
         </select>
     }
 }
 
-/// The visible lines.
-fn list(session: Session, lines: Memo<Vec<Line>>, truly: RwSignal<bool>) -> View {
-    let frame = NodeRef::<Div>::new();
-    let ElementSize { height, .. } = use_element_size(frame);
+/// Renders the lines as a virtualized list.
+fn list(session: Session, lines: Memo<Vec<LogLine>>, true_order: RwSignal<bool>) -> View {
+    let container = NodeRef::<Div>::new();
+    let ElementSize { height, .. } = use_element_size(container);
     let top = RwSignal::new(0.0);
-    let touch = use_media_query("(pointer: coarse), (max-width: 699px)");
-    let row_px = Signal::derive(move || if touch.get() { TOUCH_ROW_PX } else { ROW_PX });
+    let is_touch = use_media_query("(pointer: coarse), (max-width: 699px)");
+    let row_px = Signal::derive(move || if is_touch.get() { TOUCH_ROW_PX } else { ROW_PX });
     let count = Memo::new(move |_| lines.with(Vec::len));
-    let rows = Memo::new(move |_| visible(count.get(), row_px.get(), top.get(), height.get()));
-    // Like a log that is followed: at its end, unless somebody scrolled away from there.
-    let follows = RwSignal::new(true);
+    let rows = Memo::new(move |_| visible_rows(count.get(), row_px.get(), top.get(), height.get()));
+    // Stick to the bottom like `tail -f`, unless the user has scrolled up.
+    let at_bottom = RwSignal::new(true);
     effect(move |_| {
         let end = count.get() as f64 * row_px.get() - height.get();
-        if let Some(frame) = frame.get().filter(|_| follows.get_untracked()) {
-            frame.set_scroll_top(end.max(0.0) as i32);
+        if let Some(list) = container.get().filter(|_| at_bottom.get_untracked()) {
+            list.set_scroll_top(end.max(0.0) as i32);
         }
     });
-    let scrolled = move |_| {
-        if let Some(frame) = frame.get_untracked() {
-            let at = f64::from(frame.scroll_top());
-            top.set(at);
-            let (high, row) = (height.get_untracked(), row_px.get_untracked());
-            follows.set(at + high + row >= count.get_untracked() as f64 * row);
+    let on_scroll = move |_| {
+        if let Some(list) = container.get_untracked() {
+            let scroll_top = f64::from(list.scroll_top());
+            top.set(scroll_top);
+            let (viewport_px, row_height) = (height.get_untracked(), row_px.get_untracked());
+            at_bottom.set(scroll_top + viewport_px + row_height >= count.get_untracked() as f64 * row_height);
         }
     };
-    let shown = Memo::new(move |_| {
+    let visible_lines = Memo::new(move |_| {
         let Range { start, end } = rows.get();
-        let generation = session.story();
+        let revision = session.events_revision();
         lines.with(|lines| {
-            (start..end.min(lines.len())).map(|row| (row, generation, lines[row])).collect::<Vec<_>>()
+            (start..end.min(lines.len())).map(|row| (row, revision, lines[row])).collect::<Vec<_>>()
         })
     });
     view! {
-        <div class="log" node_ref=frame on:scroll=scrolled>
-            <ol aria-label="Log lines" style:height=move || format!("{}px", count.get() as f64 * row_px.get()) style:--row=move || format!("{}px", row_px.get())>
+        <div class="log" node_ref=container on:scroll=on_scroll>
+            <ol aria-label=tr!("Log lines") style:height=move || format!("{}px", count.get() as f64 * row_px.get()) style:--row=move || format!("{}px", row_px.get())>
                 <For
                     each=move || {
-                        keep_focus_by("data-line");
-                        shown.get()
+                        preserve_focus("data-line");
+                        visible_lines.get()
                     }
-                    key=move |(row, generation, line)| (*row, *generation, line.event, truly.get_untracked())
-                    children=move |(row, _, line)| item(session, row, line, truly.get_untracked())
+                    key=move |(row, revision, line)| (*row, *revision, line.event, true_order.get_untracked())
+                    children=move |(row, _, line)| item(session, row, line, true_order.get_untracked())
                 />
             </ol>
         </div>
     }
 }
 
-fn item(session: Session, row: usize, line: Line, truly: bool) -> View {
-    let Line { event, node, local, before_cause, .. } = line;
-    let displaced = line.displaced && !truly;
+fn item(session: Session, row: usize, line: LogLine, true_order: bool) -> View {
+    let LogLine { event, node, local_micros, before_cause, .. } = line;
+    let displaced = line.displaced && !true_order;
     let cast = session.cast();
     let name = cast.name(node).to_owned();
-    let text = untrack(|| session.narrate(event)).map(|sentence| sentence.text).unwrap_or_default();
-    // Every line of a node's log is the node's: its name stands in its own column.
-    let own =
+    let text = untrack(|| session.narrate(event)).map(|narration| narration.text).unwrap_or_default();
+    // Strip the leading node name, which has a separate column.
+    let stripped =
         text.strip_prefix(name.as_str()).and_then(|rest| rest.strip_prefix(' ').or(rest.strip_prefix("’s ")));
-    let text = own.map(str::to_owned).unwrap_or(text);
-    let note = match before_cause.filter(|_| !truly) {
-        Some(cause) => Some(format!("before its cause, event {cause}")),
-        None => displaced.then(|| "out of place".to_owned()),
+    let text = stripped.map(str::to_owned).unwrap_or(text);
+    let note = match before_cause.filter(|_| !true_order) {
+        Some(cause) => Some(tr!("before its cause, event {cause}")),
+        None => displaced.then(|| tr!("out of order").to_owned()),
     };
-    let lit = Memo::new(move |_| session.lit.get() == Some(Target::Event(event)));
+    let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(event)));
     let evidence = use_evidence();
-    let guilty = Memo::new(move |_| evidence.has_event(event));
-    let light = move |on: bool| session.lit.set(on.then_some(Target::Event(event)));
+    let in_violation = Memo::new(move |_| evidence.has_event(event));
+    let set_highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
     view! {
-        <li style:--place=row.to_string() class:displaced=displaced class:lit=lit class:guilty=guilty>
+        <li style:--place=row.to_string() class:displaced=displaced class:highlighted=is_highlighted class:in-violation=in_violation>
             <button
                 type="button"
                 data-line=event
                 on:click=move |_| select(session, event)
-                on:mouseenter=move |_| light(true)
-                on:mouseleave=move |_| light(false)
-                on:focus=move |_| light(true)
-                on:blur=move |_| light(false)
+                on:mouseenter=move |_| set_highlight(true)
+                on:mouseleave=move |_| set_highlight(false)
+                on:focus=move |_| set_highlight(true)
+                on:blur=move |_| set_highlight(false)
             >
-                <span class="log-stamp">{stamp(local)}</span>
-                {truly.then(|| view! { <span class="log-true">{moment(line.at)}</span> })}
+                <span class="log-stamp">{format_timestamp(local_micros)}</span>
+                {true_order.then(|| view! { <span class="log-true-time">{format_time(line.at)}</span> })}
                 <span class="log-node">{name}</span>
                 <span class="log-text">{text}</span>
                 {note.map(|note| view! { <span class="log-note">{note}</span> })}
@@ -245,10 +259,10 @@ fn item(session: Session, row: usize, line: Line, truly: bool) -> View {
     }
 }
 
-/// What a clock read, to the millisecond; before its zero with a minus.
-fn stamp(local: i64) -> String {
+/// Formats a possibly negative local time with millisecond precision.
+fn format_timestamp(local: i64) -> String {
     let sign = if local < 0 { "−" } else { "" };
-    format!("{sign}{}", moment(faultline_model::Time(local.unsigned_abs())))
+    format!("{sign}{}", format_time(faultline_model::Time(local.unsigned_abs())))
 }
 
 #[cfg(test)]
@@ -256,41 +270,41 @@ mod tests {
     use super::*;
 
     #[test]
-    fn the_summary_says_how_far_the_stamps_can_be_trusted() {
-        let line = |event: u32, displaced: bool, before_cause: Option<u32>| Line {
+    fn summary_counts_out_of_order_lines() {
+        let line = |event: u32, displaced: bool, before_cause: Option<u32>| LogLine {
             event,
             node: NodeId(0),
             at: faultline_model::Time(0),
-            local: 0,
+            local_micros: 0,
             displaced,
             before_cause,
         };
-        let of = |lines: Vec<Line>, left_out: u32| {
-            let displaced = lines.iter().filter(|line| line.displaced).count();
-            let before_cause = lines.iter().filter(|line| line.before_cause.is_some()).count();
-            summary(&Journal { lines, displaced, before_cause, left_out })
+        let summarize = |lines: Vec<LogLine>, omitted_count: u32| {
+            let displaced_count = lines.iter().filter(|line| line.displaced).count();
+            let before_cause_count = lines.iter().filter(|line| line.before_cause.is_some()).count();
+            summary(&MergedLog { lines, displaced_count, before_cause_count, omitted_count })
         };
-        assert_eq!(of(vec![], 0), "No node has written a line yet.");
-        assert_eq!(of(vec![line(1, false, None)], 0), "1 line, all in the order in which they were written.");
+        assert_eq!(summarize(vec![], 0), "No log lines yet.");
+        assert_eq!(summarize(vec![line(1, false, None)], 0), "1 line, in the correct order.");
         assert_eq!(
-            of(vec![line(1, true, Some(2)), line(2, false, None)], 9),
-            "1 of 2 lines stand in the wrong place; 1 line stands before its cause. The first 9 events are left out."
+            summarize(vec![line(1, true, Some(2)), line(2, false, None)], 9),
+            "1 of 2 lines is out of order. 1 line appears before its cause. The first 9 events are omitted."
         );
     }
 
     #[test]
-    fn a_clock_before_its_zero_has_a_minus() {
-        assert_eq!(stamp(1_871_003), "1.871 s");
-        assert_eq!(stamp(-30_000), "−0.030 s");
+    fn formats_negative_timestamps() {
+        assert_eq!(format_timestamp(1_871_003), "1.871 s");
+        assert_eq!(format_timestamp(-30_000), "−0.030 s");
     }
 
     #[test]
-    fn a_long_run_is_read_now_and_then_while_it_plays() {
-        assert_eq!(settled(None, 5_000, true), 5_000);
-        assert_eq!(settled(Some(40), 41, true), 41);
-        assert_eq!(settled(Some(6_400), 6_450, true), 6_400);
-        assert_eq!(settled(Some(6_400), 6_600, true), 6_600);
-        assert_eq!(settled(Some(6_400), 6_450, false), 6_450);
-        assert_eq!(settled(Some(6_400), 20, true), 20);
+    fn throttles_reads_during_playback() {
+        assert_eq!(throttled_cursor(None, 5_000, true), 5_000);
+        assert_eq!(throttled_cursor(Some(40), 41, true), 41);
+        assert_eq!(throttled_cursor(Some(6_400), 6_450, true), 6_400);
+        assert_eq!(throttled_cursor(Some(6_400), 6_600, true), 6_600);
+        assert_eq!(throttled_cursor(Some(6_400), 6_450, false), 6_450);
+        assert_eq!(throttled_cursor(Some(6_400), 20, true), 20);
     }
 }

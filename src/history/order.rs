@@ -1,13 +1,15 @@
-//! A history that is put into an order by hand. Each operation has a point somewhere between its beginning and its end;
-//! below stands what one single copy would hold, and the first answer that does not fit is named at once.
+//! An exercise in which the learner linearizes a history manually.
 //!
-//! A point is dragged, or moved past the next one by the arrow keys. Any history can be shown so.
+//! Each operation has a linearization point between its invocation and its response, which can be dragged or
+//! moved with the arrow keys. The view shows the value that a single copy would hold under that order, and
+//! reports the first response that the order fails to explain.
 
-use faultline_check::by_hand::{
-    all_unexplained, clash, deed, held, middles, order_of, puzzle, unexplained, who_did, why_not,
-};
 use faultline_check::history::{History, Operation};
-use faultline_check::least::contradiction;
+use faultline_check::manual_order::{
+    conflicting_pair, default_points, describe_action, describe_operation, explain_conflict, first_mismatch,
+    mismatches, order_by_points, simplify, values_after,
+};
+use faultline_check::minimize::minimal_conflict;
 use faultline_check::spec::Model;
 use leptos::ev::{KeyboardEvent, PointerEvent};
 use wasm_bindgen::JsCast;
@@ -15,85 +17,85 @@ use wasm_bindgen::JsCast;
 use crate::session::{Session, use_session};
 use crate::ui::*;
 
-/// How near a point can come to the ends of its operation, in events.
-const EDGE: f64 = 0.06;
+/// The minimum distance between a point and the ends of its operation, in events.
+const POINT_MARGIN: f64 = 0.06;
 
-/// What has come of it.
+/// The learner's progress on the exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-enum Verdict {
-    Open,
-    /// It was said that no order explains it, and one does.
-    Hasty,
-    /// The order explains every answer.
+enum Progress {
+    Unsolved,
+    /// The learner claimed that no valid order exists, but one does.
+    WrongClaim,
+    /// The learner found an order that explains every response.
     Explained,
-    /// It was said that no order explains it, and none does.
+    /// The learner correctly claimed that no valid order exists.
     Impossible,
 }
 
-/// The history of the run on stage; tells the session once it is settled.
+/// The exercise for the current run's history. Notifies the session when it is solved.
 #[component]
-pub fn RunInOrder() -> impl IntoView {
+pub fn OrderingExercise() -> impl IntoView {
     let session = use_session();
     let history = Memo::new(move |_| {
-        session.story();
-        let operations = untrack(|| session.look(|timeline| timeline.world().history()))?;
-        puzzle(&History::of_run(&operations).ok()?).ok()
+        session.events_revision();
+        let operations = untrack(|| session.with_timeline(|timeline| timeline.world().history()))?;
+        simplify(&History::from_run(&operations).ok()?).ok()
     });
-    let done = Callback::new(move |()| session.ordered.update(|count| *count += 1));
+    let on_solved = Callback::new(move |()| session.ordering_count.update(|count| *count += 1));
     move || {
-        history.get().map(|history| Board::new(session, history, done).view()).unwrap_or_else(|| {
-            view! { <p class="nothing">"Nobody has asked for anything yet."</p> }
+        history.get().map(|history| Exercise::new(session, history, on_solved).view()).unwrap_or_else(|| {
+            view! { <p class="empty-state">{tr!("No client requests yet.")}</p> }
         })
     }
 }
 
-/// A history that somebody brought.
-pub fn given(session: Session, history: History) -> View {
-    Board::new(session, history, Callback::new(|()| ())).view()
+/// Renders the exercise for an imported history.
+pub fn for_history(session: Session, history: History) -> View {
+    Exercise::new(session, history, Callback::new(|()| ())).view()
 }
 
-/// The operations with their points.
+/// The state of the exercise.
 #[derive(Clone, Copy)]
-struct Board {
+struct Exercise {
     session: Session,
     history: StoredValue<History>,
     model: Model,
-    /// Where each operation's point stands, by the numbers of events.
+    /// The linearization point of each operation, as a fractional event number.
     points: RwSignal<Vec<f64>>,
     order: Memo<Vec<usize>>,
-    verdict: RwSignal<Verdict>,
-    /// Those that contradict each other, once nobody can order them.
-    guilty: RwSignal<Vec<usize>>,
-    /// Whose point a pointer has taken hold of.
-    held: RwSignal<Option<usize>>,
+    progress: RwSignal<Progress>,
+    /// The operations that contradict each other, once the history is known not to be linearizable.
+    conflicting: RwSignal<Vec<usize>>,
+    /// The operation whose point is being dragged.
+    dragging: RwSignal<Option<usize>>,
     /// Whether any point has been moved.
     moved: RwSignal<bool>,
-    done: Callback<()>,
+    on_solved: Callback<()>,
 }
 
-impl Board {
-    fn new(session: Session, history: History, done: Callback<()>) -> Board {
+impl Exercise {
+    fn new(session: Session, history: History, on_solved: Callback<()>) -> Exercise {
         let model = history.model();
-        let points = RwSignal::new(middles(&history));
-        Board {
+        let points = RwSignal::new(default_points(&history));
+        Exercise {
             session,
             history: StoredValue::new(history),
             model,
             points,
-            order: Memo::new(move |_| points.with(|points| order_of(points))),
-            verdict: RwSignal::new(Verdict::Open),
-            guilty: RwSignal::new(vec![]),
-            held: RwSignal::new(None),
+            order: Memo::new(move |_| points.with(|points| order_by_points(points))),
+            progress: RwSignal::new(Progress::Unsolved),
+            conflicting: RwSignal::new(vec![]),
+            dragging: RwSignal::new(None),
             moved: RwSignal::new(false),
-            done,
+            on_solved,
         }
     }
 
-    fn all<T>(self, read: impl FnOnce(&[Operation]) -> T) -> T {
+    fn with_operations<T>(self, read: impl FnOnce(&[Operation]) -> T) -> T {
         self.history.with_value(|history| read(history.operations()))
     }
 
-    /// The first event, and how many there are.
+    /// Returns the first event number and the length of the time axis, in events.
     fn span(self) -> (f64, f64) {
         self.history.with_value(|history| {
             let first = history.operations().first().map_or(1, |first| first.invoked);
@@ -101,197 +103,212 @@ impl Board {
         })
     }
 
-    /// Between which events an operation was under way.
-    fn ends(self, place: usize) -> (f64, f64) {
+    /// Returns the event numbers of an operation's invocation and response.
+    fn interval(self, index: usize) -> (f64, f64) {
         let last = self.history.with_value(History::events) + 1;
-        self.all(|all| (f64::from(all[place].invoked), f64::from(all[place].returned.unwrap_or(last))))
+        self.with_operations(|ops| {
+            (f64::from(ops[index].invoked), f64::from(ops[index].returned.unwrap_or(last)))
+        })
     }
 
-    /// A moment as a share of the whole line of time, in per cent.
-    fn share(self, at: f64) -> f64 {
+    /// Converts an event number to a percentage of the time axis.
+    fn percent(self, at: f64) -> f64 {
         let (first, length) = self.span();
         (at - first) / length * 100.0
     }
 
-    /// What the order as it is does not explain: which operation, and why.
-    fn wrong(self) -> Option<(usize, String)> {
+    /// Returns the first operation that the current order fails to explain, with the reason.
+    fn first_mismatch(self) -> Option<(usize, String)> {
         let order = self.order.get();
         self.history.with_value(|history| {
-            let wrong = unexplained(history, self.model, &order)?;
-            Some((wrong.operation, wrong.sentence(history)))
+            let mismatch = first_mismatch(history, self.model, &order)?;
+            Some((mismatch.operation, mismatch.describe(history)))
         })
     }
 
-    /// The verdict, in one sentence.
-    fn told(self) -> String {
-        match (self.verdict.get(), self.wrong()) {
-            (Verdict::Impossible, _) => {
-                self.history.with_value(|history| self.guilty.with(|guilty| why_not(history, guilty)))
+    /// Returns the feedback message for the current state.
+    fn feedback(self) -> String {
+        match (self.progress.get(), self.first_mismatch()) {
+            (Progress::Impossible, _) => self.history.with_value(|history| {
+                self.conflicting.with(|conflicting| explain_conflict(history, conflicting))
+            }),
+            (Progress::WrongClaim, _) => {
+                tr!("A valid order exists. Try moving a red dot left or right.").to_owned()
             }
-            (Verdict::Hasty, _) => "There is one. Try a red dot further left, or further right.".to_owned(),
-            (_, Some((_, why))) => why,
-            (_, None) => "This order explains every answer.".to_owned(),
+            (_, Some((_, reason))) => reason,
+            (_, None) => tr!("This order explains every response.").to_owned(),
         }
     }
 
-    fn put(self, place: usize, at: f64) {
-        let (from, until) = self.ends(place);
-        let before = self.order.get_untracked();
+    fn move_point(self, index: usize, position: f64) {
+        let (from, until) = self.interval(index);
+        let old_order = self.order.get_untracked();
         self.moved.set(true);
-        self.points.update(|points| points[place] = at.clamp(from + EDGE, until - EDGE));
-        if self.verdict.get_untracked() == Verdict::Hasty {
-            self.verdict.set(Verdict::Open);
+        self.points
+            .update(|points| points[index] = position.clamp(from + POINT_MARGIN, until - POINT_MARGIN));
+        if self.progress.get_untracked() == Progress::WrongClaim {
+            self.progress.set(Progress::Unsolved);
         }
-        if self.order.get_untracked() != before {
-            self.session.announce(untrack(|| self.told()));
-        }
-    }
-
-    /// The learner has let go: whether the order is right counts now.
-    fn settle(self) {
-        self.held.set(None);
-        if self.verdict.get_untracked() == Verdict::Open && untrack(|| self.wrong()).is_none() {
-            self.verdict.set(Verdict::Explained);
-            self.done.run(());
+        if self.order.get_untracked() != old_order {
+            self.session.announce(untrack(|| self.feedback()));
         }
     }
 
-    /// Says that there is no order.
-    fn give_up(self) {
-        let least = self.history.with_value(|history| {
-            let least = contradiction(history, self.model)?;
-            Some(clash(history, &least).map_or(least, Vec::from))
+    /// Ends a move, and marks the exercise as solved if the order is valid.
+    fn finish_move(self) {
+        self.dragging.set(None);
+        if self.progress.get_untracked() == Progress::Unsolved && untrack(|| self.first_mismatch()).is_none()
+        {
+            self.progress.set(Progress::Explained);
+            self.on_solved.run(());
+        }
+    }
+
+    /// Checks the learner's claim that no valid order exists.
+    fn claim_impossible(self) {
+        let conflict = self.history.with_value(|history| {
+            let minimal = minimal_conflict(history, self.model)?;
+            Some(conflicting_pair(history, &minimal).map_or(minimal, Vec::from))
         });
-        self.verdict.set(if least.is_some() { Verdict::Impossible } else { Verdict::Hasty });
-        self.guilty.set(least.unwrap_or_default());
-        self.session.announce(untrack(|| self.told()));
-        if self.verdict.get_untracked() == Verdict::Impossible {
-            self.done.run(());
+        self.progress.set(if conflict.is_some() { Progress::Impossible } else { Progress::WrongClaim });
+        self.conflicting.set(conflict.unwrap_or_default());
+        self.session.announce(untrack(|| self.feedback()));
+        if self.progress.get_untracked() == Progress::Impossible {
+            self.on_solved.run(());
         }
     }
 
-    /// The point goes where the pointer is.
-    fn follow(self, place: usize, event: &PointerEvent) {
-        let bar = event.current_target().and_then(|it| it.dyn_into::<web_sys::Element>().ok());
-        let Some(edges) = bar.map(|bar| bar.get_bounding_client_rect()) else { return };
-        let (from, until) = self.ends(place);
-        let share = (f64::from(event.client_x()) - edges.left()) / edges.width().max(1.0);
-        self.put(place, from + share * (until - from));
+    /// Moves an operation's point to the pointer.
+    fn drag_to(self, index: usize, event: &PointerEvent) {
+        let bar = event.current_target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+        let Some(bounds) = bar.map(|bar| bar.get_bounding_client_rect()) else { return };
+        let (from, until) = self.interval(index);
+        let fraction = (f64::from(event.client_x()) - bounds.left()) / bounds.width().max(1.0);
+        self.move_point(index, from + fraction * (until - from));
     }
 
-    /// By one place in the order, as far as the operation allows it.
-    fn step(self, place: usize, on: bool) {
-        let (from, until) = self.ends(place);
-        let here = self.points.with_untracked(|points| points[place]);
+    /// Moves an operation's point past its neighbor in the order, or as far as its interval allows.
+    fn step_point(self, index: usize, forward: bool) {
+        let (from, until) = self.interval(index);
+        let current = self.points.with_untracked(|points| points[index]);
         let order = self.order.get_untracked();
-        let at = order.iter().position(|other| *other == place).unwrap_or(0);
-        let point = |at: Option<usize>| {
-            at.and_then(|at| order.get(at)).map(|other| self.points.with_untracked(|points| points[*other]))
+        let rank = order.iter().position(|other| *other == index).unwrap_or(0);
+        let point = |rank: Option<usize>| {
+            let other = *order.get(rank?)?;
+            Some(self.points.with_untracked(|points| points[other]))
         };
-        let (next, after) = match on {
-            true => (point(Some(at + 1)), point(Some(at + 2)).unwrap_or(until).min(until)),
-            false => (point(at.checked_sub(1)), point(at.checked_sub(2)).unwrap_or(from).max(from)),
+        let (next, after) = match forward {
+            true => (point(Some(rank + 1)), point(Some(rank + 2)).unwrap_or(until).min(until)),
+            false => (point(rank.checked_sub(1)), point(rank.checked_sub(2)).unwrap_or(from).max(from)),
         };
         match next.filter(|next| from < *next && *next < until) {
-            Some(next) => self.put(place, (next + after) / 2.0),
-            None => self.put(place, if on { here.max(until - EDGE) } else { here.min(from + EDGE) }),
+            Some(next) => self.move_point(index, (next + after) / 2.0),
+            None => self.move_point(
+                index,
+                if forward { current.max(until - POINT_MARGIN) } else { current.min(from + POINT_MARGIN) },
+            ),
         }
-        self.settle();
+        self.finish_move();
     }
 
     fn view(self) -> View {
-        let processes = self.all(|all| {
+        let processes = self.with_operations(|ops| {
             let mut names: Vec<_> = vec![];
-            all.iter().for_each(|it| {
-                if !names.contains(&it.process) {
-                    names.push(it.process.clone())
+            for op in ops {
+                if !names.contains(&op.process) {
+                    names.push(op.process.clone());
                 }
-            });
+            }
             names
         });
-        let rows = processes.len();
-        let row = |(row, name): (usize, &faultline_check::spec::Word)| {
-            let own = self
-                .all(|all| (0..all.len()).filter(|place| all[*place].process == *name).collect::<Vec<_>>());
-            let bars = own.into_iter().map(|place| self.bar(place, rows - row)).collect_view();
+        let row_count = processes.len();
+        let row = |(row, name): (usize, &faultline_check::spec::Atom)| {
+            let indices = self.with_operations(|ops| {
+                (0..ops.len()).filter(|&i| ops[i].process == *name).collect::<Vec<_>>()
+            });
+            let bars = indices.into_iter().map(|index| self.bar(index, row_count - row)).collect_view();
             view! { <b>{name.to_string()}</b><div class="order-track">{bars}</div> }
         };
         let rows = processes.iter().enumerate().map(row).collect_view();
-        let one_key = self.all(|all| all.iter().all(|it| it.call.key == all[0].call.key));
-        let right = move || match self.verdict.get() {
-            Verdict::Impossible => true,
-            Verdict::Hasty => false,
-            Verdict::Open | Verdict::Explained => self.wrong().is_none(),
+        let single_key = self.with_operations(|ops| ops.iter().all(|op| op.call.key == ops[0].call.key));
+        let is_correct = move || match self.progress.get() {
+            Progress::Impossible => true,
+            Progress::WrongClaim => false,
+            Progress::Unsolved | Progress::Explained => self.first_mismatch().is_none(),
         };
-        let settled = move || self.verdict.get() == Verdict::Impossible;
+        let is_impossible = move || self.progress.get() == Progress::Impossible;
         view! {
-            <section class="order" aria-label="Line of time" class:settled=settled class:moved=self.moved>
-                <p class="order-key" aria-hidden="true"><i></i><span>"waits for the answer"</span><b>"time →"</b></p>
+            <section class="order" aria-label=tr!("Operation timeline") class:settled=is_impossible class:moved=self.moved>
+                <p class="order-key" aria-hidden="true"><i></i><span>{tr!("waiting for a response")}</span><b>{tr!("time →")}</b></p>
                 <div class="order-rows">
                     {rows}
-                    {one_key.then(|| view! { <b>"What is stored"</b><div class="order-track order-one">{move || self.values()}</div> })}
+                    {single_key.then(|| view! { <b>{tr!("Stored value")}</b><div class="order-track order-values">{move || self.values()}</div> })}
                 </div>
-                <p class="order-told" class:right=right>{move || self.told()}</p>
-                <button type="button" class="answer" class:right=settled disabled=right on:click=move |_| self.give_up()>
-                    "No order explains it"
+                <p class="order-feedback" class:right=is_correct>{move || self.feedback()}</p>
+                <button type="button" class="answer" class:right=is_impossible disabled=is_correct on:click=move |_| self.claim_impossible()>
+                    {tr!("No order explains it")}
                 </button>
             </section>
         }
     }
 
-    /// What a single copy would hold, all along the line.
+    /// Renders the value that a single copy would hold over time.
     fn values(self) -> View {
         let order = self.order.get();
         let (first, length) = self.span();
         let initial = self.history.with_value(|history| history.initial().cloned());
-        let after = self.history.with_value(|history| held(history, self.model, &order));
+        let values = self.history.with_value(|history| values_after(history, self.model, &order));
         let mut spans = vec![(first, initial)];
-        for (place, value) in order.iter().zip(after) {
+        for (index, value) in order.iter().zip(values) {
             if spans.last().is_some_and(|(_, last)| *last != value) {
-                spans.push((self.points.with(|points| points[*place]), value));
+                spans.push((self.points.with(|points| points[*index]), value));
             }
         }
         let ends: Vec<f64> = spans.iter().skip(1).map(|(from, _)| *from).chain([first + length]).collect();
-        let span = |((from, value), until): ((f64, Option<faultline_check::spec::Word>), f64)| {
-            let (left, width) = (self.share(from), self.share(until) - self.share(from));
-            let text = value.map_or_else(|| "nothing".to_owned(), |value| value.to_string());
+        let span = |((from, value), until): ((f64, Option<faultline_check::spec::Atom>), f64)| {
+            let (left, width) = (self.percent(from), self.percent(until) - self.percent(from));
+            let text = value.map_or_else(|| tr!("nothing").to_owned(), |value| value.to_string());
             view! { <span style:left=format!("{left}%") style:width=format!("{width}%")>{text}</span> }
         };
         spans.into_iter().zip(ends).map(span).collect_view()
     }
 
-    /// An operation from its beginning to its end, with its point; `below` is how many lines the point's own goes down.
-    fn bar(self, place: usize, below: usize) -> View {
-        let (from, until) = self.ends(place);
-        let (left, width) = (self.share(from), self.share(until) - self.share(from));
-        let (word, name) = self.all(|all| (deed(&all[place]), who_did(&all[place])));
-        let at = move || self.points.with(|points| (points[place] - from) / (until - from) * 100.0);
+    /// Renders an operation's interval and point. The point's guide line extends down by `rows_below` rows.
+    fn bar(self, index: usize, rows_below: usize) -> View {
+        let (from, until) = self.interval(index);
+        let (left, width) = (self.percent(from), self.percent(until) - self.percent(from));
+        let (label, name) =
+            self.with_operations(|ops| (describe_action(&ops[index]), describe_operation(&ops[index])));
+        let point_percent =
+            move || self.points.with(|points| (points[index] - from) / (until - from) * 100.0);
         let rank =
-            move || self.order.with(|order| order.iter().position(|other| *other == place).unwrap_or(0) + 1);
-        let wrong = move || {
-            let all =
-                self.history.with_value(|history| all_unexplained(history, self.model, &self.order.get()));
-            self.verdict.get() != Verdict::Impossible && all.iter().any(|wrong| wrong.operation == place)
+            move || self.order.with(|order| order.iter().position(|other| *other == index).unwrap_or(0) + 1);
+        let is_unexplained = move || {
+            let mismatches =
+                self.history.with_value(|history| mismatches(history, self.model, &self.order.get()));
+            self.progress.get() != Progress::Impossible
+                && mismatches.iter().any(|mismatch| mismatch.operation == index)
         };
-        let (count, unanswered) = self.all(|all| (all.len(), all[place].result().is_none()));
-        let press = move |event: PointerEvent| {
+        let (count, is_pending) = self.with_operations(|ops| (ops.len(), ops[index].result().is_none()));
+        let on_pointer_down = move |event: PointerEvent| {
             if event.button() == 0 && event.is_primary() {
-                let bar = event.current_target().and_then(|it| it.dyn_into::<web_sys::Element>().ok());
-                // Without the capture it is dragged only as long as the pointer is over it.
+                let bar =
+                    event.current_target().and_then(|target| target.dyn_into::<web_sys::Element>().ok());
+                // If capture fails, dragging still works while the pointer stays over the bar.
                 let _ = bar.map(|bar| bar.set_pointer_capture(event.pointer_id()));
-                self.held.set(Some(place));
-                self.follow(place, &event);
+                self.dragging.set(Some(index));
+                self.drag_to(index, &event);
             }
         };
-        let track = move |event: PointerEvent| {
-            if self.held.get_untracked() == Some(place) {
-                self.follow(place, &event);
+        let on_pointer_move = move |event: PointerEvent| {
+            if self.dragging.get_untracked() == Some(index) {
+                self.drag_to(index, &event);
             }
         };
-        let key = move |event: KeyboardEvent| {
+        let on_key_down = move |event: KeyboardEvent| {
             match event.key().as_str() {
-                "ArrowRight" | "ArrowUp" => self.step(place, true),
-                "ArrowLeft" | "ArrowDown" => self.step(place, false),
+                "ArrowRight" | "ArrowUp" => self.step_point(index, true),
+                "ArrowLeft" | "ArrowDown" => self.step_point(index, false),
                 _ => return,
             }
             event.prevent_default();
@@ -299,17 +316,17 @@ impl Board {
         };
         view! {
             <div
-                class="order-bar" class:unanswered=unanswered class:wrong=wrong class:held=move || self.held.get() == Some(place)
-                class:guilty=move || self.guilty.with(|guilty| guilty.contains(&place))
+                class="order-bar" class:unanswered=is_pending class:wrong=is_unexplained class:held=move || self.dragging.get() == Some(index)
+                class:in-violation=move || self.conflicting.with(|conflicting| conflicting.contains(&index))
                 style:left=format!("{left}%") style:width=format!("{width}%")
-                on:pointerdown=press on:pointermove=track on:pointerup=move |_| self.settle()
-                on:pointercancel=move |_| self.held.set(None)
+                on:pointerdown=on_pointer_down on:pointermove=on_pointer_move on:pointerup=move |_| self.finish_move()
+                on:pointercancel=move |_| self.dragging.set(None)
             >
-                <span class="order-word" style:--at=move || format!("{}%", at())>{word}</span>
+                <span class="order-label" style:--at=move || format!("{}%", point_percent())>{label}</span>
                 <button
                     type="button" role="slider" class="order-point" aria-label=name aria-valuemin="1" aria-valuemax=count
-                    aria-valuenow=rank aria-valuetext=move || format!("number {} of {count}", rank())
-                    style:left=move || format!("{}%", at()) style:--below=below.to_string() on:keydown=key
+                    aria-valuenow=rank aria-valuetext=move || tr!("position {position} of {count}", position = rank())
+                    style:left=move || format!("{}%", point_percent()) style:--below=rows_below.to_string() on:keydown=on_key_down
                 >
                     {rank}
                 </button>

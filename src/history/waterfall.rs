@@ -1,37 +1,37 @@
-//! The trace of one client's request: a bar for each message, timer and write that follows from it,
-//! under the one that caused it. It shows what no log has: what was lost, what still flies, what waited.
+//! A waterfall view of a client request, with a span for each message, timer and write that it caused.
+//! Unlike the nodes' logs, it includes lost messages, in-flight messages and time spent in queues.
 
 use faultline_model::{Cast, Time};
-use faultline_sim::{Operation, Root, SpanOf, Timeline, TraceSpan, in_a_log, trace};
+use faultline_sim::{Operation, SpanKind, Timeline, TraceRoot, TraceSpan, is_logged, trace};
 use leptos::ev;
 
 use crate::checks::use_evidence;
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::steps::select;
-use crate::widgets::words::length;
-use crate::widgets::{focus_on, hue_word};
+use crate::widgets::event_chain::select;
+use crate::widgets::format::format_duration;
+use crate::widgets::{focus_on, hue_attr};
 
-/// At most this many spans are drawn.
+/// The maximum number of spans drawn.
 const MAX_SPANS: usize = 400;
 
-/// A request that can be chosen.
+/// An entry in the request menu.
 #[derive(Clone, Debug, PartialEq)]
-struct Choice {
-    root: Root,
+struct RequestOption {
+    root: TraceRoot,
     text: String,
 }
 
-/// A span as it is drawn.
+/// A span, formatted for display.
 #[derive(Clone, Debug, PartialEq)]
 struct Bar {
     depth: u16,
     title: String,
-    /// How it ended, in words.
-    end: String,
-    took: String,
-    /// Left edge, width and the waiting part's left edge, in shares of the whole.
-    place: (f64, f64, Option<f64>),
+    /// A note such as "lost", or an empty string if the span completed normally.
+    status: String,
+    duration: String,
+    /// The left edge, the width and the start of the queued part, as fractions of the whole trace.
+    extent: (f64, f64, Option<f64>),
     lost: bool,
     open: bool,
     hue: &'static str,
@@ -39,36 +39,36 @@ struct Bar {
     target: Option<Target>,
 }
 
-/// The panel.
+/// The request trace panel.
 #[component]
 pub fn Waterfall() -> impl IntoView {
     let session = use_session();
-    let choices = Memo::new(move |_| {
-        session.story();
-        let at = |timeline: &Timeline| choices(&timeline.world().history());
-        session.look(at).unwrap_or_default()
+    let requests = Memo::new(move |_| {
+        session.events_revision();
+        let list_requests = |timeline: &Timeline| request_options(&timeline.world().history());
+        session.with_timeline(list_requests).unwrap_or_default()
     });
-    let wanted = RwSignal::new(None::<u32>);
+    let selected = RwSignal::new(None::<u32>);
     let root = Memo::new(move |_| {
-        let wanted = wanted.get();
-        choices.with(|choices| {
-            let asked = choices.iter().find(|choice| Some(choice.root.event) == wanted);
-            asked.or(choices.last()).map(|choice| choice.root)
+        let event = selected.get();
+        requests.with(|requests| {
+            let found = requests.iter().find(|request| Some(request.root.event) == event);
+            found.or(requests.last()).map(|request| request.root)
         })
     });
     let bars = Memo::new(move |_| {
         let root = root.get()?;
-        session.look(|timeline| bars(timeline, root))
+        session.with_timeline(|timeline| bars(timeline, root))
     });
     view! {
         <div class="trace">
             <div class="history-bar">
-                {chooser(choices, root, wanted)}
-                <p class="history-told" role="status">{move || bars.get().map(|(_, told)| told)}</p>
+                {request_menu(requests, root, selected)}
+                <p class="history-status" role="status">{move || bars.get().map(|(_, summary)| summary)}</p>
             </div>
             {move || match bars.get() {
                 None => view! {
-                    <p class="nothing">"No client has asked for anything yet. A request becomes a trace."</p>
+                    <p class="empty-state">{tr!("No client requests yet. Send one to see its trace.")}</p>
                 },
                 Some((bars, _)) => tree(session, bars),
             }}
@@ -76,162 +76,179 @@ pub fn Waterfall() -> impl IntoView {
     }
 }
 
-fn choices(history: &[Operation]) -> Vec<Choice> {
-    let choice = |operation: &Operation| {
+fn request_options(history: &[Operation]) -> Vec<RequestOption> {
+    let to_option = |operation: &Operation| {
         let Operation { process, call, result, invoked_event, returned_event, .. } = operation;
-        let answer = result.as_deref().map_or("no answer yet", |result| result);
-        Choice {
-            root: Root { event: *invoked_event, answered: *returned_event },
-            text: format!("{process}: {call} → {answer}"),
+        let response = result.as_deref().unwrap_or(tr!("no response yet"));
+        RequestOption {
+            root: TraceRoot { event: *invoked_event, response_event: *returned_event },
+            text: format!("{process}: {call} → {response}"),
         }
     };
-    history.iter().map(choice).collect()
+    history.iter().map(to_option).collect()
 }
 
-fn chooser(choices: Memo<Vec<Choice>>, root: Memo<Option<Root>>, wanted: RwSignal<Option<u32>>) -> View {
-    let option = move |choice: Choice| {
-        let event = choice.root.event;
-        let here = root.get_untracked().is_some_and(|root| root.event == event);
-        view! { <option value=event selected=here>{choice.text}</option> }
+fn request_menu(
+    requests: Memo<Vec<RequestOption>>,
+    root: Memo<Option<TraceRoot>>,
+    selected: RwSignal<Option<u32>>,
+) -> View {
+    let option = move |request: RequestOption| {
+        let event = request.root.event;
+        let is_selected = root.get_untracked().is_some_and(|root| root.event == event);
+        view! { <option value=event selected=is_selected>{request.text}</option> }
     };
     view! {
         <select
             class="select"
-            aria-label="Request"
-            disabled=move || choices.with(Vec::is_empty)
-            on:change=move |event| wanted.set(event_target_value(&event).parse().ok())
+            aria-label=tr!("Request")
+            disabled=move || requests.with(Vec::is_empty)
+            on:change=move |event| selected.set(event_target_value(&event).parse().ok())
         >
-            {move || choices.get().into_iter().map(option).collect_view()}
+            {move || requests.get().into_iter().map(option).collect_view()}
         </select>
     }
 }
 
-/// The bars of a request, as far as the cursor, and what the logs hide of it, in a sentence.
-fn bars(timeline: &Timeline, root: Root) -> (Vec<Bar>, String) {
+/// Returns the bars for a request up to the cursor, and a summary of the spans missing from the logs.
+fn bars(timeline: &Timeline, root: TraceRoot) -> (Vec<Bar>, String) {
     let world = timeline.world();
     let events = &timeline.events()[..timeline.cursor() as usize];
     let view = world.view();
-    let spans = trace(events, &view.flights, root, MAX_SPANS);
+    let spans = trace(events, &view.in_flight, root, MAX_SPANS);
     let now = world.now();
-    let begin = spans.iter().map(|span| span.begin).min().unwrap_or_default();
-    let end = spans.iter().map(|span| span.end.unwrap_or(now)).max().unwrap_or(begin);
-    let whole = (end.since(begin).0 as f64).max(1.0);
-    let share = |at: Time| at.since(begin).0 as f64 / whole;
-    let hidden = spans.iter().filter(|span| !in_a_log(span) && span.of != SpanOf::Request).count();
-    let waited = spans.iter().filter(|span| span.waited.is_some()).count();
-    let told = summary(&spans, hidden, waited);
-    let flying = |span: &TraceSpan| match span.of {
-        SpanOf::Message(msg) => view.flights.iter().find(|flight| flight.msg == msg),
+    let start = spans.iter().map(|span| span.start).min().unwrap_or_default();
+    let end = spans.iter().map(|span| span.end.unwrap_or(now)).max().unwrap_or(start);
+    let total = (end.since(start).0 as f64).max(1.0);
+    let fraction = |at: Time| at.since(start).0 as f64 / total;
+    let unlogged = spans.iter().filter(|span| !is_logged(span) && span.kind != SpanKind::Request).count();
+    let queued = spans.iter().filter(|span| span.queued_at.is_some()).count();
+    let summary_text = summary(&spans, unlogged, queued);
+    let in_flight = |span: &TraceSpan| match span.kind {
+        SpanKind::Message(msg) => view.in_flight.iter().find(|message| message.msg_id == msg),
         _ => None,
     };
     let bar = |span: &TraceSpan| {
         let until = span.end.unwrap_or(now);
-        let left = share(span.begin);
+        let left = fraction(span.start);
         Bar {
             depth: span.depth,
             title: title(span, world.cast(), timeline),
-            end: ending(span),
-            took: length(until.since(span.begin).0),
-            place: (left, share(until) - left, span.waited.map(share)),
+            status: status_note(span),
+            duration: format_duration(until.since(span.start).0),
+            extent: (left, fraction(until) - left, span.queued_at.map(fraction)),
             lost: span.lost.is_some(),
             open: span.end.is_none(),
             hue: hue(span),
             event: span.event,
-            target: match (span.of, flying(span)) {
-                (SpanOf::Message(msg), Some(_)) => Some(Target::Msg(msg)),
+            target: match (span.kind, in_flight(span)) {
+                (SpanKind::Message(msg), Some(_)) => Some(Target::Msg(msg)),
                 _ => span.event.map(Target::Event),
             },
         }
     };
-    (spans.iter().map(bar).collect(), told)
+    (spans.iter().map(bar).collect(), summary_text)
 }
 
 fn hue(span: &TraceSpan) -> &'static str {
     use faultline_model::Hue;
-    hue_word(match span.of {
-        SpanOf::Request => Hue::Amber,
-        SpanOf::Message(_) => Hue::Teal,
-        SpanOf::Timer | SpanOf::Other => Hue::Grey,
-        SpanOf::Write => Hue::Violet,
-        SpanOf::Work => Hue::Amber,
+    hue_attr(match span.kind {
+        SpanKind::Request => Hue::Amber,
+        SpanKind::Message(_) => Hue::Teal,
+        SpanKind::Timer | SpanKind::Other => Hue::Gray,
+        SpanKind::Write => Hue::Violet,
+        SpanKind::Work => Hue::Amber,
     })
 }
 
 fn title(span: &TraceSpan, cast: &Cast, timeline: &Timeline) -> String {
     let node = cast.name(span.node);
-    let other = |event: Option<u32>| event.and_then(|event| timeline.narrate(event)).map(|told| told.text);
-    match span.of {
-        SpanOf::Request => other(Some(span.opened)).unwrap_or_default().trim_end_matches('.').to_owned(),
-        SpanOf::Message(_) => format!("{} {node}→{}", span.kind, span.to.map_or("?", |to| cast.name(to))),
-        SpanOf::Timer => format!("{node}’s {} timer", span.kind.to_lowercase()),
-        SpanOf::Write => format!("{node} writes to its disk"),
-        SpanOf::Work => format!("{node} works"),
-        SpanOf::Other => other(span.event).unwrap_or_default(),
+    let narrate = |event: Option<u32>| Some(timeline.narrate(event?)?.text);
+    match span.kind {
+        SpanKind::Request => {
+            narrate(Some(span.start_event)).unwrap_or_default().trim_end_matches('.').to_owned()
+        }
+        SpanKind::Message(_) => {
+            format!("{} {node}→{}", span.variant, span.to.map_or("?", |to| cast.name(to)))
+        }
+        SpanKind::Timer => tr!("{node}’s {kind} timer", kind = span.variant.to_lowercase()),
+        SpanKind::Write => tr!("{node} writes to disk"),
+        SpanKind::Work => tr!("processing on {node}"),
+        SpanKind::Other => narrate(span.event).unwrap_or_default(),
     }
 }
 
-fn ending(span: &TraceSpan) -> String {
-    match (span.lost, span.end, span.waited) {
-        (Some(_), ..) => "lost: in no log".to_owned(),
-        (None, None, _) if span.of == SpanOf::Request => "no answer yet".to_owned(),
-        (None, None, Some(_)) => "waits in an inbox: in no log".to_owned(),
-        (None, None, None) => "on its way: in no log".to_owned(),
-        (None, Some(_), Some(_)) => "waited in an inbox: in no log".to_owned(),
+fn status_note(span: &TraceSpan) -> String {
+    match (span.lost, span.end, span.queued_at) {
+        (Some(_), ..) => tr!("lost (not logged)").to_owned(),
+        (None, None, _) if span.kind == SpanKind::Request => tr!("no response yet").to_owned(),
+        (None, None, Some(_)) => tr!("queued (not logged)").to_owned(),
+        (None, None, None) => tr!("in flight (not logged)").to_owned(),
+        (None, Some(_), Some(_)) => tr!("was queued (not logged)").to_owned(),
         (None, Some(_), None) => String::new(),
     }
 }
 
-/// What the trace shows and the logs hide.
-fn summary(spans: &[TraceSpan], hidden: usize, waited: usize) -> String {
-    let count = spans.len();
-    let cut = if count == MAX_SPANS { " and more" } else { "" };
-    match (hidden, waited) {
-        (0, 0) => format!("{count} spans{cut}, each of which some node’s log tells."),
-        (hidden, 0) => format!("{count} spans{cut}; {hidden} of them stand in no log."),
-        (0, waited) => format!("{count} spans{cut}; no log tells that {waited} of them waited in an inbox."),
-        (hidden, waited) => {
-            format!(
-                "{count} spans{cut}; {hidden} of them stand in no log, and none tells that {waited} waited."
-            )
-        }
+/// Summarizes how much of the trace is missing from the nodes' logs.
+fn summary(spans: &[TraceSpan], unlogged: usize, queued: usize) -> String {
+    let total = match spans.len() {
+        MAX_SPANS => tr!("{count}+ spans", count = MAX_SPANS),
+        count => trn!("{n} span", "{n} spans", count),
+    };
+    match (unlogged, queued) {
+        (0, 0) => tr!("{total}, all visible in the logs."),
+        (_, 0) => tr!("{total}; {unlogged} missing from the logs."),
+        (0, _) => tr!("{total}; {queued} with queueing time that isn’t logged."),
+        _ => tr!("{total}; {unlogged} missing from the logs, {queued} with queueing time that isn’t logged."),
     }
 }
 
-/// The spans as a tree whose items arrow keys walk.
+/// Renders the spans as a tree that can be navigated with the arrow keys.
 fn tree(session: Session, bars: Vec<Bar>) -> View {
-    let last = bars.len();
+    let len = bars.len();
     let items = bars.into_iter().enumerate().map(|(row, bar)| item(session, row, bar)).collect_view();
-    let press = move |event: ev::KeyboardEvent| {
-        let here = crate::widgets::focused_number("data-span").unwrap_or(0);
+    let on_key_down = move |event: ev::KeyboardEvent| {
+        let current = crate::widgets::focused_index("data-span").unwrap_or(0);
         let next = match event.key().as_str() {
-            "ArrowDown" => (here + 1).min(last.saturating_sub(1)),
-            "ArrowUp" => here.saturating_sub(1),
+            "ArrowDown" => (current + 1).min(len.saturating_sub(1)),
+            "ArrowUp" => current.saturating_sub(1),
             "Home" => 0,
-            "End" => last.saturating_sub(1),
+            "End" => len.saturating_sub(1),
             _ => return,
         };
         event.prevent_default();
         event.stop_propagation();
         focus_on(&format!("[data-span=\"{next}\"]"));
     };
-    view! { <ul class="spans keeps-arrows" role="tree" aria-label="Trace of the request" on:keydown=press>{items}</ul> }
+    view! { <ul class="spans captures-arrow-keys" role="tree" aria-label=tr!("Request trace") on:keydown=on_key_down>{items}</ul> }
 }
 
 fn item(session: Session, row: usize, bar: Bar) -> View {
-    let Bar { depth, title, end, took, place: (left, width, waited), lost, open, hue, event, target } = bar;
-    let name = format!("{title}, {took}{}{end}", if end.is_empty() { "" } else { ", " });
-    let part = |share: f64| format!("{:.3}%", share * 100.0);
-    let shown = StoredValue::new(target);
+    let Bar {
+        depth,
+        title,
+        status,
+        duration,
+        extent: (left, width, queued_from),
+        lost,
+        open,
+        hue,
+        event,
+        target,
+    } = bar;
+    let name = format!("{title}, {duration}{}{status}", if status.is_empty() { "" } else { ", " });
+    let percent = |fraction: f64| format!("{:.3}%", fraction * 100.0);
+    let target = StoredValue::new(target);
     let evidence = use_evidence();
-    let guilty = Memo::new(move |_| event.is_some_and(|event| evidence.has_event(event)));
-    let light = move |on: bool| session.lit.set(shown.get_value().filter(|_| on));
-    let choose = move || {
+    let in_violation = Memo::new(move |_| event.is_some_and(|event| evidence.has_event(event)));
+    let set_highlight = move |on: bool| session.highlighted.set(target.get_value().filter(|_| on));
+    let select_event = move || {
         if let Some(event) = event {
             select(session, event);
         }
     };
-    let wait = waited.map(|from| {
-        view! { <i class="wait" style:left=part(from) style:width=part((left + width - from).max(0.0))></i> }
+    let wait = queued_from.map(|from| {
+        view! { <i class="wait" style:left=percent(from) style:width=percent((left + width - from).max(0.0))></i> }
     });
     view! {
         <li
@@ -240,29 +257,29 @@ fn item(session: Session, row: usize, bar: Bar) -> View {
             class="span"
             class:lost=lost
             class:open=open
-            class:guilty=guilty
+            class:in-violation=in_violation
             data-hue=hue
             data-span=row
             aria-label=name
             tabindex={if row == 0 { "0" } else { "-1" }}
-            on:click=move |_| choose()
+            on:click=move |_| select_event()
             on:keydown=move |event| if matches!(event.key().as_str(), "Enter" | " ") {
                 event.prevent_default();
                 event.stop_propagation();
-                choose();
+                select_event();
             }
-            on:mouseenter=move |_| light(true)
-            on:mouseleave=move |_| light(false)
-            on:focus=move |_| light(true)
-            on:blur=move |_| light(false)
+            on:mouseenter=move |_| set_highlight(true)
+            on:mouseleave=move |_| set_highlight(false)
+            on:focus=move |_| set_highlight(true)
+            on:blur=move |_| set_highlight(false)
         >
             <span class="span-title" style:padding-left=format!("{}px", depth.min(12) * 12)>{title}</span>
-            <span class="span-way">
-                <i class="span-bar" style:left=part(left) style:width=part(width)></i>
+            <span class="span-track">
+                <i class="span-bar" style:left=percent(left) style:width=percent(width)></i>
                 {wait}
             </span>
-            <span class="span-took" aria-hidden="true">{took}</span>
-            <span class="span-end" aria-hidden="true">{end}</span>
+            <span class="span-duration" aria-hidden="true">{duration}</span>
+            <span class="span-end" aria-hidden="true">{status}</span>
         </li>
     }
 }

@@ -1,62 +1,65 @@
-//! Every event of the branch as a sentence. Only the visible ones are in the document.
+//! The Events tab, a virtualized list of every event on the current branch.
 
 use std::ops::Range;
 
-use faultline_sim::{Event, Sentence};
+use faultline_sim::{Event, Narration};
 use leptos::ev;
 use leptos::html::Div;
 
-use super::scroll::{reveal, visible};
+use super::scroll::{scroll_to_reveal, visible_rows};
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::steps::select;
-use crate::widgets::words::moment;
-use crate::widgets::{focus_on, keep_focus_by};
+use crate::widgets::event_chain::select;
+use crate::widgets::format::format_time;
+use crate::widgets::{focus_on, preserve_focus};
 
-/// The height of a row, as `style/inspector.css` has it.
+/// The row height. Must match `style/inspector.css`.
 const ROW_PX: f64 = 62.0;
 
-/// The panel.
+/// The event list.
 #[component]
 pub fn EventList() -> impl IntoView {
     let session = use_session();
-    let frame = NodeRef::<Div>::new();
-    let ElementSize { height, .. } = use_element_size(frame);
+    let container = NodeRef::<Div>::new();
+    let ElementSize { height, .. } = use_element_size(container);
     let top = RwSignal::new(0.0);
     let count = Memo::new(move |_| session.len() as usize);
-    let rows = Memo::new(move |_| visible(count.get(), ROW_PX, top.get(), height.get()));
-    // The list follows the cursor.
+    let rows = Memo::new(move |_| visible_rows(count.get(), ROW_PX, top.get(), height.get()));
+    // Keep the event at the cursor in view.
     effect(move |_| {
-        let (cursor, high) = (session.cursor() as usize, height.get());
-        let Some(frame) = frame.get() else { return };
-        let now = f64::from(frame.scroll_top());
-        if let Some(to) = cursor.checked_sub(1).and_then(|row| reveal(row, ROW_PX, now, high)) {
-            frame.set_scroll_top(to as i32);
+        let (cursor, viewport_px) = (session.cursor() as usize, height.get());
+        let Some(list) = container.get() else { return };
+        let scroll_top = f64::from(list.scroll_top());
+        if let Some(to) =
+            cursor.checked_sub(1).and_then(|row| scroll_to_reveal(row, ROW_PX, scroll_top, viewport_px))
+        {
+            list.set_scroll_top(to as i32);
         }
     });
-    let scrolled = move |_| {
-        if let Some(frame) = frame.get_untracked() {
-            top.set(f64::from(frame.scroll_top()));
+    let on_scroll = move |_| {
+        if let Some(list) = container.get_untracked() {
+            top.set(f64::from(list.scroll_top()));
         }
     };
-    // Another branch or run has other events under the same numbers.
-    let listed = Memo::new(move |_| {
+    // Event numbers are reused across branches and runs, so the key includes the event's identity.
+    let row_keys = Memo::new(move |_| {
         let branch = session.branches().iter().position(|branch| branch.current);
         let Range { start, end } = rows.get();
         let events = session.events(start as u32 + 1, end as u32);
-        let same = |(row, event): (usize, Event)| (row, branch, event.at, event.node, event.what, event.msg);
-        (start..end).zip(events).map(same).collect::<Vec<_>>()
+        let key =
+            |(row, event): (usize, Event)| (row, branch, event.at, event.node, event.kind, event.msg_id);
+        (start..end).zip(events).map(key).collect::<Vec<_>>()
     });
     view! {
         <Show when=move || count.get() == 0>
-            <p class="nothing">"Nothing has happened yet."</p>
+            <p class="empty-state">{tr!("No events yet.")}</p>
         </Show>
-        <div class="events" node_ref=frame on:scroll=scrolled on:keydown=move |event| walk(session, &event)>
+        <div class="events" node_ref=container on:scroll=on_scroll on:keydown=move |event| on_key_down(session, &event)>
             <ol style:height=move || format!("{}px", count.get() as f64 * ROW_PX)>
                 <For
                     each=move || {
-                        keep_focus_by("data-row");
-                        listed.get()
+                        preserve_focus("data-row");
+                        row_keys.get()
                     }
                     key=|event| *event
                     children=move |(row, ..)| view! { <EventRow session row count/> }
@@ -69,16 +72,16 @@ pub fn EventList() -> impl IntoView {
 #[component]
 fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
     let number = row as u32 + 1;
-    let Sentence { text, source, .. } = untrack(|| session.narrate(number)).unwrap_or_default();
+    let Narration { text, source, .. } = untrack(|| session.narrate(number)).unwrap_or_default();
     let event = untrack(|| session.events(number, number)).first().copied();
-    let at = event.map(|event| moment(event.at)).unwrap_or_default();
-    let intervention = event.is_some_and(|event| event.what.is_intervention());
-    let here = Memo::new(move |_| session.cursor() == number);
-    let ahead = Memo::new(move |_| session.cursor() < number);
-    let lit = Memo::new(move |_| session.lit.get() == Some(Target::Event(number)));
+    let time = event.map(|event| format_time(event.at)).unwrap_or_default();
+    let intervention = event.is_some_and(|event| event.kind.is_intervention());
+    let is_current = Memo::new(move |_| session.cursor() == number);
+    let is_future = Memo::new(move |_| session.cursor() < number);
+    let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(number)));
     // The tab stop is at the cursor, or on the first row at the start of the run.
-    let stop = Memo::new(move |_| session.cursor().max(1) == number);
-    let go = move |_| {
+    let is_tab_stop = Memo::new(move |_| session.cursor().max(1) == number);
+    let seek = move |_| {
         session.pause();
         session.seek(number);
     };
@@ -87,26 +90,26 @@ fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
             style:top=format!("{}px", row as f64 * ROW_PX)
             aria-setsize=move || count.get()
             aria-posinset=number
-            class:here=here
-            class:ahead=ahead
-            class:lit=lit
+            class:here=is_current
+            class:ahead=is_future
+            class:highlighted=is_highlighted
             class:intervention=intervention
         >
             <button
                 type="button"
                 data-row=number
-                tabindex=move || if stop.get() { "0" } else { "-1" }
-                aria-current=move || here.get().then_some("true")
+                tabindex=move || if is_tab_stop.get() { "0" } else { "-1" }
+                aria-current=move || is_current.get().then_some("true")
                 title=text.clone()
-                on:click=go
-                on:mouseenter=move |_| session.lit.set(Some(Target::Event(number)))
-                on:mouseleave=move |_| session.lit.set(None)
-                on:focus=move |_| session.lit.set(Some(Target::Event(number)))
-                on:blur=move |_| session.lit.set(None)
+                on:click=seek
+                on:mouseenter=move |_| session.highlighted.set(Some(Target::Event(number)))
+                on:mouseleave=move |_| session.highlighted.set(None)
+                on:focus=move |_| session.highlighted.set(Some(Target::Event(number)))
+                on:blur=move |_| session.highlighted.set(None)
             >
                 <span class="event-meta" aria-hidden="true">
                     <span class="event-number">{number}</span>
-                    <span>{at}</span>
+                    <span>{time}</span>
                     <cite>{source}</cite>
                 </span>
                 <span class="event-text">{text.clone()}</span>
@@ -114,18 +117,18 @@ fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
             <button
                 type="button"
                 class="event-why"
-                tabindex=move || if stop.get() { "0" } else { "-1" }
-                aria-label=format!("Why event {number}")
+                tabindex=move || if is_tab_stop.get() { "0" } else { "-1" }
+                aria-label=tr!("Why event {number}")
                 on:click=move |_| select(session, number)
             >
-                "why"
+                {tr!("why")}
             </button>
         </li>
     }
 }
 
-/// Up and down go to the event before and after, with the focus.
-fn walk(session: Session, event: &ev::KeyboardEvent) {
+/// Moves the cursor and the focus to the previous or next event on Up and Down.
+fn on_key_down(session: Session, event: &ev::KeyboardEvent) {
     let cursor = untrack(|| session.cursor());
     let (next, len) = (cursor + 1, untrack(|| session.len()));
     let to = match event.key().as_str() {

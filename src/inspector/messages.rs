@@ -1,100 +1,102 @@
-//! The messages in flight, with what they carry.
+//! The Messages tab, which lists in-flight messages and their payloads.
 
 use faultline_model::MsgId;
-use faultline_sim::{FlightView, Row, rows};
+use faultline_sim::{InFlightMessage, Row, rows};
 
-use super::lives::{self, MessageLife};
+use super::lifecycle::{self, MessageDetails};
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::hue_word;
-use crate::widgets::words::from_now;
+use crate::widgets::format::format_time_until;
+use crate::widgets::hue_attr;
 
-/// At most this many are listed; a flood is better seen in the diagram.
-const MAX: usize = 120;
+/// The maximum number of messages listed. The diagram is better suited to larger numbers.
+const MAX_LISTED: usize = 120;
 
-/// The panel.
+/// The list of in-flight messages.
 #[component]
 pub fn Messages() -> impl IntoView {
     let session = use_session();
-    let flights = Memo::new(move |_| {
-        session.view().flights.iter().take(MAX).map(|flight| flight.msg).collect::<Vec<_>>()
+    let in_flight = Memo::new(move |_| {
+        session.view().in_flight.iter().take(MAX_LISTED).map(|message| message.msg_id).collect::<Vec<_>>()
     });
-    let more = Memo::new(move |_| session.view().flights.len().saturating_sub(MAX));
-    // One that no longer flies is told above those that do.
-    let gone = Memo::new(move |_| match session.selected.get() {
-        Some(Target::Msg(msg)) if find(session, msg).is_none() => told(session, msg),
+    let overflow = Memo::new(move |_| session.view().in_flight.len().saturating_sub(MAX_LISTED));
+    // A selected message that is no longer in flight is shown above the list.
+    let past_message = Memo::new(move |_| match session.selected.get() {
+        Some(Target::Msg(msg)) if find_in_flight(session, msg).is_none() => message_details(session, msg),
         _ => None,
     });
     view! {
-        {move || gone.get().map(|told| lives::show(session, told))}
-        <Show when=move || flights.with(Vec::is_empty)>
-            <p class="nothing">"Nothing is in flight."</p>
+        {move || past_message.get().map(|details| lifecycle::render(session, details))}
+        <Show when=move || in_flight.with(Vec::is_empty)>
+            <p class="empty-state">{tr!("No messages in flight.")}</p>
         </Show>
         <ul class="flights">
-            <For each=move || flights.get() key=|msg| *msg children=move |msg| view! { <Message session msg/> }/>
+            <For each=move || in_flight.get() key=|msg| *msg children=move |msg| view! { <Message session msg/> }/>
         </ul>
-        {move || (more.get() > 0).then(|| view! { <p class="nothing">{format!("and {} more", more.get())}</p> })}
+        {move || (overflow.get() > 0).then(|| view! { <p class="empty-state">{tr!("and {count} more", count = overflow.get())}</p> })}
     }
 }
 
-fn find(session: Session, msg: MsgId) -> Option<FlightView> {
-    session.view().flights.iter().find(|flight| flight.msg == msg).cloned()
+fn find_in_flight(session: Session, msg: MsgId) -> Option<InFlightMessage> {
+    session.view().in_flight.iter().find(|message| message.msg_id == msg).cloned()
 }
 
 #[component]
 fn Message(session: Session, msg: MsgId) -> impl IntoView {
-    // What a message is does not change; when it arrives may.
-    let flight = untrack(|| find(session, msg))?;
-    let due = Memo::new(move |_| find(session, msg).map(|flight| from_now(flight.due, session.view().time)));
+    // Only the delivery time can change, so the rest is read once.
+    let message = untrack(|| find_in_flight(session, msg))?;
+    let due = Memo::new(move |_| {
+        find_in_flight(session, msg).map(|message| format_time_until(message.due, session.view().time))
+    });
     let payload = StoredValue::new(untrack(|| payload(session, msg)));
-    let chosen = Memo::new(move |_| session.selected.get() == Some(Target::Msg(msg)));
+    let is_selected = Memo::new(move |_| session.selected.get() == Some(Target::Msg(msg)));
     let select = move |_| {
-        let again = session.selected.get_untracked() == Some(Target::Msg(msg));
-        session.selected.set((!again).then_some(Target::Msg(msg)));
+        let was_selected = session.selected.get_untracked() == Some(Target::Msg(msg));
+        session.selected.set((!was_selected).then_some(Target::Msg(msg)));
     };
-    let text = [flight.verb.as_str(), flight.text.as_str()].into_iter().filter(|part| !part.is_empty());
+    let text = [message.verb.as_str(), message.text.as_str()].into_iter().filter(|part| !part.is_empty());
     let text = text.collect::<Vec<_>>().join(" · ");
     let row = |row: Row| {
-        let value: String = row.pieces.into_iter().map(|piece| piece.text).collect();
+        let value: String = row.runs.into_iter().map(|run| run.text).collect();
         view! { <tr><th scope="row">{row.label}</th><td>{value}</td></tr> }
     };
     Some(view! {
         <li
             class="flight"
-            class:shown=chosen
-            data-hue=hue_word(flight.hue)
-            on:mouseenter=move |_| session.lit.set(Some(Target::Msg(msg)))
-            on:mouseleave=move |_| session.lit.set(None)
+            class:shown=is_selected
+            data-hue=hue_attr(message.hue)
+            on:mouseenter=move |_| session.highlighted.set(Some(Target::Msg(msg)))
+            on:mouseleave=move |_| session.highlighted.set(None)
         >
-            <button type="button" class="flight-head" aria-expanded=move || chosen.get().to_string() on:click=select>
-                <svg class="envelope" class:hollow=flight.reply viewBox="0 0 22 14" aria-hidden="true">
+            <button type="button" class="flight-head" aria-expanded=move || is_selected.get().to_string() on:click=select>
+                <svg class="envelope" class:hollow=message.reply viewBox="0 0 22 14" aria-hidden="true">
                     <path d="M2 1.5H13L20 7L13 12.5H2Z"/>
                 </svg>
-                <span class="flight-kind">{flight.kind}</span>
-                <span class="flight-way">{flight.from.name}"→"{flight.to.name}</span>
+                <span class="flight-kind">{message.kind}</span>
+                <span class="flight-route">{message.from.name}"→"{message.to.name}</span>
                 <span class="flight-due">{move || due.get()}</span>
                 <span class="flight-text">{text}</span>
             </button>
-            <Show when=move || chosen.get()>
+            <Show when=move || is_selected.get()>
                 <table class="state payload"><tbody>
                     {payload.get_value().into_iter().map(row).collect_view()}
                 </tbody></table>
-                {move || told(session, msg).map(|told| lives::show(session, told))}
+                {move || message_details(session, msg).map(|details| lifecycle::render(session, details))}
             </Show>
         </li>
     })
 }
 
-/// The life of a message, as far as the run is recorded.
-fn told(session: Session, msg: MsgId) -> Option<MessageLife> {
-    session.story();
-    session.look(|timeline| lives::tell(timeline, msg)).flatten()
+/// Describes a message's lifecycle up to the end of the recorded run.
+fn message_details(session: Session, msg: MsgId) -> Option<MessageDetails> {
+    session.events_revision();
+    session.with_timeline(|timeline| lifecycle::describe(timeline, msg)).flatten()
 }
 
-/// What a message carries, field by field.
+/// Returns a row for each field of a message's payload.
 fn payload(session: Session, msg: MsgId) -> Vec<Row> {
     session
-        .look(|timeline| {
+        .with_timeline(|timeline| {
             let world = timeline.world();
             world.payload(msg).map(|payload| rows(None, &payload, world.cast())).unwrap_or_default()
         })

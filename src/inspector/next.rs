@@ -1,49 +1,53 @@
-//! What happens next, soonest first; each can be done at once, in any order.
+//! The Next tab, which lists pending events and lets the user run them in any order.
 
 use faultline_sim::NextView;
 
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::words::from_now;
+use crate::widgets::format::format_time_until;
 
-/// At most this many are listed.
-const MAX: usize = 80;
+/// The maximum number of pending events listed.
+const MAX_LISTED: usize = 80;
 
-/// The panel.
+/// The list of pending events, soonest first.
 #[component]
 pub fn Next() -> impl IntoView {
     let session = use_session();
     move || {
         let view = session.view();
         if view.next.is_empty() {
-            let text = "Nothing is due: no message flies and no timer runs. Ask a client for something, or restart a node.";
-            return view! { <p class="nothing">{text}</p> };
+            let text = tr!("No pending messages or timers. Send a client request or restart a node.");
+            return view! { <p class="empty-state">{text}</p> };
         }
-        let more = view.next.len().saturating_sub(MAX);
-        let items = view.next.iter().take(MAX).map(|next| item(session, next, from_now(next.due, view.time)));
+        let overflow = view.next.len().saturating_sub(MAX_LISTED);
+        let items = view
+            .next
+            .iter()
+            .take(MAX_LISTED)
+            .map(|next| item(session, next, format_time_until(next.due, view.time)));
         view! {
-            <p class="panel-lead">"Soonest first. Taken out of order, they are your schedule."</p>
+            <p class="panel-lead">{tr!("Soonest first. Run them out of order to try a different schedule.")}</p>
             <ol class="next">{items.collect_view()}</ol>
-            {(more > 0).then(|| view! { <p class="nothing">{format!("and {more} more")}</p> })}
+            {(overflow > 0).then(|| view! { <p class="empty-state">{tr!("and {count} more", count = overflow)}</p> })}
         }
     }
 }
 
 fn item(session: Session, next: &NextView, due: String) -> View {
     let action = next.action.clone();
-    let target = next.msg.map_or(Target::Node(next.node.node), Target::Msg);
-    let name = format!("Do it now: {}", next.text);
-    let act = move |_| {
+    let target = next.msg_id.map_or(Target::Node(next.node.node), Target::Msg);
+    let name = tr!("Run now: {event}", event = next.text);
+    let run = move |_| {
         session.pause();
-        session.attempt(action.clone());
+        session.act_or_warn(action.clone());
     };
     view! {
         <li
-            on:mouseenter=move |_| session.lit.set(Some(target.clone()))
-            on:mouseleave=move |_| session.lit.set(None)
+            on:mouseenter=move |_| session.highlighted.set(Some(target.clone()))
+            on:mouseleave=move |_| session.highlighted.set(None)
         >
             <span class="next-text">{next.text.clone()}<span class="next-due">{due}</span></span>
-            <button type="button" class="chip" aria-label=name on:click=act>"do it now"</button>
+            <button type="button" class="chip" aria-label=name on:click=run>{tr!("Run now")}</button>
         </li>
     }
 }

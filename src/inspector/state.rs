@@ -1,79 +1,79 @@
-//! What one node holds, what the last event changed in it, and why.
+//! The State tab, which shows a node's state and highlights the changes made by the last event.
 
 use faultline_model::{NodeId, Time};
 use faultline_sim::{NodeView, Row, Status};
 
-use super::past::past;
+use super::provenance::provenance_panel;
 use crate::checks::Summary;
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::words::{clock, from_now, split};
+use crate::widgets::format::{format_clock, format_time_until};
 
-/// At most this many nodes stand as buttons in a row; more become a list to choose from.
+/// With more nodes than this, the node picker uses a drop-down instead of buttons.
 const MAX_BUTTONS: usize = 9;
 
-/// The panel.
+/// The state panel.
 #[component]
 pub fn State() -> impl IntoView {
     let session = use_session();
-    let shown = Memo::new(move |_| shown_node(session));
+    let displayed = Memo::new(move |_| displayed_node(session));
     view! {
-        <Why session/>
-        <Chooser session shown/>
-        {move || shown.get().map(|node| view! { <Table session node/> })}
+        <LastEvent session/>
+        <NodePicker session displayed/>
+        {move || displayed.get().map(|node| view! { <Table session node/> })}
         <Summary/>
     }
 }
 
-/// The node that is selected; without one, the node where the last event happened.
-fn shown_node(session: Session) -> Option<NodeId> {
+/// Returns the selected node, falling back to the node of the most recent event and then the first node.
+fn displayed_node(session: Session) -> Option<NodeId> {
     if let Some(Target::Node(node)) = session.selected.get() {
         return Some(node);
     }
-    let last = session.look(|timeline| {
+    let last = session.with_timeline(|timeline| {
         let events = timeline.events();
         events[..timeline.cursor() as usize]
             .iter()
             .rev()
             .take(64)
-            .find(|event| event.what.is_at_its_node())
+            .find(|event| event.kind.is_at_node())
             .copied()
     });
     last.flatten().map(|event| event.node).or_else(|| session.view().nodes.first().map(|node| node.node))
 }
 
-/// Which node: buttons, or a list when there are many.
+/// Buttons or a drop-down for selecting a node.
 #[component]
-fn Chooser(session: Session, shown: Memo<Option<NodeId>>) -> impl IntoView {
+fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoView {
     let names = Memo::new(move |_| {
         session.view().nodes.iter().map(|node| (node.node, node.id.clone())).collect::<Vec<_>>()
     });
-    let choose = move |node: NodeId| {
-        let again = session.selected.get_untracked() == Some(Target::Node(node));
-        session.selected.set((!again).then_some(Target::Node(node)));
+    let toggle = move |node: NodeId| {
+        let was_selected = session.selected.get_untracked() == Some(Target::Node(node));
+        session.selected.set((!was_selected).then_some(Target::Node(node)));
     };
     let button = move |(node, name): (NodeId, String)| {
         view! {
             <button
                 type="button"
-                class:shown=move || shown.get() == Some(node)
+                class:shown=move || displayed.get() == Some(node)
                 aria-pressed=move || (session.selected.get() == Some(Target::Node(node))).to_string()
-                on:click=move |_| choose(node)
-                on:mouseenter=move |_| session.lit.set(Some(Target::Node(node)))
-                on:mouseleave=move |_| session.lit.set(None)
+                on:click=move |_| toggle(node)
+                on:mouseenter=move |_| session.highlighted.set(Some(Target::Node(node)))
+                on:mouseleave=move |_| session.highlighted.set(None)
             >
                 {name}
             </button>
         }
     };
     let option = move |(node, name): (NodeId, String)| {
-        view! { <option value=node.0 selected=move || shown.get() == Some(node)>{name}</option> }
+        view! { <option value=node.0 selected=move || displayed.get() == Some(node)>{name}</option> }
     };
     view! {
         <div class="chooser">
             {move || if names.with(Vec::len) <= MAX_BUTTONS {
                 view! {
-                    <div class="chooser-buttons" role="group" aria-label="Node">
+                    <div class="chooser-buttons" role="group" aria-label=tr!("Node")>
                         {names.get().into_iter().map(button).collect_view()}
                     </div>
                 }
@@ -81,7 +81,7 @@ fn Chooser(session: Session, shown: Memo<Option<NodeId>>) -> impl IntoView {
                 view! {
                     <select
                         class="select"
-                        aria-label="Node"
+                        aria-label=tr!("Node")
                         on:change=move |event| if let Ok(index) = event_target_value(&event).parse() {
                             session.selected.set(Some(Target::Node(NodeId(index))));
                         }
@@ -94,116 +94,125 @@ fn Chooser(session: Session, shown: Memo<Option<NodeId>>) -> impl IntoView {
     }
 }
 
-/// One line: a label, pieces of text of which some are lit, and whether anything changed.
+/// A row of the state table.
 #[derive(Clone, PartialEq)]
-struct Line {
+struct StateRow {
     label: String,
-    pieces: Vec<(String, bool)>,
+    /// The fragments of the value, each with a flag for whether it is highlighted.
+    runs: Vec<(String, bool)>,
     changed: bool,
 }
 
-impl Line {
-    fn plain(label: &str, text: String) -> Line {
-        Line { label: label.to_owned(), pieces: vec![(text, false)], changed: false }
+impl StateRow {
+    fn plain(label: &str, text: String) -> StateRow {
+        StateRow { label: label.to_owned(), runs: vec![(text, false)], changed: false }
     }
 }
 
-impl From<Row> for Line {
-    fn from(row: Row) -> Line {
-        let pieces = row.pieces.into_iter().map(|piece| (piece.text, piece.lit)).collect();
-        Line { label: row.label, pieces, changed: row.changed }
+impl From<Row> for StateRow {
+    fn from(row: Row) -> StateRow {
+        let runs = row.runs.into_iter().map(|run| (run.text, run.highlighted)).collect();
+        StateRow { label: row.label, runs, changed: row.changed }
     }
 }
 
-/// The state as a table: the protocol's own fields, then what surrounds them.
+/// A table of the protocol's fields, followed by the node's environment.
 #[component]
 fn Table(session: Session, node: NodeId) -> impl IntoView {
-    let lines = Memo::new(move |_| {
-        let mut lines: Vec<Line> = session.rows(node).into_iter().map(Line::from).collect();
+    let table_rows = Memo::new(move |_| {
+        let mut rows: Vec<StateRow> = session.rows(node).into_iter().map(StateRow::from).collect();
         if let Some(view) = session.node(node) {
-            lines.extend(surroundings(&view, session.view().time));
+            rows.extend(environment_rows(&view, session.view().time));
         }
-        lines
+        rows
     });
     let pinned = move || matches!(session.selected.get(), Some(Target::Node(_)));
     let heading = move || {
         let view = session.node(node)?;
-        let health = match view.status {
+        let status = match view.status {
             Status::Up => None,
-            Status::Busy => Some("busy"),
-            Status::Paused => Some("paused"),
-            Status::Down => Some("crashed: this is lost"),
-            Status::Left => Some("has left for good"),
+            Status::Busy => Some(tr!("busy")),
+            Status::Paused => Some(tr!("paused")),
+            Status::Down => Some(tr!("crashed (volatile state lost)")),
+            Status::Left => Some(tr!("left the cluster")),
         };
         Some(view! {
             <h2 class="node-name">
-                {view.id}<span class="node-role">{view.role}</span>
-                {health.map(|health| view! { <span class="node-health">{health}</span> })}
+                {view.id}<span class="node-role">{translate(&view.role).to_owned()}</span>
+                {status.map(|status| view! { <span class="node-health">{status}</span> })}
                 <span class="node-note">{move || match (pinned(), session.cursor()) {
-                    (true, _) => "chosen",
+                    (true, _) => tr!("selected"),
                     (false, 0) => "",
-                    (false, _) => "where it happened",
+                    (false, _) => tr!("last active"),
                 }}</span>
             </h2>
         })
     };
-    let row = |line: Line| {
-        let piece = |(text, lit): (String, bool)| match lit {
+    let row = |row: StateRow| {
+        let render_run = |(text, highlighted): (String, bool)| match highlighted {
             true => view! { <mark>{text}</mark> },
             false => text.into_view(),
         };
         view! {
-            <tr class:changed=line.changed>
-                <th scope="row">{line.label}</th>
-                <td>{line.pieces.into_iter().map(piece).collect_view()}</td>
+            <tr class:changed=row.changed>
+                <th scope="row">{row.label}</th>
+                <td>{row.runs.into_iter().map(render_run).collect_view()}</td>
             </tr>
         }
     };
     view! {
         {heading}
         <table class="state">
-            <tbody>{move || lines.get().into_iter().map(row).collect_view()}</tbody>
+            <tbody>{move || table_rows.get().into_iter().map(row).collect_view()}</tbody>
         </table>
-        {past(session, node)}
+        {provenance_panel(session, node)}
     }
 }
 
-/// What is not the protocol's: clock, timers, inbox, disk.
-fn surroundings(view: &NodeView, now: Time) -> Vec<Line> {
-    let mut reading = clock(now, view.offset);
+/// Returns rows for the state outside the protocol: clock, timers, inbox, disk and speed.
+fn environment_rows(view: &NodeView, now: Time) -> Vec<StateRow> {
+    let mut reading = format_clock(now, view.offset);
     if view.drift != 0 {
         reading.push_str(&format!(" {:+} ppm", view.drift));
     }
-    let mut lines = vec![Line::plain("clock", reading)];
-    let timer = |timer: &faultline_sim::TimerView| format!("{} {}", timer.kind, from_now(timer.due, now));
+    let mut rows = vec![StateRow::plain(tr!("clock"), reading)];
+    let timer =
+        |timer: &faultline_sim::TimerView| format!("{} {}", timer.kind, format_time_until(timer.due, now));
     let timers: Vec<String> = view.timers.iter().map(timer).collect();
     if !timers.is_empty() {
-        lines.push(Line::plain(if timers.len() == 1 { "timer" } else { "timers" }, timers.join(" · ")));
+        let label = if timers.len() == 1 { tr!("timer") } else { tr!("timers") };
+        rows.push(StateRow::plain(label, timers.join(" · ")));
     }
-    if view.inbox > 0 {
-        lines.push(Line::plain("inbox", format!("{} waiting", view.inbox)));
+    if view.inbox_len > 0 {
+        rows.push(StateRow::plain(tr!("inbox"), tr!("{count} waiting", count = view.inbox_len)));
     }
-    if view.writing > 0 {
-        lines.push(Line::plain("disk", format!("{} not yet written", view.writing)));
+    if view.pending_writes > 0 {
+        rows.push(StateRow::plain(
+            tr!("disk"),
+            trn!("{n} pending write", "{n} pending writes", view.pending_writes),
+        ));
     }
-    if view.slow != 100 {
-        lines.push(Line::plain("speed", format!("work takes {} %", view.slow)));
+    if view.slowdown_percent != 100 {
+        rows.push(StateRow::plain(
+            tr!("speed"),
+            tr!("{percent}% of normal processing time", percent = view.slowdown_percent),
+        ));
     }
-    lines
+    rows
 }
 
-/// Why the last event did what it did: the rule's sentence and its source.
+/// The narration of the event at the cursor, with the rule that it followed and the rule's source.
 #[component]
-fn Why(session: Session) -> impl IntoView {
+fn LastEvent(session: Session) -> impl IntoView {
     move || {
         let cursor = session.cursor();
-        let sentence = session.narrate(cursor)?;
-        let (what, why) = split(&sentence.text);
+        let narration = session.narrate(cursor)?;
+        let (headline, reason) = (narration.headline, narration.reason);
         Some(view! {
             <div class="why">
-                <b>{what.to_owned()}</b>
-                {why.map(|why| view! { <span>{why}" "</span> })}
-                {(!sentence.source.is_empty()).then(|| view! { <cite>{sentence.source.clone()}</cite> })}
+                <b>{headline}</b>
+                {reason.map(|reason| view! { <span>{reason}" "</span> })}
+                {(!narration.source.is_empty()).then(|| view! { <cite>{narration.source.clone()}</cite> })}
             </div>
         })
     }

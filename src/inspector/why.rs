@@ -1,167 +1,169 @@
-//! Why an event happened: the rule and its source, the chain of causes back to a client's request or a
-//! timer, what it changed, and what came of it. The cursor stays where it is.
+//! The Why tab, which explains an event: its rule, its chain of causes, its state changes and its effects.
+//! Browsing the chain doesn't move the cursor.
 
 use faultline_model::MsgId;
-use faultline_sim::{Cause, Event, Piece, Tie, Timeline, What, cause, chain, effects, rows};
+use faultline_sim::{
+    Cause, CauseKind, Event, EventKind, TextRun, Timeline, cause, cause_chain, effects, rows,
+};
 
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
+use crate::widgets::event_chain::{self, ChainItem};
 use crate::widgets::focus_on;
-use crate::widgets::steps::{self, Step};
-use crate::widgets::words::{moment, split};
+use crate::widgets::format::format_time;
 
-/// At most this many consequences are listed.
+/// The maximum number of effects listed.
 const MAX_EFFECTS: usize = 40;
 
-/// One field of a node's state that an event changed.
+/// A field of a node's state that an event changed.
 #[derive(Clone, Debug, PartialEq)]
 struct Change {
     label: String,
     before: String,
-    now: Vec<Piece>,
+    after: Vec<TextRun>,
 }
 
-/// Everything that is told of one event.
+/// An event's explanation, formatted for display.
 #[derive(Clone, Debug, PartialEq)]
 struct EventDetails {
     event: u32,
-    at: String,
-    what: String,
-    why: Option<String>,
+    time: String,
+    headline: String,
+    reason: Option<String>,
     source: String,
     node: String,
     msg: Option<MsgId>,
-    causes: Vec<Step>,
-    /// What the chain goes back to, in words.
+    causes: Vec<ChainItem>,
+    /// A description of the root cause, such as "a timer".
     root: &'static str,
     changes: Vec<Change>,
-    effects: Vec<Step>,
+    effects: Vec<ChainItem>,
 }
 
-/// The panel.
+/// The explanation of the selected event, or of the event at the cursor.
 #[component]
 pub fn Why() -> impl IntoView {
     let session = use_session();
-    let chosen = Memo::new(move |_| match session.selected.get() {
+    let selected = Memo::new(move |_| match session.selected.get() {
         Some(Target::Event(event)) => Some(event).filter(|event| (1..=session.len()).contains(event)),
         _ => None,
     });
-    let told = Memo::new(move |_| {
-        session.story();
-        let event = chosen.get().unwrap_or_else(|| session.cursor());
-        untrack(|| session.look(|timeline| tell(timeline, event))).flatten()
+    let details = Memo::new(move |_| {
+        session.events_revision();
+        let event = selected.get().unwrap_or_else(|| session.cursor());
+        untrack(|| session.with_timeline(|timeline| explain(timeline, event))).flatten()
     });
-    move || match told.get() {
-        None => view! { <p class="nothing">"Nothing has happened yet."</p> },
-        Some(told) => show(session, told, chosen.get().is_some()),
+    move || match details.get() {
+        None => view! { <p class="empty-state">{tr!("No events yet.")}</p> },
+        Some(details) => render(session, details, selected.get().is_some()),
     }
 }
 
-fn tell(timeline: &Timeline, event: u32) -> Option<EventDetails> {
+fn explain(timeline: &Timeline, event: u32) -> Option<EventDetails> {
     let events = timeline.events();
     let record = *events.get((event as usize).checked_sub(1)?)?;
-    let sentence = timeline.narrate(event)?;
-    let (what, why) = split(&sentence.text);
-    let causes = chain(events, event);
-    let steps = causes.iter().map(|cause| Step::of(timeline, cause.event, lead(*cause)));
+    let narration = timeline.narrate(event)?;
+    let causes = cause_chain(events, event);
+    let steps = causes.iter().map(|cause| ChainItem::new(timeline, cause.event, cause_label(*cause)));
     Some(EventDetails {
         event,
-        at: moment(record.at),
-        what: what.to_owned(),
-        why,
-        source: sentence.source,
+        time: format_time(record.at),
+        headline: narration.headline,
+        reason: narration.reason,
+        source: narration.source,
         node: timeline.world().cast().name(record.node).to_owned(),
-        msg: record.msg,
+        msg: record.msg_id,
         causes: steps.collect(),
-        root: root(events, event, &causes),
+        root: describe_root(events, event, &causes),
         changes: changes(timeline, event),
         effects: effects(events, event, MAX_EFFECTS)
             .into_iter()
-            .map(|effect| Step::of(timeline, effect, ""))
+            .map(|effect| ChainItem::new(timeline, effect, ""))
             .collect(),
     })
 }
 
-/// What a cause was to the event before it in the chain.
-fn lead(cause: Cause) -> &'static str {
-    match cause.tie {
-        Tie::Sent => "sent by",
-        Tie::Armed => "armed by",
-        Tie::Wrote => "asked for by",
-        Tie::Began => "begun by",
-        Tie::Waited => "waited in the inbox since",
+/// Returns a label for the relation between a cause and its effect.
+fn cause_label(cause: Cause) -> &'static str {
+    match cause.kind {
+        CauseKind::Sent => tr!("sent by"),
+        CauseKind::Armed => tr!("set by"),
+        CauseKind::Wrote => tr!("requested by"),
+        CauseKind::StartedJob => tr!("started by"),
+        CauseKind::Queued => tr!("queued since"),
     }
 }
 
-/// What a chain goes back to.
-fn root(events: &[Event], event: u32, causes: &[Cause]) -> &'static str {
-    let of = |event: u32| events.get((event as usize).wrapping_sub(1)).map(|event| event.what);
+/// Describes the root of a chain of causes.
+fn describe_root(events: &[Event], event: u32, causes: &[Cause]) -> &'static str {
+    let kind_of = |event: u32| events.get((event as usize).wrapping_sub(1)).map(|event| event.kind);
     let last = match causes {
-        [.., timer, Cause { tie: Tie::Armed, .. }] => timer.event,
-        [Cause { tie: Tie::Armed, .. }] => event,
+        [.., timer, Cause { kind: CauseKind::Armed, .. }] => timer.event,
+        [Cause { kind: CauseKind::Armed, .. }] => event,
         [.., last] => last.event,
         [] => event,
     };
-    match of(last) {
-        None => "the start of the run",
-        Some(What::Fired | What::FireQueued) => "a timer",
-        Some(What::Invoked | What::InvokeQueued) => "a client’s request",
-        Some(what) if what.is_intervention() => "what somebody did",
-        Some(_) if cause(events, last).is_none() => "the network",
-        Some(_) => "an earlier event",
+    match kind_of(last) {
+        None => tr!("the start of the run"),
+        Some(EventKind::Fired | EventKind::FireQueued) => tr!("a timer"),
+        Some(EventKind::Invoked | EventKind::InvokeQueued) => tr!("a client request"),
+        Some(kind) if kind.is_intervention() => tr!("an intervention"),
+        Some(_) if cause(events, last).is_none() => tr!("the network"),
+        Some(_) => tr!("an earlier event"),
     }
 }
 
-/// What an event changed in the state of its node, field by field.
+/// Returns the fields of its node's state that `event` changed.
 fn changes(timeline: &Timeline, event: u32) -> Vec<Change> {
     let node = timeline.events()[event as usize - 1].node;
     let [before, after] = [event - 1, event].map(|event| timeline.world_after(event));
-    let (Some(was), Some(is)) = (before.detail(node), after.detail(node)) else {
+    let (Some(old_state), Some(new_state)) = (before.node_state(node), after.node_state(node)) else {
         return vec![];
     };
     let cast = after.cast();
-    let old = rows(None, &was, cast);
-    let text = |label: &str| {
-        let row = old.iter().find(|row| row.label == label);
-        row.map(|row| row.pieces.iter().map(|piece| piece.text.as_str()).collect()).unwrap_or_default()
+    let old_rows = rows(None, &old_state, cast);
+    let old_value = |label: &str| {
+        let row = old_rows.iter().find(|row| row.label == label);
+        row.map(|row| row.runs.iter().map(|run| run.text.as_str()).collect()).unwrap_or_default()
     };
-    let changed = rows(Some(&was), &is, cast).into_iter().filter(|row| row.changed);
-    changed.map(|row| Change { before: text(&row.label), label: row.label, now: row.pieces }).collect()
+    let changed = rows(Some(&old_state), &new_state, cast).into_iter().filter(|row| row.changed);
+    changed.map(|row| Change { before: old_value(&row.label), label: row.label, after: row.runs }).collect()
 }
 
-fn show(session: Session, told: EventDetails, chosen: bool) -> View {
-    let EventDetails { event, at, what, why, source, node, msg, causes, root, changes, effects } = told;
-    let lead = match causes.is_empty() {
-        true => format!("Nothing in the run caused it: it is {root}."),
-        false => format!("It goes back to {root}."),
+fn render(session: Session, details: EventDetails, is_selected: bool) -> View {
+    let EventDetails { event, time, headline, reason, source, node, msg, causes, root, changes, effects } =
+        details;
+    let root_cause = match causes.is_empty() {
+        true => tr!("No earlier event caused this. Origin: {root}."),
+        false => tr!("Root cause: {root}."),
     };
-    let nothing = changes.is_empty().then(|| {
-        view! { <p class="panel-lead">{format!("Nothing in the state of {node}.")}</p> }
+    let no_changes = changes.is_empty().then(|| {
+        view! { <p class="panel-lead">{tr!("The state of {node} didn’t change.")}</p> }
     });
-    let effects_title = (!effects.is_empty()).then(|| view! { <h3>"What came of it"</h3> });
+    let effects_heading = (!effects.is_empty()).then(|| view! { <h3>{tr!("Effects")}</h3> });
     view! {
         <h2 class="why-head" tabindex="-1">
-            {format!("Event {event}")}<span class="node-note">{at}</span>
+            {tr!("Event {event}")}<span class="node-note">{time}</span>
         </h2>
         <div class="why">
-            <b>{what}</b>
-            {why.map(|why| view! { <span>{why}" "</span> })}
+            <b>{headline}</b>
+            {reason.map(|reason| view! { <span>{reason}" "</span> })}
             {(!source.is_empty()).then(|| view! { <cite>{source}</cite> })}
         </div>
-        <div class="why-bar">{bar(session, event, msg, chosen)}</div>
-        <h3>"Because"</h3>
-        {steps::list(session, "Causes", "why-chain", causes, follow)}
-        <p class="panel-lead">{lead}</p>
-        <h3>{format!("What it changed in {node}")}</h3>
-        {nothing}
-        {table(changes)}
-        {effects_title}
-        {steps::list(session, "What came of it", "why-effects", effects, follow)}
+        <div class="why-bar">{toolbar(session, event, msg, is_selected)}</div>
+        <h3>{tr!("Causes")}</h3>
+        {event_chain::list(session, tr!("Causes"), "why-chain", causes, focus_next_cause)}
+        <p class="panel-lead">{root_cause}</p>
+        <h3>{tr!("Changes on {node}")}</h3>
+        {no_changes}
+        {changes_table(changes)}
+        {effects_heading}
+        {event_chain::list(session, tr!("Effects"), "why-effects", effects, focus_next_cause)}
     }
 }
 
-/// After a link has been followed, the keyboard is at the next one.
-fn follow(_: Session) {
+/// Moves the focus to the next cause after the user follows a link.
+fn focus_next_cause(_: Session) {
     request_animation_frame(|| {
         if !focus_on(".why-chain button") {
             focus_on(".why-head");
@@ -169,39 +171,39 @@ fn follow(_: Session) {
     });
 }
 
-/// What can be done with the event.
-fn bar(session: Session, event: u32, msg: Option<MsgId>, chosen: bool) -> View {
-    let chip = |word: String, act: Box<dyn Fn()>| {
-        view! { <button type="button" class="chip" on:click=move |_| act()>{word}</button> }
+/// Renders the action buttons for an event.
+fn toolbar(session: Session, event: u32, msg: Option<MsgId>, is_selected: bool) -> View {
+    let chip = |label: String, action: Box<dyn Fn()>| {
+        view! { <button type="button" class="chip" on:click=move |_| action()>{label}</button> }
     };
     let mut chips = vec![];
-    if chosen {
+    if is_selected {
         chips.push(chip(
-            format!("Go to event {event}"),
+            tr!("Go to event {event}"),
             Box::new(move || {
                 session.pause();
                 session.seek(event);
             }),
         ));
-        chips.push(chip("Follow the cursor".to_owned(), Box::new(move || session.selected.set(None))));
+        chips.push(chip(tr!("Follow the cursor").to_owned(), Box::new(move || session.selected.set(None))));
     }
     if let Some(msg) = msg {
-        let show = move || session.selected.set(Some(Target::Msg(msg)));
-        chips.push(chip(format!("The life of m{}", msg.0), Box::new(show)));
+        let select_message = move || session.selected.set(Some(Target::Msg(msg)));
+        chips.push(chip(tr!("Inspect m{id}", id = msg.0), Box::new(select_message)));
     }
     chips.into_view()
 }
 
-fn table(changes: Vec<Change>) -> View {
+fn changes_table(changes: Vec<Change>) -> View {
     let row = |change: Change| {
-        let pieces = change.now.into_iter().map(|piece| match piece.lit {
-            true => view! { <mark>{piece.text}</mark> },
-            false => piece.text.into_view(),
+        let runs = change.after.into_iter().map(|run| match run.highlighted {
+            true => view! { <mark>{run.text}</mark> },
+            false => run.text.into_view(),
         });
         view! {
             <tr>
                 <th scope="row">{change.label}</th>
-                <td><del>{change.before}</del>" "{pieces.collect_view()}</td>
+                <td><del>{change.before}</del>" "{runs.collect_view()}</td>
             </tr>
         }
     };

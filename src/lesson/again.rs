@@ -1,11 +1,11 @@
 //! What comes back from another lesson: a question that was answered wrongly there, answered here or put off.
 
-use faultline_lessons::{AskedAgain, Inline, Review, planned};
+use faultline_lessons::{Inline, Review, ReviewQuestion, find_lesson};
 
 use super::card::{Choices, Mark};
 use super::prose::line;
 use super::study::Study;
-use crate::progress::Shelf;
+use crate::progress::ProgressStore;
 use crate::ui::*;
 use crate::widgets::focus_on;
 
@@ -13,7 +13,7 @@ use crate::widgets::focus_on;
 #[derive(Clone)]
 enum Stage {
     Offered,
-    Asked(AskedAgain),
+    Asked(ReviewQuestion),
     /// Its lesson could not be had.
     Missing(String),
 }
@@ -21,21 +21,22 @@ enum Stage {
 /// What comes back in this lesson, if anything does.
 #[component]
 pub fn Again(study: Study) -> impl IntoView {
-    let shelf = Shelf::provide();
+    let shelf = ProgressStore::provide();
     let slug = study.lesson().slug.clone();
-    let known = untrack(|| shelf.comeback(&slug));
+    let known = untrack(|| shelf.due_review(&slug));
     known.map(|known| card(study, shelf, known))
 }
 
-fn card(study: Study, shelf: Shelf, known: Review) -> View {
+fn card(study: Study, shelf: ProgressStore, known: Review) -> View {
     let here = study.lesson().slug.clone();
-    let title = planned(&known.lesson).map_or(known.lesson.clone(), |(_, lesson)| lesson.title.to_owned());
+    let title = find_lesson(&known.lesson)
+        .map_or(known.lesson.clone(), |(_, lesson)| translate(lesson.title).to_owned());
     let kept = StoredValue::new((known, here));
     let stage = RwSignal::new(Stage::Offered);
     let open = RwSignal::new(true);
     let checked = RwSignal::new(None::<usize>);
     let settle = move |right: Option<bool>| {
-        kept.with_value(|(known, here)| shelf.change(|all| all.answer_comeback(known, here, right)));
+        kept.with_value(|(known, here)| shelf.update(|all| all.answer_review(known, here, right)));
     };
     let leave = move |_| {
         if checked.get_untracked().is_none() {
@@ -59,7 +60,7 @@ fn card(study: Study, shelf: Shelf, known: Review) -> View {
     let check = move |option: usize, right: bool| {
         checked.set(Some(option));
         settle(Some(right));
-        study.session().announce(if right { "Right." } else { "Not right." });
+        study.session().announce(if right { tr!("Right.") } else { tr!("Not right.") });
         request_animation_frame(|| _ = focus_on(".again a"));
     };
     let button = move |label: &'static str| {
@@ -69,19 +70,19 @@ fn card(study: Study, shelf: Shelf, known: Review) -> View {
     let body = move || match stage.get() {
         Stage::Asked(asked) => asked_again(asked, checked, check, link.clone()),
         Stage::Missing(why) => view! {
-            <p>{format!("The lesson could not be loaded: {why}.")}</p>
-            {button("Try again")}
+            <p>{tr!("The lesson could not be loaded: {reason}.", reason = why)}</p>
+            {button(tr!("Try again"))}
         },
         Stage::Offered => view! {
-            <p>{format!("A question from “{title}”. What do you say now?")}</p>
-            {button("Answer it")}
+            <p>{tr!("A question from “{title}”. What do you say now?")}</p>
+            {button(tr!("Answer it"))}
         },
     };
-    let last = move || if checked.get().is_some() { "Close" } else { "Not now" };
+    let last = move || if checked.get().is_some() { tr!("Close") } else { tr!("Not now") };
     let shut = move || !open.get();
     view! {
         <section class="lesson-card again" aria-labelledby="again-title" hidden=shut>
-            <h2 id="again-title">"Once more"</h2>
+            <h2 id="again-title">{tr!("Once more")}</h2>
             {body}
             <button type="button" class="btn quiet" on:click=move |_| leave(())>{last}</button>
         </section>
@@ -90,14 +91,15 @@ fn card(study: Study, shelf: Shelf, known: Review) -> View {
 
 /// The question, and once it has been answered what is to be said of it.
 fn asked_again(
-    asked: AskedAgain,
+    asked: ReviewQuestion,
     checked: RwSignal<Option<usize>>,
     check: impl Fn(usize, bool) + Copy + 'static,
     link: String,
 ) -> View {
     let options: Vec<Vec<Inline>> = asked.options.iter().map(|option| option.text.clone()).collect();
     let choices = StoredValue::new(asked.options);
-    let is_right = move |index: usize| choices.with_value(|all| all.get(index).is_some_and(|one| one.right));
+    let is_right =
+        move |index: usize| choices.with_value(|all| all.get(index).is_some_and(|one| one.correct));
     let mark = move |index: usize| match checked.get() {
         None => Mark::Plain,
         Some(own) if is_right(index) => Mark::Right(own == index),
@@ -112,7 +114,7 @@ fn asked_again(
             <div class="verdict" class:good=right class:bad=!right>
                 <span aria-hidden="true">{if right { "✓" } else { "✕" }}</span><span>{words}</span>
             </div>
-            <a href=link.clone()>"To the run that shows it"</a>
+            <a href=link.clone()>{tr!("To the run that shows it")}</a>
         })
     };
     let choose = Callback::new(move |option| check(option, is_right(option)));

@@ -1,13 +1,13 @@
 //! Questions with answers to choose from.
 
-use faultline_lessons::runner::Trying;
-use faultline_lessons::{Choice, Inline, plain};
+use faultline_lessons::runner::TrialId;
+use faultline_lessons::{Choice, Inline, plain_text};
 use leptos::ev::MouseEvent;
 
 use super::prose::line;
 use super::study::{StagedRun, Study};
 use crate::ui::*;
-use crate::widgets::hand_focus_on;
+use crate::widgets::hand_off_focus;
 
 /// How an answer stands.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -38,11 +38,11 @@ pub fn Choices(
 ) -> impl IntoView {
     let choice = move |(index, text): (usize, Vec<Inline>)| {
         let mark = Memo::new(move |_| mark(index));
-        let name = plain(&text);
+        let name = plain_text(&text);
         let verdict = move || match mark.get() {
             Mark::Plain | Mark::Faded => "",
-            Mark::Right(_) => ", right",
-            Mark::Wrong => ", yours, wrong",
+            Mark::Right(_) => tr!(", right"),
+            Mark::Wrong => tr!(", yours, wrong"),
         };
         view! {
             <button
@@ -71,11 +71,11 @@ pub fn Feedback(
     study: Study,
     /// The answer.
     choice: Choice,
-    run: Trying,
+    run: TrialId,
 ) -> impl IntoView {
-    let right = choice.right;
+    let right = choice.correct;
     let button = choice.belief.is_some().then(|| {
-        let label = if right { "Run it" } else { "Run what I believed" };
+        let label = if right { tr!("Run it") } else { tr!("Run what I believed") };
         view! { <TryOut study what=run label/> }
     });
     view! {
@@ -92,7 +92,7 @@ pub fn Feedback(
 pub fn TryOut(
     /// The lesson.
     study: Study,
-    what: Trying,
+    what: TrialId,
     /// The button's words.
     #[prop(into)]
     label: String,
@@ -105,7 +105,7 @@ pub fn TryOut(
         _ => None,
     });
     // Either press takes its button away; the other one stands where it stood.
-    let stay = |event: &MouseEvent| hand_focus_on(event, ".side, .lesson-card, .lesson-page", ".try");
+    let stay = |event: &MouseEvent| hand_off_focus(event, ".side, .lesson-card, .lesson-page", ".try");
     let show = move |event: MouseEvent| {
         stay(&event);
         study.try_out(what);
@@ -124,13 +124,13 @@ pub fn TryOut(
         Some(failure) => {
             let (class, mark) = match (&failure, what) {
                 (Some(_), _) => ("found", "✕ "),
-                (None, Trying::Side { .. } | Trying::Question(_)) => ("", ""),
+                (None, TrialId::Side { .. } | TrialId::Question(_)) => ("", ""),
                 (None, _) => ("held", "✓ "),
             };
             view! {
                 <div class="tried">
                     <p><span class=class>{mark}</span>{came_of_it(what, failure.as_deref())}</p>
-                    <button type="button" class="btn try" on:click=back>"Back to my run"</button>
+                    <button type="button" class="btn try" on:click=back>{tr!("Back to my run")}</button>
                 </div>
             }
         }
@@ -138,14 +138,14 @@ pub fn TryOut(
 }
 
 /// What is said of a run that was put on stage.
-pub fn came_of_it(what: Trying, failure: Option<&str>) -> String {
+pub fn came_of_it(what: TrialId, failure: Option<&str>) -> String {
     let words = match (failure, what) {
         (Some(failure), _) => failure,
-        (None, Trying::Side { .. }) => {
-            "The two runs are the same up to here. Step on: the next event differs."
+        (None, TrialId::Side { .. }) => {
+            tr!("The two runs are the same up to here. Step on: the next event differs.")
         }
-        (None, Trying::Question(_)) => "This is the run that the question speaks of.",
-        (None, _) => "Everything this run expects is so.",
+        (None, TrialId::Question(_)) => tr!("This is the run that the question describes."),
+        (None, _) => tr!("The run went as expected."),
     };
     words.to_owned()
 }

@@ -2,14 +2,14 @@
 
 mod figure;
 
-use faultline_lessons::runner::{self, Phase, Rehearsed};
-use faultline_lessons::{Across, Chart, Scene, Settings, Shows};
+use faultline_lessons::runner::{self, Phase, PreparedRun};
+use faultline_lessons::{Chart, Scene, Settings, Statistic, XAxis};
 use faultline_model::{Time, sort_by};
 use faultline_sim::Timeline;
 
 use super::study::Study;
 use crate::ui::*;
-use crate::widgets::words::length;
+use crate::widgets::format::format_duration;
 
 /// How often it is drawn anew while time runs, and how much time it shows at least, in seconds of the learner's.
 const REDRAWN: f64 = 0.15;
@@ -33,7 +33,7 @@ type Measured = (f64, f64);
 
 /// The values of a run so far.
 fn measured(series: &str, timeline: &Timeline) -> Vec<Measured> {
-    let of = timeline.measures().filter(|measure| measure.series.starts_with(series));
+    let of = timeline.measurements().filter(|measure| measure.series.starts_with(series));
     of.map(|measure| (measure.at.0 as f64, measure.value as f64)).collect()
 }
 
@@ -41,19 +41,21 @@ fn measured(series: &str, timeline: &Timeline) -> Vec<Measured> {
 fn summed_up(chart: &Chart, values: &[Measured]) -> Option<f64> {
     let count = values.len() as f64;
     let above = |limit: f64| values.iter().filter(|(_, value)| *value > limit).count() as f64;
-    match chart.shows {
-        Shows::Count => Some(count),
+    match chart.statistic {
+        Statistic::Count => Some(count),
         _ if values.is_empty() => None,
-        Shows::Share => Some(above(chart.above.map_or(0.0, |above| above.0 as f64)) / count),
-        Shows::Mean | Shows::Each => Some(values.iter().map(|(_, value)| value).sum::<f64>() / count),
-        Shows::P90 => {
+        Statistic::Share => Some(above(chart.above.map_or(0.0, |above| above.0 as f64)) / count),
+        Statistic::Mean | Statistic::Each => Some(values.iter().map(|(_, value)| value).sum::<f64>() / count),
+        Statistic::P90 => {
             let mut sorted = values.to_vec();
             sort_by(&mut sorted, |one, other| one.1.total_cmp(&other.1));
             Some(sorted[(values.len() * 9).div_ceil(10) - 1].1)
         }
         // Their number by the time that has passed, times their mean.
-        Shows::Little => Some(values.iter().map(|(_, value)| value).sum::<f64>() / values.last()?.0.max(1.0)),
-        Shows::Value | Shows::Spans => values.last().map(|(_, value)| *value),
+        Statistic::Little => {
+            Some(values.iter().map(|(_, value)| value).sum::<f64>() / values.last()?.0.max(1.0))
+        }
+        Statistic::Value | Statistic::Spans => values.last().map(|(_, value)| *value),
     }
 }
 
@@ -77,16 +79,16 @@ fn over_time(chart: &Chart, name: &str, values: &[Measured], from: f64, until: f
     // What was played at once before counts for the mean, and is not drawn.
     let seen = &values[values.partition_point(|(at, _)| *at < from)..];
     let place = |at: f64| ((at - from) / (until - from)).clamp(0.0, 1.0);
-    let points = match chart.shows {
-        Shows::Each | Shows::Value | Shows::Spans => {
+    let points = match chart.statistic {
+        Statistic::Each | Statistic::Value | Statistic::Spans => {
             seen.iter().map(|&(at, value)| (place(at), value)).collect()
         }
-        Shows::Count => {
+        Statistic::Count => {
             let mut counts = vec![0.0; PARTS];
             seen.iter().for_each(|(at, _)| counts[(((at - from) / part) as usize).min(PARTS - 1)] += 1.0);
             counts.into_iter().enumerate().map(|(at, count)| (at as f64 / PARTS as f64, count)).collect()
         }
-        Shows::Mean | Shows::P90 | Shows::Little | Shows::Share => {
+        Statistic::Mean | Statistic::P90 | Statistic::Little | Statistic::Share => {
             let upto = |end: f64| values.partition_point(|(at, _)| *at <= end);
             let ends = (1..=PARTS).map(|number| from + part * number as f64);
             let known = ends.filter(|end| values.last().is_some_and(|(last, _)| *end <= last + part));
@@ -94,21 +96,21 @@ fn over_time(chart: &Chart, name: &str, values: &[Measured], from: f64, until: f
         }
     };
     // Where each is drawn for itself, what stands beside them is of those that are drawn.
-    let of = if matches!(chart.shows, Shows::Each | Shows::Count) { seen } else { values };
+    let of = if matches!(chart.statistic, Statistic::Each | Statistic::Count) { seen } else { values };
     Line { name: name.to_owned(), points, now: summed_up(chart, of) }
 }
 
 /// A value as people read it.
 fn said(chart: &Chart, value: f64) -> String {
-    match chart.shows {
-        Shows::Share => format!("{:.0} %", value * 100.0),
-        Shows::Count => format!("{value:.0}"),
-        Shows::Little => format!("{value:.1}"),
+    match chart.statistic {
+        Statistic::Share => format!("{:.0} %", value * 100.0),
+        Statistic::Count => format!("{value:.0}"),
+        Statistic::Little => crate::language::localize_decimal(format!("{value:.1}")),
         // No more digits than one can compare at a glance.
-        _ if value >= 7_200e6 => format!("{:.0} hours", value / 3_600e6),
-        _ if value >= 120e6 => format!("{:.0} minutes", value / 60e6),
-        _ if value >= 1e6 => format!("{:.1} s", value / 1e6),
-        _ => length(value.max(0.0) as u64),
+        _ if value >= 7_200e6 => tr!("{count:.0} hours", count = value / 3_600e6),
+        _ if value >= 120e6 => tr!("{count:.0} minutes", count = value / 60e6),
+        _ if value >= 1e6 => crate::language::localize_decimal(format!("{:.1} s", value / 1e6)),
+        _ => format_duration(value.max(0.0) as u64),
     }
 }
 
@@ -127,7 +129,7 @@ impl Others {
         if self.staged != Some(staged) {
             self.staged = Some(staged);
             let run = |(name, settings): (&str, Settings)| Some((name.to_owned(), begun(study, settings)?));
-            self.runs = chart.others().filter_map(run).collect();
+            self.runs = chart.comparison_settings().filter_map(run).collect();
         }
         for (_, timeline) in &mut self.runs {
             timeline.run_to(now.max(timeline.world().now()), EVENTS);
@@ -140,11 +142,11 @@ fn begun(study: Study, settings: Settings) -> Option<Timeline> {
     let (lesson, step) = study.place();
     let script = lesson.steps.get(step)?.stage.as_ref().map(|stage| stage.script.clone()).unwrap_or_default();
     let run = if script.is_empty() {
-        runner::opening(&lesson, step, &settings)
+        runner::prepare_setup(&lesson, step, &settings)
     } else {
-        runner::scene(&lesson, step, &Scene { settings, script, ..Scene::default() })
+        runner::prepare_scene(&lesson, step, &Scene { settings, script, ..Scene::default() })
     };
-    run.ok().map(|Rehearsed { timeline, .. }| timeline)
+    run.ok().map(|PreparedRun { timeline, .. }| timeline)
 }
 
 /// The chart with its title, and what it says in words.
@@ -156,8 +158,8 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
     let (lesson, step) = study.place();
     let content = lesson.steps.get(step).cloned().unwrap_or_default();
     let second = content.per_second.map_or(1e6, |span| span.0 as f64);
-    let labels: Vec<String> = match (chart.across, content.dial) {
-        (Across::Dial, Some(dial)) => dial.values.into_iter().map(|value| value.knob).collect(),
+    let labels: Vec<String> = match (chart.x_axis, content.dial) {
+        (XAxis::Dial, Some(dial)) => dial.values.into_iter().map(|value| value.knob).collect(),
         _ => vec![],
     };
     let tick = Memo::new(move |_| {
@@ -166,11 +168,12 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
     });
     let (spec, count) = (chart.clone(), labels.len());
     let known = StoredValue::new(Vec::<Line>::new());
-    let series = move |name: &str| untrack(|| session.look(|run| measured(name, run))).unwrap_or_default();
+    let series =
+        move |name: &str| untrack(|| session.with_timeline(|run| measured(name, run))).unwrap_or_default();
     let lines = Memo::new(move |_| {
         // Only a memo that has been read follows what it reads.
         tick.get();
-        let values = series(&spec.of);
+        let values = series(&spec.metric);
         if count > 0 {
             let (value, now) = (study.value.get_untracked(), summed_up(&spec, &values));
             let points = tried.try_update_value(|tried| {
@@ -182,7 +185,7 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
             let now = now.filter(|_| value < count);
             return vec![Line { name: String::new(), points: points.unwrap_or_default(), now }];
         }
-        let (from, now) = (session.began.get_untracked(), session.display_time.get_untracked());
+        let (from, now) = (session.start_time.get_untracked(), session.display_time.get_untracked());
         let until = now.max(from + AT_LEAST * second);
         // The runs of a step that came before stay as they ended.
         let scene = study.scene();
@@ -195,16 +198,16 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
                 known.clone()
             })
             .unwrap_or_default();
-        for also in &spec.also {
+        for also in &spec.extra_series {
             let other = series(&also.value);
-            let other = if spec.shows == Shows::Little { presence(&other, &values) } else { other };
+            let other = if spec.statistic == Statistic::Little { presence(&other, &values) } else { other };
             lines.push(over_time(&spec, &also.knob, &other, from, until));
         }
         others.update_value(|others| {
             others.follow(study, &spec, Time(now as u64));
             let other = |(name, run): &(String, Timeline)| {
                 // Halfway through an attempt, whoever has served the fewest would look best.
-                let values = if phase.get() == Phase::Do { vec![] } else { measured(&spec.of, run) };
+                let values = if phase.get() == Phase::Solve { vec![] } else { measured(&spec.metric, run) };
                 over_time(&spec, name, &values, from, until)
             };
             lines.extend(others.runs.iter().map(other));
@@ -217,20 +220,20 @@ pub fn LiveChart(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoVie
 
 #[cfg(test)]
 mod tests {
-    use faultline_model::Span;
+    use faultline_model::Duration;
 
     use super::*;
 
-    fn chart(shows: Shows) -> Chart {
+    fn chart(statistic: Statistic) -> Chart {
         Chart {
             title: "How long they wait".to_owned(),
-            of: "response time".to_owned(),
-            shows,
-            above: Some(Span::millis(3)),
-            across: Across::Time,
+            metric: "response time".to_owned(),
+            statistic,
+            above: Some(Duration::millis(3)),
+            x_axis: XAxis::Time,
             names: vec!["You".to_owned()],
-            beside: vec![],
-            also: vec![],
+            comparisons: vec![],
+            extra_series: vec![],
             formula: vec![],
         }
     }
@@ -238,14 +241,14 @@ mod tests {
     #[test]
     fn nine_of_ten_are_no_slower_than_the_percentile() {
         let values: Vec<_> = (1..=20).map(|number| (f64::from(number), f64::from(21 - number))).collect();
-        assert_eq!(summed_up(&chart(Shows::P90), &values), Some(18.0));
-        assert_eq!(summed_up(&chart(Shows::P90), &values[..1]), Some(20.0));
+        assert_eq!(summed_up(&chart(Statistic::P90), &values), Some(18.0));
+        assert_eq!(summed_up(&chart(Statistic::P90), &values[..1]), Some(20.0));
     }
 
     #[test]
     fn counting_heads_and_timing_guests_agree_once_all_have_left() {
         let (came, left) = ([(0.0, 1.0), (2.0, 1.0)], [(6.0, 6.0), (10.0, 8.0)]);
-        let there = |values: &[Measured]| summed_up(&chart(Shows::Little), values);
+        let there = |values: &[Measured]| summed_up(&chart(Statistic::Little), values);
         assert_eq!((there(&left), there(&presence(&came, &left))), (Some(1.4), Some(1.4)));
         assert!(there(&left[..1]) < there(&presence(&came, &left[..1])), "one has not been timed yet");
     }
@@ -254,18 +257,18 @@ mod tests {
     fn lines_say_what_was_measured_until_then() {
         let values = [(0.0, 2_000.0), (40.0, 4_000.0), (80.0, 9_000.0)];
         let line = |shows| over_time(&chart(shows), "You", &values, 0.0, 160.0);
-        let mean = line(Shows::Mean);
+        let mean = line(Statistic::Mean);
         assert_eq!((mean.points[0].1, mean.now), (2_000.0, Some(5_000.0)));
         assert!(mean.points.iter().all(|(x, _)| *x <= 0.52), "nothing is said of what has not come yet");
-        assert_eq!(line(Shows::Each).points[1], (0.25, 4_000.0));
-        assert_eq!(line(Shows::Count).points.iter().map(|(_, count)| count).sum::<f64>(), 3.0);
-        let share = line(Shows::Share);
-        assert_eq!(said(&chart(Shows::Share), share.now.unwrap()), "67 %");
-        let late = over_time(&chart(Shows::Count), "You", &values, 50.0, 160.0);
+        assert_eq!(line(Statistic::Each).points[1], (0.25, 4_000.0));
+        assert_eq!(line(Statistic::Count).points.iter().map(|(_, count)| count).sum::<f64>(), 3.0);
+        let share = line(Statistic::Share);
+        assert_eq!(said(&chart(Statistic::Share), share.now.unwrap()), "67 %");
+        let late = over_time(&chart(Statistic::Count), "You", &values, 50.0, 160.0);
         assert_eq!(late.now, Some(1.0), "what was played at once before is neither drawn nor counted");
-        let lengths = [4_240_000.0, 3_000e6, 158_000e6].map(|value| said(&chart(Shows::Mean), value));
+        let lengths = [4_240_000.0, 3_000e6, 158_000e6].map(|value| said(&chart(Statistic::Mean), value));
         assert_eq!(lengths, ["4.2 s", "50 minutes", "44 hours"]);
-        assert_eq!(line(Shows::Value).now, Some(9_000.0));
-        assert_eq!(summed_up(&chart(Shows::Mean), &[]), None);
+        assert_eq!(line(Statistic::Value).now, Some(9_000.0));
+        assert_eq!(summed_up(&chart(Statistic::Mean), &[]), None);
     }
 }

@@ -3,16 +3,15 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::runner::{Runner, Trying};
+use faultline_lessons::runner::{LessonRunner, TrialId};
 use faultline_lessons::{Question, Source, Step, chapters};
 
 use super::again::Again;
 use super::card::{Choices, Feedback, Mark, TryOut};
 use super::prose::line;
 use super::study::Study;
-use crate::session::Part;
+use crate::session::Feature;
 use crate::ui::*;
-use crate::widgets::words::counted;
 use crate::widgets::{LazyPane, PaneFuture};
 
 chunk! { panes: fn show_end(study: Study) -> LazyPane { Rc::new(move || view! { <EndScreen study/> }) } }
@@ -28,9 +27,10 @@ pub fn fetch(study: Study) -> PaneFuture {
 
 /// The lesson that follows: its slug and title.
 pub fn next_lesson(slug: &str) -> Option<(&'static str, &'static str)> {
-    let written = chapters().iter().flat_map(|chapter| chapter.lessons).filter(|lesson| lesson.written());
+    let written =
+        chapters().iter().flat_map(|chapter| chapter.lessons).filter(|lesson| lesson.is_published());
     let mut after = written.skip_while(|lesson| lesson.slug != slug).skip(1);
-    after.next().map(|lesson| (lesson.slug, lesson.title))
+    after.next().map(|lesson| (lesson.slug, translate(lesson.title)))
 }
 
 /// What comes behind the last step.
@@ -42,11 +42,11 @@ fn EndScreen(study: Study) -> impl IntoView {
     let questions = lesson.quiz.iter().cloned().enumerate();
     let questions =
         questions.map(|(number, question)| view! { <QuizQuestion study number question/> }).collect_view();
-    let limits = study.session().limits.get_value();
-    let (closed, stays) = (limits.close(Part::Details), limits.close(Part::Share));
+    let limits = study.session().restrictions.get_value();
+    let (closed, stays) = (limits.disables(Feature::Details), limits.disables(Feature::Share));
     let challenges: Vec<_> =
         lesson.challenges().filter(|_| !closed).map(|(place, step)| challenge(study, place, step)).collect();
-    let (read, unread): (Vec<_>, Vec<_>) = lesson.sources.iter().partition(|source| source.is_read());
+    let (read, unread): (Vec<_>, Vec<_>) = lesson.sources.iter().partition(|source| source.is_verified());
     let unread: Vec<_> = unread
         .into_iter()
         .map(|source| view! { <li class="source"><cite>{source.citation.clone()}</cite></li> })
@@ -55,26 +55,26 @@ fn EndScreen(study: Study) -> impl IntoView {
         <h1 class="lesson-step-title" tabindex="-1">{takeaway.clone()}</h1>
         {super::map::place(study)}
         <Again study/>
-        <h2>"If you want more"</h2>
+        <h2>{tr!("If you want more")}</h2>
         {(!challenges.is_empty()).then(|| view! {
-            <details class="more"><summary>{counted(challenges.len(), "challenge")}</summary>{challenges}</details>
+            <details class="more"><summary>{trn!("{n} challenge", "{n} challenges", challenges.len())}</summary>{challenges}</details>
         })}
         {(!lesson.quiz.is_empty()).then(|| view! {
-            <details class="more"><summary>{format!("{} questions", lesson.quiz.len())}</summary>{questions}</details>
+            <details class="more"><summary>{trn!("{n} question", "{n} questions", lesson.quiz.len())}</summary>{questions}</details>
         })}
         <details class="more">
-            <summary>"What you can do now"</summary>
+            <summary>{tr!("What you can do now")}</summary>
             <ul class="hints" role="list">{objectives}</ul>
         </details>
         <details class="more">
-            <summary>"Where it comes from"</summary>
+            <summary>{tr!("Sources")}</summary>
             <ul class="sources" role="list">{read.into_iter().map(source).collect_view()}</ul>
             {(!unread.is_empty()).then(|| view! {
-                <h3>"Further reading"</h3>
+                <h3>{tr!("Further reading")}</h3>
                 <ul class="sources" role="list">{unread}</ul>
             })}
         </details>
-        {(!stays).then(|| view! { <a class="more" href=format!("sandbox/{}/", lesson.protocol)>"Play freely"</a> })}
+        {(!stays).then(|| view! { <a class="more" href=format!("sandbox/{}/", lesson.protocol)>{tr!("Sandbox")}</a> })}
     }
 }
 
@@ -82,8 +82,8 @@ fn EndScreen(study: Study) -> impl IntoView {
 fn challenge(study: Study, place: usize, step: &Step) -> View {
     let goals: Vec<_> = step.goals.iter().map(|goal| goal.id.clone()).collect();
     let met = move || {
-        let all =
-            study.with(|runner| !goals.is_empty() && goals.iter().all(|goal| runner.met(goal).is_some()));
+        let all = study
+            .with(|runner| !goals.is_empty() && goals.iter().all(|goal| runner.goal_cost(goal).is_some()));
         all.then_some(" ✓")
     };
     view! {
@@ -94,8 +94,8 @@ fn challenge(study: Study, place: usize, step: &Step) -> View {
 /// A question of the quiz: a press answers it.
 #[component]
 fn QuizQuestion(study: Study, number: usize, question: Question) -> impl IntoView {
-    let answered = Memo::new(move |_| study.with(|runner: &Runner| runner.answered(number)));
-    let rights = StoredValue::new(question.options.iter().map(|option| option.right).collect::<Vec<_>>());
+    let answered = Memo::new(move |_| study.with(|runner: &LessonRunner| runner.quiz_answer(number)));
+    let rights = StoredValue::new(question.options.iter().map(|option| option.correct).collect::<Vec<_>>());
     let mark = move |index: usize| {
         let right = rights.with_value(|rights| rights.get(index).copied().unwrap_or(false));
         match answered.get() {
@@ -113,12 +113,12 @@ fn QuizQuestion(study: Study, number: usize, question: Question) -> impl IntoVie
     let feedback = move || {
         let option = answered.get()?.option as usize;
         let choice = choices.with_value(|choices| choices.get(option).cloned())?;
-        Some(view! { <Feedback study choice run=Trying::Answer(number, option)/> })
+        Some(view! { <Feedback study choice run=TrialId::Answer(number, option)/> })
     };
     let choose = Callback::new(move |option| study.answer_quiz(number, option));
     view! {
         <div class="lesson-card quiz">
-            {shown.then(|| view! { <TryOut study what=Trying::Question(number) label="Show the run"/> })}
+            {shown.then(|| view! { <TryOut study what=TrialId::Question(number) label=tr!("Show the run")/> })}
             <Choices question=question.question options group=format!("question-{number}") choose mark/>
             {feedback}
         </div>
@@ -127,14 +127,14 @@ fn QuizQuestion(study: Study, number: usize, question: Question) -> impl IntoVie
 
 fn source(source: &Source) -> View {
     let number = source.number.as_ref().map(|number| {
-        view! { <p class="lesson-quiet">{format!("Number: {}", number.value)}</p> }
+        view! { <p class="lesson-quiet">{tr!("Number: {value}", value = number.value)}</p> }
     });
     view! {
         <li class="source">
             <cite>{source.citation.clone()}</cite>
-            <p>{format!("{}: ", source.section)}{line(&source.what)}</p>
+            <p>{format!("{}: ", source.section)}{line(&source.claim)}</p>
             {number}
-            <span class="source-status">{format!("{:?} · {}", source.status, source.status.meaning())}</span>
+            <span class="source-status">{format!("{:?} · {}", source.status, source.status.description())}</span>
         </li>
     }
 }

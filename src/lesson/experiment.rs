@@ -9,19 +9,19 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::Offer;
-use faultline_lessons::runner::{Phase, Runner, Screen};
+use faultline_lessons::ExperimentSummary;
+use faultline_lessons::runner::{LessonRunner, Phase, Screen};
 
 use self::figure::{Figure, Measurements};
 use super::study::Study;
-use crate::checks::grouped;
+use crate::checks::format_thousands;
 use crate::session::Session;
 use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
-use crate::worker::{self, ExperimentProgress, Trials, WorkerTask};
+use crate::worker::{self, ExperimentProgress, ExperimentRequest, WorkerTask};
 
 chunk! {
-    rooms: fn show_experiments(study: Study, open: Memo<bool>) -> LazyPane {
+    panels: fn show_experiments(study: Study, open: Memo<bool>) -> LazyPane {
         Rc::new(move || view! { <Experiments study open/> })
     }
 }
@@ -34,12 +34,12 @@ pub fn place(study: Study) -> View {
     }
     let open = Memo::new(move |_| {
         study.with(|runner| match runner.screen() {
-            Screen::Step(_) => study.session().details.get() && Runner::phase(runner) > Phase::Watch,
+            Screen::Step(_) => study.session().details.get() && LessonRunner::phase(runner) > Phase::Watch,
             Screen::End => true,
         })
     });
     let wanted = Memo::new(move |was| was == Some(&true) || open.get());
-    let experiments = move || lazy("The experiments", move || show_experiments(study, open));
+    let experiments = move || lazy(tr!("The experiments"), move || show_experiments(study, open));
     (move || wanted.get().then(experiments)).into_view()
 }
 
@@ -60,7 +60,7 @@ fn Experiments(study: Study, open: Memo<bool>) -> impl IntoView {
 #[derive(Clone, Copy)]
 struct Bench {
     session: Session,
-    offer: StoredValue<Offer>,
+    offer: StoredValue<ExperimentSummary>,
     task: StoredValue<Option<WorkerTask>>,
     /// What is known, and how far that is; `None` before anything has run.
     measured: RwSignal<Option<Arc<ExperimentProgress>>>,
@@ -70,7 +70,7 @@ struct Bench {
 }
 
 impl Bench {
-    fn new(study: Study, offer: &Offer) -> Bench {
+    fn new(study: Study, offer: &ExperimentSummary) -> Bench {
         Bench {
             session: study.session(),
             offer: StoredValue::new(offer.clone()),
@@ -87,14 +87,14 @@ impl Bench {
         if self.running.get_untracked() {
             self.task.set_value(None);
             self.running.set(false);
-            return self.session.announce("The experiment is cancelled.");
+            return self.session.announce(tr!("The experiment was canceled."));
         }
         let offer = self.offer.get_value();
         self.running.set(true);
         self.trouble.set(None);
         self.measured.set(None);
-        let trials = Trials { slug: offer.slug, trials: None, seed: None };
-        self.task.set_value(Some(worker::measure(trials, move |heard| self.hear(heard))));
+        let trials = ExperimentRequest { slug: offer.slug, trials: None, seed: None };
+        self.task.set_value(Some(worker::start_experiment(trials, move |heard| self.hear(heard))));
     }
 
     fn hear(self, heard: Result<ExperimentProgress, String>) {
@@ -108,17 +108,20 @@ impl Bench {
             }
             Err(why) => {
                 self.running.set(false);
-                self.session.announce(format!("The experiment failed: {why}."));
+                self.session.announce(tr!("The experiment failed: {reason}.", reason = why));
                 self.trouble.set(Some(why));
             }
         }
     }
 
     fn view(self) -> View {
-        let Offer { slug, title, about, trials } = self.offer.get_value();
-        let offered =
-            if trials == 1 { "Run it".to_owned() } else { format!("Run {} trials a curve", grouped(trials)) };
-        let label = move || if self.running.get() { "Cancel".to_owned() } else { offered.clone() };
+        let ExperimentSummary { slug, title, about, trials } = self.offer.get_value();
+        let offered = if trials == 1 {
+            tr!("Run it").to_owned()
+        } else {
+            tr!("Run {count} trials per curve", count = format_thousands(trials))
+        };
+        let label = move || if self.running.get() { tr!("Cancel").to_owned() } else { offered.clone() };
         let found = Memo::new(move |_| {
             let measured = self.measured.get()?;
             Some(Measurements {
@@ -144,13 +147,13 @@ impl Bench {
                 class="lesson-experiment" id=format!("experiment-{slug}") prop:open=self.shown.get_untracked()
                 on:toggle=move |event| self.shown.set(is_open(&event))
             >
-                <summary>"Measure it: "{title}</summary>
+                <summary>{tr!("Measure it: {title}", title = translate(&title))}</summary>
                 <p>{about}</p>
                 <div class="experiment-way">
                     <button type="button" class="btn" on:click=move |_| self.press()>{label}</button>
                     {far}
                 </div>
-                {move || self.trouble.get().map(|why| view! { <p class="error" role="alert">{format!("It failed: {why}.")}</p> })}
+                {move || self.trouble.get().map(|why| view! { <p class="error" role="alert">{tr!("The experiment failed: {reason}.", reason = why)}</p> })}
                 <Figure session=self.session found/>
                 <p class="lesson-quiet">{said}</p>
                 {move || found.get().map(|found| view! { <cite class="experiment-source">{found.report.source.clone()}</cite> })}
@@ -166,26 +169,27 @@ fn is_open(event: &leptos::ev::Event) -> bool {
 }
 
 fn told(done: u64, count: u64) -> String {
-    let number = |number: u64| grouped(u32::try_from(number).unwrap_or(u32::MAX));
+    let number = |number: u64| format_thousands(u32::try_from(number).unwrap_or(u32::MAX));
     if count == 0 {
-        "Starting … ".to_owned()
+        format!("{} ", tr!("Starting…"))
     } else {
-        format!("{} of {} trials ", number(done), number(count))
+        tr!("{done} of {total} trials", done = number(done), total = number(count)) + " "
     }
 }
 
 /// How it ended, in a sentence.
 fn summary(measured: &ExperimentProgress) -> String {
     let rows = &measured.report.rows;
-    let inside = rows.iter().filter(|row| row.inside).count();
-    let agree = format!("{inside} of {} numbers agree with the source.", rows.len());
+    let inside = rows.iter().filter(|row| row.within_tolerance).count();
+    let agree = tr!("{count} of {total} numbers agree with the source.", count = inside, total = rows.len());
     if measured.report.trials == 1 {
-        return format!("Nothing in it is left to chance: {agree}");
+        return tr!("Nothing in it is left to chance: {result}", result = agree);
     }
-    let count = grouped(u32::try_from(measured.count).unwrap_or(u32::MAX));
-    format!(
-        "{count} trials with seed {} in {:.1} s: {agree}",
-        measured.report.seed,
-        measured.millis / 1_000.0
+    let count = format_thousands(u32::try_from(measured.count).unwrap_or(u32::MAX));
+    tr!(
+        "{count} trials with seed {seed} in {seconds} s: {result}",
+        seed = measured.report.seed,
+        seconds = crate::language::localize_decimal(format!("{:.1}", measured.millis / 1_000.0)),
+        result = agree
     )
 }

@@ -1,14 +1,14 @@
 //! What is followed of the run on stage, in a lesson as of an incident.
 
 use faultline_lessons::Note;
-use faultline_lessons::runner::{Watch, WatchReport};
+use faultline_lessons::runner::{WatchReport, Watcher};
 use faultline_sim::Timeline;
 
 use crate::session::Session;
 use crate::ui::*;
 
 pub struct Followed {
-    pub watch: Watch,
+    pub watch: Watcher,
     pub notes: Vec<Note>,
     /// The number of the event after which its outcome is there.
     pub outcome: Option<u32>,
@@ -29,9 +29,9 @@ pub fn hear(
         Some((noticed, notes, *outcome == Some(timeline.cursor())))
     })??;
     for note in notes {
-        session.note(timeline.world().cast(), &note.at, &note.says);
-        if !note.says.is_empty() {
-            session.announce(note.says);
+        session.show_note(timeline.world().cast(), &note.anchor, &note.text);
+        if !note.text.is_empty() {
+            session.announce(note.text);
         }
     }
     Some((noticed, ended))

@@ -6,8 +6,8 @@ use faultline_lessons::{Lesson, LessonProgress};
 
 use super::study::Study;
 use super::{Pane, fetch_protocols, legend, paper, waiting};
-use crate::progress::Shelf;
-use crate::session::{Session, Tone, Trouble, use_session};
+use crate::progress::ProgressStore;
+use crate::session::{Session, SessionError, Severity, use_session};
 use crate::ui::*;
 
 /// What is to be played, once it is there.
@@ -17,7 +17,7 @@ type Playing = RwSignal<Option<Study>>;
 
 #[component]
 pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
-    let (shelf, session) = (Shelf::provide(), use_session());
+    let (shelf, session) = (ProgressStore::provide(), use_session());
     legend::provide_legend(session);
     let page = Owner::current().unwrap_or_default();
     let playing = Playing::new(None);
@@ -28,7 +28,8 @@ pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<Screen>) 
         let page = page.clone();
         leptos::task::spawn_local(async move {
             if let Err(why) = fetch(session, &lesson).await {
-                return session.notify(Tone::Warning, format!("The lesson cannot be played: {why}."));
+                return session
+                    .notify(Severity::Warning, tr!("The lesson cannot be played: {reason}.", reason = why));
             }
             let place = page.child();
             let begun = place.with(|| begin(session, shelf, playing, lesson, step));
@@ -40,7 +41,7 @@ pub fn GivenPane(given: Given, #[prop(optional_no_strip)] step: Option<Screen>) 
         });
     });
     move || match playing.get() {
-        None => waiting("A lesson").into_view(),
+        None => waiting(tr!("A lesson")).into_view(),
         Some(study) => view! { <Pane study/> },
     }
 }
@@ -49,13 +50,13 @@ async fn fetch(session: Session, lesson: &Lesson) -> Result<(), String> {
     fetch_protocols(lesson.protocols()).await?;
     // Custom lessons have no prerendered worksheet, so they must be printable as soon as they appear.
     paper::load(lesson).await;
-    session.fetch(&lesson.protocol).await.map_err(|Trouble(why)| why)
+    session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(why)| why)
 }
 
 /// Takes a lesson up, where the one before it stands; `None` if it says the same.
 fn begin(
     session: Session,
-    shelf: Shelf,
+    shelf: ProgressStore,
     playing: Playing,
     lesson: Lesson,
     step: Option<Screen>,
@@ -66,8 +67,8 @@ fn begin(
     if *old == lesson {
         return None;
     }
-    let (screen, record) = untrack(|| before.with(|runner| (runner.screen(), runner.record().clone())));
-    shelf.keep(&lesson.slug, &carried(&old, &lesson, record));
+    let (screen, record) = untrack(|| before.with(|runner| (runner.screen(), runner.progress().clone())));
+    shelf.save_lesson(&lesson.slug, &carried(&old, &lesson, record));
     let study = Study::begin(session, shelf, lesson, None);
     if screen == Screen::End {
         study.open_end();
@@ -99,7 +100,7 @@ fn carried(old: &Lesson, new: &Lesson, mut record: LessonProgress) -> LessonProg
 
 #[cfg(test)]
 mod tests {
-    use faultline_lessons::{Predicted, content};
+    use faultline_lessons::{PredictionAnswer, content};
 
     use super::*;
 
@@ -109,7 +110,7 @@ mod tests {
         let asked = |place: &u32| old.steps[*place as usize].prediction.is_some();
         let predictions: Vec<_> = (0..old.steps.len() as u32)
             .filter(asked)
-            .map(|step| Predicted { step, option: 0, right: true })
+            .map(|step| PredictionAnswer { step, option: 0, correct: true })
             .collect();
         let last = predictions.last().unwrap().step;
         let record = LessonProgress { step: last, predictions, completed: true, ..LessonProgress::default() };

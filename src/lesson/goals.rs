@@ -1,16 +1,15 @@
 //! What the learner must make true: by any route, judged by the machine.
 
-use faultline_lessons::runner::{Phase, Runner};
-use faultline_lessons::{Goal, GoalCost, Par, plain};
+use faultline_lessons::runner::{LessonRunner, Phase};
+use faultline_lessons::{Goal, GoalCost, Par, plain_text};
 
 use super::mended::show_mended;
 use super::prose::line;
 use super::study::Study;
-use crate::checks::show_distance;
-use crate::session::Part;
+use crate::checks::load_distance;
+use crate::session::Feature;
 use crate::ui::*;
-use crate::widgets::words::counted;
-use crate::widgets::{hand_focus_on, lazy};
+use crate::widgets::{hand_off_focus, lazy};
 
 /// The goals of a step, what was said to the last attempt, and the hints that were taken.
 #[component]
@@ -19,10 +18,10 @@ pub fn Goals(study: Study, goals: Vec<Goal>, phase: Memo<Phase>) -> impl IntoVie
     let items = StoredValue::new(goals);
     let item = move |goal: Goal| {
         let id = goal.id.clone();
-        let met = Memo::new(move |_| study.with(|runner| runner.met(&id).is_some()));
+        let met = Memo::new(move |_| study.with(|runner| runner.goal_cost(&id).is_some()));
         let id = goal.id.clone();
-        let taken = Memo::new(move |_| study.with(|runner| runner.hints(&id)));
-        let spoken = plain(&goal.text);
+        let taken = Memo::new(move |_| study.with(|runner| runner.revealed_hints(&id)));
+        let spoken = plain_text(&goal.text);
         let hints = goal.hints.clone();
         let shown = move || {
             let hints =
@@ -32,14 +31,14 @@ pub fn Goals(study: Study, goals: Vec<Goal>, phase: Memo<Phase>) -> impl IntoVie
         view! {
             <li class:met=move || met.get()>
                 <span class="goal-text">{line(&goal.text)}</span>
-                {move || met.get().then(|| view! { <span class="goal-done" aria-label=format!("{spoken}: done")>"✓"</span> })}
+                {move || met.get().then(|| view! { <span class="goal-done" aria-label=tr!("{goal}: done", goal = spoken)>"✓"</span> })}
                 {shown}
             </li>
         }
     };
     let said = move || study.said.get().map(|says| view! { <p class="lesson-said">{line(&says)}</p> });
     move || {
-        (phase.get() >= Phase::Do).then(|| {
+        (phase.get() >= Phase::Solve).then(|| {
             let items = items.get_value().into_iter().map(item).collect_view();
             view! {
                 <ul class="goals" role="list" class:several=several>{items}</ul>
@@ -54,8 +53,9 @@ pub fn Goals(study: Study, goals: Vec<Goal>, phase: Memo<Phase>) -> impl IntoVie
 pub fn HintButton(study: Study) -> impl IntoView {
     let next = Memo::new(move |_| {
         study.with(|runner| {
-            let open = runner.content()?.goals.iter().find(|goal| runner.met(&goal.id).is_none())?;
-            (runner.phase() == Phase::Do && runner.hints(&open.id) < open.hints.len())
+            let open =
+                runner.current_step()?.goals.iter().find(|goal| runner.goal_cost(&goal.id).is_none())?;
+            (runner.phase() == Phase::Solve && runner.revealed_hints(&open.id) < open.hints.len())
                 .then(|| open.id.clone())
         })
     });
@@ -64,17 +64,17 @@ pub fn HintButton(study: Study) -> impl IntoView {
         let lesson = study.lesson();
         let goal = lesson.steps.iter().flat_map(|step| &step.goals).find(|goal| goal.id == id);
         if let Some(hint) = goal.and_then(|goal| goal.hints.get(taken.checked_sub(1)?)) {
-            study.session().announce(plain(hint));
+            study.session().announce(plain_text(hint));
         }
     };
-    let limits = study.session().limits.get_value();
-    let locked = limits.close(Part::Hints);
+    let limits = study.session().restrictions.get_value();
+    let locked = limits.disables(Feature::Hints);
     move || {
-        next.get().filter(|_| !limits.hidden.contains(&Part::Hints)).map(|id| {
+        next.get().filter(|_| !limits.hidden.contains(&Feature::Hints)).map(|id| {
             view! { <button type="button" class="btn quiet" disabled=locked on:click=move |event| {
-                hand_focus_on(&event, ".lesson-foot", "#go, .btn");
+                hand_off_focus(&event, ".lesson-foot", "#go, .btn");
                 take(&id);
-            }>"Hint"</button> }
+            }>{tr!("Hint")}</button> }
         })
     }
 }
@@ -83,24 +83,24 @@ pub fn HintButton(study: Study) -> impl IntoView {
 #[component]
 pub fn Depth(study: Study, goal: Goal) -> impl IntoView {
     let id = goal.id.clone();
-    let met = Memo::new(move |_| study.with(|runner| runner.met(&id)));
+    let met = Memo::new(move |_| study.with(|runner| runner.goal_cost(&id)));
     let par = goal.par;
-    let mendable = goal.search.is_some() && goal.resists.is_some();
+    let mendable = goal.search.is_some() && goal.fix.is_some();
     let cost = move || {
         let words = par_words(par);
         met.get().map_or(words.clone(), |met| format!("{words} {}", you(par, met)))
     };
-    let open = Memo::new(move |_| study.with(Runner::phase) >= Phase::Do);
+    let open = Memo::new(move |_| study.with(LessonRunner::phase) >= Phase::Solve);
     let goal = StoredValue::new(goal);
     view! {
         <Show when=move || open.get()>
             <div class="lesson-card">
                 <span class="goal-par">{cost}</span>
-                {move || goal.with_value(|goal| goal.predicate.violated().map(str::to_owned)).filter(|_| met.get().is_none()).map(|property| {
-                    lazy("The distance", move || show_distance(Some(property.clone())))
+                {move || goal.with_value(|goal| goal.predicate.violated_property().map(str::to_owned)).filter(|_| met.get().is_none()).map(|property| {
+                    lazy(tr!("The distance"), move || load_distance(Some(property.clone())))
                 })}
                 {move || met.get().filter(|_| mendable).map(|_| {
-                    lazy("The search", move || show_mended(study, goal.get_value()))
+                    lazy(tr!("The search"), move || show_mended(study, goal.get_value()))
                 })}
             </div>
         </Show>
@@ -108,11 +108,10 @@ pub fn Depth(study: Study, goal: Goal) -> impl IntoView {
 }
 
 fn par_words(par: Option<Par>) -> String {
-    let count = |n: u32, what: &str| format!("par {}", counted(n as usize, what));
     match par {
-        Some(Par::Steps(n)) => count(n, "step"),
-        Some(Par::Drops(n)) => count(n, "drop"),
-        Some(Par::Faults(n)) => count(n, "fault"),
+        Some(Par::Steps(count)) => trn!("par {n} step", "par {n} steps", count),
+        Some(Par::Drops(count)) => trn!("par {n} drop", "par {n} drops", count),
+        Some(Par::Faults(count)) => trn!("par {n} fault", "par {n} faults", count),
         None => String::new(),
     }
 }
@@ -120,8 +119,8 @@ fn par_words(par: Option<Par>) -> String {
 /// What the learner's best attempt took, in the unit of par.
 fn you(par: Option<Par>, met: GoalCost) -> String {
     match par {
-        Some(Par::Steps(_)) => format!("· you {}", met.steps),
-        Some(Par::Drops(_) | Par::Faults(_)) => format!("· you {}", met.faults),
+        Some(Par::Steps(_)) => tr!("· you {count}", count = met.steps),
+        Some(Par::Drops(_) | Par::Faults(_)) => tr!("· you {count}", count = met.faults),
         None => String::new(),
     }
 }

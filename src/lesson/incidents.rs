@@ -3,9 +3,9 @@
 
 use std::rc::Rc;
 
-use faultline_lessons::runner::{Rehearsed, Watch, turned};
-use faultline_lessons::story::{Showing, Story};
-use faultline_lessons::{Dial, Lesson, Source, planned};
+use faultline_lessons::pacing::{Pacing, PlaybackMode};
+use faultline_lessons::runner::{PreparedRun, Watcher, prepare_dial};
+use faultline_lessons::{Dial, Lesson, Source, find_lesson};
 use faultline_sim::Timeline;
 use leptos::ev;
 
@@ -13,8 +13,8 @@ use super::followed::{Followed, hear};
 use super::prose::blocks;
 use super::{fetch_protocols, legend, read_json};
 use crate::exchange::use_exchange;
-use crate::first;
-use crate::session::{Flow, Session, Staging, Tone, Trouble, use_session};
+use crate::prerender;
+use crate::session::{Flow, Session, SessionError, Severity, StageConfig, use_session};
 use crate::ui::*;
 
 /// The incidents at work.
@@ -41,14 +41,14 @@ pub fn IncidentsPane() -> impl IntoView {
     leptos::task::spawn_local(async move {
         let fetched = fetch(session).await;
         there.set(Some(owner.with(|| fetched.and_then(|all| Incidents::begin(session, all)))));
-        first::give_way();
+        prerender::hand_over();
     });
     move || match there.get() {
-        None => super::waiting("Incidents, played").into_view(),
+        None => super::waiting(tr!("Incident replays")).into_view(),
         Some(Err(why)) => view! {
-            <section class="lesson" aria-label="Incidents"><div class="lesson-page">
-                <h1>"Incidents, played"</h1>
-                <p role="alert">{format!("They could not be loaded: {why}. Load the page again.")}</p>
+            <section class="lesson" aria-label=tr!("Incidents")><div class="lesson-page">
+                <h1>{tr!("Incident replays")}</h1>
+                <p role="alert">{tr!("The incidents could not be loaded: {reason}. Reload the page.", reason = why)}</p>
             </div></section>
         },
         Some(Ok(incidents)) => incidents.view(),
@@ -61,7 +61,7 @@ async fn fetch(session: Session) -> Result<Vec<Lesson>, String> {
         fetch_protocols(incident.protocols()).await?;
     }
     let first = all.first().map(|first| first.protocol.clone()).unwrap_or_default();
-    session.fetch(&first).await.map_err(|Trouble(why)| why)?;
+    session.fetch_protocols(&first).await.map_err(|SessionError(why)| why)?;
     Ok(all)
 }
 
@@ -69,8 +69,8 @@ impl Incidents {
     /// Opens the run of the link, or the incident that the address names, or the first.
     fn begin(session: Session, all: Vec<Lesson>) -> Result<Incidents, String> {
         let named = place(&all, &window().location().hash().unwrap_or_default());
-        let first = all.get(named.unwrap_or(0)).ok_or("there are none")?;
-        let linked = session.begin(first.scenario(&first.settings_at(0)));
+        let first = all.get(named.unwrap_or(0)).ok_or(tr!("there are none"))?;
+        let linked = session.load_initial(first.scenario(&first.settings_at(0)));
         let incidents = Incidents {
             session,
             all: StoredValue::new(Rc::new(all)),
@@ -79,7 +79,7 @@ impl Incidents {
             seen: RwSignal::new(vec![]),
             followed: StoredValue::new(None),
         };
-        on_cleanup(session.tap(move |timeline| incidents.told(timeline)));
+        on_cleanup(session.observe(move |timeline| incidents.told(timeline)));
         use_exchange().ready(move || {
             incidents.followed.set_value(None);
             incidents.take_up_link();
@@ -125,14 +125,14 @@ impl Incidents {
     }
 
     fn set_stage(self) {
-        let staging = self.incident(|incident| Staging {
+        let staging = self.incident(|incident| StageConfig {
             layout: incident.layout.clone(),
             palette: Some(incident.palette.clone()),
-            words: incident.words_at(0),
-            ..Staging::default()
+            labels: incident.labels_at(0),
+            ..StageConfig::default()
         });
         if let Some(staging) = staging {
-            self.session.staging.set(staging);
+            self.session.config.set(staging);
         }
     }
 
@@ -140,15 +140,15 @@ impl Incidents {
     fn play(self, value: usize) {
         self.value.set(value);
         self.set_stage();
-        let Some(Some(run)) = self.incident(|incident| turned(incident, 0, value)) else { return };
-        let (Rehearsed { timeline, outcome, notes }, does) = match run {
+        let Some(Some(run)) = self.incident(|incident| prepare_dial(incident, 0, value)) else { return };
+        let (PreparedRun { timeline, outcome, notes }, does) = match run {
             Ok(run) => run,
-            Err(error) => return self.session.notify(Tone::Warning, error.to_string()),
+            Err(error) => return self.session.notify(Severity::Warning, error.to_string()),
         };
-        let words = self.incident(|incident| incident.words_at(0)).unwrap_or_default();
-        self.session.tell_by(Story::of(Showing::Alone, &timeline, outcome, &words));
-        self.session.began.set(timeline.world().now().0 as f64);
-        let watch = Watch::over(None, &notes, &[], &timeline);
+        let words = self.incident(|incident| incident.labels_at(0)).unwrap_or_default();
+        self.session.set_pacing(Pacing::new(PlaybackMode::Single, &timeline, outcome, &words));
+        self.session.start_time.set(timeline.world().now().0 as f64);
+        let watch = Watcher::new(None, &notes, &[], &timeline);
         self.session.open(timeline);
         self.followed.set_value(Some(Followed { watch, notes, outcome, does }));
         self.session.play();
@@ -156,7 +156,7 @@ impl Incidents {
 
     /// The run has gone on by one event.
     fn told(self, timeline: &Timeline) -> Flow {
-        let Some((_, true)) = hear(self.followed, self.session, timeline) else { return Flow::On };
+        let Some((_, true)) = hear(self.followed, self.session, timeline) else { return Flow::Continue };
         let helps = self.followed.with_value(|followed| followed.as_ref().is_some_and(|it| it.does));
         let value = self.value.get_untracked();
         self.seen.update(|seen| {
@@ -170,10 +170,10 @@ impl Incidents {
         let all = self.all.get_value();
         let items = all.iter().enumerate().map(|(index, incident)| self.item(index, incident)).collect_view();
         view! {
-            <section class="lesson" aria-label="Incidents">
+            <section class="lesson" aria-label=tr!("Incidents")>
                 <div class="lesson-page">
-                    <h1 class="sr">"Incidents, played"</h1>
-                    <p class="lesson-quiet incidents-about">{format!("{} incidents. Each is the protocol itself at work, in a simulated network.", all.len())}</p>
+                    <h1 class="sr">{tr!("Incident replays")}</h1>
+                    <p class="lesson-quiet incidents-about">{tr!("{count} incidents. Each is the protocol itself at work, in a simulated network.", count = all.len())}</p>
                     <ol class="incidents" role="list">{items}</ol>
                 </div>
             </section>
@@ -205,8 +205,8 @@ impl Incidents {
         let Some(step) = incident.steps.first() else { return ().into_view() };
         let why = StoredValue::new(step.explanation.clone());
         let mended = move || (1..usize::MAX).contains(&self.value.get());
-        let lesson = incident.prerequisites.first().and_then(|slug| planned(slug)).map(|(_, lesson)| {
-            view! { <li>"The lesson: "<a href=format!("lesson/{}/", lesson.slug)>{lesson.title}</a></li> }
+        let lesson = incident.prerequisites.first().and_then(|slug| find_lesson(slug)).map(|(_, lesson)| {
+            view! { <li>{tr!("Lesson:")}" "<a href=format!("lesson/{}/", lesson.slug)>{translate(lesson.title)}</a></li> }
         });
         view! {
             <div class="lesson-prose">{blocks(&step.prose)}</div>
@@ -232,7 +232,7 @@ impl Incidents {
             }
         };
         let says: Vec<Option<String>> =
-            (0..dial.values.len()).map(|value| dial.said_to(value).map(str::to_owned)).collect();
+            (0..dial.values.len()).map(|value| dial.feedback_for(value).map(str::to_owned)).collect();
         let said = move || {
             let value = self.value.get();
             self.seen.with(|seen| seen.contains(&(value, false))).then(|| says.get(value).cloned().flatten())
@@ -240,7 +240,7 @@ impl Incidents {
         let mut values = dial.values.iter().map(|value| value.knob.clone()).enumerate().map(value);
         let was = values.next();
         view! {
-            <div class="answers" role="group" aria-label="The run">
+            <div class="answers" role="group" aria-label=tr!("The run")>
                 {was}
                 {move || said().flatten().map(|said| view! { <p class="lesson-said">{said}</p> })}
                 <p class="question">{dial.label.clone()}</p>

@@ -1,7 +1,7 @@
 //! The knobs that a lesson lets its learner turn. Turning one starts the step's run again.
 
-use faultline_catalogue::{self as catalogue, KnobInfo};
-use faultline_lessons::runner::{Phase, Runner};
+use faultline_catalog::{self as catalog, KnobInfo};
+use faultline_lessons::runner::{LessonRunner, Phase};
 use faultline_model::KnobKind;
 
 use super::study::Study;
@@ -11,11 +11,11 @@ use crate::ui::*;
 #[component]
 pub fn Knobs(study: Study) -> impl IntoView {
     let lesson = study.lesson();
-    let info = catalogue::describe(&lesson.protocol).map(|info| info.knobs).unwrap_or_default();
+    let info = catalog::describe(&lesson.protocol).map(|info| info.knobs).unwrap_or_default();
     let offered =
         lesson.knobs.iter().filter_map(|name| info.iter().find(|knob| knob.knob.name == name).cloned());
     let knobs = StoredValue::new(offered.collect::<Vec<_>>());
-    let open = Memo::new(move |_| study.with(Runner::phase) > Phase::Watch);
+    let open = Memo::new(move |_| study.with(LessonRunner::phase) > Phase::Watch);
     move || {
         if !open.get() || knobs.with_value(Vec::is_empty) {
             return ().into_view();
@@ -23,11 +23,11 @@ pub fn Knobs(study: Study) -> impl IntoView {
         let fields = knobs.get_value().into_iter().map(|knob| view! { <Field study knob/> }).collect_view();
         view! {
             <details class="lesson-knobs">
-                <summary>"Turn the knobs"</summary>
-                <p class="lesson-quiet">"The run starts again with the same seed. Goals count only with the step’s own settings."</p>
+                <summary>{tr!("Turn the knobs")}</summary>
+                <p class="lesson-quiet">{tr!("The run starts again with the same seed. Goals count only with the step’s own settings.")}</p>
                 {fields}
                 {move || study.turned().then(|| view! {
-                    <button type="button" class="btn" on:click=move |_| study.put_knobs_back()>"Put them back"</button>
+                    <button type="button" class="btn" on:click=move |_| study.put_knobs_back()>{tr!("Restore defaults")}</button>
                 })}
             </details>
         }
@@ -41,8 +41,8 @@ fn Field(study: Study, knob: KnobInfo) -> impl IntoView {
     let KnobInfo { knob, default, .. } = knob;
     let name = knob.name;
     let now = Memo::new(move |_| {
-        session.story();
-        let set = session.scenario().map(|scenario| scenario.set).unwrap_or_default();
+        session.events_revision();
+        let set = session.scenario().map(|scenario| scenario.overrides).unwrap_or_default();
         let found = set.into_iter().rev().find(|(known, _)| known == name);
         found.map_or_else(|| default.clone(), |(_, value)| value)
     });
@@ -81,7 +81,7 @@ fn Field(study: Study, knob: KnobInfo) -> impl IntoView {
     };
     view! {
         <div class="lesson-knob">
-            <label for=id title=knob.about>{name}</label>
+            <label for=id title=translate(knob.description)>{name}</label>
             {control}
             {wrong}
         </div>

@@ -42,7 +42,7 @@ impl Legend {
                 self.roles.insert(node.role.clone(), look);
             }
         }
-        for flight in &view.flights {
+        for flight in &view.in_flight {
             if !self.kinds.contains_key(&flight.kind) {
                 let look = Look { shape: Shape::Circle, hue: flight.hue, hollow: flight.reply };
                 self.kinds.insert(flight.kind.clone(), look);

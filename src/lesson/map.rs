@@ -3,12 +3,12 @@
 
 use std::rc::Rc;
 
-use faultline_check::served::Served;
+use faultline_check::client_stats::ClientStats;
 use faultline_chunk::chunk;
 
 use super::study::{Made, Study};
 use crate::ui::*;
-use crate::widgets::words::length;
+use crate::widgets::format::format_duration;
 use crate::widgets::{LazyPane, lazy};
 
 /// How far right the slowest run lies, and one in which somebody got no answer, per cent of the width.
@@ -16,7 +16,7 @@ const SLOWEST: f64 = 30.0;
 const NEVER: f64 = 48.0;
 
 chunk! {
-    rooms: fn show_map(study: Study) -> LazyPane { Rc::new(move || map(&points(study.made()))) }
+    panels: fn show_map(study: Study) -> LazyPane { Rc::new(move || map(&points(study.made()))) }
 }
 
 /// The map, if there is a run on it.
@@ -24,28 +24,29 @@ pub fn place(study: Study) -> View {
     if study.made().is_empty() {
         return ().into_view();
     }
-    lazy("The map of your runs", move || show_map(study))
+    lazy(tr!("The map of your runs"), move || show_map(study))
 }
 
 /// A run at its place.
 #[derive(Clone, Debug, PartialEq)]
 struct Point {
     name: String,
-    served: Served,
+    served: ClientStats,
 }
 
 impl Point {
     /// How long an answer took, microseconds, if everybody got one.
     fn wait(&self) -> Option<u64> {
-        let Served { asked, answered, took, .. } = self.served;
-        took.filter(|_| answered == asked).map(|took| took.0)
+        let ClientStats { invoked, succeeded, mean_latency, .. } = self.served;
+        mean_latency.filter(|_| succeeded == invoked).map(|took| took.0)
     }
 }
 
 /// What cannot be judged is no point.
 fn points(made: Vec<Made>) -> Vec<Point> {
-    let point =
-        |run: Made| Some(Point { served: Served::of(&run.operations, run.since).ok()?, name: run.name });
+    let point = |run: Made| {
+        Some(Point { served: ClientStats::from_operations(&run.operations, run.since).ok()?, name: run.name })
+    };
     made.into_iter().filter_map(point).collect()
 }
 
@@ -56,32 +57,34 @@ fn map(points: &[Point]) -> View {
         view! {
             <tr>
                 <th scope="row">{point.name.clone()}</th>
-                <td><i style:width=format!("{far:.0}%")></i>{point.wait().map_or("for ever".to_owned(), length)}</td>
+                <td><i style:width=format!("{far:.0}%")></i>{point.wait().map_or(tr!("forever").to_owned(), format_duration)}</td>
             </tr>
         }
     };
     let group = |(old, name): (bool, &'static str)| {
-        let rows: Vec<_> = points.iter().filter(|point| (point.served.old > 0) == old).map(row).collect();
+        let rows: Vec<_> =
+            points.iter().filter(|point| (point.served.stale_reads > 0) == old).map(row).collect();
         (!rows.is_empty()).then(|| view! { <tbody class:old=old><tr><th scope="rowgroup" colspan="2">{name}</th></tr>{rows}</tbody> })
     };
     view! {
         <table class="runs-map">
-            <caption>"Your runs, and how long somebody waited"</caption>
-            {[(false, "Nobody missed what was saved"), (true, "Somebody heard old news")].map(group).collect_view()}
+            <caption>{tr!("Your runs, and how long somebody waited")}</caption>
+            {[(false, tr!("Nobody missed what was saved")), (true, tr!("Somebody heard old news"))].map(group).collect_view()}
         </table>
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use faultline_model::Span;
+    use faultline_model::Duration;
 
     use super::*;
 
     #[test]
     fn a_quick_answer_does_not_make_up_for_a_missing_one() {
-        let wait = |answered| {
-            let served = Served { asked: 2, answered, old: 0, took: Some(Span(20)) };
+        let wait = |succeeded| {
+            let served =
+                ClientStats { invoked: 2, succeeded, stale_reads: 0, mean_latency: Some(Duration(20)) };
             Point { name: String::new(), served }.wait()
         };
         assert_eq!((wait(1), wait(2)), (None, Some(20)));

@@ -4,17 +4,17 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_lessons::Goal;
-use faultline_lessons::runner::{Runner, searched};
+use faultline_lessons::runner::{LessonRunner, prepare_search};
 use faultline_sim::link;
 
 use super::study::Study;
-use crate::checks::{MEMORY, grouped, told};
+use crate::checks::{MAX_MEMORY_MIB, format_stats, format_thousands};
 use crate::ui::*;
 use crate::widgets::LazyPane;
-use crate::worker::{self, Answer, Question, SearchEnd, SearchProgress, WorkerTask};
+use crate::worker::{self, SearchEnd, SearchProgress, SearchReport, SearchRequest, WorkerTask};
 
 chunk! {
-    rooms: pub fn show_mended(study: Study, goal: Goal) -> LazyPane {
+    panels: pub fn show_mended(study: Study, goal: Goal) -> LazyPane {
         Rc::new(move || view! { <Mended study goal=goal.clone()/> })
     }
 }
@@ -24,7 +24,7 @@ chunk! {
 fn Mended(study: Study, goal: Goal) -> impl IntoView {
     let task = StoredValue::new(None::<WorkerTask>);
     let now = RwSignal::new(None::<SearchProgress>);
-    let label = format!("Try everything {}", mending(&goal));
+    let label = tr!("Try everything {setup}", setup = mending(&goal));
     let searching =
         move || now.with(|now| matches!(now, Some(SearchProgress::Ready | SearchProgress::Progress(_))));
     let press = move |_| {
@@ -33,16 +33,17 @@ fn Mended(study: Study, goal: Goal) -> impl IntoView {
             now.set(None);
             return;
         }
-        let step = untrack(|| study.with(Runner::step));
-        let Some(asked) = searched(&study.lesson(), step, &goal, true) else { return };
+        let step = untrack(|| study.with(LessonRunner::step_index));
+        let Some(asked) = prepare_search(&study.lesson(), step, &goal, true) else { return };
         let (timeline, bounds) = match asked {
             Ok(asked) => asked,
             Err(error) => return now.set(Some(SearchProgress::Failed(error.to_string()))),
         };
         let property = goal.search.as_ref().map(|search| search.property.clone());
-        let question = Question { run: link::encode(&timeline.run()), property, bounds, memory: MEMORY };
+        let question =
+            SearchRequest { run: link::encode(&timeline.to_run()), property, bounds, memory: MAX_MEMORY_MIB };
         now.set(Some(SearchProgress::Ready));
-        task.set_value(Some(worker::ask(question, move |told| {
+        task.set_value(Some(worker::start_search(question, move |told| {
             if let SearchProgress::Done(answer) = &told {
                 study.session().announce(concluded(answer));
             }
@@ -50,38 +51,45 @@ fn Mended(study: Study, goal: Goal) -> impl IntoView {
         })));
     };
     let said = move || match now.get()? {
-        SearchProgress::Ready => Some("Looking …".to_owned()),
-        SearchProgress::Progress(reached) => Some(told(&reached)),
+        SearchProgress::Ready => Some(tr!("Searching…").to_owned()),
+        SearchProgress::Progress(reached) => Some(format_stats(&reached)),
         SearchProgress::Failed(why) => Some(format!("{why}.")),
         SearchProgress::Done(answer) => Some(concluded(&answer)),
     };
     view! {
         <div class="distance">
             <button type="button" class="btn" on:click=press>
-                {move || if searching() { "Cancel".to_owned() } else { label.clone() }}
+                {move || if searching() { tr!("Cancel").to_owned() } else { label.clone() }}
             </button>
-            <p class="distance-said">{said}</p>
+            <p class="distance-result">{said}</p>
         </div>
     }
 }
 
 /// What mends the system, as the goal's author wrote it.
 fn mending(goal: &Goal) -> String {
-    let fix = goal.resists.iter().flat_map(|fix| &fix.settings.set);
+    let fix = goal.fix.iter().flat_map(|fix| &fix.settings.set);
     let fix: Vec<String> = fix.map(|set| format!("{} {}", set.knob, set.value)).collect();
-    if fix.is_empty() { "in the mended system".to_owned() } else { format!("with {}", fix.join(", ")) }
+    if fix.is_empty() {
+        tr!("in the fixed system").to_owned()
+    } else {
+        tr!("with {settings}", settings = fix.join(", "))
+    }
 }
 
-fn concluded(answer: &Answer) -> String {
-    let states = grouped(answer.reached.states);
-    match (&answer.ended, &answer.found) {
-        (_, Some(found)) => format!("✕ It breaks in {} steps.", found.steps),
-        (SearchEnd::Exhausted, None) => format!(
-            "✓ Exhausted: {states} states, and none of them breaks it, within these bounds: {}. Beyond them \
+fn concluded(answer: &SearchReport) -> String {
+    let states = format_thousands(answer.stats.states);
+    match (&answer.end, &answer.finding) {
+        (_, Some(found)) => trn!("✕ It breaks in {n} step.", "✕ It breaks in {n} steps.", found.steps),
+        (SearchEnd::Exhausted, None) => tr!(
+            "✓ Exhausted: {states} states, and none of them breaks it, within these bounds: {bounds}. Beyond them \
              nothing is claimed.",
-            answer.bounds
+            bounds = answer.bounds
         ),
-        _ => format!("Stopped after {states} states; none of them breaks it. Bounds: {}.", answer.bounds),
+        _ => tr!(
+            "Stopped after {states} states; none of them breaks it. Bounds: {bounds}.",
+            bounds = answer.bounds
+        ),
     }
 }
 
@@ -95,15 +103,15 @@ mod tests {
 
     #[test]
     fn what_was_tried_is_said_with_its_bounds() {
-        let mut answer = Answer {
-            ended: SearchEnd::Exhausted,
-            reached: SearchStats { states: 60_813, ..SearchStats::default() },
+        let mut answer = SearchReport {
+            end: SearchEnd::Exhausted,
+            stats: SearchStats { states: 60_813, ..SearchStats::default() },
             bounds: "no timeouts".to_owned(),
-            found: None,
+            finding: None,
         };
         assert!(concluded(&answer).starts_with("✓ Exhausted: 60,813 states"));
         assert!(concluded(&answer).contains("within these bounds: no timeouts."));
-        answer.ended = SearchEnd::OutOfMemory;
+        answer.end = SearchEnd::OutOfMemory;
         assert!(concluded(&answer).starts_with("Stopped after 60,813 states"));
     }
 
@@ -116,14 +124,14 @@ mod tests {
             text: vec![],
             predicate: Predicate::Quiet,
             par: None,
-            tries: vec![],
+            mistakes: vec![],
             hints: vec![],
             solution: String::new(),
-            wrong: String::new(),
-            resists: Some(Fix { settings, before: None }),
+            wrong_path: String::new(),
+            fix: Some(Fix { settings, before: None }),
             search: None,
         };
         assert_eq!(mending(&goal), "with keep-promise on");
-        assert_eq!(mending(&Goal { resists: None, ..goal }), "in the mended system");
+        assert_eq!(mending(&Goal { fix: None, ..goal }), "in the fixed system");
     }
 }

@@ -4,8 +4,8 @@
 //! locked. Pressing an effect takes it up and pressing a place puts it down, so that whoever drags nothing
 //! can do all of it: the place is chosen with the arrow keys, and Escape puts the effect back.
 
-use faultline_lessons::runner::{Pairing, Phase, Trying};
-use faultline_lessons::{Matching, plain};
+use faultline_lessons::runner::{Pairing, Phase, TrialId};
+use faultline_lessons::{Matching, plain_text};
 use leptos::ev::{KeyboardEvent, MouseEvent, PointerEvent};
 use wasm_bindgen::JsCast;
 
@@ -47,17 +47,18 @@ struct PairBoard {
 /// The matching: open, locked, and at last beside what came of each cause.
 #[component]
 pub fn Match(study: Study, matching: Matching, phase: Memo<Phase>) -> impl IntoView {
-    let texts = matching.pairs.iter().map(|pair| (plain(&pair.cause), plain(&pair.effect))).collect();
+    let texts =
+        matching.pairs.iter().map(|pair| (plain_text(&pair.cause), plain_text(&pair.effect))).collect();
     let board = PairBoard {
         study,
         texts: StoredValue::new(texts),
-        offered: StoredValue::new(matching.offered()),
+        offered: StoredValue::new(matching.effect_order()),
         held: RwSignal::new(None),
         drag: RwSignal::new(None),
         dragged: StoredValue::new(false),
     };
     study.pairing.set(Pairing::new(matching.pairs.len()));
-    let locked = Memo::new(move |_| study.with(|runner| runner.matched().cloned()));
+    let locked = Memo::new(move |_| study.with(|runner| runner.matching_answer().cloned()));
     let question = matching.question.clone();
     let matching = StoredValue::new(matching);
     let body = move || match locked.get() {
@@ -66,7 +67,13 @@ pub fn Match(study: Study, matching: Matching, phase: Memo<Phase>) -> impl IntoV
             let told = phase.get() > Phase::Watch;
             let pairs = known.effects.iter().enumerate();
             let rows = pairs.map(|(cause, effect)| row(study, matching, cause, *effect as usize, told));
-            let words = told.then(|| format!("{} of {} are right.", known.rights(), known.effects.len()));
+            let words = told.then(|| {
+                tr!(
+                    "{correct} of {total} are right.",
+                    correct = known.correct_count(),
+                    total = known.effects.len()
+                )
+            });
             view! {
                 <ol class="pairs" role="list">{rows.collect_view()}</ol>
                 {words.map(|words| view! { <p class="lesson-quiet">{words}</p> })}
@@ -87,21 +94,21 @@ fn row(study: Study, matching: StoredValue<Matching>, cause: usize, effect: usiz
         let (own, chosen) = (&matching.pairs[cause], &matching.pairs[effect]);
         let right = cause == effect;
         let (class, mark) = match (told, right) {
-            (false, _) => ("pair", "yours"),
-            (true, true) => ("pair right", "✓ yours"),
-            (true, false) => ("pair wrong", "✕ yours"),
+            (false, _) => ("pair", tr!("yours")),
+            (true, true) => ("pair right", tr!("✓ yours")),
+            (true, false) => ("pair wrong", tr!("✕ yours")),
         };
         let truth = (told && !right).then(|| {
             view! { <p class="pair-truth"><span class="held">"✓ "</span>{line(&own.effect)}</p> }
         });
         let outcome = told.then(|| {
-            let name = format!("{}: {}", plain(&own.cause), plain(&chosen.effect));
+            let name = format!("{}: {}", plain_text(&own.cause), plain_text(&chosen.effect));
             let (label, name) = match right {
-                true => ("Run it", format!("Run it: {name}")),
-                false => ("Run what I believed", format!("Run what I believed: {name}")),
+                true => (tr!("Run it"), tr!("Run it: {name}")),
+                false => (tr!("Run what I believed"), tr!("Run what I believed: {name}")),
             };
             let feedback = (!right).then(|| view! { <p>{line(&own.feedback)}</p> });
-            view! { {feedback} <TryOut study what=Trying::Paired(cause, effect) label name/> }
+            view! { {feedback} <TryOut study what=TrialId::Pair(cause, effect) label name/> }
         });
         view! {
             <li class=class>
@@ -122,13 +129,14 @@ impl PairBoard {
         let left = Memo::new(move |_| self.study.pairing.with(|pairing| self.left(pairing)));
         let tray = move || {
             let effects = left.get();
-            let none = effects.is_empty().then(|| view! { <p class="lesson-quiet">"All are paired."</p> });
+            let none =
+                effects.is_empty().then(|| view! { <p class="lesson-quiet">{tr!("All are paired.")}</p> });
             view! { {effects.into_iter().map(|effect| self.effect(effect)).collect_view()} {none} }
         };
         let undo = move |_| {
             self.held.set(None);
             if self.study.pairing.try_update(Pairing::undo) == Some(true) {
-                self.study.session().announce("Taken back.");
+                self.study.session().announce(tr!("Taken back."));
             }
         };
         let cannot = move || !self.study.pairing.with(Pairing::can_undo);
@@ -141,29 +149,29 @@ impl PairBoard {
         };
         view! {
             <div
-                class="pair-board keeps-arrows" on:keydown=move |event| self.key(&event)
+                class="pair-board captures-arrow-keys" on:keydown=move |event| self.key(&event)
                 on:pointermove=move |event| self.track(&event) on:pointerup=move |event| self.release(&event)
                 on:pointercancel=move |_| { self.drag.set(None); self.held.set(None); }
             >
                 <ol class="pairs" role="list">{rows}</ol>
-                <div class="pair-tray" role="group" aria-label="Not paired yet">{tray}</div>
+                <div class="pair-tray" role="group" aria-label=tr!("Not paired yet")>{tray}</div>
                 {ghost}
             </div>
-            <button type="button" class="btn" disabled=cannot on:click=undo>"Undo"</button>
+            <button type="button" class="btn" disabled=cannot on:click=undo>{tr!("Undo")}</button>
             <button
                 type="button" class="btn p" disabled=move || !left.with(Vec::is_empty) on:click=move |_| { self.study.pair_up(); }
             >
-                "See what happens"
+                {tr!("See what happens")}
             </button>
         }
     }
 
     /// A cause and the place beside it.
     fn place(self, matching: StoredValue<Matching>, cause: usize) -> View {
-        let effect = Memo::new(move |_| self.study.pairing.with(|pairing| pairing.effect(cause)));
+        let effect = Memo::new(move |_| self.study.pairing.with(|pairing| pairing.effect_of(cause)));
         let words = matching.with_value(|matching| line(&matching.pairs[cause].cause));
         let name = move || {
-            let effect = effect.get().map_or_else(|| "empty".to_owned(), |effect| self.word(effect));
+            let effect = effect.get().map_or_else(|| tr!("empty").to_owned(), |effect| self.word(effect));
             format!("{}: {effect}", self.cause_word(cause))
         };
         let class = move || match (effect.get(), self.held.get()) {
@@ -222,18 +230,20 @@ impl PairBoard {
         self.held.set(Some(effect));
         let count = self.texts.with_value(Vec::len);
         let place = self.study.pairing.with_untracked(|pairing| {
-            pairing.cause(effect).or_else(|| (0..count).find(|cause| pairing.effect(*cause).is_none()))
+            pairing.cause_of(effect).or_else(|| (0..count).find(|cause| pairing.effect_of(*cause).is_none()))
         });
         self.look_at(place.unwrap_or(0));
-        let words = "choose a place with the arrow keys, Enter puts it there, Escape puts it back.";
-        self.study.session().announce(format!("Taken up: {}; {words}", self.word(effect)));
+        self.study.session().announce(tr!(
+            "Picked up: {effect}. Use the arrow keys to choose a slot, Enter to drop, or Escape to cancel.",
+            effect = self.word(effect)
+        ));
     }
 
     fn put_back(self) {
         if let Some(effect) = self.held.get_untracked() {
             self.held.set(None);
             focus_on(&format!("[data-effect='{effect}']"));
-            self.study.session().announce("Put back.");
+            self.study.session().announce(tr!("Put back."));
         }
     }
 
@@ -241,13 +251,19 @@ impl PairBoard {
     fn pair(self, effect: usize, cause: Option<usize>) {
         self.held.set(None);
         let pairing = self.study.pairing;
-        let place = cause.or_else(|| pairing.with_untracked(|pairing| pairing.cause(effect)));
+        let place = cause.or_else(|| pairing.with_untracked(|pairing| pairing.cause_of(effect)));
         let Some(place) = place else { return };
         pairing.update(|pairing| pairing.pair(place, cause.map(|_| effect)));
         let (made, count) =
-            pairing.with_untracked(|pairing| (pairing.made(), self.texts.with_value(Vec::len)));
-        let what = if cause.is_some() { self.word(effect) } else { "empty".to_owned() };
-        let words = format!("{}: {what}. {made} of {count} paired.", self.cause_word(place));
+            pairing.with_untracked(|pairing| (pairing.pair_count(), self.texts.with_value(Vec::len)));
+        let what = if cause.is_some() { self.word(effect) } else { tr!("empty").to_owned() };
+        let words = tr!(
+            "{cause}: {effect}. {paired} of {total} paired.",
+            cause = self.cause_word(place),
+            effect = what,
+            paired = made,
+            total = count
+        );
         self.study.session().announce(words);
     }
 
@@ -255,7 +271,7 @@ impl PairBoard {
         if self.ends_drag(event) {
             return;
         }
-        let here = self.study.pairing.with_untracked(|pairing| pairing.effect(cause));
+        let here = self.study.pairing.with_untracked(|pairing| pairing.effect_of(cause));
         match (self.held.get_untracked(), here) {
             (Some(held), Some(own)) if held == own => self.put_back(),
             (Some(held), _) => {
@@ -268,7 +284,7 @@ impl PairBoard {
                 });
             }
             (None, Some(own)) => self.take(own),
-            (None, None) => self.study.session().announce("Take up an effect first."),
+            (None, None) => self.study.session().announce(tr!("Pick up an effect first.")),
         }
     }
 
@@ -284,7 +300,7 @@ impl PairBoard {
             ("Home", Some(_)) => self.look_at(0),
             ("End", Some(_)) => self.look_at(count - 1),
             ("Delete" | "Backspace", Some(cause)) => {
-                if let Some(own) = self.study.pairing.with_untracked(|pairing| pairing.effect(cause)) {
+                if let Some(own) = self.study.pairing.with_untracked(|pairing| pairing.effect_of(cause)) {
                     self.pair(own, None);
                 }
             }
@@ -301,7 +317,7 @@ impl PairBoard {
 
     /// The effects that have no place, as they are offered.
     fn left(self, pairing: &Pairing) -> Vec<usize> {
-        let free = |effect: &usize| pairing.cause(*effect).is_none();
+        let free = |effect: &usize| pairing.cause_of(*effect).is_none();
         self.offered.with_value(|offered| offered.iter().copied().filter(free).collect())
     }
 

@@ -36,8 +36,8 @@ fn Knows(study: Study, node: String) -> impl IntoView {
         let rows = id.map(|id: NodeId| session.rows(id)).unwrap_or_default();
         rows.into_iter()
             .map(|row| {
-                let pieces = row.pieces.into_iter().map(|piece| {
-                    view! { <span class:chg=piece.lit>{piece.text}</span> }
+                let pieces = row.runs.into_iter().map(|piece| {
+                    view! { <span class:chg=piece.highlighted>{piece.text}</span> }
                 });
                 view! { <dt>{row.label}</dt><dd>{pieces.collect_view()}</dd> }
             })
@@ -45,7 +45,7 @@ fn Knows(study: Study, node: String) -> impl IntoView {
     };
     view! {
         <div class="panel">
-            <h3>{format!("What {node} knows")}</h3>
+            <h3>{tr!("What {node} knows")}</h3>
             <dl>{rows}</dl>
         </div>
     }
@@ -65,10 +65,10 @@ fn Happened(study: Study) -> impl IntoView {
         (first..=cursor).filter_map(line).collect_view()
     };
     let nothing =
-        move || (session.cursor() == 0).then(|| view! { <p class="lesson-quiet">"Nothing yet."</p> });
+        move || (session.cursor() == 0).then(|| view! { <p class="lesson-quiet">{tr!("Nothing yet.")}</p> });
     view! {
         <div class="panel">
-            <h3>"What really happened"</h3>
+            <h3>{tr!("What really happened")}</h3>
             {nothing}
             <ol>{lines}</ol>
         </div>
@@ -81,7 +81,7 @@ fn Reach(study: Study) -> impl IntoView {
     let session = study.session();
     let rows = move || {
         let view = session.view();
-        let servers: Vec<NodeView> = view.nodes.iter().filter(|node| !node.client).cloned().collect();
+        let servers: Vec<NodeView> = view.nodes.iter().filter(|node| !node.is_client).cloned().collect();
         let cell = |from: &NodeView, to: &NodeView| {
             let link = view.links.iter().find(|link| link.from.node == from.node && link.to.node == to.node);
             let dead = from.suspects.contains(&to.id);
@@ -96,13 +96,13 @@ fn Reach(study: Study) -> impl IntoView {
         };
         let heads = servers.iter().map(|to| view! { <th scope="col">{to.id.clone()}</th> }).collect_view();
         let rows = servers.iter().map(row).collect_view();
-        view! { <thead><tr><th scope="col">"from \\ to"</th>{heads}</tr></thead><tbody>{rows}</tbody> }
+        view! { <thead><tr><th scope="col">{tr!("from \\ to")}</th>{heads}</tr></thead><tbody>{rows}</tbody> }
     };
     view! {
         <div class="panel reach">
-            <h3>"Who reaches whom"</h3>
+            <h3>{tr!("Who reaches whom")}</h3>
             <table>{rows}</table>
-            <p class="lesson-quiet">"✓ arrives · ✕ cut · ↓ down · ‖ stands still · † held to be dead"</p>
+            <p class="lesson-quiet">{tr!("✓ arrives · ✕ cut · ↓ down · ‖ paused · † presumed dead")}</p>
         </div>
     }
 }
@@ -110,13 +110,13 @@ fn Reach(study: Study) -> impl IntoView {
 /// What becomes of a message: a mark and words.
 fn arrival(cut: Option<bool>, from: &NodeView, to: &NodeView) -> (&'static str, &'static str) {
     match (cut, from.status, to.status) {
-        (None, ..) => ("", "they do not talk to each other"),
-        (_, Status::Down, _) => ("↓", "the sender is down"),
-        (_, _, Status::Down) => ("↓", "the receiver is down"),
-        (Some(true), ..) => ("✕", "the link is cut"),
-        (_, Status::Paused, _) => ("‖", "the sender stands still"),
-        (_, _, Status::Paused) => ("‖", "the receiver stands still"),
-        _ => ("✓", "a message arrives"),
+        (None, ..) => ("", tr!("they do not talk to each other")),
+        (_, Status::Down, _) => ("↓", tr!("the sender is down")),
+        (_, _, Status::Down) => ("↓", tr!("the receiver is down")),
+        (Some(true), ..) => ("✕", tr!("the link is cut")),
+        (_, Status::Paused, _) => ("‖", tr!("the sender is paused")),
+        (_, _, Status::Paused) => ("‖", tr!("the receiver is paused")),
+        _ => ("✓", tr!("a message arrives")),
     }
 }
 
@@ -131,7 +131,7 @@ fn Code(study: Study, lines: Vec<CodeLine>) -> impl IntoView {
     };
     view! {
         <div class="panel code">
-            <h3>"The code"</h3>
+            <h3>{tr!("The code")}</h3>
             <ol>{lines.into_iter().map(line).collect_view()}</ol>
         </div>
     }
@@ -144,7 +144,7 @@ fn Clocks(study: Study) -> impl IntoView {
     let shown = move || session.display_time.get().max(0.0);
     let rows = move || {
         let view = session.view();
-        let clocks = view.nodes.iter().filter(|node| !node.client);
+        let clocks = view.nodes.iter().filter(|node| !node.is_client);
         let row = |node: &NodeView| {
             let offset = node.offset;
             let time = move || seconds(shown() + offset as f64);
@@ -162,15 +162,15 @@ fn Clocks(study: Study) -> impl IntoView {
     };
     view! {
         <div class="panel clocks">
-            <h3>"Clocks"</h3>
-            <dl><dt>"true time"</dt><dd>{move || seconds(shown())}</dd>{rows}</dl>
+            <h3>{tr!("Clocks")}</h3>
+            <dl><dt>{tr!("true time")}</dt><dd>{move || seconds(shown())}</dd>{rows}</dl>
         </div>
     }
 }
 
 /// Microseconds as "12.345 s".
 fn seconds(micros: f64) -> String {
-    format!("{:.3} s", micros / 1e6)
+    crate::language::localize_decimal(format!("{:.3} s", micros / 1e6))
 }
 
 #[cfg(test)]

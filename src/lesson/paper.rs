@@ -4,17 +4,17 @@
 //! Until this code has loaded, `scripts/worksheet.js` prints a copy that the build rendered with it.
 
 use faultline_chunk::chunk;
-use faultline_lessons::runner::{self, Rehearsed, Watch};
-use faultline_lessons::story::Story;
+use faultline_lessons::pacing::Pacing;
+use faultline_lessons::runner::{self, PreparedRun, Watcher};
 use faultline_lessons::{Dial, Lesson, Matching, Settings, Step};
 use leptos::ev::Custom;
 
 use super::fetch_protocols;
 use super::prose::{blocks, line};
 use super::study::Study;
-use crate::first;
-use crate::history::show_order;
-use crate::session::{Flow, Session, Staging};
+use crate::history::load_order;
+use crate::prerender;
+use crate::session::{Flow, Session, StageConfig};
 use crate::stage::StillStage;
 use crate::ui::*;
 use crate::widgets::LazyPane;
@@ -29,15 +29,15 @@ type Paper = Vec<Mounted>;
 
 type Printer = fn(Study, Option<&LazyPane>) -> Paper;
 
-chunk! { rooms: fn printer() -> Printer { lay_out } }
+chunk! { panels: fn printer() -> Printer { lay_out } }
 
 /// Loads the code needed to lay out `lesson` synchronously. Returns `None` if a download fails.
 pub async fn load(lesson: &Lesson) -> Option<(Printer, Option<LazyPane>)> {
-    first::fetch_extras().await;
+    prerender::fetch_extras().await;
     let lay_out = printer().await.ok()?;
-    fetch_protocols(lesson.protocols_of_steps()).await.ok()?;
-    let orders = lesson.story().iter().any(|step| step.order.is_some());
-    Some((lay_out, if orders { show_order().await.ok() } else { None }))
+    fetch_protocols(lesson.step_protocols()).await.ok()?;
+    let orders = lesson.main_steps().iter().any(|step| step.order.is_some());
+    Some((lay_out, if orders { load_order().await.ok() } else { None }))
 }
 
 /// Has the page print its lesson as a handout, however printing is asked for.
@@ -46,7 +46,7 @@ pub fn listen(study: Study) {
     let lesson = study.lesson();
     let (ready, paper) = (StoredValue::new(None), StoredValue::new(Paper::new()));
     leptos::task::spawn_local(async move {
-        first::begun().await;
+        prerender::wait_for_first_run().await;
         if let (Some(loaded), Some(root)) = (load(&lesson).await, document().document_element()) {
             ready.set_value(Some(loaded));
             // Tells `scripts/worksheet.js` that its copy is no longer needed.
@@ -71,8 +71,8 @@ fn lay_out(study: Study, history: Option<&LazyPane>) -> Paper {
     let shown = lesson.clone();
     let mut paper: Paper = vec![mount_to(&body, move || sheet(&shown))];
     // Each picture has a session of its own, for it shows a run of its own.
-    for (step, content) in lesson.story().iter().enumerate() {
-        for told in [false, true].into_iter().filter(|told| !told || content.plays()) {
+    for (step, content) in lesson.main_steps().iter().enumerate() {
+        for told in [false, true].into_iter().filter(|told| !told || content.has_script()) {
             let place = document().get_element_by_id(&place(step, told));
             if let Some(place) = place {
                 let (lesson, history) =
@@ -91,17 +91,17 @@ fn place(step: usize, told: bool) -> String {
 
 fn sheet(lesson: &Lesson) -> View {
     let top = document().base_uri().ok().flatten().unwrap_or_default();
-    let steps = || lesson.story().iter().enumerate();
+    let steps = || lesson.main_steps().iter().enumerate();
     view! {
         <article class="paper">
             <header>
                 <h1>{lesson.title.clone()}</h1>
-                <p class="paper-name">"Name"</p>
+                <p class="paper-name">{tr!("Name")}</p>
             </header>
-            <p class="paper-link">{format!("See it happen: {top}lesson/{}/", lesson.slug)}</p>
+            <p class="paper-link">{tr!("See it happen: {url}", url = format!("{top}lesson/{}/", lesson.slug))}</p>
             {steps().map(|(place, step)| asked(place, step)).collect_view()}
             <section class="paper-answers">
-                <h1>{format!("Answers to “{}”", lesson.title)}</h1>
+                <h1>{tr!("Answers to “{title}”", title = lesson.title)}</h1>
                 {steps().map(|(place, step)| answered(lesson, place, step)).collect_view()}
                 <p><b>{lesson.takeaway.clone()}</b></p>
             </section>
@@ -115,21 +115,21 @@ fn asked(number: usize, step: &Step) -> View {
     let room = |word: &'static str| view! { <p class="paper-line">{word}</p> };
     let predicted = prediction.as_ref().map(|asked| {
         let options = asked.options.iter().map(|option| line(&option.text));
-        view! { {choices(line(&asked.question), options)}{room("Why?")} }
+        view! { {choices(line(&asked.question), options)}{room(tr!("Why?"))} }
     });
     let turned = dial.as_ref().map(|dial| {
-        let none = Some(&dial.none).filter(|none| !none.is_empty());
+        let none = Some(&dial.no_solution_label).filter(|none| !none.is_empty());
         let values = dial.values.iter().map(|value| &value.knob).chain(none);
-        choices(dial.labels().into_view(), values.map(|value| value.clone().into_view()))
+        choices(dial.combined_label().into_view(), values.map(|value| value.clone().into_view()))
     });
     // Where a tap does it, there is no other way to be found.
-    let how = if step.tap.is_empty() { "How?" } else { "What will happen?" };
+    let how = if step.tap.is_empty() { tr!("How?") } else { tr!("What will happen?") };
     let done =
         goals.iter().map(|goal| view! { <p class="question">{line(&goal.text)}</p>{room(how)}{room("")} });
     let watched = match step.order {
-        Some(_) => Some("Number them so that one order explains every answer. Or is there none?"),
-        None if step.predicts() || dial.is_some() || !goals.is_empty() => None,
-        None => Some("What will happen?"),
+        Some(_) => Some(tr!("Number them so that one order explains every answer. Or is there none?")),
+        None if step.has_prediction() || dial.is_some() || !goals.is_empty() => None,
+        None => Some(tr!("What will happen?")),
     };
     view! {
         <section class="paper-step">
@@ -153,7 +153,7 @@ fn choices(question: View, options: impl Iterator<Item = View>) -> View {
 
 /// Causes at the left, effects at the right, to be joined by lines.
 fn pairs(matching: &Matching) -> View {
-    let effects = matching.offered();
+    let effects = matching.effect_order();
     let row = |(pair, effect): (&faultline_lessons::Pair, usize)| {
         let effect = matching.pairs.get(effect).map(|pair| line(&pair.effect));
         view! { <li><span>{line(&pair.cause)}</span><span>{effect}</span></li> }
@@ -164,15 +164,15 @@ fn pairs(matching: &Matching) -> View {
 
 /// What there is to know of a step afterwards.
 fn answered(lesson: &Lesson, number: usize, step: &Step) -> View {
-    let right = step.prediction.iter().flat_map(|asked| &asked.options).filter(|option| option.right);
+    let right = step.prediction.iter().flat_map(|asked| &asked.options).filter(|option| option.correct);
     let right = right.map(|option| view! { <p><b>{line(&option.text)}</b></p> }).collect_view();
     let pairs = step.matching.iter().flat_map(|matching| &matching.pairs);
     let pairs =
         pairs.map(|pair| view! { <p>{line(&pair.cause)}" → "<b>{line(&pair.effect)}</b></p> }).collect_view();
     let does = step.dial.as_ref().map(|dial| view! { <p><b>{values(lesson, number, dial)}</b></p> });
-    let order = step.order.map(|order| match order.possible {
-        true => view! { <p><b>"There is an order."</b></p> },
-        false => view! { <p><b>"No order explains it."</b></p> },
+    let order = step.order.map(|order| match order.linearizable {
+        true => view! { <p><b>{tr!("There is an order.")}</b></p> },
+        false => view! { <p><b>{tr!("No order explains it.")}</b></p> },
     });
     // The last hint says what to do.
     let way = step.goals.iter().filter(|_| step.tap.is_empty()).filter_map(|goal| goal.hints.last());
@@ -191,35 +191,35 @@ fn answered(lesson: &Lesson, number: usize, step: &Step) -> View {
 
 /// The values of a dial that do what is asked.
 fn values(lesson: &Lesson, step: usize, dial: &Dial) -> String {
-    let does = |value: &usize| matches!(runner::turned(lesson, step, *value), Some(Ok((_, true))));
+    let does = |value: &usize| matches!(runner::prepare_dial(lesson, step, *value), Some(Ok((_, true))));
     let words = (0..dial.values.len()).filter(does).filter_map(|value| dial.values.get(value));
     let words: Vec<_> = words.map(|value| value.knob.clone()).collect();
-    if words.is_empty() { dial.none.clone() } else { words.join(", ") }
+    if words.is_empty() { dial.no_solution_label.clone() } else { words.join(", ") }
 }
 
 /// The picture of a step where it is asked, or at its outcome with what is said of it.
 fn drawn(lesson: &Lesson, step: usize, told: bool, history: Option<LazyPane>) -> View {
-    let Ok(run) = runner::stage(lesson, step, &Settings::default()) else { return ().into_view() };
-    let Rehearsed { timeline, outcome, notes } = run;
+    let Ok(run) = runner::prepare_step(lesson, step, &Settings::default()) else { return ().into_view() };
+    let PreparedRun { timeline, outcome, notes } = run;
     let session = Session::provide();
     session.set_details(false);
-    session.staging.set(Staging {
+    session.config.set(StageConfig {
         layout: lesson.layout.clone(),
-        words: lesson.words.clone(),
-        clocks: told,
-        ..Staging::default()
+        labels: lesson.labels.clone(),
+        show_clocks: told,
+        ..StageConfig::default()
     });
-    session.tell_by(Story { words: lesson.words.clone(), ..Story::default() });
+    session.set_pacing(Pacing { labels: lesson.labels.clone(), ..Pacing::default() });
     let ahead = outcome.filter(|_| told).map_or(0, |outcome| outcome - timeline.cursor());
-    let mut watch = Watch::over(None, &notes, &[], &timeline);
-    on_cleanup(session.tap(move |timeline| {
+    let mut watch = Watcher::new(None, &notes, &[], &timeline);
+    on_cleanup(session.observe(move |timeline| {
         for note in watch.observe(timeline).notes.iter().filter_map(|&note| notes.get(note)) {
-            session.note(timeline.world().cast(), &note.at, &note.says);
+            session.show_note(timeline.world().cast(), &note.anchor, &note.text);
         }
-        Flow::On
+        Flow::Continue
     }));
     session.open(timeline);
-    session.steps(ahead);
+    session.step_by(ahead);
     match history {
         Some(history) => history(),
         None => view! { <StillStage size=if told { TOLD } else { ASKED }/> },

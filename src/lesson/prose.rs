@@ -1,13 +1,13 @@
 //! Prose as it is read: a typed tree becomes elements, and a term wears its mark from the stage.
 
-use faultline_lessons::{Block, Inline, TermMark};
+use faultline_lessons::{Block, Inline, TermTarget};
 use faultline_model::Shape;
 use leptos::ev::KeyboardEvent;
 
 use super::legend::{Legend, Look, use_legend};
 use crate::session::{Session, Target, use_session};
 use crate::ui::*;
-use crate::widgets::hue_word;
+use crate::widgets::hue_attr;
 
 /// Paragraphs and lists.
 pub fn blocks(blocks: &[Block]) -> View {
@@ -41,8 +41,8 @@ fn inline(part: &Inline) -> View {
                 </a>
             }
         }
-        Inline::Term { text, mark: TermMark::Word(meaning) } => word(text, meaning),
-        Inline::Term { text, mark } => view! { <Term text=text.clone() mark=mark.clone()/> },
+        Inline::Term { text, target: TermTarget::Word(meaning) } => word(text, meaning),
+        Inline::Term { text, target } => view! { <Term text=text.clone() mark=target.clone()/> },
     }
 }
 
@@ -59,25 +59,25 @@ fn word(text: &str, meaning: &str) -> View {
 
 /// A word that lights what it speaks of, and is lit with it.
 #[component]
-fn Term(text: String, mark: TermMark) -> impl IntoView {
+fn Term(text: String, mark: TermTarget) -> impl IntoView {
     let session = use_session();
     let legend = use_legend();
     let target = Memo::new({
         let mark = mark.clone();
         move |_| target(session, &mark)
     });
-    let lit = move || target.with(|target| target.is_some() && session.lit.with(|lit| lit == target));
+    let lit = move || target.with(|target| target.is_some() && session.highlighted.with(|lit| lit == target));
     let point = move |on: bool| {
         let target = target.get_untracked();
         if on {
-            session.lit.set(target);
-        } else if session.lit.with_untracked(|lit| *lit == target) {
-            session.lit.set(None);
+            session.highlighted.set(target);
+        } else if session.highlighted.with_untracked(|lit| *lit == target) {
+            session.highlighted.set(None);
         }
     };
     let choose = move || match target.get_untracked() {
         Some(node @ Target::Node(_)) => session.selected.set(Some(node)),
-        other => session.lit.set(other),
+        other => session.highlighted.set(other),
     };
     // A real button would be a box of its own, and a comma after it could begin a line.
     let on_key = move |event: KeyboardEvent| {
@@ -88,7 +88,7 @@ fn Term(text: String, mark: TermMark) -> impl IntoView {
         }
     };
     let epoch = match mark {
-        TermMark::Epoch(epoch) => Some((epoch % 6).to_string()),
+        TermTarget::Epoch(epoch) => Some((epoch % 6).to_string()),
         _ => None,
     };
     let look = Memo::new(move |_| legend.with(|legend| look(legend, session, &mark)));
@@ -96,7 +96,7 @@ fn Term(text: String, mark: TermMark) -> impl IntoView {
         <span
             role="button"
             tabindex="0"
-            class="term" class:lit=lit class:term-epoch=epoch.is_some() data-epoch=epoch
+            class="term" class:highlighted=lit class:term-epoch=epoch.is_some() data-epoch=epoch
             on:pointerenter=move |_| point(true) on:pointerleave=move |_| point(false)
             on:focus=move |_| point(true) on:blur=move |_| point(false) on:click=move |_| choose()
             on:keydown=on_key
@@ -108,16 +108,16 @@ fn Term(text: String, mark: TermMark) -> impl IntoView {
 }
 
 /// What a term speaks of, if it is on stage.
-fn target(session: Session, mark: &TermMark) -> Option<Target> {
+fn target(session: Session, mark: &TermTarget) -> Option<Target> {
     match mark {
-        TermMark::Node(name) => {
+        TermTarget::Node(name) => {
             let view = session.view();
             view.nodes.iter().find(|node| node.id == *name).map(|node| Target::Node(node.node))
         }
-        TermMark::Role(role) => Some(Target::Role(role.clone())),
-        TermMark::Epoch(epoch) => Some(Target::Epoch(*epoch)),
-        TermMark::Message(kind) => Some(Target::Kind(kind.clone())),
-        TermMark::Property(_) | TermMark::Rule(_) | TermMark::Word(_) => None,
+        TermTarget::Role(role) => Some(Target::Role(role.clone())),
+        TermTarget::Epoch(epoch) => Some(Target::Epoch(*epoch)),
+        TermTarget::Message(kind) => Some(Target::Kind(kind.clone())),
+        TermTarget::Property(_) | TermTarget::Rule(_) | TermTarget::Word(_) => None,
     }
 }
 
@@ -129,22 +129,22 @@ enum Glyph {
     Verdict { holds: bool },
 }
 
-fn look(legend: &Legend, session: Session, mark: &TermMark) -> Option<Glyph> {
+fn look(legend: &Legend, session: Session, mark: &TermTarget) -> Option<Glyph> {
     match mark {
-        TermMark::Node(name) => {
+        TermTarget::Node(name) => {
             let view = session.view();
             let node = view.nodes.iter().find(|node| node.id == *name)?;
             let look = Look { shape: node.shape, hue: node.hue, hollow: false };
             Some(Glyph::Figure { look, down: node.status == faultline_sim::Status::Down })
         }
-        TermMark::Role(role) => legend.role(role).map(|look| Glyph::Figure { look, down: false }),
-        TermMark::Message(kind) => legend.kind(kind).map(|look| Glyph::Envelope { look }),
-        TermMark::Property(id) => {
+        TermTarget::Role(role) => legend.role(role).map(|look| Glyph::Figure { look, down: false }),
+        TermTarget::Message(kind) => legend.kind(kind).map(|look| Glyph::Envelope { look }),
+        TermTarget::Property(id) => {
             let view = session.view();
             let verdict = view.verdicts.iter().find(|verdict| verdict.property == *id)?;
-            Some(Glyph::Verdict { holds: !verdict.broken() })
+            Some(Glyph::Verdict { holds: !verdict.is_violated() })
         }
-        TermMark::Epoch(_) | TermMark::Rule(_) | TermMark::Word(_) => None,
+        TermTarget::Epoch(_) | TermTarget::Rule(_) | TermTarget::Word(_) => None,
     }
 }
 
@@ -152,12 +152,12 @@ fn glyph(glyph: Glyph) -> View {
     match glyph {
         Glyph::Figure { look, down } => {
             let class = if down { "glyph down" } else { "glyph" };
-            view! { <svg viewBox="0 0 12 12" class=class data-hue=hue_word(look.hue) aria-hidden="true">{outline(look.shape)}</svg> }
+            view! { <svg viewBox="0 0 12 12" class=class data-hue=hue_attr(look.hue) aria-hidden="true">{outline(look.shape)}</svg> }
         }
         Glyph::Envelope { look } => {
             let class = if look.hollow { "glyph envelope hollow" } else { "glyph envelope" };
             view! {
-                <svg viewBox="0 0 12 12" class=class data-hue=hue_word(look.hue) aria-hidden="true">
+                <svg viewBox="0 0 12 12" class=class data-hue=hue_attr(look.hue) aria-hidden="true">
                     <path d="M1 2.8h7l3.2 3.2L8 9.2H1z"/>
                 </svg>
             }

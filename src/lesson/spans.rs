@@ -2,11 +2,11 @@
 
 use faultline_lessons::Chart;
 use faultline_model::{Kind, NodeId, Time};
-use faultline_sim::{Event, Timeline, What};
+use faultline_sim::{Event, EventKind, Timeline};
 
 use super::study::Study;
 use crate::ui::*;
-use crate::widgets::words::length;
+use crate::widgets::format::format_duration;
 
 /// How many of the last events are searched for a request.
 const EVENTS: usize = 2_000;
@@ -22,14 +22,14 @@ struct Held {
 /// Of the request that a client has sent last: who was asked, in that order.
 fn held(events: &[Event], kinds: (&str, &str), is_client: impl Fn(NodeId) -> bool) -> Vec<Held> {
     let mut held: Vec<Held> = vec![];
-    for event in events.iter().filter(|event| event.what == What::Delivered) {
+    for event in events.iter().filter(|event| event.kind == EventKind::Delivered) {
         let Some(peer) = event.peer else { continue };
-        if event.kind == kinds.0 {
+        if event.variant == kinds.0 {
             if is_client(peer) {
                 held.clear();
             }
             held.push(Held { node: event.node, from: event.at, until: None });
-        } else if event.kind == kinds.1 {
+        } else if event.variant == kinds.1 {
             let asked = held.iter_mut().rev().find(|held| held.node == peer && held.until.is_none());
             asked.into_iter().for_each(|held| held.until = Some(event.at));
         }
@@ -55,7 +55,7 @@ fn bars(
     let whole = *longest as f64;
     let share = |at: Time| at.since(begin).0 as f64 / whole;
     let bar = |it: &Held| {
-        let took = length(end(it).since(it.from).0);
+        let took = format_duration(end(it).since(it.from).0);
         (cast.name(it.node).to_owned(), share(it.from), share(end(it)) - share(it.from), took)
     };
     held.iter().map(bar).collect()
@@ -68,10 +68,10 @@ pub fn Spans(study: Study, chart: Chart) -> impl IntoView {
     let longest = StoredValue::new(0);
     let bars = Memo::new(move |_| {
         let now = Time(session.display_time.get() as u64);
-        let kinds = chart.of.split_once(' ').unwrap_or((&chart.of, ""));
+        let kinds = chart.metric.split_once(' ').unwrap_or((&chart.metric, ""));
         let bars =
             |timeline: &Timeline| longest.try_update_value(|longest| bars(timeline, kinds, now, longest));
-        session.look(bars).flatten().unwrap_or_default()
+        session.with_timeline(bars).flatten().unwrap_or_default()
     });
     let part = |share: f64| format!("{:.1}%", share * 100.0);
     let row = move |(name, from, wide, took): (String, f64, f64, String)| {
@@ -94,10 +94,10 @@ mod tests {
     #[test]
     fn only_the_last_request_is_shown_and_an_open_question_has_no_end() {
         let [client, shop, stock] = [0, 1, 2].map(NodeId);
-        let event = |at, node, peer, kind| Event {
+        let event = |at, node, peer, variant| Event {
             peer: Some(peer),
-            kind,
-            ..Event::new(Time(at), What::Delivered, node)
+            variant,
+            ..Event::new(Time(at), EventKind::Delivered, node)
         };
         let mut events = vec![
             event(1, shop, client, "Request"),

@@ -3,9 +3,9 @@
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_lessons::runner::{Phase, Runner, Trying};
+use faultline_lessons::runner::{LessonRunner, Phase, TrialId};
 use faultline_lessons::{
-    Block, Chart, Choice, Contrast, Dial, Goal, Matching, Prediction, Shows, Step, plain,
+    Block, Chart, Choice, Contrast, Dial, Goal, Matching, Prediction, Statistic, Step, plain_text,
 };
 
 use super::card::{Feedback, TryOut};
@@ -18,7 +18,7 @@ use super::prose::{blocks, line};
 use super::sight::{hand_on, keep_in_place};
 use super::spans::Spans;
 use super::study::Study;
-use crate::session::Part;
+use crate::session::Feature;
 use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 
@@ -39,13 +39,13 @@ chunk! {
 }
 chunk! {
     panes: fn show_belief(study: Study, choice: Choice, index: usize) -> LazyPane {
-        Rc::new(move || view! { <Feedback study choice=choice.clone() run=Trying::Belief(index)/> })
+        Rc::new(move || view! { <Feedback study choice=choice.clone() run=TrialId::Belief(index)/> })
     }
 }
 chunk! {
     figures: pub fn show_chart(study: Study, chart: Chart, phase: Memo<Phase>) -> LazyPane {
         Rc::new(move || match chart.clone() {
-            chart if chart.shows == Shows::Spans => view! { <Spans study chart/> },
+            chart if chart.statistic == Statistic::Spans => view! { <Spans study chart/> },
             chart => view! { <LiveChart study chart phase/> },
         })
     }
@@ -61,21 +61,21 @@ pub fn StepScreen(study: Study, step: usize) -> impl IntoView {
     let details = study.session().details;
     let Step { title, prose, prediction, matching, dial, chart, explanation, contrast, goals, .. } = content;
     let asks = prediction.is_some() || matching.is_some();
-    let phase = Memo::new(move |_| study.with(Runner::phase));
+    let phase = Memo::new(move |_| study.with(LessonRunner::phase));
     let prediction = prediction.map(|prediction| view! { <Ask study prediction phase/> });
-    let aloud = study.session().limits.with_value(|limits| limits.close(Part::Answers));
+    let aloud = study.session().restrictions.with_value(|limits| limits.disables(Feature::Answers));
     let matching = matching
         .filter(|_| !aloud)
-        .map(|matching| lazy("The question", move || show_pairs(study, matching.clone(), phase)));
+        .map(|matching| lazy(tr!("The question"), move || show_pairs(study, matching.clone(), phase)));
     let dial = StoredValue::new(dial);
-    let turns = Memo::new(move |_| phase.get() >= Phase::Turn);
+    let turns = Memo::new(move |_| phase.get() >= Phase::Adjust);
     let dial =
         move || dial.get_value().filter(|_| turns.get()).map(|dial| view! { <Turned study dial phase/> });
     let chart = chart.map(|chart| on_stage(study, chart, phase));
     // The answers speak of the first run: beside them stands what the picture shows by now.
     let then = move || {
         let about =
-            Some(study.session().about.get()).filter(|about| study.scene() > 0 && !about.is_empty())?;
+            Some(study.session().intro.get()).filter(|about| study.scene() > 0 && !about.is_empty())?;
         Some(view! { <p class="lesson-then" aria-hidden="true">{about}</p> })
     };
     let deep = StoredValue::new(goals.clone());
@@ -96,18 +96,18 @@ pub fn StepScreen(study: Study, step: usize) -> impl IntoView {
         {goals}
         {below}
         <Show when=move || details.get()>
-            {lazy("The details", move || show_details(study, contrast.get_value(), deep.get_value()))}
+            {lazy(tr!("The details"), move || show_details(study, contrast.get_value(), deep.get_value()))}
         </Show>
     }
 }
 
 /// The step's chart, which belongs to the picture. It would give away what is still asked.
 fn on_stage(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
-    let (chart, answered) = (StoredValue::new(chart), Memo::new(move |_| phase.get() > Phase::Ask));
+    let (chart, answered) = (StoredValue::new(chart), Memo::new(move |_| phase.get() > Phase::Predict));
     move || {
         let place: web_sys::Element = study.session().chart.get().filter(|_| answered.get())?.into();
         Some(
-            view! { <Portal mount=place>{lazy("The chart", move || show_chart(study, chart.get_value(), phase))}</Portal> },
+            view! { <Portal mount=place>{lazy(tr!("The chart"), move || show_chart(study, chart.get_value(), phase))}</Portal> },
         )
     }
 }
@@ -115,7 +115,7 @@ fn on_stage(study: Study, chart: Chart, phase: Memo<Phase>) -> impl IntoView {
 /// Why it came so, once that may be read.
 #[component]
 fn Why(study: Study, explanation: Vec<Block>) -> impl IntoView {
-    let explained = Memo::new(move |_| study.with(Runner::explained));
+    let explained = Memo::new(move |_| study.with(LessonRunner::shows_explanation));
     let explanation = StoredValue::new(explanation);
     move || {
         (explained.get() && explanation.with_value(|text| !text.is_empty())).then(|| {
@@ -133,14 +133,14 @@ fn Ask(study: Study, prediction: Prediction, phase: Memo<Phase>) -> impl IntoVie
         phase.get() > Phase::Watch || !needs_all && phase.get() == Phase::Watch && study.first_seen()
     });
     let question = StoredValue::new(prediction.clone());
-    let limits = study.session().limits.get_value();
-    let (hidden, closed) = (limits.hidden.contains(&Part::Answers), limits.close(Part::Answers));
+    let limits = study.session().restrictions.get_value();
+    let (hidden, closed) = (limits.hidden.contains(&Feature::Answers), limits.disables(Feature::Answers));
     let option = move |(index, option): (usize, Choice)| {
-        let (right, name) = (option.right, plain(&option.text));
+        let (right, name) = (option.correct, plain_text(&option.text));
         let mine = move || chosen.get() == Some(index);
         let verdict = move || match (told.get(), mine(), right) {
-            (true, _, true) => ", right",
-            (true, true, false) => ", yours, wrong",
+            (true, _, true) => tr!(", right"),
+            (true, true, false) => tr!(", yours, wrong"),
             _ => "",
         };
         view! {
@@ -167,9 +167,9 @@ fn Ask(study: Study, prediction: Prediction, phase: Memo<Phase>) -> impl IntoVie
         let index = chosen.get().filter(|_| told.get())?;
         let choice = question.with_value(|question| question.options.get(index).cloned())?;
         if study.session().details.get() {
-            return Some(lazy("The answer", move || show_belief(study, choice.clone(), index)));
+            return Some(lazy(tr!("The answer"), move || show_belief(study, choice.clone(), index)));
         }
-        (!choice.right).then(|| view! { <p class="lesson-said">{line(&choice.feedback)}</p> })
+        (!choice.correct).then(|| view! { <p class="lesson-said">{line(&choice.feedback)}</p> })
     };
     view! {
         <div class="answers asked" role="group" aria-labelledby="question">
@@ -187,11 +187,11 @@ const SHORT: usize = 8;
 #[component]
 fn Turned(study: Study, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
     let said = move || study.said_to_dial().map(|says| view! { <p class="lesson-said to-dial">{says}</p> });
-    let Dial { label, values, second, none, buttons, .. } = dial;
+    let Dial { label, values, second_dial, no_solution_label, buttons, .. } = dial;
     let count = values.len();
     let words = StoredValue::new(values.into_iter().map(|value| value.knob).collect::<Vec<_>>());
-    let open = move || phase.get() == Phase::Turn;
-    let none = (!none.is_empty()).then(|| {
+    let open = move || phase.get() == Phase::Adjust;
+    let none = (!no_solution_label.is_empty()).then(|| {
         view! {
             <button
                 type="button" class="answer" class:right=move || !open() disabled=move || !open()
@@ -200,7 +200,7 @@ fn Turned(study: Study, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
                     study.none_does();
                 }
             >
-                {none}
+                {no_solution_label}
             </button>
         }
     });
@@ -218,7 +218,7 @@ fn Turned(study: Study, dial: Dial, phase: Memo<Phase>) -> impl IntoView {
             {said}
         };
     }
-    let sliders = match second {
+    let sliders = match second_dial {
         None => vec![slider(study, words, label, None, count, 1)],
         Some((other, each)) => vec![
             slider(study, words, label, Some(0), count / each.max(1), each),
@@ -241,7 +241,7 @@ fn slider(
     let place = move || study.value.get() / stride.max(1) % count.max(1);
     let word = move || {
         let name = names.with_value(|names| names.get(study.value.get()).cloned()).unwrap_or_default();
-        part.and_then(|part| name.split(Dial::AND).nth(part)).unwrap_or(&name).to_owned()
+        part.and_then(|part| name.split(Dial::SEPARATOR).nth(part)).unwrap_or(&name).to_owned()
     };
     let turn = move |event| {
         let (value, from) = (study.value.get_untracked(), untrack(place));
@@ -271,8 +271,8 @@ fn Value(study: Study, index: usize, text: String) -> impl IntoView {
     let wrong = move || study.missed.with(|missed| missed.contains(&index));
     let name = text.clone();
     let name = move || match (right(), wrong()) {
-        (true, _) => format!("{name}, right"),
-        (_, true) => format!("{name}, wrong"),
+        (true, _) => tr!("{name}, right"),
+        (_, true) => tr!("{name}, wrong"),
         _ => name.clone(),
     };
     view! {
@@ -290,11 +290,11 @@ fn Value(study: Study, index: usize, text: String) -> impl IntoView {
 fn Contrasted(study: Study, contrast: Contrast) -> impl IntoView {
     let side = |fixed: bool, label: String| {
         let (class, mark) = if fixed { ("held", "✓ ") } else { ("found", "✕ ") };
-        let name = format!("Show the run: {label}");
+        let name = tr!("Show the run: {label}");
         view! {
             <div class="side">
                 <span class="side-name"><span class=class aria-hidden="true">{mark}</span>{label}</span>
-                <TryOut study what=Trying::Side { fixed } label="Show" name/>
+                <TryOut study what=TrialId::Side { fixed } label=tr!("Show") name/>
             </div>
         }
     };

@@ -13,16 +13,16 @@ mod verdict;
 
 use std::sync::Arc;
 
-use faultline_lessons::runner::{Pairing, Phase, Runner, Screen, Trying};
-use faultline_lessons::{Inline, Lesson, Predicted, Settings};
+use faultline_lessons::runner::{LessonRunner, Pairing, Phase, Screen, TrialId};
+use faultline_lessons::{Inline, Lesson, PredictionAnswer, Settings};
 use faultline_sim::Run;
 
 pub use self::made::Made;
 use super::followed::Followed;
 use super::status::{staging, status};
 use crate::exchange::use_exchange;
-use crate::progress::{Shelf, today};
-use crate::session::{Part, Session, Tone, Touch, Turn};
+use crate::progress::{ProgressStore, today};
+use crate::session::{Feature, Session, Severity, StepDirection, TapTarget};
 use crate::ui::*;
 
 /// Whose run is on stage.
@@ -31,7 +31,7 @@ pub enum StagedRun {
     /// The step's own, as the learner has changed it.
     Own,
     /// One that was tried out beside it.
-    Tried(Trying, Option<String>),
+    Tried(TrialId, Option<String>),
 }
 
 handle! {
@@ -41,8 +41,8 @@ handle! {
 
 pub struct StudySignals {
     session: Session,
-    shelf: Shelf,
-    runner: RwSignal<Runner>,
+    shelf: ProgressStore,
+    runner: RwSignal<LessonRunner>,
     followed: StoredValue<Option<Followed>>,
     /// Counts runs that are put on stage: what was to follow an earlier one does not come any more.
     staged: StoredValue<u32>,
@@ -97,21 +97,21 @@ pub enum Way {
 
 impl Study {
     /// Takes up a lesson where it was left, or at the step that the address names.
-    pub fn begin(session: Session, shelf: Shelf, lesson: Lesson, step: Option<Screen>) -> Study {
+    pub fn begin(session: Session, shelf: ProgressStore, lesson: Lesson, step: Option<Screen>) -> Study {
         let lesson = Arc::new(lesson);
         let record = untrack(|| shelf.lesson(&lesson.slug));
-        let mut runner = Runner::new(lesson.clone(), record);
-        if session.limits.with_value(|limits| limits.close(Part::Answers)) {
-            runner.ask_nobody();
+        let mut runner = LessonRunner::new(lesson.clone(), record);
+        if session.restrictions.with_value(|limits| limits.disables(Feature::Answers)) {
+            runner.skip_predictions();
         }
         let step = step.filter(|screen| link::open_screen(session, &mut runner, *screen));
-        if runner.content().is_some_and(|step| step.challenge) {
+        if runner.current_step().is_some_and(|step| step.challenge) {
             session.set_details(true);
         }
-        let base = lesson.scenario(&lesson.settings_at(runner.step()));
-        let linked = session.begin(base.clone());
+        let base = lesson.scenario(&lesson.settings_at(runner.step_index()));
+        let linked = session.load_initial(base.clone());
         let (seed, cursor) = untrack(|| (session.scenario().map(|scenario| scenario.seed), session.cursor()));
-        let study = Study::of(StudySignals {
+        let study = Study::from_signals(StudySignals {
             session,
             shelf,
             runner: RwSignal::new(runner),
@@ -141,11 +141,11 @@ impl Study {
             Ok(false) => {
                 study.enter();
                 if cursor > 0 {
-                    session.run_ahead(cursor, None);
+                    session.fast_forward(cursor, None);
                     session.seek(cursor);
                 }
             }
-            Err(trouble) => session.notify(Tone::Warning, trouble.0),
+            Err(trouble) => session.notify(Severity::Warning, trouble.0),
         }
         study.listen();
         study
@@ -154,20 +154,20 @@ impl Study {
     /// Follows what happens to the run, and what is opened in its place.
     fn listen(self) {
         let session = self.session;
-        on_cleanup(session.tap(move |timeline| self.told(timeline)));
-        session.on_turn(move |turn| match turn {
-            Turn::Next => self.next(),
-            Turn::Back => self.back(),
+        on_cleanup(session.observe(move |timeline| self.told(timeline)));
+        session.on_navigate(move |turn| match turn {
+            StepDirection::Next => self.next(),
+            StepDirection::Previous => self.back(),
         });
         effect(move |before: Option<u32>| {
-            let now = session.rested.get();
+            let now = session.finish_count.get();
             if before.is_some_and(|before| before != now) {
                 untrack(|| self.rested());
             }
             now
         });
         effect(move |before: Option<u32>| {
-            let now = session.ordered.get();
+            let now = session.ordering_count.get();
             if before.is_some_and(|before| before != now) {
                 untrack(|| self.turned_out());
             }
@@ -185,7 +185,7 @@ impl Study {
     }
 
     /// The state of the lesson; subscribes.
-    pub fn with<T>(self, read: impl FnOnce(&Runner) -> T) -> T {
+    pub fn with<T>(self, read: impl FnOnce(&LessonRunner) -> T) -> T {
         self.runner.with(read)
     }
 
@@ -215,23 +215,23 @@ impl Study {
 
     /// What the main button does now; subscribes.
     pub fn way(self) -> Way {
-        let phase = self.with(Runner::phase);
+        let phase = self.with(LessonRunner::phase);
         match phase {
-            Phase::Ask => Way::Answer,
+            Phase::Predict => Way::Answer,
             Phase::Watch if self.session.playing.get() || self.first_seen() => Way::Watching,
             Phase::Watch => Way::Watch,
             // Where a line is to be drawn, or a tap sets a stream going, nothing has to run before.
-            Phase::Do if self.doing.get() && !self.begun() => match self.session.staging.get().touch {
-                Some(Touch::Network) => Way::Answer,
+            Phase::Solve if self.doing.get() && !self.begun() => match self.session.config.get().tap_target {
+                Some(TapTarget::Network) => Way::Answer,
                 _ if self.goes_on_by_taps() => Way::Answer,
                 _ => Way::Start,
             },
-            Phase::Do if self.doing.get() => Way::Again,
-            Phase::Do => Way::Try,
+            Phase::Solve if self.doing.get() => Way::Again,
+            Phase::Solve => Way::Try,
             // A dial stands at its first value; buttons wait for a choice.
-            Phase::Turn if self.value.get() != usize::MAX && !self.begun() => Way::Watch,
-            Phase::Turn => Way::Skip,
-            Phase::Told => Way::Next,
+            Phase::Adjust if self.value.get() != usize::MAX && !self.begun() => Way::Watch,
+            Phase::Adjust => Way::Skip,
+            Phase::Done => Way::Next,
         }
     }
 
@@ -244,8 +244,8 @@ impl Study {
     /// something, that alone is no beginning: others may be asked before time goes on.
     fn begun(self) -> bool {
         let cursor = self.session.cursor();
-        let taps = self.session.staging.with(|staging| !staging.tap.is_empty());
-        let waits = taps && self.session.view().time.0 as f64 <= self.session.began.get();
+        let taps = self.session.config.with(|staging| !staging.tap_command.is_empty());
+        let waits = taps && self.session.view().time.0 as f64 <= self.session.start_time.get();
         self.session.playing.get() || !waits && self.mark().is_some_and(|mark| cursor > mark)
     }
 
@@ -270,7 +270,7 @@ impl Study {
     pub fn answer(self, option: usize) {
         let known = self.runner.try_update(|runner| runner.predict(option)).flatten();
         if let Some(known) = known {
-            self.remember(|progress, slug, day| progress.remember(slug, &known, day));
+            self.remember(|progress, slug, day| progress.schedule_review(slug, &known, day));
             self.see();
         }
     }
@@ -278,11 +278,11 @@ impl Study {
     /// Answers with the pairs as they are; false while some are missing.
     pub fn pair_up(self) -> bool {
         let pairing = self.pairing.get_untracked();
-        let complete = self.runner.try_update(|runner| runner.pair_up(&pairing)) == Some(true);
+        let complete = self.runner.try_update(|runner| runner.submit_pairing(&pairing)) == Some(true);
         if complete {
-            let known = self.runner.with_untracked(|runner| runner.matched().cloned());
+            let known = self.runner.with_untracked(|runner| runner.matching_answer().cloned());
             self.remember(|progress, slug, day| {
-                known.iter().for_each(|known| progress.remember_pairs(slug, known, day));
+                known.iter().for_each(|known| progress.schedule_matching_reviews(slug, known, day));
             });
             self.see();
         }
@@ -292,28 +292,28 @@ impl Study {
     /// What was answered wrongly comes back in another lesson.
     fn remember(self, keep: impl Fn(&mut faultline_lessons::Progress, &str, u32)) {
         let slug = self.lesson().slug.clone();
-        self.shelf.change(|progress| keep(progress, &slug, today()));
+        self.shelf.update(|progress| keep(progress, &slug, today()));
     }
 
     /// Answers a question of the quiz.
     pub fn answer_quiz(self, question: usize, option: usize) {
-        let right = self.runner.try_update(|runner| runner.answer(question, option)).flatten();
+        let right = self.runner.try_update(|runner| runner.answer_quiz(question, option)).flatten();
         if let Some(right) = right {
-            self.session.announce(if right { "Right." } else { "Not right." });
+            self.session.announce(if right { tr!("Right.") } else { tr!("Not right.") });
             self.publish();
         }
     }
 
     /// Takes the next hint for a goal; gives how many are taken.
     pub fn hint(self, goal: &str) -> usize {
-        let taken = self.runner.try_update(|runner| runner.hint(goal)).unwrap_or(0);
+        let taken = self.runner.try_update(|runner| runner.reveal_hint(goal)).unwrap_or(0);
         self.publish();
         taken
     }
 
     /// What was answered in the step on screen; subscribes.
-    pub fn predicted(self) -> Option<Predicted> {
-        self.runner.with(Runner::predicted)
+    pub fn predicted(self) -> Option<PredictionAnswer> {
+        self.runner.with(LessonRunner::prediction_answer)
     }
 
     /// Tells the stage, the API and the shelf what has changed.
@@ -321,19 +321,19 @@ impl Study {
         let doing = self.doing.get_untracked();
         let (mut staging, status, record) = self
             .runner
-            .with_untracked(|runner| (staging(runner, doing), status(runner), runner.record().clone()));
-        if self.session.limits.with_value(|limits| limits.close(Part::Faults)) {
-            staging = staging.untouchable();
+            .with_untracked(|runner| (staging(runner, doing), status(runner), runner.progress().clone()));
+        if self.session.restrictions.with_value(|limits| limits.disables(Feature::Faults)) {
+            staging = staging.read_only();
         }
-        if self.session.staging.with_untracked(|old| *old != staging) {
-            self.session.staging.set(staging);
+        if self.session.config.with_untracked(|old| *old != staging) {
+            self.session.config.set(staging);
         }
         let slug = status.slug.clone();
         if self.session.lesson.with_untracked(|old| old.as_ref() != Some(&status)) {
             self.session.lesson.set(Some(status));
         }
         if untrack(|| self.shelf.lesson(&slug)) != record {
-            self.shelf.keep(&slug, &record);
+            self.shelf.save_lesson(&slug, &record);
         }
     }
 }

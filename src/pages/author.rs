@@ -1,10 +1,10 @@
-//! Where a lesson is written: its text at the left, the lesson at the right, playing as it does on its own page.
+//! The authoring page, with a lesson's source on the left and a live preview on the right.
 //!
-//! The lesson is that page, in a frame: whatever happens in it, the text stays.
+//! The preview runs in an iframe, so nothing that happens in it can affect the source.
 
+mod diagnostics;
 mod draft;
 mod editor;
-mod findings;
 mod preview;
 
 use faultline_lessons::Lesson;
@@ -12,222 +12,230 @@ use gloo_timers::callback::Timeout;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{ClipboardEvent, DataTransfer, DragEvent, File};
 
+use self::diagnostics::{CompileStatus, Diagnostics};
 use self::editor::{Editor, TextField};
-use self::findings::{Findings, Judged};
 use self::preview::Preview;
-use super::own::{LessonReader, text_at};
-use crate::address::Address;
+use super::custom::{LessonCompiler, fetch_text};
 use crate::exchange::{download, text_blob};
+use crate::page_url::PageUrl;
 use crate::ui::*;
 use crate::widgets::{FileButton, Tabs, ThemeButton};
-use crate::worker::LessonReading;
+use crate::worker::LessonResponse;
 
-/// How long nothing is typed before the lesson follows, milliseconds.
-const PAUSE: u32 = 400;
-/// The largest file that is opened, bytes.
+/// Delay between the last keystroke and recompiling.
+const DEBOUNCE_MS: u32 = 400;
+/// Size limit for an opened file.
 const MAX_BYTES: f64 = 1_000_000.0;
-/// What the editor begins with, and what a new lesson does.
-const EXAMPLE: &str = "author/example.md";
-const EMPTY: &str = "author/new.md";
+/// The example loaded on a first visit, and the template for a new lesson.
+const EXAMPLE_URL: &str = "author/example.md";
+const TEMPLATE_URL: &str = "author/new.md";
 
-/// Everything on the page that others speak to.
+/// State shared by the page's components.
 #[derive(Clone, Copy)]
-struct Writing {
+struct AuthorState {
     editor: Editor,
-    reader: LessonReader,
-    judged: RwSignal<Judged>,
-    /// What has just been done, and the text that was there before it.
-    done: RwSignal<Option<(String, Option<String>)>>,
-    /// Fires when nothing has been typed for a while.
-    pause: StoredValue<Option<Timeout>>,
+    compiler: LessonCompiler,
+    status: RwSignal<CompileStatus>,
+    /// The last action's status message, with the previous text if the action can be undone.
+    last_action: RwSignal<Option<(String, Option<String>)>>,
+    /// The timer that triggers recompilation.
+    debounce: StoredValue<Option<Timeout>>,
 }
 
-/// The page.
+/// Renders the authoring page.
 #[component]
-pub fn Author(address: Address) -> impl IntoView {
-    let judged = RwSignal::new(Judged::Reading);
+pub fn Author(url: PageUrl) -> impl IntoView {
+    let status = RwSignal::new(CompileStatus::Compiling);
     let lesson = RwSignal::new(None::<Lesson>);
     let editor = Editor::new();
-    let reader = LessonReader::new(move |said| {
-        let now = match said {
-            Ok(LessonReading::Good(good)) => {
-                lesson.set(Some(*good));
-                Judged::Good
+    let compiler = LessonCompiler::new(move |result| {
+        let new_status = match result {
+            Ok(LessonResponse::Compiled(compiled)) => {
+                lesson.set(Some(*compiled));
+                CompileStatus::Compiled
             }
-            Ok(LessonReading::Faults(faults)) => Judged::Faults(faults),
+            Ok(LessonResponse::Errors(errors)) => CompileStatus::Errors(errors),
             Ok(_) => return,
-            Err(why) => Judged::Stuck(why),
+            Err(message) => CompileStatus::Aborted(message),
         };
-        editor.mark(now.lines());
-        judged.set(now);
+        editor.mark_errors(new_status.error_lines());
+        status.set(new_status);
     });
-    let page = Writing { editor, reader, judged, done: RwSignal::new(None), pause: StoredValue::new(None) };
-    page.begin(address.lesson.clone());
-    let (shown, anew) = (RwSignal::new(0), RwSignal::new(0));
+    let page = AuthorState {
+        editor,
+        compiler,
+        status,
+        last_action: RwSignal::new(None),
+        debounce: StoredValue::new(None),
+    };
+    page.load_initial(url.lesson.clone());
+    let (active_tab, restart_count) = (RwSignal::new(0), RwSignal::new(0));
     let tabs = Tabs {
-        label: "Panes",
+        label: tr!("Panes"),
         class: "author-tabs",
         prefix: "author-tab",
-        names: vec!["Text", "Lesson"],
-        chosen: shown.into(),
-        choose: Callback::new(move |tab| shown.set(tab)),
+        names: vec![tr!("Text"), tr!("Lesson")],
+        selected: active_tab.into(),
+        on_select: Callback::new(move |tab| active_tab.set(tab)),
         badge: Callback::new(|_| ().into_view()),
     };
     view! {
-        <div class="author" data-shown=move || shown.get() on:dragover=|event: DragEvent| if brings_file(&event) { event.prevent_default() }
-            on:drop=move |event: DragEvent| page.take(event.data_transfer(), || event.prevent_default())
-            on:paste=move |event: ClipboardEvent| page.take(event.clipboard_data(), || event.prevent_default())
+        <div class="author" data-shown=move || active_tab.get() on:dragover=|event: DragEvent| if has_file(&event) { event.prevent_default() }
+            on:drop=move |event: DragEvent| page.handle_transfer(event.data_transfer(), || event.prevent_default())
+            on:paste=move |event: ClipboardEvent| page.handle_transfer(event.clipboard_data(), || event.prevent_default())
         >
-            <Head page/>
-            {(!address.warnings.is_empty()).then(|| view! { <p class="author-said" role="status">{address.warnings.join(" ")}</p> })}
-            <main aria-label="Text and lesson">
+            <Header page/>
+            {(!url.warnings.is_empty()).then(|| view! { <p class="author-status" role="status">{url.warnings.join(" ")}</p> })}
+            <main aria-label=tr!("Text and lesson")>
                 {tabs.view()}
                 <div class="author-panes" id="author-tab-panel">
-                    <section class="author-text" aria-label="Text">
-                        <TextField editor typed=Callback::new(move |()| page.typed())/>
-                        <Findings editor judged anew/>
+                    <section class="author-text" aria-label=tr!("Text")>
+                        <TextField editor on_input=Callback::new(move |()| page.handle_edit())/>
+                        <Diagnostics editor status restart_count/>
                     </section>
-                    <Preview lesson anew/>
+                    <Preview lesson restart_count/>
                 </div>
             </main>
         </div>
     }
 }
 
-/// What can be done with the text as a whole.
+/// Renders the header with the file commands.
 #[component]
-fn Head(page: Writing) -> impl IntoView {
+fn Header(page: AuthorState) -> impl IntoView {
     let save = move |_| {
         let text = page.editor.text();
-        let name = format!("{}.md", slug(&text));
-        let saved = text_blob(&text, "text/markdown").and_then(|blob| download(&name, &blob));
-        page.say(saved.map_or_else(
-            |why| format!("It cannot be saved: {why}."),
-            |()| format!("Saved as {name}. The Guide says how students get it."),
+        let name = format!("{}.md", file_stem(&text));
+        let result = text_blob(&text, "text/markdown").and_then(|blob| download(&name, &blob));
+        page.report(result.map_or_else(
+            |error| tr!("Couldn’t save the file: {error}."),
+            |()| tr!("Saved as {file}. See the Guide for how to share it with students.", file = name),
         ));
     };
     let undo = move |_| {
-        if let Some((_, Some(before))) = page.done.get_untracked() {
-            page.editor.put(&before);
-            page.say("It is as it was before.".to_owned());
+        if let Some((_, Some(previous))) = page.last_action.get_untracked() {
+            page.editor.replace_text(&previous);
+            page.report(tr!("Change undone.").to_owned());
         }
     };
     view! {
-        <header class="top author-head" aria-label="File">
+        <header class="top author-head" aria-label=tr!("File")>
             <a class="brand" href="./">"Faultline"</a>
-            <h1>"A lesson of your own"</h1>
-            <span class="author-said" role="status">{move || page.done.get().map(|(said, _)| said)}</span>
-            {move || page.done.with(|done| matches!(done, Some((_, Some(_))))).then(|| view! {
-                <button type="button" class="btn" on:click=undo>"Undo"</button>
+            <h1>{tr!("Write a lesson")}</h1>
+            <span class="author-status" role="status">{move || page.last_action.get().map(|(message, _)| message)}</span>
+            {move || page.last_action.with(|action| matches!(action, Some((_, Some(_))))).then(|| view! {
+                <button type="button" class="btn" on:click=undo>{tr!("Undo")}</button>
             })}
             <span class="grow"></span>
-            <a class="btn quiet" href="guide/" target="_blank">"Guide"</a>
-            <button type="button" class="btn" on:click=move |_| page.open_ours(EMPTY, "A new lesson.")>"New"</button>
-            <FileButton word="Open…" accept=".md,.markdown,.txt,text/markdown,text/plain" chosen=move |file| page.open(file)/>
-            <button type="button" class="btn" on:click=save>"Save"</button>
+            <a class="btn quiet" href="guide/" target="_blank">{tr!("Guide")}</a>
+            <button type="button" class="btn" on:click=move |_| page.open_bundled(TEMPLATE_URL, tr!("Started a new lesson."))>{tr!("New")}</button>
+            <FileButton label=tr!("Open…") accept=".md,.markdown,.txt,text/markdown,text/plain" on_select=move |file| page.open_file(file)/>
+            <button type="button" class="btn" on:click=save>{tr!("Save")}</button>
             <ThemeButton/>
         </header>
     }
 }
 
-impl Writing {
-    /// Puts there what was written last, what the address names, or else an example.
-    fn begin(self, from: Option<String>) {
-        let kept = draft::kept();
-        if let Some(text) = &kept {
-            self.editor.begin(text);
-            self.typed();
+impl AuthorState {
+    /// Loads the initial text: the lesson at `url` if given, otherwise the saved draft or the example.
+    fn load_initial(self, url: Option<String>) {
+        let draft = draft::load();
+        if let Some(text) = &draft {
+            self.editor.set_text(text);
+            self.handle_edit();
         }
-        let Some(from) = from else {
-            if kept.is_none() {
-                self.open_ours(EXAMPLE, "");
+        let Some(url) = url else {
+            if draft.is_none() {
+                self.open_bundled(EXAMPLE_URL, "");
             }
             return;
         };
         leptos::task::spawn_local(async move {
-            match text_at(&from).await {
+            match fetch_text(&url).await {
                 Ok(text) => {
-                    self.replace(&text, format!("{from} is open."));
-                    // What is changed now is the reader's own: a reload must not fetch the other over it.
+                    self.replace(&text, tr!("Opened {source}.", source = url));
+                    // Remove the lesson from the URL so that a reload doesn't overwrite the author's edits.
                     let _ = window().history().and_then(|history| {
                         history.replace_state_with_url(&wasm_bindgen::JsValue::NULL, "", Some("author/"))
                     });
                 }
-                Err(why) => self.say(format!("{from} cannot be opened: {why}.")),
+                Err(error) => self.report(tr!("Couldn’t open {source}: {error}.", source = url)),
             }
         });
     }
 
-    fn say(self, said: String) {
-        self.done.set(Some((said, None)));
+    fn report(self, message: String) {
+        self.last_action.set(Some((message, None)));
     }
 
-    /// The text has changed: it is kept at once, and read after a pause.
-    fn typed(self) {
+    /// Saves the draft immediately and schedules recompilation.
+    fn handle_edit(self) {
         let text = self.editor.text();
-        if !draft::keep(&text) {
-            self.say(
-                "This browser does not keep what you write: save it before you close the page.".to_owned(),
+        if !draft::save(&text) {
+            self.report(
+                tr!("This browser can’t store drafts. Save your work before you close the page.").to_owned(),
             );
         }
-        self.judged.update(Judged::outdate);
-        self.pause.set_value(Some(Timeout::new(PAUSE, move || self.reader.read(self.editor.text()))));
+        self.status.update(CompileStatus::invalidate);
+        self.debounce
+            .set_value(Some(Timeout::new(DEBOUNCE_MS, move || self.compiler.compile(self.editor.text()))));
     }
 
-    /// Another text takes the place of the one that is there, which can be had back.
-    fn replace(self, text: &str, said: String) {
-        let before = Some(self.editor.text()).filter(|before| !before.trim().is_empty() && before != text);
-        self.editor.put(text);
-        self.done.set(Some((said, before)));
+    /// Replaces the text, keeping the previous version for undo.
+    fn replace(self, text: &str, message: String) {
+        let previous = Some(self.editor.text()).filter(|old| !old.trim().is_empty() && old != text);
+        self.editor.replace_text(text);
+        self.last_action.set(Some((message, previous)));
     }
 
-    /// Opens a text of this site.
-    fn open_ours(self, address: &'static str, said: &'static str) {
+    /// Opens a lesson that ships with the site.
+    fn open_bundled(self, url: &'static str, message: &'static str) {
         leptos::task::spawn_local(async move {
-            match text_at(address).await {
+            match fetch_text(url).await {
                 Ok(text) if self.editor.text().is_empty() => {
-                    self.editor.begin(&text);
-                    self.typed();
+                    self.editor.set_text(&text);
+                    self.handle_edit();
                 }
-                Ok(text) => self.replace(&text, said.to_owned()),
-                Err(why) => self.say(format!("It cannot be opened: {why}.")),
+                Ok(text) => self.replace(&text, message.to_owned()),
+                Err(error) => self.report(tr!("Couldn’t open the lesson: {error}.")),
             }
         });
     }
 
-    fn open(self, file: File) {
+    fn open_file(self, file: File) {
         let name = file.name();
         if file.size() > MAX_BYTES {
-            return self.say(format!("{name} is too large for a lesson."));
+            return self.report(tr!("{file} is too large for a lesson.", file = name));
         }
         leptos::task::spawn_local(async move {
             match JsFuture::from(file.text()).await.ok().and_then(|text| text.as_string()) {
-                Some(text) => self.replace(&text, format!("{name} is open.")),
-                None => self.say(format!("{name} cannot be read.")),
+                Some(text) => self.replace(&text, tr!("Opened {source}.", source = name)),
+                None => self.report(tr!("Couldn’t read {file}.", file = name)),
             }
         });
     }
 
-    /// Opens the file that was dropped or pasted, if it was one; text goes where the cursor is.
-    fn take(self, data: Option<DataTransfer>, prevent: impl FnOnce()) {
+    /// Opens a dropped or pasted file. Plain text is left to the browser's default handling.
+    fn handle_transfer(self, data: Option<DataTransfer>, prevent_default: impl FnOnce()) {
         if let Some(file) = data.and_then(|data| data.files()).and_then(|files| files.get(0)) {
-            prevent();
-            self.open(file);
+            prevent_default();
+            self.open_file(file);
         }
     }
 }
 
-/// Whether a file is being dragged; text finds its way into the field by itself.
-fn brings_file(event: &DragEvent) -> bool {
+/// Returns `true` if the drag contains a file.
+fn has_file(event: &DragEvent) -> bool {
     let kinds = event.data_transfer().map(|data| data.types());
     kinds.is_some_and(|kinds| kinds.iter().any(|kind| kind.as_string().as_deref() == Some("Files")))
 }
 
-/// The lesson's name in its front matter, for its file.
-fn slug(text: &str) -> String {
-    let named = text.lines().take_while(|line| *line != "## ").find_map(|line| line.strip_prefix("slug:"));
-    let known = |c: &char| c.is_ascii_lowercase() || c.is_ascii_digit() || *c == '-';
-    let slug: String = named.unwrap_or_default().trim().chars().filter(known).take(60).collect();
+/// Returns a safe file name based on the slug in the lesson's front matter.
+fn file_stem(text: &str) -> String {
+    let declared =
+        text.lines().take_while(|line| !line.starts_with("## ")).find_map(|line| line.strip_prefix("slug:"));
+    let is_allowed = |c: &char| c.is_ascii_lowercase() || c.is_ascii_digit() || *c == '-';
+    let slug: String = declared.unwrap_or_default().trim().chars().filter(is_allowed).take(60).collect();
     if slug.is_empty() { "lesson".to_owned() } else { slug }
 }
 
@@ -236,9 +244,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_file_is_called_as_its_lesson() {
-        assert_eq!(slug("---\nid: L00\nslug: one-of-three\n---\n"), "one-of-three");
-        assert_eq!(slug("slug: ../../etc"), "etc");
-        assert_eq!(slug("nothing"), "lesson");
+    fn file_stem_is_the_sanitized_slug() {
+        assert_eq!(file_stem("---\nid: L00\nslug: one-of-three\n---\n"), "one-of-three");
+        assert_eq!(file_stem("slug: ../../etc"), "etc");
+        assert_eq!(file_stem("nothing"), "lesson");
+        assert_eq!(file_stem("---\n---\n## First step\nslug: in-the-body\n"), "lesson");
     }
 }

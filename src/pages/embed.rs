@@ -1,130 +1,129 @@
-//! What stands in somebody else's page: a lesson, the picture of one of its steps alone, which plays the step's own
-//! story, or free play with a protocol.
+//! The page shown in an iframe: a whole lesson, a single step without its text, or a protocol sandbox.
 
 mod height;
 
 use std::rc::Rc;
 
-use faultline_catalogue as catalogue;
-use faultline_lessons::planned;
+use faultline_catalog as catalog;
+use faultline_lessons::find_lesson;
 use faultline_lessons::runner::Screen;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
 use super::sandbox;
-use crate::address::{Address, Controls, EmbedView};
 use crate::history::StageOrHistory;
 use crate::lesson::{LessonPane, LessonStage};
-use crate::session::{Part, Session, Tone, Trouble};
-use crate::shell::StoryTransport;
-use crate::spacetime::show_diagram;
+use crate::page_url::{Controls, EmbedView, PageUrl};
+use crate::session::{Feature, Session, SessionError, Severity};
+use crate::shell::CompactTransport;
+use crate::spacetime::load_diagram;
 use crate::transport::Transport;
 use crate::ui::*;
 use crate::widgets::{LazyPane, LiveRegion, PaneFuture, lazy, lazy_from};
 use crate::{api, keys, shell};
-use height::Shown;
+use height::EmbedContent;
 
-/// The folder of free play among the embeds.
-const FREE: &str = "free/";
+/// The path prefix of sandbox embeds.
+const SANDBOX_PREFIX: &str = "free/";
 
-/// The page of an embed.
+/// The root component of an embed.
 #[component]
-pub fn Embed(address: Address) -> impl IntoView {
-    let slug = address.page.slug();
-    let session = shell::begin(&address);
-    // There is no workbench here: whoever wants it opens the page itself.
-    session.limits.update_value(|limits| limits.hidden.push(Part::Details));
-    // The list of keys is in the full player; here there is no place for it.
+pub fn Embed(url: PageUrl) -> impl IntoView {
+    let slug = url.page.slug();
+    let session = shell::start_session(&url);
+    // Embeds have no workbench; the footer links to the full page instead.
+    session.restrictions.update_value(|restrictions| restrictions.hidden.push(Feature::Details));
+    // An embed has no room for the list of shortcuts, so show a summary.
     keys::listen(move || {
         session.notify(
-            Tone::Info,
-            "Space plays, ← and → take one event, Enter opens a menu. More keys: Open in Faultline.",
+            Severity::Info,
+            tr!("Space plays, ← and → step through events, Enter opens a menu. Open in Faultline for more shortcuts."),
         );
     });
-    let free = slug.strip_prefix(FREE).map(str::to_owned);
-    let (title, way) = match &free {
+    let sandbox_protocol = slug.strip_prefix(SANDBOX_PREFIX).map(str::to_owned);
+    let (title, path) = match &sandbox_protocol {
         Some(protocol) => {
-            let name = catalogue::find(protocol).map_or(protocol.as_str(), |entry| entry.name);
-            (format!("{name}, free play"), format!("sandbox/{protocol}/"))
+            let name = catalog::find(protocol).map_or(protocol.as_str(), |entry| entry.name);
+            (tr!("{name} sandbox", name = translate(name)), format!("sandbox/{protocol}/"))
         }
         None => {
-            let title = planned(&slug).map_or(slug.as_str(), |(_, lesson)| lesson.title);
-            (title.to_owned(), format!("lesson/{slug}/"))
+            let title = find_lesson(&slug).map_or(slug.as_str(), |(_, lesson)| lesson.title);
+            (translate(title).to_owned(), format!("lesson/{slug}/"))
         }
     };
     let embed = NodeRef::<Div>::new();
-    let shown = match address.view {
-        None if free.is_none() => Shown::Lesson,
-        Some(EmbedView::Both) => Shown::Both,
-        _ => Shown::Picture,
+    let content = match url.view {
+        None if sandbox_protocol.is_none() => EmbedContent::Lesson,
+        Some(EmbedView::Both) => EmbedContent::Both,
+        _ => EmbedContent::SingleView,
     };
-    // The wheel moves the page around us. With Ctrl, which is also what a pinch says, it zooms the picture.
-    let pass_on = move |event: WheelEvent| {
+    // The wheel scrolls the host page. With Ctrl held (how browsers report a pinch), it zooms the stage.
+    let on_wheel = move |event: WheelEvent| {
         if !event.ctrl_key() && !event.meta_key() {
             event.stop_propagation();
         }
     };
-    api::install_embed(session, height::wanted(shown, embed));
-    session.set_details(free.is_some());
-    let left_out = session.limits.with_value(|limits| limits.close(Part::Share));
+    api::install_embed(session, height::preferred_height(content, embed));
+    session.set_details(sandbox_protocol.is_some());
+    let hide_footer = session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Share));
     let href = move || match session.lesson_screen() {
-        None | Some(Screen::Step(0)) => way.clone(),
-        Some(screen) => format!("{way}?step={}", screen.to_parameter()),
+        None | Some(Screen::Step(0)) => path.clone(),
+        Some(screen) => format!("{path}?step={}", screen.to_parameter()),
     };
-    let foot = (!left_out).then(|| {
+    let footer = (!hide_footer).then(|| {
         view! {
             <footer class="embed-foot">
                 <span>{title.clone()}</span>
                 <span class="grow"></span>
-                <a href=href target="_blank" rel="noopener">"Open in Faultline"</a>
+                <a href=href target="_blank" rel="noopener">{tr!("Open in Faultline")}</a>
             </footer>
         }
     });
-    let player = match free {
-        Some(protocol) => free_play(session, protocol, address),
-        None => player(session, &address, slug, title),
+    let player = match sandbox_protocol {
+        Some(protocol) => sandbox_player(session, protocol, url),
+        None => lesson_player(session, &url, slug, title),
     };
     view! {
-        <div class="app plain embed" node_ref=embed on:wheel:capture=pass_on>
+        <div class="app plain embed" node_ref=embed on:wheel:capture=on_wheel>
             {player}
-            {foot}
+            {footer}
             <LiveRegion/>
         </div>
     }
 }
 
-/// A lesson with its text, or the runs of one of its steps without.
-fn player(session: Session, address: &Address, slug: String, title: String) -> View {
-    let step = address.step;
-    let lesson = match address.view {
-        // The picture alone is asked for by name; without that there is the whole lesson.
+/// Renders a whole lesson, or a single step without its text.
+fn lesson_player(session: Session, url: &PageUrl, slug: String, title: String) -> View {
+    let step = url.step;
+    let lesson = match url.view {
+        // Show the whole lesson unless the URL selects a view.
         None => view! { <div class="pane pane-lesson"><LessonPane slug step/></div> },
         Some(_) => view! { <h1 class="sr">{title}</h1><LessonStage slug step/> },
     };
-    let (view, controls) = (address.view, address.controls);
-    let drawn = move || view.is_none() && session.staging.with(|staging| staging.diagram);
+    let (view, controls) = (url.view, url.controls);
+    let has_diagram = move || view.is_none() && session.config.with(|config| config.show_diagram);
     view! {
-        <main class="player" data-view=word(view) class:drawn=drawn>
+        <main class="player" data-view=view_attribute(view) class:drawn=has_diagram>
             {lesson}
             {panes(view, controls, true)}
-            <Show when=drawn><div class="pane pane-diagram">{lazy("The diagram", show_diagram)}</div></Show>
+            <Show when=has_diagram><div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}</div></Show>
         </main>
     }
 }
 
-/// Free play, once its protocol has been fetched.
-fn free_play(session: Session, protocol: String, address: Address) -> View {
-    let (view, controls) = (Some(address.view.unwrap_or_default()), address.controls);
+/// Renders a sandbox once its protocol has loaded.
+fn sandbox_player(session: Session, protocol: String, url: PageUrl) -> View {
+    let (view, controls) = (Some(url.view.unwrap_or_default()), url.controls);
     let fetch = move || -> PaneFuture {
         let protocol = protocol.clone();
         Box::pin(async move {
-            session.fetch(&protocol).await.map_err(|Trouble(why)| why)?;
-            let info = catalogue::describe(&protocol).map_err(|error| error.to_string())?;
+            session.fetch_protocols(&protocol).await.map_err(|SessionError(reason)| reason)?;
+            let info = catalog::describe(&protocol).map_err(|error| error.to_string())?;
             let pane: LazyPane = Rc::new(move || {
                 sandbox::start(session, &info);
                 view! {
-                    <main class="player" data-view=word(view)>
-                        <h1 class="sr">{info.name}</h1>
+                    <main class="player" data-view=view_attribute(view)>
+                        <h1 class="sr">{translate(info.name)}</h1>
                         {panes(view, controls, false)}
                     </main>
                 }
@@ -132,11 +131,11 @@ fn free_play(session: Session, protocol: String, address: Address) -> View {
             Ok(pane)
         })
     };
-    lazy_from("The protocol", fetch)
+    lazy_from(tr!("The protocol"), fetch)
 }
 
-/// What the style sheet knows the arrangement by.
-fn word(view: Option<EmbedView>) -> &'static str {
+/// Returns the `data-view` value that selects the layout in the style sheet.
+fn view_attribute(view: Option<EmbedView>) -> &'static str {
     match view {
         None => "lesson",
         Some(EmbedView::Stage) => "stage",
@@ -145,21 +144,21 @@ fn word(view: Option<EmbedView>) -> &'static str {
     }
 }
 
-/// The picture, the diagram or both, with what moves them.
-fn panes(shown: Option<EmbedView>, controls: Controls, story: bool) -> impl IntoView {
+/// Renders the stage, the space-time diagram or both, with playback controls.
+fn panes(embed_view: Option<EmbedView>, controls: Controls, is_lesson: bool) -> impl IntoView {
     let transport = move || match controls {
-        Controls::Full if story => Some(view! { <StoryTransport/> }),
+        Controls::Full if is_lesson => Some(view! { <CompactTransport/> }),
         Controls::Full | Controls::Play => {
             Some(view! { <div class="pane-transport"><Transport controls/></div> })
         }
         Controls::None => None,
     };
-    let alone = shown == Some(EmbedView::Spacetime);
-    let diagram = matches!(shown, Some(EmbedView::Spacetime | EmbedView::Both));
+    let diagram_only = embed_view == Some(EmbedView::Spacetime);
+    let has_diagram = matches!(embed_view, Some(EmbedView::Spacetime | EmbedView::Both));
     view! {
-        {(!alone).then(|| view! { <div class="pane pane-stage"><StageOrHistory bar=false/>{transport()}</div> })}
-        {diagram.then(|| view! {
-            <div class="pane pane-diagram">{lazy("The diagram", show_diagram)}{alone.then(transport)}</div>
+        {(!diagram_only).then(|| view! { <div class="pane pane-stage"><StageOrHistory bar=false/>{transport()}</div> })}
+        {has_diagram.then(|| view! {
+            <div class="pane pane-diagram">{lazy(tr!("The diagram"), load_diagram)}{diagram_only.then(transport)}</div>
         })}
     }
 }

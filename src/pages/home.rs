@@ -1,74 +1,74 @@
-//! The front page: what this is, the simulator at work, and the map of the course.
+//! The home page: an introduction, a live demo and the course outline.
 
 mod hero;
-mod keeping;
-mod picture;
+mod progress_controls;
+mod thumbnail;
 
-use faultline_lessons::{Chapter, Planned, chapters};
+use faultline_lessons::{Chapter, LessonEntry, chapters};
 
-use crate::address::PageKind;
-use crate::exchange::{Exchange, ExportStatus};
-use crate::first;
+use crate::exchange::{Exchange, ExchangeStatusBar};
 use crate::language;
-use crate::progress::Shelf;
+use crate::page_url::PageKind;
+use crate::prerender;
+use crate::progress::ProgressStore;
 use crate::ui::*;
 use crate::widgets::ThemeButton;
-use hero::Live;
-use keeping::Keeping;
-use picture::{CastPicture, picture};
+use hero::LiveDemo;
+use progress_controls::ProgressControls;
+use thumbnail::{LessonThumbnail, thumbnail_for};
 
-/// Where a learner begins who has not begun.
-const FIRST: &str = "lost-message";
+/// The slug of the course's first lesson.
+const FIRST_LESSON: &str = "lost-message";
 
-/// The front page.
+/// Renders the home page.
 #[component]
 pub fn Home(
-    /// What the address says and cannot be used, each a sentence.
+    /// Warnings about invalid URL parameters.
     warnings: Vec<String>,
 ) -> impl IntoView {
-    let shelf = Shelf::provide();
+    let store = ProgressStore::provide();
     Exchange::provide(&PageKind::Home, None);
-    first::give_way();
-    let all: usize = chapters().iter().map(|chapter| chapter.lessons.len()).sum();
+    prerender::hand_over();
+    let lesson_count: usize = chapters().iter().map(|chapter| chapter.lessons.len()).sum();
     view! {
         <div class="home">
             <header class="home-head">
                 <b>"Faultline"</b>
-                <nav aria-label="Site">
-                    <a href="#course">"Course"</a>
-                    <a href="sandbox/raft/">"Free play"</a>
-                    <a href="words/">"Words"</a>
-                    <a class="for-whom" href="embedding/">"For teachers"</a>
-                    <a class="for-whom" href="incidents/">"For engineers"</a>
+                <nav aria-label=tr!("Site")>
+                    <a href="#course">{tr!("Course")}</a>
+                    <a href="sandbox/raft/">{tr!("Sandbox")}</a>
+                    <a href="glossary/">{tr!("Glossary")}</a>
+                    <a class="audience-link" href="embedding/">{tr!("For teachers")}</a>
+                    <a class="audience-link" href="incidents/">{tr!("For engineers")}</a>
                 </nav>
-                <span class="home-done">{move || format!("{} of {all} done", shelf.completed())}</span>
+                <span class="home-done">{move || tr!("{completed} of {total} done", completed = store.completed_count(), total = lesson_count)}</span>
                 <ThemeButton/>
             </header>
-            <ExportStatus/>
+            <ExchangeStatusBar/>
             {(!warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{warnings.join(" ")}</p> })}
-            {move || shelf.trouble().map(|trouble| view! { <p class="home-notice" role="status">{trouble.sentence()}</p> })}
+            {move || store.error().map(|error| view! { <p class="home-notice" role="status">{error.message()}</p> })}
             <main>
                 <div class="hero">
                     <div>
-                        <h1>"Break a distributed system. See exactly why."</h1>
-                        <p class="hero-lead">"Ana invites Bo. Tap her message on its way and lose it."</p>
-                        <div class="hero-ways">
-                            {move || begin(shelf)}
-                            <a class="way" href="sandbox/raft/">"Free play with Raft"</a>
+                        <h1>{tr!("Break a distributed system. See exactly why.")}</h1>
+                        <p class="hero-lead">{tr!("Ana invites Bo to a party. Tap her message in flight to drop it.")}</p>
+                        <div class="hero-actions">
+                            {move || render_start_button(store)}
+                            <a class="way" href="sandbox/raft/">{tr!("Try Raft in the sandbox")}</a>
                         </div>
                     </div>
-                    <Live/>
+                    <LiveDemo/>
                 </div>
                 <div class="map" id="course">
-                    {chapters().iter().map(|chapter| section(chapter, shelf)).collect_view()}
+                    {chapters().iter().map(|chapter| render_chapter(chapter, store)).collect_view()}
                 </div>
             </main>
-            <Keeping shelf/>
+            <ProgressControls store/>
             <footer class="home-foot">
-                <p><b>"For teachers"</b><a href="embedding/">"Put any lesson into your own page"</a>", or "<a href="author/">"write one"</a>"."</p>
-                <p><b>"For engineers"</b><a href="incidents/">"Incidents, played"</a>", and what would have helped. "<a href="trace/">"Open your own traces"</a>"."</p>
-                <p><b>"Honest"</b>"Every number names its source. Every claim is checked while you watch."</p>
-                <p>{match language::other() {
+                <p><b>{tr!("For teachers")}</b><a href="embedding/">{tr!("Embed any lesson in your own page")}</a>". "<a href="author/">{tr!("Write a lesson")}</a>"."</p>
+                <p><b>{tr!("For engineers")}</b><a href="incidents/">{tr!("Replay real incidents and their fixes")}</a>". "<a href="trace/">{tr!("Open your own traces")}</a>"."</p>
+                <p><b>{tr!("Verifiable")}</b>{tr!("Every number cites its source. Every claim is checked while you watch.")}</p>
+                <p>{match language::active() {
                     None => view! { <a href="./?lang=es" lang="es">"Español"</a> },
                     Some(_) => view! { <a href="./?lang=en" lang="en">"English"</a> },
                 }}</p>
@@ -77,88 +77,91 @@ pub fn Home(
     }
 }
 
-/// The first button: the lesson that was begun last in the course's order, or the first.
-fn begin(shelf: Shelf) -> impl IntoView {
-    let written = || chapters().iter().flat_map(|chapter| chapter.lessons).filter(|lesson| lesson.written());
-    let begun = |lesson: &&Planned| {
-        let record = shelf.lesson(lesson.slug);
-        !record.completed && record.begun()
+/// Renders the main button. It links to the first lesson in progress, or else the first one not completed.
+fn render_start_button(store: ProgressStore) -> impl IntoView {
+    let published =
+        || chapters().iter().flat_map(|chapter| chapter.lessons).filter(|lesson| lesson.is_published());
+    let is_in_progress = |lesson: &&LessonEntry| {
+        let record = store.lesson(lesson.slug);
+        !record.completed && record.is_started()
     };
-    let open = |lesson: &&Planned| !shelf.lesson(lesson.slug).completed;
-    let (word, lesson) = match (written().find(begun), written().find(open)) {
-        (Some(lesson), _) => ("Go on", Some(lesson)),
-        (None, Some(lesson)) => ("Start", Some(lesson)),
-        (None, None) => ("Again", written().find(|lesson| lesson.slug == FIRST)),
+    let is_incomplete = |lesson: &&LessonEntry| !store.lesson(lesson.slug).completed;
+    let title = |lesson: &LessonEntry| lowercase_article(translate(lesson.title));
+    let (label, lesson) = match (published().find(is_in_progress), published().find(is_incomplete)) {
+        (Some(lesson), _) => (tr!("Continue: {title}", title = title(lesson)), lesson),
+        (None, Some(lesson)) => (tr!("Start: {title}", title = title(lesson)), lesson),
+        (None, None) => {
+            let lesson = published().find(|lesson| lesson.slug == FIRST_LESSON)?;
+            (tr!("Review: {title}", title = title(lesson)), lesson)
+        }
     };
-    lesson.map(|lesson| {
-        let title = lower_first(lesson.title);
-        view! { <a class="way first" href=address(lesson)>{format!("{word}: {title}")}</a> }
-    })
+    Some(view! { <a class="way first" href=lesson_url(lesson)>{label}</a> })
 }
 
-/// The title within a sentence: "the message that never came", but "Raft elections".
-fn lower_first(title: &str) -> String {
+/// Lowercases a leading "The" so that the title can follow a colon.
+fn lowercase_article(title: &str) -> String {
     match title.strip_prefix("The ") {
         Some(rest) => format!("the {rest}"),
         None => title.to_owned(),
     }
 }
 
-fn address(lesson: &Planned) -> String {
+fn lesson_url(lesson: &LessonEntry) -> String {
     format!("lesson/{}/", lesson.slug)
 }
 
-fn section(chapter: &'static Chapter, shelf: Shelf) -> impl IntoView {
-    let heading = format!("chapter-{}", chapter.number);
-    let written = chapter.lessons.iter().filter(|lesson| lesson.written());
-    let coming = chapter.lessons.iter().filter(|lesson| !lesson.written());
-    let coming: Vec<String> = coming.map(|lesson| short(lesson.title)).collect();
+fn render_chapter(chapter: &'static Chapter, store: ProgressStore) -> impl IntoView {
+    let heading_id = format!("chapter-{}", chapter.number);
+    let published = chapter.lessons.iter().filter(|lesson| lesson.is_published());
+    let upcoming = chapter.lessons.iter().filter(|lesson| !lesson.is_published());
+    let upcoming: Vec<String> = upcoming.map(|lesson| short_title(translate(lesson.title))).collect();
     view! {
-        <section aria-labelledby=heading.clone()>
-            <h2 id=heading.clone()><i>{chapter.number}</i>{chapter.title}</h2>
+        <section aria-labelledby=heading_id.clone()>
+            <h2 id=heading_id.clone()><i>{chapter.number}</i>{translate(chapter.title)}</h2>
             <ul class="map-grid" role="list">
-                {written.map(|lesson| view! { <li>{card(lesson, shelf)}</li> }).collect_view()}
+                {published.map(|lesson| view! { <li>{render_card(lesson, store)}</li> }).collect_view()}
             </ul>
-            {(!coming.is_empty()).then(|| view! { <p class="coming">{format!("Still to come: {}.", coming.join(", "))}</p> })}
+            {(!upcoming.is_empty()).then(|| view! { <p class="upcoming-lessons">{tr!("Still to come: {lessons}.", lessons = upcoming.join(", "))}</p> })}
         </section>
     }
 }
 
-/// What a title says before its colon.
-fn short(title: &str) -> String {
+/// Returns the part of a title before its colon.
+fn short_title(title: &str) -> String {
     title.split(':').next().unwrap_or(title).to_owned()
 }
 
-fn card(lesson: &'static Planned, shelf: Shelf) -> impl IntoView {
+fn render_card(lesson: &'static LessonEntry, store: ProgressStore) -> impl IntoView {
     view! {
-        <a class="les" href=address(lesson)>
-            {picture(lesson.slug).map(|picture| view! { <CastPicture picture/> })}
-            <span class="les-title">{unbroken(lesson.title)}</span>
-            <span class="les-topic">{unbroken(lesson.topic)}</span>
-            <span class="les-meta">{move || standing(lesson, shelf)}</span>
+        <a class="lesson-tile" href=lesson_url(lesson)>
+            {thumbnail_for(lesson.slug).map(|picture| view! { <LessonThumbnail picture/> })}
+            <span class="lesson-tile-title">{with_nonbreaking_hyphens(translate(lesson.title))}</span>
+            <span class="lesson-tile-topic">{with_nonbreaking_hyphens(translate(lesson.topic))}</span>
+            <span class="lesson-tile-meta">{move || render_progress(lesson, store)}</span>
         </a>
     }
 }
 
-/// A title whose hyphens do not end a line.
-fn unbroken(title: &str) -> String {
+/// Replaces hyphens with nonbreaking hyphens.
+fn with_nonbreaking_hyphens(title: &str) -> String {
     title.replace('-', "\u{2011}")
 }
 
-/// How long the lesson takes and how far the learner has come in it.
-fn standing(lesson: &Planned, shelf: Shelf) -> View {
-    let Planned { steps, minutes, .. } = *lesson;
-    let record = shelf.lesson(lesson.slug);
-    let (class, words, done) = if record.completed {
-        ("done", "✓ done".to_owned(), u32::from(steps))
-    } else if record.begun() {
-        ("open", format!("step {} of {steps}", record.reached + 1), record.reached)
+/// Renders the lesson's estimated duration and the learner's progress.
+fn render_progress(lesson: &LessonEntry, store: ProgressStore) -> View {
+    let LessonEntry { steps, minutes, .. } = *lesson;
+    let record = store.lesson(lesson.slug);
+    let (class, label, completed_steps) = if record.completed {
+        ("done", tr!("✓ done").to_owned(), u32::from(steps))
+    } else if record.is_started() {
+        ("open", tr!("step {step} of {steps}", step = record.reached + 1), record.reached)
     } else {
-        return format!("{minutes} min").into_view();
+        return tr!("{minutes} min").into_view();
     };
-    let bars = (0..steps.into()).map(|step| view! { <i class:done=step < done></i> }).collect_view();
+    let bars =
+        (0..steps.into()).map(|step| view! { <i class:done=step < completed_steps></i> }).collect_view();
     view! {
-        {format!("{minutes} min · ")}<span class=class>{words}</span>
-        <span class="les-steps" aria-hidden="true">{bars}</span>
+        {tr!("{minutes} min")}" · "<span class=class>{label}</span>
+        <span class="lesson-tile-steps" aria-hidden="true">{bars}</span>
     }
 }

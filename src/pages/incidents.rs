@@ -1,31 +1,31 @@
-//! What happened to others: each incident is a run of the real protocol, and a switch plays it mended.
+//! Real-world incidents, each reproduced as a protocol run that can be replayed with the fix applied.
 
 use std::rc::Rc;
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 
-use crate::address::Address;
 use crate::api;
 use crate::lesson::IncidentsPane;
+use crate::page_url::PageUrl;
 use crate::session::Pane;
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 
-/// The page of the incidents.
+/// Renders the incidents page.
 #[component]
-pub fn Incidents(address: Address) -> impl IntoView {
-    let session = shell::begin(&address);
+pub fn Incidents(url: PageUrl) -> impl IntoView {
+    let session = shell::start_session(&url);
     session.set_details(shell::details_were_open());
     api::install(session);
     let heading = Signal::derive(move || Heading {
-        kick: "Incidents".to_owned(),
-        title: "Incidents, played".to_owned(),
+        breadcrumb: tr!("Incidents").to_owned(),
+        title: tr!("Incident replays").to_owned(),
         embed: None,
-        free_play: session
-            .about()
-            .map(|about| about.slug.to_owned())
-            .filter(|slug| catalogue::find(slug).is_ok()),
-        left: "Incidents",
+        sandbox: session
+            .metadata()
+            .map(|metadata| metadata.slug.to_owned())
+            .filter(|slug| catalog::find(slug).is_ok()),
+        left_tab_label: tr!("Incidents"),
     });
     let left = Rc::new(|| view! { <IncidentsPane/> });
     view! { <Player heading first=Pane::Lesson left lesson=true/> }

@@ -1,43 +1,43 @@
-//! The page of a lesson: the player with the lesson at its left.
+//! The lesson page: the player, with the lesson pane on the left.
 
 use std::rc::Rc;
 
-use faultline_catalogue as catalogue;
-use faultline_lessons::planned;
+use faultline_catalog as catalog;
+use faultline_lessons::find_lesson;
 
-use crate::address::Address;
 use crate::api;
 use crate::lesson::LessonPane;
-use crate::session::{Pane, Tone};
+use crate::page_url::PageUrl;
+use crate::session::{Pane, Severity};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 
-/// A lesson's page.
+/// Renders the page for the lesson `slug`.
 #[component]
-pub fn LessonPage(address: Address, slug: String) -> impl IntoView {
-    let session = shell::begin(&address);
+pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
+    let session = shell::start_session(&url);
     session.set_details(shell::details_were_open());
     api::install(session);
-    if address.view.is_some() {
-        session.notify(Tone::Info, "The address names a view; only embeds have one.");
+    if url.view.is_some() {
+        session.notify(Severity::Info, tr!("The view parameter applies only to embeds."));
     }
-    let name = slug.clone();
+    let lesson_slug = slug.clone();
     let heading = Signal::derive(move || {
-        let entry = planned(&name);
-        let title = entry.map(|(_, lesson)| lesson.title.to_owned());
-        let told = session.lesson.with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()));
+        let entry = find_lesson(&lesson_slug);
+        let outline_title = entry.map(|(_, lesson)| translate(lesson.title).to_owned());
+        let loaded_title = session.lesson.with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()));
         Heading {
-            kick: entry.map_or_else(|| "Lesson".to_owned(), |(chapter, _)| chapter.title.to_owned()),
-            title: told.or(title).unwrap_or_else(|| name.clone()),
-            embed: Some(name.clone()),
-            free_play: session
-                .about()
-                .map(|about| about.slug.to_owned())
-                .filter(|slug| catalogue::find(slug).is_ok()),
-            left: "Lesson",
+            breadcrumb: entry.map_or(tr!("Lesson"), |(chapter, _)| translate(chapter.title)).to_owned(),
+            title: loaded_title.or(outline_title).unwrap_or_else(|| lesson_slug.clone()),
+            embed: Some(lesson_slug.clone()),
+            sandbox: session
+                .metadata()
+                .map(|metadata| metadata.slug.to_owned())
+                .filter(|slug| catalog::find(slug).is_ok()),
+            left_tab_label: tr!("Lesson"),
         }
     });
-    let step = address.step;
+    let step = url.step;
     let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
     view! { <Player heading first=Pane::Lesson left lesson=true/> }
 }

@@ -1,16 +1,16 @@
-//! When this program does not know the page that it has been put on.
+//! The fallback for an unrecognized page type.
 
 use crate::ui::*;
 
-/// Says so, and where to go on.
+/// Renders an error message with a link to the home page.
 #[component]
 pub fn NotFound(name: String) -> impl IntoView {
     view! {
         <main class="fault">
-            <h1>"There is no such page"</h1>
+            <h1>{tr!("Page not found")}</h1>
             <p>
-                "This document calls itself “"{name}"”, and this version of Faultline has no page of that kind. "
-                <a href="./">"All lessons are listed on the start page."</a>
+                {tr!("This version of Faultline has no page of type “{name}”.")}" "
+                <a href="./">{tr!("See all lessons on the home page.")}</a>
             </p>
         </main>
     }

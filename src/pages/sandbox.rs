@@ -1,67 +1,68 @@
-//! Free play: a protocol with all its knobs, and every fault.
+//! The sandbox, where a protocol runs with all of its knobs and every fault available.
 
 mod knobs;
 
 use std::rc::Rc;
 
-use faultline_catalogue::{self as catalogue, ProtocolInfo};
+use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_lessons::Layout;
 use faultline_model::{Kind, NodeId};
 use faultline_sim::Scenario;
 
-use crate::address::Address;
 use crate::api;
 use crate::exchange::use_exchange;
-use crate::session::{Pane, Part, Session, Tone, Trouble};
+use crate::page_url::PageUrl;
+use crate::session::{Feature, Pane, Session, SessionError, Severity};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 use crate::widgets::{LazyPane, PaneFuture, lazy_from};
 use knobs::Knobs;
 
-/// The sandbox of a protocol.
+/// Renders the sandbox for the protocol named in the URL.
 #[component]
-pub fn Sandbox(address: Address) -> impl IntoView {
-    let slug = address.page.slug();
-    if let Err(error) = catalogue::find(&slug) {
-        return view! { <Unknown why=error.to_string()/> };
+pub fn Sandbox(url: PageUrl) -> impl IntoView {
+    let slug = url.page.slug();
+    if let Err(error) = catalog::find(&slug) {
+        return view! { <UnknownProtocol message=error.to_string()/> };
     }
-    let session = shell::begin(&address);
+    let session = shell::start_session(&url);
     api::install(session);
     let fetch = move || -> PaneFuture {
         let slug = slug.clone();
         Box::pin(async move {
-            session.fetch(&slug).await.map_err(|Trouble(why)| why)?;
-            let info = catalogue::describe(&slug).map_err(|error| error.to_string())?;
-            let room: LazyPane = Rc::new(move || play(session, info.clone()));
-            Ok(room)
+            session.fetch_protocols(&slug).await.map_err(|SessionError(message)| message)?;
+            let info = catalog::describe(&slug).map_err(|error| error.to_string())?;
+            let pane: LazyPane = Rc::new(move || render_player(session, info.clone()));
+            Ok(pane)
         })
     };
-    lazy_from("The protocol", fetch)
+    lazy_from(tr!("The protocol"), fetch)
 }
 
-/// Begins free play with a protocol that has been fetched: as the address has it, or from its own beginning.
+/// Starts the run given in the URL, or the protocol's default scenario. The protocol must be loaded.
 pub fn start(session: Session, info: &ProtocolInfo) {
     let slug = info.slug.to_owned();
-    let scenario = Scenario { protocol: slug, lesson: None, nodes: info.nodes as u16, seed: 42, set: vec![] };
-    if let Err(Trouble(why)) = session.begin(scenario) {
-        session.notify(Tone::Warning, why);
+    let scenario =
+        Scenario { protocol: slug, lesson: None, nodes: info.nodes as u16, seed: 42, overrides: vec![] };
+    if let Err(SessionError(message)) = session.load_initial(scenario) {
+        session.notify(Severity::Warning, message);
     }
-    if session.limits.with_value(|limits| limits.close(Part::Faults)) {
-        session.staging.update(|staging| *staging = staging.clone().untouchable());
+    if session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Faults)) {
+        session.config.update(|config| *config = config.clone().read_only());
     }
-    arrange(session);
-    use_exchange().ready(move || arrange(session));
+    choose_layout(session);
+    use_exchange().ready(move || choose_layout(session));
 }
 
-/// The player of a protocol that has been fetched.
-fn play(session: Session, info: ProtocolInfo) -> View {
+/// Starts the run and renders the player.
+fn render_player(session: Session, info: ProtocolInfo) -> View {
     start(session, &info);
     let heading = Heading {
-        kick: "Free play".to_owned(),
-        title: info.name.to_owned(),
+        breadcrumb: tr!("Sandbox").to_owned(),
+        title: translate(info.name).to_owned(),
         embed: Some(format!("free/{}", info.slug)),
-        free_play: None,
-        left: "Knobs",
+        sandbox: None,
+        left_tab_label: tr!("Knobs"),
     };
     let info = StoredValue::new(info);
     let left = Rc::new(move || view! { <Knobs info=info.get_value()/> });
@@ -69,16 +70,16 @@ fn play(session: Session, info: ProtocolInfo) -> View {
 }
 
 #[component]
-fn Unknown(why: String) -> impl IntoView {
+fn UnknownProtocol(message: String) -> impl IntoView {
     view! {
         <main class="fault">
-            <h1>"There is nothing to play with here"</h1>
-            <p>{why}"."</p>
+            <h1>{tr!("Protocol not found")}</h1>
+            <p>{message}"."</p>
             <ul>
-                {catalogue::protocols()
+                {catalog::protocols()
                     .iter()
                     .map(|entry| view! {
-                        <li><a href=format!("sandbox/{}/", entry.slug)>{entry.name}</a></li>
+                        <li><a href=format!("sandbox/{}/", entry.slug)>{translate(entry.name)}</a></li>
                     })
                     .collect_view()}
             </ul>
@@ -86,25 +87,26 @@ fn Unknown(why: String) -> impl IntoView {
     }
 }
 
-/// Two servers stand side by side, more on a ring; tiers, of which none talks to its own, stand behind each other.
-fn arrange(session: Session) {
-    let (servers, tiers) = untrack(|| {
+/// Picks a layout: side by side for up to two servers, tiers if no two servers with the same role are
+/// linked, and a ring otherwise.
+fn choose_layout(session: Session) {
+    let (server_count, is_tiered) = untrack(|| {
         let servers: Vec<NodeId> = session.cast().of_kind(Kind::Server).collect();
-        let tiers = session.look(|timeline| {
+        let is_tiered = session.with_timeline(|timeline| {
             let world = timeline.world();
             let role = |node: &NodeId| world.cast().role(*node);
-            let pairs = servers.iter().flat_map(|one| servers.iter().map(move |other| (one, other)));
-            let (equals, others): (Vec<_>, Vec<_>) =
-                pairs.filter(|(one, other)| one != other).partition(|(one, other)| role(one) == role(other));
-            (!others.is_empty() || world.cast().len() > servers.len())
-                && !equals.iter().any(|(one, other)| world.linked(**one, **other))
+            let pairs = servers.iter().flat_map(|a| servers.iter().map(move |b| (a, b)));
+            let (same_role, different_roles): (Vec<_>, Vec<_>) =
+                pairs.filter(|(a, b)| a != b).partition(|(a, b)| role(a) == role(b));
+            (!different_roles.is_empty() || world.cast().len() > servers.len())
+                && !same_role.iter().any(|(a, b)| world.has_link(**a, **b))
         });
-        (servers.len(), tiers.unwrap_or_default())
+        (servers.len(), is_tiered.unwrap_or_default())
     });
-    let layout = match servers {
+    let layout = match server_count {
         0..=2 => Layout::Pair,
-        _ if tiers => Layout::Tiers(vec![]),
+        _ if is_tiered => Layout::Tiers(vec![]),
         _ => Layout::Ring,
     };
-    session.staging.update(|staging| staging.layout = layout);
+    session.config.update(|config| config.layout = layout);
 }

@@ -13,9 +13,9 @@ use faultline_check::history::Options;
 use faultline_trace::{EventRef, LogFile, Trace};
 use wasm_bindgen::JsCast;
 
-use crate::address::Address;
 use crate::checks::Evidence;
-use crate::exchange::{Exchange, State, listen};
+use crate::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
+use crate::page_url::PageUrl;
 use crate::session::Session;
 use crate::ui::*;
 use crate::widgets::{FileButton, LiveRegion, ThemeButton};
@@ -62,12 +62,12 @@ struct PageState {
 
 /// The page for opening logs, traces and histories.
 #[component]
-pub fn TracePage(address: Address) -> impl IntoView {
+pub fn TracePage(url: PageUrl) -> impl IntoView {
     let session = Session::provide();
     Evidence::provide(session);
     let page = PageState {
         session,
-        exchange: Exchange::provide(&address.page, Some(session)),
+        exchange: Exchange::provide(&url.page, Some(session)),
         content: RwSignal::new(Content::Empty),
         source: RwSignal::new(Source::None),
         file_name: RwSignal::new(String::new()),
@@ -77,13 +77,13 @@ pub fn TracePage(address: Address) -> impl IntoView {
         task: StoredValue::new(0),
     };
     let is_dragging = RwSignal::new(false);
-    listen(is_dragging, move |data, name| page.open_transfer(data, name));
+    on_drop_or_paste(is_dragging, move |data, name| page.open_transfer(data, name));
     view! {
-        <div class="brought" class:dragged=is_dragging>
+        <div class="import-page" class:dragged=is_dragging>
             <Header page/>
-            {(!address.warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{address.warnings.join(" ")}</p> })}
-            {move || match page.exchange.state.get() {
-                State::Said { text, .. } => Some(view! { <p class="home-notice" role="status">{text}</p> }),
+            {(!url.warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{url.warnings.join(" ")}</p> })}
+            {move || match page.exchange.status.get() {
+                ExchangeStatus::Message { text, .. } => Some(view! { <p class="home-notice" role="status">{text}</p> }),
                 _ => None,
             }}
             <main>
@@ -96,7 +96,7 @@ pub fn TracePage(address: Address) -> impl IntoView {
                 {move || match page.content.get() {
                     Content::Empty => file_picker(page),
                     Content::Loading(status, progress) => view! {
-                        <div class="brought-said" role="status">
+                        <div class="import-status" role="status">
                             <p>{status}</p>
                             <progress aria-label=tr!("Progress") max=progress.map(|(_, total)| total) value=progress.map(|(done, _)| done)></progress>
                             <button type="button" class="btn" on:click=move |_| page.close()>{tr!("Cancel")}</button>
@@ -143,11 +143,11 @@ fn file_picker(page: PageState) -> View {
         view! { <button type="button" class="btn quiet" on:click=move |_| open_example(text)>{label}</button> }
     };
     view! {
-        <div class="intake">
+        <div class="upload-form">
             <h2>{tr!("What did your system do?")}</h2>
             <p>{tr!("Drop a file anywhere on this page, or paste its text. It stays in your browser.")}</p>
-            <div class="intake-ways">
-                <FileButton word=tr!("Choose a file") accept="" chosen=move |file| page.open_file(file)/>
+            <div class="upload-actions">
+                <FileButton label=tr!("Choose a file") accept="" on_select=move |file| page.open_file(file)/>
                 <button type="button" class="btn" on:click=move |_| open_example(examples::LOG)>{tr!("Try an example")}</button>
             </div>
             <textarea class="input" rows="2" aria-label=tr!("Paste text here") placeholder=tr!("Paste text here") on:paste=move |event| on_paste(event.into())></textarea>
@@ -174,9 +174,9 @@ fn error_view(page: PageState, message: &str, conflict: Vec<EventRef>) -> View {
         view! { <li><b>{tr!("Line {line}, {host}", line = event.line, host = event.host)}</b><span>{event.text}</span></li> }
     };
     view! {
-        <div class="brought-said" role="alert">
+        <div class="import-status" role="alert">
             <h2>{heading}</h2>
-            <ul class="places">{conflict.into_iter().map(item).collect_view()}</ul>
+            <ul class="evidence-list">{conflict.into_iter().map(item).collect_view()}</ul>
             <p>{with_code_spans(message)}</p>
         </div>
         {is_log.then(|| log::pattern_editor(page, true))}

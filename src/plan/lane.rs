@@ -1,48 +1,47 @@
-//! The lane: time from left to right, what is planned, and how far the run is.
+//! The plan lane, which displays scheduled faults and the current time on a horizontal axis.
 
 use faultline_model::sort;
 use leptos::html::Div;
 
-use super::axis::levels;
-use super::{Planning, marker};
+use super::axis::assign_rows;
+use super::{Planner, marker};
 use crate::ui::*;
 
-/// The width of a marker with a little room, and of one that a finger must hit.
-const MARK_PX: f64 = 28.0;
-const TOUCH_MARK_PX: f64 = 46.0;
+/// Width of a marker including its margin, for mouse and for touch input.
+const MARKER_PX: f64 = 28.0;
+const TOUCH_MARKER_PX: f64 = 46.0;
 
-/// The lane.
-pub fn view(planning: Planning) -> View {
-    let Planning { session, entries, axis, .. } = planning;
+/// Renders the lane.
+pub fn view(planner: Planner) -> View {
+    let Planner { session, entries, axis, .. } = planner;
     let track = NodeRef::<Div>::new();
-    // By number and not by time: what is dragged past another keeps its place in the document, and the
-    // focus.
+    // Sort by id, not time, so that a marker dragged past another keeps its DOM position and focus.
     let ids = Memo::new(move |_| {
         let mut ids: Vec<u32> = entries.with(|entries| entries.iter().map(|entry| entry.id).collect());
         sort(&mut ids);
         ids
     });
-    // Markers close in time would cover each other: they stand one below the other.
+    // Stack markers that would otherwise overlap.
     let ElementSize { width, .. } = use_element_size(track);
-    let touch = use_media_query("(pointer: coarse), (max-width: 699px)");
-    let places = Memo::new(move |_| {
+    let is_touch = use_media_query("(pointer: coarse), (max-width: 699px)");
+    let marker_rows = Memo::new(move |_| {
         let axis = axis.get();
-        let mark = if touch.get() { TOUCH_MARK_PX } else { MARK_PX };
-        let apart = mark / width.get().max(mark);
-        let times: Vec<f64> =
-            entries.with(|entries| entries.iter().map(|entry| axis.place(entry.at.0)).collect());
+        let marker_px = if is_touch.get() { TOUCH_MARKER_PX } else { MARKER_PX };
+        let min_gap = marker_px / width.get().max(marker_px);
+        let positions: Vec<f64> =
+            entries.with(|entries| entries.iter().map(|entry| axis.position(entry.at.0)).collect());
         let ids = entries.with(|entries| entries.iter().map(|entry| entry.id).collect::<Vec<_>>());
-        ids.into_iter().zip(levels(&times, apart)).collect::<Vec<(u32, usize)>>()
+        ids.into_iter().zip(assign_rows(&positions, min_gap)).collect::<Vec<(u32, usize)>>()
     });
-    let level = move |id: u32| {
-        places.with(|places| places.iter().find(|place| place.0 == id).map_or(0, |place| place.1))
+    let row_of = move |id: u32| {
+        marker_rows.with(|rows| rows.iter().find(|(marker, _)| *marker == id).map_or(0, |&(_, row)| row))
     };
-    let rows = move || {
-        format!("--rows: {}", places.with(|places| places.iter().map(|place| place.1).max().unwrap_or(0)))
+    let track_style = move || {
+        format!("--rows: {}", marker_rows.with(|rows| rows.iter().map(|&(_, row)| row).max().unwrap_or(0)))
     };
-    let now = move || {
-        let place = axis.get().place(session.display_time.get().max(0.0) as u64);
-        format!("width: {:.3}%", place * 100.0)
+    let progress_style = move || {
+        let position = axis.get().position(session.display_time.get().max(0.0) as u64);
+        format!("width: {:.3}%", position * 100.0)
     };
     let ticks = move || -> Vec<View> {
         let tick = |time: faultline_model::Time| view! { <span>{time.to_string()}</span> };
@@ -50,12 +49,12 @@ pub fn view(planning: Planning) -> View {
     };
     view! {
         <p class="sr" id="plan-hint">
-            "Left and right arrows move it in time, up and down arrows go to others, Enter changes its line, Delete takes it out."
+            {tr!("Use the left and right arrow keys to reschedule, up and down to select another entry, Enter to edit, and Delete to remove.")}
         </p>
         <div class="plan-lane">
-            <div class="plan-track" style=rows node_ref=track role="group" aria-label="Planned faults">
-                <div class="plan-now" style=now></div>
-                <For each=move || ids.get() key=|id| *id let(id)>{marker::view(planning, id, track, Signal::derive(move || level(id)))}</For>
+            <div class="plan-track" style=track_style node_ref=track role="group" aria-label=tr!("Planned faults")>
+                <div class="plan-now" style=progress_style></div>
+                <For each=move || ids.get() key=|id| *id let(id)>{marker::view(planner, id, track, Signal::derive(move || row_of(id)))}</For>
             </div>
             <div class="plan-ticks" aria-hidden="true">{ticks}</div>
         </div>

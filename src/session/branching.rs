@@ -1,54 +1,34 @@
-//! Putting what a search has found on stage: as a branch of the run that it was found in, if that is still
-//! here, else as a run of its own.
+//! Grafting a run, such as a counterexample, onto the timeline that it diverged from.
 
 use faultline_sim::{Run, Timeline};
 
-use super::{Session, Trouble};
+use super::SessionError;
+use crate::ui::tr;
 
-impl Session {
-    /// Shows a run whose first `base` events were this run's, where its cursor stands. If they still are,
-    /// it becomes a branch of what is on stage, and nothing is lost; true then.
-    pub fn branch_off(self, run: &Run, base: u32) -> Result<bool, Trouble> {
-        let grafted = self.drive(|engine| {
-            let timeline = engine.timeline.as_mut().filter(|timeline| shares(timeline, run, base))?;
-            Some(graft(timeline, run, base).map(|()| {
-                engine.story_changed = true;
-                engine.seek(run.cursor);
-            }))
-        });
-        match grafted {
-            None => self.restore(run).map(|()| false),
-            Some(done) => {
-                done?;
-                self.playing.set(false);
-                self.settle();
-                self.say_what_happened();
-                Ok(true)
-            }
-        }
-    }
+/// Returns `true` if `run` and the current branch have the same first `base` events. Runs are
+/// deterministic, so it is enough to compare scenarios and interventions.
+pub(super) fn shares_prefix(timeline: &Timeline, run: &Run, base: u32) -> bool {
+    let ours = timeline.interventions().iter().take_while(|intervention| intervention.after < base);
+    let theirs = run.interventions.iter().take_while(|intervention| intervention.after < base);
+    *timeline.scenario() == run.scenario && timeline.len() >= base && ours.eq(theirs)
 }
 
-/// Whether the first `base` events of a run are those of the current branch: they are if the same was
-/// done to the same.
-fn shares(timeline: &Timeline, run: &Run, base: u32) -> bool {
-    let own = timeline.interventions().iter().take_while(|done| done.after < base);
-    let other = run.interventions.iter().take_while(|done| done.after < base);
-    *timeline.scenario() == run.scenario && timeline.len() >= base && own.eq(other)
-}
-
-/// Does on a new branch what the run does after `base` events.
-fn graft(timeline: &mut Timeline, run: &Run, base: u32) -> Result<(), Trouble> {
+/// Forks after `base` events and replays the remaining interventions of `run` on the new branch.
+pub(super) fn graft(timeline: &mut Timeline, run: &Run, base: u32) -> Result<(), SessionError> {
     timeline.seek(base);
     timeline.fork();
-    for done in run.interventions.iter().filter(|done| done.after >= base) {
-        while timeline.len() < done.after && timeline.step().is_some() {}
-        let early = timeline.next_due().is_some_and(|due| due < done.at);
-        if early || timeline.len() != done.after || timeline.world().now() > done.at {
-            return Err(Trouble(format!("event {} of this run does not come about here", done.after + 1)));
+    for intervention in run.interventions.iter().filter(|i| i.after >= base) {
+        while timeline.len() < intervention.after && timeline.step().is_some() {}
+        let event_due_first = timeline.next_due().is_some_and(|due| due < intervention.at);
+        if event_due_first || timeline.len() != intervention.after || timeline.world().now() > intervention.at
+        {
+            return Err(SessionError(tr!(
+                "event {event} of this run could not be reproduced",
+                event = intervention.after + 1
+            )));
         }
-        timeline.wait(done.at);
-        timeline.act(done.action.clone())?;
+        timeline.wait(intervention.at);
+        timeline.act(intervention.action.clone())?;
     }
     Ok(())
 }

@@ -1,63 +1,63 @@
-//! The Embed sheet: what is copied, and beside it that very thing.
+//! The Embed sheet: options, the generated embed code and a live preview.
 
 use faultline_lessons::runner::Screen;
 use faultline_sim::link;
 use leptos::ev::FocusEvent;
 
 use super::Heading;
-use super::sheets::copy;
-use super::snippet::{Form, Snippet};
-use crate::address::Theme;
-use crate::exchange::HandOut;
+use super::sheets::copy_to_clipboard;
+use super::snippet::{Snippet, SnippetFormat};
+use crate::exchange::HandoutControls;
 use crate::language;
-use crate::session::{Part, use_session};
+use crate::page_url::Theme;
+use crate::session::{Feature, use_session};
 use crate::ui::*;
 use crate::widgets::focus_on;
 
-/// Where an embed begins.
+/// The starting point of an embed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Start {
     Beginning,
-    /// The lesson's step that is on screen.
+    /// The current lesson step.
     Step(u32),
-    /// The run on stage, as it stands.
+    /// The current run, at its cursor.
     Run,
 }
 
-/// What can be taken from learners, as somebody is asked who teaches.
-const ALLOWED: [(Part, &str); 4] = [
-    (Part::Answers, "Answer the questions"),
-    (Part::Hints, "Take hints"),
-    (Part::Faults, "Break things in the picture"),
-    (Part::Share, "Go on to this site"),
+/// The features that an instructor can disable, with their checkbox labels.
+const PERMISSIONS: [(Feature, &str); 4] = [
+    (Feature::Answers, msg!("Answer questions")),
+    (Feature::Hints, msg!("Use hints")),
+    (Feature::Faults, msg!("Inject faults")),
+    (Feature::Share, msg!("Open the full site")),
 ];
 
-/// Everything there is to choose, sensible as it stands, and one button.
+/// The contents of the Embed sheet.
 #[component]
 pub fn Embedding(heading: Heading) -> impl IntoView {
     let session = use_session();
     session.pause();
     let slug = heading.embed.unwrap_or_default();
-    let free = slug.starts_with("free/");
+    let is_sandbox = slug.starts_with("free/");
     let run = untrack(|| session.run()).map(|run| link::encode(&run));
     let step = session.lesson.with_untracked(|lesson| lesson.as_ref().map_or(1, |lesson| lesson.step));
-    let touched = untrack(|| session.cursor() > 0 || !session.interventions().is_empty());
-    // Who has played freely wants to show what came of it.
-    let start = RwSignal::new(if free && touched { Start::Run } else { Start::Beginning });
+    let has_progress = untrack(|| session.cursor() > 0 || !session.interventions().is_empty());
+    // In a sandbox, the user most likely wants to embed the run they just made.
+    let start = RwSignal::new(if is_sandbox && has_progress { Start::Run } else { Start::Beginning });
     let screen = untrack(|| session.lesson_screen());
-    let form = RwSignal::new(Form::Html);
-    let own = slug.clone();
-    let plain = Snippet {
+    let format = RwSignal::new(SnippetFormat::Html);
+    let lesson_slug = slug.clone();
+    let defaults = Snippet {
         site: document().base_uri().ok().flatten().unwrap_or_default(),
         slug,
         title: heading.title,
-        picture: free,
-        language: language::other(),
+        diagram_only: is_sandbox,
+        language: language::active().map(str::to_owned),
         ..Snippet::default()
     };
-    let chosen = RwSignal::new(plain);
+    let options = RwSignal::new(defaults);
     let snippet = Memo::new(move |_| {
-        let mut snippet = chosen.get();
+        let mut snippet = options.get();
         match start.get() {
             Start::Beginning => {}
             Start::Step(step) => snippet.step = Some(Screen::Step(step.saturating_sub(1) as usize)),
@@ -68,157 +68,162 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
     view! {
         <div class="embedding">
             <div class="embed-choice">
-                <h2 tabindex="-1">"Put it into your own page"</h2>
-                {(!free).then(|| view! {
-                    <div class="either" role="group" aria-label="What">
-                        {either("The lesson", move || !chosen.with(|it| it.picture), move || chosen.update(|it| it.picture = false))}
-                        {either("The picture alone", move || chosen.with(|it| it.picture), move || chosen.update(|it| it.picture = true))}
+                <h2 tabindex="-1">{tr!("Embed in your page")}</h2>
+                {(!is_sandbox).then(|| view! {
+                    <div class="either" role="group" aria-label=tr!("Content")>
+                        {toggle_chip(tr!("Full lesson"), move || !options.with(|snippet| snippet.diagram_only), move || options.update(|snippet| snippet.diagram_only = false))}
+                        {toggle_chip(tr!("Diagram only"), move || options.with(|snippet| snippet.diagram_only), move || options.update(|snippet| snippet.diagram_only = true))}
                     </div>
                 })}
-                <Copying snippet form/>
+                <EmbedCode snippet format=format/>
                 <details class="embed-more">
-                    <summary>"Change it"</summary>
-                    {begins(start, step, free)}
-                    {looks(chosen)}
-                    {allowed(chosen, free)}
-                    {setting(chosen, "What they may not do", [("is left out", false), ("is shown, but locked", true)], |it| &mut it.locked)}
+                    <summary>{tr!("Customize")}</summary>
+                    {start_field(start, step, is_sandbox)}
+                    {appearance_fields(options)}
+                    {permission_fields(options, is_sandbox)}
+                    {select_field(options, tr!("Disabled features"), [(msg!("Hide"), false), (msg!("Show as locked"), true)], |snippet| &mut snippet.locked)}
                 </details>
-                <p><a href="embedding/" target="_blank">"Moodle, Canvas, Docusaurus, slides, results: how to"</a></p>
-                {(!free).then(|| view! { <HandOut slug=own/> })}
+                <p><a href="embedding/" target="_blank">{tr!("Embedding guide: Moodle, Canvas, Docusaurus, slides and scores")}</a></p>
+                {(!is_sandbox).then(|| view! { <HandoutControls slug=lesson_slug/> })}
             </div>
             <Preview snippet/>
         </div>
     }
 }
 
-/// One of a few things of which one is chosen.
-fn either(
-    word: &'static str,
-    on: impl Fn() -> bool + Copy + 'static,
-    choose: impl Fn() + 'static,
+/// Renders one toggle button in a mutually exclusive group.
+fn toggle_chip(
+    label: &'static str,
+    is_selected: impl Fn() -> bool + Copy + 'static,
+    on_select: impl Fn() + 'static,
 ) -> impl IntoView {
     view! {
-        <button type="button" class="chip" aria-pressed=move || on().to_string() on:click=move |_| choose()>{word}</button>
+        <button type="button" class="chip" aria-pressed=move || is_selected().to_string() on:click=move |_| on_select()>{label}</button>
     }
 }
 
-/// The text and the button that copies it.
+/// The embed code, with a format selector and a Copy button.
 #[component]
-fn Copying(snippet: Memo<Snippet>, form: RwSignal<Form>) -> impl IntoView {
+fn EmbedCode(snippet: Memo<Snippet>, format: RwSignal<SnippetFormat>) -> impl IntoView {
     let session = use_session();
-    let text = Memo::new(move |_| snippet.get().text(form.get()));
+    let text = Memo::new(move |_| snippet.get().render(format.get()));
     let copied = RwSignal::new(None::<bool>);
     effect(move |_| {
         text.track();
         copied.set(None);
     });
     request_animation_frame(|| _ = focus_on("#embed-copy"));
-    let copy_text = move |_| copy(session, text.get_untracked(), "#embed-text", copied);
-    let word = move || match copied.get() {
-        None => "Copy",
-        Some(true) => "Copied",
-        Some(false) => "Press Ctrl C",
+    let copy_text = move |_| copy_to_clipboard(session, text.get_untracked(), "#embed-text", copied);
+    let copy_label = move || match copied.get() {
+        None => tr!("Copy"),
+        Some(true) => tr!("Copied"),
+        Some(false) => tr!("Press Ctrl+C"),
     };
     let select = |event: FocusEvent| event_target::<web_sys::HtmlTextAreaElement>(&event).select();
-    let forms = [("HTML", Form::Html), ("MDX", Form::Mdx), ("Link", Form::Link)];
-    let forms = forms.map(|(word, which)| either(word, move || form.get() == which, move || form.set(which)));
+    let formats =
+        [("HTML", SnippetFormat::Html), ("MDX", SnippetFormat::Mdx), (tr!("Link"), SnippetFormat::Link)];
+    let chips = formats
+        .map(|(label, value)| toggle_chip(label, move || format.get() == value, move || format.set(value)));
     view! {
-        <div class="either" role="group" aria-label="As">{forms.into_iter().collect_view()}</div>
+        <div class="either" role="group" aria-label=tr!("Format")>{chips.into_iter().collect_view()}</div>
         <textarea
-            id="embed-text" class="input" readonly rows="5" spellcheck="false" aria-label="Text for your page"
+            id="embed-text" class="input" readonly rows="5" spellcheck="false" aria-label=tr!("Embed code")
             prop:value=move || text.get() on:focus=select
         ></textarea>
-        <button type="button" id="embed-copy" class="btn p" on:click=copy_text>{word}</button>
+        <button type="button" id="embed-copy" class="btn p" on:click=copy_text>{copy_label}</button>
     }
 }
 
-fn begins(start: RwSignal<Start>, step: u32, free: bool) -> impl IntoView {
-    let places = [
-        (Start::Beginning, "at the beginning".to_owned()),
-        (Start::Step(step), format!("at step {step}")),
-        (Start::Run, "with this run, as it stands".to_owned()),
+fn start_field(start: RwSignal<Start>, step: u32, is_sandbox: bool) -> impl IntoView {
+    let choices = [
+        (Start::Beginning, tr!("The beginning").to_owned()),
+        (Start::Step(step), tr!("Step {step}")),
+        (Start::Run, tr!("The current run").to_owned()),
     ];
-    let places: Vec<_> =
-        places.into_iter().filter(|(place, _)| !free || !matches!(place, Start::Step(_))).collect();
-    let options = places.iter().enumerate().map(|(index, (place, word))| {
-        let place = *place;
-        view! { <option value=index selected=move || start.get() == place>{word.clone()}</option> }
+    let choices: Vec<_> =
+        choices.into_iter().filter(|(choice, _)| !is_sandbox || !matches!(choice, Start::Step(_))).collect();
+    let options = choices.iter().enumerate().map(|(index, (choice, label))| {
+        let choice = *choice;
+        view! { <option value=index selected=move || start.get() == choice>{label.clone()}</option> }
     });
     let options = options.collect_view();
-    let choose = move |event| {
+    let on_change = move |event| {
         let index = event_target_value(&event).parse::<usize>().unwrap_or_default();
-        if let Some((place, _)) = places.get(index) {
-            start.set(*place);
+        if let Some((choice, _)) = choices.get(index) {
+            start.set(*choice);
         }
     };
-    view! { <label class="field"><span>"It begins"</span><select class="select" on:change=choose>{options}</select></label> }
+    view! { <label class="field"><span>{tr!("Start from")}</span><select class="select" on:change=on_change>{options}</select></label> }
 }
 
-fn looks(chosen: RwSignal<Snippet>) -> impl IntoView {
-    let themes = [("as the reader has it", Theme::Auto), ("light", Theme::Light), ("dark", Theme::Dark)];
-    let widths = [("as wide as the page", None), ("700 px", Some(700)), ("360 px", Some(360))];
+fn appearance_fields(options: RwSignal<Snippet>) -> impl IntoView {
+    let themes =
+        [(msg!("Automatic"), Theme::Auto), (msg!("Light"), Theme::Light), (msg!("Dark"), Theme::Dark)];
+    let widths = [(msg!("Full width"), None), ("700 px", Some(700)), ("360 px", Some(360))];
     let languages = [("English", None), ("Español", Some("es".to_owned()))];
     [
-        setting(chosen, "Size", widths, |it| &mut it.width),
-        setting(chosen, "Theme", themes, |it| &mut it.theme),
-        setting(chosen, "Language", languages, |it| &mut it.language),
+        select_field(options, tr!("Size"), widths, |snippet| &mut snippet.width),
+        select_field(options, tr!("Theme"), themes, |snippet| &mut snippet.theme),
+        select_field(options, tr!("Language"), languages, |snippet| &mut snippet.language),
     ]
 }
 
-/// A list from which one field of the snippet is chosen.
-fn setting<T: Clone + PartialEq + 'static, const N: usize>(
-    chosen: RwSignal<Snippet>,
+/// Renders a drop-down list bound to one field of the snippet. The labels in `values` are untranslated.
+fn select_field<T: Clone + PartialEq + 'static, const N: usize>(
+    settings: RwSignal<Snippet>,
     label: &'static str,
     values: [(&'static str, T); N],
     field: fn(&mut Snippet) -> &mut T,
 ) -> View {
-    let now = field(&mut chosen.get_untracked()).clone();
-    let option = |(word, value): &(&'static str, T)| view! { <option value=*word selected=*value == now>{*word}</option> };
+    let current = field(&mut settings.get_untracked()).clone();
+    let option = |(name, value): &(&'static str, T)| {
+        view! { <option value=*name selected=*value == current>{translate(name)}</option> }
+    };
     let options = values.iter().map(option).collect_view();
-    let choose = move |event| {
-        if let Some((_, value)) = values.iter().find(|(word, _)| *word == event_target_value(&event)) {
-            chosen.update(|snippet| *field(snippet) = value.clone());
+    let on_change = move |event| {
+        if let Some((_, value)) = values.iter().find(|(name, _)| *name == event_target_value(&event)) {
+            settings.update(|snippet| *field(snippet) = value.clone());
         }
     };
-    view! { <label class="field"><span>{label}</span><select class="select" on:change=choose>{options}</select></label> }
+    view! { <label class="field"><span>{label}</span><select class="select" on:change=on_change>{options}</select></label> }
 }
 
-/// What learners may do.
-fn allowed(chosen: RwSignal<Snippet>, free: bool) -> impl IntoView {
-    let there = move |part: Part| {
-        let picture = free || chosen.with(|snippet| snippet.picture);
-        !picture || matches!(part, Part::Faults | Part::Share)
+/// Renders the checkboxes for the features that learners can use.
+fn permission_fields(options: RwSignal<Snippet>, is_sandbox: bool) -> impl IntoView {
+    let applies = move |feature: Feature| {
+        let diagram_only = is_sandbox || options.with(|snippet| snippet.diagram_only);
+        !diagram_only || matches!(feature, Feature::Faults | Feature::Share)
     };
-    let change = move |part: Part, on: bool| {
-        chosen.update(|snippet| {
-            snippet.hidden.retain(|hidden| *hidden != part);
-            if !on {
-                snippet.hidden.push(part);
+    let set_allowed = move |feature: Feature, enabled: bool| {
+        options.update(|snippet| {
+            snippet.hidden.retain(|hidden| *hidden != feature);
+            if !enabled {
+                snippet.hidden.push(feature);
             }
         });
     };
-    let boxes = ALLOWED.map(|(part, word)| {
+    let checkboxes = PERMISSIONS.map(|(feature, label)| {
         view! {
-            <label class="embed-may" hidden=move || !there(part)>
+            <label class="embed-feature" hidden=move || !applies(feature)>
                 <input
-                    type="checkbox" prop:checked=move || !chosen.with(|it| it.hidden.contains(&part))
-                    on:change=move |event| change(part, event_target_checked(&event))
+                    type="checkbox" prop:checked=move || !options.with(|snippet| snippet.hidden.contains(&feature))
+                    on:change=move |event| set_allowed(feature, event_target_checked(&event))
                 />
-                <span>{word}</span>
+                <span>{translate(label)}</span>
             </label>
         }
     });
-    view! { <fieldset><legend>"Learners may"</legend>{boxes.into_iter().collect_view()}</fieldset> }
+    view! { <fieldset><legend>{tr!("Learners can")}</legend>{checkboxes.into_iter().collect_view()}</fieldset> }
 }
 
-/// The embed as it stands in a page of that width. It begins as for a newcomer, and keeps nothing.
+/// A live preview of the embed. It neither restores nor saves progress.
 #[component]
 fn Preview(snippet: Memo<Snippet>) -> impl IntoView {
     let frame = move || {
         let snippet = snippet.get();
         view! {
             <iframe
-                src=snippet.address() title=format!("Preview: {}", snippet.title) name=crate::progress::TRIED_OUT
+                src=snippet.url() title=tr!("Preview: {title}", title = snippet.title) name=crate::progress::PREVIEW_FRAME_NAME
                 width="100%" height=snippet.height() style=snippet.style()
             ></iframe>
         }

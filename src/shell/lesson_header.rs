@@ -1,74 +1,77 @@
-//! The header of a lesson: the way back, how far one is, and the details.
+//! The lesson header: a link to the home page, a progress bar, the Details toggle and the More menu.
 
 use std::rc::Rc;
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 
 use super::Heading;
 use super::sheets::Sheet;
 use crate::session::use_session;
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, MenuBox, focus_on, soon, use_themes};
+use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 
-/// Where it is kept whether the details are open.
-const KEY: &str = "faultline.details";
+/// The local storage key for the state of the Details toggle.
+const DETAILS_KEY: &str = "faultline.details";
 
-/// Whether the learner had the details open last.
+/// Returns `true` if the learner last left Details open.
 pub fn details_were_open() -> bool {
     let storage = window().local_storage().ok().flatten();
-    storage.and_then(|storage| storage.get_item(KEY).ok().flatten()).is_some_and(|kept| kept == "open")
+    storage
+        .and_then(|storage| storage.get_item(DETAILS_KEY).ok().flatten())
+        .is_some_and(|value| value == "open")
 }
 
 #[component]
 pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
     let session = use_session();
     let title = move || heading.with(|heading| heading.title.clone());
-    let place = Memo::new(move |_| {
+    let progress = Memo::new(move |_| {
         session.lesson.with(|lesson| lesson.as_ref().map_or((1, 1), |lesson| (lesson.step, lesson.steps)))
     });
     let bars = move || {
-        let (step, steps) = place.get();
+        let (step, steps) = progress.get();
         (1..=steps).map(|number| view! { <i class:on=number <= step></i> }).collect_view()
     };
     let toggle = move |_| {
         let open = !session.details.get_untracked();
         session.set_details(open);
-        // Without a storage it lasts as long as the page.
+        // Without local storage, the setting lasts only until the page is closed.
         if let Ok(Some(storage)) = window().local_storage() {
-            let _ = storage.set_item(KEY, if open { "open" } else { "shut" });
+            let _ = storage.set_item(DETAILS_KEY, if open { "open" } else { "closed" });
         }
     };
     view! {
         <header class="top story">
-            <a class="btn square quiet" href="./" aria-label="All lessons" title="All lessons">{Icon::Back.view()}</a>
+            <a class="btn square quiet" href="./" aria-label=tr!("All lessons") title=tr!("All lessons")>{Icon::Back.view()}</a>
             <b>{title}</b>
             <div
-                class="steps" class:single=move || place.get().1 < 2 role="progressbar" aria-label=move || format!("Step {} of {}", place.get().0, place.get().1)
-                aria-valuemin="1" aria-valuemax=move || place.get().1 aria-valuenow=move || place.get().0
+                class="steps" class:single=move || progress.get().1 < 2 role="progressbar"
+                aria-label=move || tr!("Step {step} of {total}", step = progress.get().0, total = progress.get().1)
+                aria-valuemin="1" aria-valuemax=move || progress.get().1 aria-valuenow=move || progress.get().0
             >
                 {bars}
             </div>
             <button
-                type="button" class="btn quiet details" aria-label="Details" title="Everything there is to this run (W)"
+                type="button" class="btn quiet details" aria-label=tr!("Details") title=tr!("Show or hide the workbench (W)")
                 aria-pressed=move || session.details.get().to_string() on:click=toggle
             >
-                "Details"
+                {tr!("Details")}
             </button>
             <More heading sheet/>
         </header>
     }
 }
 
-/// What is seldom wanted.
+/// The overflow menu and its button.
 #[component]
 fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
     let open = RwSignal::new(false);
-    let menu = move || open.get().then(|| soon(move || show_menu(heading, sheet, open)));
+    let menu = move || open.get().then(|| deferred(move || load_menu(heading, sheet, open)));
     view! {
-        <div class="more-place">
+        <div class="more-menu-anchor">
             <button
-                type="button" class="btn square quiet more" aria-label="More" title="More" aria-haspopup="menu"
+                type="button" class="btn square quiet more" aria-label=tr!("More") title=tr!("More") aria-haspopup="menu"
                 aria-expanded=move || open.get().to_string() on:click=move |_| open.update(|open| *open = !*open)
             >
                 "⋯"
@@ -79,48 +82,48 @@ fn More(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoVi
 }
 
 chunk! {
-    extras: fn show_menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> LazyPane {
+    extras: fn load_menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> LazyPane {
         Rc::new(move || menu(heading, sheet, open))
     }
 }
 
 fn menu(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>, open: RwSignal<bool>) -> View {
-    let themes = use_themes();
-    let close = move |back: bool| {
+    let theme = use_theme();
+    let close = move |restore_focus: bool| {
         open.set(false);
-        if back {
+        if restore_focus {
             focus_on(".top .more");
         }
     };
-    let show = move |which: Sheet| {
+    let show = move |target: Sheet| {
         close(true);
-        sheet.set(Some(which));
+        sheet.set(Some(target));
     };
-    let item = move |word: &'static str, icon: Icon, act: Callback<()>| {
+    let item = move |label: &'static str, icon: Icon, on_click: Callback<()>| {
         view! {
-            <button class="menu-item" role="menuitem" tabindex="-1" aria-label=word on:click=move |_| act.run(())>
-                {icon.view()}<span>{word}</span>
+            <button class="menu-item" role="menuitem" tabindex="-1" aria-label=label on:click=move |_| on_click.run(())>
+                {icon.view()}<span>{label}</span>
             </button>
         }
     };
-    let play_freely = move || {
-        let slug = heading.with_untracked(|heading| heading.free_play.clone());
-        slug.filter(|slug| catalogue::find(slug).is_ok()).map(|slug| {
+    let sandbox_link = move || {
+        let slug = heading.with_untracked(|heading| heading.sandbox.clone());
+        slug.filter(|slug| catalog::find(slug).is_ok()).map(|slug| {
             view! {
                 <a class="menu-item" role="menuitem" tabindex="-1" href=format!("sandbox/{slug}/")>
-                    {Icon::Flask.view()}<span>"Free play"</span>
+                    {Icon::Flask.view()}<span>{tr!("Sandbox")}</span>
                 </a>
             }
         })
     };
     view! {
-        <MenuBox label="More" style=Signal::stored(String::new()) dialog=Signal::stored(false) close=close>
-            {item("Share", Icon::Share, Callback::new(move |()| show(Sheet::Share)))}
+        <MenuBox label=tr!("More") style=Signal::stored(String::new()) dialog=Signal::stored(false) close=close>
+            {item(tr!("Share"), Icon::Share, Callback::new(move |()| show(Sheet::Share)))}
             {heading.with_untracked(|heading| heading.embed.is_some())
-                .then(|| item("Embed", Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
-            {play_freely()}
-            {item("Theme", untrack(|| themes.icon()), Callback::new(move |()| themes.turn()))}
-            {item("Keys", Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
+                .then(|| item(tr!("Embed"), Icon::Embed, Callback::new(move |()| show(Sheet::Embed))))}
+            {sandbox_link()}
+            {item(tr!("Theme"), untrack(|| theme.icon()), Callback::new(move |()| theme.cycle()))}
+            {item(tr!("Keys"), Icon::Help, Callback::new(move |()| show(Sheet::Keys)))}
         </MenuBox>
     }
 }

@@ -1,4 +1,4 @@
-//! What the header's buttons open: a row under the header, in the page, over nothing.
+//! Sheets: the inline panels that open below the header.
 
 use std::rc::Rc;
 
@@ -8,64 +8,64 @@ use wasm_bindgen_futures::JsFuture;
 
 use super::Heading;
 use super::embedding::Embedding;
-use crate::address::share_link;
 use crate::exchange::Share;
-use crate::keys::KEYS;
+use crate::keys::SHORTCUTS;
+use crate::page_url::share_link;
 use crate::session::{Session, use_session};
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, focus_is_lost, focus_on};
+use crate::widgets::{Icon, LazyPane, focus_on, is_focus_lost};
 
-/// A row under the header.
+/// A panel below the header.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Sheet {
-    /// The link to this run.
+    /// The share link and the import and export controls.
     Share,
-    /// The text that puts it into another page.
+    /// The embed code generator.
     Embed,
+    /// The list of keyboard shortcuts.
     Keys,
 }
 
 chunk! {
-    rooms: pub fn show_sheet(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> LazyPane {
-        Rc::new(move || row(shown, heading, close))
+    panels: pub fn load_sheet(sheet: Sheet, heading: Signal<Heading>, close: Callback<()>) -> LazyPane {
+        Rc::new(move || render_sheet(sheet, heading, close))
     }
 }
 
-/// The open row.
-fn row(shown: Sheet, heading: Signal<Heading>, close: Callback<()>) -> View {
-    let name = match shown {
-        Sheet::Share => "Share",
-        Sheet::Embed => "Embed",
-        Sheet::Keys => "Keys",
+fn render_sheet(sheet: Sheet, heading: Signal<Heading>, close: Callback<()>) -> View {
+    let name = match sheet {
+        Sheet::Share => tr!("Share"),
+        Sheet::Embed => tr!("Embed"),
+        Sheet::Keys => tr!("Keys"),
     };
-    // Who closes it goes on where it was opened.
-    let shut = move || {
+    // Return focus to the button that opened the sheet.
+    let dismiss = move || {
         close.run(());
-        if !focus_on(&format!(".top [aria-label={name}]")) {
+        if !focus_on(&format!(".top [aria-label=\"{name}\"]")) {
             focus_on(".top .more");
         }
     };
     let on_key = move |event: KeyboardEvent| {
         if event.key() == "Escape" && !event.default_prevented() {
             event.prevent_default();
-            shut();
+            dismiss();
         }
     };
     view! {
-        <section class="sheet" class:whole=shown == Sheet::Embed aria-label=name on:keydown=on_key>
-            {match shown {
+        <section class="sheet" class:whole=sheet == Sheet::Embed aria-label=name on:keydown=on_key>
+            {match sheet {
                 Sheet::Share => view! { <Link/> <Share close/> },
                 Sheet::Embed => view! { <Embedding heading=heading.get_untracked()/> },
                 Sheet::Keys => view! { <Keys/> },
             }}
-            <button class="btn square quiet" aria-label=format!("Close {name}") on:click=move |_| shut()>
+            <button class="btn square quiet" aria-label=tr!("Close {name}") on:click=move |_| dismiss()>
                 {Icon::Close.view()}
             </button>
         </section>
     }
 }
 
-/// The link to the run, which it follows. It is copied at once.
+/// The share link, which tracks the current run and is copied as soon as the sheet opens.
 #[component]
 fn Link() -> impl IntoView {
     let session = use_session();
@@ -74,59 +74,65 @@ fn Link() -> impl IntoView {
         session.lesson.track();
         untrack(|| share_link(session))
     });
-    let done = RwSignal::new(None::<bool>);
-    let copy_link = move || copy(session, link.get_untracked(), "#sheet-text", done);
+    let copied = RwSignal::new(None::<bool>);
+    let copy_link = move || copy_to_clipboard(session, link.get_untracked(), "#sheet-text", copied);
     effect(move |_| copy_link());
-    let word = move || match done.get() {
-        None => "Copy",
-        Some(true) => "Copied",
-        Some(false) => "Select",
+    let label = move || match copied.get() {
+        None => tr!("Copy"),
+        Some(true) => tr!("Copied"),
+        Some(false) => tr!("Select"),
     };
     let select = |event: FocusEvent| event_target::<web_sys::HtmlInputElement>(&event).select();
     view! {
-        <label class="sr" for="sheet-text">"Link to this run"</label>
+        <label class="sr" for="sheet-text">{tr!("Link to this run")}</label>
         <input id="sheet-text" class="input address" readonly prop:value=move || link.get() on:focus=select/>
-        <button class="btn p" on:click=move |_| copy_link()>{word}</button>
-        <p>"The link holds the whole run: seed, faults, branch and cursor."</p>
+        <button class="btn p" on:click=move |_| copy_link()>{label}</button>
+        <p>{tr!("The link contains the whole run: seed, faults, branch and cursor.")}</p>
         <span class="grow"></span>
     }
 }
 
-/// Puts `text` on the clipboard, and tells `done` whether the browser has taken it. If not, the focus goes to `field`,
-/// a selector of what shows the text and selects it then.
+/// Copies `text` to the clipboard and records in `succeeded` whether it worked. On failure, focuses the
+/// element matching the selector `field`, which selects the text for manual copying.
 ///
-/// A browser may take its time to refuse, or ask first. Whoever has gone on meanwhile keeps the focus.
-pub fn copy(session: Session, text: String, field: &'static str, done: RwSignal<Option<bool>>) {
-    /// The buttons by which something is copied.
-    const WAITING: &str = ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p):focus";
+/// The browser may prompt or take a while to refuse, so focus is left alone if the user has since moved it.
+pub fn copy_to_clipboard(
+    session: Session,
+    text: String,
+    field: &'static str,
+    succeeded: RwSignal<Option<bool>>,
+) {
+    /// Matches a focused button that can trigger a copy.
+    const FOCUSED_COPY_BUTTON: &str = ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p):focus";
     leptos::task::spawn_local(async move {
-        // Absent in frames and on plain http: then the property is undefined, and so is its method.
+        // `navigator.clipboard` is undefined outside secure contexts, such as on plain HTTP.
         let clipboard = window().navigator().clipboard();
         let copied = !clipboard.is_undefined() && JsFuture::from(clipboard.write_text(&text)).await.is_ok();
-        done.set(Some(copied));
-        let waits = || focus_is_lost() || matches!(document().query_selector(WAITING), Ok(Some(_)));
+        succeeded.set(Some(copied));
+        let can_move_focus =
+            || is_focus_lost() || matches!(document().query_selector(FOCUSED_COPY_BUTTON), Ok(Some(_)));
         session.announce(match copied {
-            true => "Copied.",
-            false if waits() && focus_on(field) => "Selected: copy it with the keyboard.",
-            false => "Not copied.",
+            true => tr!("Copied."),
+            false if can_move_focus() && focus_on(field) => tr!("Text selected. Press Ctrl+C to copy it."),
+            false => tr!("Couldn't copy."),
         });
     });
 }
 
 #[component]
 fn Keys() -> impl IntoView {
-    // It is opened by a key from anywhere: who reads by ear is taken there.
+    // A shortcut can open this sheet from anywhere, so move focus here for screen reader users.
     request_animation_frame(|| {
         focus_on(".sheet h2");
     });
     view! {
-        <h2 tabindex="-1">"Keys"</h2>
+        <h2 tabindex="-1">{tr!("Keys")}</h2>
         <ul class="keys">
-            {KEYS
-                .map(|(keys, does)| view! {
+            {SHORTCUTS
+                .map(|(keys, description)| view! {
                     <li>
                         {keys.iter().map(|key| view! { <kbd>{*key}</kbd> }).collect_view()}
-                        <span>{does}</span>
+                        <span>{translate(description)}</span>
                     </li>
                 })
                 .into_iter()

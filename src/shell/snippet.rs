@@ -1,59 +1,59 @@
-//! The text that puts a lesson, its picture or free play into somebody else's page.
+//! Generates the code that embeds a lesson, its stage or a sandbox in another page.
 
 use faultline_lessons::runner::Screen;
 
-use crate::address::Theme;
-use crate::session::Part;
+use crate::page_url::Theme;
+use crate::session::Feature;
 
-/// What is put there.
+/// The settings of an embed.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Snippet {
-    /// The site's address, with a slash at its end.
+    /// The site's base URL, with a trailing slash.
     pub site: String,
-    /// The folder among the embeds: `lost-message`, `free/raft`.
+    /// The path under `embed/`, such as `lost-message` or `free/raft`.
     pub slug: String,
-    /// What a screen reader calls it.
+    /// The iframe's accessible title.
     pub title: String,
-    /// The picture alone.
-    pub picture: bool,
+    /// Whether to show only the stage, without the lesson text. The UI calls this "Diagram only".
+    pub diagram_only: bool,
     /// The lesson screen to open.
     pub step: Option<Screen>,
-    /// A whole run, as a link has it.
+    /// The run to open, encoded as in a share link.
     pub run: Option<String>,
     pub theme: Theme,
-    pub hidden: Vec<Part>,
-    /// Whether what is `hidden` is still there, out of use.
+    pub hidden: Vec<Feature>,
+    /// Whether the `hidden` features are shown as locked instead of removed.
     pub locked: bool,
-    /// `None` is English.
+    /// The language code, or `None` for English.
     pub language: Option<String>,
-    /// How wide it is at most, pixels; `None` is as wide as its place.
+    /// The maximum width in pixels, or `None` to fill the container.
     pub width: Option<u32>,
 }
 
-/// The form of the text.
+/// The syntax of the embed code.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub enum Form {
+pub enum SnippetFormat {
     #[default]
     Html,
-    /// JSX, as Docusaurus takes it in its pages.
+    /// JSX, for Docusaurus pages.
     Mdx,
     Link,
 }
 
 impl Snippet {
-    /// How high its frame is, pixels, until the embed has told the page around it what it wants.
+    /// Returns the iframe's initial height in pixels, used until the embed reports its preferred height.
     pub fn height(&self) -> u32 {
-        if self.picture { 440 } else { 560 }
+        if self.diagram_only { 440 } else { 560 }
     }
 
-    /// The address of the embed.
-    pub fn address(&self) -> String {
-        let hidden = Part::ALL.iter().filter(|(_, part)| self.hidden.contains(part));
-        let hidden: Vec<_> = hidden.map(|(word, _)| *word).collect();
+    /// Returns the embed's URL.
+    pub fn url(&self) -> String {
+        let hidden = Feature::ALL.iter().filter(|(_, feature)| self.hidden.contains(feature));
+        let hidden: Vec<_> = hidden.map(|(name, _)| *name).collect();
         let query: Vec<String> = [
-            (self.picture && !self.slug.starts_with("free/")).then(|| "show=stage".to_owned()),
+            (self.diagram_only && !self.slug.starts_with("free/")).then(|| "show=stage".to_owned()),
             self.step.map(|step| format!("step={}", step.to_parameter())),
-            (self.theme != Theme::Auto).then(|| format!("theme={}", self.theme.word())),
+            (self.theme != Theme::Auto).then(|| format!("theme={}", self.theme.name())),
             (!hidden.is_empty())
                 .then(|| format!("{}={}", if self.locked { "lock" } else { "hide" }, hidden.join(","))),
             self.language.as_ref().map(|language| format!("lang={language}")),
@@ -66,32 +66,32 @@ impl Snippet {
         format!("{}embed/{}/{query}{run}", self.site, self.slug)
     }
 
-    /// The frame's style. Browsers that know `frame-sizing` make the frame as high as the embed wants.
+    /// Returns the iframe's inline style. Browsers that support `frame-sizing` fit the height to the content.
     pub fn style(&self) -> String {
         let width = self.width.map(|width| format!("max-width:{width}px;")).unwrap_or_default();
         format!("border:0;{width}height:auto;min-height:{}px;frame-sizing:content-height", self.height())
     }
 
-    /// What is copied.
-    pub fn text(&self, form: Form) -> String {
-        let (address, title, height) = (escape(&self.address()), escape(&self.title), self.height());
+    /// Returns the embed code in the given format.
+    pub fn render(&self, format: SnippetFormat) -> String {
+        let (url, title, height) = (escape(&self.url()), escape(&self.title), self.height());
         let width = self.width.map(|width| format!("maxWidth: {width}, ")).unwrap_or_default();
-        match form {
-            Form::Html => format!(
-                "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
+        match format {
+            SnippetFormat::Html => format!(
+                "<iframe src=\"{url}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
                  style=\"{}\"></iframe>",
                 self.style()
             ),
-            Form::Mdx => format!(
-                "<iframe src=\"{address}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
+            SnippetFormat::Mdx => format!(
+                "<iframe src=\"{url}\" title=\"{title}\" width=\"100%\" height=\"{height}\" loading=\"lazy\" \
                  style={{{{border: 0, {width}height: 'auto', minHeight: {height}, frameSizing: 'content-height'}}}} />"
             ),
-            Form::Link => self.address(),
+            SnippetFormat::Link => self.url(),
         }
     }
 }
 
-/// For attributes in double quotes. An author's lesson may have any title.
+/// Escapes text for a double-quoted HTML attribute. Custom lessons can have arbitrary titles.
 fn escape(text: &str) -> String {
     text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
 }
@@ -110,44 +110,44 @@ mod tests {
     }
 
     #[test]
-    fn nothing_stands_in_an_address_that_is_so_anyway() {
-        assert_eq!(snippet().address(), "https://a.example/f/embed/lost-message/");
-        let chosen = Snippet {
-            picture: true,
+    fn url_omits_defaults() {
+        assert_eq!(snippet().url(), "https://a.example/f/embed/lost-message/");
+        let custom = Snippet {
+            diagram_only: true,
             step: Some(Screen::Step(2)),
             theme: Theme::Dark,
-            hidden: vec![Part::Share, Part::Hints],
+            hidden: vec![Feature::Share, Feature::Hints],
             run: Some("AbC".to_owned()),
             ..snippet()
         };
         assert_eq!(
-            chosen.address(),
+            custom.url(),
             "https://a.example/f/embed/lost-message/?show=stage&step=3&theme=dark&hide=hints,share#s=AbC"
         );
-        let free = Snippet { slug: "free/raft".to_owned(), picture: true, ..snippet() };
-        assert_eq!(free.address(), "https://a.example/f/embed/free/raft/");
+        let sandbox = Snippet { slug: "free/raft".to_owned(), diagram_only: true, ..snippet() };
+        assert_eq!(sandbox.url(), "https://a.example/f/embed/free/raft/");
     }
 
     #[test]
-    fn language_width_and_locks_go_along() {
-        let chosen = Snippet {
+    fn includes_language_width_and_locks() {
+        let custom = Snippet {
             language: Some("es".to_owned()),
             width: Some(700),
             locked: true,
-            hidden: vec![Part::Hints],
+            hidden: vec![Feature::Hints],
             ..snippet()
         };
-        assert!(chosen.address().ends_with("/?lock=hints&lang=es"));
-        assert!(chosen.text(Form::Html).contains("max-width:700px;"));
-        assert!(chosen.text(Form::Mdx).contains("maxWidth: 700,"));
+        assert!(custom.url().ends_with("/?lock=hints&lang=es"));
+        assert!(custom.render(SnippetFormat::Html).contains("max-width:700px;"));
+        assert!(custom.render(SnippetFormat::Mdx).contains("maxWidth: 700,"));
     }
 
     #[test]
-    fn a_title_stays_a_title() {
-        for form in [Form::Html, Form::Mdx] {
-            let text = snippet().text(form);
+    fn escapes_title() {
+        for format in [SnippetFormat::Html, SnippetFormat::Mdx] {
+            let text = snippet().render(format);
             assert!(text.contains("title=\"&quot;Lost&quot; &amp; &lt;found&gt;\" width"), "{text}");
-            assert_eq!(text.matches('>').count(), if form == Form::Html { 2 } else { 1 });
+            assert_eq!(text.matches('>').count(), if format == SnippetFormat::Html { 2 } else { 1 });
         }
     }
 }

@@ -1,26 +1,26 @@
-//! Moving through a run that is told as a story: thin, below the stage.
+//! The compact playback controls below the stage in a lesson.
 
 use crate::session::use_session;
 use crate::transport::Rail;
 use crate::ui::*;
 use crate::widgets::Icon;
 
-/// Back, play, forward, and the line of time.
+/// The back, play and forward buttons, and the timeline.
 #[component]
-pub fn StoryTransport() -> impl IntoView {
+pub fn CompactTransport() -> impl IntoView {
     let session = use_session();
-    let play = move || if session.playing.get() { "Pause" } else { "Play" };
-    let go = move |back: bool| {
+    let play_label = move || if session.playing.get() { tr!("Pause") } else { tr!("Play") };
+    let step = move |backward: bool| {
         session.pause();
-        session.go_to_next_sight(back);
+        session.step_to_visible_change(backward);
     };
     view! {
-        <div class="thin" role="group" aria-label="Transport" hidden=move || session.staging.with(|staging| staging.order)>
-            <button type="button" aria-label="One event back" on:click=move |_| go(true)>{Icon::Back.view()}</button>
-            <button type="button" aria-label=play on:click=move |_| session.play_again()>
+        <div class="thin" role="group" aria-label=tr!("Transport") hidden=move || session.config.with(|config| config.show_ordering)>
+            <button type="button" aria-label=tr!("One event back") on:click=move |_| step(true)>{Icon::Back.view()}</button>
+            <button type="button" aria-label=play_label on:click=move |_| session.toggle_or_replay()>
                 {move || if session.playing.get() { Icon::Pause.view() } else { Icon::Play.view() }}
             </button>
-            <button type="button" aria-label="One event forward" on:click=move |_| go(false)>{Icon::Forward.view()}</button>
+            <button type="button" aria-label=tr!("One event forward") on:click=move |_| step(false)>{Icon::Forward.view()}</button>
             <Rail/>
         </div>
     }

@@ -1,80 +1,81 @@
-//! The diagram's horizontal axis: real time, or a logical one that leaves durations out.
+//! The diagram's horizontal axis, which shows either real time or a logical order.
 //!
-//! On a logical axis an event's place takes the role of its time, in units of [`STEP`]; everything else
-//! that is drawn knows no difference.
+//! On a logical axis, each event's timestamp is replaced by its position times [`STEP_US`], so the drawing
+//! code treats all axes alike.
 
+use faultline_i18n::tr;
 use faultline_model::Time;
 use faultline_sim::{Causality, Event};
 
-use super::geometry::clock_text;
+use super::geometry::format_seconds;
 
-/// From one place of a logical axis to the next, in the microseconds that real time is counted in.
-pub const STEP: u64 = 1_000;
+/// The distance between adjacent positions on a logical axis, in microseconds.
+pub const STEP_US: u64 = 1_000;
 
-/// What the horizontal axis tells.
+/// The quantity on the horizontal axis.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum Axis {
-    /// True time: lengths are durations.
+    /// Simulated time. Distances are proportional to durations.
     #[default]
     Time,
-    /// The number of the event: every event takes the same room.
-    Number,
-    /// Lamport's logical time: an event stands right of all that happened before it, and no farther.
-    Rank,
+    /// The event number. Events are evenly spaced.
+    EventNumber,
+    /// Lamport time. Each event is one step to the right of its latest causal predecessor.
+    Logical,
 }
 
 impl Axis {
-    /// All, in the order in which they are offered.
-    pub const ALL: [Axis; 3] = [Axis::Time, Axis::Number, Axis::Rank];
+    /// All axes, in menu order.
+    pub const ALL: [Axis; 3] = [Axis::Time, Axis::EventNumber, Axis::Logical];
 
-    /// What a learner chooses it by.
+    /// Returns the name shown in the axis menu.
     pub fn name(self) -> &'static str {
         match self {
-            Axis::Time => "Real time",
-            Axis::Number => "Event number",
-            Axis::Rank => "Logical time",
+            Axis::Time => tr!("Real time"),
+            Axis::EventNumber => tr!("Event number"),
+            Axis::Logical => tr!("Logical time"),
         }
     }
 
-    /// The event as it stands on this axis. `causality` must cover it when the axis needs it.
-    pub fn place(self, number: u32, event: &Event, causality: Option<&Causality>) -> Event {
-        let step = |place: u32| Time(u64::from(place) * STEP);
+    /// Returns `event` with its time mapped to this axis. For logical time, `causality` must cover it.
+    pub fn project(self, number: u32, event: &Event, causality: Option<&Causality>) -> Event {
+        let step = |position: u32| Time(u64::from(position) * STEP_US);
         let at = match self {
             Axis::Time => event.at,
-            Axis::Number => step(number),
-            Axis::Rank => step(causality.map_or(0, |causality| causality.rank(number))),
+            Axis::EventNumber => step(number),
+            Axis::Logical => step(causality.map_or(0, |causality| causality.lamport_timestamp(number))),
         };
         Event { at, ..*event }
     }
 
-    /// A place on the axis as it is written: "1.871 s", "event 41", "12"; `fineness` in its units.
-    pub fn label(self, at: Time, fineness: u64) -> String {
+    /// Formats a tick label such as "1.871 s" or "41". `resolution` is in microseconds.
+    pub fn label(self, at: Time, resolution: u64) -> String {
         match self {
-            Axis::Time => clock_text(at, fineness),
-            Axis::Number | Axis::Rank => (at.0 / STEP).to_string(),
+            Axis::Time => format_seconds(at, resolution),
+            Axis::EventNumber | Axis::Logical => (at.0 / STEP_US).to_string(),
         }
     }
 
-    /// The same within a sentence: "at 1.42 s", "at event 41".
-    pub fn words(self, at: Time) -> String {
+    /// Formats a position for use in a sentence, such as "1.42 s" or "event 41".
+    pub fn describe(self, at: Time) -> String {
         match self {
-            Axis::Time => clock_text(at, 10_000),
-            Axis::Number => format!("event {}", at.0 / STEP),
-            Axis::Rank => format!("logical time {}", at.0 / STEP),
+            Axis::Time => format_seconds(at, 10_000),
+            Axis::EventNumber => tr!("event {number}", number = at.0 / STEP_US),
+            Axis::Logical => tr!("logical time {time}", time = at.0 / STEP_US),
         }
     }
 
-    /// The finest step between two labels.
-    pub fn finest(self) -> u64 {
-        if self == Axis::Time { 1 } else { STEP }
+    /// Returns the minimum distance between ticks, in microseconds.
+    pub fn min_tick_step(self) -> u64 {
+        if self == Axis::Time { 1 } else { STEP_US }
     }
 
-    /// Units a pixel at which marks are easily told apart, where no latency says so.
-    pub fn natural_scale(self) -> Option<f64> {
+    /// Returns the default zoom in microseconds per pixel, or `None` if it depends on message latency.
+    pub fn default_scale(self) -> Option<f64> {
         match self {
             Axis::Time => None,
-            Axis::Number => Some(STEP as f64 / 20.0),
-            Axis::Rank => Some(STEP as f64 / 36.0),
+            Axis::EventNumber => Some(STEP_US as f64 / 20.0),
+            Axis::Logical => Some(STEP_US as f64 / 36.0),
         }
     }
 }

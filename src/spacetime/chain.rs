@@ -1,71 +1,70 @@
-//! What is lit: an event, a message, a kind, and the chain of messages that led to an event.
+//! Hover highlighting for messages, links, message kinds and the chain of messages that caused an event.
 
 use faultline_model::{NodeId, Time};
 
+use super::drawing::push_line;
 use super::geometry::Frame;
-use super::picture::line;
-use super::trace::{Trace, Wire};
+use super::trace::{Arrow, Trace};
 use crate::session::Target;
 
-/// A chain is followed back over at most this many messages.
-const MAX: usize = 24;
-/// Of one kind, at most this many messages are lit.
-const MAX_LIT: usize = 400;
+/// The maximum number of messages in a chain.
+const MAX_CHAIN_LEN: usize = 24;
+/// The maximum number of messages highlighted for a kind or link.
+const MAX_HIGHLIGHTED: usize = 400;
 
-/// The messages that led to an event, the latest first: the one that it received, the one that its
-/// sender had received when it sent it, and so on.
-pub fn chain(trace: &Trace, event: u32) -> Vec<Wire> {
-    let mut wires: Vec<Wire> = vec![];
+/// Returns the chain of messages that led to `event`, most recent first.
+pub fn chain(trace: &Trace, event: u32) -> Vec<Arrow> {
+    let mut arrows: Vec<Arrow> = vec![];
     let mut event = event;
-    while let Some(wire) = wire_into(trace, event).filter(|_| wires.len() < MAX) {
-        wires.push(wire);
-        // The cause lies before its effect; a loop would be a bug of the engine, and must not hang.
-        if wire.cause >= event {
+    while let Some(arrow) = arrow_into(trace, event).filter(|_| arrows.len() < MAX_CHAIN_LEN) {
+        arrows.push(arrow);
+        // Causes precede their effects. Don't loop if an engine bug breaks that invariant.
+        if arrow.cause >= event {
             break;
         }
-        event = wire.cause;
+        event = arrow.cause;
     }
-    wires
+    arrows
 }
 
-/// The message that an event handled or lost.
-fn wire_into(trace: &Trace, event: u32) -> Option<Wire> {
-    let wire = trace.dot(event)?.wire?;
-    trace.wires().get(wire as usize).copied()
+/// Returns the arrow that ends at `event`.
+fn arrow_into(trace: &Trace, event: u32) -> Option<Arrow> {
+    let arrow = trace.dot(event)?.arrow?;
+    trace.arrows().get(arrow as usize).copied()
 }
 
-/// The wires that a target lights within a window.
-pub fn lit_wires(trace: &Trace, target: &Target, (from, to): (Time, Time)) -> Vec<Wire> {
+/// Returns the arrows to highlight for `target` in a time window.
+pub fn highlighted_arrows(trace: &Trace, target: &Target, (from, to): (Time, Time)) -> Vec<Arrow> {
     match target {
         Target::Event(event) => chain(trace, *event),
-        Target::Msg(msg) => trace.wire_of(*msg).copied().into_iter().collect(),
+        Target::Msg(msg) => trace.arrow_of(*msg).copied().into_iter().collect(),
         Target::Kind(kind) => {
             let index = trace.kinds().iter().position(|known| known == kind);
-            let of_kind = |wire: &&Wire| Some(usize::from(wire.kind)) == index;
-            trace.wires_in(from, to).filter(of_kind).take(MAX_LIT).copied().collect()
+            let has_kind = |arrow: &&Arrow| Some(usize::from(arrow.kind)) == index;
+            trace.arrows_in(from, to).filter(has_kind).take(MAX_HIGHLIGHTED).copied().collect()
         }
         Target::Link(a, b) => {
-            let on_link = |wire: &&Wire| (wire.from, wire.to) == (*a, *b);
-            trace.wires_in(from, to).filter(on_link).take(MAX_LIT).copied().collect()
+            let on_link = |arrow: &&Arrow| (arrow.from, arrow.to) == (*a, *b);
+            trace.arrows_in(from, to).filter(on_link).take(MAX_HIGHLIGHTED).copied().collect()
         }
         Target::Node(_) | Target::Role(_) | Target::Epoch(_) => vec![],
     }
 }
 
-/// The lane that a target lights.
-pub fn lit_lane(target: &Target) -> Option<usize> {
+/// Returns the index of the lane to highlight for `target`.
+pub fn highlighted_lane(target: &Target) -> Option<usize> {
     match target {
         Target::Node(node) => Some(NodeId::index(*node)),
         _ => None,
     }
 }
 
-/// Wires as one path.
-pub fn path(wires: &[Wire], frame: &Frame) -> String {
+/// Combines `arrows` into a single SVG path.
+pub fn path(arrows: &[Arrow], frame: &Frame) -> String {
     let mut path = String::new();
-    for wire in wires {
-        let (start, end) = frame.ends(wire);
-        line(&mut path, start, end);
+    for arrow in arrows {
+        let (start, end) = frame.endpoints(arrow);
+        push_line(&mut path, start, end);
     }
     path
 }
@@ -73,26 +72,26 @@ pub fn path(wires: &[Wire], frame: &Frame) -> String {
 #[cfg(test)]
 mod tests {
     use faultline_model::MsgId;
-    use faultline_sim::{Event, What};
+    use faultline_sim::{Event, EventKind};
 
     use super::*;
 
     fn push(trace: &mut Trace, at: u64, node: u16, message: Option<(u16, u32, u32)>) {
         let event = Event {
             peer: message.map(|(from, _, _)| NodeId(from)),
-            msg: message.map(|(_, msg, _)| MsgId(msg)),
+            msg_id: message.map(|(_, msg, _)| MsgId(msg)),
             cause: message.map_or(0, |(_, _, cause)| cause),
-            kind: if node == 0 { "Pong" } else { "Ping" },
+            variant: if node == 0 { "Pong" } else { "Ping" },
             ..Event::new(
                 Time(at),
-                if message.is_some() { What::Delivered } else { What::Fired },
+                if message.is_some() { EventKind::Delivered } else { EventKind::Fired },
                 NodeId(node),
             )
         };
         trace.push(&event, None, |_| "");
     }
 
-    /// S1's timer; a ping to S2 and to S3; S2's pong to S1.
+    /// S1's timer fires, S1 pings S2 and S3, and S2 replies.
     fn sample() -> Trace {
         let mut trace = Trace::default();
         push(&mut trace, 10, 0, None);
@@ -103,18 +102,18 @@ mod tests {
     }
 
     #[test]
-    fn a_chain_goes_back_to_what_no_message_caused() {
-        let messages: Vec<u32> = chain(&sample(), 4).iter().map(|wire| wire.msg.0).collect();
+    fn chain_ends_at_root_cause() {
+        let messages: Vec<u32> = chain(&sample(), 4).iter().map(|arrow| arrow.msg.0).collect();
         assert_eq!(messages, [3, 1]);
         assert!(chain(&sample(), 1).is_empty());
         assert!(chain(&sample(), 99).is_empty());
     }
 
     #[test]
-    fn a_kind_and_a_link_light_all_their_messages() {
+    fn highlights_all_messages_of_kind_or_link() {
         let window = (Time(0), Time(100));
         let messages = |target: Target| -> Vec<u32> {
-            lit_wires(&sample(), &target, window).iter().map(|wire| wire.msg.0).collect()
+            highlighted_arrows(&sample(), &target, window).iter().map(|arrow| arrow.msg.0).collect()
         };
         assert_eq!(messages(Target::Kind("Ping".to_owned())), [1, 2]);
         assert_eq!(messages(Target::Link(NodeId(0), NodeId(2))), [2]);

@@ -1,54 +1,54 @@
-//! What lasts: nodes down or paused, messages waiting in an inbox, partitions and cut links.
+//! Tracking of conditions that span several events, such as crashes, pauses and partitions.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_model::{MsgId, NodeId, Time};
-use faultline_sim::{Action, Event, What};
+use faultline_sim::{Action, Event, EventKind};
 
-/// Which condition a band shows.
+/// A state of a node or the network that lasts for some time.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Condition {
     /// A node is down.
     Down(NodeId),
     /// A node is paused.
     Paused(NodeId),
-    /// A message waits in its receiver's inbox.
+    /// A message is queued in the node's inbox.
     InInbox(NodeId),
     /// The network is partitioned.
     Partition,
     /// A directed link is cut.
     Cut(NodeId, NodeId),
-    /// A directed link is held: nothing on it arrives until it is released.
+    /// A directed link delivers nothing until it is released.
     Held(NodeId, NodeId),
 }
 
-/// A condition that lasts.
+/// The time interval during which a condition holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Band {
-    /// What it is.
+    /// The condition.
     pub condition: Condition,
-    /// From when, true time.
+    /// The start time.
     pub from: Time,
-    /// Until when; `None` while it lasts.
+    /// The end time, or `None` if the condition still holds.
     pub until: Option<Time>,
-    /// The groups of a partition, "{S1 S2} | {S3}"; empty for the others.
+    /// The groups of a partition, such as "{S1 S2} | {S3}". Empty for other conditions.
     pub groups: String,
 }
 
-/// All bands of a run, and what is needed to close those that are open.
+/// The bands of a run, with indices of the open ones.
 #[derive(Clone, Debug, Default)]
 pub struct Conditions {
     bands: Vec<Band>,
-    /// Waiting in an inbox: the band to close when the message is handled.
-    inboxes: BTreeMap<MsgId, usize>,
-    /// Links that were cut one by one, with their band.
-    cuts: BTreeMap<(NodeId, NodeId), usize>,
-    /// The partition: its band and the links that it still cuts.
+    /// The band of each queued message.
+    queued_bands: BTreeMap<MsgId, usize>,
+    /// The band of each individually cut link.
+    cut_bands: BTreeMap<(NodeId, NodeId), usize>,
+    /// The band of the current partition, and the links that it still blocks.
     partition: Option<(usize, BTreeSet<(NodeId, NodeId)>)>,
 }
 
 impl Conditions {
-    /// All bands, in the order in which they began.
+    /// Returns all bands, in the order in which they started.
     pub fn bands(&self) -> &[Band] {
         &self.bands
     }
@@ -59,90 +59,90 @@ impl Conditions {
     }
 
     fn close(&mut self, condition: Condition, at: Time) {
-        let open = |band: &&mut Band| band.condition == condition && band.until.is_none();
-        if let Some(band) = self.bands.iter_mut().rev().find(open) {
+        let is_open = |band: &&mut Band| band.condition == condition && band.until.is_none();
+        if let Some(band) = self.bands.iter_mut().rev().find(is_open) {
             band.until = Some(at);
         }
     }
 
-    /// Takes in the next event. `action` is the intervention behind it, `name` tells a node's name.
+    /// Opens or closes bands for `event`. `action` is the intervention that caused it, if any.
     pub fn push<'a>(&mut self, event: &Event, action: Option<&Action>, name: impl Fn(NodeId) -> &'a str) {
         let (at, node) = (event.at, event.node);
-        match event.what {
-            What::Delivered => {
-                if let Some(band) = event.msg.and_then(|msg| self.inboxes.remove(&msg)) {
+        match event.kind {
+            EventKind::Delivered => {
+                if let Some(band) = event.msg_id.and_then(|msg| self.queued_bands.remove(&msg)) {
                     self.bands[band].until = Some(at);
                 }
             }
-            What::Queued => {
-                if let Some(msg) = event.msg {
+            EventKind::Queued => {
+                if let Some(msg) = event.msg_id {
                     let band = self.open(Condition::InInbox(node), at);
-                    self.inboxes.insert(msg, band);
+                    self.queued_bands.insert(msg, band);
                 }
             }
-            What::Crashed | What::Killed | What::Left => {
+            EventKind::Crashed | EventKind::Killed | EventKind::Left => {
                 self.close(Condition::Paused(node), at);
-                self.empty_inbox(node, at);
+                self.close_inbox_bands(node, at);
                 self.open(Condition::Down(node), at);
             }
-            What::Restarted | What::RestartedEmpty => self.close(Condition::Down(node), at),
-            What::Paused => {
+            EventKind::Restarted | EventKind::RestartedEmpty => self.close(Condition::Down(node), at),
+            EventKind::Paused => {
                 self.open(Condition::Paused(node), at);
             }
-            What::Resumed => self.close(Condition::Paused(node), at),
-            What::Held => {
+            EventKind::Resumed => self.close(Condition::Paused(node), at),
+            EventKind::Held => {
                 if let Some(peer) = event.peer {
                     self.open(Condition::Held(node, peer), at);
                 }
             }
-            What::Released => {
+            EventKind::Released => {
                 if let Some(peer) = event.peer {
                     self.close(Condition::Held(node, peer), at);
                 }
             }
-            What::Cut => {
+            EventKind::Cut => {
                 if let Some(peer) = event.peer {
                     let band = self.open(Condition::Cut(node, peer), at);
-                    self.cuts.insert((node, peer), band);
+                    self.cut_bands.insert((node, peer), band);
                 }
             }
-            What::Healed => {
+            EventKind::Healed => {
                 if let Some(peer) = event.peer {
                     self.heal((node, peer), at);
                 }
             }
-            What::HealedAll => {
+            EventKind::HealedAll => {
                 self.end_partition(at);
-                for band in std::mem::take(&mut self.cuts).into_values() {
+                for band in std::mem::take(&mut self.cut_bands).into_values() {
                     self.bands[band].until = Some(at);
                 }
             }
-            What::Partitioned => self.split(action, at, name),
+            EventKind::Partitioned => self.start_partition(action, at, name),
             _ => {}
         }
     }
 
-    /// A crash loses what waits.
-    fn empty_inbox(&mut self, node: NodeId, at: Time) {
+    /// Closes the inbox bands of a node that has crashed.
+    fn close_inbox_bands(&mut self, node: NodeId, at: Time) {
         let bands = &mut self.bands;
-        self.inboxes.retain(|_, band| {
-            let here = bands[*band].condition == Condition::InInbox(node);
-            if here {
+        self.queued_bands.retain(|_, band| {
+            let on_node = bands[*band].condition == Condition::InInbox(node);
+            if on_node {
                 bands[*band].until = Some(at);
             }
-            !here
+            !on_node
         });
     }
 
     fn heal(&mut self, link: (NodeId, NodeId), at: Time) {
-        if let Some(band) = self.cuts.remove(&link) {
+        if let Some(band) = self.cut_bands.remove(&link) {
             self.bands[band].until = Some(at);
         }
-        let over = self.partition.as_mut().is_some_and(|(_, links)| {
+        let fully_healed = self.partition.as_mut().is_some_and(|(_, links)| {
             links.remove(&link);
             links.is_empty()
         });
-        if over {
+        if fully_healed {
             self.end_partition(at);
         }
     }
@@ -153,33 +153,33 @@ impl Conditions {
         }
     }
 
-    fn split<'a>(&mut self, action: Option<&Action>, at: Time, name: impl Fn(NodeId) -> &'a str) {
+    fn start_partition<'a>(&mut self, action: Option<&Action>, at: Time, name: impl Fn(NodeId) -> &'a str) {
         self.end_partition(at);
         let groups: &[Vec<NodeId>] = match action {
             Some(Action::Partition(groups)) => groups,
             _ => &[],
         };
-        // Within a group a partition heals what was cut before.
+        // A partition heals any cut links within each group.
         for (from, to) in groups.iter().flat_map(|group| pairs(group, group)) {
             self.heal((from, to), at);
         }
         let mut links = BTreeSet::new();
-        for (i, here) in groups.iter().enumerate() {
-            for there in groups.iter().skip(i + 1) {
-                links.extend(pairs(here, there).chain(pairs(there, here)));
+        for (i, group) in groups.iter().enumerate() {
+            for other_group in groups.iter().skip(i + 1) {
+                links.extend(pairs(group, other_group).chain(pairs(other_group, group)));
             }
         }
-        let side = |nodes: &Vec<NodeId>| {
+        let format_group = |nodes: &Vec<NodeId>| {
             let names: Vec<&str> = nodes.iter().map(|&node| name(node)).collect();
             format!("{{{}}}", names.join(" "))
         };
         let band = self.open(Condition::Partition, at);
-        self.bands[band].groups = groups.iter().map(side).collect::<Vec<_>>().join(" | ");
+        self.bands[band].groups = groups.iter().map(format_group).collect::<Vec<_>>().join(" | ");
         self.partition = Some((band, links));
     }
 }
 
-/// All directed pairs from one group to another.
+/// Returns all directed links from a node in `from` to a different node in `to`.
 fn pairs(from: &[NodeId], to: &[NodeId]) -> impl Iterator<Item = (NodeId, NodeId)> {
     from.iter().flat_map(move |&a| to.iter().map(move |&b| (a, b))).filter(|(a, b)| a != b)
 }

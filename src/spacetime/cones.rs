@@ -1,61 +1,67 @@
-//! What is lit of happened-before: the past and the future of an event, and the way from one to another.
+//! Geometry and descriptions of causal cones (an event's past and future) and causal paths.
 
+use faultline_i18n::{tr, trn};
 use faultline_model::NodeId;
-use faultline_sim::{Causality, Event, What};
+use faultline_sim::{Causality, Event, EventKind};
 
+use super::drawing::{push_line, push_point};
 use super::geometry::Frame;
-use super::picture::{line, point};
-use super::trace::{Trace, Wire};
+use super::trace::{Arrow, Trace};
 
-/// How far a cone reaches beyond the outermost lanes.
-const BEYOND_PX: f64 = 9.0;
-/// At most this many messages of a cone are lit.
-const MAX_LIT: usize = 300;
-/// A sentence names at most this many messages of a way.
-const MAX_NAMED: usize = 6;
+/// The distance a cone extends past the top and bottom lanes.
+const OVERHANG_PX: f64 = 9.0;
+/// The maximum number of messages highlighted inside a cone.
+const MAX_HIGHLIGHTED: usize = 300;
+/// The maximum number of messages listed in the description of a path.
+const MAX_LISTED_HOPS: usize = 6;
 
-/// What somebody wants lit.
+/// The cones or path that the user has chosen to highlight.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
-pub struct Lights {
-    /// Of which event; 0 is none.
+pub struct CausalHighlight {
+    /// The event whose cones are highlighted, or 0 for none.
     pub event: u32,
-    /// Whether its past is lit.
+    /// Whether the causal past is highlighted.
     pub past: bool,
-    /// Whether its future is lit.
+    /// Whether the causal future is highlighted.
     pub future: bool,
-    /// To or from which event a way is sought; 0 is none.
-    pub goal: u32,
+    /// The other endpoint of the highlighted path, or 0 for none.
+    pub path_end: u32,
 }
 
-impl Lights {
-    /// Lights the past or the future of an event, or puts it out. Of another event, that side begins lit.
+impl CausalHighlight {
+    /// Toggles the past or future cone of `event`. Switching to a different event always turns the cone on.
     #[must_use]
-    pub fn toggled(self, event: u32, future: bool) -> Lights {
-        let same = self.event == event;
-        let mut lights = Lights { event, goal: if same { self.goal } else { 0 }, ..self };
-        let side = if future { &mut lights.future } else { &mut lights.past };
-        *side = !(same && *side);
-        if lights.past || lights.future || lights.goal != 0 { lights } else { Lights::default() }
+    pub fn toggled(self, event: u32, future: bool) -> CausalHighlight {
+        let same_event = self.event == event;
+        let mut highlight =
+            CausalHighlight { event, path_end: if same_event { self.path_end } else { 0 }, ..self };
+        let side = if future { &mut highlight.future } else { &mut highlight.past };
+        *side = !(same_event && *side);
+        if highlight.past || highlight.future || highlight.path_end != 0 {
+            highlight
+        } else {
+            CausalHighlight::default()
+        }
     }
 
-    /// Whether anything is lit.
-    pub fn any(self) -> bool {
-        self.past || self.future || self.goal != 0
+    /// Returns `true` if anything is highlighted.
+    pub fn is_active(self) -> bool {
+        self.past || self.future || self.path_end != 0
     }
 }
 
-/// A side of an event: for each node the event of its process that bounds it, 0 for none.
+/// The causal past or future of an event.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Cone {
-    /// Whether it is the future.
+    /// Whether this is the future cone.
     pub future: bool,
-    /// The bounds, see [`Causality::past`] and [`Causality::future`].
+    /// The boundary event on each node, or 0 for none. See [`Causality::past`] and [`Causality::future`].
     pub bounds: Vec<u32>,
 }
 
 impl Cone {
-    /// The cone of an event.
-    pub fn of(causality: &Causality, event: u32, future: bool) -> Cone {
+    /// Computes the past or future cone of `event`.
+    pub fn new(causality: &Causality, event: u32, future: bool) -> Cone {
         let bounds = if future { causality.future(event) } else { causality.past(event) };
         Cone { future, bounds }
     }
@@ -64,16 +70,16 @@ impl Cone {
         self.bounds.get(node.index()).copied().filter(|&bound| bound != 0)
     }
 
-    /// Whether the sending and the receipt of a message both lie within.
-    fn holds(&self, wire: &Wire) -> bool {
-        if wire.is_lost() {
+    /// Returns `true` if the message was both sent and received inside the cone.
+    fn contains(&self, arrow: &Arrow) -> bool {
+        if arrow.is_lost() {
             return false;
         }
-        let (first, last) = if self.future { (wire.from, wire.cause) } else { (wire.to, wire.event) };
-        self.bound(first).is_some_and(|bound| if self.future { last >= bound } else { last <= bound })
+        let (node, event) = if self.future { (arrow.from, arrow.cause) } else { (arrow.to, arrow.event) };
+        self.bound(node).is_some_and(|bound| if self.future { event >= bound } else { event <= bound })
     }
 
-    /// Its outline: through the bounds on all lanes, top to bottom, and away from the event to `limit`.
+    /// Returns an SVG polygon that runs through the boundary on each lane and closes at x = `limit`.
     pub fn outline(&self, trace: &Trace, frame: &Frame, lanes: &[NodeId], limit: f64) -> String {
         let x = |node: &NodeId| {
             let dot = self.bound(*node).and_then(|bound| trace.dot(bound));
@@ -83,116 +89,119 @@ impl Cone {
         let (Some(first), Some(last)) = (lanes.first(), lanes.last()) else {
             return String::new();
         };
-        let mut corners = vec![(x(first), frame.y(*first) - BEYOND_PX)];
+        let mut corners = vec![(x(first), frame.y(*first) - OVERHANG_PX)];
         corners.extend(lanes.iter().map(|node| (x(node), frame.y(*node))));
-        let foot = frame.y(*last) + BEYOND_PX;
-        corners.extend([(x(last), foot), (limit, foot), (limit, corners[0].1)]);
-        closed(&corners)
+        let bottom = frame.y(*last) + OVERHANG_PX;
+        corners.extend([(x(last), bottom), (limit, bottom), (limit, corners[0].1)]);
+        polygon(&corners)
     }
 
-    /// Its messages within a window, and how far it reaches along each lane, as one path.
-    pub fn inside(
+    /// Returns an SVG path of the lane segments and arrows inside the cone, up to x = `limit`.
+    pub fn interior(
         &self,
         trace: &Trace,
         frame: &Frame,
         limit: f64,
-        wires: impl Iterator<Item = Wire>,
+        arrows: impl Iterator<Item = Arrow>,
     ) -> String {
         let mut path = String::new();
         for (node, _) in self.bounds.iter().enumerate() {
             let node = NodeId(node as u16);
             let dot = self.bound(node).and_then(|bound| trace.dot(bound));
             if let Some(x) = dot.map(|dot| frame.x(dot.at)).filter(|x| (*x < limit) == self.future) {
-                line(&mut path, (x, frame.y(node)), (limit, frame.y(node)));
+                push_line(&mut path, (x, frame.y(node)), (limit, frame.y(node)));
             }
         }
-        for wire in wires.filter(|wire| self.holds(wire)).take(MAX_LIT) {
-            let (start, end) = frame.ends(&wire);
-            line(&mut path, start, end);
+        for arrow in arrows.filter(|arrow| self.contains(arrow)).take(MAX_HIGHLIGHTED) {
+            let (start, end) = frame.endpoints(&arrow);
+            push_line(&mut path, start, end);
         }
         path
     }
 }
 
-fn closed(corners: &[(f64, f64)]) -> String {
+fn polygon(corners: &[(f64, f64)]) -> String {
     let mut path = String::new();
     for pair in corners.windows(2) {
         if path.is_empty() {
-            line(&mut path, pair[0], pair[1]);
+            push_line(&mut path, pair[0], pair[1]);
         } else {
-            point(&mut path, 'L', pair[1]);
+            push_point(&mut path, 'L', pair[1]);
         }
     }
     path.push('Z');
     path
 }
 
-/// The way through those events as a path.
-pub fn way(trace: &Trace, frame: &Frame, events: &[u32]) -> String {
-    let places: Vec<(f64, f64)> =
-        events.iter().filter_map(|event| trace.dot(*event)).map(|dot| frame.place(trace, dot)).collect();
+/// Returns an SVG path that connects `events` in order.
+pub fn path_through(trace: &Trace, frame: &Frame, events: &[u32]) -> String {
+    let points: Vec<(f64, f64)> =
+        events.iter().filter_map(|event| trace.dot(*event)).map(|dot| frame.position(trace, dot)).collect();
     let mut path = String::new();
-    for pair in places.windows(2) {
-        line(&mut path, pair[0], pair[1]);
+    for pair in points.windows(2) {
+        push_line(&mut path, pair[0], pair[1]);
     }
     path
 }
 
-/// "Event 41: 12 events happened before it, 30 after it; 8 are concurrent with it."
-pub fn cone_sentence(causality: &Causality, event: u32) -> String {
-    let (before, after, all) = causality.extent(event);
-    let count = |n: u32| if n == 1 { "1 event".to_owned() } else { format!("{n} events") };
-    let concurrent = all - before - after - u32::from(causality.process(event).is_some());
-    format!(
-        "Event {event}: {} happened before it, {after} after it; {concurrent} concurrent with it.",
-        count(before)
+/// Describes how many events happened before, after and concurrently with `event`.
+pub fn describe_cone(causality: &Causality, event: u32) -> String {
+    let (before, after, total) = causality.cone_sizes(event);
+    let concurrent = total - before - after - u32::from(causality.process(event).is_some());
+    trn!(
+        "Event {event}: {n} event happened before it, {after} after it; {concurrent} concurrent with it.",
+        "Event {event}: {n} events happened before it, {after} after it; {concurrent} concurrent with it.",
+        before
     )
 }
 
-/// "Event 3 happened before event 41: RequestVote S3→S1 (12), …", or that they are concurrent.
-pub fn way_sentence(events: &[Event], names: &[String], (a, b): (u32, u32), way: Option<&[u32]>) -> String {
-    let Some(way) = way else {
-        return format!("Events {a} and {b} are concurrent: neither happened before the other.");
+/// Describes the causal `path` from event `a` to event `b`. A path of `None` means they are concurrent.
+pub fn describe_path(events: &[Event], names: &[String], (a, b): (u32, u32), path: Option<&[u32]>) -> String {
+    let Some(path) = path else {
+        return tr!("Events {a} and {b} are concurrent: neither happened before the other.");
     };
     let name = |node: NodeId| names.get(node.index()).map_or("?", String::as_str);
-    let hop = |&number: &u32| {
+    let describe_hop = |&number: &u32| {
         let event = events.get((number as usize).checked_sub(1)?)?;
-        let peer = event.peer.filter(|_| matches!(event.what, What::Delivered | What::Queued))?;
-        (number != a).then(|| format!("{} {}→{} (event {number})", event.kind, name(peer), name(event.node)))
+        let peer = event.peer.filter(|_| matches!(event.kind, EventKind::Delivered | EventKind::Queued))?;
+        let (kind, from, to) = (event.variant, name(peer), name(event.node));
+        (number != a).then(|| tr!("{kind} {from}→{to} (event {number})"))
     };
-    let hops: Vec<String> =
-        way.windows(2).filter(|step| travels(events, step)).filter_map(|step| hop(&step[1])).collect();
-    let start = format!("Event {a} happened before event {b}");
-    match hops.len() {
+    let message_steps = path.windows(2).filter(|step| is_message_hop(events, step));
+    let hops: Vec<String> = message_steps.filter_map(|step| describe_hop(&step[1])).collect();
+    let join = |hops: &[String]| hops.join(tr!(", then "));
+    let messages = match hops.len() {
         0 => {
-            let place = events.get(b as usize - 1).map_or("?", |event| name(event.node));
-            format!("{start}: both are {place}’s own, in this order.")
+            let node = events.get(b as usize - 1).map_or("?", |event| name(event.node));
+            return tr!("Event {a} happened before event {b}: both occurred on {node}, in that order.");
         }
-        1 => format!("{start} by one message: {}.", hops[0]),
-        n if n <= MAX_NAMED => format!("{start} by {n} messages: {}.", hops.join(", then ")),
-        n => {
-            let (first, last) = (&hops[..MAX_NAMED / 2], &hops[n - MAX_NAMED / 2..]);
-            format!("{start} by {n} messages: {}, …, {}.", first.join(", then "), last.join(", then "))
+        1..=MAX_LISTED_HOPS => join(&hops),
+        len => {
+            format!("{}, …, {}", join(&hops[..MAX_LISTED_HOPS / 2]), join(&hops[len - MAX_LISTED_HOPS / 2..]))
         }
-    }
+    };
+    trn!(
+        "Event {a} happened before event {b} via {n} message: {messages}.",
+        "Event {a} happened before event {b} via {n} messages: {messages}.",
+        hops.len()
+    )
 }
 
-/// Whether a step of a way is a message and no stay at a node.
-fn travels(events: &[Event], step: &[u32]) -> bool {
-    let at = |number: u32| events.get(number as usize - 1);
-    match (at(step[0]), at(step[1])) {
-        (Some(a), Some(b)) => b.msg.is_some() && (a.msg != b.msg || a.node != b.node),
+/// Returns `true` if a step of a path follows a message rather than a node's local order.
+fn is_message_hop(events: &[Event], step: &[u32]) -> bool {
+    let event = |number: u32| events.get(number as usize - 1);
+    match (event(step[0]), event(step[1])) {
+        (Some(a), Some(b)) => b.msg_id.is_some() && (a.msg_id != b.msg_id || a.node != b.node),
         _ => false,
     }
 }
 
-/// "S1 3, S2 0, S3 5": a vector timestamp with the nodes' names.
-pub fn vector_words(vector: &[u32], names: &[String]) -> String {
+/// Formats a vector timestamp with node names, such as "S1 3, S2 0, S3 5".
+pub fn format_vector(vector: &[u32], names: &[String]) -> String {
     let entry =
         |(node, count): (usize, &u32)| format!("{} {count}", names.get(node).map_or("?", String::as_str));
     vector.iter().enumerate().map(entry).collect::<Vec<_>>().join(", ")
 }
 
 #[cfg(test)]
-#[path = "cones_tests.rs"]
 mod tests;

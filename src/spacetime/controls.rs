@@ -1,131 +1,130 @@
-//! The row below the diagram: what is pointed at or lit or what the colours mean, the axis, what is asked
-//! about happened-before, and the zoom.
+//! The toolbar below the diagram: a readout or legend, the axis menu, and the causality and zoom buttons.
 
 use super::axis::Axis;
-use super::board::Board;
-use super::story::Story;
+use super::model::DiagramModel;
+use super::state::DiagramState;
 use crate::session::{Session, Target};
 use crate::ui::*;
-use crate::widgets::hue_word;
+use crate::widgets::hue_attr;
 
-/// The whole row.
+/// The diagram's toolbar.
 #[component]
-pub fn Controls(board: Board) -> impl IntoView {
-    let Board { session, story, viewport, lights, .. } = board;
-    let on_subject = move |act: fn(Board, u32)| {
-        move || match untrack(|| board.subject()) {
-            Some(event) => act(board, event),
-            None => session.announce("Nothing has happened yet."),
+pub fn Controls(diagram: DiagramState) -> impl IntoView {
+    let DiagramState { session, model, viewport, highlight, .. } = diagram;
+    let on_current_event = move |action: fn(DiagramState, u32)| {
+        move || match untrack(|| diagram.current_event()) {
+            Some(event) => action(diagram, event),
+            None => session.announce(tr!("No events yet.")),
         }
     };
-    let lit = move |future: bool| {
+    let is_cone_shown = move |future: bool| {
         Signal::derive(move || {
-            let lights = lights.get();
-            let here = lights.event != 0 && board.subject() == Some(lights.event);
-            Some(here && if future { lights.future } else { lights.past })
+            let highlight = highlight.get();
+            let is_current = highlight.event != 0 && diagram.current_event() == Some(highlight.event);
+            Some(is_current && if future { highlight.future } else { highlight.past })
         })
     };
     view! {
         <div class="spacetime-bar">
-            {move || match readout(board) {
+            {move || match readout(diagram) {
                 Some(readout) => readout,
-                None => view! { <Legend session story/> },
+                None => view! { <Legend session model/> },
             }}
             <div class="spacetime-tools">
-                {axis_choice(board)}
-                <ZoomButton name="Past (P)" act=on_subject(|board, event| board.light(event, false)) pressed=lit(false)>
+                {axis_menu(diagram)}
+                <ToolButton name=tr!("Causal past (P)") act=on_current_event(|diagram, event| diagram.toggle_cone(event, false)) pressed=is_cone_shown(false)>
                     <path d="M13 2.5L3 8l10 5.5z"/>
-                </ZoomButton>
-                <ZoomButton name="Future (F)" act=on_subject(|board, event| board.light(event, true)) pressed=lit(true)>
+                </ToolButton>
+                <ToolButton name=tr!("Causal future (F)") act=on_current_event(|diagram, event| diagram.toggle_cone(event, true)) pressed=is_cone_shown(true)>
                     <path d="M3 2.5L13 8L3 13.5z"/>
-                </ZoomButton>
-                <ZoomButton
-                    name="Path from the chosen event (T)"
-                    act=move || board.begin_seeking()
-                    pressed=Signal::derive(move || Some(board.seeking.get() || lights.get().goal != 0))
+                </ToolButton>
+                <ToolButton
+                    name=tr!("Path from the selected event (T)")
+                    act=move || diagram.toggle_path_picking()
+                    pressed=Signal::derive(move || Some(diagram.picking_path.get() || highlight.get().path_end != 0))
                 >
                     <path d="M3 12.5L7 4.5L10 11.5L13 3.5"/>
-                </ZoomButton>
-                <ZoomButton
-                    name="Vector timestamps (V)"
-                    act=move || board.vectors.update(|shown| *shown = !*shown)
-                    pressed=Signal::derive(move || Some(board.vectors.get()))
+                </ToolButton>
+                <ToolButton
+                    name=tr!("Vector timestamps (V)")
+                    act=move || diagram.show_vectors.update(|visible| *visible = !*visible)
+                    pressed=Signal::derive(move || Some(diagram.show_vectors.get()))
                 >
                     <path d="M5 2.5H2.5V13.5H5M11 2.5h2.5V13.5H11M6 10V6M8 10V6M10 10V6"/>
-                </ZoomButton>
-                <ZoomButton name="Zoom out" act=move || viewport.zoom_by(0.5, None)>
+                </ToolButton>
+                <ToolButton name=tr!("Zoom out") act=move || viewport.zoom_by(0.5, None)>
                     <path d="M3 8h10"/>
-                </ZoomButton>
-                <ZoomButton name="Zoom in" act=move || viewport.zoom_by(2.0, None)>
+                </ToolButton>
+                <ToolButton name=tr!("Zoom in") act=move || viewport.zoom_by(2.0, None)>
                     <path d="M3 8h10M8 3v10"/>
-                </ZoomButton>
-                <ZoomButton name="Whole run" act=move || viewport.fit()>
+                </ToolButton>
+                <ToolButton name=tr!("Zoom to fit") act=move || viewport.fit()>
                     <path d="M2 3v10M14 3v10M4.5 8h7M6.5 6l-2 2 2 2M9.5 6l2 2-2 2"/>
-                </ZoomButton>
-                <ZoomButton
-                    name="Follow now"
+                </ToolButton>
+                <ToolButton
+                    name=tr!("Follow playback")
                     act=move || viewport.follow()
-                    pressed=Signal::derive(move || Some(viewport.follows()))
+                    pressed=Signal::derive(move || Some(viewport.is_following()))
                 >
                     <path d="M8 2v12M2 8h3.5M10.5 8H14"/>
-                </ZoomButton>
+                </ToolButton>
             </div>
         </div>
     }
 }
 
-/// What the diagram runs along.
-fn axis_choice(board: Board) -> View {
-    let choose = move |event: leptos::ev::Event| {
-        let chosen: usize = event_target_value(&event).parse().unwrap_or(0);
-        board.set_axis(Axis::ALL.get(chosen).copied().unwrap_or_default());
+fn axis_menu(diagram: DiagramState) -> View {
+    let on_change = move |event: leptos::ev::Event| {
+        let index: usize = event_target_value(&event).parse().unwrap_or(0);
+        diagram.set_axis(Axis::ALL.get(index).copied().unwrap_or_default());
     };
-    let option = move |(index, which): (usize, Axis)| {
-        view! { <option value=index selected=move || board.axis.get() == which>{which.name()}</option> }
+    let option = move |(index, axis): (usize, Axis)| {
+        view! { <option value=index selected=move || diagram.axis.get() == axis>{axis.name()}</option> }
     };
     view! {
-        <select class="axis-choice" aria-label="Axis" on:change=choose>
-            {Axis::ALL.into_iter().enumerate().skip(usize::from(board.timeless)).map(option).collect_view()}
+        <select class="axis-choice" aria-label=tr!("Axis") on:change=on_change>
+            {Axis::ALL.into_iter().enumerate().skip(usize::from(diagram.untimed)).map(option).collect_view()}
         </select>
     }
 }
 
-/// What the row tells: of what is pointed at, else of what is lit; nothing when neither.
-fn readout(board: Board) -> Option<View> {
-    if let Some(event) = board.pointed.get() {
-        let sentence = untrack(|| board.session.narrate(event))?;
-        let vector = board.vector_sentence(event);
-        let source = (!sentence.source.is_empty()).then(|| view! { <cite>{sentence.source}</cite> });
+/// Describes the hovered event or bubble, falling back to the causal highlight if there is one.
+fn readout(diagram: DiagramState) -> Option<View> {
+    if let Some(event) = diagram.hovered_event.get() {
+        let narration = untrack(|| diagram.session.narrate(event))?;
+        let vector = diagram.describe_vector(event);
+        let source = (!narration.source.is_empty()).then(|| view! { <cite>{narration.source}</cite> });
         return Some(view! {
             <p class="readout" aria-hidden="true">
                 <span class="readout-number">{event}</span>
-                {sentence.text} {source} {vector.map(|vector| view! { <cite>{vector}</cite> })}
+                {narration.text} {source} {vector.map(|vector| view! { <cite>{vector}</cite> })}
             </p>
         });
     }
-    if let Some(circle) = board.circle.get() {
+    if let Some(bubble) = diagram.bubble.get() {
         let (name, axis) =
-            (board.names.with(|names| names.get(circle.node.index()).cloned()), board.axis.get());
-        let text = format!(
-            "{}: {} events from {} to {}. Click to see them.",
-            name.unwrap_or_default(),
-            circle.count,
-            axis.words(circle.from),
-            axis.words(circle.until)
+            (diagram.names.with(|names| names.get(bubble.node.index()).cloned()), diagram.axis.get());
+        let text = trn!(
+            "{node}: {n} event from {start} to {end}. Click to zoom in.",
+            "{node}: {n} events from {start} to {end}. Click to zoom in.",
+            bubble.count,
+            node = name.unwrap_or_default(),
+            start = axis.describe(bubble.from),
+            end = axis.describe(bubble.until)
         );
         return Some(view! { <p class="readout" aria-hidden="true">{text}</p> });
     }
-    let sentence = board.lit_sentence()?;
+    let sentence = diagram.describe_highlight()?;
     Some(view! {
-        <p class="readout lit">
+        <p class="readout highlighted">
             {sentence}
-            <button type="button" class="readout-clear" on:click=move |_| board.darken()>"Clear"</button>
+            <button type="button" class="readout-clear" on:click=move |_| diagram.clear_highlight()>{tr!("Clear")}</button>
         </p>
     })
 }
 
 #[component]
-fn ZoomButton(
+fn ToolButton(
     name: &'static str,
     act: impl Fn() + 'static,
     #[prop(optional)] pressed: Option<Signal<Option<bool>>>,
@@ -145,25 +144,26 @@ fn ZoomButton(
     }
 }
 
-/// The kinds of message with their colours; pointing at one lights its arrows.
+/// The color of each message kind. Hovering over a kind highlights its arrows.
 #[component]
-fn Legend(session: Session, story: Memo<Story>) -> impl IntoView {
+fn Legend(session: Session, model: Memo<DiagramModel>) -> impl IntoView {
     let kinds = Memo::new(move |_| {
-        story.with(|story| {
-            let mut sent = vec![false; story.trace.kinds().len()];
-            story.trace.wires().iter().take(5_000).for_each(|wire| sent[usize::from(wire.kind)] = true);
-            let kinds = story.trace.kinds().iter().zip(sent).filter(|(_, sent)| *sent);
-            kinds.map(|(kind, _)| (*kind, story.ink(kind))).collect::<Vec<_>>()
+        model.with(|model| {
+            let mut sent = vec![false; model.trace.kinds().len()];
+            // Timer kinds have no arrows and are left out. To bound the cost, check only the first arrows.
+            model.trace.arrows().iter().take(5_000).for_each(|arrow| sent[usize::from(arrow.kind)] = true);
+            let kinds = model.trace.kinds().iter().zip(sent).filter(|(_, sent)| *sent);
+            kinds.map(|(kind, _)| (*kind, model.style(kind))).collect::<Vec<_>>()
         })
     });
-    let entry = move |(kind, ink): (&'static str, super::picture::Ink)| {
-        let class = if ink.reply { "head hollow" } else { "head" };
+    let entry = move |(kind, style): (&'static str, super::drawing::ArrowStyle)| {
+        let class = if style.reply { "head hollow" } else { "head" };
         view! {
             <li
-                on:mouseenter=move |_| session.lit.set(Some(Target::Kind(kind.to_owned())))
-                on:mouseleave=move |_| session.lit.set(None)
+                on:mouseenter=move |_| session.highlighted.set(Some(Target::Kind(kind.to_owned())))
+                on:mouseleave=move |_| session.highlighted.set(None)
             >
-                <svg class="spacetime-ink" viewBox="0 0 22 10" aria-hidden="true" data-hue=hue_word(ink.hue)>
+                <svg class="spacetime-graphics" viewBox="0 0 22 10" aria-hidden="true" data-hue=hue_attr(style.hue)>
                     <path class="way" d="M1 5H14"/>
                     <path class=class d="M12 1.5L20 5L12 8.5Z"/>
                 </svg>
@@ -174,10 +174,10 @@ fn Legend(session: Session, story: Memo<Story>) -> impl IntoView {
     move || {
         let kinds = kinds.get();
         if kinds.is_empty() {
-            return view! { <p class="readout">"Every message becomes an arrow from sender to receiver."</p> };
+            return view! { <p class="readout">{tr!("Each message appears as an arrow from sender to receiver.")}</p> };
         }
         view! {
-            <ul class="legend" aria-label="Kinds of message">
+            <ul class="legend" aria-label=tr!("Message types")>
                 {kinds.into_iter().map(entry).collect_view()}
             </ul>
         }

@@ -1,98 +1,108 @@
-//! The diagram bound to the session: the same cursor as the stage and the transport.
+//! The diagram component and its layers, which share the session's cursor with the stage.
 
 use std::sync::Arc;
 
 use faultline_model::{SortedMap, Time};
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 
-use super::axis::{Axis, STEP};
-use super::bands::{Areas, BandCaption, Words, areas, captions, place_captions};
-use super::board::Board;
+use super::axis::{Axis, STEP_US};
+use super::bands::{Areas, BandCaption, BandLabels, areas, captions, place_captions};
+use super::canvas::CanvasLayer;
 use super::chain;
 use super::controls::Controls;
+use super::drawing::{Drawing, push_capsule, push_line};
+use super::event_buttons::{EventButtons, exceeds_button_limit, focusable_events, target_event_number};
 use super::geometry::{BOTTOM_PX, NETWORK_Y_PX, tick_step};
-use super::gestures::{Drag, click, hover, keep_focus, key, leave, press, release, wheel};
-use super::labels::{Note, count_notes, local_ticks, loss_notes, vector_notes};
-use super::lanes::{Heads, LaneHeads};
-use super::lighting::shapes;
-use super::picture::{Picture, capsule, line};
-use super::plate::Plate;
-use super::plot::{HiddenLabels, Lanes, Names, Scale, Strokes};
-use super::spots::{Spots, event_of_target, is_crowd, spots_in};
-use super::story::Story;
+use super::gestures::{
+    Drag, on_click, on_focus_out, on_key_down, on_mouse_down, on_pointer_down, on_pointer_move,
+    on_pointer_up, on_wheel,
+};
+use super::happened_before::causal_shapes;
+use super::labels::{Note, epoch_notes, local_ticks, loss_notes, vector_notes};
+use super::lanes::{HeaderState, LaneHeaders};
+use super::model::DiagramModel;
+use super::state::DiagramState;
+use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
 use crate::checks::{Highlights, use_evidence};
 use crate::session::Session;
 use crate::ui::*;
-use crate::widgets::hue_word;
+use crate::widgets::hue_attr;
 
 /// The space-time diagram of the session's run.
 #[component]
 pub fn Diagram(
-    /// Whether the run knows only what came before what, and no time.
+    /// Whether the run records only causal order, without timestamps.
     #[prop(optional)]
-    timeless: bool,
+    untimed: bool,
 ) -> impl IntoView {
-    let board = Board::new(timeless);
+    let diagram = DiagramState::new(untimed);
     view! {
-        <section class="spacetime" aria-label="Space-time diagram">
-            <Plot board/>
-            <Controls board/>
+        <section class="spacetime" aria-label=tr!("Space-time diagram")>
+            <Plot diagram/>
+            <Controls diagram/>
         </section>
     }
 }
 
 #[component]
-fn Plot(board: Board) -> impl IntoView {
-    let Board { story, frame, gutter, viewport, plot, session, .. } = board;
+fn Plot(diagram: DiagramState) -> impl IntoView {
+    let DiagramState { model, frame, gutter, viewport, plot, session, .. } = diagram;
     let drag = RwSignal::new(None::<Drag>);
-    let height = Signal::derive(move || board.foot() + BOTTOM_PX);
-    let lit_lane = Memo::new(move |_| session.lit.with(|lit| lit.as_ref().and_then(chain::lit_lane)));
-    let heads =
-        Heads { session, names: board.names, shown: board.lanes, chosen: board.arranged, ys: board.ys };
+    let height = Signal::derive(move || diagram.bottom() + BOTTOM_PX);
+    let highlighted_lane = Memo::new(move |_| {
+        session.highlighted.with(|target| target.as_ref().and_then(chain::highlighted_lane))
+    });
+    let headers = HeaderState {
+        session,
+        names: diagram.names,
+        layout: diagram.lanes,
+        user_layout: diagram.user_layout,
+        ys: diagram.ys,
+    };
     view! {
         <div
             class="spacetime-plot"
-            // Until there are events, which can be focused, it can itself be: it may scroll.
-            tabindex=move || story.with(|story| story.trace.len() == 0).then_some("0")
+            // A scrollable region must be reachable by keyboard, even before it has event buttons.
+            tabindex=move || model.with(|model| model.trace.len() == 0).then_some("0")
             class:dragging=move || drag.get().is_some_and(|drag| drag.moved)
-            class:seeking=board.seeking
+            class:picking-path=diagram.picking_path
             node_ref=plot
-            on:mousedown=move |event| keep_focus(&event)
-            on:pointerdown=move |event| press(board, drag, &event)
-            on:pointermove=move |event| hover(board, drag, &event)
-            on:pointerup=move |event| release(board, drag, &event)
+            on:mousedown=move |event| on_mouse_down(&event)
+            on:pointerdown=move |event| on_pointer_down(diagram, drag, &event)
+            on:pointermove=move |event| on_pointer_move(diagram, drag, &event)
+            on:pointerup=move |event| on_pointer_up(diagram, drag, &event)
             on:pointercancel=move |_| drag.set(None)
             on:pointerleave=move |_| if drag.get_untracked().is_none() {
-                board.circle.set(None);
-                board.point_at(None);
+                diagram.bubble.set(None);
+                diagram.set_hovered(None);
             }
-            on:click=move |event| click(board, drag, &event)
-            on:wheel=move |event| wheel(board, &event)
-            on:keydown=move |event| key(board, &event)
+            on:click=move |event| on_click(diagram, drag, &event)
+            on:wheel=move |event| on_wheel(diagram, &event)
+            on:keydown=move |event| on_key_down(diagram, &event)
             on:focusin=move |event| {
-                let spot = event_of_target(&event);
-                board.aim.set(spot);
-                board.point_at(spot);
+                let number = target_event_number(&event);
+                diagram.focused_event.set(number);
+                diagram.set_hovered(number);
             }
-            on:focusout=move |event| leave(board, &event)
+            on:focusout=move |event| on_focus_out(diagram, &event)
         >
             <div class="spacetime-sheet" style:height=move || format!("{}px", height.get())>
                 <svg class="layer still" width="100%" height=height>
-                    <Names names=board.names frame lit=lit_lane/>
+                    <Names names=diagram.names frame lit=highlighted_lane/>
                     <Lanes
-                        count=Signal::derive(move || board.names.with(Vec::len))
+                        count=Signal::derive(move || diagram.names.with(Vec::len))
                         frame
                         from=gutter
                         width=Signal::derive(move || viewport.width())
-                        lit=lit_lane
+                        lit=highlighted_lane
                     />
                 </svg>
-                <LaneHeads heads/>
+                <LaneHeaders headers/>
                 <div class="spacetime-window" style:left=move || format!("{}px", gutter.get())>
-                    <Moving board height/>
+                    <ScrollingLayers diagram height/>
                     <svg class="layer still" width="100%" height=height>
-                        <Now board/>
-                        <Captions board/>
+                        <NowLine diagram/>
+                        <Captions diagram/>
                     </svg>
                 </div>
             </div>
@@ -100,264 +110,282 @@ fn Plot(board: Board) -> impl IntoView {
     }
 }
 
-/// A layer is never wider: browsers draw larger ones badly.
+/// The maximum layer width. Browsers render wider layers poorly.
 const MAX_WIDTH_PX: f64 = 8_000.0;
-/// About how many messages in flight are drawn while time runs.
-const MAX_RUSHING: usize = 100;
-/// Room for the label of the present.
-const NOW_PX: f64 = 112.0;
-/// The ring round an event that shows that something is broken.
-const GUILTY_PX: f64 = 8.5;
-/// Half the width of a label of the time axis.
+/// The approximate number of in-flight messages drawn during playback.
+const MAX_IN_FLIGHT_DRAWN: usize = 100;
+/// The width reserved for the current-time label.
+const NOW_LABEL_PX: f64 = 112.0;
+/// The radius of the ring around an event that is part of a violation.
+const VIOLATION_RING_PX: f64 = 8.5;
+/// Half the width of a tick label.
 const LABEL_HALF_PX: f64 = 27.0;
 
-/// Which labels of the axis must not be seen: those that the label of the present would cover, and
-/// those before a point in time, which the left edge would cut.
-fn hidden(board: Board) -> Memo<HiddenLabels> {
+/// Returns the tick labels to hide because the current-time label or the left edge would clip them.
+fn hidden_labels(diagram: DiagramState) -> Memo<HiddenLabels> {
     Memo::new(move |_| {
-        let (x, scale) = (board.now_x(), board.viewport.scale());
-        let right = x <= board.viewport.width() - NOW_PX;
-        let (from, to) =
-            if right { (x - LABEL_HALF_PX, x + NOW_PX) } else { (x - NOW_PX, x + LABEL_HALF_PX) };
-        // In whole ticks, so that it changes only when a label does.
-        let step = tick_step(scale, board.axis.get().finest()) as f64;
-        let at = |x: f64| (board.left.get() + x * scale) / step;
+        let (x, scale) = (diagram.now_x(), diagram.viewport.scale());
+        let label_on_right = x <= diagram.viewport.width() - NOW_LABEL_PX;
+        let (from, to) = if label_on_right {
+            (x - LABEL_HALF_PX, x + NOW_LABEL_PX)
+        } else {
+            (x - NOW_LABEL_PX, x + LABEL_HALF_PX)
+        };
+        // Round to whole ticks, so that the memo changes only when a label appears or disappears.
+        let step = tick_step(scale, diagram.axis.get().min_tick_step()) as f64;
+        let ticks_at = |x: f64| (diagram.left.get() + x * scale) / step;
         let tick = |ticks: f64| Time((ticks.max(0.0) * step) as u64);
         HiddenLabels {
-            from: tick(at(from).ceil()),
-            to: tick(at(to + LABEL_HALF_PX).floor()),
-            before: tick(at(LABEL_HALF_PX - 8.0).ceil()),
+            from: tick(ticks_at(from).ceil()),
+            to: tick(ticks_at(to + LABEL_HALF_PX).floor()),
+            before: tick(ticks_at(LABEL_HALF_PX - 8.0).ceil()),
         }
     })
 }
 
-/// What moves with time: bands, arrows, dots. What is drawn stands on layers of its own, so that the
-/// browser moves them without drawing them again.
+/// The scrolling content: bands, arrows and dots. It is drawn on separate layers so that the browser can
+/// move it without repainting.
 #[component]
-fn Moving(board: Board, height: Signal<f64>) -> impl IntoView {
-    let Board { session, story, frame, window, aim, .. } = board;
-    let shown = Memo::new(move |_| story.with(|story| areas(&story.trace, &frame.get(), window.get())));
-    let picture = Memo::new(move |_| {
-        let draw = |story: &Story| Picture::of(&story.trace, &frame.get(), window.get(), &story.inks());
-        Arc::new(story.with(draw))
+fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>) -> impl IntoView {
+    let DiagramState { session, model, frame, window, focused_event, .. } = diagram;
+    let bands = Memo::new(move |_| model.with(|model| areas(&model.trace, &frame.get(), window.get())));
+    let drawing = Memo::new(move |_| {
+        let draw =
+            |model: &DiagramModel| Drawing::new(&model.trace, &frame.get(), window.get(), &model.styles());
+        Arc::new(model.with(draw))
     });
     let stop = Memo::new(move |_| {
-        let last = story.with(|story| story.trace.len());
-        aim.get().unwrap_or_else(|| session.cursor()).clamp(1, last.max(1))
+        let last = model.with(|model| model.trace.len());
+        focused_event.get().unwrap_or_else(|| session.cursor()).clamp(1, last.max(1))
     });
-    let events = events_to_walk(board, stop);
-    let shift = Signal::derive(move || format!("translateX({:.2}px)", board.shift()));
-    let wide = Memo::new(move |_| {
+    let events = button_events(diagram, stop);
+    let shift = Signal::derive(move || format!("translateX({:.2}px)", diagram.shift()));
+    let layer_width = Memo::new(move |_| {
         let (from, to) = window.get();
-        (to.since(from).0 as f64 / frame.with(|frame| frame.per_px)).min(MAX_WIDTH_PX)
+        (to.since(from).0 as f64 / frame.with(|frame| frame.us_per_px)).min(MAX_WIDTH_PX)
     });
-    let lit = Memo::new(move |_| {
-        let target = session.lit.get();
-        let wires = |story: &Story| {
-            target.map(|target| chain::lit_wires(&story.trace, &target, window.get())).unwrap_or_default()
+    let highlight_path = Memo::new(move |_| {
+        let target = session.highlighted.get();
+        let arrows = |model: &DiagramModel| {
+            target
+                .map(|target| chain::highlighted_arrows(&model.trace, &target, window.get()))
+                .unwrap_or_default()
         };
-        chain::path(&story.with(wires), &frame.get())
+        chain::path(&model.with(arrows), &frame.get())
     });
-    let guilty = guilty(board);
-    let before_now = Memo::new(move |_| board.axis.get() != Axis::Rank);
+    let violation = violation_paths(diagram);
+    let dim_future = Memo::new(move |_| diagram.axis.get() != Axis::Logical);
     view! {
-        <svg class="layer moving spacetime-ink" width=wide height=height style:transform=shift>
+        <svg class="layer moving spacetime-graphics" width=layer_width height=height style:transform=shift>
             <defs>
                 <pattern id="hatch-diagram" width="6" height="6" patternUnits="userSpaceOnUse" patternTransform="rotate(45)">
                     <line class="hatch-line" x1="0" x2="0" y1="0" y2="6"/>
                 </pattern>
             </defs>
-            <Scale axis=board.axis.into() frame window=window.into() hidden=hidden(board)/>
-            <Areas areas=shown hatch="hatch-diagram".to_owned()/>
-            <Paths shapes=shapes(board)/>
-            <Strokes picture/>
+            <AxisTicks axis=diagram.axis.into() frame window=window.into() hidden=hidden_labels(diagram)/>
+            <Areas areas=bands hatch="hatch-diagram".to_owned()/>
+            <CausalShapes shapes=causal_shapes(diagram)/>
+            <Strokes drawing/>
         </svg>
-        <Plate picture width=wide height=height shift/>
-        <svg class="layer still spacetime-ink" width="100%" height=height>
-            <InFlight board/>
-            // In logical time some of what is to come stands left of the present.
+        <CanvasLayer drawing width=layer_width height=height shift/>
+        <svg class="layer still spacetime-graphics" width="100%" height=height>
+            <InFlight diagram/>
+            // In logical time, future events can be left of the cursor, so nothing is dimmed.
             <rect
-                class="veil"
-                x=move || board.now_x() + 4.0
+                class="future-overlay"
+                x=move || diagram.now_x() + 4.0
                 y=NETWORK_Y_PX - 5.0
-                width=move || if before_now.get() { (board.viewport.width() - board.now_x()).max(0.0) } else { 0.0 }
-                height=move || board.foot() - NETWORK_Y_PX + 19.0
+                width=move || if dim_future.get() { (diagram.viewport.width() - diagram.now_x()).max(0.0) } else { 0.0 }
+                height=move || diagram.bottom() - NETWORK_Y_PX + 19.0
             />
         </svg>
-        <svg class="layer moving" width=wide height=height style:transform=shift>
-            <Words areas=shown/>
-            <path class="lit-way" d=lit/>
-            // Over the marks, whether the document draws them or a canvas.
-            <path class="guilty-way" d=move || guilty.with(|paths| paths.0.clone())/>
-            <path class="guilty-spot" d=move || guilty.with(|paths| paths.1.clone())/>
-            <Notes board/>
-            <Spots session story frame events stop/>
+        <svg class="layer moving" width=layer_width height=height style:transform=shift>
+            <BandLabels areas=bands/>
+            <path class="highlight-path" d=highlight_path/>
+            // These overlay both the SVG and the canvas rendering.
+            <path class="violation-path" d=move || violation.with(|paths| paths.0.clone())/>
+            <path class="violation-marker" d=move || violation.with(|paths| paths.1.clone())/>
+            <Notes diagram/>
+            <EventButtons session model frame events stop/>
         </svg>
     }
 }
 
-/// The events that are in the document one by one.
-fn events_to_walk(board: Board, stop: Memo<u32>) -> Memo<Vec<u32>> {
-    let Board { session, story, frame, .. } = board;
-    Memo::new(move |before: Option<&Vec<u32>>| {
-        // While a crowd rushes by, nobody can walk from one to the next: those that there are stay.
-        let crowd = || story.with(|story| is_crowd(&story.trace, board.visible()));
-        if let (Some(before), true) = (before, session.playing.get() && crowd()) {
-            return before.clone();
+/// Returns the events that get a focusable button.
+fn button_events(diagram: DiagramState, tab_stop: Memo<u32>) -> Memo<Vec<u32>> {
+    let DiagramState { session, model, frame, .. } = diagram;
+    Memo::new(move |previous: Option<&Vec<u32>>| {
+        // Dense playback is too fast to navigate, so keep the existing buttons.
+        let is_dense = || model.with(|model| exceeds_button_limit(&model.trace, diagram.visible()));
+        if let (Some(events), true) = (previous, session.playing.get() && is_dense()) {
+            return events.clone();
         }
-        let told = if session.plain() { session.cursor() } else { u32::MAX };
-        let mut events = frame
-            .with(|frame| story.with(|story| spots_in(&story.trace, frame, board.visible(), stop.get())));
-        events.retain(|event| *event <= told);
+        let last_revealed = if session.is_simplified() { session.cursor() } else { u32::MAX };
+        let mut events = frame.with(|frame| {
+            model.with(|model| focusable_events(&model.trace, frame, diagram.visible(), tab_stop.get()))
+        });
+        events.retain(|event| *event <= last_revealed);
         events
     })
 }
 
-/// What shows that something is broken: the ways of its messages, and rings round its events.
-fn guilty(board: Board) -> Memo<(String, String)> {
+/// Returns SVG paths for the messages involved in a violation and for the rings around its events.
+fn violation_paths(diagram: DiagramState) -> Memo<(String, String)> {
     let evidence = use_evidence();
     Memo::new(move |_| {
         let Highlights { events, messages, .. } = Highlights::clone(&evidence.highlights());
         if events.is_empty() {
             return Default::default();
         }
-        let frame = board.frame.get();
-        board.story.with(|story| {
-            let wires: Vec<_> =
-                messages.iter().filter_map(|msg| story.trace.wire_of(*msg)).copied().collect();
+        let frame = diagram.frame.get();
+        diagram.model.with(|model| {
+            let arrows: Vec<_> =
+                messages.iter().filter_map(|msg| model.trace.arrow_of(*msg)).copied().collect();
             let mut rings = String::new();
-            for dot in events.iter().filter_map(|&event| story.trace.dot(event)) {
-                capsule(&mut rings, frame.place(&story.trace, dot), GUILTY_PX, GUILTY_PX);
+            for dot in events.iter().filter_map(|&event| model.trace.dot(event)) {
+                push_capsule(
+                    &mut rings,
+                    frame.position(&model.trace, dot),
+                    VIOLATION_RING_PX,
+                    VIOLATION_RING_PX,
+                );
             }
-            (chain::path(&wires, &frame), rings)
+            (chain::path(&arrows, &frame), rings)
         })
     })
 }
 
-/// The cones and the way that are lit.
+/// The highlighted causal cones and path.
 #[component]
-fn Paths(shapes: Memo<Vec<(&'static str, String)>>) -> impl IntoView {
+fn CausalShapes(shapes: Memo<Vec<(&'static str, String)>>) -> impl IntoView {
     move || {
         let shape = |(class, path): (&'static str, String)| view! { <path class=class d=path/> };
         shapes.get().into_iter().map(shape).collect_view()
     }
 }
 
-/// Ticks of clocks that are off, vector timestamps, and why messages were lost.
+/// Text annotations: local clock ticks, loss reasons, vector timestamps and epochs.
 #[component]
-fn Notes(board: Board) -> impl IntoView {
-    let Board { story, frame, axis, .. } = board;
+fn Notes(diagram: DiagramState) -> impl IntoView {
+    let DiagramState { model, frame, axis, .. } = diagram;
     let ticks = Memo::new(move |_| {
         if axis.get() != Axis::Time {
             return (String::new(), vec![]);
         }
         let frame = frame.get();
-        story.with(|story| local_ticks(story, &frame, board.window.get(), tick_step(frame.per_px, 1)))
+        model.with(|model| local_ticks(model, &frame, diagram.window.get(), tick_step(frame.us_per_px, 1)))
     });
     let losses = Memo::new(move |_| {
-        frame.with(|frame| story.with(|story| loss_notes(story, frame, board.window.get())))
+        frame.with(|frame| model.with(|model| loss_notes(model, frame, diagram.window.get())))
     });
-    let vectors = Memo::new(move |_| vector_notes(board));
-    let counts = Memo::new(move |_| count_notes(board));
+    let vectors = Memo::new(move |_| vector_notes(diagram));
+    let epochs = Memo::new(move |_| epoch_notes(diagram));
     let note = |note: Note| view! { <text class=note.class x=note.x y=note.y>{note.text}</text> };
     view! {
         <path class="local-tick" d=move || ticks.with(|ticks| ticks.0.clone())/>
         {move || {
-            let all = ticks.with(|ticks| ticks.1.clone()).into_iter().chain(losses.get()).chain(vectors.get()).chain(counts.get());
-            all.map(note).collect_view()
+            let tick_notes = ticks.with(|ticks| ticks.1.clone());
+            tick_notes.into_iter().chain(losses.get()).chain(vectors.get()).chain(epochs.get()).map(note).collect_view()
         }}
     }
 }
 
-/// Messages whose end is not recorded yet, as far as they have come.
+/// Partial arrows for messages whose outcome isn't recorded yet.
 #[component]
-fn InFlight(board: Board) -> impl IntoView {
-    let Board { session, story, frame, .. } = board;
-    let flights = Memo::new(move |_| {
+fn InFlight(diagram: DiagramState) -> impl IntoView {
+    let DiagramState { session, model, frame, .. } = diagram;
+    let arrow_paths = Memo::new(move |_| {
         let (view, frame) = (session.view(), frame.get());
-        // While thousands rush by they are one blur, which a sample of them paints as well.
-        let every = if session.playing.get() { (view.flights.len() / MAX_RUSHING) as u32 | 1 } else { 1 };
-        let open = |story: &Story| {
-            let real = story.axis() == Axis::Time;
-            let soon = Time(story.trace.end().0 + STEP);
-            let flights = view
-                .flights
+        // Thousands of arrows blur together during playback, so draw only a sample.
+        // `| 1` keeps the stride nonzero.
+        let stride =
+            if session.playing.get() { (view.in_flight.len() / MAX_IN_FLIGHT_DRAWN) as u32 | 1 } else { 1 };
+        let pending_paths = |model: &DiagramModel| {
+            let real_time = model.axis() == Axis::Time;
+            let next_step = Time(model.trace.end().0 + STEP_US);
+            let in_flight = view
+                .in_flight
                 .iter()
-                .filter(|flight| flight.msg.0 % every == 0 && !story.trace.has_ended(flight.msg));
-            let ways = flights.map(|flight| {
-                let (start, goal) = (frame.y(flight.from.node), frame.y(flight.to.node));
-                // What is going to be lost dies midway; until then nothing may tell it from others.
-                let share = if flight.doomed { 0.5 } else { 1.0 };
-                let (sent, due) =
-                    if real { (flight.sent_at, flight.due) } else { (sent_on(session, story, flight), soon) };
-                let end = (frame.x(due), start + (goal - start) * share);
-                (hue_word(flight.hue), (frame.x(sent), start), end)
+                .filter(|message| message.msg_id.0 % stride == 0 && !model.trace.has_ended(message.msg_id));
+            let segments = in_flight.map(|message| {
+                let (from_y, to_y) = (frame.y(message.from.node), frame.y(message.to.node));
+                // A message that will be lost ends at the midpoint, but must look like any other until then.
+                let fraction = if message.will_be_lost { 0.5 } else { 1.0 };
+                let (sent, due) = if real_time {
+                    (message.sent_at, message.due)
+                } else {
+                    (logical_send_position(session, model, message), next_step)
+                };
+                let end = (frame.x(due), from_y + (to_y - from_y) * fraction);
+                (hue_attr(message.hue), (frame.x(sent), from_y), end)
             });
-            // One element for all of a hue: there may be thousands, and they change with every event.
+            // Use one element per color, since there may be thousands of arrows that change on every event.
             let mut paths: SortedMap<&'static str, String> = SortedMap::new();
-            ways.for_each(|(hue, start, end)| line(paths.entry(hue).or_default(), start, end));
+            segments.for_each(|(hue, start, end)| push_line(paths.entry(hue).or_default(), start, end));
             paths.into_iter().collect::<Vec<_>>()
         };
-        story.with(open)
+        model.with(pending_paths)
     });
     view! {
-        <svg x="0" y="0" width=move || board.now_x().max(0.0) height=move || board.foot() + 10.0>
-            <g transform=move || format!("translate({},0)", board.shift())>
+        <svg x="0" y="0" width=move || diagram.now_x().max(0.0) height=move || diagram.bottom() + 10.0>
+            <g transform=move || format!("translate({},0)", diagram.shift())>
                 {move || {
-                    let way = |(hue, path)| view! { <path class="way flying" data-hue=hue d=path/> };
-                    flights.get().into_iter().map(way).collect_view()
+                    let render = |(hue, path)| view! { <path class="way flying" data-hue=hue d=path/> };
+                    arrow_paths.get().into_iter().map(render).collect_view()
                 }}
             </g>
         </svg>
     }
 }
 
-/// Where on a logical axis a message in flight was sent: at its sender's last event of that moment.
-fn sent_on(session: Session, story: &Story, flight: &FlightView) -> Time {
-    let sender = session.look(|timeline| {
+/// Returns the logical position of the sender's last event at the time `message` was sent.
+fn logical_send_position(session: Session, model: &DiagramModel, message: &InFlightMessage) -> Time {
+    let sender = session.with_timeline(|timeline| {
         let events = timeline.events();
-        let until = events.partition_point(|event| event.at <= flight.sent_at);
-        let then = events[..until].iter().enumerate().rev();
-        let mut then = then.take_while(|(_, event)| event.at == flight.sent_at);
-        then.find(|(_, event)| event.node == flight.from.node).map(|(index, _)| index as u32 + 1)
+        let until = events.partition_point(|event| event.at <= message.sent_at);
+        let earlier = events[..until].iter().enumerate().rev();
+        let mut simultaneous = earlier.take_while(|(_, event)| event.at == message.sent_at);
+        simultaneous.find(|(_, event)| event.node == message.from.node).map(|(index, _)| index as u32 + 1)
     });
-    let dot = sender.flatten().and_then(|event| story.trace.dot(event));
+    let dot = sender.flatten().and_then(|event| model.trace.dot(event));
     dot.map_or(Time::ZERO, |dot| dot.at)
 }
 
-/// The line of the present.
+/// The vertical line that marks the current time.
 #[component]
-fn Now(board: Board) -> impl IntoView {
-    let x = move || board.now_x();
+fn NowLine(diagram: DiagramState) -> impl IntoView {
+    let x = move || diagram.now_x();
     let text = move || {
-        let fineness = match board.viewport.scale() {
+        let resolution = match diagram.viewport.scale() {
             scale if scale >= 40.0 => 1_000,
             scale if scale >= 4.0 => 100,
             _ => 1,
         };
-        let now = Time(board.now.get().max(0.0) as u64);
-        format!("now {}", board.axis.get().label(now, fineness))
+        let now = Time(diagram.now.get().max(0.0) as u64);
+        tr!("now {time}", time = diagram.axis.get().label(now, resolution))
     };
-    let at_the_edge = move || x() > board.viewport.width() - NOW_PX;
-    let label_x = move || if at_the_edge() { x() - 7.0 } else { x() + 7.0 };
+    let near_right_edge = move || x() > diagram.viewport.width() - NOW_LABEL_PX;
+    let label_x = move || if near_right_edge() { x() - 7.0 } else { x() + 7.0 };
     view! {
-        <line class="now" x1=x x2=x y1="4" y2=move || board.foot() + 14.0/>
-        <text class="now-text" class:before=at_the_edge x=label_x y="14">{text}</text>
+        <line class="now" x1=x x2=x y1="4" y2=move || diagram.bottom() + 14.0/>
+        <text class="now-text" class:before=near_right_edge x=label_x y="14">{text}</text>
     }
 }
 
-/// What the bands are, below the lanes.
+/// Captions for the network bands, shown below the lanes.
 #[component]
-fn Captions(board: Board) -> impl IntoView {
-    let Board { story, frame, window, .. } = board;
-    let all = Memo::new(move |_| {
-        story.with(|story| captions(&story.trace, story.axis(), &story.names, window.get()))
+fn Captions(diagram: DiagramState) -> impl IntoView {
+    let DiagramState { model, frame, window, .. } = diagram;
+    let candidates = Memo::new(move |_| {
+        model.with(|model| captions(&model.trace, model.axis(), &model.names, window.get()))
     });
     move || {
-        let drawn = frame.get();
-        let seen = drawn.at(board.left.get(), drawn.per_px);
-        let placed = all.with(|all: &Vec<BandCaption>| place_captions(all, &seen, board.viewport.width()));
-        let y = board.foot() + 26.0;
+        let layer_frame = frame.get();
+        let visible_frame = layer_frame.with_time_scale(diagram.left.get(), layer_frame.us_per_px);
+        let placed = candidates.with(|captions: &Vec<BandCaption>| {
+            place_captions(captions, &visible_frame, diagram.viewport.width())
+        });
+        let y = diagram.bottom() + 26.0;
         placed
             .into_iter()
             .map(|(x, text)| view! { <text class="band-caption" x=x y=y>{text}</text> })

@@ -1,65 +1,67 @@
-//! What is written into the diagram: counts, vector timestamps, why a message was lost, what clocks read.
+//! Text annotations: epochs, vector timestamps, loss reasons and local clock readings.
 
+use faultline_i18n::tr;
 use faultline_model::Time;
 use faultline_sim::Loss;
 
-use super::board::Board;
-use super::geometry::{Frame, clock_text};
-use super::picture::line;
-use super::story::Story;
-use super::trace::{Band, Condition, Dot, End};
+use super::drawing::push_line;
+use super::geometry::{Frame, format_seconds};
+use super::model::DiagramModel;
+use super::state::DiagramState;
+use super::trace::{Band, Condition, Dot, Outcome};
 
-/// At most this many vector timestamps are written at once,
-const MAX_VECTORS: usize = 60;
-/// each with at most this many nodes.
-const MAX_ENTRIES: usize = 8;
-/// A letter of a label, about.
-const LETTER_PX: f64 = 7.2;
-/// How far a label stands above its lane.
-const ABOVE_PX: f64 = 9.0;
+/// The maximum number of vector timestamps or loss reasons displayed at a time.
+const MAX_NOTES: usize = 60;
+/// Vector timestamps are omitted for runs with more nodes than this.
+const MAX_VECTOR_LEN: usize = 8;
+/// The approximate width of a character.
+const CHAR_WIDTH_PX: f64 = 7.2;
+/// The distance from a lane up to the baseline of its labels.
+const BASELINE_OFFSET_PX: f64 = 9.0;
 
-/// A short text in the moving part of the diagram.
+/// A text annotation that scrolls with the diagram.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Note {
-    /// The class in the style sheet.
+    /// The CSS class.
     pub class: &'static str,
-    /// Its middle.
+    /// The x coordinate of the center.
     pub x: f64,
-    /// The foot of its letters.
+    /// The y coordinate of the baseline.
     pub y: f64,
-    /// What it says.
+    /// The text to display.
     pub text: String,
 }
 
-/// The vector timestamps of the visible events that have room for them.
-pub fn vector_notes(board: Board) -> Vec<Note> {
-    if !board.vectors.get() || board.names.with(Vec::len) > MAX_ENTRIES {
+/// Returns vector timestamps for as many visible events as fit.
+pub fn vector_notes(diagram: DiagramState) -> Vec<Note> {
+    if !diagram.show_vectors.get() || diagram.names.with(Vec::len) > MAX_VECTOR_LEN {
         return vec![];
     }
-    let (frame, (from, to)) = (board.frame.get(), board.visible());
-    board.story.with(|story| {
-        let Some(causality) = &story.causality else {
+    let (frame, (from, to)) = (diagram.frame.get(), diagram.visible());
+    diagram.model.with(|model| {
+        let Some(causality) = &model.causality else {
             return vec![];
         };
-        let count = story.trace.count_in(from, to);
-        let on_lanes = story.trace.events_in(from, to).filter(|event| causality.process(*event).is_some());
-        let events: Vec<u32> = if count <= 4 * MAX_VECTORS { on_lanes.collect() } else { vec![] };
-        let mut notes = LabelRoom::default();
+        let count = model.trace.count_in(from, to);
+        let on_lanes = model.trace.events_in(from, to).filter(|event| causality.process(*event).is_some());
+        let events: Vec<u32> = if count <= 4 * MAX_NOTES { on_lanes.collect() } else { vec![] };
+        let mut layout = LabelLayout::default();
         let mut placed = vec![];
         for event in events {
-            let Some(dot) = story.trace.dot(event).filter(|dot| !frame.is_folded(dot.node)) else {
+            let Some(dot) = model.trace.dot(event).filter(|dot| !frame.is_folded(dot.node)) else {
                 continue;
             };
-            let entries = causality.len().to_string().len().min(3) * board.names.with(Vec::len);
-            let width = (entries + board.names.with(Vec::len) + 2) as f64 * LETTER_PX;
-            let place = (frame.x(dot.at), frame.y(dot.node) - ABOVE_PX);
-            if placed.len() < MAX_VECTORS && notes.take(place, width) {
-                placed.push((event, place));
+            let digit_count = causality.len().to_string().len().min(3) * diagram.names.with(Vec::len);
+            let width = (digit_count + diagram.names.with(Vec::len) + 2) as f64 * CHAR_WIDTH_PX;
+            let position = (frame.x(dot.at), frame.y(dot.node) - BASELINE_OFFSET_PX);
+            if placed.len() < MAX_NOTES && layout.try_reserve(position, width) {
+                placed.push((event, position));
             }
         }
-        let vectors = causality.vectors(&placed.iter().map(|(event, _)| *event).collect::<Vec<_>>());
+        let vectors =
+            causality.vector_timestamps(&placed.iter().map(|(event, _)| *event).collect::<Vec<_>>());
         let text = |vector: &mut Vec<u32>| {
-            vector.resize(story.names.len(), 0);
+            vector.resize(model.names.len(), 0);
             let entries: Vec<String> = vector.iter().map(u32::to_string).collect();
             format!("[{}]", entries.join(" "))
         };
@@ -73,23 +75,23 @@ pub fn vector_notes(board: Board) -> Vec<Note> {
     })
 }
 
-/// What nodes count, at the events at which it changes: a logical clock, a term, a ballot.
-pub fn count_notes(board: Board) -> Vec<Note> {
-    if board.vectors.get() {
+/// Returns a label for each visible event that changed a node's term, ballot or logical clock.
+pub fn epoch_notes(diagram: DiagramState) -> Vec<Note> {
+    if diagram.show_vectors.get() {
         return vec![];
     }
-    let (frame, (from, to)) = (board.frame.get(), board.visible());
-    board.story.with(|story| {
-        let mut room = LabelRoom::default();
+    let (frame, (from, to)) = (diagram.frame.get(), diagram.visible());
+    diagram.model.with(|model| {
+        let mut layout = LabelLayout::default();
         let mut notes = vec![];
-        // What is still to come in a story is not told.
-        let told = if board.session.plain() { board.session.cursor() } else { u32::MAX };
-        for (event, count) in story.counts.iter().take_while(|(event, _)| *event <= told) {
-            let seen = |dot: &&Dot| (from..=to).contains(&dot.at) && !frame.is_folded(dot.node);
-            let Some(dot) = story.trace.dot(*event).filter(seen) else { continue };
-            let (x, y) = (frame.x(dot.at), frame.y(dot.node) - ABOVE_PX);
-            let text = count.to_string();
-            if room.take((x, y), text.len() as f64 * LETTER_PX) {
+        // In a lesson, don't reveal events after the cursor.
+        let last_revealed = if diagram.session.is_simplified() { diagram.session.cursor() } else { u32::MAX };
+        for (event, epoch) in model.epoch_changes.iter().take_while(|(event, _)| *event <= last_revealed) {
+            let is_visible = |dot: &&Dot| (from..=to).contains(&dot.at) && !frame.is_folded(dot.node);
+            let Some(dot) = model.trace.dot(*event).filter(is_visible) else { continue };
+            let (x, y) = (frame.x(dot.at), frame.y(dot.node) - BASELINE_OFFSET_PX);
+            let text = epoch.to_string();
+            if layout.try_reserve((x, y), text.len() as f64 * CHAR_WIDTH_PX) {
                 notes.push(Note { class: "note count", x, y, text });
             }
         }
@@ -97,86 +99,91 @@ pub fn count_notes(board: Board) -> Vec<Note> {
     })
 }
 
-/// Which room is taken: on each height, up to which x.
+/// A greedy layout that prevents labels from overlapping.
 #[derive(Default)]
-struct LabelRoom {
-    taken: Vec<(f64, f64)>,
+struct LabelLayout {
+    /// The y coordinate and rightmost occupied x coordinate of each row.
+    rows: Vec<(f64, f64)>,
 }
 
-impl LabelRoom {
-    /// Takes the room for a label of that width around a place, if it is free. Places must come from
-    /// left to right on each height.
-    fn take(&mut self, (x, y): (f64, f64), width: f64) -> bool {
+impl LabelLayout {
+    /// Reserves space for a label centered on `(x, y)`, or returns `false` if it would overlap another.
+    /// Labels in the same row must be reserved from left to right.
+    fn try_reserve(&mut self, (x, y): (f64, f64), width: f64) -> bool {
         let (from, until) = (x - width / 2.0, x + width / 2.0 + 4.0);
-        match self.taken.iter_mut().find(|(height, _)| (*height - y).abs() < 12.0) {
-            Some((_, taken)) if *taken > from => false,
-            Some((_, taken)) => {
-                *taken = until;
+        match self.rows.iter_mut().find(|(row_y, _)| (*row_y - y).abs() < 12.0) {
+            Some((_, right)) if *right > from => false,
+            Some((_, right)) => {
+                *right = until;
                 true
             }
             None => {
-                self.taken.push((y, until));
+                self.rows.push((y, until));
                 true
             }
         }
     }
 }
 
-/// Why messages died, where there is room to say it.
-pub fn loss_notes(story: &Story, frame: &Frame, (from, to): (Time, Time)) -> Vec<Note> {
-    let lost = story.trace.flows().filter(|(flow, _)| flow.lost).map(|(_, wires)| wires);
-    let count: usize = lost.map(|wires| story.trace.count_of(wires, from, to)).sum();
-    if count == 0 || count > MAX_VECTORS || frame.least_gap() < 16.0 {
+/// Returns a label with the reason for each lost message, where space allows.
+pub fn loss_notes(model: &DiagramModel, frame: &Frame, (from, to): (Time, Time)) -> Vec<Note> {
+    let lost = model.trace.flows().filter(|(flow, _)| flow.lost).map(|(_, arrows)| arrows);
+    let count: usize = lost.map(|arrows| model.trace.count_ending_in(arrows, from, to)).sum();
+    if count == 0 || count > MAX_NOTES || frame.min_gap() < 16.0 {
         return vec![];
     }
-    let mut free = LabelRoom::default();
+    let mut layout = LabelLayout::default();
     let mut notes = vec![];
-    for wire in story.trace.wires_in(from, to) {
-        let End::Lost(loss, _) = wire.end else { continue };
-        // The band of a node that is down says so itself, where it begins.
-        let begins = |band: &Band| {
-            band.condition == Condition::Down(wire.to) && (from..=wire.ended).contains(&band.from)
+    for arrow in model.trace.arrows_in(from, to) {
+        let Outcome::Lost(loss, _) = arrow.outcome else { continue };
+        // Skip the label if the receiver's "down" band starts in view, since the band has the same label.
+        let starts_in_view = |band: &Band| {
+            band.condition == Condition::Down(arrow.to) && (from..=arrow.ended).contains(&band.from)
         };
-        if loss == Loss::Down && story.trace.bands().iter().any(begins) {
+        if loss == Loss::Down && model.trace.bands().iter().any(starts_in_view) {
             continue;
         }
-        let (x, y) = frame.ends(wire).1;
-        let text = reason(loss);
-        let width = text.len() as f64 * LETTER_PX;
-        let middle = x + 9.0 + width / 2.0;
-        if free.take((middle, y + 4.0), width) {
-            notes.push(Note { class: "note loss", x: middle, y: y + 4.0, text: text.to_owned() });
+        let (x, y) = frame.endpoints(arrow).1;
+        let text = loss_reason(loss);
+        let width = text.chars().count() as f64 * CHAR_WIDTH_PX;
+        let center_x = x + 9.0 + width / 2.0;
+        if layout.try_reserve((center_x, y + 4.0), width) {
+            notes.push(Note { class: "note loss", x: center_x, y: y + 4.0, text: text.to_owned() });
         }
     }
     notes
 }
 
-/// Why a message was lost, in a word or two.
-fn reason(loss: Loss) -> &'static str {
+fn loss_reason(loss: Loss) -> &'static str {
     match loss {
-        Loss::Dropped | Loss::Alike => "dropped",
-        Loss::Chance => "lost",
-        Loss::Cut => "cut",
-        Loss::Down => "down",
-        Loss::Full => "inbox full",
+        Loss::Dropped | Loss::Filtered => tr!("dropped"),
+        Loss::Random => tr!("lost"),
+        Loss::Cut => tr!("cut"),
+        Loss::Down => tr!("down"),
+        Loss::Full => tr!("inbox full"),
     }
 }
 
-/// The ticks of clocks that are off, on their lanes: the path of the ticks and what they read.
-pub fn local_ticks(story: &Story, frame: &Frame, window: (Time, Time), step: u64) -> (String, Vec<Note>) {
+/// Returns an SVG path of the tick marks of skewed clocks, and labels with their local times.
+pub fn local_ticks(
+    model: &DiagramModel,
+    frame: &Frame,
+    window: (Time, Time),
+    step: u64,
+) -> (String, Vec<Note>) {
     let mut path = String::new();
     let mut notes = vec![];
-    let mut free = LabelRoom::default();
-    for tick in story.clocks.ticks(window, step) {
+    let mut layout = LabelLayout::default();
+    for tick in model.clocks.ticks(window, step) {
         if frame.is_folded(tick.node) {
             continue;
         }
-        let (x, y) = ((tick.at - frame.origin) / frame.per_px, frame.y(tick.node));
-        line(&mut path, (x, y - 5.0), (x, y + 5.0));
+        let (x, y) = ((tick.at - frame.origin) / frame.us_per_px, frame.y(tick.node));
+        push_line(&mut path, (x, y - 5.0), (x, y + 5.0));
         let sign = if tick.local < 0 { "−" } else { "" };
-        let text = format!("{sign}{}", clock_text(Time(tick.local.unsigned_abs()), step));
-        let width = text.len() as f64 * LETTER_PX;
-        if frame.least_gap() >= 16.0 && free.take((x, y + 15.0), width) {
+        let text = format!("{sign}{}", format_seconds(Time(tick.local.unsigned_abs()), step));
+        let width = text.len() as f64 * CHAR_WIDTH_PX;
+        if frame.min_gap() >= 16.0 && layout.try_reserve((x, y + 15.0), width) {
             notes.push(Note { class: "note local", x, y: y + 15.0, text });
         }
     }
@@ -185,69 +192,72 @@ pub fn local_ticks(story: &Story, frame: &Frame, window: (Time, Time), step: u64
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_model::NodeId;
     use faultline_sim::{Action, Scenario, Timeline};
 
-    use super::super::trace::Wire;
+    use super::super::trace::Arrow;
     use super::*;
 
-    fn story(acts: &[(u32, Action)]) -> Story {
+    fn model(actions: &[(u32, Action)]) -> DiagramModel {
         let scenario = Scenario { protocol: "raft".to_owned(), nodes: 5, seed: 42, ..Scenario::default() };
-        let world = catalogue::build(&scenario).unwrap();
+        let world = catalog::build(&scenario).unwrap();
         let mut timeline = Timeline::new(scenario, world);
         for event in 0..120 {
-            match acts.iter().find(|(after, _)| *after == event) {
+            match actions.iter().find(|(after, _)| *after == event) {
                 Some((_, action)) => timeline.act(action.clone()).map(Some).unwrap(),
                 None => timeline.step(),
             };
         }
-        Story::default().follow(&timeline)
+        DiagramModel::default().sync(&timeline)
     }
 
-    const WHOLE: (Time, Time) = (Time(0), Time(u64::MAX));
+    const ALL_TIME: (Time, Time) = (Time(0), Time(u64::MAX));
 
     #[test]
-    fn labels_take_no_room_that_is_taken() {
-        let mut free = LabelRoom::default();
-        assert!(free.take((50.0, 20.0), 40.0));
-        assert!(!free.take((80.0, 20.0), 40.0), "it would overlap");
-        assert!(free.take((80.0, 60.0), 40.0), "another height");
-        assert!(free.take((95.0, 20.0), 40.0));
+    fn layout_rejects_overlapping_labels() {
+        let mut layout = LabelLayout::default();
+        assert!(layout.try_reserve((50.0, 20.0), 40.0));
+        assert!(!layout.try_reserve((80.0, 20.0), 40.0), "overlaps the first label");
+        assert!(layout.try_reserve((80.0, 60.0), 40.0), "a different row is free");
+        assert!(layout.try_reserve((95.0, 20.0), 40.0));
     }
 
     #[test]
-    fn why_a_message_was_lost_stands_where_it_died() {
-        let story = story(&[(60, Action::Cut(NodeId(2), NodeId(0)))]);
-        let frame = Frame::even(6, 38.0, 30.0).at(0.0, 100.0);
-        let notes = loss_notes(&story, &frame, WHOLE);
+    fn loss_reason_appears_at_end_of_arrow() {
+        let model = model(&[(60, Action::Cut(NodeId(2), NodeId(0)))]);
+        let frame = Frame::evenly_spaced(6, 38.0, 30.0).with_time_scale(0.0, 100.0);
+        let notes = loss_notes(&model, &frame, ALL_TIME);
         assert!(!notes.is_empty() && notes.iter().all(|note| note.text == "cut"), "{notes:?}");
-        let deaths = story.trace.wires().iter().filter(|wire| wire.is_lost());
-        for (note, wire) in notes.iter().zip(deaths) {
-            let (x, y) = frame.ends(wire).1;
+        let lost = model.trace.arrows().iter().filter(|arrow| arrow.is_lost());
+        for (note, arrow) in notes.iter().zip(lost) {
+            let (x, y) = frame.endpoints(arrow).1;
             assert!(note.x > x && (note.y - y).abs() < 6.0);
         }
-        assert!(loss_notes(&story, &Frame::even(6, 38.0, 12.0), WHOLE).is_empty(), "no room between lanes");
+        assert!(
+            loss_notes(&model, &Frame::evenly_spaced(6, 38.0, 12.0), ALL_TIME).is_empty(),
+            "lanes are too close"
+        );
     }
 
     #[test]
-    fn a_node_that_is_down_says_so_once() {
-        let story = story(&[(60, Action::Crash(NodeId(0)))]);
-        let frame = Frame::even(6, 38.0, 30.0).at(0.0, 100.0);
-        assert!(story.trace.wires().iter().any(Wire::is_lost));
-        assert!(loss_notes(&story, &frame, WHOLE).is_empty(), "the band begins in sight");
-        let later = (Time(story.trace.dot(61).unwrap().at.0 + 1), story.trace.end());
-        assert!(loss_notes(&story, &frame, later).iter().all(|note| note.text == "down"));
-        assert!(!loss_notes(&story, &frame, later).is_empty());
+    fn down_label_is_not_duplicated() {
+        let model = model(&[(60, Action::Crash(NodeId(0)))]);
+        let frame = Frame::evenly_spaced(6, 38.0, 30.0).with_time_scale(0.0, 100.0);
+        assert!(model.trace.arrows().iter().any(Arrow::is_lost));
+        assert!(loss_notes(&model, &frame, ALL_TIME).is_empty(), "the band's label is visible");
+        let later = (Time(model.trace.dot(61).unwrap().at.0 + 1), model.trace.end());
+        assert!(loss_notes(&model, &frame, later).iter().all(|note| note.text == "down"));
+        assert!(!loss_notes(&model, &frame, later).is_empty());
     }
 
     #[test]
-    fn only_lanes_whose_clock_is_off_have_ticks() {
-        let frame = Frame::even(6, 38.0, 30.0).at(0.0, 100.0);
+    fn only_skewed_lanes_have_ticks() {
+        let frame = Frame::evenly_spaced(6, 38.0, 30.0).with_time_scale(0.0, 100.0);
         let window = (Time(0), Time(500_000));
-        assert_eq!(local_ticks(&story(&[]), &frame, window, 50_000), (String::new(), vec![]));
+        assert_eq!(local_ticks(&model(&[]), &frame, window, 50_000), (String::new(), vec![]));
         let (path, notes) =
-            local_ticks(&story(&[(10, Action::Skew(NodeId(1), -7_000_000))]), &frame, window, 50_000);
+            local_ticks(&model(&[(10, Action::Skew(NodeId(1), -7_000_000))]), &frame, window, 50_000);
         assert!(path.matches('M').count() > 3);
         assert!(
             notes.iter().all(|note| note.text.starts_with('−') && note.y == 38.0 + 30.0 + 15.0),

@@ -1,4 +1,4 @@
-//! The lanes' order and which are folded, and their heads: buttons that fold and move them.
+//! Lane order and folding, and the lane header buttons that control them.
 
 use faultline_model::NodeId;
 use leptos::ev;
@@ -8,25 +8,25 @@ use crate::session::{Session, Target};
 use crate::ui::*;
 use crate::widgets::focus_on;
 
-/// A folded lane takes this much.
+/// The height of a folded lane.
 const FOLDED_PX: f64 = 15.0;
-/// A movement of the pointer shorter than this is a click.
-const CLICK_PX: f64 = 4.0;
+/// The distance the pointer must move before a click becomes a drag.
+const DRAG_THRESHOLD_PX: f64 = 4.0;
 
-/// In which order lanes stand, and which are folded. Nodes beyond it stand below, in their own order.
+/// The order of the lanes and the set of folded lanes.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
-pub struct Arrangement {
+pub struct LaneLayout {
     order: Vec<NodeId>,
     folded: Vec<NodeId>,
 }
 
-impl Arrangement {
-    /// The same for exactly that many lanes.
+impl LaneLayout {
+    /// Adjusts the layout to exactly `lanes` nodes, appending any new nodes at the bottom.
     #[must_use]
-    pub fn fitted(mut self, lanes: usize) -> Arrangement {
-        let known = |node: &NodeId| node.index() < lanes;
-        self.order.retain(known);
-        self.folded.retain(known);
+    pub fn resized(mut self, lanes: usize) -> LaneLayout {
+        let exists = |node: &NodeId| node.index() < lanes;
+        self.order.retain(exists);
+        self.folded.retain(exists);
         for lane in 0..lanes {
             let node = NodeId(lane as u16);
             if !self.order.contains(&node) {
@@ -36,23 +36,23 @@ impl Arrangement {
         self
     }
 
-    /// The nodes from the top to the bottom.
+    /// Returns the nodes from top to bottom.
     pub fn order(&self) -> &[NodeId] {
         &self.order
     }
 
-    /// The nodes whose lanes are folded.
+    /// Returns the nodes whose lanes are folded.
     pub fn folded(&self) -> &[NodeId] {
         &self.folded
     }
 
-    /// Whether a lane is folded.
+    /// Returns `true` if the node's lane is folded.
     pub fn is_folded(&self, node: NodeId) -> bool {
         self.folded.contains(&node)
     }
 
-    /// Folds or unfolds a lane. Returns whether it is folded now.
-    pub fn fold(&mut self, node: NodeId) -> bool {
+    /// Folds or unfolds a lane. Returns `true` if it is now folded.
+    pub fn toggle_fold(&mut self, node: NodeId) -> bool {
         if self.is_folded(node) {
             self.folded.retain(|folded| *folded != node);
             return false;
@@ -61,24 +61,25 @@ impl Arrangement {
         true
     }
 
-    /// At which place from the top a lane stands.
-    pub fn place(&self, node: NodeId) -> usize {
+    /// Returns the row of a node's lane, counting from the top.
+    pub fn row(&self, node: NodeId) -> usize {
         self.order.iter().position(|other| *other == node).unwrap_or(self.order.len())
     }
 
-    /// Moves a lane to a place from the top, or to the last.
-    pub fn move_to(&mut self, node: NodeId, place: usize) {
-        let from = self.place(node);
+    /// Moves a lane to `row`, clamped to the last row.
+    pub fn move_to(&mut self, node: NodeId, row: usize) {
+        let from = self.row(node);
         if from < self.order.len() {
             self.order.remove(from);
-            self.order.insert(place.min(self.order.len()), node);
+            self.order.insert(row.min(self.order.len()), node);
         }
     }
 
-    /// The lanes' heights, node by node, so that they fill `height` as well as they can.
+    /// Returns the y coordinate of each node's lane, filling `height` as far as the spacing limits allow.
     pub fn ys(&self, height: f64) -> Vec<f64> {
-        let halves: Vec<bool> = self.order.iter().map(|node| self.is_folded(*node)).collect();
-        let pairs = halves.windows(2).flatten();
+        let folded_rows: Vec<bool> = self.order.iter().map(|node| self.is_folded(*node)).collect();
+        // Each gap between two lanes is split evenly between them, so sum the half-gaps of each kind.
+        let pairs = folded_rows.windows(2).flatten();
         let (folded, open) =
             pairs.fold(
                 (0.0, 0.0),
@@ -86,14 +87,14 @@ impl Arrangement {
                     if *is_folded { (folded + 0.5, open) } else { (folded, open + 0.5) }
                 },
             );
-        let room = height - TOP_PX - BOTTOM_PX - folded * FOLDED_PX;
-        let gap = (room / f64::max(open, 1.0)).clamp(MIN_GAP_PX, MAX_GAP_PX);
+        let available = height - TOP_PX - BOTTOM_PX - folded * FOLDED_PX;
+        let gap = (available / f64::max(open, 1.0)).clamp(MIN_GAP_PX, MAX_GAP_PX);
         let size = |is_folded: bool| if is_folded { FOLDED_PX } else { gap };
         let mut ys = vec![TOP_PX; self.order.len()];
         let mut y = TOP_PX;
-        for (place, node) in self.order.iter().enumerate() {
-            if place > 0 {
-                y += (size(halves[place - 1]) + size(halves[place])) / 2.0;
+        for (row, node) in self.order.iter().enumerate() {
+            if row > 0 {
+                y += (size(folded_rows[row - 1]) + size(folded_rows[row])) / 2.0;
             }
             if let Some(slot) = ys.get_mut(node.index()) {
                 *slot = y;
@@ -102,97 +103,102 @@ impl Arrangement {
         ys
     }
 
-    /// Which place from the top is nearest to a height.
-    pub fn place_at(&self, ys: &[f64], y: f64) -> usize {
+    /// Returns the row closest to `y`.
+    pub fn row_at(&self, ys: &[f64], y: f64) -> usize {
         let distance = |node: &NodeId| ys.get(node.index()).map_or(f64::MAX, |lane| (lane - y).abs());
-        let places = self.order.iter().map(distance).enumerate();
-        places.min_by(|a, b| a.1.total_cmp(&b.1)).map_or(0, |(place, _)| place)
+        let distances = self.order.iter().map(distance).enumerate();
+        distances.min_by(|a, b| a.1.total_cmp(&b.1)).map_or(0, |(row, _)| row)
     }
 }
 
-/// What the heads share with the diagram.
+/// The diagram state that the lane headers use.
 #[derive(Clone, Copy)]
-pub struct Heads {
-    /// The run, for what is lit.
+pub struct HeaderState {
+    /// The session, for highlighting and announcements.
     pub session: Session,
-    /// The nodes' names.
+    /// The node names.
     pub names: Memo<Vec<String>>,
-    /// The arrangement as it is drawn.
-    pub shown: Memo<Arrangement>,
-    /// The arrangement as it was chosen.
-    pub chosen: RwSignal<Arrangement>,
-    /// The lanes' heights.
+    /// The layout in effect.
+    pub layout: Memo<LaneLayout>,
+    /// The layout that the user chose.
+    pub user_layout: RwSignal<LaneLayout>,
+    /// The y coordinate of each node's lane.
     pub ys: Memo<Vec<f64>>,
 }
 
-/// A head that is dragged.
+/// The state of a header drag in progress.
 #[derive(Clone, Copy)]
-struct HeadDrag {
+struct HeaderDrag {
     node: NodeId,
-    from_y: f64,
+    start_y: f64,
     moved: bool,
 }
 
-impl Heads {
+impl HeaderState {
     fn name(self, node: NodeId) -> String {
         self.names.with_untracked(|names| names.get(node.index()).cloned().unwrap_or_default())
     }
 
-    fn change(self, change: impl FnOnce(&mut Arrangement)) {
-        let mut arrangement = self.shown.get_untracked();
-        change(&mut arrangement);
-        self.chosen.set(arrangement);
+    fn update_layout(self, edit: impl FnOnce(&mut LaneLayout)) {
+        let mut layout = self.layout.get_untracked();
+        edit(&mut layout);
+        self.user_layout.set(layout);
     }
 
-    fn fold(self, node: NodeId) {
+    fn toggle_fold(self, node: NodeId) {
         let mut folded = false;
-        self.change(|arrangement| folded = arrangement.fold(node));
-        let state = if folded { "folded" } else { "unfolded" };
-        self.session.announce(format!("Lane {} {state}.", self.name(node)));
+        self.update_layout(|layout| folded = layout.toggle_fold(node));
+        let lane = self.name(node);
+        self.session.announce(if folded {
+            tr!("Lane {lane} collapsed.")
+        } else {
+            tr!("Lane {lane} expanded.")
+        });
     }
 
-    fn move_by(self, node: NodeId, by: isize) {
-        let place = self.shown.with_untracked(|arrangement| arrangement.place(node));
-        let to = place.saturating_add_signed(by);
-        self.change(|arrangement| arrangement.move_to(node, to));
-        let (to, of) = self.shown.with_untracked(|shown| (shown.place(node) + 1, shown.order().len()));
-        self.session.announce(format!("Lane {}: {to} of {of}.", self.name(node)));
+    fn move_by(self, node: NodeId, offset: isize) {
+        let row = self.layout.with_untracked(|layout| layout.row(node));
+        self.update_layout(|layout| layout.move_to(node, row.saturating_add_signed(offset)));
+        let (position, count) =
+            self.layout.with_untracked(|layout| (layout.row(node) + 1, layout.order().len()));
+        self.session.announce(tr!("Lane {lane}: {position} of {count}.", lane = self.name(node)));
         self.focus(node);
     }
 
-    /// A head that was moved stands elsewhere in the document.
+    /// Restores focus to a header after it has been moved.
     fn focus(self, node: NodeId) {
         request_animation_frame(move || {
             focus_on(&format!("[data-lane=\"{}\"]", node.0));
         });
     }
 
-    fn drag(self, drag: RwSignal<Option<HeadDrag>>, event: &ev::PointerEvent) {
-        let Some(now) = drag.get_untracked().filter(|_| event.buttons() & 1 == 1) else {
+    fn on_pointer_move(self, drag: RwSignal<Option<HeaderDrag>>, event: &ev::PointerEvent) {
+        let Some(current) = drag.get_untracked().filter(|_| event.buttons() & 1 == 1) else {
             return;
         };
-        let by = f64::from(event.client_y()) - now.from_y;
-        if !now.moved && by.abs() <= CLICK_PX {
+        let dy = f64::from(event.client_y()) - current.start_y;
+        if !current.moved && dy.abs() <= DRAG_THRESHOLD_PX {
             return;
         }
         let ys = self.ys.get_untracked();
-        let here = ys.get(now.node.index()).copied().unwrap_or_default();
-        let (place, to) =
-            self.shown.with_untracked(|shown| (shown.place(now.node), shown.place_at(&ys, here + by)));
-        let mut next = HeadDrag { moved: true, ..now };
-        if place != to {
-            self.change(|arrangement| arrangement.move_to(now.node, to));
-            let after = self.ys.with_untracked(|ys| ys.get(now.node.index()).copied().unwrap_or_default());
-            next.from_y += after - here;
+        let lane_y = ys.get(current.node.index()).copied().unwrap_or_default();
+        let (row, to) =
+            self.layout.with_untracked(|layout| (layout.row(current.node), layout.row_at(&ys, lane_y + dy)));
+        let mut next = HeaderDrag { moved: true, ..current };
+        if row != to {
+            self.update_layout(|layout| layout.move_to(current.node, to));
+            let new_y =
+                self.ys.with_untracked(|ys| ys.get(current.node.index()).copied().unwrap_or_default());
+            next.start_y += new_y - lane_y;
         }
         drag.set(Some(next));
     }
 
-    fn key(self, node: NodeId, event: &ev::KeyboardEvent) {
+    fn on_key_down(self, node: NodeId, event: &ev::KeyboardEvent) {
         if event.ctrl_key() || event.alt_key() || event.meta_key() {
             return;
         }
-        let by = match event.key().as_str() {
+        let offset = match event.key().as_str() {
             "ArrowUp" => -1,
             "ArrowDown" => 1,
             _ => return,
@@ -200,51 +206,51 @@ impl Heads {
         event.prevent_default();
         event.stop_propagation();
         if event.shift_key() {
-            return self.move_by(node, by);
+            return self.move_by(node, offset);
         }
-        let beside = self.shown.with_untracked(|shown| {
-            let place = shown.place(node).checked_add_signed(by)?;
-            shown.order().get(place).copied()
+        let neighbor = self.layout.with_untracked(|layout| {
+            let row = layout.row(node).checked_add_signed(offset)?;
+            layout.order().get(row).copied()
         });
-        if let Some(beside) = beside {
-            focus_on(&format!("[data-lane=\"{}\"]", beside.0));
+        if let Some(neighbor) = neighbor {
+            focus_on(&format!("[data-lane=\"{}\"]", neighbor.0));
         }
     }
 }
 
-/// The heads of all lanes, over the names that the picture has of them: Enter or a click folds, Shift and an arrow or a drag moves.
+/// A button over each lane's name. Clicking it folds the lane. Dragging or Shift+arrow reorders it.
 #[component]
-pub fn LaneHeads(heads: Heads) -> impl IntoView {
-    let drag = RwSignal::new(None::<HeadDrag>);
-    let Heads { session, shown, ys, .. } = heads;
-    let head = move |node: NodeId| {
-        let folded = Memo::new(move |_| shown.with(|shown| shown.is_folded(node)));
-        let first = Memo::new(move |_| shown.with(|shown| shown.place(node) == 0));
+pub fn LaneHeaders(headers: HeaderState) -> impl IntoView {
+    let drag = RwSignal::new(None::<HeaderDrag>);
+    let HeaderState { session, layout, ys, .. } = headers;
+    let header = move |node: NodeId| {
+        let folded = Memo::new(move |_| layout.with(|layout| layout.is_folded(node)));
+        let is_first = Memo::new(move |_| layout.with(|layout| layout.row(node) == 0));
         let top =
             move || ys.with(|ys| ys.get(node.index()).map_or_else(String::new, |y| format!("{y:.1}px")));
-        let name = heads.name(node);
+        let name = headers.name(node);
         view! {
             <button
                 type="button"
-                class="lane-head keeps-arrows"
+                class="lane-head captures-arrow-keys"
                 data-lane=node.0
-                aria-label=format!("Lane {name}")
+                aria-label=tr!("Lane {name}")
                 aria-expanded=move || (!folded.get()).to_string()
-                title="Click: fold or unfold. Drag, or Shift and an arrow key: move."
-                tabindex=move || if first.get() { "0" } else { "-1" }
+                title=tr!("Click to collapse or expand. Drag, or press Shift and an arrow key, to reorder.")
+                tabindex=move || if is_first.get() { "0" } else { "-1" }
                 style:top=top
                 on:pointerdown=move |event| {
                     event.stop_propagation();
-                    let from_y = f64::from(event.client_y());
-                    drag.set(Some(HeadDrag { node, from_y, moved: false }));
-                    let head: web_sys::Element = event_target(&event);
-                    let _ = head.set_pointer_capture(event.pointer_id());
+                    let start_y = f64::from(event.client_y());
+                    drag.set(Some(HeaderDrag { node, start_y, moved: false }));
+                    let header: web_sys::Element = event_target(&event);
+                    let _ = header.set_pointer_capture(event.pointer_id());
                 }
                 on:pointermove=move |event| {
                     if drag.get_untracked().is_some() {
                         event.stop_propagation();
                     }
-                    heads.drag(drag, &event);
+                    headers.on_pointer_move(drag, &event);
                 }
                 on:pointercancel=move |_| drag.set(None)
                 on:click=move |event| {
@@ -252,19 +258,19 @@ pub fn LaneHeads(heads: Heads) -> impl IntoView {
                     let dragged = drag.get_untracked().is_some_and(|drag| drag.moved);
                     drag.set(None);
                     if !dragged {
-                        heads.fold(node);
+                        headers.toggle_fold(node);
                     }
                 }
-                on:keydown=move |event| heads.key(node, &event)
-                on:mouseenter=move |_| session.lit.set(Some(Target::Node(node)))
-                on:mouseleave=move |_| session.lit.set(None)
+                on:keydown=move |event| headers.on_key_down(node, &event)
+                on:mouseenter=move |_| session.highlighted.set(Some(Target::Node(node)))
+                on:mouseleave=move |_| session.highlighted.set(None)
             ></button>
         }
     };
     view! {
-        <div class="lane-heads" role="group" aria-label="Lanes">
-            // In the order of the nodes, so that a head that moves keeps its focus.
-            <For each=move || (0..heads.names.with(Vec::len)).map(|n| NodeId(n as u16)) key=|node| *node children=head/>
+        <div class="lane-heads" role="group" aria-label=tr!("Lanes")>
+            // Keep the DOM in node order, so that a header keeps its focus when it moves.
+            <For each=move || (0..headers.names.with(Vec::len)).map(|n| NodeId(n as u16)) key=|node| *node children=header/>
         </div>
     }
 }
@@ -273,49 +279,49 @@ pub fn LaneHeads(heads: Heads) -> impl IntoView {
 mod tests {
     use super::*;
 
-    fn order(arrangement: &Arrangement) -> Vec<u16> {
-        arrangement.order().iter().map(|node| node.0).collect()
+    fn order(layout: &LaneLayout) -> Vec<u16> {
+        layout.order().iter().map(|node| node.0).collect()
     }
 
     #[test]
     fn lanes_fill_the_height_within_limits() {
-        let plain = Arrangement::default().fitted(5);
-        assert_eq!(plain.ys(196.0), [38.0, 70.0, 102.0, 134.0, 166.0]);
+        let layout = LaneLayout::default().resized(5);
+        assert_eq!(layout.ys(196.0), [38.0, 70.0, 102.0, 134.0, 166.0]);
         let gap = |lanes: usize, height: f64| {
-            let ys = Arrangement::default().fitted(lanes).ys(height);
+            let ys = LaneLayout::default().resized(lanes).ys(height);
             ys.get(1).map_or(0.0, |second| second - ys[0])
         };
         assert_eq!((gap(200, 196.0), gap(2, 900.0)), (MIN_GAP_PX, MAX_GAP_PX));
-        assert_eq!(Arrangement::default().fitted(1).ys(900.0), [TOP_PX]);
+        assert_eq!(LaneLayout::default().resized(1).ys(900.0), [TOP_PX]);
     }
 
     #[test]
-    fn a_folded_lane_leaves_its_room_to_the_others() {
-        let mut some = Arrangement::default().fitted(5);
-        assert!(some.fold(NodeId(2)));
-        let ys = some.ys(196.0);
-        assert_eq!((ys[0], ys[4].round()), (TOP_PX, 196.0 - BOTTOM_PX), "they still fill the height");
+    fn folding_gives_space_to_other_lanes() {
+        let mut layout = LaneLayout::default().resized(5);
+        assert!(layout.toggle_fold(NodeId(2)));
+        let ys = layout.ys(196.0);
+        assert_eq!((ys[0], ys[4].round()), (TOP_PX, 196.0 - BOTTOM_PX), "lanes should still fill the height");
         assert!(ys[1] - ys[0] > 32.0 && ys[2] - ys[1] < 32.0);
-        assert!(!some.fold(NodeId(2)));
-        assert_eq!(some, Arrangement::default().fitted(5));
+        assert!(!layout.toggle_fold(NodeId(2)));
+        assert_eq!(layout, LaneLayout::default().resized(5));
     }
 
     #[test]
-    fn lanes_move_and_new_ones_come_last() {
-        let mut some = Arrangement::default().fitted(4);
-        some.move_to(NodeId(3), 0);
-        some.move_to(NodeId(0), 99);
-        assert_eq!(order(&some), [3, 1, 2, 0]);
-        assert_eq!(some.ys(200.0)[3], TOP_PX);
-        assert_eq!(order(&some.clone().fitted(6)), [3, 1, 2, 0, 4, 5]);
-        assert_eq!(order(&some.fitted(2)), [1, 0]);
+    fn reorders_lanes_and_appends_new_ones() {
+        let mut layout = LaneLayout::default().resized(4);
+        layout.move_to(NodeId(3), 0);
+        layout.move_to(NodeId(0), 99);
+        assert_eq!(order(&layout), [3, 1, 2, 0]);
+        assert_eq!(layout.ys(200.0)[3], TOP_PX);
+        assert_eq!(order(&layout.clone().resized(6)), [3, 1, 2, 0, 4, 5]);
+        assert_eq!(order(&layout.resized(2)), [1, 0]);
     }
 
     #[test]
-    fn the_nearest_place_is_found() {
-        let some = Arrangement::default().fitted(3);
-        let ys = some.ys(132.0);
-        let at = |y: f64| some.place_at(&ys, y);
-        assert_eq!((at(-50.0), at(ys[1] + 5.0), at(1e9)), (0, 1, 2));
+    fn finds_nearest_row() {
+        let layout = LaneLayout::default().resized(3);
+        let ys = layout.ys(132.0);
+        let row_at = |y: f64| layout.row_at(&ys, y);
+        assert_eq!((row_at(-50.0), row_at(ys[1] + 5.0), row_at(1e9)), (0, 1, 2));
     }
 }

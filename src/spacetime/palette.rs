@@ -1,78 +1,80 @@
-//! Which hue each kind of message has. Events are kept without their payloads, and only a payload
-//! knows its caption: so the hue is learnt from a message in flight, once for each kind.
+//! The color of each message kind.
+//!
+//! A message's color depends on its payload, which the event log doesn't store. The palette therefore samples
+//! an in-flight message of each kind and caches its style.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_model::{Hue, MsgId, SortedMap, sort};
-use faultline_sim::{FlightView, Run, Timeline};
+use faultline_sim::{InFlightMessage, Run, Timeline};
 
-use super::picture::Ink;
+use super::drawing::ArrowStyle;
 use super::trace::Trace;
 
-/// A message that was sent later than this is not looked up: its kind stays grey until it is seen.
-const LATEST: u32 = 20_000;
+/// The maximum number of events to replay for a sample. Kinds that first appear later may stay gray.
+const MAX_REPLAY_EVENTS: u32 = 20_000;
 
-/// At most this many messages of a kind are looked up.
-const TRIES: usize = 4;
+/// The maximum number of messages to sample per kind.
+const MAX_SAMPLES: usize = 4;
 
-/// What is known about the kinds of message.
+/// A cache of arrow styles by message kind.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Palette {
-    known: SortedMap<String, Ink>,
-    /// How many messages of a kind have been looked up.
-    tried: SortedMap<&'static str, usize>,
+    styles: SortedMap<String, ArrowStyle>,
+    /// The number of messages sampled so far for each kind.
+    sample_counts: SortedMap<&'static str, usize>,
 }
 
 impl Palette {
-    /// How a kind is drawn; grey while it is unknown.
-    pub fn ink(&self, kind: &str) -> Ink {
-        self.known.get(kind).copied().unwrap_or(Ink { hue: Hue::Grey, reply: false })
+    /// Returns the style for `kind`, or gray if it is unknown.
+    pub fn style(&self, kind: &str) -> ArrowStyle {
+        self.styles.get(kind).copied().unwrap_or(ArrowStyle { hue: Hue::Gray, reply: false })
     }
 
-    /// Notes what messages in flight look like. A refusal is red whatever its kind: the hue of the kind
-    /// is that of one that is no refusal, if there is one.
-    fn learn(&mut self, flights: &[FlightView]) {
-        for flight in flights {
-            let ink = Ink { hue: flight.hue, reply: flight.reply };
-            match self.known.get_mut(&flight.kind) {
+    /// Records the styles of in-flight messages. Rejections are red regardless of kind, so any other
+    /// color takes precedence.
+    fn record_styles(&mut self, messages: &[InFlightMessage]) {
+        for message in messages {
+            let style = ArrowStyle { hue: message.hue, reply: message.reply };
+            match self.styles.get_mut(&message.kind) {
                 None => {
-                    self.known.insert(flight.kind.clone(), ink);
+                    self.styles.insert(message.kind.clone(), style);
                 }
-                Some(known) if known.hue == Hue::Red => *known = ink,
+                Some(cached) if cached.hue == Hue::Red => *cached = style,
                 Some(_) => {}
             }
         }
     }
 
-    fn is_settled(&self, kind: &str) -> bool {
-        self.known.get(kind).is_some_and(|ink| ink.hue != Hue::Red)
+    fn is_resolved(&self, kind: &str) -> bool {
+        self.styles.get(kind).is_some_and(|style| style.hue != Hue::Red)
     }
 
-    /// Looks up the kinds of `trace` that are still unknown: plays the run again up to the moment
-    /// when a message of that kind was in flight. That is early in nearly every run.
-    pub fn complete(&mut self, trace: &Trace, timeline: &Timeline) {
+    /// Resolves the unknown kinds in `trace` by replaying the run until such a message is in flight.
+    /// This is cheap because most kinds first appear early in a run.
+    pub fn resolve(&mut self, trace: &Trace, timeline: &Timeline) {
         for (index, &kind) in trace.kinds().iter().enumerate() {
-            let tried = self.tried.get(kind).copied().unwrap_or(0);
-            if tried >= TRIES || self.is_settled(kind) {
+            let sampled = self.sample_counts.get(kind).copied().unwrap_or(0);
+            if sampled >= MAX_SAMPLES || self.is_resolved(kind) {
                 continue;
             }
-            // The first of each flow: looking through all messages would take longer than drawing them.
+            // Consider only the start of each flow. Scanning all messages would cost more than drawing them.
             let flows = trace.flows().filter(|(flow, _)| usize::from(flow.kind) == index);
-            let mut first: Vec<u32> =
-                flows.flat_map(|(_, wires)| wires.iter().take(TRIES)).copied().collect();
-            if first.is_empty() {
-                // No message has that kind, but a timer.
+            let mut candidates: Vec<u32> =
+                flows.flat_map(|(_, arrows)| arrows.iter().take(MAX_SAMPLES)).copied().collect();
+            if candidates.is_empty() {
+                // This is a timer kind.
                 continue;
             }
-            sort(&mut first);
-            // One of that kind may be in flight just now.
-            if tried == 0 && !self.known.contains_key(kind) {
-                self.learn(&timeline.world().view().flights);
+            sort(&mut candidates);
+            // Avoid the replay if a message of this kind is currently in flight.
+            if sampled == 0 && !self.styles.contains_key(kind) {
+                self.record_styles(&timeline.world().view().in_flight);
             }
-            let of_kind = first.iter().filter_map(|&wire| trace.wires().get(wire as usize));
-            for wire in of_kind.skip(tried).take(TRIES - tried) {
-                *self.tried.entry(kind).or_default() += 1;
-                self.learn(&in_flight(timeline, wire.cause, wire.msg).unwrap_or_default());
-                if self.is_settled(kind) {
+            let samples = candidates.iter().filter_map(|&arrow| trace.arrows().get(arrow as usize));
+            for arrow in samples.skip(sampled).take(MAX_SAMPLES - sampled) {
+                *self.sample_counts.entry(kind).or_default() += 1;
+                self.record_styles(&replay_in_flight(timeline, arrow.cause, arrow.msg).unwrap_or_default());
+                if self.is_resolved(kind) {
                     break;
                 }
             }
@@ -80,24 +82,24 @@ impl Palette {
     }
 }
 
-/// The messages in flight just after event `cause` of this run, if `msg` is among them.
-fn in_flight(timeline: &Timeline, cause: u32, msg: MsgId) -> Option<Vec<FlightView>> {
-    if cause > LATEST {
+/// Replays the run through event `cause` and returns the in-flight messages, if `msg` is one of them.
+fn replay_in_flight(timeline: &Timeline, cause: u32, msg: MsgId) -> Option<Vec<InFlightMessage>> {
+    if cause > MAX_REPLAY_EVENTS {
         return None;
     }
-    let world = catalogue::build(timeline.scenario()).ok()?;
-    let before = |interventions: &[faultline_sim::Intervention]| {
-        interventions.iter().take_while(|done| done.after < cause).cloned().collect()
+    let world = catalog::build(timeline.scenario()).ok()?;
+    let prefix = |interventions: &[faultline_sim::Intervention]| {
+        interventions.iter().take_while(|intervention| intervention.after < cause).cloned().collect()
     };
     let run = Run {
         version: Run::VERSION,
         scenario: timeline.scenario().clone(),
-        interventions: before(timeline.interventions()),
+        interventions: prefix(timeline.interventions()),
         cursor: cause,
         length: cause,
         plan: vec![],
     };
-    let then = Timeline::restore(&run, world).ok()?;
-    let flights = then.world().view().flights;
-    flights.iter().any(|flight| flight.msg == msg).then_some(flights)
+    let replayed = Timeline::restore(&run, world).ok()?;
+    let in_flight = replayed.world().view().in_flight;
+    in_flight.iter().any(|message| message.msg_id == msg).then_some(in_flight)
 }

@@ -1,258 +1,258 @@
-//! The run as the diagram needs it: one dot an event, one wire a message, one band a condition that
-//! lasts. Built event by event, so that a step costs a step and not the whole run.
+//! A run indexed for drawing, with a dot per event, an arrow per message and a band per lasting condition.
 //!
-//! It knows nothing of pixels, the document or the session.
+//! The trace is built incrementally, so appending an event doesn't rescan the run. It is independent of
+//! pixels, the DOM and the session.
 
 use std::collections::BTreeMap;
 use std::ops::Range;
 
 use faultline_model::{MsgId, NodeId, Time};
-use faultline_sim::{Action, Event, Loss, What};
+use faultline_sim::{Action, Event, EventKind, Loss};
 
 use super::conditions::Conditions;
 pub use super::conditions::{Band, Condition};
 
-/// What a dot looks like.
+/// The symbol drawn for an event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, PartialOrd, Ord)]
 pub enum Mark {
     /// A message was handled.
     Received,
-    /// Something arrived and waits in the inbox.
-    Waiting,
+    /// An input was queued in the node's inbox.
+    Queued,
     /// A timer fired.
     Timer,
-    /// A client asked for something.
+    /// A client invoked an operation.
     Request,
     /// A write reached the disk.
     Disk,
-    /// A node went down.
+    /// A node crashed.
     Crash,
-    /// Somebody did something else to a node or a message: restarted, paused, delayed, set a clock.
+    /// Any other intervention on a node or message, such as a restart, pause, delay or clock change.
     Fault,
-    /// Somebody changed links; it belongs to no lane.
+    /// A change to the network, drawn above the lanes.
     Network,
-    /// Nothing of its own: the wire's end says it (a lost message).
-    Nothing,
+    /// No symbol. Used for lost messages, whose arrow already ends in a cross.
+    Hidden,
 }
 
-/// One event as a dot on its node's lane.
+/// An event, drawn as a dot on its node's lane.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Dot {
-    /// True time; on a logical axis, see [`super::axis`], its place on that.
+    /// The event's time, or its position on a logical axis (see [`super::axis`]).
     pub at: Time,
     pub node: NodeId,
-    /// What it looks like.
+    /// The symbol to draw.
     pub mark: Mark,
-    /// Which kind of message or timer, an index into [`Trace::kinds`].
+    /// The message or timer kind, as an index into [`Trace::kinds`].
     pub kind: u16,
-    /// The wire that ends with this event, an index into [`Trace::wires`].
-    pub wire: Option<u32>,
+    /// The arrow that ends at this event, as an index into [`Trace::arrows`].
+    pub arrow: Option<u32>,
 }
 
-/// How a message's way ended.
+/// The outcome of sending a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum End {
-    /// It reached the receiver.
+pub enum Outcome {
+    /// The message reached the receiver.
     Arrived,
-    /// It died, and there: 0 is the sender's lane and 255 the receiver's.
+    /// The message was lost partway, at a position from 0 (sender's lane) to 255 (receiver's lane).
     Lost(Loss, u8),
 }
 
-/// One message's way from lane to lane.
+/// A message, drawn as an arrow between two lanes.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub struct Wire {
-    /// The message.
+pub struct Arrow {
+    /// The message ID.
     pub msg: MsgId,
-    /// Sender.
+    /// The sender.
     pub from: NodeId,
-    /// Receiver.
+    /// The receiver.
     pub to: NodeId,
-    /// When it was sent, true time.
+    /// The time at which the message was sent.
     pub sent: Time,
-    /// When it arrived or died.
+    /// The time at which the message arrived or was lost.
     pub ended: Time,
-    /// The number of the event with which its way ended.
+    /// The number of the event in which the message arrived or was lost.
     pub event: u32,
-    /// The number of the event that sent it; 0 is the start of the run.
+    /// The number of the event that sent the message, or 0 if it was sent at startup.
     pub cause: u32,
-    /// Which kind, an index into [`Trace::kinds`].
+    /// The message kind, as an index into [`Trace::kinds`].
     pub kind: u16,
-    /// How it ended.
-    pub end: End,
+    /// Whether the message arrived.
+    pub outcome: Outcome,
 }
 
-impl Wire {
-    /// Whether the message died on its way.
+impl Arrow {
+    /// Returns `true` if the message was lost.
     pub fn is_lost(&self) -> bool {
-        matches!(self.end, End::Lost(..))
+        matches!(self.outcome, Outcome::Lost(..))
     }
 }
 
-/// Dots and wires are looked through in chunks of this size.
-const CHUNK: usize = 128;
+/// The number of dots or arrows per chunk. Range queries skip chunks outside the window.
+const CHUNK_LEN: usize = 128;
 
-/// From when to when something lies.
-type Span = (Time, Time);
+/// An inclusive time range.
+type TimeRange = (Time, Time);
 
-/// Takes the next of a list into the span of its chunk; `index` is its place in the list.
-fn widen(spans: &mut Vec<Span>, index: usize, (from, until): Span) {
-    if index.is_multiple_of(CHUNK) {
-        spans.push((from, until));
-    } else if let Some(span) = spans.last_mut() {
-        *span = (span.0.min(from), span.1.max(until));
+/// Extends the last chunk's time range to cover the item at `index`, starting a new chunk if needed.
+fn extend_chunk_range(ranges: &mut Vec<TimeRange>, index: usize, (from, until): TimeRange) {
+    if index.is_multiple_of(CHUNK_LEN) {
+        ranges.push((from, until));
+    } else if let Some(range) = ranges.last_mut() {
+        *range = (range.0.min(from), range.1.max(until));
     }
 }
 
-/// The ranges of a list whose chunks touch a window.
-fn chunks_in(spans: &[Span], from: Time, to: Time) -> impl Iterator<Item = Range<usize>> {
-    let touching = spans.iter().enumerate().filter(move |(_, span)| span.0 <= to && span.1 >= from);
-    touching.map(|(chunk, _)| chunk * CHUNK..(chunk + 1) * CHUNK)
+/// Returns the index ranges of the chunks that overlap a time window.
+fn chunks_in(ranges: &[TimeRange], from: Time, to: Time) -> impl Iterator<Item = Range<usize>> {
+    let overlapping = ranges.iter().enumerate().filter(move |(_, range)| range.0 <= to && range.1 >= from);
+    overlapping.map(|(chunk, _)| chunk * CHUNK_LEN..(chunk + 1) * CHUNK_LEN)
 }
 
-/// Inserts into a list that is sorted by time; nearly always at its end.
-fn insert(list: &mut Vec<u32>, item: u32, at: Time, time: impl Fn(u32) -> Time) {
-    let after = list.iter().rev().take_while(|&&other| time(other) > at).count();
-    list.insert(list.len() - after, item);
+/// Inserts `item` into a list sorted by time. Scans from the back, where nearly all items belong.
+fn insert_sorted(list: &mut Vec<u32>, item: u32, at: Time, time: impl Fn(u32) -> Time) {
+    let later_count = list.iter().rev().take_while(|&&other| time(other) > at).count();
+    list.insert(list.len() - later_count, item);
 }
 
-/// Messages that go the same way, are of one kind and end alike.
+/// A group of messages with the same sender, receiver, kind and outcome.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub struct Flow {
-    /// Sender.
+    /// The sender.
     pub from: NodeId,
-    /// Receiver.
+    /// The receiver.
     pub to: NodeId,
-    /// Which kind, an index into [`Trace::kinds`].
+    /// The message kind, as an index into [`Trace::kinds`].
     pub kind: u16,
-    /// Whether they died on their way.
+    /// Whether the messages were lost.
     pub lost: bool,
 }
 
-/// Everything that the diagram can show of a run.
+/// The drawable contents of a run, indexed by time.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
     dots: Vec<Dot>,
-    wires: Vec<Wire>,
-    /// From when to when the dots of each chunk lie, so that those beside a window are skipped.
-    dot_spans: Vec<Span>,
-    /// The same of the wires' ways.
-    wire_spans: Vec<Span>,
-    /// The events of each lane, by time.
+    arrows: Vec<Arrow>,
+    /// The time range of each chunk of `dots`.
+    dot_ranges: Vec<TimeRange>,
+    /// The time range of each chunk of `arrows`.
+    arrow_ranges: Vec<TimeRange>,
+    /// The event numbers on each lane, sorted by time.
     lanes: Vec<Vec<u32>>,
     /// The latest time of any event.
     end: Time,
-    /// The wires of each flow, by their end; indices into `wires`.
+    /// Indices into `arrows` for each flow, sorted by end time.
     flows: BTreeMap<Flow, Vec<u32>>,
     conditions: Conditions,
     kinds: Vec<&'static str>,
-    /// Which event ended each message's way; 0 when none has.
-    ends: Vec<u32>,
-    /// Sum and number of the latencies of messages that arrived.
+    /// The event in which each message arrived or was lost, indexed by message ID. 0 if still in flight.
+    end_events: Vec<u32>,
+    /// The sum and count of the latencies of delivered messages.
     latencies: (u64, u64),
-    /// The mean latency of the first messages.
-    opening: Option<f64>,
+    /// The mean latency of the first [`INITIAL_SAMPLE_LEN`] delivered messages.
+    initial_latency: Option<f64>,
 }
 
-/// The natural scale of a run is that of its first messages, this many; it then stays the same.
-const OPENING: u64 = 8;
+/// The number of messages that determine the default zoom, which stays fixed afterward.
+const INITIAL_SAMPLE_LEN: u64 = 8;
 
 impl Trace {
-    /// How many events it holds.
+    /// Returns the number of events.
     pub fn len(&self) -> u32 {
         self.dots.len() as u32
     }
 
-    /// All dots; event number n stands at n - 1.
+    /// Returns all dots. Event `n` is at index `n - 1`.
     pub fn dots(&self) -> &[Dot] {
         &self.dots
     }
 
-    /// The dot of an event, counted from 1.
+    /// Returns the dot for a 1-based event number.
     pub fn dot(&self, event: u32) -> Option<&Dot> {
         self.dots.get((event as usize).checked_sub(1)?)
     }
 
-    /// All wires, in the order in which their ways ended.
-    pub fn wires(&self) -> &[Wire] {
-        &self.wires
+    /// Returns all arrows, in the order in which their messages arrived or were lost.
+    pub fn arrows(&self) -> &[Arrow] {
+        &self.arrows
     }
 
-    /// All bands, in the order in which they began.
+    /// Returns all bands, in the order in which they started.
     pub fn bands(&self) -> &[Band] {
         self.conditions.bands()
     }
 
-    /// The names of the kinds of message and timer, in the order of their appearance.
+    /// Returns the names of the message and timer kinds, in order of first appearance.
     pub fn kinds(&self) -> &[&'static str] {
         &self.kinds
     }
 
-    /// Whether the recorded run says how this message ended.
+    /// Returns `true` if the trace records the arrival or loss of `msg`.
     pub fn has_ended(&self, msg: MsgId) -> bool {
-        self.ends.get(msg.0 as usize).is_some_and(|&event| event != 0)
+        self.end_events.get(msg.0 as usize).is_some_and(|&event| event != 0)
     }
 
-    /// The wire of a message.
-    pub fn wire_of(&self, msg: MsgId) -> Option<&Wire> {
-        let event = *self.ends.get(msg.0 as usize)?;
-        self.wires.get(self.dot(event)?.wire? as usize)
+    /// Returns the arrow for `msg`, or `None` if the message is still in flight.
+    pub fn arrow_of(&self, msg: MsgId) -> Option<&Arrow> {
+        let event = *self.end_events.get(msg.0 as usize)?;
+        self.arrows.get(self.dot(event)?.arrow? as usize)
     }
 
-    /// The mean latency of the messages that arrived, microseconds.
+    /// Returns the mean latency of delivered messages, in microseconds.
     pub fn mean_latency(&self) -> Option<f64> {
         let (sum, count) = self.latencies;
         (count > 0).then(|| sum as f64 / count as f64)
     }
 
-    /// The mean latency of the run's first messages, microseconds.
-    pub fn opening_latency(&self) -> Option<f64> {
-        self.opening
+    /// Returns the mean latency of the first few delivered messages, in microseconds.
+    pub fn initial_latency(&self) -> Option<f64> {
+        self.initial_latency
     }
 
-    /// The numbers of the events within a window of time.
+    /// Returns the numbers of the events in `from..=to`.
     pub fn events_in(&self, from: Time, to: Time) -> impl Iterator<Item = u32> {
-        let indices = chunks_in(&self.dot_spans, from, to).flatten();
+        let indices = chunks_in(&self.dot_ranges, from, to).flatten();
         let dots = indices.map_while(|index| Some((index, self.dots.get(index)?)));
         dots.filter(move |(_, dot)| (from..=to).contains(&dot.at)).map(|(index, _)| index as u32 + 1)
     }
 
-    /// How many events lie within a window of time.
+    /// Returns the number of events in `from..=to`.
     pub fn count_in(&self, from: Time, to: Time) -> usize {
-        (0..self.lanes.len()).map(|lane| self.count_on(lane, from, to)).sum()
+        (0..self.lanes.len()).map(|lane| self.count_on_lane(lane, from, to)).sum()
     }
 
-    /// The latest time of any event.
+    /// Returns the latest time of any event.
     pub fn end(&self) -> Time {
         self.end
     }
 
-    /// How many lanes have events.
-    pub fn lanes(&self) -> usize {
+    /// Returns the number of lanes, up to the last one that has an event.
+    pub fn lane_count(&self) -> usize {
         self.lanes.len()
     }
 
-    /// The events of a node's lane, by time.
+    /// Returns the event numbers on a node's lane, sorted by time.
     pub fn lane(&self, node: NodeId) -> &[u32] {
         self.lanes.get(node.index()).map_or(&[], Vec::as_slice)
     }
 
-    /// How many of a lane's events lie within a window of time, both its ends included.
-    pub fn count_on(&self, lane: usize, from: Time, to: Time) -> usize {
+    /// Returns the number of events on `lane` in `from..=to`.
+    pub fn count_on_lane(&self, lane: usize, from: Time, to: Time) -> usize {
         let events = self.lanes.get(lane).map_or(&[][..], Vec::as_slice);
         let before = events.partition_point(|&event| self.time_of(event) < from);
         let until = events.partition_point(|&event| self.time_of(event) <= to);
         until.saturating_sub(before)
     }
 
-    /// All flows of messages, each with its wires (indices into [`Trace::wires`]) by their end.
+    /// Returns each flow with its indices into [`Trace::arrows`], sorted by end time.
     pub fn flows(&self) -> impl Iterator<Item = (&Flow, &[u32])> {
-        self.flows.iter().map(|(flow, wires)| (flow, wires.as_slice()))
+        self.flows.iter().map(|(flow, arrows)| (flow, arrows.as_slice()))
     }
 
-    /// How many of a flow's wires end within a window of time, both its ends included.
-    pub fn count_of(&self, wires: &[u32], from: Time, to: Time) -> usize {
-        let before = wires.partition_point(|&wire| self.wires[wire as usize].ended < from);
-        let until = wires.partition_point(|&wire| self.wires[wire as usize].ended <= to);
+    /// Returns how many of a flow's `arrows` end in `from..=to`.
+    pub fn count_ending_in(&self, arrows: &[u32], from: Time, to: Time) -> usize {
+        let before = arrows.partition_point(|&arrow| self.arrows[arrow as usize].ended < from);
+        let until = arrows.partition_point(|&arrow| self.arrows[arrow as usize].ended <= to);
         until.saturating_sub(before)
     }
 
@@ -260,31 +260,31 @@ impl Trace {
         self.dot(event).map_or(Time::ZERO, |dot| dot.at)
     }
 
-    /// The wires that touch a window of time.
-    pub fn wires_in(&self, from: Time, to: Time) -> impl Iterator<Item = &Wire> {
-        let indices = chunks_in(&self.wire_spans, from, to).flatten();
+    /// Returns the arrows that overlap `from..=to`.
+    pub fn arrows_in(&self, from: Time, to: Time) -> impl Iterator<Item = &Arrow> {
+        let indices = chunks_in(&self.arrow_ranges, from, to).flatten();
         indices
-            .map_while(|index| self.wires.get(index))
-            .filter(move |wire| wire.ended >= from && wire.sent <= to)
+            .map_while(|index| self.arrows.get(index))
+            .filter(move |arrow| arrow.ended >= from && arrow.sent <= to)
     }
 
-    /// Takes in the next event. `action` is the intervention behind it, `name` tells a node's name.
+    /// Appends an event. `action` is the intervention that caused it, and `name` looks up node names.
     pub fn push<'a>(&mut self, event: &Event, action: Option<&Action>, name: impl Fn(NodeId) -> &'a str) {
         let number = self.len() + 1;
-        let kind = self.kind(event.kind);
-        let wire = self.wire(number, event, kind);
-        if let Some(wire) = wire {
-            self.keep(wire);
+        let kind = self.intern_kind(event.variant);
+        let arrow = self.build_arrow(number, event, kind);
+        if let Some(arrow) = arrow {
+            self.push_arrow(arrow);
         }
         self.conditions.push(event, action, name);
         let dot = Dot {
             at: event.at,
             node: event.node,
-            mark: mark(event.what),
+            mark: mark_for(event.kind),
             kind,
-            wire: wire.map(|_| self.wires.len() as u32 - 1),
+            arrow: arrow.map(|_| self.arrows.len() as u32 - 1),
         };
-        widen(&mut self.dot_spans, self.dots.len(), (dot.at, dot.at));
+        extend_chunk_range(&mut self.dot_ranges, self.dots.len(), (dot.at, dot.at));
         self.dots.push(dot);
         self.end = self.end.max(dot.at);
         let lane = dot.node.index();
@@ -292,91 +292,96 @@ impl Trace {
             self.lanes.resize(lane + 1, vec![]);
         }
         let time = |event: u32| self.dots[event as usize - 1].at;
-        insert(&mut self.lanes[lane], number, dot.at, time);
+        insert_sorted(&mut self.lanes[lane], number, dot.at, time);
     }
 
-    fn kind(&mut self, name: &'static str) -> u16 {
-        let place = self.kinds.iter().position(|known| *known == name).unwrap_or_else(|| {
+    fn intern_kind(&mut self, name: &'static str) -> u16 {
+        let index = self.kinds.iter().position(|known| *known == name).unwrap_or_else(|| {
             self.kinds.push(name);
             self.kinds.len() - 1
         });
-        place as u16
+        index as u16
     }
 
-    /// The wire that ends with this event, if one does.
-    fn wire(&mut self, number: u32, event: &Event, kind: u16) -> Option<Wire> {
-        let (msg, peer) = (event.msg?, event.peer?);
-        let (from, to) = match event.what {
-            What::Delivered | What::Queued => (peer, event.node),
-            What::Lost(_) => (event.node, peer),
+    /// Builds the arrow that ends at `event`, if any, and updates the latency statistics.
+    fn build_arrow(&mut self, number: u32, event: &Event, kind: u16) -> Option<Arrow> {
+        let (msg, peer) = (event.msg_id?, event.peer?);
+        let (from, to) = match event.kind {
+            EventKind::Delivered | EventKind::Queued => (peer, event.node),
+            EventKind::Lost(_) => (event.node, peer),
             _ => return None,
         };
         if self.has_ended(msg) {
             return None;
         }
-        // What a node sent while it booted has no event of that node behind it.
+        // Messages sent at startup have no causing event on the sender.
         let sender = self.dot(event.cause).filter(|dot| dot.node == from);
         let (sent, cause) = sender.map_or((Time::ZERO, 0), |dot| (dot.at, event.cause));
-        let took = event.at.since(sent).0;
-        let end = match event.what {
-            What::Lost(loss) => End::Lost(loss, self.how_far(loss, took)),
+        let elapsed = event.at.since(sent).0;
+        let outcome = match event.kind {
+            EventKind::Lost(loss) => Outcome::Lost(loss, self.loss_position(loss, elapsed)),
             _ => {
-                self.latencies.0 += took;
+                self.latencies.0 += elapsed;
                 self.latencies.1 += 1;
-                if self.latencies.1 <= OPENING {
-                    self.opening = self.mean_latency();
+                if self.latencies.1 <= INITIAL_SAMPLE_LEN {
+                    self.initial_latency = self.mean_latency();
                 }
-                End::Arrived
+                Outcome::Arrived
             }
         };
-        Some(Wire { msg, from, to, sent, ended: event.at, event: number, cause, kind, end })
+        Some(Arrow { msg, from, to, sent, ended: event.at, event: number, cause, kind, outcome })
     }
 
-    /// How far a message had come when it died, of 255.
-    fn how_far(&self, loss: Loss, took: u64) -> u8 {
+    /// Estimates how far a lost message traveled, from 0 to 255.
+    fn loss_position(&self, loss: Loss, elapsed: u64) -> u8 {
         match loss {
             Loss::Down | Loss::Full => 255,
-            // What the network loses dies half-way.
-            Loss::Chance => 128,
-            // By hand or by a cut it can die anywhere; the others' mean latency tells about where.
-            Loss::Dropped | Loss::Cut | Loss::Alike => {
-                let share = self.mean_latency().map_or(0.5, |mean| took as f64 / mean.max(1.0));
-                (share.clamp(0.2, 0.86) * 255.0) as u8
+            // Random losses are drawn at the midpoint.
+            Loss::Random => 128,
+            // These can happen at any point, so estimate the position from the mean latency.
+            Loss::Dropped | Loss::Cut | Loss::Filtered => {
+                let fraction = self.mean_latency().map_or(0.5, |mean| elapsed as f64 / mean.max(1.0));
+                (fraction.clamp(0.2, 0.86) * 255.0) as u8
             }
         }
     }
 
-    fn keep(&mut self, wire: Wire) {
-        let msg = wire.msg.0 as usize;
-        if self.ends.len() <= msg {
-            self.ends.resize(msg + 1, 0);
+    fn push_arrow(&mut self, arrow: Arrow) {
+        let msg = arrow.msg.0 as usize;
+        if self.end_events.len() <= msg {
+            self.end_events.resize(msg + 1, 0);
         }
-        self.ends[msg] = wire.event;
-        let index = self.wires.len();
-        widen(&mut self.wire_spans, index, (wire.sent, wire.ended));
-        self.wires.push(wire);
-        let flow = Flow { from: wire.from, to: wire.to, kind: wire.kind, lost: wire.is_lost() };
+        self.end_events[msg] = arrow.event;
+        let index = self.arrows.len();
+        extend_chunk_range(&mut self.arrow_ranges, index, (arrow.sent, arrow.ended));
+        self.arrows.push(arrow);
+        let flow = Flow { from: arrow.from, to: arrow.to, kind: arrow.kind, lost: arrow.is_lost() };
         let flow = self.flows.entry(flow).or_default();
-        insert(flow, index as u32, wire.ended, |wire| self.wires[wire as usize].ended);
+        insert_sorted(flow, index as u32, arrow.ended, |arrow| self.arrows[arrow as usize].ended);
     }
 }
 
-fn mark(what: What) -> Mark {
-    match what {
-        What::Delivered => Mark::Received,
-        What::Queued | What::FireQueued | What::InvokeQueued => Mark::Waiting,
-        What::Lost(_) => Mark::Nothing,
-        What::Fired => Mark::Timer,
-        What::Synced => Mark::Disk,
-        What::Invoked => Mark::Request,
-        What::Crashed | What::Killed => Mark::Crash,
-        What::Cut | What::Healed | What::Partitioned | What::HealedAll | What::LinkSet => Mark::Network,
-        What::DroppedAll | What::LetThrough | What::Held | What::Released => Mark::Network,
-        What::WorkloadBegun | What::WorkloadEnded | What::Skipped => Mark::Network,
+fn mark_for(kind: EventKind) -> Mark {
+    match kind {
+        EventKind::Delivered => Mark::Received,
+        EventKind::Queued | EventKind::FireQueued | EventKind::InvokeQueued => Mark::Queued,
+        EventKind::Lost(_) => Mark::Hidden,
+        EventKind::Fired => Mark::Timer,
+        EventKind::Synced => Mark::Disk,
+        EventKind::Invoked => Mark::Request,
+        EventKind::Crashed | EventKind::Killed => Mark::Crash,
+        EventKind::Cut
+        | EventKind::Healed
+        | EventKind::Partitioned
+        | EventKind::HealedAll
+        | EventKind::LinkSet => Mark::Network,
+        EventKind::DroppedAll | EventKind::LetThrough | EventKind::Held | EventKind::Released => {
+            Mark::Network
+        }
+        EventKind::WorkloadStarted | EventKind::WorkloadEnded | EventKind::Skipped => Mark::Network,
         _ => Mark::Fault,
     }
 }
 
 #[cfg(test)]
-#[path = "trace_tests.rs"]
 mod tests;

@@ -19,7 +19,7 @@ use web_sys::CanvasRenderingContext2d;
 
 use super::geometry::Point;
 use super::{StageContext, StageSignals};
-use crate::session::{CROWD, Target};
+use crate::session::{HEAVY_TRAFFIC_THRESHOLD, Target};
 use crate::ui::*;
 use crate::widgets::LazyPane;
 use course::{Course, courses, nearest};
@@ -88,10 +88,10 @@ impl Courses {
 
     /// Brings them up to date; cheap when nothing has happened since.
     fn refresh(self, stage: StageContext, anew: bool) {
-        let revision = stage.session.moment().with_untracked(|moment| moment.revision);
+        let revision = stage.session.snapshot().with_untracked(|moment| moment.revision);
         if anew || self.known.with_value(|(known, _)| *known != revision) {
-            let mut all = stage.session.moment().with_untracked(|moment| {
-                stage.geometry.with_untracked(|geometry| courses(&moment.view.flights, geometry))
+            let mut all = stage.session.snapshot().with_untracked(|moment| {
+                stage.geometry.with_untracked(|geometry| courses(&moment.view.in_flight, geometry))
             });
             sort_by_key(&mut all, |course| course.hue as u8);
             self.known.set_value((revision, all));
@@ -123,7 +123,7 @@ fn paint_what_stands(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<In
         if !bulk.get().nodes {
             return vec![];
         }
-        session.moment().with(|moment| looks(&moment.view.nodes))
+        session.snapshot().with(|moment| looks(&moment.view.nodes))
     });
     effect(move |_| {
         let Some(ctx) = fresh(stage, canvas) else { return };
@@ -155,7 +155,7 @@ fn paint_what_moves(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<Ink
         geometry.track();
         inks.track();
         canvas.track();
-        session.still.track();
+        session.reduced_motion.track();
         bulk.track();
         viewport.corner();
         viewport.field();
@@ -172,10 +172,10 @@ fn paint_what_moves(stage: StageContext, canvas: NodeRef<Canvas>, inks: Memo<Ink
         }
         courses.refresh(stage, anew);
         let window = (viewport.corner(), viewport.field());
-        let (trails, streams) = (session.still.get(), untrack(|| stage.streams()));
+        let (trails, streams) = (session.reduced_motion.get(), untrack(|| stage.streams()));
         inks.with(|inks| {
             courses.known.with_value(|(_, all)| match streams {
-                _ if all.len() > CROWD => paint::specks(&ctx, all, time, inks),
+                _ if all.len() > HEAVY_TRAFFIC_THRESHOLD => paint::specks(&ctx, all, time, inks),
                 true => paint::drops(&ctx, all, time, inks, window),
                 false => paint::messages(&ctx, all, time, inks, window, trails),
             });

@@ -1,7 +1,7 @@
 //! What the labels of messages must leave free on this stage, and which of them are written.
 
 use faultline_model::{MsgId, NodeId};
-use faultline_sim::{FlightView, WorldView};
+use faultline_sim::{InFlightMessage, WorldView};
 
 use super::clock::dial_boxes;
 use super::geometry::{Box2, Geometry, LABELS_FROM, Point, WORDS_FROM};
@@ -10,7 +10,7 @@ use super::node_label::Block;
 use super::ties::{Tie, TieWord};
 use super::viewport::Viewport;
 use super::words;
-use crate::session::{LostMessage, Moment, Session, progress};
+use crate::session::{LostMessage, Session, Snapshot, progress};
 use crate::ui::*;
 
 /// Maximum number of message labels, and the square pixels of stage that there must be for each.
@@ -51,16 +51,16 @@ pub fn place_all(
     viewport: Viewport,
     old: Option<&LabelOffsets>,
 ) -> LabelOffsets {
-    session.moment().with(|moment| {
+    session.snapshot().with(|moment| {
         geometry.with(|geometry| {
-            if geometry.radius < LABELS_FROM || moment.view.flights.len() > CROWD {
+            if geometry.radius < LABELS_FROM || moment.view.in_flight.len() > CROWD {
                 return LabelOffsets::new();
             }
             let now = session.display_time.get_untracked().max(moment.view.time.0 as f64);
             let (corner, (width, height)) = (viewport.corner(), viewport.field());
             let room = if session.details.get_untracked() { ROOM } else { 3.0 * ROOM };
             let most = ((width * height / room) as usize).clamp(4, MAX);
-            let speaking = speaking(&moment.view.flights, most);
+            let speaking = speaking(&moment.view.in_flight, most);
             let wishes: Vec<LabelRequest> =
                 speaking.into_iter().map(|flight| wish(geometry, flight, now)).collect();
             let nodes = taken.get();
@@ -77,14 +77,14 @@ pub fn place_all(
 
 /// Whose labels are tried: those of all messages where there is room. Else those that were sent last,
 /// and of a broadcast, which says the same to everybody, only one.
-fn speaking(flights: &[FlightView], most: usize) -> Vec<&FlightView> {
+fn speaking(flights: &[InFlightMessage], most: usize) -> Vec<&InFlightMessage> {
     if flights.len() <= most {
         return flights.iter().collect();
     }
-    let same = |a: &FlightView, b: &FlightView| {
+    let same = |a: &InFlightMessage, b: &InFlightMessage| {
         (a.from.node, a.sent_at, &a.kind, &a.text) == (b.from.node, b.sent_at, &b.kind, &b.text)
     };
-    let mut chosen: Vec<&FlightView> = vec![];
+    let mut chosen: Vec<&InFlightMessage> = vec![];
     for flight in flights.iter().rev() {
         if !chosen.iter().any(|other| same(other, flight)) {
             chosen.push(flight);
@@ -98,12 +98,12 @@ fn speaking(flights: &[FlightView], most: usize) -> Vec<&FlightView> {
 }
 
 /// Where a message is now and will be on its way, as far as it gets.
-fn wish(geometry: &Geometry, flight: &FlightView, now: f64) -> LabelRequest {
+fn wish(geometry: &Geometry, flight: &InFlightMessage, now: f64) -> LabelRequest {
     let lane = geometry.lane(flight.from.node.index(), flight.to.node.index());
     let so_far = progress(flight, now);
-    let end = if flight.doomed { 0.5 } else { 1.0 };
+    let end = if flight.will_be_lost { 0.5 } else { 1.0 };
     let on_the_way = [0.0, 0.5, 0.75].map(|share: f64| lane.at((share * end).max(so_far.min(end * 0.9))));
-    let msg: MsgId = flight.msg;
+    let msg: MsgId = flight.msg_id;
     LabelRequest { msg, on_the_way, width: text_width(&words::label_of(flight)) }
 }
 
@@ -123,7 +123,7 @@ pub fn taken(geometry: &Geometry, view: &WorldView, labels: &[Vec<Block>]) -> Ve
 }
 
 /// The cross at the cursor, and its label.
-fn lost_messages(geometry: &Geometry, nodes: &[Box2], moment: &Moment) -> Vec<Box2> {
+fn lost_messages(geometry: &Geometry, nodes: &[Box2], moment: &Snapshot) -> Vec<Box2> {
     let at_cursor = moment.lost_messages.iter().filter(|lost| lost.event == moment.cursor);
     at_cursor
         .flat_map(|lost| {
@@ -136,7 +136,7 @@ fn lost_messages(geometry: &Geometry, nodes: &[Box2], moment: &Moment) -> Vec<Bo
 }
 
 fn loss_at(geometry: &Geometry, lost: &LostMessage) -> Point {
-    geometry.lane(lost.flight.from.node.index(), lost.flight.to.node.index()).at(lost.place)
+    geometry.lane(lost.message.from.node.index(), lost.message.to.node.index()).at(lost.progress)
 }
 
 /// Where the middle of the words at a cross stands, from the cross: clear of the nodes.
@@ -218,7 +218,7 @@ fn clear(geometry: &Geometry, fixed: &[Box2], at: Point, width: f64, offsets: &[
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_lessons::Layout;
     use faultline_sim::{Scenario, Script, Timeline};
 
@@ -244,8 +244,8 @@ mod tests {
 
     #[test]
     fn words_at_links_that_meet_stand_beside_each_other() {
-        let scenario = Scenario { protocol: "clock-synchronisation".into(), nodes: 4, ..Scenario::default() };
-        let world = catalogue::build(&scenario).unwrap();
+        let scenario = Scenario { protocol: "clock-synchronization".into(), nodes: 4, ..Scenario::default() };
+        let world = catalog::build(&scenario).unwrap();
         let mut timeline = Timeline::new(scenario, world);
         let ways = "\
             latency C1->Time constant 10ms\n\
@@ -255,7 +255,7 @@ mod tests {
         Script::parse(ways).unwrap().run(&mut timeline).unwrap();
         let view = timeline.view();
         let names = view.nodes.iter().map(|node| node.id.clone()).collect();
-        let clients = view.nodes.iter().map(|node| node.client).collect();
+        let clients = view.nodes.iter().map(|node| node.is_client).collect();
         let players = Players { names, clients, ..Players::default() };
         let row = |names: &[&str]| names.iter().map(|&name| name.to_owned()).collect();
         let tiers = Layout::Tiers(vec![row(&["Time"]), row(&["C1", "C2", "C3"])]);
@@ -271,7 +271,7 @@ mod tests {
     #[test]
     fn labels_keep_clear_of_the_names_of_small_nodes() {
         let scenario = Scenario { protocol: "gossip".into(), nodes: 64, ..Scenario::default() };
-        let world = catalogue::build(&scenario).unwrap();
+        let world = catalog::build(&scenario).unwrap();
         let view = world.view();
         let players =
             Players { names: vec![String::new(); 64], clients: vec![false; 64], ..Players::default() };
@@ -288,11 +288,11 @@ mod tests {
     #[test]
     fn a_broadcast_speaks_once_where_there_is_no_room_for_all() {
         let scenario = Scenario { protocol: "raft".into(), nodes: 9, ..Scenario::default() };
-        let mut world = catalogue::build(&scenario).unwrap();
-        while world.view().flights.len() < 8 {
+        let mut world = catalog::build(&scenario).unwrap();
+        while world.view().in_flight.len() < 8 {
             world.step().unwrap();
         }
-        let flights = world.view().flights;
+        let flights = world.view().in_flight;
         assert_eq!(speaking(&flights, 24).len(), flights.len());
         let few = speaking(&flights, 4);
         assert!(few.len() <= 4 && !few.is_empty());
@@ -301,6 +301,6 @@ mod tests {
                 assert!((a.from.node, a.sent_at, &a.text) != (b.from.node, b.sent_at, &b.text));
             }
         }
-        assert_eq!(few.last().unwrap().msg, flights.last().unwrap().msg, "what was sent last");
+        assert_eq!(few.last().unwrap().msg_id, flights.last().unwrap().msg_id, "what was sent last");
     }
 }

@@ -23,9 +23,9 @@ pub fn players(view: &WorldView, old: Option<&Players>) -> Players {
     let share = |turn: u32| f64::from(turn) / 2_f64.powi(32);
     Players {
         names,
-        clients: view.nodes.iter().map(|node| node.client).collect(),
-        parts: view.nodes.iter().map(|node| node.part).collect(),
-        turns: view.nodes.iter().map(|node| node.turn.map(share)).collect(),
+        clients: view.nodes.iter().map(|node| node.is_client).collect(),
+        parts: view.nodes.iter().map(|node| node.cast_role).collect(),
+        turns: view.nodes.iter().map(|node| node.ring_position.map(share)).collect(),
         rows: rows_depth(&view.nodes).max(before),
         ..Players::default()
     }
@@ -47,12 +47,12 @@ pub fn edges(session: Session, layout: Memo<Layout>, links: Memo<Arc<Links>>) ->
         if !pairs.is_empty() && pairs.len() * 2 < count * count.saturating_sub(1) * 2 / 3 {
             return pairs;
         }
-        session.story();
+        session.events_revision();
         let end = untrack(|| session.len());
         let talk = untrack(|| session.events(end.saturating_sub(TALK) + 1, end));
         let pair = |event: &faultline_sim::Event| {
             let (a, b) = (event.node.index(), event.peer?.index());
-            event.msg.map(|_| (a.min(b), a.max(b)))
+            event.msg_id.map(|_| (a.min(b), a.max(b)))
         };
         talk.iter().filter_map(pair).collect::<SortedSet<_>>().into_iter().collect()
     })

@@ -1,6 +1,6 @@
 //! Clocks on the stage: a small dial at a node whose clock is off, and on wish what every clock says.
 
-use faultline_model::time_of_day;
+use faultline_model::format_time_of_day;
 use faultline_sim::{NodeView, Status};
 use leptos::svg::Text;
 
@@ -85,13 +85,17 @@ pub fn LocalTime(stage: StageContext, view: Memo<Option<NodeView>>, radius: Memo
     });
     let clock =
         Memo::new(move |_| view.with(|view| view.as_ref().map_or((0, 0), |view| (view.offset, view.drift))));
-    let since = move || stage.session.moment().with_untracked(|moment| moment.view.time.0 as f64);
+    let since = move || stage.session.snapshot().with_untracked(|moment| moment.view.time.0 as f64);
     let text = move |time: f64| {
         let (offset, drift) = clock.get();
         // Between two events a clock that drifts goes on drifting.
         let own = time + offset as f64 + (time - since()) * f64::from(drift) / 1e6;
         // Between two seconds a clock shows the last one.
-        if told(stage.session) { time_of_day((own / 1e6).floor() as i64 * 1_000_000) } else { seconds(own) }
+        if told(stage.session) {
+            format_time_of_day((own / 1e6).floor() as i64 * 1_000_000)
+        } else {
+            seconds(own)
+        }
     };
     let off = move || clock.with(|clock| *clock != (0, 0));
     view! {
@@ -105,7 +109,7 @@ pub fn LocalTime(stage: StageContext, view: Memo<Option<NodeView>>, radius: Memo
 #[component]
 pub fn TrueTime(stage: StageContext) -> impl IntoView {
     let corner = move || stage.viewport.corner();
-    let text = |time: f64| format!("true time {}", seconds(time));
+    let text = |time: f64| tr!("true time {time}", time = seconds(time));
     view! {
         <Show when=move || stage.clocks.get()>
             <Reading
@@ -143,7 +147,7 @@ fn Reading(
 
 /// Whether a lesson has each node show the time of its own clock, in plain words.
 pub fn told(session: Session) -> bool {
-    session.plain() && session.staging.with(|staging| staging.words.clocks)
+    session.is_simplified() && session.config.with(|staging| staging.labels.clocks)
 }
 
 /// Microseconds as "12.345 s".
@@ -151,7 +155,7 @@ fn seconds(micros: f64) -> String {
     let thousandths = (micros / 1_000.0).floor() as i64;
     let sign = if thousandths < 0 { "−" } else { "" };
     let size = thousandths.unsigned_abs();
-    format!("{sign}{}.{:03} s", size / 1_000, size % 1_000)
+    crate::language::localize_decimal(format!("{sign}{}.{:03} s", size / 1_000, size % 1_000))
 }
 
 #[cfg(test)]

@@ -2,9 +2,9 @@
 
 use std::sync::Arc;
 
-use faultline_lessons::{Layout, Spot};
+use faultline_lessons::{Layout, NodePosition};
 use faultline_model::NodeId;
-use faultline_sim::{Action, FlightView};
+use faultline_sim::{Action, InFlightMessage};
 
 use super::bulk::{Bulk, Courses, NODES};
 use super::captions::{LinkWords, at_links, place_all, taken};
@@ -14,7 +14,7 @@ use super::geometry::{Box2, Geometry, Players, Point, RADIUS};
 use super::labels::LabelOffsets;
 use super::link::all_set;
 use super::links::Links;
-use super::measure::{Measure, colours, large, measure};
+use super::measure::{Measure, colors, large, measure};
 use super::memory;
 use super::movement::Movement;
 use super::node_label::{Block, labels};
@@ -24,8 +24,8 @@ use super::roving::stop;
 use super::ties::{Tie, TieWord, standing_words, ties};
 use super::viewport::Viewport;
 use super::way::Ways;
-use crate::faults::{MenuAnchor, can_be_touched};
-use crate::session::{Session, Staging, Target, Tone, Touch, use_session};
+use crate::faults::{MenuAnchor, has_actions};
+use crate::session::{Session, Severity, StageConfig, TapTarget, Target, use_session};
 use crate::ui::*;
 
 /// How far a press of an arrow moves a node, thousandths of the stage; with Shift five times as far.
@@ -79,7 +79,7 @@ pub struct StageSignals {
     /// What is painted rather than drawn as elements.
     pub bulk: Memo<Bulk>,
     pub courses: Courses,
-    /// The colours in force.
+    /// The colors in force.
     pub theme: Memo<(u8, bool)>,
     /// The open menu.
     pub menu: RwSignal<Option<MenuAnchor>>,
@@ -100,8 +100,10 @@ impl StageContext {
     /// Whether messages pass under nodes and over what stands beneath these: so a story has it where one that goes
     /// from here to there passes others. What is to be touched lies on top.
     pub fn covers(self) -> bool {
-        let touch = self.session.staging.with(|staging| staging.touch);
-        self.plain.get() && touch != Some(Touch::Message) && self.players.with(|players| players.len() > 2)
+        let touch = self.session.config.with(|staging| staging.tap_target);
+        self.plain.get()
+            && touch != Some(TapTarget::Message)
+            && self.players.with(|players| players.len() > 2)
     }
 
     /// The stage of this page's session in a field of that many pixels, put into the context.
@@ -110,12 +112,12 @@ impl StageContext {
         if untrack(|| session.layout.get()).is_none() {
             session.layout.set(memory::recall());
         }
-        let count = Memo::new(move |_| session.moment().with(|moment| moment.view.nodes.len()));
+        let count = Memo::new(move |_| session.snapshot().with(|moment| moment.view.nodes.len()));
         let Measure { plain, scale, units } = measure(session, field, count);
         let viewport = Viewport::over(units);
         let layout = Memo::new(move |_| {
             let own = session.layout.get().filter(|_| !plain.get());
-            own.unwrap_or_else(|| session.staging.with(|staging| staging.layout.clone()))
+            own.unwrap_or_else(|| session.config.with(|staging| staging.layout.clone()))
         });
         let players = Memo::new(move |old: Option<&Players>| Players {
             largest: if plain.get() { large(count.get()) } else { RADIUS },
@@ -128,15 +130,16 @@ impl StageContext {
             Geometry::arrange(&layout.get(), &players.get(), &edges.get(), width, height)
         });
         let bulk = Memo::new(move |old: Option<&Bulk>| {
-            let messages = session.moment().with(|moment| moment.view.flights.len());
+            let messages = session.snapshot().with(|moment| moment.view.in_flight.len());
             Bulk::of(players.with(Players::len), links.with(|links| links.pairs().len()), messages, old)
         });
-        let labels =
-            Memo::new(move |_| geometry.with(|it| session.moment().with(|now| labels(&now.view.nodes, it))));
+        let labels = Memo::new(move |_| {
+            geometry.with(|it| session.snapshot().with(|now| labels(&now.view.nodes, it)))
+        });
         let taken = covered(session, geometry, labels);
         let (linked, ties, tie_words) = words_at_lines(session, geometry, taken, links);
         let (ways, roving) = (Ways::new(), RwSignal::new(None));
-        let stage = StageContext::of(StageSignals {
+        let stage = StageContext::from_signals(StageSignals {
             session,
             layout,
             geometry,
@@ -159,12 +162,12 @@ impl StageContext {
             stop: stop(session, roving),
             crowded: Memo::new(move |_| players.with(Players::len) > NODES),
             players,
-            wires: Memo::new(move |_| !plain.get() || session.staging.with(Staging::cuts)),
+            wires: Memo::new(move |_| !plain.get() || session.config.with(StageConfig::can_cut_links)),
             links,
             grouping: Memo::new(move |_| links.with(|it| grouping(&it.view().nodes, &it.view().links))),
             bulk,
             courses: Courses::new(),
-            theme: colours(),
+            theme: colors(),
             menu: RwSignal::new(None),
             drawing: Drawing::new(),
             clocks: RwSignal::new(false),
@@ -177,7 +180,7 @@ impl StageContext {
 
     /// Opens the menu of `target`, which reaches `clear` pixels around a point of the stage.
     pub fn open(self, target: Target, at: Point, clear: f64) {
-        if self.plain.get_untracked() && !can_be_touched(self.session, &target) {
+        if self.plain.get_untracked() && !has_actions(self.session, &target) {
             return;
         }
         self.touched.set(true);
@@ -191,8 +194,8 @@ impl StageContext {
     /// Where a line is to be drawn, drawing needs no tool.
     fn draw_without_tool(self) {
         effect(move |before: Option<bool>| {
-            let touch = self.session.staging.with(|staging| staging.touch);
-            let draws = self.plain.get() && touch == Some(Touch::Network);
+            let touch = self.session.config.with(|staging| staging.tap_target);
+            let draws = self.plain.get() && touch == Some(TapTarget::Network);
             if before.unwrap_or_default() != draws {
                 self.drawing.armed.set(draws);
             }
@@ -201,19 +204,22 @@ impl StageContext {
     }
 
     /// What stands on the card of a message.
-    pub fn on_card(self, flight: &FlightView) -> String {
-        self.session.staging.with_untracked(|staging| staging.words.on(flight))
+    pub fn on_card(self, flight: &InFlightMessage) -> String {
+        self.session.config.with_untracked(|staging| staging.labels.message_label(flight))
     }
 
     /// What invites the learner to touch it; subscribes.
-    pub fn beckons(self) -> Option<Touch> {
-        self.session.staging.with(|staging| staging.touch).filter(|_| self.plain.get() && !self.touched.get())
+    pub fn beckons(self) -> Option<TapTarget> {
+        self.session
+            .config
+            .with(|staging| staging.tap_target)
+            .filter(|_| self.plain.get() && !self.touched.get())
     }
 
     /// Points at something, here and in the other panes.
     pub fn point_at(self, target: Option<Target>) {
-        if self.session.lit.with_untracked(|lit| *lit != target) {
-            self.session.lit.set(target);
+        if self.session.highlighted.with_untracked(|lit| *lit != target) {
+            self.session.highlighted.set(target);
         }
     }
 
@@ -232,14 +238,14 @@ impl StageContext {
             other => other,
         };
         // A lesson that has the same layout may have said more about it.
-        let own = self.session.staging.with_untracked(|staging| staging.layout.word() == layout.word());
+        let own = self.session.config.with_untracked(|staging| staging.layout.slug() == layout.slug());
         let chosen = (!own || matches!(layout, Layout::Free(_))).then_some(layout);
         memory::keep(chosen.as_ref());
         self.session.layout.set(chosen);
     }
 
     /// Everybody's place.
-    fn spots(self) -> Vec<Spot> {
+    fn spots(self) -> Vec<NodePosition> {
         self.geometry.with_untracked(|geometry| {
             self.players.with_untracked(|players| {
                 let nodes = players.names.iter().enumerate();
@@ -256,7 +262,7 @@ impl StageContext {
         self.set_spot(spot);
     }
 
-    fn set_spot(self, spot: Spot) {
+    fn set_spot(self, spot: NodePosition) {
         let Layout::Free(mut spots) = self.layout.get_untracked() else { return };
         spots.retain(|other| other.node != spot.node);
         spots.push(spot);
@@ -272,8 +278,13 @@ impl StageContext {
         let here = self.geometry.with_untracked(|it| it.spot(&name, it.place(node.index())));
         let step = if far { 5 * NUDGE } else { NUDGE };
         let moved = |at: u16, by: i32| (i32::from(at) + by * step).clamp(0, 1_000) as u16;
-        let spot = Spot { node: name, x: moved(here.x, x), y: moved(here.y, y) };
-        self.session.announce(format!("{} at {} % across, {} % down", spot.node, spot.x / 10, spot.y / 10));
+        let spot = NodePosition { node: name, x: moved(here.x, x), y: moved(here.y, y) };
+        self.session.announce(tr!(
+            "{node} at {x}% across, {y}% down",
+            node = spot.node,
+            x = spot.x / 10,
+            y = spot.y / 10
+        ));
         self.set_spot(spot);
     }
 
@@ -295,12 +306,12 @@ impl StageContext {
         let parted = self.drawing.line.with_untracked(|line| self.parted(line));
         match parted {
             Some((_, groups)) => {
-                self.session.attempt(Action::Partition(groups));
-                self.session.go_on();
+                self.session.act_or_warn(Action::Partition(groups));
+                self.session.auto_resume();
             }
             None => self.session.notify(
-                Tone::Info,
-                "That line parts nobody: draw it between the nodes, or around some of them.",
+                Severity::Info,
+                tr!("That line doesn’t separate any nodes. Draw it between them, or around some of them."),
             ),
         }
     }
@@ -309,7 +320,7 @@ impl StageContext {
 /// What nodes cover with all that stands at them.
 fn covered(session: Session, geometry: Memo<Geometry>, labels: Memo<Vec<Vec<Block>>>) -> Memo<Vec<Box2>> {
     let on = move |it: &Geometry| {
-        let mut all = labels.with(|labels| session.moment().with(|now| taken(it, &now.view, labels)));
+        let mut all = labels.with(|labels| session.snapshot().with(|now| taken(it, &now.view, labels)));
         if clock::told(session) {
             all.extend(clock::time_boxes(it));
         }
@@ -332,7 +343,7 @@ fn words_at_lines(
         set if set.is_empty() => vec![],
         set => geometry.with(|geometry| taken.with(|taken| at_links(geometry, taken, set))),
     });
-    let ties = Memo::new(move |_| session.moment().with(|moment| ties(&moment.view)));
+    let ties = Memo::new(move |_| session.snapshot().with(|moment| ties(&moment.view)));
     let tie_words = Memo::new(move |_| match ties.get() {
         ties if ties.is_empty() => vec![],
         ties => geometry.with(|it| taken.with(|taken| standing_words(it, taken, &ties))),

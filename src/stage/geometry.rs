@@ -13,7 +13,7 @@ mod row;
 #[cfg(test)]
 mod tests;
 
-use faultline_lessons::{Layout, Spot};
+use faultline_lessons::{Layout, NodePosition};
 use faultline_model::SortedMap;
 
 pub use area::Area;
@@ -102,7 +102,7 @@ pub const ROLE_FROM: f64 = 31.0;
 pub const WORDS_FROM: f64 = 20.0;
 /// Below this radius a node has no labels at all.
 pub const LABELS_FROM: f64 = 11.0;
-/// On a stage narrower than this, neighbours' labels would touch.
+/// On a stage narrower than this, neighbors' labels would touch.
 const NARROW: f64 = 480.0;
 /// How far from a node its halo lies: outside its timer's arc, above the words beneath it.
 pub const HALO: f64 = 10.0;
@@ -235,8 +235,8 @@ impl Geometry {
     }
 
     /// With some nodes at places of their own. On a phone they are as small as that asks for.
-    fn moved(mut self, spots: &[Spot], players: &Players) -> Geometry {
-        let by_name: SortedMap<&str, &Spot> = spots.iter().map(|spot| (&*spot.node, spot)).collect();
+    fn moved(mut self, spots: &[NodePosition], players: &Players) -> Geometry {
+        let by_name: SortedMap<&str, &NodePosition> = spots.iter().map(|spot| (&*spot.node, spot)).collect();
         loop {
             for node in 0..players.len() {
                 if let Some(spot) = by_name.get(players.names[node].as_str()) {
@@ -276,17 +276,17 @@ impl Geometry {
         }
     }
 
-    fn point(&self, spot: &Spot) -> Point {
+    fn point(&self, spot: &NodePosition) -> Point {
         let field = self.field();
         let share = |thousandths: u16| f64::from(thousandths.min(1_000)) / 1_000.0;
         Point { x: field.left + field.width * share(spot.x), y: field.top + field.height * share(spot.y) }
     }
 
     /// The place of its own that a node has when it stands at a point.
-    pub fn spot(&self, node: &str, at: Point) -> Spot {
+    pub fn spot(&self, node: &str, at: Point) -> NodePosition {
         let field = self.field();
         let thousandths = |share: f64| (share.clamp(0.0, 1.0) * 1_000.0).round() as u16;
-        Spot {
+        NodePosition {
             node: node.to_owned(),
             x: thousandths((at.x - field.left) / field.width),
             y: thousandths((at.y - field.top) / field.height),
@@ -319,7 +319,7 @@ impl Geometry {
     pub fn curve(&self, from: usize, to: usize) -> Curve {
         let (a, b) = (self.place(from), self.place(to));
         let length = a.distance(b).max(1.0);
-        // Among large nodes a bow would run through a neighbour.
+        // Among large nodes a bow would run through a neighbor.
         let aside = if self.roomy { 0.0 } else { (length * BEND).min(MAX_BEND) / length };
         let middle = a.toward(b, 0.5);
         let bend = Point { x: middle.x + (b.y - a.y) * aside, y: middle.y - (b.x - a.x) * aside };

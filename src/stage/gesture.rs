@@ -9,7 +9,7 @@ use wasm_bindgen::JsCast;
 use super::geometry::Point;
 use super::partition::extend;
 use super::{StageContext, StageSignals};
-use crate::faults::target_of;
+use crate::faults::parse_target_id;
 use crate::session::Target;
 use crate::ui::*;
 
@@ -62,7 +62,7 @@ impl Gestures {
             if event.key() == "Escape" && stage.drawing.line.with_untracked(|line| !line.is_empty()) {
                 event.prevent_default();
                 gestures.let_go();
-                stage.session.announce("No partition was drawn.");
+                stage.session.announce(tr!("No partition was drawn."));
             }
         });
         let Some(field) = field.get_untracked() else { return };
@@ -272,7 +272,7 @@ fn on_mark(event: &web_sys::Event) -> bool {
 /// The node whose mark an event is on.
 fn node_under(event: &web_sys::Event) -> Option<NodeId> {
     let grip = element(event)?.closest("[id^=node-]").ok().flatten()?;
-    match target_of(&grip.id())? {
+    match parse_target_id(&grip.id())? {
         Target::Node(node) => Some(node),
         _ => None,
     }

@@ -1,7 +1,7 @@
 //! The link between two nodes: one line, and a button for each of its two directions.
 
 use faultline_model::{NodeId, SortedMap};
-use faultline_sim::{FlightView, LinkView, WorldView};
+use faultline_sim::{InFlightMessage, LinkView, WorldView};
 
 use super::geometry::Lane;
 use super::handle::Handle;
@@ -41,23 +41,25 @@ impl LinkPair {
         {
             return text.clone();
         }
-        let way = |(text, link): &(String, &LinkView)| format!("{text} to {}", link.to.name);
+        let way = |(text, link): &(String, &LinkView)| {
+            tr!("{setting} to {node}", setting = text, node = link.to.name)
+        };
         set.iter().map(way).collect::<Vec<_>>().join(" / ")
     }
 }
 
 /// What is set on a link, where it is not the usual.
 fn settings(link: &LinkView) -> String {
-    let said = |word: &str, what: &Option<String>| what.as_ref().map(|what| format!("{word} {what}"));
-    let order = link.fifo.map(|kept| if kept { "keeps order" } else { "lets overtake" }.to_owned());
-    let queue = (link.queue > 0).then(|| format!("{} queued", link.queue));
-    let dropped = (!link.dropped.is_empty()).then(|| format!("drops {}", link.dropped.join(" and ")));
-    let held = link.held.then(|| "held".to_owned());
+    let order = link.fifo.map(|kept| if kept { tr!("keeps order") } else { tr!("reorders") }.to_owned());
+    let queue = (link.queue_len > 0).then(|| tr!("{count} queued", count = link.queue_len));
+    let dropped = (!link.dropped_kinds.is_empty())
+        .then(|| tr!("drops {kinds}", kinds = link.dropped_kinds.join(&format!(" {} ", tr!("and")))));
+    let held = link.held.then(|| tr!("held").to_owned());
     [
         held,
         dropped,
-        said("loses", &link.loss),
-        said("twice", &link.duplication),
+        link.loss.as_ref().map(|rate| tr!("loses {rate}", rate = rate)),
+        link.duplication.as_ref().map(|rate| tr!("twice {rate}", rate = rate)),
         order,
         // A constant latency is a time, and said as one.
         link.latency.as_ref().map(|latency| latency.trim_start_matches("constant ").to_owned()),
@@ -85,16 +87,16 @@ pub fn all_set(view: &WorldView) -> Vec<(NodeId, NodeId, String)> {
 fn is_set(link: &LinkView) -> bool {
     let named = [&link.loss, &link.duplication, &link.latency, &link.bandwidth];
     link.held
-        || link.queue > 0
+        || link.queue_len > 0
         || link.fifo.is_some()
-        || !link.dropped.is_empty()
+        || !link.dropped_kinds.is_empty()
         || named.iter().any(|it| it.is_some())
 }
 
 /// The sign of what does not get through: a gate where it is held, a small cross where a kind is
 /// dropped.
 fn sign(link: &LinkView) -> Option<&'static str> {
-    match (link.held, link.dropped.is_empty()) {
+    match (link.held, link.dropped_kinds.is_empty()) {
         (true, _) => Some("M -2.5 -8 V 8 M 2.5 -8 V 8"),
         (_, false) => Some("M -5 -5 L 5 5 M 5 -5 L -5 5"),
         _ => None,
@@ -119,16 +121,16 @@ pub fn LinkMark(stage: StageContext, a: NodeId, b: NodeId) -> impl IntoView {
     let guest = Memo::new(move |_| players.with(|players| players.is_guest(a, b)));
     // Where they would be a web, only those in use are drawn, unless one is to be touched. In a stream that would flicker.
     let idle = Memo::new(move |_| {
-        let here = |flight: &FlightView| [(a, b), (b, a)].contains(&(flight.from.node, flight.to.node));
+        let here = |flight: &InFlightMessage| [(a, b), (b, a)].contains(&(flight.from.node, flight.to.node));
         guest.get()
             && !stage.wires.get()
             && !stage.streams()
             && links.with(|links| players.with(|players| links.are_web(players)))
-            && !session.moment().with(|moment| moment.view.flights.iter().any(here))
+            && !session.snapshot().with(|moment| moment.view.in_flight.iter().any(here))
     });
     let lit = Memo::new(move |_| {
         let mine = [Some(Target::Link(a, b)), Some(Target::Link(b, a))];
-        session.lit.with(|lit| mine.contains(lit))
+        session.highlighted.with(|lit| mine.contains(lit))
     });
     view! {
         <g
@@ -138,7 +140,7 @@ pub fn LinkMark(stage: StageContext, a: NodeId, b: NodeId) -> impl IntoView {
             class:cut=move || both.with(LinkPair::dead)
             class:half=move || both.with(|both| both.one_way().is_some())
             class:odd=move || words.with(Option::is_some)
-            class:lit=move || lit.get()
+            class:highlighted=move || lit.get()
         >
             <line
                 class="wire"
@@ -201,11 +203,12 @@ fn Way(stage: StageContext, from: NodeId, to: NodeId, link: Signal<Option<LinkVi
     // The state is in the description: the name is what scripts and tests look for.
     let name = move || {
         let link = link.get();
-        link.map(|link| format!("link {} to {}", link.from.name, link.to.name)).unwrap_or_default()
+        link.map(|link| tr!("link {from} to {to}", from = link.from.name, to = link.to.name))
+            .unwrap_or_default()
     };
     let state = move || {
         let link = link.get()?;
-        let cut = link.cut.then(|| "cut".to_owned());
+        let cut = link.cut.then(|| tr!("cut").to_owned());
         let set = Some(settings(&link)).filter(|text| !text.is_empty());
         let all: Vec<String> = cut.into_iter().chain(set).collect();
         (!all.is_empty()).then(|| all.join(", "))
@@ -239,7 +242,7 @@ fn Way(stage: StageContext, from: NodeId, to: NodeId, link: Signal<Option<LinkVi
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_sim::{Action, Scenario};
 
     use super::*;
@@ -247,20 +250,21 @@ mod tests {
     #[test]
     fn everything_that_is_set_is_said() {
         let scenario = Scenario { protocol: "raft".into(), nodes: 3, ..Scenario::default() };
-        let mut world = catalogue::build(&scenario).unwrap();
+        let mut world = catalog::build(&scenario).unwrap();
         let (a, b) = (NodeId(0), NodeId(1));
         assert_eq!(settings(&world.view().links[0]), "");
-        world.apply(&Action::Lose(a, b, faultline_model::Chance(100_000))).unwrap();
-        world.apply(&Action::Order(a, b, true)).unwrap();
+        world.apply(&Action::SetLoss(a, b, faultline_model::Probability(100_000))).unwrap();
+        world.apply(&Action::SetFifo(a, b, true)).unwrap();
         let link = world.view().links[0].clone();
         assert_eq!(all_set(&world.view()), [(a, b, "loses 10%, keeps order to S2".to_owned())]);
-        world.apply(&Action::Lose(b, a, faultline_model::Chance(100_000))).unwrap();
+        world.apply(&Action::SetLoss(b, a, faultline_model::Probability(100_000))).unwrap();
         let ways = "loses 10%, keeps order to S2 / loses 10% to S1";
         assert_eq!(all_set(&world.view()), [(a, b, ways.to_owned())]);
-        world.apply(&Action::Order(b, a, true)).unwrap();
+        world.apply(&Action::SetFifo(b, a, true)).unwrap();
         assert_eq!(all_set(&world.view()), [(a, b, "loses 10%, keeps order".to_owned())]);
         assert_eq!(settings(&link), "loses 10%, keeps order");
-        let full = LinkView { held: true, queue: 4, dropped: vec!["Vote".into(), "Ack".into()], ..link };
+        let full =
+            LinkView { held: true, queue_len: 4, dropped_kinds: vec!["Vote".into(), "Ack".into()], ..link };
         assert_eq!(settings(&full), "held, drops Vote and Ack, loses 10%, keeps order, 4 queued");
         assert!(sign(&full).is_some());
         let slow = LinkView { latency: Some("constant 80ms".into()), loss: None, fifo: None, ..full };

@@ -1,4 +1,4 @@
-//! The cross where a message died. It fades as slowly as the message had travelled.
+//! The cross where a message died. It fades as slowly as the message had traveled.
 
 use faultline_sim::Loss;
 use leptos::svg::G;
@@ -12,7 +12,7 @@ use super::words;
 use super::{StageContext, StageSignals};
 use crate::session::LostMessage;
 use crate::ui::*;
-use crate::widgets::hue_word;
+use crate::widgets::hue_attr;
 
 /// For how many events a story remembers what was lost, and where there is little room.
 const REMEMBERED: u32 = 4;
@@ -22,15 +22,15 @@ const SOON_FORGOTTEN: u32 = 1;
 #[component]
 pub fn LostMessageMark(stage: StageContext, lost: LostMessage) -> impl IntoView {
     let StageSignals { session, geometry, taken, .. } = *stage;
-    let (from, to, place) = (lost.flight.from.node, lost.flight.to.node, lost.place);
-    let half = width(&stage.on_card(&lost.flight)) / 2.0;
+    let (from, to, place) = (lost.message.from.node, lost.message.to.node, lost.progress);
+    let half = width(&stage.on_card(&lost.message)) / 2.0;
     // Where its card was.
     let lane = Memo::new(move |_| {
         let lane = geometry.with(|it| it.lane(from.index(), to.index()));
         if stage.plain.get() { between(lane, half) } else { lane }
     });
     let nobody = lost.loss == Loss::Down;
-    let (died, scale, event) = (lost.at.0 as f64, lost.age_scale(), lost.event);
+    let (died, scale, event) = (lost.at.0 as f64, lost.fade_scale(), lost.event);
     // The one that the cursor stands at stays.
     let here = move || session.cursor() == event;
     let remembered = move || {
@@ -48,14 +48,14 @@ pub fn LostMessageMark(stage: StageContext, lost: LostMessage) -> impl IntoView 
             true if nobody => 0.0,
             true if here() => 1.0,
             // In a story what was lost is in mind for a while, whatever the clock says.
-            true if session.moment().with_untracked(|moment| moment.cursor) <= event + remembered() => 0.7,
+            true if session.snapshot().with_untracked(|moment| moment.cursor) <= event + remembered() => 0.7,
             true => 0.0,
             false if here() => 1.0,
             false => (1.0 - age).max(0.0),
         };
         draw(mark.get(), "opacity", &format!("{left:.2}"));
     });
-    let (label, hue) = (words::loss_label(&lost), hue_word(lost.flight.hue));
+    let (label, hue) = (words::loss_label(&lost), hue_attr(lost.message.hue));
     let lost = StoredValue::new(lost);
     view! {
         <g
@@ -69,8 +69,8 @@ pub fn LostMessageMark(stage: StageContext, lost: LostMessage) -> impl IntoView 
         >
             {move || stage.plain.get().then(|| lost.with_value(|lost| view! {
                 <g class="falls">
-                    <text class="ml" y="27">"✕ lost"</text>
-                    {letter(&stage.on_card(&lost.flight))}
+                    <text class="ml" y="27">{tr!("✕ lost")}</text>
+                    {letter(&stage.on_card(&lost.message))}
                 </g>
             }))}
             <Show when=move || !stage.plain.get()>

@@ -1,9 +1,9 @@
-//! How large the stage is drawn, and in which colours.
+//! How large the stage is drawn, and in which colors.
 
 use super::geometry::RADIUS;
 use crate::session::Session;
 use crate::ui::*;
-use crate::widgets::use_themes;
+use crate::widgets::use_theme;
 
 /// A stage that is no higher than this is not enlarged, pixels.
 const LOW: f64 = 240.0;
@@ -17,7 +17,7 @@ pub struct Measure {
 }
 
 pub fn measure(session: Session, field: Signal<(f64, f64)>, count: Memo<usize>) -> Measure {
-    let plain = Memo::new(move |_| session.plain());
+    let plain = Memo::new(move |_| session.is_simplified());
     let scale = Memo::new(move |_| if plain.get() { enlarged(count.get(), field.get()) } else { 1.0 });
     let units = Signal::derive(move || {
         let ((width, height), scale) = (field.get(), scale.get());
@@ -49,9 +49,9 @@ pub fn large(nodes: usize) -> f64 {
     }
 }
 
-/// The colours in force.
-pub fn colours() -> Memo<(u8, bool)> {
-    let themes = use_themes();
+/// The colors in force.
+pub fn colors() -> Memo<(u8, bool)> {
+    let themes = use_theme();
     let dark = use_media_query("(prefers-color-scheme: dark)");
     Memo::new(move |_| (themes.0.get() as u8, dark.get()))
 }

@@ -21,7 +21,7 @@ fn storage() -> Option<web_sys::Storage> {
 /// What was chosen before; text that cannot be read is as good as none.
 pub fn recall() -> Option<Layout> {
     let text = storage()?.get_item(&key()).ok().flatten()?;
-    crate::json::read(&js_sys::JSON::parse(&text).ok()?)
+    crate::json::from_value(&js_sys::JSON::parse(&text).ok()?)
 }
 
 /// Keeps the choice, or forgets it. Storage that is full or forbidden keeps nothing, and nobody needs

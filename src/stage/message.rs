@@ -1,6 +1,6 @@
 //! One message in flight: an envelope with its trail and its label.
 
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 use leptos::svg::{G, Line};
 
 use super::geometry::{LABELS_FROM, Lane, Point, WORDS_FROM};
@@ -12,7 +12,7 @@ use super::{StageContext, StageSignals};
 use crate::checks::use_evidence;
 use crate::session::Target;
 use crate::ui::*;
-use crate::widgets::hue_word;
+use crate::widgets::hue_attr;
 
 /// How long the trail behind an envelope is at most, pixels.
 const TRAIL: f64 = 34.0;
@@ -25,9 +25,9 @@ const ANSWER: &str = "M -9 -6 H 5 L 11 0 L 5 6 H -9 Z M -9 -6 L -3 0 L -9 6";
 /// A message on the stage. It is drawn anew when its due time changes; its place follows the drawn
 /// time.
 #[component]
-pub fn MessageMark(stage: StageContext, flight: FlightView) -> impl IntoView {
+pub fn MessageMark(stage: StageContext, flight: InFlightMessage) -> impl IntoView {
     let StageSignals { session, geometry, .. } = *stage;
-    let (from, to, msg) = (flight.from.node, flight.to.node, flight.msg);
+    let (from, to, msg) = (flight.from.node, flight.to.node, flight.msg_id);
     stage.ways.begin(&flight, session.display_time.get_untracked());
     let lane = Memo::new(move |_| geometry.with(|it| it.lane(from.index(), to.index())));
     let small = Memo::new(move |_| geometry.with(|it| it.radius < WORDS_FROM));
@@ -50,23 +50,24 @@ pub fn MessageMark(stage: StageContext, flight: FlightView) -> impl IntoView {
         let small = if small.get() { " scale(0.7)" } else { "" };
         format!("rotate({:.1}){small}", lane.get().degrees())
     };
-    let lit =
-        Memo::new(move |_| session.lit.with(|lit| course.with_value(|flight| is_lit(lit.as_ref(), flight))));
+    let lit = Memo::new(move |_| {
+        session.highlighted.with(|lit| course.with_value(|flight| is_lit(lit.as_ref(), flight)))
+    });
     let chosen = Memo::new(move |_| session.selected.with(|chosen| *chosen == Some(Target::Msg(msg))));
     let evidence = use_evidence();
     let guilty = Memo::new(move |_| !stage.plain.get() && evidence.has_message(msg));
     let (name, hue, reply) =
-        (words::message_name(&flight, stage.plain.get_untracked()), hue_word(flight.hue), flight.reply);
+        (words::message_name(&flight, stage.plain.get_untracked()), hue_attr(flight.hue), flight.reply);
     let name =
-        Signal::derive(move || if guilty.get() { format!("{name}, in a violation") } else { name.clone() });
+        Signal::derive(move || if guilty.get() { tr!("{name}, in a violation") } else { name.clone() });
     view! {
         <g
             class="msg"
             data-hue=hue
             class:reply=reply
-            class:lit=move || lit.get()
+            class:highlighted=move || lit.get()
             class:chosen=move || chosen.get()
-            class:guilty=guilty
+            class:in-violation=guilty
             node_ref=mark
         >
             <Handle
@@ -113,12 +114,12 @@ pub fn letter(text: &str) -> View {
 /// Moves the mark along its lane, its trail behind it.
 fn travel(
     stage: StageContext,
-    flight: &FlightView,
+    flight: &InFlightMessage,
     lane: Memo<Lane>,
     mark: NodeRef<G>,
     trail: NodeRef<Line>,
 ) {
-    let still = stage.session.still;
+    let still = stage.session.reduced_motion;
     let flight = flight.clone();
     let depends = move || {
         lane.track();
@@ -129,7 +130,7 @@ fn travel(
     stage.movement.join(depends, move |time| {
         let (lane, share) = (lane.get(), stage.ways.share(&flight, time));
         let at = lane.at(share);
-        let y = at.y + stage.cards.aside(flight.msg, time);
+        let y = at.y + stage.cards.aside(flight.msg_id, time);
         draw(mark.get(), "transform", &format!("translate({:.2} {y:.2})", at.x));
         // Without travel the trail tells where the message comes from.
         let come = lane.length() * share;
@@ -138,9 +139,9 @@ fn travel(
     });
 }
 
-fn is_lit(lit: Option<&Target>, flight: &FlightView) -> bool {
+fn is_lit(lit: Option<&Target>, flight: &InFlightMessage) -> bool {
     match lit {
-        Some(Target::Msg(msg)) => *msg == flight.msg,
+        Some(Target::Msg(msg)) => *msg == flight.msg_id,
         Some(Target::Kind(kind)) => *kind == flight.kind,
         Some(Target::Epoch(epoch)) => Some(*epoch) == flight.epoch,
         Some(Target::Link(from, to)) => (*from, *to) == (flight.from.node, flight.to.node),
@@ -150,11 +151,11 @@ fn is_lit(lit: Option<&Target>, flight: &FlightView) -> bool {
 
 /// What is written at it, where there is room; always while it is pointed at.
 #[component]
-fn Label(stage: StageContext, flight: FlightView, lit: Memo<bool>, chosen: Memo<bool>) -> impl IntoView {
+fn Label(stage: StageContext, flight: InFlightMessage, lit: Memo<bool>, chosen: Memo<bool>) -> impl IntoView {
     let StageSignals { geometry, placed, .. } = *stage;
     let label = words::label_of(&flight);
     let at = Memo::new(move |_| {
-        let offset = placed.with(|placed| placed.get(&flight.msg).copied().flatten());
+        let offset = placed.with(|placed| placed.get(&flight.msg_id).copied().flatten());
         offset.or_else(|| (lit.get() || chosen.get()).then_some(Point { x: 0.0, y: -18.0 }))
     });
     move || {

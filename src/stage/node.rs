@@ -18,7 +18,7 @@ use super::{StageContext, StageSignals};
 use crate::checks::use_evidence;
 use crate::session::Target;
 use crate::ui::*;
-use crate::widgets::{epoch_word, hue_word};
+use crate::widgets::{epoch_attr, hue_attr};
 
 /// A node on the stage.
 #[component]
@@ -32,7 +32,8 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
     let place = Memo::new(move |_| geometry.with(|geometry| geometry.place(index)));
     let radius = Memo::new(move |_| geometry.with(|geometry| geometry.radius));
     let chosen = Memo::new(move |_| session.selected.with(|chosen| *chosen == Some(Target::Node(node))));
-    let lit = Memo::new(move |_| session.lit.with(|lit| is_lit(lit.as_ref(), node, view.get().as_ref())));
+    let lit =
+        Memo::new(move |_| session.highlighted.with(|lit| is_lit(lit.as_ref(), node, view.get().as_ref())));
     let status = Memo::new(move |_| view.get().map_or(Status::Up, |view| view.status));
     // What a broken property gives as evidence stays marked as long as it is broken.
     let evidence = use_evidence();
@@ -40,17 +41,17 @@ pub fn NodeMark(stage: StageContext, node: NodeId) -> impl IntoView {
     let takes = Memo::new(move |_| view.with(|view| view.as_ref().is_some_and(|view| stage.takes(view))));
     let name = move || {
         let name = view.get().map(|view| words::name_of(&view)).unwrap_or_default();
-        if guilty.get() { format!("{name}, in a violation") } else { name }
+        if guilty.get() { tr!("{name}, in a violation") } else { name }
     };
     view! {
         <g
             class="node"
-            data-hue=move || view.get().map(|view| hue_word(view.hue))
+            data-hue=move || view.get().map(|view| hue_attr(view.hue))
             class:down=move || matches!(status.get(), Status::Down | Status::Left)
             class:paused=move || status.get() == Status::Paused
             class:busy=move || status.get() == Status::Busy
-            class:lit=move || lit.get()
-            class:guilty=move || guilty.get()
+            class:highlighted=move || lit.get()
+            class:in-violation=move || guilty.get()
             class:takes=takes
             class:drowning=move || view.with(|view| view.as_ref().is_some_and(|view| queued(view) >= DROWNING))
             transform=move || place.with(|at| format!("translate({:.1} {:.1})", at.x, at.y))
@@ -210,7 +211,7 @@ fn drawn(Block { at, mark }: Block) -> View {
                 _ => middle.x,
             };
             view! {
-                <text class="nt" x=x y=at.top + FOOT text-anchor=anchor data-epoch=epoch.map(epoch_word)>
+                <text class="nt" x=x y=at.top + FOOT text-anchor=anchor data-epoch=epoch.map(epoch_attr)>
                     {epoch.map(|_| view! { <tspan class="dot">"● "</tspan> })}
                     {text}
                 </text>
@@ -220,14 +221,14 @@ fn drawn(Block { at, mark }: Block) -> View {
         Mark::Card(card) => {
             let (hue, epoch) = match card.tint {
                 Tint::Plain => (None, None),
-                Tint::Hue(hue) => (Some(hue_word(hue)), None),
-                Tint::Epoch(epoch) => (None, Some(epoch_word(epoch))),
+                Tint::Hue(hue) => (Some(hue_attr(hue)), None),
+                Tint::Epoch(epoch) => (None, Some(epoch_attr(epoch))),
             };
             view! {
-                <g class="card" class:firm=card.firm data-hue=hue data-epoch=epoch>
+                <g class="card" class:firm=card.solid data-hue=hue data-epoch=epoch>
                     <rect x=at.left y=at.top width=width height=height/>
                     <text x=middle.x y=middle.y + 4.5>{card.text}</text>
-                    {card.struck.then(|| view! { <line x1=at.left y1=at.bottom x2=at.right y2=at.top/> })}
+                    {card.struck_out.then(|| view! { <line x1=at.left y1=at.bottom x2=at.right y2=at.top/> })}
                 </g>
             }
         }
@@ -241,13 +242,13 @@ fn drawn(Block { at, mark }: Block) -> View {
             let group = |wear: Wear| {
                 let dots = dots(at, &worn, total).into_iter().filter(|(_, other)| *other == wear);
                 let path: String = dots.map(|(dot, _)| format!("M{:.1} {:.1}h0", dot.x, dot.y)).collect();
-                view! { <path data-hue=hue_word(wear.hue()) d=path/> }
+                view! { <path data-hue=hue_attr(wear.hue()) d=path/> }
             };
             let more = if is_low(&at) { 0 } else { total.saturating_sub(shown(&at)) };
             view! {
                 <g class="queue">
                     {Wear::ALL.map(group).into_iter().collect_view()}
-                    {(more > 0).then(|| view! { <text class="note" x=middle.x y=at.bottom + 12.0>{format!("and {more} more")}</text> })}
+                    {(more > 0).then(|| view! { <text class="note" x=middle.x y=at.bottom + 12.0>{tr!("and {count} more", count = more)}</text> })}
                 </g>
             }
         }
@@ -282,19 +283,19 @@ fn Badges(
         }
         let out = aside(r);
         let known = !stage.plain.get()
-            || stage.session.staging.with(|staging| staging.clocks && !staging.words.clocks);
+            || stage.session.config.with(|staging| staging.show_clocks && !staging.labels.clocks);
         let dial = words::clock(&view).filter(|_| known).map(|text| {
             let above = stage.geometry.with(|geometry| stacked(geometry, index, &text));
             view! { <Dial offset=view.offset text at=out above/> }
         });
         // Of a node that stands still a story says so in a word.
         let waits =
-            view.inbox > 0 && queued(&view) == 0 && !(stage.plain.get() && view.status == Status::Paused);
+            view.inbox_len > 0 && queued(&view) == 0 && !(stage.plain.get() && view.status == Status::Paused);
         let waiting = waits.then(|| {
             view! {
                 <g class="badge" transform=format!("translate({:.1} {out:.1})", -out)>
                     <rect x="-13" y="-10" width="26" height="20" rx="10"/>
-                    <text y="4">{view.inbox}</text>
+                    <text y="4">{view.inbox_len}</text>
                 </g>
             }
         });
@@ -303,7 +304,7 @@ fn Badges(
             // That somebody works goes without saying where a stream is shown.
             Status::Busy if stage.streams() => None,
             Status::Busy => Some("M -5 -6 H 5 L -5 6 H 5 Z"),
-            _ if view.writing > 0 => Some("M -5 -6 H 5 V 6 H -5 Z M -5 -1 H 5"),
+            _ if view.pending_writes > 0 => Some("M -5 -6 H 5 V 6 H -5 Z M -5 -1 H 5"),
             _ => None,
         };
         let sign = sign.map(|path| {
@@ -326,7 +327,7 @@ fn TimerArc(stage: StageContext, view: Memo<Option<NodeView>>, radius: Memo<f64>
         if view.status == Status::Down {
             return None;
         }
-        let timer = view.timers.get(view.arc?)?;
+        let timer = view.timers.get(view.timer_arc?)?;
         Some((timer.armed_at.0 as f64, timer.due.0 as f64))
     });
     let arc = NodeRef::<Path>::new();

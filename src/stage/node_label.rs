@@ -20,7 +20,7 @@ pub struct Block {
 /// What a block is drawn as.
 #[derive(Clone, Debug, PartialEq)]
 pub enum Mark {
-    /// A line of words. One with an epoch begins with a dot in the epoch's colour.
+    /// A line of words. One with an epoch begins with a dot in the epoch's color.
     Line { text: String, epoch: Option<u64>, anchor: &'static str },
     /// A word or two in small letters: what a row is, or what belongs to a card.
     Note(String),
@@ -120,7 +120,7 @@ fn label(node: &NodeView, geometry: &Geometry, reach: f64) -> Vec<Block> {
     let tries = (1..=rows).rev().flat_map(|rows| [(rows, 2), (rows, 1), (rows, 0)]);
     let mut stacks = tries.filter_map(|(rows, lines)| stack(node, geometry, reach, rows, lines));
     // A story’s queue stays dots, if only one row of them.
-    let only_queue = node.role.is_empty() && node.says.is_none() && node.cells.len() == 1;
+    let only_queue = node.role.is_empty() && node.status_label.is_none() && node.cells.len() == 1;
     let stacked = stacks.next().or_else(|| {
         let top = line(geometry, node, String::new(), 0, None).at.top;
         Some(vec![queue_at(node, geometry, top, queue::LOW).filter(|_| only_queue)?])
@@ -151,7 +151,7 @@ fn beneath_small(node: &NodeView, geometry: &Geometry) -> Vec<Block> {
         return vec![name];
     }
     let fits = |text: &str| words::caption_width(text) <= geometry.label_room(index);
-    let value = format!("{} {}", cell.label, cell.text);
+    let value = format!("{} {}", faultline_i18n::translate(&cell.label), cell.text);
     let both = format!("{} · {value}", node.id);
     if fits(&both) {
         return vec![line(geometry, node, both, 0, None)];
@@ -264,18 +264,18 @@ fn row(cell: &Cell, named: bool, reach: f64, room: f64) -> Option<Vec<Block>> {
         Drawing::None => return None,
         Drawing::Cards(ref cards) => {
             if named {
-                parts.note(&cell.label);
+                parts.note(faultline_i18n::translate(&cell.label));
             }
             parts.cards(cards, room)?;
         }
         Drawing::Level { value, limit } => {
-            parts.note(&cell.label);
+            parts.note(faultline_i18n::translate(&cell.label));
             let share = if limit == 0 { 1.0 } else { (value as f64 / limit as f64).min(1.0) };
             parts.add(bar(LEVEL), Mark::Level(share), PART_GAP);
             parts.note(&cell.text);
         }
         Drawing::Interval { from, to } => {
-            parts.note(&cell.label);
+            parts.note(faultline_i18n::translate(&cell.label));
             let share = |at: i64| (0.5 + at as f64 / reach / 2.0).clamp(0.0, 1.0);
             parts.add(bar(INTERVAL), Mark::Interval(share(from), share(to)), PART_GAP);
             parts.note(&cell.text);
@@ -286,7 +286,7 @@ fn row(cell: &Cell, named: bool, reach: f64, room: f64) -> Option<Vec<Block>> {
             parts.add(at, Mark::Queue(worn.clone(), total), PART_GAP);
         }
         Drawing::TimeLeft { since, until } => {
-            parts.note(&cell.label);
+            parts.note(faultline_i18n::translate(&cell.label));
             parts.add(bar(LEVEL), Mark::TimeLeft(since, until), PART_GAP);
             parts.note(&cell.text);
         }

@@ -1,13 +1,13 @@
 //! What the picture says: a few words at a node or between two, at the moment that matters.
 
-use faultline_lessons::story::in_words;
-use faultline_model::{Span, sort_by};
-use faultline_sim::{FlightView, WorldView};
+use faultline_lessons::pacing::format_approximate;
+use faultline_model::{Duration, sort_by};
+use faultline_sim::{InFlightMessage, WorldView};
 
 use super::geometry::{Box2, Geometry, HALO, Point};
 use super::words::caption_width;
 use super::{StageContext, StageSignals};
-use crate::session::ShownNote;
+use crate::session::StageNote;
 use crate::ui::*;
 
 /// A line has about this many letters before the next begins,
@@ -52,14 +52,14 @@ const STAYS: f64 = 500.0;
 
 /// Finds notes their places: beside what they speak of, clear of what is `taken`, of each other and, where there is
 /// room enough, of the `ways` of messages.
-pub fn place(notes: &[ShownNote], geometry: &Geometry, taken: &[Box2], ways: &[Box2]) -> Vec<PlacedNote> {
+pub fn place(notes: &[StageNote], geometry: &Geometry, taken: &[Box2], ways: &[Box2]) -> Vec<PlacedNote> {
     let narrow = geometry.width < NARROW.0;
     let cards = if narrow { CARDS } else { 1.0 };
     let reach = 2.0 * geometry.radius;
     let nodes: Vec<Box2> = geometry.places.iter().map(|&at| Box2::around(at, reach, reach)).collect();
     let mut fixed = taken.to_vec();
     let mut placed = vec![];
-    let mut notes: Vec<&ShownNote> = notes.iter().collect();
+    let mut notes: Vec<&StageNote> = notes.iter().collect();
     if narrow {
         notes.reverse();
     }
@@ -68,8 +68,8 @@ pub fn place(notes: &[ShownNote], geometry: &Geometry, taken: &[Box2], ways: &[B
         let width = lines.iter().map(|line| caption_width(line)).fold(0.0, f64::max) + 2.0 * INSET.0;
         let height = LINE * lines.len() as f64 + 2.0 * INSET.1;
         let (about, reach) = match note.to {
-            None => (geometry.place(note.at.index()), geometry.radius + HALO),
-            Some(to) => (geometry.line(note.at.index(), to.index()).at(0.5), 16.0),
+            None => (geometry.place(note.node.index()), geometry.radius + HALO),
+            Some(to) => (geometry.line(note.node.index(), to.index()).at(0.5), 16.0),
         };
         let over = |place: &Box2, boxes: &[Box2]| boxes.iter().map(|other| place.overlap(other)).sum::<f64>();
         // What stands nearer to somebody else seems to be said there.
@@ -154,11 +154,11 @@ fn elsewhere(geometry: &Geometry, about: Point, width: f64, height: f64) -> Vec<
 
 /// Where the messages go that are on their way, as boxes along it.
 fn ways(view: &WorldView, geometry: &Geometry) -> Vec<Box2> {
-    let along = |flight: &FlightView| {
+    let along = |flight: &InFlightMessage| {
         let line = geometry.line(flight.from.node.index(), flight.to.node.index());
         [0.2, 0.4, 0.6, 0.8].map(|share| Box2::around(line.at(share), 90.0, 26.0))
     };
-    view.flights.iter().flat_map(along).collect()
+    view.in_flight.iter().flat_map(along).collect()
 }
 
 /// The lines of a note: each sentence begins one, and a long one is cut into lines of about one length.
@@ -200,7 +200,7 @@ pub fn placed(stage: StageContext) -> Memo<Vec<PlacedNote>> {
                 }
                 let mut taken = taken.get();
                 taken.extend(stage.tie_words.get().iter().map(|word| word.at));
-                taken.extend(session.staging.with(|staging| staging.words.elapsed).then_some(ELAPSED));
+                taken.extend(session.config.with(|staging| staging.labels.elapsed).then_some(ELAPSED));
                 place(notes, geometry, &taken, &ways)
             }),
         })
@@ -226,7 +226,7 @@ pub fn Notes(stage: StageContext, placed: Memo<Vec<PlacedNote>>) -> impl IntoVie
             view! { <text x=at.middle().x y=y>{line}</text> }
         };
         view! {
-            <g class="says" role="note" aria-label=text on:click=move |_| stage.session.read_on()>
+            <g class="says" role="note" aria-label=text on:click=move |_| stage.session.skip_reading_delay()>
                 <rect x=at.left y=at.top width=at.right - at.left height=at.bottom - at.top/>
                 {lines.into_iter().enumerate().map(line).collect_view()}
             </g>
@@ -240,10 +240,11 @@ pub fn Notes(stage: StageContext, placed: Memo<Vec<PlacedNote>>) -> impl IntoVie
 pub fn Elapsed(stage: StageContext) -> impl IntoView {
     let session = stage.session;
     let text = Memo::new(move |_| {
-        let told = stage.plain.get() && session.staging.with(|staging| staging.words.elapsed);
-        let gone = session.display_time.get() - session.began.get();
+        let told = stage.plain.get() && session.config.with(|staging| staging.labels.elapsed);
+        let gone = session.display_time.get() - session.start_time.get();
         // Not before there is something to tell.
-        (told && gone >= 1e6).then(|| format!("after {}", in_words(Span(gone as u64))))
+        (told && gone >= 1e6)
+            .then(|| tr!("after {duration}", duration = format_approximate(Duration(gone as u64))))
     });
     move || text.get().map(|text| view! { <text class="elapsed" x="16" y="28">{text}</text> })
 }
@@ -269,7 +270,7 @@ mod tests {
             let reach = 2.0 * geometry.radius;
             let nodes: Vec<Box2> = geometry.places.iter().map(|&at| Box2::around(at, reach, reach)).collect();
             let note =
-                |node: u16, text: &str| ShownNote { at: NodeId(node), to: None, text: text.to_owned() };
+                |node: u16, text: &str| StageNote { node: NodeId(node), to: None, text: text.to_owned() };
             let placed =
                 place(&[note(1, "1 and 3. Where is 2?"), note(3, "I lead, too.")], &geometry, &nodes, &[]);
             for (number, note) in placed.iter().enumerate() {
@@ -295,8 +296,8 @@ mod tests {
         let beneath = |at: &Point| Box2::around(Point { x: at.x, y: at.y + 54.0 }, 60.0, 30.0);
         let taken: Vec<Box2> = geometry.places.iter().map(beneath).collect();
         for node in 0..5 {
-            let note = ShownNote {
-                at: NodeId(node),
+            let note = StageNote {
+                node: NodeId(node),
                 to: None,
                 text: "How long I wait to hear the leader".to_owned(),
             };

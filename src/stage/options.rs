@@ -11,11 +11,11 @@ use crate::ui::*;
 pub fn ViewTool() -> impl IntoView {
     let session = use_session();
     let stage = use_stage();
-    let word = Memo::new(move |_| stage.layout.with(Layout::word));
+    let word = Memo::new(move |_| stage.layout.with(Layout::slug));
     let choose = move |word: String| {
-        let Some(layout) = Layout::named(&word) else { return };
+        let Some(layout) = Layout::from_slug(&word) else { return };
         stage.choose(layout);
-        session.announce(format!("Layout: {}", untrack(|| stage.layout.with(Layout::label))));
+        session.announce(tr!("Layout: {layout}", layout = untrack(|| stage.layout.with(Layout::label))));
     };
     let toggle = move |label: &'static str, on: RwSignal<bool>| {
         view! {
@@ -36,11 +36,11 @@ pub fn ViewTool() -> impl IntoView {
     };
     view! {
         <label class="field">
-            <span>"Layout"</span>
+            <span>{tr!("Layout")}</span>
             <select class="select" on:change=move |event| choose(event_target_value(&event))>
                 {Layout::all()
                     .map(|layout| {
-                        let mine = layout.word();
+                        let mine = layout.slug();
                         view! {
                             <option value=mine selected=move || word.get() == mine>{layout.label()}</option>
                         }
@@ -49,12 +49,12 @@ pub fn ViewTool() -> impl IntoView {
                     .collect_view()}
             </select>
         </label>
-        {move || (word.get() == "free").then(|| toggle("Arrange: drag nodes, or arrow keys", stage.arrange))}
-        {toggle("Clocks", stage.clocks)}
+        {move || (word.get() == "free").then(|| toggle(tr!("Arrange: drag nodes, or arrow keys"), stage.arrange))}
+        {toggle(tr!("Clocks"), stage.clocks)}
         <div class="row">
-            {button("Larger", Callback::new(move |()| viewport.zoom_by(1.5, None)))}
-            {button("Smaller", Callback::new(move |()| viewport.zoom_by(1.0 / 1.5, None)))}
-            {button("Fit", Callback::new(move |()| viewport.fit()))}
+            {button(tr!("Larger"), Callback::new(move |()| viewport.zoom_by(1.5, None)))}
+            {button(tr!("Smaller"), Callback::new(move |()| viewport.zoom_by(1.0 / 1.5, None)))}
+            {button(tr!("Fit"), Callback::new(move |()| viewport.fit()))}
         </div>
     }
 }

@@ -1,7 +1,7 @@
 //! Cards of messages that meet step aside, so that both can be read. Pure but for [`Cards`].
 
 use faultline_model::MsgId;
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 
 use super::geometry::{Geometry, Lane, Point};
 use super::labels::text_width;
@@ -35,7 +35,7 @@ struct Card {
 /// The way of a message's card.
 #[derive(Clone, Debug, PartialEq)]
 struct Course {
-    flight: FlightView,
+    flight: InFlightMessage,
     way: Lane,
     half: f64,
 }
@@ -56,19 +56,18 @@ pub fn width(text: &str) -> f64 {
 impl Cards {
     /// The cards on the stage of a session that is seen in plain words.
     pub fn on(session: Session, plain: Memo<bool>, geometry: Memo<Geometry>, ways: Ways) -> Cards {
-        let course = |flight: &FlightView, geometry: &Geometry| {
+        let course = |flight: &InFlightMessage, geometry: &Geometry| {
             let lane = geometry.lane(flight.from.node.index(), flight.to.node.index());
             let half = width(&words::label_of(flight)) / 2.0;
             Course { flight: flight.clone(), way: between(lane, half), half }
         };
         // In a stream they are dots.
-        let streams = move || session.staging.with(|staging| staging.words.streams());
+        let streams = move || session.config.with(|staging| staging.labels.is_streaming());
         let courses = Memo::new(move |_| {
-            session.moment().with(|moment| match moment.view.flights.len() {
+            session.snapshot().with(|moment| match moment.view.in_flight.len() {
                 count if count > MAX_CARDS || !plain.get() || streams() => vec![],
-                _ => {
-                    geometry.with(|it| moment.view.flights.iter().map(|flight| course(flight, it)).collect())
-                }
+                _ => geometry
+                    .with(|it| moment.view.in_flight.iter().map(|flight| course(flight, it)).collect()),
             })
         });
         Cards { courses, geometry, ways }
@@ -82,7 +81,9 @@ impl Cards {
     /// How far the card of a message is off its way at `time`, pixels down; subscribes to who else is there.
     pub fn aside(self, msg: MsgId, time: f64) -> f64 {
         self.courses.with(|courses| {
-            let Some(mine) = courses.iter().position(|course| course.flight.msg == msg) else { return 0.0 };
+            let Some(mine) = courses.iter().position(|course| course.flight.msg_id == msg) else {
+                return 0.0;
+            };
             let card = |course: &Course| Card {
                 at: course.way.at(self.ways.share(&course.flight, time)),
                 half: course.half,

@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultline_chunk::chunk;
 use faultline_model::SortedSet;
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 
 use super::bulk::show_dots;
 use super::clock::TrueTime;
@@ -22,7 +22,7 @@ use super::roving::{follow_message, rove};
 use super::ties::Ties;
 use crate::session::{LostMessage, Target};
 use crate::ui::*;
-use crate::widgets::{LazyPane, soon};
+use crate::widgets::{LazyPane, deferred};
 
 /// With more nodes than this the links between them are drawn fainter.
 const MANY: usize = 12;
@@ -45,9 +45,10 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
     let links = Memo::new(move |_| links(stage));
     let lost_messages = Memo::new(move |_| {
         let plain = stage.plain.get();
-        let shows =
-            |lost: &LostMessage| !plain || session.staging.with(|staging| staging.words.shows(&lost.flight));
-        session.moment().with(|moment| {
+        let shows = |lost: &LostMessage| {
+            !plain || session.config.with(|staging| staging.labels.is_visible(&lost.message))
+        };
+        session.snapshot().with(|moment| {
             moment.lost_messages.iter().filter(|lost| shows(lost)).cloned().collect::<Vec<_>>()
         })
     });
@@ -59,9 +60,9 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
         format!("{:.1} {:.1} {:.0} {:.0}", corner.x, corner.y, width.max(240.0), height.max(200.0))
     };
     view! {
-        <svg class="picture" class:many=many class:tiny=tiny class:plain=stage.plain viewBox=frame role="group" aria-label="The system" on:keydown=move |event| rove(stage, &event)>
+        <svg class="picture" class:many=many class:tiny=tiny class:plain=stage.plain viewBox=frame role="group" aria-label=tr!("The system") on:keydown=move |event| rove(stage, &event)>
             <Backdrop geometry/>
-            {soon(move || show_edge(stage))}
+            {deferred(move || show_edge(stage))}
             <g class="links">
                 <For each=move || links.get() key=|pair| (pair.a, pair.b) let(pair)>
                     <LinkMark stage a=pair.a b=pair.b/>
@@ -70,7 +71,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
             <Ties stage/>
             <Pointers placed=notes/>
             <Show when=move || bulk.get().nodes>
-                {soon(move || show_dots(stage))}
+                {deferred(move || show_dots(stage))}
             </Show>
             // A card with words on it would hide a node that it passes, and what stands beneath one would hide the card.
             <Show when=move || stage.covers()>
@@ -85,7 +86,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
                 </For>
             </g>
             <g class="lost-messages" aria-hidden="true">
-                <For each=move || lost_messages.get() key=|lost| (lost.event, lost.flight.msg, lost.flight.kind.clone()) let(lost)>
+                <For each=move || lost_messages.get() key=|lost| (lost.event, lost.message.msg_id, lost.message.kind.clone()) let(lost)>
                     <LostMessageMark stage lost/>
                 </For>
             </g>
@@ -93,7 +94,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
             <Notes stage placed=notes/>
             <Elapsed stage/>
             <TrueTime stage/>
-            {soon(move || show_sketch(stage))}
+            {deferred(move || show_sketch(stage))}
         </svg>
     }
 }
@@ -101,13 +102,13 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
 /// The messages on their way.
 #[component]
 fn Messages(stage: StageContext) -> impl IntoView {
-    let flights = Memo::new(move |before: Option<&Vec<FlightView>>| {
+    let flights = Memo::new(move |before: Option<&Vec<InFlightMessage>>| {
         follow_message(before.map_or(&[], Vec::as_slice));
         flights(stage)
     });
     view! {
         <g class="messages">
-            <For each=move || flights.get() key=|flight| (flight.msg, flight.due) let(flight)>
+            <For each=move || flights.get() key=|flight| (flight.msg_id, flight.due) let(flight)>
                 <MessageMark stage flight/>
             </For>
         </g>
@@ -130,7 +131,7 @@ fn Edge(stage: StageContext) -> impl IntoView {
                 <g class="partition" aria-hidden="true">
                     <path d=edge.path/>
                     <Show when=move || !stage.plain.get()>
-                        <text x=edge.name.x y=edge.name.y text-anchor=edge.anchor>"partition"</text>
+                        <text x=edge.name.x y=edge.name.y text-anchor=edge.anchor>{tr!("partition")}</text>
                     </Show>
                 </g>
             }
@@ -140,12 +141,12 @@ fn Edge(stage: StageContext) -> impl IntoView {
 
 /// The messages that have a mark of their own: all of them, or of a painted crowd the one that is
 /// chosen and, while the run stands still, those that arrive next.
-fn flights(stage: StageContext) -> Vec<FlightView> {
+fn flights(stage: StageContext) -> Vec<InFlightMessage> {
     let StageSignals { session, bulk, .. } = *stage;
     let crowd = bulk.get().messages;
-    session.moment().with(|moment| {
+    session.snapshot().with(|moment| {
         if !crowd {
-            let mut all = moment.view.flights.clone();
+            let mut all = moment.view.in_flight.clone();
             // What begins with the same words lies under what was sent before, so that both beginnings are seen.
             if stage.plain.get() {
                 all.reverse();
@@ -155,11 +156,12 @@ fn flights(stage: StageContext) -> Vec<FlightView> {
         let chosen = session.selected.get();
         let next: SortedSet<_> = match session.playing.get() {
             true => SortedSet::new(),
-            false => moment.view.next.iter().filter_map(|next| next.msg).take(NEXT).collect(),
+            false => moment.view.next.iter().filter_map(|next| next.msg_id).take(NEXT).collect(),
         };
-        let own =
-            |flight: &&FlightView| next.contains(&flight.msg) || chosen == Some(Target::Msg(flight.msg));
-        moment.view.flights.iter().filter(own).cloned().collect()
+        let own = |flight: &&InFlightMessage| {
+            next.contains(&flight.msg_id) || chosen == Some(Target::Msg(flight.msg_id))
+        };
+        moment.view.in_flight.iter().filter(own).cloned().collect()
     })
 }
 

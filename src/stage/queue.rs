@@ -1,4 +1,4 @@
-//! What waits at a node: a dot for each message, coloured by how much of its time is over. Pure.
+//! What waits at a node: a dot for each message, colored by how much of its time is over. Pure.
 
 use faultline_model::Hue;
 
@@ -61,7 +61,7 @@ impl Wear {
             Wear::Fresh => Hue::Sky,
             Wear::Worn => Hue::Amber,
             Wear::Late => Hue::Red,
-            Wear::Over => Hue::Grey,
+            Wear::Over => Hue::Gray,
         }
     }
 }

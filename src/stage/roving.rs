@@ -2,25 +2,25 @@
 //! away from the stage.
 
 use faultline_model::NodeId;
-use faultline_sim::{FlightView, WorldView};
+use faultline_sim::{InFlightMessage, WorldView};
 use leptos::ev::{FocusEvent, KeyboardEvent};
 use wasm_bindgen::JsCast;
 use web_sys::Element;
 
 use super::StageContext;
-use crate::faults::{target_id, target_of};
-use crate::session::{Session, Target, Touch};
+use crate::faults::{parse_target_id, target_id};
+use crate::session::{Session, TapTarget, Target};
 use crate::ui::*;
-use crate::widgets::{focus_is_lost, focus_on};
+use crate::widgets::{focus_on, is_focus_lost};
 
 /// The marks in the order in which they are reached.
 const MARKS: [&str; 3] = [".picture [id^=node-]", ".picture [id^=msg-]", ".picture [id^=link-]"];
 /// Where the keyboard goes that leaves the stage: to the next thing to be pressed, in a lesson or below the stage.
-const BEYOND: &str = ".answer:enabled, #go:not([hidden]), [aria-label=Transport] button";
+const BEYOND: &str = ".answer:enabled, #go:not([hidden]), .trans button, .thin button";
 
 /// The mark that Tab reaches: where the keyboard was last, else what is to be touched, else the first node.
 pub fn stop(session: Session, last: RwSignal<Option<Target>>) -> Memo<Target> {
-    let wanted = Memo::new(move |_| session.staging.with(|staging| staging.touch));
+    let wanted = Memo::new(move |_| session.config.with(|staging| staging.tap_target));
     effect(move |_| {
         // Whoever comes to the stage for something else begins there.
         if wanted.get().is_some()
@@ -30,18 +30,18 @@ pub fn stop(session: Session, last: RwSignal<Option<Target>>) -> Memo<Target> {
         }
     });
     Memo::new(move |_| {
-        let touch = wanted.get().filter(|_| session.plain());
-        session.moment().with(|moment| {
+        let touch = wanted.get().filter(|_| session.is_simplified());
+        session.snapshot().with(|moment| {
             let there = last.get().filter(|target| is_there(&moment.view, target));
-            let wanted = moment.view.flights.first().filter(|_| touch == Some(Touch::Message));
-            there.or(wanted.map(|flight| Target::Msg(flight.msg))).unwrap_or(Target::Node(NodeId(0)))
+            let wanted = moment.view.in_flight.first().filter(|_| touch == Some(TapTarget::Message));
+            there.or(wanted.map(|flight| Target::Msg(flight.msg_id))).unwrap_or(Target::Node(NodeId(0)))
         })
     })
 }
 
 fn is_there(view: &WorldView, target: &Target) -> bool {
     match target {
-        Target::Msg(msg) => view.flights.iter().any(|flight| flight.msg == *msg),
+        Target::Msg(msg) => view.in_flight.iter().any(|flight| flight.msg_id == *msg),
         Target::Node(node) => node.index() < view.nodes.len(),
         _ => true,
     }
@@ -51,7 +51,7 @@ fn is_there(view: &WorldView, target: &Target) -> bool {
 /// makes a stop of every SVG element that does.
 pub fn follow_focus(stage: StageContext, event: &FocusEvent, came: bool) {
     let element: Option<Element> = event.target().and_then(|target| target.dyn_into().ok());
-    let Some(target) = element.and_then(|element| target_of(&element.id())) else { return };
+    let Some(target) = element.and_then(|element| parse_target_id(&element.id())) else { return };
     stage.point_at(came.then(|| target.clone()));
     if came {
         if let Target::Node(node) = target {
@@ -96,15 +96,16 @@ fn marks() -> Vec<Element> {
 }
 
 /// To be called right before messages are drawn anew: where one had the focus that is gone then, its receiver gets it.
-pub fn follow_message(before: &[FlightView]) {
-    let focused = document().active_element().and_then(|active| target_of(&active.id()));
+pub fn follow_message(before: &[InFlightMessage]) {
+    let focused = document().active_element().and_then(|active| parse_target_id(&active.id()));
     let Some(Target::Msg(msg)) = focused else { return };
-    let Some(receiver) = before.iter().find(|flight| flight.msg == msg).map(|flight| flight.to.node) else {
+    let Some(receiver) = before.iter().find(|flight| flight.msg_id == msg).map(|flight| flight.to.node)
+    else {
         return;
     };
     request_animation_frame(move || {
         // One that is made late is drawn anew.
-        if focus_is_lost() && !focus_on(&format!("#{}", target_id(&Target::Msg(msg)))) {
+        if is_focus_lost() && !focus_on(&format!("#{}", target_id(&Target::Msg(msg)))) {
             focus_on(&format!("#{}", target_id(&Target::Node(receiver))));
         }
     });

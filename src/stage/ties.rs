@@ -31,17 +31,17 @@ pub struct TieWord {
 
 /// Every tie of a view.
 pub fn ties(view: &WorldView) -> Vec<Tie> {
-    if view.nodes.iter().all(|node| node.ties.is_empty()) {
+    if view.nodes.iter().all(|node| node.edges.is_empty()) {
         return vec![];
     }
     let place: SortedMap<&str, usize> =
         view.nodes.iter().enumerate().map(|(place, node)| (node.id.as_str(), place)).collect();
     let of_node = |(from, node): (usize, &'_ faultline_sim::NodeView)| {
-        let tie = |tie: &faultline_sim::TieView| {
+        let tie = |tie: &faultline_sim::EdgeView| {
             let to = *place.get(tie.to.as_str())?;
             (to != from).then_some(Tie { from, to, label: tie.label })
         };
-        node.ties.iter().filter_map(tie).collect::<Vec<_>>()
+        node.edges.iter().filter_map(tie).collect::<Vec<_>>()
     };
     view.nodes.iter().enumerate().flat_map(of_node).collect()
 }
@@ -54,7 +54,7 @@ pub fn tie_words(geometry: &Geometry, taken: &[Box2], ties: &[Tie]) -> Vec<TieWo
     let mut fixed = taken.to_vec();
     let mut words = vec![];
     for &tie in ties {
-        let width = text_width(tie.label);
+        let width = text_width(translate(tie.label));
         let at = Box2::around(beside_tie(geometry, &fixed, tie, width), width, LINE);
         fixed.push(at);
         words.push(TieWord { tie, at });
@@ -71,7 +71,7 @@ pub fn Ties(stage: StageContext) -> impl IntoView {
             Some(Target::Node(NodeId(node))) => Some(usize::from(*node)),
             _ => None,
         };
-        [session.lit.with(of), session.selected.with(of)]
+        [session.highlighted.with(of), session.selected.with(of)]
     });
     let all = Memo::new(move |_| {
         let pointed = pointed.get();
@@ -92,7 +92,7 @@ pub fn Ties(stage: StageContext) -> impl IntoView {
     let line = move |(tie, strong): (Tie, bool)| {
         let curve = geometry.with(|geometry| geometry.curve(tie.from, tie.to));
         view! {
-            <g class="tie" class:lit=strong>
+            <g class="tie" class:highlighted=strong>
                 <path d=path(&curve)/>
                 <path
                     d="M -7 -4 L 0 0 L -7 4"
@@ -103,7 +103,7 @@ pub fn Ties(stage: StageContext) -> impl IntoView {
     };
     let word = |TieWord { tie, at }: TieWord| {
         let middle = at.middle();
-        view! { <text class="lt" x=middle.x y=middle.y + 4.0>{tie.label}</text> }
+        view! { <text class="lt" x=middle.x y=middle.y + 4.0>{translate(tie.label)}</text> }
     };
     view! {
         <g class="ties" aria-hidden="true">
@@ -131,9 +131,9 @@ pub fn standing_words(geometry: &Geometry, taken: &[Box2], ties: &[Tie]) -> Vec<
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_lessons::Layout;
-    use faultline_sim::{Scenario, TieView};
+    use faultline_sim::{EdgeView, Scenario};
 
     use super::super::geometry::Players;
     use super::*;
@@ -141,10 +141,10 @@ mod tests {
     #[test]
     fn words_at_ties_cover_neither_nodes_nor_each_other() {
         let scenario = Scenario { protocol: "gossip".into(), nodes: 5, ..Scenario::default() };
-        let mut view = catalogue::build(&scenario).unwrap().view();
+        let mut view = catalog::build(&scenario).unwrap().view();
         for node in 0..5 {
             let to = view.nodes[(node + 1) % 5].id.clone();
-            view.nodes[node].ties = vec![TieView { to, label: "successor" }];
+            view.nodes[node].edges = vec![EdgeView { to, label: "successor" }];
         }
         let ties = ties(&view);
         assert_eq!(ties.len(), 5);

@@ -1,7 +1,7 @@
 //! How far messages have come. One that is made late goes on from where it is, only more slowly.
 
 use faultline_model::{MsgId, SortedMap, Time};
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 
 use crate::session::progress;
 use crate::ui::*;
@@ -24,7 +24,7 @@ impl Leg {
 
     /// That of a message which is drawn from `now` on, after `last`: from where it is if it has been made late, else
     /// from its sender, once it has left.
-    fn next(last: Option<Leg>, flight: &FlightView, now: f64) -> Leg {
+    fn next(last: Option<Leg>, flight: &InFlightMessage, now: f64) -> Leg {
         let is_late =
             |last: &Leg| last.sent_at == flight.sent_at && last.due <= flight.due && last.from.0 <= now;
         let left = flight.queued_until.unwrap_or(flight.sent_at).0 as f64;
@@ -43,20 +43,20 @@ impl Ways {
     }
 
     /// A message is drawn from now on; anew when its due time has changed.
-    pub fn begin(self, flight: &FlightView, now: f64) {
+    pub fn begin(self, flight: &InFlightMessage, now: f64) {
         self.0.update_value(|legs| {
-            let leg = Leg::next(legs.get(&flight.msg).copied(), flight, now);
+            let leg = Leg::next(legs.get(&flight.msg_id).copied(), flight, now);
             legs.retain(|_, leg| leg.due.0 as f64 >= now);
-            legs.insert(flight.msg, leg);
+            legs.insert(flight.msg_id, leg);
         });
     }
 
     /// How far a message has come at `time`, from 0 at its sender to 1 at its receiver.
-    pub fn share(self, flight: &FlightView, time: f64) -> f64 {
-        let leg = self.0.with_value(|legs| legs.get(&flight.msg).copied());
+    pub fn share(self, flight: &InFlightMessage, time: f64) -> f64 {
+        let leg = self.0.with_value(|legs| legs.get(&flight.msg_id).copied());
         let leg = leg.filter(|leg| leg.due == flight.due && leg.from.0 <= time);
         // Whoever goes back in time sees it where it was by its due time alone.
-        leg.filter(|_| !flight.held && !flight.doomed)
+        leg.filter(|_| !flight.held && !flight.will_be_lost)
             .map_or_else(|| progress(flight, time), |leg| leg.share(time))
     }
 }
@@ -75,9 +75,9 @@ mod tests {
     #[test]
     fn a_late_message_that_is_drawn_anew_stays_where_it_is() {
         let scenario = faultline_sim::Scenario { protocol: "raft".into(), ..Default::default() };
-        let mut world = faultline_catalogue::build(&scenario).unwrap();
+        let mut world = faultline_catalog::build(&scenario).unwrap();
         world.step();
-        let flight = FlightView { sent_at: Time(0), due: Time(250), ..world.view().flights.remove(0) };
+        let flight = InFlightMessage { sent_at: Time(0), due: Time(250), ..world.view().in_flight.remove(0) };
         let late = Leg { sent_at: Time(0), due: Time(250), from: (50.0, 0.5) };
         assert_eq!(Leg::next(Some(late), &flight, 150.0).share(150.0), 0.75);
     }

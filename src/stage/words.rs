@@ -2,8 +2,9 @@
 
 use std::iter;
 
-use faultline_model::{Cell, Span};
-use faultline_sim::{FlightView, Loss, NodeView, Status};
+use faultline_i18n::{tr, translate};
+use faultline_model::{Cell, Duration};
+use faultline_sim::{InFlightMessage, Loss, NodeView, Status};
 
 use super::geometry::{Geometry, LabelDetail};
 use super::labels::text_width;
@@ -26,11 +27,11 @@ const WITHIN_PX: f64 = 56.0;
 /// What stands within a node under its name.
 pub fn role(node: &NodeView) -> String {
     match node.status {
-        _ if node.says.is_some() => node.says.clone().unwrap_or_default(),
-        Status::Down => "crashed".to_owned(),
-        Status::Left => "has left".to_owned(),
-        Status::Paused => "paused".to_owned(),
-        Status::Up | Status::Busy => node.role.clone(),
+        _ if node.status_label.is_some() => node.status_label.clone().unwrap_or_default(),
+        Status::Down => tr!("crashed").to_owned(),
+        Status::Left => tr!("has left").to_owned(),
+        Status::Paused => tr!("paused").to_owned(),
+        Status::Up | Status::Busy => translate(&node.role).to_owned(),
     }
 }
 
@@ -51,7 +52,7 @@ fn width_of(text: &str, letter: f64) -> f64 {
     text.chars().map(|c| if "ijl. ".contains(c) { letter / 2.0 } else { letter }).sum()
 }
 
-/// One or two lines beneath a node, as wide as its neighbours allow: its role, if that does not fit within, its
+/// One or two lines beneath a node, as wide as its neighbors allow: its role, if that does not fit within, its
 /// epoch, and these cells. `most` is how many lines there may be, and `above_rows` whether rows follow.
 pub fn beneath<'n>(
     node: &'n NodeView,
@@ -131,13 +132,13 @@ fn packed(parts: impl Iterator<Item = String>, width: f64) -> [String; 2] {
 /// What there is to say beneath a node: its role if it does not fit within, its epoch, these of its cells.
 fn parts<'n>(node: &'n NodeView, cells: impl Iterator<Item = &'n Cell>) -> impl Iterator<Item = String> {
     let outside = Some(role(node)).filter(|_| role_within(node).is_none());
-    let epoch = node.epoch.map(|epoch| format!("{} {epoch}", node.epoch_name).trim().to_owned());
+    let epoch = node.epoch.map(|epoch| format!("{} {epoch}", translate(node.epoch_name)).trim().to_owned());
     outside.into_iter().chain(epoch).chain(cells.map(said)).filter(|part| !part.is_empty())
 }
 
 /// A cell in words.
 fn said(cell: &Cell) -> String {
-    format!("{} {}", cell.label, cell.text).trim().to_owned()
+    format!("{} {}", translate(&cell.label), translate(&cell.text)).trim().to_owned()
 }
 
 /// A cell without its label where both are wider than that and the value is more than a letter or two: it
@@ -172,42 +173,45 @@ pub fn caption_width(text: &str) -> f64 {
 /// A node's accessible name. It begins with the node's id.
 pub fn name_of(node: &NodeView) -> String {
     // A story says with one word what a node is and how it is.
-    let mut name = match &node.says {
+    let mut name = match &node.status_label {
         Some(says) if says.is_empty() => node.id.clone(),
         Some(says) => format!("{}, {says}", node.id),
-        None => format!("{}, {}", node.id, node.role),
+        None => format!("{}, {}", node.id, translate(&node.role)),
     };
     if let Some(epoch) = node.epoch {
-        name.push_str(format!(", {} {epoch}", node.epoch_name).trim_end());
+        name.push_str(format!(", {} {epoch}", translate(node.epoch_name)).trim_end());
     }
     match node.status {
-        _ if node.says.is_some() => {}
+        _ if node.status_label.is_some() => {}
         Status::Up => {}
-        Status::Busy => name.push_str(", busy"),
-        Status::Paused => name.push_str(", paused"),
-        Status::Down => name.push_str(", crashed"),
-        Status::Left => name.push_str(", has left"),
+        Status::Busy => name.push_str(&format!(", {}", tr!("busy"))),
+        Status::Paused => name.push_str(&format!(", {}", tr!("paused"))),
+        Status::Down => name.push_str(&format!(", {}", tr!("crashed"))),
+        Status::Left => name.push_str(&format!(", {}", tr!("has left"))),
     }
     for cell in &node.cells {
         name.push_str(&format!(", {}", said(cell)));
     }
-    for tie in &node.ties {
-        name.push_str(&format!(", {} {}", tie.label, tie.to));
+    for tie in &node.edges {
+        name.push_str(&format!(", {} {}", translate(tie.label), tie.to));
     }
-    if let Some(turn) = node.turn {
-        name.push_str(&format!(", {} % round the ring", (u64::from(turn) * 100) >> 32));
+    if let Some(turn) = node.ring_position {
+        name.push_str(&format!(
+            ", {}",
+            tr!("{percent}% around the ring", percent = (u64::from(turn) * 100) >> 32)
+        ));
     }
-    if node.inbox > 0 {
-        name.push_str(&format!(", {} waiting in its inbox", node.inbox));
+    if node.inbox_len > 0 {
+        name.push_str(&format!(", {}", tr!("{count} waiting in its inbox", count = node.inbox_len)));
     }
-    if node.writing > 0 {
-        name.push_str(", writing to disk");
+    if node.pending_writes > 0 {
+        name.push_str(&format!(", {}", tr!("writing to disk")));
     }
     if let Some(clock) = clock(node) {
-        name.push_str(&format!(", clock {clock}"));
+        name.push_str(&format!(", {}", tr!("clock {offset}", offset = clock)));
     }
-    if node.slow != 100 {
-        name.push_str(&format!(", work takes {} %", node.slow));
+    if node.slowdown_percent != 100 {
+        name.push_str(&format!(", {}", tr!("work takes {percent}%", percent = node.slowdown_percent)));
     }
     name
 }
@@ -221,7 +225,7 @@ pub fn clock(node: &NodeView) -> Option<String> {
             // Microseconds of drift are no news; milliseconds are read at a glance.
             let size = off.unsigned_abs();
             let size = if size >= 10_000 { (size + 500) / 1_000 * 1_000 } else { size };
-            Some(format!("{sign}{}", Span(size)))
+            Some(format!("{sign}{}", Duration(size)))
         }
     };
     let drift = (node.drift != 0).then(|| format!("{:+} ppm", node.drift).replace('-', "−"));
@@ -232,10 +236,10 @@ pub fn clock(node: &NodeView) -> Option<String> {
 }
 
 /// What is written at a message.
-pub fn label_of(flight: &FlightView) -> String {
-    let verb = if flight.verb.is_empty() { &flight.kind } else { &flight.verb };
+pub fn label_of(flight: &InFlightMessage) -> String {
+    let verb = if flight.verb.is_empty() { flight.kind.as_str() } else { translate(&flight.verb) };
     match flight.text.as_str() {
-        "" => verb.clone(),
+        "" => verb.to_owned(),
         text => format!("{verb} · {text}"),
     }
 }
@@ -243,37 +247,37 @@ pub fn label_of(flight: &FlightView) -> String {
 /// What is written at the place where a message died.
 pub fn loss_label(lost: &LostMessage) -> String {
     let why = match lost.loss {
-        Loss::Dropped => "dropped",
-        Loss::Chance => "lost",
-        Loss::Cut => "link cut",
-        Loss::Down => "node down",
-        Loss::Full => "inbox full",
-        Loss::Alike => "kind dropped",
+        Loss::Dropped => tr!("dropped"),
+        Loss::Random => tr!("lost"),
+        Loss::Cut => tr!("link cut"),
+        Loss::Down => tr!("node down"),
+        Loss::Full => tr!("inbox full"),
+        Loss::Filtered => tr!("kind dropped"),
     };
-    format!("{} · {why}", label_of(&lost.flight))
+    format!("{} · {why}", label_of(&lost.message))
 }
 
 /// A message's accessible name. In plain words it begins with what stands on its card.
-pub fn message_name(flight: &FlightView, plain: bool) -> String {
+pub fn message_name(flight: &InFlightMessage, plain: bool) -> String {
     let what = if plain { label_of(flight) } else { flight.kind.clone() };
-    format!("{what} from {} to {}", flight.from.name, flight.to.name)
+    tr!("{message} from {from} to {to}", message = what, from = flight.from.name, to = flight.to.name)
 }
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_sim::Scenario;
 
     use super::*;
 
     fn node() -> NodeView {
         let scenario = Scenario { protocol: "raft".into(), nodes: 3, ..Scenario::default() };
-        catalogue::build(&scenario).unwrap().view().nodes.remove(0)
+        catalog::build(&scenario).unwrap().view().nodes.remove(0)
     }
 
     #[test]
     fn a_name_begins_with_the_id_and_says_what_is_wrong() {
-        let sick = NodeView { status: Status::Down, offset: -5_000_000, inbox: 2, ..node() };
+        let sick = NodeView { status: Status::Down, offset: -5_000_000, inbox_len: 2, ..node() };
         let name = name_of(&sick);
         assert!(name.starts_with("S1, "), "{name}");
         assert!(name.contains("crashed") && name.contains("2 waiting") && name.contains("−5s"), "{name}");
@@ -282,10 +286,15 @@ mod tests {
     #[test]
     fn in_a_story_a_name_says_what_is_written() {
         let cells = vec![Cell::new("", "tea")];
-        let told =
-            NodeView { says: Some("stopped".into()), status: Status::Down, epoch: None, cells, ..node() };
+        let told = NodeView {
+            status_label: Some("stopped".into()),
+            status: Status::Down,
+            epoch: None,
+            cells,
+            ..node()
+        };
         assert_eq!(name_of(&told), "S1, stopped, tea");
-        assert_eq!(name_of(&NodeView { says: Some(String::new()), cells: vec![], ..told }), "S1");
+        assert_eq!(name_of(&NodeView { status_label: Some(String::new()), cells: vec![], ..told }), "S1");
     }
 
     #[test]
@@ -340,9 +349,9 @@ mod tests {
 
     #[test]
     fn a_name_says_what_is_drawn() {
-        let tie = faultline_sim::TieView { to: "S3".to_owned(), label: "successor" };
+        let tie = faultline_sim::EdgeView { to: "S3".to_owned(), label: "successor" };
         let cells = vec![Cell::level("queue", 3, 10)];
-        let name = name_of(&NodeView { cells, ties: vec![tie], turn: Some(1 << 30), ..node() });
-        assert!(name.ends_with("queue 3/10, successor S3, 25 % round the ring"), "{name}");
+        let name = name_of(&NodeView { cells, edges: vec![tie], ring_position: Some(1 << 30), ..node() });
+        assert!(name.ends_with("queue 3/10, successor S3, 25% around the ring"), "{name}");
     }
 }

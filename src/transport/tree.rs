@@ -1,16 +1,16 @@
-//! The tree of branches under the timeline: where each left its parent, how far it goes, what it is
-//! called.
+//! The branch tree below the timeline, which shows each branch's name, fork point and length.
 
 use faultline_sim::BranchView;
 use leptos::ev;
 
-use crate::session::{Lower, Session, use_session};
+use crate::session::{LowerTab, Session, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, focus_on};
 
-/// The branch that a branch really left: one that left its parent before the parent began has left the
-/// parent's own.
-pub fn left(branches: &[BranchView], index: usize) -> Option<usize> {
+/// Returns the branch that branch `index` diverged from.
+///
+/// This is an earlier ancestor than its parent if the fork point precedes the parent's own fork point.
+pub fn fork_origin(branches: &[BranchView], index: usize) -> Option<usize> {
     let base = branches.get(index)?.base;
     let mut parent = branches[index].parent?;
     while branches[parent].base > base {
@@ -19,45 +19,45 @@ pub fn left(branches: &[BranchView], index: usize) -> Option<usize> {
     Some(parent)
 }
 
-/// One line of the drawing: the ways of a branch, in shares of the longest, and in rows.
-fn way(branches: &[BranchView], index: usize) -> String {
+/// Returns the SVG path of a branch. x is in thousandths of the longest branch and y is in rows.
+fn branch_path(branches: &[BranchView], index: usize) -> String {
     let longest = branches.iter().map(|branch| branch.length).max().unwrap_or(1).max(1);
     let x = |events: u32| 1_000.0 * f64::from(events) / f64::from(longest);
     let (from, to) = (x(branches[index].base), x(branches[index].length));
     let y = index as f64 + 0.5;
-    match left(branches, index) {
+    match fork_origin(branches, index) {
         Some(parent) => format!("M{from:.1} {:.1}V{y:.1}H{to:.1}", parent as f64 + 0.5),
         None => format!("M{from:.1} {y:.1}H{to:.1}"),
     }
 }
 
-/// The branches that lead to the current one, it included.
+/// Returns the current branch and its ancestors.
 fn lineage(branches: &[BranchView]) -> Vec<usize> {
     let current = branches.iter().position(|branch| branch.current);
-    std::iter::successors(current, |&index| left(branches, index)).collect()
+    std::iter::successors(current, |&index| fork_origin(branches, index)).collect()
 }
 
-/// The tree and what can be done with its current branch; nothing while there is only one.
+/// The branch list, tree and tools. Visually hidden while the run has only one branch.
 #[component]
 pub fn BranchTree() -> impl IntoView {
     let session = use_session();
     let branches = Memo::new(move |_| {
-        session.story();
+        session.events_revision();
         untrack(|| session.branches())
     });
-    let many = Memo::new(move |_| branches.with(|branches| branches.len() > 1));
+    let has_forks = Memo::new(move |_| branches.with(|branches| branches.len() > 1));
     let renaming = RwSignal::new(false);
     view! {
-        <div class="branches" class:sr=move || !many.get() class:folded=move || session.folded.get()>
-            <ul role="list" aria-label="Branches">
+        <div class="branches" class:sr=move || !has_forks.get() class:folded=move || session.branches_collapsed.get()>
+            <ul role="list" aria-label=tr!("Branches")>
                 <For
                     each=move || branches.get()
                     key=|branch| (branch.index, branch.current, branch.length, branch.label.clone())
                     children=move |branch| row(session, branches, branch)
                 />
             </ul>
-            {move || many.get().then(|| drawing(session, branches))}
-            {move || many.get().then(|| tools(session, branches, renaming))}
+            {move || has_forks.get().then(|| drawing(session, branches))}
+            {move || has_forks.get().then(|| tools(session, branches, renaming))}
         </div>
     }
 }
@@ -74,25 +74,25 @@ fn row(session: Session, branches: Memo<Vec<BranchView>>, branch: BranchView) ->
                 tabindex={if count > 1 { "0" } else { "-1" }}
                 on:click=move |_| session.switch(index)
             >
-                <span class="sr">"Branch "</span>
+                <span class="sr">{tr!("Branch")}" "</span>
                 <b>{index + 1}</b>
-                <span class="sr">{format!(" of {count}, {length} events: ")}</span>
+                <span class="sr">" "{trn!("of {count}, {n} event:", "of {count}, {n} events:", length)}" "</span>
                 <span class="branch-label">{label.clone()}</span>
             </button>
         </li>
     }
 }
 
-/// The tree as lines, and where the cursor is.
+/// Draws the tree and the cursor position.
 fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
     let lines = move || {
         branches.with(|branches| {
             let lineage = lineage(branches);
             let line = |index: usize| {
-                let class = if lineage.contains(&index) { "branch-way here" } else { "branch-way" };
-                view! { <path class=class d=way(branches, index)/> }
+                let class = if lineage.contains(&index) { "branch-path here" } else { "branch-path" };
+                view! { <path class=class d=branch_path(branches, index)/> }
             };
-            // What leads to here is drawn over the rest.
+            // Draw the current lineage last, so that it appears on top.
             let others = (0..branches.len()).filter(|index| !lineage.contains(index));
             others.chain(lineage.iter().copied()).map(line).collect_view()
         })
@@ -116,13 +116,14 @@ fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
     }
 }
 
-/// Rename and compare.
+/// Renders the Rename and Compare buttons, or the name field while renaming.
 fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<bool>) -> View {
     let current = move || branches.with(|branches| branches.iter().find(|branch| branch.current).cloned());
     let compare = move |_| {
         session.compared.set(None);
-        session.lower.set(Lower::Compare);
+        session.lower_tab.set(LowerTab::Compare);
         request_animation_frame(|| {
+            // The Compare tab's button.
             focus_on("#lower-3");
         });
     };
@@ -134,7 +135,7 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
                 focus_on(".rename-branch");
             });
         };
-        let press = move |event: ev::KeyboardEvent| match event.key().as_str() {
+        let on_key_down = move |event: ev::KeyboardEvent| match event.key().as_str() {
             "Enter" => {
                 session.rename(index, &event_target_value(&event));
                 close();
@@ -145,10 +146,10 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
         view! {
             <input
                 class="input branch-name"
-                aria-label=format!("Name of branch {}, Enter to keep it", index + 1)
+                aria-label=tr!("Name of branch {number} (press Enter to save)", number = index + 1)
                 maxlength=faultline_sim::MAX_NAME_LENGTH.to_string()
                 prop:value={if branch.named { branch.label } else { String::new() }}
-                on:keydown=press
+                on:keydown=on_key_down
             />
         }
     };
@@ -164,9 +165,9 @@ fn tools(session: Session, branches: Memo<Vec<BranchView>>, renaming: RwSignal<b
                 }
             >
                 {Icon::Pen.view()}
-                "Rename"
+                {tr!("Rename")}
             </button>
-            <button class="chip" on:click=compare>"Compare"</button>
+            <button class="chip" on:click=compare>{tr!("Compare")}</button>
         }
     };
     view! {
@@ -187,20 +188,21 @@ mod tests {
         BranchView { index, parent, base, length, current: index == 2, label: String::new(), named: false }
     }
 
-    /// The first run; one that left it at 40; one that left that at 20, so really the first.
+    /// Branch 1 forks from the root at event 40. Branch 2 forks from branch 1 at event 20,
+    /// which is in their shared prefix.
     fn tree() -> Vec<BranchView> {
         vec![branch(0, None, 0, 100), branch(1, Some(0), 40, 80), branch(2, Some(1), 20, 50)]
     }
 
     #[test]
-    fn a_branch_left_where_its_events_part() {
-        assert_eq!([0, 1, 2, 9].map(|index| left(&tree(), index)), [None, Some(0), Some(0), None]);
+    fn fork_origin_skips_later_forks() {
+        assert_eq!([0, 1, 2, 9].map(|index| fork_origin(&tree(), index)), [None, Some(0), Some(0), None]);
         assert_eq!(lineage(&tree()), [2, 0]);
     }
 
     #[test]
-    fn a_way_comes_down_from_the_branch_that_was_left() {
-        assert_eq!(way(&tree(), 0), "M0.0 0.5H1000.0");
-        assert_eq!(way(&tree(), 2), "M200.0 0.5V2.5H500.0");
+    fn path_starts_at_fork_origin() {
+        assert_eq!(branch_path(&tree(), 0), "M0.0 0.5H1000.0");
+        assert_eq!(branch_path(&tree(), 2), "M200.0 0.5V2.5H500.0");
     }
 }

@@ -1,5 +1,7 @@
-//! Signals, memos and effects. All are handles on what their [`Owner`](super::Owner) keeps. Once that is cleaned up,
-//! writing does nothing, `try_…` gives `None`, and reading panics.
+//! Signals, memos and effects.
+//!
+//! Each is a handle to a value that belongs to an [`Owner`](super::Owner). After the owner is cleaned up,
+//! writes do nothing, the `try_` methods return `None`, and other reads panic.
 
 use std::any::Any;
 use std::cell::{Cell, RefCell};
@@ -10,15 +12,15 @@ use std::rc::Rc;
 use leptos::prelude::{ArcMemo, ArcTrigger, ArenaItem, LocalStorage, Notify, Track, WithUntracked, untrack};
 use send_wrapper::SendWrapper;
 
-use super::Call;
+use super::DynFn;
 
 type Value = Rc<dyn Any>;
 
 enum Source {
-    /// The value is taken out while it is updated.
+    /// The value is `None` during an update.
     Stored(RefCell<Option<Value>>, Option<ArcTrigger>),
     Memo(ArcMemo<SendWrapper<Value>>),
-    Derived(Box<dyn Call<(), Value>>),
+    Derived(Box<dyn DynFn<(), Value>>),
 }
 
 #[derive(Clone, Copy)]
@@ -29,19 +31,19 @@ impl Handle {
         Handle(ArenaItem::new_local(Rc::new(source)))
     }
 
-    fn stored(value: Value, notifies: bool) -> Handle {
-        Handle::new(Source::Stored(RefCell::new(Some(value)), notifies.then(ArcTrigger::new)))
+    fn stored(value: Value, reactive: bool) -> Handle {
+        Handle::new(Source::Stored(RefCell::new(Some(value)), reactive.then(ArcTrigger::new)))
     }
 
-    fn memo(compute: Box<dyn Compute>, same: fn(&dyn Any, &dyn Any) -> bool) -> Handle {
+    fn memo(compute: Box<dyn Compute>, eq: fn(&dyn Any, &dyn Any) -> bool) -> Handle {
         Handle::memo_owning(Box::new(move |old: Option<Value>| {
-            let new = compute.after(old.as_deref());
-            let changed = old.is_none_or(|old| !same(&*old, &*new));
+            let new = compute.compute(old.as_deref());
+            let changed = old.is_none_or(|old| !eq(&*old, &*new));
             (new, changed)
         }))
     }
 
-    fn memo_owning(compute: Box<dyn Call<Option<Value>, (Value, bool)>>) -> Handle {
+    fn memo_owning(compute: Box<dyn DynFn<Option<Value>, (Value, bool)>>) -> Handle {
         let compute = SendWrapper::new(compute);
         Handle::new(Source::Memo(ArcMemo::new_owning(move |old: Option<SendWrapper<Value>>| {
             let (new, changed) = compute.call(old.map(SendWrapper::take));
@@ -49,27 +51,27 @@ impl Handle {
         })))
     }
 
-    fn read(self, subscribes: bool) -> Option<Value> {
+    fn read(self, track: bool) -> Option<Value> {
         match &*self.0.try_get_value()? {
             Source::Stored(value, trigger) => {
-                trigger.iter().filter(|_| subscribes).for_each(Track::track);
+                trigger.iter().filter(|_| track).for_each(Track::track);
                 value.borrow().clone()
             }
             Source::Memo(memo) => {
-                if subscribes {
+                if track {
                     memo.track();
                 }
                 memo.try_with_untracked(|value| Rc::clone(value))
             }
-            Source::Derived(derive) if subscribes => Some(derive.call(())),
+            Source::Derived(derive) if track => Some(derive.call(())),
             Source::Derived(derive) => Some(untrack(|| derive.call(()))),
         }
     }
 
-    fn replace(self, new: Option<Value>, notifies: bool) -> Option<Value> {
+    fn replace(self, new: Option<Value>, notify: bool) -> Option<Value> {
         let Source::Stored(value, trigger) = &*self.0.try_get_value()? else { return None };
         let old = value.replace(new);
-        trigger.iter().filter(|_| notifies).for_each(Notify::notify);
+        trigger.iter().filter(|_| notify).for_each(Notify::notify);
         old
     }
 
@@ -77,63 +79,63 @@ impl Handle {
         self.replace(Some(new), true);
     }
 
-    /// `change` says whether subscribers are to be told.
-    fn update<T: 'static, R>(self, change: impl FnOnce(&mut T) -> (bool, R)) -> Option<R> {
+    /// Updates the value in place. `f` returns whether to notify subscribers, along with its result.
+    fn update<T: 'static, R>(self, f: impl FnOnce(&mut T) -> (bool, R)) -> Option<R> {
         let mut value = self.replace(None, false)?;
-        let (notifies, result) = change(exclusive(&mut value));
-        self.replace(Some(value), notifies);
+        let (notify, result) = f(downcast_mut(&mut value));
+        self.replace(Some(value), notify);
         Some(result)
     }
 }
 
-/// A memo's closure.
+/// A type-erased memo function.
 trait Compute {
-    fn after(&self, old: Option<&dyn Any>) -> Value;
+    fn compute(&self, old: Option<&dyn Any>) -> Value;
 }
 
 impl<T: 'static, F: Fn(Option<&T>) -> T> Compute for (F, PhantomData<T>) {
-    fn after(&self, old: Option<&dyn Any>) -> Value {
-        erased(self.0(old.map(typed)))
+    fn compute(&self, old: Option<&dyn Any>) -> Value {
+        erase(self.0(old.map(downcast)))
     }
 }
 
 #[inline(never)]
-fn erased<T: 'static>(value: T) -> Value {
+fn erase<T: 'static>(value: T) -> Value {
     Rc::new(value)
 }
 
 #[inline(never)]
-fn typed<T: 'static>(value: &dyn Any) -> &T {
-    value.downcast_ref().expect("a signal keeps its type")
+fn downcast<T: 'static>(value: &dyn Any) -> &T {
+    value.downcast_ref().expect("a signal's type should never change")
 }
 
 #[inline(never)]
-fn exclusive<T: 'static>(value: &mut Value) -> &mut T {
-    Rc::get_mut(value).and_then(<dyn Any>::downcast_mut).expect("a signal is not updated while it is read")
+fn downcast_mut<T: 'static>(value: &mut Value) -> &mut T {
+    Rc::get_mut(value).and_then(<dyn Any>::downcast_mut).expect("signal updated while borrowed")
 }
 
-/// Whatever can be read and followed: an [`RwSignal`], a [`Memo`], a closure, a constant.
+/// A readable reactive value: an [`RwSignal`], a [`Memo`], a closure or a constant.
 pub struct Signal<T>(Handle, PhantomData<fn() -> T>);
 
 impl<T: 'static> Signal<T> {
-    fn of(handle: Handle) -> Signal<T> {
+    fn from_handle(handle: Handle) -> Signal<T> {
         Signal(handle, PhantomData)
     }
 
-    /// Computed anew for every reader.
+    /// Creates a signal that is recomputed on every read.
     pub fn derive(derive: impl Fn() -> T + 'static) -> Signal<T> {
-        Signal::of(Handle::new(Source::Derived(Box::new(move |()| erased(derive())))))
+        Signal::from_handle(Handle::new(Source::Derived(Box::new(move |()| erase(derive())))))
     }
 
-    /// One that never changes.
+    /// Creates a constant signal.
     pub fn stored(value: T) -> Signal<T> {
-        Signal::of(Handle::stored(erased(value), false))
+        Signal::from_handle(Handle::stored(erase(value), false))
     }
 
     #[inline(never)]
-    fn shared(&self, subscribes: bool) -> Rc<T> {
-        let value = self.0.read(subscribes).and_then(|value| value.downcast().ok());
-        value.expect("a signal is read neither after its owner's end nor while it is updated")
+    fn read_rc(&self, track: bool) -> Rc<T> {
+        let value = self.0.read(track).and_then(|value| value.downcast().ok());
+        value.expect("signal read after disposal or during an update")
     }
 
     pub fn track(&self) {
@@ -141,15 +143,15 @@ impl<T: 'static> Signal<T> {
     }
 
     pub fn read(&self) -> Rc<T> {
-        self.shared(true)
+        self.read_rc(true)
     }
 
     pub fn with<R>(&self, read: impl FnOnce(&T) -> R) -> R {
-        read(&self.shared(true))
+        read(&self.read_rc(true))
     }
 
     pub fn with_untracked<R>(&self, read: impl FnOnce(&T) -> R) -> R {
-        read(&self.shared(false))
+        read(&self.read_rc(false))
     }
 }
 
@@ -163,61 +165,61 @@ impl<T: Clone + 'static> Signal<T> {
     }
 
     pub fn try_get_untracked(&self) -> Option<T> {
-        self.0.read(false).as_deref().map(typed).cloned()
+        self.0.read(false).as_deref().map(downcast).cloned()
     }
 }
 
-/// A value whose readers are told when it is written.
+/// A writable signal that notifies its subscribers on every write.
 pub struct RwSignal<T>(Signal<T>);
 
 impl<T: 'static> RwSignal<T> {
     pub fn new(value: T) -> RwSignal<T> {
-        RwSignal(Signal::of(Handle::stored(erased(value), true)))
+        RwSignal(Signal::from_handle(Handle::stored(erase(value), true)))
     }
 
     pub fn set(&self, value: T) {
-        self.0.0.set(erased(value));
+        self.0.0.set(erase(value));
     }
 
-    pub fn update(&self, change: impl FnOnce(&mut T)) {
-        self.try_update(change);
+    pub fn update(&self, f: impl FnOnce(&mut T)) {
+        self.try_update(f);
     }
 
-    pub fn try_update<R>(&self, change: impl FnOnce(&mut T) -> R) -> Option<R> {
-        self.0.0.update(|value| (true, change(value)))
+    pub fn try_update<R>(&self, f: impl FnOnce(&mut T) -> R) -> Option<R> {
+        self.0.0.update(|value| (true, f(value)))
     }
 
-    /// Readers are told only if `change` gives true.
-    pub fn maybe_update(&self, change: impl FnOnce(&mut T) -> bool) {
-        self.0.0.update(|value| (change(value), ()));
+    /// Updates the value and notifies subscribers only if `f` returns `true`.
+    pub fn maybe_update(&self, f: impl FnOnce(&mut T) -> bool) {
+        self.0.0.update(|value| (f(value), ()));
     }
 }
 
-/// A value that follows from signals. Its readers are told only when it has become another.
+/// A cached derived value that notifies its subscribers only when it changes.
 pub struct Memo<T>(Signal<T>);
 
 impl<T: Clone + 'static> Memo<T> {
-    /// `compute` makes the new value of the old one, and says whether it has changed.
+    /// Creates a memo. `compute` takes the previous value and returns the new one and whether it changed.
     pub fn new_owning(compute: impl Fn(Option<T>) -> (T, bool) + 'static) -> Memo<T> {
-        Memo(Signal::of(Handle::memo_owning(Box::new(move |old: Option<Value>| {
+        Memo(Signal::from_handle(Handle::memo_owning(Box::new(move |old: Option<Value>| {
             let (new, changed) = compute(old.and_then(|old| old.downcast().ok()).map(Rc::unwrap_or_clone));
-            (erased(new), changed)
+            (erase(new), changed)
         }))))
     }
 }
 
 impl<T: PartialEq + 'static> Memo<T> {
-    /// `compute` is given what it gave last.
+    /// Creates a memo. `compute` receives the previous value, if any.
     pub fn new(compute: impl Fn(Option<&T>) -> T + 'static) -> Memo<T> {
-        Memo(Signal::of(Handle::memo(Box::new((compute, PhantomData)), Self::same)))
+        Memo(Signal::from_handle(Handle::memo(Box::new((compute, PhantomData)), Self::values_equal)))
     }
 
-    fn same(old: &dyn Any, new: &dyn Any) -> bool {
-        typed::<T>(old) == typed::<T>(new)
+    fn values_equal(old: &dyn Any, new: &dyn Any) -> bool {
+        downcast::<T>(old) == downcast::<T>(new)
     }
 }
 
-/// A value that nobody follows.
+/// A non-reactive value with a `Copy` handle.
 pub struct StoredValue<T>(RwSignal<T>);
 
 impl<T: 'static> StoredValue<T> {
@@ -237,12 +239,12 @@ impl<T: 'static> StoredValue<T> {
         self.0.set(value);
     }
 
-    pub fn update_value(&self, change: impl FnOnce(&mut T)) {
-        self.0.update(change);
+    pub fn update_value(&self, f: impl FnOnce(&mut T)) {
+        self.0.update(f);
     }
 
-    pub fn try_update_value<R>(&self, change: impl FnOnce(&mut T) -> R) -> Option<R> {
-        self.0.try_update(change)
+    pub fn try_update_value<R>(&self, f: impl FnOnce(&mut T) -> R) -> Option<R> {
+        self.0.try_update(f)
     }
 }
 
@@ -256,8 +258,8 @@ impl<T: Clone + 'static> StoredValue<T> {
     }
 }
 
-/// A closure that can be copied.
-pub struct Callback<T, R = ()>(Signal<Box<dyn Call<T, R>>>);
+/// A closure with a `Copy` handle.
+pub struct Callback<T, R = ()>(Signal<Box<dyn DynFn<T, R>>>);
 
 impl<T: 'static, R: 'static> Callback<T, R> {
     pub fn new(call: impl Fn(T) -> R + 'static) -> Callback<T, R> {
@@ -269,30 +271,30 @@ impl<T: 'static, R: 'static> Callback<T, R> {
     }
 }
 
-/// Runs `run` soon, and again whenever what it has read changes. It is given what it gave last.
+/// Schedules `run`, and reruns it whenever a signal that it read changes. `run` receives its previous result.
 pub fn effect<T: 'static>(run: impl Fn(Option<T>) -> T + 'static) {
-    fn begin(run: Box<dyn Call<()>>) {
+    fn spawn(run: Box<dyn DynFn<()>>) {
         leptos::prelude::Effect::new(move || run.call(()));
     }
     let last = Cell::new(None);
-    begin(Box::new(move |()| last.set(Some(run(last.take())))));
+    spawn(Box::new(move |()| last.set(Some(run(last.take())))));
 }
 
-/// Deriving would ask the same of `T`.
-macro_rules! copied {
-    ($($handle:ident<$($of:ident),+>),+) => {$(
-        impl<$($of),+> Copy for $handle<$($of),+> {}
+/// Implements `Copy` and `Clone` without the bounds on type parameters that deriving would add.
+macro_rules! impl_copy {
+    ($($handle:ident<$($param:ident),+>),+) => {$(
+        impl<$($param),+> Copy for $handle<$($param),+> {}
 
-        impl<$($of),+> Clone for $handle<$($of),+> {
+        impl<$($param),+> Clone for $handle<$($param),+> {
             fn clone(&self) -> Self {
                 *self
             }
         }
     )+};
 }
-copied!(Signal<T>, RwSignal<T>, Memo<T>, StoredValue<T>, Callback<T, R>);
+impl_copy!(Signal<T>, RwSignal<T>, Memo<T>, StoredValue<T>, Callback<T, R>);
 
-macro_rules! read_as_signals {
+macro_rules! impl_as_signal {
     ($($handle:ident),+) => {$(
         impl<T> Deref for $handle<T> {
             type Target = Signal<T>;
@@ -308,28 +310,28 @@ macro_rules! read_as_signals {
         }
     )+};
 }
-read_as_signals!(RwSignal, Memo);
+impl_as_signal!(RwSignal, Memo);
 
 #[cfg(test)]
 mod tests {
     use super::super::Owner;
     use super::*;
 
-    /// How often a reader of `read` has had to read it.
-    fn readings<T>(read: impl Fn() -> T + 'static) -> Memo<u32> {
-        let count = Memo::new(move |before| {
+    /// Returns a memo that counts how many times `read` has run.
+    fn count_runs<T>(read: impl Fn() -> T + 'static) -> Memo<u32> {
+        let count = Memo::new(move |previous| {
             read();
-            before.unwrap_or(&0) + 1
+            previous.unwrap_or(&0) + 1
         });
         assert_eq!(count.get(), 1);
         count
     }
 
     #[test]
-    fn a_memo_tells_of_changes_only() {
+    fn memo_notifies_only_on_change() {
         let number = RwSignal::new(1);
         let even = Memo::new(move |_| number.get() % 2 == 0);
-        let count = readings(move || even.get());
+        let count = count_runs(move || even.get());
         number.set(3);
         assert_eq!(count.get(), 1);
         number.update(|number| *number += 1);
@@ -337,18 +339,19 @@ mod tests {
     }
 
     #[test]
-    fn what_is_read_or_written_quietly_tells_nobody() {
+    fn untracked_reads_and_silent_writes_do_not_notify() {
         let number = RwSignal::new(1);
-        let twice = Signal::derive(move || 2 * number.get());
-        let (follows, glances) = (readings(move || twice.get()), readings(move || twice.get_untracked()));
+        let doubled = Signal::derive(move || 2 * number.get());
+        let (tracked, untracked) =
+            (count_runs(move || doubled.get()), count_runs(move || doubled.get_untracked()));
         number.maybe_update(|_| false);
-        assert_eq!(follows.get(), 1);
+        assert_eq!(tracked.get(), 1);
         number.set(2);
-        assert_eq!((follows.get(), glances.get(), twice.get_untracked()), (2, 1, 4));
+        assert_eq!((tracked.get(), untracked.get(), doubled.get_untracked()), (2, 1, 4));
     }
 
     #[test]
-    fn a_value_ends_with_its_owner() {
+    fn value_is_dropped_with_its_owner() {
         let (owner, value) = (Owner::new(), Rc::new(()));
         let signal = owner.with(|| RwSignal::new(value.clone()));
         owner.cleanup();

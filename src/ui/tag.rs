@@ -1,4 +1,4 @@
-//! An element as `view!` describes it: a name, what is set on it, and children.
+//! The element builder that `view!` expands to.
 
 use std::any::Any;
 use std::marker::PhantomData;
@@ -9,69 +9,69 @@ use leptos::prelude::{Dom, Mountable, Render, RenderEffect};
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Element, Event};
 
-use super::{Call, IntoView, Memo, RwSignal, Signal, View, ViewState};
+use super::{DynFn, IntoView, Memo, RwSignal, Signal, View, ViewState};
 
-/// An element that is yet to be built. Boxed, for every call in a chain hands it on.
-pub struct Tag(Box<Parts>);
+/// A description of an element. It is boxed because every builder call moves it.
+pub struct Tag(Box<TagData>);
 
 #[derive(Default)]
-struct Parts {
+struct TagData {
     name: &'static str,
     svg: bool,
-    places: Vec<Place>,
-    /// One for each place.
+    slots: Vec<Slot>,
+    /// One value per slot.
     values: Vec<AttributeValue>,
     hooks: Vec<Hook>,
     children: Vec<View>,
 }
 
-/// Is given the element; what it gives back is kept until that is drawn anew.
-type Hook = Box<dyn FnOnce(&Element) -> Kept>;
-type Kept = Box<dyn Any>;
+/// Runs on the element and returns a guard that is held until the next render.
+type Hook = Box<dyn FnOnce(&Element) -> Guard>;
+type Guard = Box<dyn Any>;
 
-/// Where on an element a value goes.
+/// The part of an element that a value is written to.
 #[derive(Clone, Copy, PartialEq)]
-enum Place {
+enum Slot {
     Attribute(&'static str),
     Class(&'static str),
     Style(&'static str),
     Property(&'static str),
 }
 
-/// An element that has been built.
+/// The state of a rendered element.
 pub struct TagState {
     pub(super) element: Element,
     name: &'static str,
-    places: Vec<Place>,
-    /// What stands at each place, unless an effect sees to it.
-    values: Vec<Option<Plain>>,
-    kept: Vec<Kept>,
+    slots: Vec<Slot>,
+    /// The current value of each slot, or `None` if an effect manages it.
+    values: Vec<Option<StaticValue>>,
+    guards: Vec<Guard>,
     children: Vec<ViewState>,
 }
 
 impl Tag {
     pub fn new(name: &'static str, svg: bool) -> Tag {
-        Tag(Box::new(Parts { name, svg, ..Parts::default() }))
+        Tag(Box::new(TagData { name, svg, ..TagData::default() }))
     }
 
     pub fn attribute(self, name: &'static str, value: impl IntoAttributeValue) -> Tag {
-        self.with(Place::Attribute(name), value.into_value())
+        self.with(Slot::Attribute(name), value.into_value())
     }
 
     pub fn class(self, name: &'static str, on: impl IntoAttributeValue) -> Tag {
-        self.with(Place::Class(name), on.into_value())
+        self.with(Slot::Class(name), on.into_value())
     }
 
     pub fn style(self, name: &'static str, value: impl IntoAttributeValue) -> Tag {
-        self.with(Place::Style(name), value.into_value())
+        self.with(Slot::Style(name), value.into_value())
     }
 
     pub fn prop(self, name: &'static str, value: impl IntoAttributeValue) -> Tag {
-        self.with(Place::Property(name), value.into_value())
+        self.with(Slot::Property(name), value.into_value())
     }
 
-    fn with(mut self, place: Place, value: AttributeValue) -> Tag {
-        self.0.places.push(place);
+    fn with(mut self, slot: Slot, value: AttributeValue) -> Tag {
+        self.0.slots.push(slot);
         self.0.values.push(value);
         self
     }
@@ -79,16 +79,16 @@ impl Tag {
     pub fn on<E: EventDescriptor<EventType: JsCast>>(
         self,
         event: E,
-        captures: bool,
-        handle: impl Fn(E::EventType) + 'static,
+        capture: bool,
+        handler: impl Fn(E::EventType) + 'static,
     ) -> Tag {
-        self.listen(&event.name(), captures, Box::new(move |event: Event| handle(event.unchecked_into())))
+        self.listen(&event.name(), capture, Box::new(move |event: Event| handler(event.unchecked_into())))
     }
 
-    fn listen(mut self, name: &str, captures: bool, handle: Box<dyn Call<Event>>) -> Tag {
-        let listener = on(Custom::<Event>::new(name.to_owned()), move |event| handle.call(event));
+    fn listen(mut self, name: &str, capture: bool, handler: Box<dyn DynFn<Event>>) -> Tag {
+        let listener = on(Custom::<Event>::new(name.to_owned()), move |event| handler.call(event));
         self.0.hooks.push(Box::new(move |element| {
-            Box::new(if captures { listener.attach_capture(element) } else { listener.attach(element) })
+            Box::new(if capture { listener.attach_capture(element) } else { listener.attach(element) })
         }));
         self
     }
@@ -114,50 +114,52 @@ impl Tag {
     }
 
     pub(super) fn build(mut self) -> TagState {
-        let Parts { name, svg, .. } = *self.0;
-        let places = std::mem::take(&mut self.0.places);
+        let TagData { name, svg, .. } = *self.0;
+        let slots = std::mem::take(&mut self.0.slots);
         let mut state = TagState {
             element: Dom::create_element(name, svg.then_some("http://www.w3.org/2000/svg")),
             name,
-            values: vec![Some(Plain::Flag(false)); places.len()],
-            places,
-            kept: vec![],
+            values: vec![Some(StaticValue::Bool(false)); slots.len()],
+            slots,
+            guards: vec![],
             children: vec![],
         };
         self.rebuild(&mut state);
         state
     }
 
-    /// Whether it differs from that element in values only.
-    pub(super) fn fits(&self, state: &TagState) -> bool {
+    /// Returns `true` if the rendered element has the same structure and can be updated in place.
+    pub(super) fn can_reuse(&self, state: &TagState) -> bool {
         self.0.name == state.name
-            && self.0.places == state.places
+            && self.0.slots == state.slots
             && self.0.children.len() == state.children.len()
     }
 
     pub(super) fn rebuild(self, state: &mut TagState) {
-        let (Parts { values, hooks, children, .. }, element) = (*self.0, &state.element);
-        state.kept.clear();
-        // A new `class` or `style` wipes out its parts, which follow it.
-        let mut wiped = false;
-        for ((&place, old), new) in state.places.iter().zip(&mut state.values).zip(values) {
-            let known = old.take().filter(|_| !wiped);
+        let (TagData { values, hooks, children, .. }, element) = (*self.0, &state.element);
+        state.guards.clear();
+        // Setting `class` or `style` erases the individual classes and properties, whose slots come later.
+        let mut erased = false;
+        for ((&slot, old), new) in state.slots.iter().zip(&mut state.values).zip(values) {
+            let current = old.take().filter(|_| !erased);
             match new.0 {
-                Given::Once(new) => *old = Some(place.write(element, known.as_ref(), new)),
-                Given::Live(read) => {
+                ValueSource::Static(new) => *old = Some(slot.write(element, current.as_ref(), new)),
+                ValueSource::Reactive(read) => {
                     let element = element.clone();
-                    let write =
-                        move |old: Option<Plain>| place.write(&element, old.as_ref(), read.call(()).now());
-                    state.kept.push(Box::new(RenderEffect::new_with_value(write, known.clone())));
+                    let write = move |old: Option<StaticValue>| {
+                        slot.write(&element, old.as_ref(), read.call(()).evaluate())
+                    };
+                    state.guards.push(Box::new(RenderEffect::new_with_value(write, current.clone())));
                 }
             }
-            wiped |= matches!(place, Place::Attribute("class" | "style")) && (old.is_none() || *old != known);
+            erased |=
+                matches!(slot, Slot::Attribute("class" | "style")) && (old.is_none() || *old != current);
         }
         for hook in hooks {
-            state.kept.push(hook(element));
+            state.guards.push(hook(element));
         }
-        for (number, child) in children.into_iter().enumerate() {
-            match state.children.get_mut(number) {
+        for (index, child) in children.into_iter().enumerate() {
+            match state.children.get_mut(index) {
                 Some(built) => child.rebuild(built),
                 None => state.children.push_mut(child.build()).mount(element, None),
             }
@@ -165,67 +167,71 @@ impl Tag {
     }
 }
 
-impl Place {
-    /// Gives `new` back.
-    fn write(self, element: &Element, old: Option<&Plain>, new: Plain) -> Plain {
+impl Slot {
+    /// Writes `new` to the element and returns it.
+    fn write(self, element: &Element, old: Option<&StaticValue>, new: StaticValue) -> StaticValue {
         match (self, &new) {
-            // The user changes properties, too.
-            (Place::Property(name), Plain::Text(text)) => {
+            // Always write properties, because the user may have changed them.
+            (Slot::Property(name), StaticValue::Text(text)) => {
                 Dom::set_property_or_value(element, name, &text.into())
             }
-            (Place::Property(name), Plain::Flag(on)) => Dom::set_property(element, name, &JsValue::from(*on)),
+            (Slot::Property(name), StaticValue::Bool(on)) => {
+                Dom::set_property(element, name, &JsValue::from(*on))
+            }
             _ if old == Some(&new) => {}
-            (Place::Attribute(name), Plain::Text(text)) => Dom::set_attribute(element, name, text),
-            (Place::Attribute(name), Plain::Flag(true)) => Dom::set_attribute(element, name, ""),
-            (Place::Attribute(name), Plain::Flag(false)) => Dom::remove_attribute(element, name),
-            (Place::Class(name), Plain::Flag(false)) => Dom::remove_class(&Dom::class_list(element), name),
-            (Place::Class(name), _) => Dom::add_class(&Dom::class_list(element), name),
-            (Place::Style(name), Plain::Text(text)) => {
+            (Slot::Attribute(name), StaticValue::Text(text)) => Dom::set_attribute(element, name, text),
+            (Slot::Attribute(name), StaticValue::Bool(true)) => Dom::set_attribute(element, name, ""),
+            (Slot::Attribute(name), StaticValue::Bool(false)) => Dom::remove_attribute(element, name),
+            (Slot::Class(name), StaticValue::Bool(false)) => {
+                Dom::remove_class(&Dom::class_list(element), name)
+            }
+            (Slot::Class(name), _) => Dom::add_class(&Dom::class_list(element), name),
+            (Slot::Style(name), StaticValue::Text(text)) => {
                 Dom::set_css_property(&Dom::style(element), name, text)
             }
-            (Place::Style(name), Plain::Flag(_)) => Dom::remove_css_property(&Dom::style(element), name),
+            (Slot::Style(name), StaticValue::Bool(_)) => Dom::remove_css_property(&Dom::style(element), name),
         }
         new
     }
 }
 
-/// A text, that something is there or not, or a closure that gives either.
-pub struct AttributeValue(Given);
+/// A string, a boolean, or a closure that returns either.
+pub struct AttributeValue(ValueSource);
 
-enum Given {
-    Once(Plain),
-    Live(Box<dyn Call<(), AttributeValue>>),
+enum ValueSource {
+    Static(StaticValue),
+    Reactive(Box<dyn DynFn<(), AttributeValue>>),
 }
 
 #[derive(Clone, PartialEq)]
-enum Plain {
-    Flag(bool),
+enum StaticValue {
+    Bool(bool),
     Text(String),
 }
 
 impl AttributeValue {
-    fn now(self) -> Plain {
+    fn evaluate(self) -> StaticValue {
         match self.0 {
-            Given::Once(value) => value,
-            Given::Live(read) => read.call(()).now(),
+            ValueSource::Static(value) => value,
+            ValueSource::Reactive(read) => read.call(()).evaluate(),
         }
     }
 }
 
-/// What can stand behind `=` in an element. `false` and `None` take the attribute away.
+/// A value that can be assigned to an attribute in `view!`. `false` and `None` remove the attribute.
 pub trait IntoAttributeValue {
     fn into_value(self) -> AttributeValue;
 }
 
 impl IntoAttributeValue for bool {
     fn into_value(self) -> AttributeValue {
-        AttributeValue(Given::Once(Plain::Flag(self)))
+        AttributeValue(ValueSource::Static(StaticValue::Bool(self)))
     }
 }
 
 impl IntoAttributeValue for String {
     fn into_value(self) -> AttributeValue {
-        AttributeValue(Given::Once(Plain::Text(self)))
+        AttributeValue(ValueSource::Static(StaticValue::Text(self)))
     }
 }
 
@@ -237,11 +243,11 @@ impl<V: IntoAttributeValue> IntoAttributeValue for Option<V> {
 
 impl<V: IntoAttributeValue, F: Fn() -> V + 'static> IntoAttributeValue for F {
     fn into_value(self) -> AttributeValue {
-        AttributeValue(Given::Live(Box::new(move |()| self().into_value())))
+        AttributeValue(ValueSource::Reactive(Box::new(move |()| self().into_value())))
     }
 }
 
-macro_rules! written_as_text {
+macro_rules! impl_attribute_via_to_string {
     ($($type:ty),+) => {$(
         impl IntoAttributeValue for $type {
             fn into_value(self) -> AttributeValue {
@@ -250,9 +256,9 @@ macro_rules! written_as_text {
         }
     )+};
 }
-written_as_text!(&str, f64, i32, u8, u16, u32, u64, usize);
+impl_attribute_via_to_string!(&str, f64, i32, u8, u16, u32, u64, usize);
 
-macro_rules! followed {
+macro_rules! impl_for_signals {
     ($($handle:ident),+) => {$(
         impl<V: IntoAttributeValue + Clone + 'static> IntoAttributeValue for $handle<V> {
             fn into_value(self) -> AttributeValue {
@@ -267,9 +273,9 @@ macro_rules! followed {
         }
     )+};
 }
-followed!(Signal, RwSignal, Memo);
+impl_for_signals!(Signal, RwSignal, Memo);
 
-/// The element that names it as its `node_ref`, once that is built.
+/// A reference to an element, set when the element with this `node_ref` is rendered.
 #[derive(Clone, Copy)]
 pub struct NodeRef<E>(RwSignal<Option<Element>>, PhantomData<E>);
 

@@ -1,20 +1,20 @@
-//! What is to be shown, as data, and how it gets into the document.
+//! Type-erased views and how they are rendered to the DOM.
 
 use leptos::prelude::{Mountable, Render, RenderEffect};
 use leptos::tachys::reactive_graph::RenderEffectState;
 use web_sys::{Element, Node};
 
 use super::tag::TagState;
-use super::{Call, Tag};
+use super::{DynFn, Tag};
 
-/// A part of a page.
+/// A type-erased piece of UI.
 pub struct View(Box<Content>);
 
 enum Content {
     Text(String),
     Tag(Tag),
     List(Vec<View>),
-    /// What keeps itself up to date once it is built.
+    /// A view that updates itself once built.
     Live(Box<dyn FnOnce() -> Box<dyn Mountable>>),
 }
 
@@ -23,25 +23,25 @@ impl View {
         View(Box::new(content))
     }
 
-    /// A view of Leptos's own.
+    /// Wraps a native Leptos view.
     pub(super) fn live<M: Mountable + 'static>(build: impl FnOnce() -> M + 'static) -> View {
         View::new(Content::Live(Box::new(|| Box::new(build()))))
     }
 
-    /// Drawn anew whenever what `draw` has read changes; elements that are the same stay in the document.
-    pub(super) fn following<R: Render + 'static>(draw: Box<dyn Call<(), R>>) -> View {
-        let redraw = move |state: Option<R::State>| match state {
+    /// Creates a view that re-renders when the signals read by `render` change, reusing DOM nodes.
+    pub(super) fn reactive<R: Render + 'static>(render: Box<dyn DynFn<(), R>>) -> View {
+        let rerender = move |state: Option<R::State>| match state {
             Some(mut state) => {
-                draw.call(()).rebuild(&mut state);
+                render.call(()).rebuild(&mut state);
                 state
             }
-            None => draw.call(()).build(),
+            None => render.call(()).build(),
         };
-        View::live(|| RenderEffectState::from(RenderEffect::new(redraw)))
+        View::live(|| RenderEffectState::from(RenderEffect::new(rerender)))
     }
 }
 
-/// What can stand between braces in `view!`.
+/// A value that can be interpolated in `view!`.
 pub trait IntoView {
     fn into_view(self) -> View;
 }
@@ -90,11 +90,11 @@ impl<V: IntoView> IntoView for Option<V> {
 
 impl<V: IntoView, F: Fn() -> V + 'static> IntoView for F {
     fn into_view(self) -> View {
-        View::following(Box::new(move |()| self().into_view()))
+        View::reactive(Box::new(move |()| self().into_view()))
     }
 }
 
-macro_rules! shown_as_text {
+macro_rules! impl_into_view_via_to_string {
     ($($type:ty),+) => {$(
         impl IntoView for $type {
             fn into_view(self) -> View {
@@ -103,23 +103,23 @@ macro_rules! shown_as_text {
         }
     )+};
 }
-shown_as_text!(&str, std::sync::Arc<str>, u8, u16, u32, u64, usize);
+impl_into_view_via_to_string!(&str, std::sync::Arc<str>, u8, u16, u32, u64, usize);
 
-/// Views one after the other.
+/// Collects an iterator into a single view.
 pub trait CollectView: IntoIterator<Item: IntoView> + Sized {
     fn collect_view(self) -> View {
-        // `collect` is several times the code, for each iterator.
-        let mut all = vec![];
+        // `collect` would generate several times as much code per iterator type.
+        let mut views = vec![];
         for item in self {
-            all.push(item.into_view());
+            views.push(item.into_view());
         }
-        all.into_view()
+        views.into_view()
     }
 }
 
 impl<I: IntoIterator<Item: IntoView>> CollectView for I {}
 
-/// A view that has been built.
+/// The state of a rendered view.
 pub enum ViewState {
     Text(<String as Render>::State),
     Tag(TagState),
@@ -142,7 +142,7 @@ impl Render for View {
     fn rebuild(self, state: &mut ViewState) {
         match (*self.0, state) {
             (Content::Text(text), ViewState::Text(state)) => text.rebuild(state),
-            (Content::Tag(tag), ViewState::Tag(state)) if tag.fits(state) => tag.rebuild(state),
+            (Content::Tag(tag), ViewState::Tag(state)) if tag.can_reuse(state) => tag.rebuild(state),
             (Content::List(views), ViewState::List(state)) => views.rebuild(state),
             (other, state) => {
                 let mut old = std::mem::replace(state, View::new(other).build());
@@ -153,7 +153,7 @@ impl Render for View {
     }
 }
 
-macro_rules! whichever {
+macro_rules! delegate {
     ($state:expr, $($call:tt)+) => {
         match $state {
             ViewState::Text(text) => text.$($call)+,
@@ -166,18 +166,18 @@ macro_rules! whichever {
 
 impl Mountable for ViewState {
     fn unmount(&mut self) {
-        whichever!(self, unmount());
+        delegate!(self, unmount());
     }
 
     fn mount(&mut self, parent: &Element, marker: Option<&Node>) {
-        whichever!(self, mount(parent, marker));
+        delegate!(self, mount(parent, marker));
     }
 
     fn insert_before_this(&self, child: &mut dyn Mountable) -> bool {
-        whichever!(self, insert_before_this(child))
+        delegate!(self, insert_before_this(child))
     }
 
     fn elements(&self) -> Vec<Element> {
-        whichever!(self, elements())
+        delegate!(self, elements())
     }
 }

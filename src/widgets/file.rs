@@ -1,38 +1,38 @@
-//! A button that has the reader choose a file.
+//! A button that opens a file picker.
 
 use leptos::html::Input;
 use web_sys::File;
 
 use crate::ui::*;
 
-/// The button; `chosen` is called with the file, if one is chosen.
+/// A button that opens a file picker and calls `on_select` with the chosen file.
 #[component]
 pub fn FileButton(
-    /// What stands on it.
-    word: &'static str,
-    /// What can be chosen, for who points at it.
+    /// The button's text.
+    label: &'static str,
+    /// The tooltip.
     #[prop(optional)]
-    about: Option<&'static str>,
-    /// Which kinds of file the browser offers.
+    title: Option<&'static str>,
+    /// The accepted file types, as in the `accept` attribute.
     accept: &'static str,
-    chosen: impl Fn(File) + 'static,
+    on_select: impl Fn(File) + 'static,
 ) -> impl IntoView {
-    let chooser = NodeRef::<Input>::new();
-    let choose = move |_| {
-        if let Some(chooser) = chooser.get_untracked() {
-            chooser.click();
+    let input = NodeRef::<Input>::new();
+    let open_picker = move |_| {
+        if let Some(input) = input.get_untracked() {
+            input.click();
         }
     };
-    let take = move |_| {
-        let Some(chooser) = chooser.get_untracked() else { return };
-        if let Some(file) = chooser.files().and_then(|files| files.get(0)) {
-            chosen(file);
+    let on_change = move |_| {
+        let Some(input) = input.get_untracked() else { return };
+        if let Some(file) = input.files().and_then(|files| files.get(0)) {
+            on_select(file);
         }
-        // The same file can be chosen again.
-        chooser.set_value("");
+        // Reset the input so that choosing the same file again fires another event.
+        input.set_value("");
     };
     view! {
-        <button type="button" class="btn" title=about on:click=choose>{word}</button>
-        <input node_ref=chooser type="file" hidden accept=accept on:change=take/>
+        <button type="button" class="btn" title=title on:click=open_picker>{label}</button>
+        <input node_ref=input type="file" hidden accept=accept on:change=on_change/>
     }
 }

@@ -1,8 +1,8 @@
-//! Icons: single paths on a 16 by 16 grid, filled with the colour of the text.
+//! Icons, each a single path on a 16×16 grid filled with the current text color.
 
 use crate::ui::*;
 
-/// Every icon that there is.
+/// An icon.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Icon {
     Play,
@@ -16,7 +16,7 @@ pub enum Icon {
     Flask,
     Sun,
     Moon,
-    Half,
+    HalfCircle,
     Help,
     Close,
     Crash,
@@ -63,7 +63,7 @@ impl Icon {
                 "M8 5a3 3 0 1 1 0 6 3 3 0 0 1 0-6zM7.3 1h1.4v2.2H7.3zM7.3 12.8h1.4V15H7.3zM1 7.3h2.2v1.4H1zM12.8 7.3H15v1.4h-2.2zM2.6 3.6l1-1 1.5 1.6-1 1zM10.9 11.8l1-1 1.5 1.6-1 1zM3.6 13.4l-1-1 1.5-1.6 1 1zM11.9 5.2l-1-1 1.5-1.6 1 1z"
             }
             Icon::Moon => "M6.2 1.8a6.4 6.4 0 1 0 8 8A5.4 5.4 0 0 1 6.2 1.8z",
-            Icon::Half => "M8 1.5a6.5 6.5 0 1 1 0 13 6.5 6.5 0 0 1 0-13zM8 3v10a5 5 0 0 0 0-10z",
+            Icon::HalfCircle => "M8 1.5a6.5 6.5 0 1 1 0 13 6.5 6.5 0 0 1 0-13zM8 3v10a5 5 0 0 0 0-10z",
             Icon::Help => {
                 "M8 1.5a6.5 6.5 0 1 1 0 13 6.5 6.5 0 0 1 0-13zm0 1.4a5.1 5.1 0 1 0 0 10.2A5.1 5.1 0 0 0 8 2.9zM7.3 10.6h1.5v1.5H7.3zM8 4c1.5 0 2.5.9 2.5 2.2 0 1.6-1.8 1.8-1.8 3.2H7.3c0-2 1.7-2.2 1.7-3.1 0-.5-.4-.9-1-.9s-1.1.4-1.2 1.1H5.4C5.5 4.9 6.5 4 8 4z"
             }
@@ -101,7 +101,7 @@ impl Icon {
 }
 
 impl Icon {
-    /// The picture; what it means stands beside it or in a label.
+    /// Renders the icon. It is hidden from screen readers, so the caller must provide a label.
     pub fn view(self) -> impl IntoView {
         view! {
             <svg class="icon" viewBox="0 0 16 16" aria-hidden="true" focusable="false">

@@ -1,4 +1,4 @@
-//! A menu: arrows move, Home and End jump, Escape and Tab close, letters seek.
+//! A popup menu with standard keyboard navigation and type-ahead.
 
 use leptos::ev::KeyboardEvent;
 use leptos::html::Div;
@@ -6,18 +6,18 @@ use wasm_bindgen::JsCast;
 
 use crate::ui::*;
 
-/// A `menu` whose items are the `[role=menuitem]` buttons within; the first of them gets the focus.
-/// While it shows something else, a form say, it is a `dialog`: a menu has nothing but items.
-/// `close` is called with whether the focus should go back to where it was.
+/// A menu whose items are its `[role=menuitem]` descendants. The first item receives focus.
+///
+/// The argument to `close` is `true` if focus should return to the element that opened the menu.
 #[component]
 pub fn MenuBox(
-    /// Its accessible name.
+    /// The accessible name.
     #[prop(into)]
     label: String,
-    /// Where it stands, as a style.
+    /// The inline style that positions the menu.
     #[prop(into)]
     style: Signal<String>,
-    /// Whether it holds something else than items.
+    /// Whether to use the `dialog` role, which is required for content other than items, such as a form.
     #[prop(into)]
     dialog: Signal<bool>,
     close: impl Fn(bool) + Copy + 'static,
@@ -43,11 +43,13 @@ pub fn MenuBox(
                 true
             }
             _ if typing => false,
-            "ArrowDown" => go(&menu, Step::Next),
-            "ArrowUp" => go(&menu, Step::Back),
-            "Home" => go(&menu, Step::First),
-            "End" => go(&menu, Step::Last),
-            letter if letter.chars().count() == 1 && letter != " " => go(&menu, Step::Letter(letter)),
+            "ArrowDown" => move_focus(&menu, FocusMove::Next),
+            "ArrowUp" => move_focus(&menu, FocusMove::Previous),
+            "Home" => move_focus(&menu, FocusMove::First),
+            "End" => move_focus(&menu, FocusMove::Last),
+            letter if letter.chars().count() == 1 && letter != " " => {
+                move_focus(&menu, FocusMove::Letter(letter))
+            }
             _ => false,
         };
         if handled {
@@ -70,13 +72,13 @@ pub fn MenuBox(
     }
 }
 
-/// Puts the focus on the first item once it is in the document. Until that frame the focus is still
-/// outside, and a quick hand may press Escape before it.
+/// Focuses the first item on the frame after mounting. Also handles Escape on the window, since the user
+/// may press it before the menu has focus.
 fn take_focus(menu: NodeRef<Div>, close: impl Fn(bool) + 'static) {
     effect(move |_| {
         if let Some(menu) = menu.get() {
             request_animation_frame(move || {
-                go(&menu, Step::First);
+                move_focus(&menu, FocusMove::First);
             });
         }
     });
@@ -88,40 +90,40 @@ fn take_focus(menu: NodeRef<Div>, close: impl Fn(bool) + 'static) {
     });
 }
 
-enum Step<'a> {
+enum FocusMove<'a> {
     First,
     Last,
     Next,
-    Back,
+    Previous,
     Letter(&'a str),
 }
 
-/// Moves the focus among the items. False when there are none.
-fn go(menu: &web_sys::HtmlDivElement, step: Step<'_>) -> bool {
-    let Ok(found) = menu.query_selector_all("[role=menuitem]") else {
+/// Moves focus between menu items. Returns `false` if no item matches.
+fn move_focus(menu: &web_sys::HtmlDivElement, movement: FocusMove<'_>) -> bool {
+    let Ok(nodes) = menu.query_selector_all("[role=menuitem]") else {
         return false;
     };
     let items: Vec<web_sys::HtmlElement> =
-        (0..found.length()).filter_map(|i| found.get(i)?.dyn_into().ok()).collect();
+        (0..nodes.length()).filter_map(|i| nodes.get(i)?.dyn_into().ok()).collect();
     if items.is_empty() {
         return false;
     }
     let active = document().active_element();
-    let here = items.iter().position(|item| active.as_ref() == Some(item.as_ref()));
+    let current = items.iter().position(|item| active.as_ref() == Some(item.as_ref()));
     let last = items.len() - 1;
-    let target = match step {
-        Step::First => 0,
-        Step::Last => last,
-        Step::Next => here.map_or(0, |here| if here == last { 0 } else { here + 1 }),
-        Step::Back => here.map_or(last, |here| if here == 0 { last } else { here - 1 }),
-        Step::Letter(letter) => {
-            let begins = |item: &web_sys::HtmlElement| {
+    let target = match movement {
+        FocusMove::First => 0,
+        FocusMove::Last => last,
+        FocusMove::Next => current.map_or(0, |index| if index == last { 0 } else { index + 1 }),
+        FocusMove::Previous => current.map_or(last, |index| if index == 0 { last } else { index - 1 }),
+        FocusMove::Letter(letter) => {
+            let matches = |item: &web_sys::HtmlElement| {
                 let text = item.text_content().unwrap_or_default().trim().to_ascii_lowercase();
                 text.starts_with(&letter.to_ascii_lowercase())
             };
-            let from = here.map_or(0, |here| here + 1);
-            match (0..items.len()).map(|i| (from + i) % items.len()).find(|&i| begins(&items[i])) {
-                Some(found) => found,
+            let start = current.map_or(0, |index| index + 1);
+            match (0..items.len()).map(|i| (start + i) % items.len()).find(|&i| matches(&items[i])) {
+                Some(index) => index,
                 None => return false,
             }
         }

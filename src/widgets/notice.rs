@@ -1,21 +1,21 @@
-//! What the learner must see, and what a screen reader says.
+//! Notices and screen reader announcements.
 
 use super::Icon;
-use crate::session::{Tone, use_session};
+use crate::session::{Severity, use_session};
 use crate::ui::*;
 
-/// The messages above the stage.
+/// The list of notices above the stage.
 #[component]
 pub fn Notices() -> impl IntoView {
     let session = use_session();
     view! {
         <div class="notices">
             <For each=move || session.notices.get() key=|notice| notice.id let(notice)>
-                <div class="notice" class:warning=notice.tone == Tone::Warning>
+                <div class="notice" class:warning=notice.severity == Severity::Warning>
                     <p>{notice.text}</p>
                     <button
                         class="btn square quiet"
-                        aria-label="Dismiss this message"
+                        aria-label=tr!("Dismiss this message")
                         on:click=move |_| session.dismiss(notice.id)
                     >
                         {Icon::Close.view()}
@@ -26,9 +26,9 @@ pub fn Notices() -> impl IntoView {
     }
 }
 
-/// The one polite live region: the sentence per event, and what the page has to say.
+/// The page's ARIA live region, which announces events and status messages.
 #[component]
 pub fn LiveRegion() -> impl IntoView {
     let session = use_session();
-    view! { <div class="sr" aria-live="polite" aria-atomic="true">{move || session.spoken.get()}</div> }
+    view! { <div class="sr" aria-live="polite" aria-atomic="true">{move || session.announcement.get()}</div> }
 }

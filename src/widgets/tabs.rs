@@ -1,50 +1,50 @@
-//! A strip of tabs: one is chosen, arrow keys, Home and End go to the others.
+//! A tab list that supports navigation with the arrow keys, Home and End.
 
 use leptos::ev::KeyboardEvent;
 
 use super::focus_on;
 use crate::ui::*;
 
-/// What a strip of tabs consists of.
+/// The configuration of a tab list.
 pub struct Tabs {
-    /// What the strip is called.
+    /// The accessible name of the list.
     pub label: &'static str,
-    /// The style of the strip.
+    /// The CSS class of the list.
     pub class: &'static str,
-    /// With what the tabs' ids begin; the panel's id is this with "-panel".
+    /// The prefix of the tabs' element IDs. The panel's ID must be `{prefix}-panel`.
     pub prefix: &'static str,
-    /// The tabs' words.
+    /// The tab labels.
     pub names: Vec<&'static str>,
-    /// Which is chosen.
-    pub chosen: Signal<usize>,
-    pub choose: Callback<usize>,
-    /// What a tab says beside its word.
+    /// The index of the selected tab.
+    pub selected: Signal<usize>,
+    pub on_select: Callback<usize>,
+    /// Renders the badge next to a tab's label.
     pub badge: Callback<usize, View>,
 }
 
 impl Tabs {
-    /// The strip.
+    /// Renders the tab list.
     pub fn view(self) -> View {
-        let Tabs { label, class, prefix, names, chosen, choose, badge } = self;
+        let Tabs { label, class, prefix, names, selected, on_select, badge } = self;
         let count = names.len();
-        let press = move |event: KeyboardEvent| {
-            let Some(next) = after(chosen.get_untracked(), count, &event.key()) else { return };
+        let on_keydown = move |event: KeyboardEvent| {
+            let Some(next) = tab_for_key(selected.get_untracked(), count, &event.key()) else { return };
             event.prevent_default();
             event.stop_propagation();
-            choose.run(next);
+            on_select.run(next);
             focus_on(&format!("#{}", id(prefix, next)));
         };
         let tab = move |(index, name): (usize, &'static str)| {
-            let here = Memo::new(move |_| chosen.get() == index);
+            let is_selected = Memo::new(move |_| selected.get() == index);
             view! {
                 <button
                     role="tab"
                     type="button"
                     id=id(prefix, index)
-                    aria-selected=move || here.get().to_string()
+                    aria-selected=move || is_selected.get().to_string()
                     aria-controls=format!("{prefix}-panel")
-                    tabindex=move || if here.get() { "0" } else { "-1" }
-                    on:click=move |_| choose.run(index)
+                    tabindex=move || if is_selected.get() { "0" } else { "-1" }
+                    on:click=move |_| on_select.run(index)
                 >
                     {name}
                     {move || badge.run(index)}
@@ -52,23 +52,23 @@ impl Tabs {
             }
         };
         view! {
-            <div class=class role="tablist" aria-label=label on:keydown=press>
+            <div class=class role="tablist" aria-label=label on:keydown=on_keydown>
                 {names.into_iter().enumerate().map(tab).collect_view()}
             </div>
         }
     }
 }
 
-/// The id of a tab.
+/// Returns the element ID of a tab.
 pub fn id(prefix: &str, index: usize) -> String {
     format!("{prefix}-{index}")
 }
 
-/// The tab that a key leads to.
-fn after(here: usize, count: usize, key: &str) -> Option<usize> {
+/// Returns the tab to select when `key` is pressed, if it is a navigation key.
+fn tab_for_key(current: usize, count: usize, key: &str) -> Option<usize> {
     match key {
-        "ArrowRight" => Some((here + 1) % count),
-        "ArrowLeft" => Some((here + count - 1) % count),
+        "ArrowRight" => Some((current + 1) % count),
+        "ArrowLeft" => Some((current + count - 1) % count),
         "Home" => Some(0),
         "End" => Some(count - 1),
         _ => None,
@@ -80,11 +80,11 @@ mod tests {
     use super::*;
 
     #[test]
-    fn keys_walk_round_the_tabs() {
-        assert_eq!(after(0, 6, "ArrowLeft"), Some(5));
-        assert_eq!(after(5, 6, "ArrowRight"), Some(0));
-        assert_eq!(after(2, 6, "Home"), Some(0));
-        assert_eq!(after(2, 6, "End"), Some(5));
-        assert_eq!(after(2, 6, "x"), None);
+    fn keyboard_navigation_wraps_around() {
+        assert_eq!(tab_for_key(0, 6, "ArrowLeft"), Some(5));
+        assert_eq!(tab_for_key(5, 6, "ArrowRight"), Some(0));
+        assert_eq!(tab_for_key(2, 6, "Home"), Some(0));
+        assert_eq!(tab_for_key(2, 6, "End"), Some(5));
+        assert_eq!(tab_for_key(2, 6, "x"), None);
     }
 }

@@ -1,61 +1,61 @@
-//! Light or dark: as the address says, else as the learner chose last, else as the system has it.
+//! The color theme, taken from the URL, the saved preference or the system setting, in that order.
 
 use super::Icon;
-use crate::address::Theme;
+use crate::page_url::Theme;
 use crate::ui::*;
 
-const KEY: &str = "faultline-theme";
+const STORAGE_KEY: &str = "faultline-theme";
 
-/// The theme in force.
+/// The current theme.
 #[derive(Clone, Copy)]
-pub struct Themes(pub RwSignal<Theme>);
+pub struct ThemeState(pub RwSignal<Theme>);
 
-/// The themes of this page.
-pub fn use_themes() -> Themes {
-    expect_context::<Themes>()
+/// Returns the page's theme state.
+pub fn use_theme() -> ThemeState {
+    expect_context::<ThemeState>()
 }
 
-/// Turns to the next theme.
+/// A button that cycles through the themes.
 #[component]
 pub fn ThemeButton() -> impl IntoView {
-    let themes = use_themes();
+    let theme = use_theme();
     view! {
         <button
-            type="button" class="btn square quiet" on:click=move |_| themes.turn()
-            aria-label=move || themes.label() title=move || themes.label()
+            type="button" class="btn square quiet" on:click=move |_| theme.cycle()
+            aria-label=move || theme.label() title=move || theme.label()
         >
-            {move || themes.icon().view()}
+            {move || theme.icon().view()}
         </button>
     }
 }
 
-/// Puts the theme on the document and into the context.
-pub fn apply(asked: Option<Theme>) -> Themes {
-    let kept = storage().and_then(|storage| storage.get_item(KEY).ok().flatten());
-    let kept = kept.and_then(|word| Theme::named(&word)).unwrap_or_default();
-    let themes = Themes(RwSignal::new(asked.unwrap_or(kept)));
-    provide_context(themes);
+/// Applies the theme to the document and adds its state to the context.
+pub fn apply(requested: Option<Theme>) -> ThemeState {
+    let saved = storage().and_then(|storage| storage.get_item(STORAGE_KEY).ok().flatten());
+    let saved = saved.and_then(|name| Theme::from_name(&name)).unwrap_or_default();
+    let state = ThemeState(RwSignal::new(requested.unwrap_or(saved)));
+    provide_context(state);
     effect(move |_| {
         let Some(html) = document().document_element() else {
             return;
         };
-        // A document that cannot take an attribute keeps the system's theme: nothing is lost.
-        let _ = match themes.0.get().word() {
+        // On failure, the page falls back to the system theme.
+        let _ = match state.0.get().name() {
             "auto" => html.remove_attribute("data-theme"),
-            word => html.set_attribute("data-theme", word),
+            name => html.set_attribute("data-theme", name),
         };
     });
-    themes
+    state
 }
 
-/// Throws in frames of other sites; then nothing is kept.
+/// Returns `None` if storage is blocked, as it can be in cross-origin frames.
 fn storage() -> Option<web_sys::Storage> {
     window().local_storage().ok().flatten()
 }
 
-impl Themes {
-    /// The next of the three, remembered.
-    pub fn turn(self) {
+impl ThemeState {
+    /// Switches to the next theme and saves the preference.
+    pub fn cycle(self) {
         self.0.update(|theme| {
             *theme = match theme {
                 Theme::Auto => Theme::Light,
@@ -64,20 +64,25 @@ impl Themes {
             }
         });
         if let Some(storage) = storage() {
-            // A full storage forgets the theme and nothing else.
-            let _ = storage.set_item(KEY, self.0.get_untracked().word());
+            // If storage is full, the preference just isn't saved.
+            let _ = storage.set_item(STORAGE_KEY, self.0.get_untracked().name());
         }
     }
 
-    /// What the button says.
+    /// Returns the label of the theme button.
     pub fn label(self) -> String {
-        format!("Theme: {}", self.0.get().word())
+        let label = match self.0.get() {
+            Theme::Auto => tr!("Theme: auto"),
+            Theme::Light => tr!("Theme: light"),
+            Theme::Dark => tr!("Theme: dark"),
+        };
+        label.to_owned()
     }
 
-    /// What the button shows.
+    /// Returns the icon of the theme button.
     pub fn icon(self) -> Icon {
         match self.0.get() {
-            Theme::Auto => Icon::Half,
+            Theme::Auto => Icon::HalfCircle,
             Theme::Light => Icon::Sun,
             Theme::Dark => Icon::Moon,
         }

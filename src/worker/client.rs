@@ -1,4 +1,4 @@
-//! The page's side: something that is under way elsewhere.
+//! The page's side of the worker protocol.
 
 use std::cell::{Cell, RefCell};
 use std::rc::Rc;
@@ -9,37 +9,38 @@ use wasm_bindgen::closure::Closure;
 use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{Event, HtmlScriptElement, MessageEvent, Worker, WorkerOptions, WorkerType};
 
+use super::job::Job;
 use super::message::{
-    ExperimentProgress, LessonReading, LessonText, Question, Request, Response, SearchProgress, Trials, pack,
+    ExperimentProgress, ExperimentRequest, LessonRequest, LessonResponse, Request, Response, SearchProgress,
+    SearchRequest, encode,
 };
-use super::work::Work;
-use crate::ui::document;
+use crate::ui::{document, tr};
 
-/// How long the page works itself before it draws its next frame, milliseconds.
-const SLICE: f64 = 8.0;
+/// The length of a time slice when a job runs on the main thread.
+const TIME_SLICE_MS: f64 = 8.0;
 
-/// How often a worker is looked after, milliseconds,
-const LOOK: u32 = 5_000;
-/// and after this many looks at which it had said nothing it is taken for dead.
-const SILENT_LOOKS: u32 = 4;
-/// A slow machine may take this many until the program has started in the worker.
-const STARTING_LOOKS: u32 = 12;
-/// What is counted of a worker that never ran, because the page searches itself.
-const ELSEWHERE: u32 = u32::MAX;
+/// The interval between watchdog checks.
+const WATCHDOG_INTERVAL_MS: u32 = 5_000;
+/// The number of consecutive checks without a message after which a worker is presumed dead.
+const MAX_MISSED_CHECKS: u32 = 4;
+/// The limit before the first message, which is higher because startup can be slow.
+const MAX_MISSED_STARTUP_CHECKS: u32 = 12;
+/// A sentinel message count that stops the watchdog when the job falls back to the main thread.
+const WATCHDOG_DISABLED: u32 = u32::MAX;
 
 type Listener = Rc<RefCell<dyn FnMut(Response)>>;
 
-/// Something that is under way elsewhere. Dropping it cancels it.
+/// A handle to a background job. Dropping it cancels the job.
 pub struct WorkerTask {
     worker: Option<Worker>,
-    cancelled: Rc<Cell<bool>>,
-    _heard: Option<Closure<dyn FnMut(MessageEvent)>>,
-    _broken: Option<Closure<dyn FnMut(Event)>>,
+    canceled: Rc<Cell<bool>>,
+    _on_message: Option<Closure<dyn FnMut(MessageEvent)>>,
+    _on_error: Option<Closure<dyn FnMut(Event)>>,
 }
 
 impl Drop for WorkerTask {
     fn drop(&mut self) {
-        self.cancelled.set(true);
+        self.canceled.set(true);
         if let Some(worker) = &self.worker {
             worker.set_onmessage(None);
             worker.set_onerror(None);
@@ -48,158 +49,172 @@ impl Drop for WorkerTask {
     }
 }
 
-/// Searches in a new worker; `told` hears of it until the answer, a failure, or until what is returned is
-/// dropped.
-pub fn ask(question: Question, mut told: impl FnMut(SearchProgress) + 'static) -> WorkerTask {
-    let listen = move |heard| match heard {
-        Response::Search(message) => told(message),
-        Response::Failed(why) => told(SearchProgress::Failed(why)),
+/// Starts a search in a new worker. Calls `on_update` until the search finishes, fails or is canceled.
+pub fn start_search(
+    request: SearchRequest,
+    mut on_update: impl FnMut(SearchProgress) + 'static,
+) -> WorkerTask {
+    let listener = move |response| match response {
+        Response::Search(message) => on_update(message),
+        Response::Failed(reason) => on_update(SearchProgress::Failed(reason)),
         Response::Ready | Response::Experiment(_) | Response::Lesson(_) => {}
     };
-    converse(Request::Search(question), Rc::new(RefCell::new(listen)))
+    start_task(Request::Search(request), Rc::new(RefCell::new(listener)))
 }
 
-/// Performs trials in a new worker; `told` hears of them until all are done, a failure, or until what is
-/// returned is dropped.
-pub fn measure(
-    trials: Trials,
-    mut told: impl FnMut(Result<ExperimentProgress, String>) + 'static,
+/// Starts an experiment in a new worker. Calls `on_update` until it finishes, fails or is canceled.
+pub fn start_experiment(
+    request: ExperimentRequest,
+    mut on_update: impl FnMut(Result<ExperimentProgress, String>) + 'static,
 ) -> WorkerTask {
-    let listen = move |heard| match heard {
-        Response::Experiment(measured) => told(Ok(*measured)),
-        Response::Failed(why) => told(Err(why)),
+    let listener = move |response| match response {
+        Response::Experiment(progress) => on_update(Ok(*progress)),
+        Response::Failed(reason) => on_update(Err(reason)),
         Response::Ready | Response::Search(_) | Response::Lesson(_) => {}
     };
-    converse(Request::Measure(trials), Rc::new(RefCell::new(listen)))
+    start_task(Request::Experiment(request), Rc::new(RefCell::new(listener)))
 }
 
-/// Has a lesson's text read in a new worker; `told` hears of it until the answer, a failure, or until what is
-/// returned is dropped. Once it has answered it can be asked again with [`WorkerTask::read_next`].
-pub fn read(text: LessonText, mut told: impl FnMut(Result<LessonReading, String>) + 'static) -> WorkerTask {
-    let listen = move |heard| match heard {
-        Response::Lesson(reading) => told(Ok(reading)),
-        Response::Failed(why) => told(Err(why)),
+/// Compiles a lesson in a new worker. Calls `on_update` until the job finishes, fails or is canceled.
+///
+/// Once it finishes, the worker can be reused with [`WorkerTask::compile_next`].
+pub fn compile_lesson(
+    request: LessonRequest,
+    mut on_update: impl FnMut(Result<LessonResponse, String>) + 'static,
+) -> WorkerTask {
+    let listener = move |response| match response {
+        Response::Lesson(update) => on_update(Ok(update)),
+        Response::Failed(reason) => on_update(Err(reason)),
         Response::Ready | Response::Search(_) | Response::Experiment(_) => {}
     };
-    converse(Request::Read(text), Rc::new(RefCell::new(listen)))
+    start_task(Request::Lesson(request), Rc::new(RefCell::new(listener)))
 }
 
 impl WorkerTask {
-    /// Has a worker that has answered read another text; false where there is none.
-    pub fn read_next(&self, text: LessonText) -> bool {
-        let asked = |worker: &Worker| worker.post_message(&pack(&Request::Read(text))).is_ok();
-        self.worker.as_ref().is_some_and(asked)
+    /// Sends another lesson to an idle worker. Returns `false` if there is no worker or sending fails.
+    pub fn compile_next(&self, request: LessonRequest) -> bool {
+        let send = |worker: &Worker| worker.post_message(&encode(&Request::Lesson(request))).is_ok();
+        self.worker.as_ref().is_some_and(send)
     }
 }
 
-fn converse(question: Request, told: Listener) -> WorkerTask {
-    let cancelled = Rc::new(Cell::new(false));
-    let Some(worker) = start() else {
-        work_here(question, told, cancelled.clone());
-        return WorkerTask { worker: None, cancelled, _heard: None, _broken: None };
+fn start_task(request: Request, listener: Listener) -> WorkerTask {
+    let canceled = Rc::new(Cell::new(false));
+    let Some(worker) = spawn_worker() else {
+        run_on_main_thread(request, listener, canceled.clone());
+        return WorkerTask { worker: None, canceled, _on_message: None, _on_error: None };
     };
-    let (started, heard_of) = (Rc::new(Cell::new(false)), Rc::new(Cell::new(0_u32)));
-    let sign = heard_of.clone();
-    let (ready, listener, asked, packed) = (started.clone(), told.clone(), worker.clone(), pack(&question));
-    let heard = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
-        sign.set(sign.get() + 1);
+    let (started, message_count) = (Rc::new(Cell::new(false)), Rc::new(Cell::new(0_u32)));
+    let counter = message_count.clone();
+    let (ready, on_response, port, encoded) =
+        (started.clone(), listener.clone(), worker.clone(), encode(&request));
+    let on_message = Closure::<dyn FnMut(MessageEvent)>::new(move |event: MessageEvent| {
+        counter.set(counter.get() + 1);
         match serde_wasm_bindgen::from_value(event.data()) {
             Ok(Response::Ready) => {
                 ready.set(true);
-                // Plain data can always be sent.
-                let _ = asked.post_message(&packed);
+                // Posting plain data cannot fail.
+                let _ = port.post_message(&encoded);
             }
-            Ok(message) => (listener.borrow_mut())(message),
-            Err(error) => (listener.borrow_mut())(Response::Failed(error.to_string())),
+            Ok(message) => (on_response.borrow_mut())(message),
+            Err(error) => (on_response.borrow_mut())(Response::Failed(error.to_string())),
         }
     });
-    // A search speaks ten times a second; a trial may take its time.
-    if matches!(question, Request::Search(_)) {
-        watch(&worker, heard_of.clone(), &told, &cancelled);
+    // Only searches get a watchdog: they report ten times per second, while other jobs can block for longer.
+    if matches!(request, Request::Search(_)) {
+        spawn_watchdog(&worker, message_count.clone(), &listener, &canceled);
     }
-    let stopped = cancelled.clone();
-    let mut question = Some(question);
-    let broken = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
+    let stopped = canceled.clone();
+    let mut request = Some(request);
+    let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
         event.prevent_default();
-        match question.take().filter(|_| !started.get()) {
-            // It never ran: forbidden, or its file did not come.
-            Some(question) => {
-                heard_of.set(ELSEWHERE);
-                work_here(question, told.clone(), stopped.clone());
+        match request.take().filter(|_| !started.get()) {
+            // The worker was blocked or its script failed to load, so fall back to the main thread.
+            Some(request) => {
+                message_count.set(WATCHDOG_DISABLED);
+                run_on_main_thread(request, listener.clone(), stopped.clone());
             }
-            None => (told.borrow_mut())(Response::Failed(why(&event))),
+            None => (listener.borrow_mut())(Response::Failed(describe_error(&event))),
         }
     });
-    worker.set_onmessage(Some(heard.as_ref().unchecked_ref()));
-    worker.set_onerror(Some(broken.as_ref().unchecked_ref()));
-    WorkerTask { worker: Some(worker), cancelled, _heard: Some(heard), _broken: Some(broken) }
+    worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
+    worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
+    WorkerTask { worker: Some(worker), canceled, _on_message: Some(on_message), _on_error: Some(on_error) }
 }
 
-/// A worker with this page's own program; `None` where there can be none.
-fn start() -> Option<Worker> {
+/// Spawns a worker that runs the page's own script. Returns `None` if workers are unavailable.
+fn spawn_worker() -> Option<Worker> {
     let script = document().query_selector("script[type=module][src]").ok()??;
     let script: HtmlScriptElement = script.dyn_into().ok()?;
     let options = WorkerOptions::new();
     options.set_type(WorkerType::Module);
+    // The worker reads its name to load the same message catalog as the page.
+    options.set_name(crate::language::active().unwrap_or("en"));
     Worker::new_with_options(&script.src(), &options).ok()
 }
 
-/// Looks now and then whether the worker has said anything: one that is killed for its memory can end without
-/// a word. A page that was frozen finds its messages between two looks.
-fn watch(worker: &Worker, heard_of: Rc<Cell<u32>>, told: &Listener, cancelled: &Rc<Cell<bool>>) {
-    let (worker, told, cancelled) = (worker.clone(), told.clone(), cancelled.clone());
+/// Reports a failure if the worker stops sending messages, since a worker that runs out of memory can die
+/// without an error event. Counting checks instead of elapsed time avoids false alarms after the page has
+/// been suspended.
+fn spawn_watchdog(
+    worker: &Worker,
+    message_count: Rc<Cell<u32>>,
+    listener: &Listener,
+    canceled: &Rc<Cell<bool>>,
+) {
+    let (worker, listener, canceled) = (worker.clone(), listener.clone(), canceled.clone());
     leptos::task::spawn_local(async move {
-        let (mut known, mut silent) = (0, 0);
-        while silent < if known == 0 { STARTING_LOOKS } else { SILENT_LOOKS } {
-            TimeoutFuture::new(LOOK).await;
-            let now = heard_of.get();
-            if cancelled.get() || now == ELSEWHERE {
+        let (mut last_count, mut missed_checks) = (0, 0);
+        while missed_checks < if last_count == 0 { MAX_MISSED_STARTUP_CHECKS } else { MAX_MISSED_CHECKS } {
+            TimeoutFuture::new(WATCHDOG_INTERVAL_MS).await;
+            let count = message_count.get();
+            if canceled.get() || count == WATCHDOG_DISABLED {
                 return;
             }
-            silent = if now == known { silent + 1 } else { 0 };
-            known = now;
+            missed_checks = if count == last_count { missed_checks + 1 } else { 0 };
+            last_count = count;
         }
         worker.terminate();
-        (told.borrow_mut())(Response::Failed("it stopped by itself, without a word".to_owned()));
+        (listener.borrow_mut())(Response::Failed(tr!("the worker stopped responding").to_owned()));
     });
 }
 
-fn why(event: &Event) -> String {
+fn describe_error(event: &Event) -> String {
     let message = js_sys::Reflect::get(event, &JsValue::from_str("message")).unwrap_or_default();
-    let said = message.as_string().filter(|said| !said.is_empty());
-    match said {
-        Some(said) => format!("it stopped by itself: {said}"),
-        None => "it stopped by itself".to_owned(),
+    match message.as_string().filter(|message| !message.is_empty()) {
+        Some(message) => tr!("the worker crashed: {message}", message = message),
+        None => tr!("the worker crashed").to_owned(),
     }
 }
 
-/// Works in the page, a little at a time, once that part of the program has come.
-fn work_here(asked: Request, told: Listener, cancelled: Rc<Cell<bool>>) {
+/// Loads the job runner and runs the job on the main thread in time slices.
+fn run_on_main_thread(request: Request, listener: Listener, canceled: Rc<Cell<bool>>) {
     leptos::task::spawn_local(async move {
-        match worker().await {
-            Ok(work) => work(asked, told, cancelled),
-            Err(unfetched) => (told.borrow_mut())(Response::Failed(unfetched.to_string())),
+        match load_runner().await {
+            Ok(run) => run(request, listener, canceled),
+            Err(error) => (listener.borrow_mut())(Response::Failed(error.to_string())),
         }
     });
 }
 
-chunk! { search: fn worker() -> fn(Request, Listener, Rc<Cell<bool>>) { work_at_once } }
+chunk! { search: fn load_runner() -> fn(Request, Listener, Rc<Cell<bool>>) { run_in_slices } }
 
-fn work_at_once(asked: Request, told: Listener, cancelled: Rc<Cell<bool>>) {
+fn run_in_slices(request: Request, listener: Listener, canceled: Rc<Cell<bool>>) {
     leptos::task::spawn_local(async move {
-        let mut work = match Work::begin(&asked).await {
-            Ok(work) => work,
-            Err(why) => return (told.borrow_mut())(Response::Failed(why)),
+        let mut job = match Job::start(&request).await {
+            Ok(job) => job,
+            Err(reason) => return (listener.borrow_mut())(Response::Failed(reason)),
         };
-        for turn in 0_u32.. {
+        for slice in 0_u32.. {
             TimeoutFuture::new(0).await;
-            if cancelled.get() {
+            if canceled.get() {
                 return;
             }
-            match work.run_for(SLICE) {
-                None if turn.is_multiple_of(8) => (told.borrow_mut())(work.reached()),
+            match job.run_for(TIME_SLICE_MS) {
+                // Report progress on every eighth slice, to limit rendering work.
+                None if slice.is_multiple_of(8) => (listener.borrow_mut())(job.progress()),
                 None => {}
-                Some(answer) => return (told.borrow_mut())(answer),
+                Some(response) => return (listener.borrow_mut())(response),
             }
         }
     });

@@ -1,114 +1,116 @@
-//! Reading a lesson that somebody has written. Its text may be anybody's: here it can take as long as it likes, and
-//! whoever asked can end it.
+//! Compiles custom lessons. Their source is untrusted and may take arbitrarily long to run, so this happens
+//! in a worker that the page can terminate.
 
 use std::sync::OnceLock;
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_lessons::check::Checking;
-use faultline_lessons::{AuthorError, chapters, compile_all, glossary, open_map, runner};
+use faultline_lessons::check::Checker;
+use faultline_lessons::{CompileError, chapters, compile_all, glossary, init_outline, runner};
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use super::job::clock;
-use super::message::{Fault, LessonReading, LessonText};
+use super::message::{LessonDiagnostic, LessonRequest, LessonResponse};
+use super::search::now_ms;
 
-/// The words of the field, once they have been fetched.
-static WORDS: OnceLock<String> = OnceLock::new();
+/// The glossary source, cached after the first fetch.
+static GLOSSARY: OnceLock<String> = OnceLock::new();
 
-/// A text that is being read.
-pub trait LessonWork {
-    /// Goes on for about `millis`; the answer once there is one.
-    fn run_for(&mut self, millis: f64) -> Option<LessonReading>;
-    /// How far it has come.
-    fn reached(&self) -> LessonReading;
+/// A lesson compilation in progress.
+pub trait LessonJob {
+    /// Runs for about `millis` milliseconds. Returns the result if the job has finished.
+    fn run_for(&mut self, millis: f64) -> Option<LessonResponse>;
+    /// Returns a progress report.
+    fn progress(&self) -> LessonResponse;
 }
 
-chunk! { compiler: fn reader() -> fn(LessonText, String) -> Box<dyn LessonWork> { at_work } }
+chunk! { compiler: fn load_compiler() -> fn(LessonRequest, String) -> Box<dyn LessonJob> { new_job } }
 
-/// Begins, once the compiler has been fetched, and the protocols that the text names.
-pub async fn begin(asked: LessonText) -> Result<Box<dyn LessonWork>, String> {
-    let read = reader().await.map_err(|unfetched| unfetched.to_string())?;
-    // Texts beside the page of authors: the map of the course, which a page has in its document, and the words.
+/// Fetches the compiler and the protocols that the lesson mentions, then starts the job.
+pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String> {
+    let create_job = load_compiler().await.map_err(|error| error.to_string())?;
+    // A worker can't read the course outline from the document, so fetch it along with the glossary.
     if chapters().is_empty() {
-        let map = beside("author/course.txt").await?;
-        open_map(|| map);
+        let outline = fetch_text("author/course.txt").await?;
+        init_outline(|| outline);
     }
-    if WORDS.get().is_none() {
-        let words = beside("author/words.txt").await?;
-        WORDS.get_or_init(|| words);
+    if GLOSSARY.get().is_none() {
+        let text = fetch_text("author/words.txt").await?;
+        GLOSSARY.get_or_init(|| text);
     }
-    for entry in catalogue::protocols().iter().filter(|entry| asked.text.contains(entry.slug)) {
-        catalogue::fetch(entry.slug).await.map_err(|error| error.to_string())?;
+    for entry in catalog::protocols().iter().filter(|entry| request.text.contains(entry.slug)) {
+        catalog::fetch(entry.slug).await.map_err(|error| error.to_string())?;
     }
-    Ok(read(asked, WORDS.get().cloned().unwrap_or_default()))
+    Ok(create_job(request, GLOSSARY.get().cloned().unwrap_or_default()))
 }
 
-/// A text of this site, in the page and in its worker alike.
-async fn beside(address: &str) -> Result<String, String> {
-    let unreachable = |_: JsValue| format!("{address} could not be fetched");
+/// Fetches a text file from this site. Works both on the main thread and in a worker.
+async fn fetch_text(url: &str) -> Result<String, String> {
+    let fetch_error = |_: JsValue| format!("failed to fetch {url}");
     let scope = js_sys::global();
-    let fetch: Function = Reflect::get(&scope, &"fetch".into()).map_err(unreachable)?.unchecked_into();
-    let response = fetch.call1(&scope, &address.into()).map_err(unreachable)?;
-    let response = JsFuture::from(js_sys::Promise::resolve(&response)).await.map_err(unreachable)?;
+    let fetch: Function = Reflect::get(&scope, &"fetch".into()).map_err(fetch_error)?.unchecked_into();
+    let response = fetch.call1(&scope, &url.into()).map_err(fetch_error)?;
+    let response = JsFuture::from(js_sys::Promise::resolve(&response)).await.map_err(fetch_error)?;
     let response: web_sys::Response = response.unchecked_into();
     if !response.ok() {
-        return Err(unreachable(JsValue::NULL));
+        return Err(fetch_error(JsValue::NULL));
     }
-    let text = JsFuture::from(response.text().map_err(unreachable)?).await.map_err(unreachable)?;
+    let text = JsFuture::from(response.text().map_err(fetch_error)?).await.map_err(fetch_error)?;
     Ok(text.as_string().unwrap_or_default())
 }
 
-enum AtWork {
-    /// Everything has been fetched. Whoever asked is told so first, and can give it a limited time from then on.
-    Ready(LessonText),
-    Reading(LessonText),
-    Checking(Box<Checking>),
+enum Phase {
+    /// Everything has been fetched. Reported before compiling, so that the page can start its timeout.
+    Ready(LessonRequest),
+    Compiling(LessonRequest),
+    Checking(Box<Checker>),
     Done,
 }
 
-fn at_work(asked: LessonText, words: String) -> Box<dyn LessonWork> {
-    glossary::open_words(|| words);
-    Box::new(AtWork::Ready(asked))
+fn new_job(request: LessonRequest, glossary_text: String) -> Box<dyn LessonJob> {
+    glossary::init(|| glossary_text);
+    Box::new(Phase::Ready(request))
 }
 
-fn fault(error: AuthorError) -> Fault {
-    Fault { line: error.line, column: error.column, message: error.message }
+fn to_diagnostic(error: CompileError) -> LessonDiagnostic {
+    LessonDiagnostic { line: error.line, column: error.column, message: error.message }
 }
 
-impl LessonWork for AtWork {
-    fn run_for(&mut self, millis: f64) -> Option<LessonReading> {
-        let until = clock() + millis;
-        match std::mem::replace(self, AtWork::Done) {
-            AtWork::Ready(asked) => *self = AtWork::Reading(asked),
-            AtWork::Reading(asked) => match compile_all("", &asked.text) {
-                Err(faults) => return Some(LessonReading::Faults(faults.into_iter().map(fault).collect())),
-                Ok(lesson) if asked.check => *self = AtWork::Checking(Box::new(Checking::new(lesson))),
+impl LessonJob for Phase {
+    fn run_for(&mut self, millis: f64) -> Option<LessonResponse> {
+        let deadline = now_ms() + millis;
+        match std::mem::replace(self, Phase::Done) {
+            Phase::Ready(request) => *self = Phase::Compiling(request),
+            Phase::Compiling(request) => match compile_all("", &request.text) {
+                Err(errors) => {
+                    return Some(LessonResponse::Errors(errors.into_iter().map(to_diagnostic).collect()));
+                }
+                Ok(lesson) if request.check => *self = Phase::Checking(Box::new(Checker::new(lesson))),
                 Ok(lesson) => {
-                    runner::rehearse(&lesson);
-                    return Some(LessonReading::Good(Box::new(lesson)));
+                    runner::dry_run(&lesson);
+                    return Some(LessonResponse::Compiled(Box::new(lesson)));
                 }
             },
-            AtWork::Checking(mut checking) => {
-                while checking.look() {
-                    if clock() >= until {
-                        *self = AtWork::Checking(checking);
+            Phase::Checking(mut checker) => {
+                while checker.step() {
+                    if now_ms() >= deadline {
+                        *self = Phase::Checking(checker);
                         return None;
                     }
                 }
-                return Some(LessonReading::Checked(checking.report()));
+                return Some(LessonResponse::Checked(checker.report()));
             }
-            AtWork::Done => {}
+            Phase::Done => {}
         }
         None
     }
 
-    fn reached(&self) -> LessonReading {
+    fn progress(&self) -> LessonResponse {
         let (done, count) = match self {
-            AtWork::Checking(checking) => checking.progress(),
+            Phase::Checking(checker) => checker.progress(),
             _ => (0, 0),
         };
-        LessonReading::Checking(done, count)
+        LessonResponse::Checking(done, count)
     }
 }

@@ -1,4 +1,4 @@
-//! What the page and the worker say to each other, as plain data.
+//! The messages exchanged between the page and the worker.
 
 use faultline_check::{Bounds, Forecast};
 use faultline_experiments::Report;
@@ -6,185 +6,185 @@ use faultline_lessons::{Lesson, check};
 use serde::{Deserialize, Serialize};
 use wasm_bindgen::JsValue;
 
-/// What the worker is asked.
+/// A request from the page to the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Request {
-    Search(Question),
-    /// To measure what a source claims.
-    Measure(Trials),
-    /// To read a lesson.
-    Read(LessonText),
+    Search(SearchRequest),
+    /// Run an experiment.
+    Experiment(ExperimentRequest),
+    /// Compile a lesson.
+    Lesson(LessonRequest),
 }
 
-/// What the worker says, until it has answered.
+/// A status update or result from the worker.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum Response {
-    /// It has started and can be asked.
+    /// The worker has started and accepts requests.
     Ready,
-    /// It cannot do what it was asked, or has stopped by a mistake.
+    /// The job could not start, or stopped with an error.
     Failed(String),
     Search(SearchProgress),
-    /// Of an experiment: what is known so far.
+    /// An experiment's results so far.
     Experiment(Box<ExperimentProgress>),
-    /// Of a lesson's text.
-    Lesson(LessonReading),
+    /// The progress or result of compiling a lesson.
+    Lesson(LessonResponse),
 }
 
-/// A lesson as its author writes it.
+/// A request to compile a lesson's source.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct LessonText {
+pub struct LessonRequest {
     pub text: String,
-    /// Whether it is also to be played through all gates.
+    /// Whether to run the lesson checks as well.
     pub check: bool,
 }
 
-/// What is said of a lesson's text.
+/// The progress or result of compiling a lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub enum LessonReading {
-    /// It can be played, and everything that plays by itself has been.
-    Good(Box<Lesson>),
-    Faults(Vec<Fault>),
-    /// How many looks the gates have taken, and how many there are.
+pub enum LessonResponse {
+    /// The lesson compiled, and its automatic runs have been played once.
+    Compiled(Box<Lesson>),
+    Errors(Vec<LessonDiagnostic>),
+    /// The number of completed check steps and the total.
     Checking(usize, usize),
     Checked(check::Report),
 }
 
-/// What is wrong in a lesson's text, and where.
+/// An error in a lesson's source.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Fault {
-    /// From 1.
+pub struct LessonDiagnostic {
+    /// The 1-based line number.
     pub line: usize,
-    /// In characters, from 1.
+    /// The 1-based column, in characters.
     pub column: usize,
     pub message: String,
 }
 
-/// Which trials are to be performed.
+/// A request to run an experiment.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Trials {
+pub struct ExperimentRequest {
     /// The experiment's slug.
     pub slug: String,
-    /// How many each curve has; the experiment's own number if `None`.
+    /// The number of trials per curve, or `None` for the experiment's default.
     pub trials: Option<u32>,
-    /// The seed; the experiment's own if `None`.
+    /// The seed, or `None` for the experiment's default.
     pub seed: Option<u64>,
 }
 
-/// How far an experiment has come.
+/// The progress of an experiment.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct ExperimentProgress {
-    /// Trials that are done.
+    /// The number of completed trials.
     pub done: u64,
-    /// All that there are.
+    /// The total number of trials.
     pub count: u64,
-    /// How long it has been at it, milliseconds.
+    /// The elapsed time in milliseconds.
     pub millis: f64,
-    /// What is known so far; all, once all are done.
+    /// The results of the completed trials.
     pub report: Report,
 }
 
-/// What is to be searched.
+/// A request to search for a counterexample.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
-pub struct Question {
-    /// The run that is searched from its cursor, as the text of a link.
+pub struct SearchRequest {
+    /// The run, encoded as in a link. The search starts at its cursor.
     pub run: String,
-    /// The property that is to be broken; `None` is any that must always hold.
+    /// The property to violate, or `None` for any invariant.
     pub property: Option<String>,
-    /// How far to look.
+    /// The search bounds.
     pub bounds: Bounds,
-    /// The most memory that the search may take, MiB.
+    /// The memory limit in MiB.
     pub memory: u32,
 }
 
-/// What is told of a search.
+/// A status update from a search.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum SearchProgress {
-    /// The worker has started and can be asked.
+    /// The worker has started and accepts requests.
     Ready,
-    /// How far the search has come.
+    /// The search is still running.
     Progress(SearchStats),
-    /// It has ended.
-    Done(Box<Answer>),
-    /// It cannot begin, or has stopped by a mistake.
+    /// The search has finished.
+    Done(Box<SearchReport>),
+    /// The search could not start, or stopped with an error.
     Failed(String),
 }
 
-/// How far a search has come.
+/// Statistics about a search.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct SearchStats {
-    /// Distinct states seen.
+    /// The number of distinct states visited.
     pub states: u32,
-    /// Steps from where it began.
+    /// The depth reached, in steps from the initial state.
     pub depth: u32,
-    /// How long it has been at it, milliseconds.
+    /// The elapsed time in milliseconds.
     pub millis: f64,
-    /// Memory taken, MiB.
+    /// The memory used, in MiB.
     pub memory: u32,
-    /// What is to be expected, if that is more than the bounds on states allow.
+    /// The estimated size of the search, if it exceeds the state limit.
     pub forecast: Option<Forecast>,
 }
 
-/// How a search ended.
+/// The reason a search ended.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum SearchEnd {
-    /// It found a run that breaks a property.
+    /// The search found a run that violates a property.
     Found,
-    /// Everything within the bounds was tried.
+    /// Every state within the bounds was explored.
     Exhausted,
-    /// Everything was tried up to the longest run allowed, and longer ones are possible.
+    /// Every state up to the depth limit was explored, but longer runs exist.
     TooDeep,
-    /// It reached the most states.
+    /// The search reached the state limit.
     TooManyStates,
-    /// It reached the most memory.
+    /// The search reached the memory limit.
     OutOfMemory,
 }
 
-/// What a search came to.
+/// The result of a search.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub struct Answer {
-    /// How it ended.
-    pub ended: SearchEnd,
-    /// How far it came.
-    pub reached: SearchStats,
-    /// The bounds, in words.
+pub struct SearchReport {
+    /// The reason the search ended.
+    pub end: SearchEnd,
+    /// The final statistics.
+    pub stats: SearchStats,
+    /// A description of the bounds.
     pub bounds: String,
-    /// What it found.
-    pub found: Option<Finding>,
+    /// The counterexample, if one was found.
+    pub finding: Option<Finding>,
 }
 
-/// A run that breaks a property.
+/// A run that violates a property.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub struct Finding {
     pub property: String,
-    /// How many steps it takes; a crash with its restart is one.
+    /// The number of steps. A crash and its restart count as one.
     pub steps: u32,
-    /// The whole run as the text of a link; its cursor stands before the last event.
+    /// The entire run, encoded as in a link, with the cursor just before the last event.
     pub run: String,
-    /// After how many of its events the search began.
+    /// The number of events that precede the start of the search.
     pub base: u32,
-    /// The whole run as a script.
+    /// The entire run as a script.
     pub script: String,
-    /// What happens after that, event by event, in sentences.
-    pub story: Vec<String>,
+    /// The narration of each event after `base`.
+    pub narration: Vec<String>,
 }
 
 impl SearchStats {
-    /// States per second.
+    /// Returns the number of states visited per second.
     pub fn rate(&self) -> f64 {
         if self.millis > 0.0 { f64::from(self.states) * 1_000.0 / self.millis } else { 0.0 }
     }
 }
 
-/// A message as it travels.
-pub fn pack(message: &impl Serialize) -> JsValue {
+/// Serializes a message for `postMessage`.
+pub fn encode(message: &impl Serialize) -> JsValue {
     let serializer = serde_wasm_bindgen::Serializer::json_compatible();
     message.serialize(&serializer).unwrap_or_default()
 }

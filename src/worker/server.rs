@@ -1,76 +1,78 @@
-//! The worker's side: one question, told of until it is answered.
+//! The worker's side of the message protocol, which runs jobs and reports their progress.
 
 use faultline_chunk::chunk;
 use wasm_bindgen::JsCast;
 use wasm_bindgen::closure::Closure;
 use web_sys::{DedicatedWorkerGlobalScope, MessageEvent};
 
-use super::message::{Request, Response, pack};
-use super::work::Work;
+use super::job::Job;
+use super::message::{Request, Response, encode};
 
-/// How often the page hears of what is under way, milliseconds.
-const PULSE: f64 = 100.0;
+/// The interval between progress reports.
+const PROGRESS_INTERVAL_MS: f64 = 100.0;
 
-/// Whether this program runs in a worker and not in a page.
+/// Returns `true` if this code is running in a web worker.
 pub fn is_worker() -> bool {
     js_sys::global().is_instance_of::<DedicatedWorkerGlobalScope>()
 }
 
-chunk! { search: fn server() -> fn() { serve_at_once } }
+chunk! { search: fn load_server() -> fn() { listen } }
 
-/// Waits for questions. The page ends the worker; nothing here does.
+/// Handles requests until the page terminates the worker.
 pub fn serve() {
     wasm_bindgen_futures::spawn_local(async {
-        match server().await {
+        crate::language::install(&js_sys::global().unchecked_into::<DedicatedWorkerGlobalScope>().name())
+            .await;
+        match load_server().await {
             Ok(serve) => serve(),
-            Err(unfetched) => failed(&unfetched.to_string()),
+            Err(error) => post_failure(&error.to_string()),
         }
     });
 }
 
-/// Tells of a failure without what tells of all else: the same as [`Response::Failed`] packed.
-fn failed(why: &str) {
+/// Posts a [`Response::Failed`], encoded manually to keep the serializer out of the main bundle.
+fn post_failure(reason: &str) {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    let told = js_sys::Object::new();
-    let set = js_sys::Reflect::set(&told, &"failed".into(), &why.into());
-    debug_assert!(set.is_ok(), "an object of ours takes any property");
-    // Plain data can always be sent.
-    let _ = scope.post_message(&told);
+    let response = js_sys::Object::new();
+    let result = js_sys::Reflect::set(&response, &"failed".into(), &reason.into());
+    debug_assert!(result.is_ok(), "setting a property on a new object should succeed");
+    // Posting plain data cannot fail.
+    let _ = scope.post_message(&response);
 }
 
-fn serve_at_once() {
+fn listen() {
     let scope: DedicatedWorkerGlobalScope = js_sys::global().unchecked_into();
-    let answerer = scope.clone();
+    let handler_scope = scope.clone();
     let on_message = Closure::<dyn Fn(MessageEvent)>::new(move |event: MessageEvent| {
-        let (scope, question) = (answerer.clone(), serde_wasm_bindgen::from_value(event.data()));
+        let (scope, request) = (handler_scope.clone(), serde_wasm_bindgen::from_value(event.data()));
         wasm_bindgen_futures::spawn_local(async move {
-            answer(&scope, question.map_err(|error| error.to_string())).await;
+            handle_request(&scope, request.map_err(|error| error.to_string())).await;
         });
     });
     scope.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
-    // The worker serves as long as it lives.
+    // Keep the handler alive for the lifetime of the worker.
     on_message.forget();
-    tell(&scope, &Response::Ready);
+    post(&scope, &Response::Ready);
 }
 
-fn tell(scope: &DedicatedWorkerGlobalScope, told: &Response) {
-    // Plain data can always be sent.
-    let _ = scope.post_message(&pack(told));
+fn post(scope: &DedicatedWorkerGlobalScope, response: &Response) {
+    // Posting plain data cannot fail.
+    let _ = scope.post_message(&encode(response));
 }
 
-async fn answer(scope: &DedicatedWorkerGlobalScope, asked: Result<Request, String>) {
-    let work = match asked {
-        Ok(asked) => Work::begin(&asked).await,
-        Err(why) => Err(why),
+async fn handle_request(scope: &DedicatedWorkerGlobalScope, request: Result<Request, String>) {
+    let job = match request {
+        Ok(request) => Job::start(&request).await,
+        Err(reason) => Err(reason),
     };
-    let mut work = match work {
-        Ok(work) => work,
-        Err(why) => return tell(scope, &Response::Failed(why)),
+    let mut job = match job {
+        Ok(job) => job,
+        Err(reason) => return post(scope, &Response::Failed(reason)),
     };
     loop {
-        match work.run_for(PULSE) {
-            None => tell(scope, &work.reached()),
-            Some(answer) => return tell(scope, &answer),
+        match job.run_for(PROGRESS_INTERVAL_MS) {
+            None => post(scope, &job.progress()),
+            Some(response) => return post(scope, &response),
         }
     }
 }

@@ -4,21 +4,21 @@ use js_sys::{Function, Promise};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 
-use crate::api::{function, get};
+use crate::api::{as_function, get_property};
 use crate::ui::*;
 
 /// The delay before the first retry. It doubles after each attempt.
 const FIRST_DELAY_MS: i32 = 1_000;
 /// The number of retries on a timer. After that, only [`RETRY_EVENTS`] trigger another attempt.
 const TIMED_RETRIES: u32 = 8;
-/// Window events that signal either a better chance of success or the last one.
+/// Window events that trigger a retry, because the network may be back or the page may be about to close.
 const RETRY_EVENTS: [&str; 4] = ["online", "visibilitychange", "pagehide", "pageshow"];
 
 /// Returns a random statement ID, which lets the store discard duplicates (xAPI 1.0.3, Communication §2.1.2).
 /// Returns `None` outside a secure context, where the store assigns the ID instead.
 pub fn statement_id() -> Option<JsValue> {
-    let crypto = get(&window(), "crypto")?;
-    function(&get(&crypto, "randomUUID")?)?.call0(&crypto).ok()
+    let crypto = get_property(&window(), "crypto")?;
+    as_function(&get_property(&crypto, "randomUUID")?)?.call0(&crypto).ok()
 }
 
 /// Sends `request` (a `RequestInit`) to `url`, retrying after network errors and temporary server errors.

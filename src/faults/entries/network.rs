@@ -1,129 +1,161 @@
-//! What can be done to a message and to a link.
+//! Menu entries for messages and links.
 
+use faultline_i18n::tr;
 use faultline_lessons::Verb;
 use faultline_model::{NodeId, SortedSet};
-use faultline_sim::{Action, FlightView, LinkView, WorldView};
+use faultline_sim::{Action, InFlightMessage, LinkView, WorldView};
 
 use super::super::form::Form;
-use super::{Entry, MenuAction, Scene, joined};
-use crate::session::Staging;
+use super::{Entry, MenuAction, MenuContext, join_sections};
+use crate::session::StageConfig;
 use crate::widgets::Icon;
 
-/// The directed link, if the view lists it.
-pub fn find(view: &WorldView, from: NodeId, to: NodeId) -> Option<&LinkView> {
+/// Returns the directed link from `from` to `to`, if the view includes it.
+pub fn find_link(view: &WorldView, from: NodeId, to: NodeId) -> Option<&LinkView> {
     view.links.iter().find(|link| (link.from.node, link.to.node) == (from, to))
 }
 
-/// The items of a message's menu.
-pub fn of_message(flight: &FlightView, scene: Scene<'_>) -> Vec<Entry> {
-    let (msg, from, to) = (flight.msg, flight.from.node, flight.to.node);
-    let mut all = vec![Entry::act("Deliver now", Icon::Deliver, Action::Deliver(msg))];
-    if scene.offers(Verb::Drop) {
-        all.push(Entry::act("Drop", Icon::Drop, Action::Drop(msg)).with_key("D"));
+/// Returns the menu entries for an in-flight message.
+pub fn message_entries(message: &InFlightMessage, context: MenuContext<'_>) -> Vec<Entry> {
+    let (id, from, to) = (message.msg_id, message.from.node, message.to.node);
+    let mut entries = vec![Entry::action(tr!("Deliver now"), Icon::Deliver, Action::Deliver(id))];
+    if context.allows(Verb::Drop) {
+        entries.push(Entry::action(tr!("Drop"), Icon::Drop, Action::Drop(id)).with_shortcut("D"));
     }
-    if scene.offers(Verb::Delay) {
-        all.push(Entry::ask("Delay…", Icon::Delay, Form::Delay(msg)));
+    if context.allows(Verb::Delay) {
+        entries.push(Entry::form(tr!("Delay…"), Icon::Delay, Form::Delay(id)));
     }
-    if scene.offers(Verb::Duplicate) {
-        all.push(Entry::act("Duplicate", Icon::Copy, Action::Duplicate(msg)));
+    if context.allows(Verb::Duplicate) {
+        entries.push(Entry::action(tr!("Duplicate"), Icon::Copy, Action::Duplicate(id)));
     }
-    let mut more = vec![];
-    if scene.offers(Verb::DropAll) {
-        more.push(Entry::act(
-            "Drop all like this",
+    let mut advanced = vec![];
+    if context.allows(Verb::DropAll) {
+        advanced.push(Entry::action(
+            tr!("Drop all like this"),
             Icon::Drop,
-            Action::DropAll(from, to, flight.kind.clone()),
+            Action::DropAll(from, to, message.kind.clone()),
         ));
     }
-    if scene.offers(Verb::Hold) {
-        more.push(if flight.held {
-            Entry::act("Release", Icon::Play, Action::Release(from, to))
+    if context.allows(Verb::Hold) {
+        advanced.push(if message.held {
+            Entry::action(tr!("Release"), Icon::Play, Action::Release(from, to))
         } else {
-            Entry::act("Hold all on this link", Icon::Hold, Action::Hold(from, to))
+            Entry::action(tr!("Hold all on this link"), Icon::Hold, Action::Hold(from, to))
         });
     }
-    joined(all, more)
+    join_sections(entries, advanced)
 }
 
-/// Both directions of a link that are not yet as wanted.
+/// The two directions of a link.
 struct Directions<'a> {
-    here: &'a LinkView,
-    back: Option<&'a LinkView>,
+    forward: &'a LinkView,
+    reverse: Option<&'a LinkView>,
 }
 
 impl Directions<'_> {
-    /// The directions of which something is true, or not.
-    fn where_it(&self, is: impl Fn(&LinkView) -> bool, wanted: bool) -> Vec<(NodeId, NodeId)> {
-        let both = [Some(self.here), self.back];
-        let found = both.into_iter().flatten().filter(|link| is(link) == wanted);
-        found.map(|link| (link.from.node, link.to.node)).collect()
+    /// Returns the endpoints of each direction for which `predicate` returns `expected`.
+    fn matching(&self, predicate: impl Fn(&LinkView) -> bool, expected: bool) -> Vec<(NodeId, NodeId)> {
+        let both = [Some(self.forward), self.reverse];
+        let matches = both.into_iter().flatten().filter(|link| predicate(link) == expected);
+        matches.map(|link| (link.from.node, link.to.node)).collect()
     }
 }
 
-/// An item that does the same to each of these directions; none if there are none.
-fn each(
+/// Returns an entry that applies an action to each of `directions`, or `None` if there are none.
+fn entry_for_directions(
     label: &str,
     icon: Icon,
-    ways: &[(NodeId, NodeId)],
-    make: impl Fn(NodeId, NodeId) -> Action,
+    directions: &[(NodeId, NodeId)],
+    make_action: impl Fn(NodeId, NodeId) -> Action,
 ) -> Option<Entry> {
-    let actions = ways.iter().map(|&(from, to)| make(from, to)).collect();
-    (!ways.is_empty()).then(|| Entry::new(label, icon, MenuAction::Do(actions)))
+    let actions = directions.iter().map(|&(from, to)| make_action(from, to)).collect();
+    (!directions.is_empty()).then(|| Entry::new(label, icon, MenuAction::Apply(actions)))
 }
 
-/// The items of a link's menu.
-pub fn of_link(here: &LinkView, back: Option<&LinkView>, staging: &Staging) -> Vec<Entry> {
-    let (from, to) = (here.from.node, here.to.node);
-    let ways = Directions { here, back };
-    let mut all = vec![];
-    let cuts = staging.offers(Verb::Cut);
-    if cuts {
-        all.extend(each("Cut", Icon::Cut, &ways.where_it(|link| link.cut, false), Action::Cut));
-    }
-    if cuts || staging.offers(Verb::Partition) {
-        all.extend(each("Heal", Icon::Heal, &ways.where_it(|link| link.cut, true), Action::Heal));
-    }
-    if cuts && !here.cut && back.is_some() {
-        all.extend(each("Cut one way", Icon::OneWay, &[(from, to)], Action::Cut));
-    }
-    if staging.offers(Verb::Loss) {
-        all.push(Entry::ask("Lose packets…", Icon::Dice, Form::Lose(from, to)));
-    }
-    if staging.offers(Verb::Duplicate) {
-        all.push(Entry::ask("Duplicate packets…", Icon::Copy, Form::Repeat(from, to)));
-    }
-    if staging.offers(Verb::Latency) {
-        let (label, kept) =
-            if here.fifo == Some(true) { ("Let overtake", false) } else { ("Keep order", true) };
-        all.push(Entry::act(label, Icon::Forward, Action::Order(from, to, kept)));
-        all.push(Entry::ask("Latency…", Icon::Delay, Form::Latency(from, to)));
-    }
-    joined(all, standing(&ways, staging))
-}
-
-/// Bandwidth, and the rules that stand until they are lifted.
-fn standing(ways: &Directions<'_>, staging: &Staging) -> Vec<Entry> {
-    let mut all = vec![];
-    if staging.offers(Verb::Bandwidth) {
-        all.push(Entry::ask(
-            "Bandwidth…",
-            Icon::Slow,
-            Form::Bandwidth(ways.here.from.node, ways.here.to.node),
+/// Returns the menu entries for a link.
+pub fn link_entries(forward: &LinkView, reverse: Option<&LinkView>, config: &StageConfig) -> Vec<Entry> {
+    let (from, to) = (forward.from.node, forward.to.node);
+    let directions = Directions { forward, reverse };
+    let mut entries = vec![];
+    let can_cut = config.allows(Verb::Cut);
+    if can_cut {
+        entries.extend(entry_for_directions(
+            tr!("Cut"),
+            Icon::Cut,
+            &directions.matching(|link| link.cut, false),
+            Action::Cut,
         ));
     }
-    if staging.offers(Verb::Hold) {
-        let hold = ways.where_it(|link| link.held, false);
-        all.extend(each("Hold all on this link", Icon::Hold, &hold, Action::Hold));
-        all.extend(each("Release", Icon::Play, &ways.where_it(|link| link.held, true), Action::Release));
+    if can_cut || config.allows(Verb::Partition) {
+        entries.extend(entry_for_directions(
+            tr!("Heal"),
+            Icon::Heal,
+            &directions.matching(|link| link.cut, true),
+            Action::Heal,
+        ));
     }
-    if staging.offers(Verb::DropAll) {
-        let kinds: SortedSet<&String> =
-            [Some(ways.here), ways.back].into_iter().flatten().flat_map(|link| &link.dropped).collect();
+    if can_cut && !forward.cut && reverse.is_some() {
+        entries.extend(entry_for_directions(tr!("Cut one way"), Icon::OneWay, &[(from, to)], Action::Cut));
+    }
+    if config.allows(Verb::Loss) {
+        entries.push(Entry::form(tr!("Lose packets…"), Icon::Dice, Form::Loss(from, to)));
+    }
+    if config.allows(Verb::Duplicate) {
+        entries.push(Entry::form(tr!("Duplicate packets…"), Icon::Copy, Form::Duplication(from, to)));
+    }
+    if config.allows(Verb::Latency) {
+        let (label, fifo) = if forward.fifo == Some(true) {
+            (tr!("Allow reordering"), false)
+        } else {
+            (tr!("Preserve order"), true)
+        };
+        entries.push(Entry::action(label, Icon::Forward, Action::SetFifo(from, to, fifo)));
+        entries.push(Entry::form(tr!("Latency…"), Icon::Delay, Form::Latency(from, to)));
+    }
+    join_sections(entries, advanced_link_entries(&directions, config))
+}
+
+/// Returns the entries for bandwidth limits and for persistent hold and drop rules.
+fn advanced_link_entries(directions: &Directions<'_>, config: &StageConfig) -> Vec<Entry> {
+    let mut entries = vec![];
+    if config.allows(Verb::Bandwidth) {
+        entries.push(Entry::form(
+            tr!("Bandwidth…"),
+            Icon::Slow,
+            Form::Bandwidth(directions.forward.from.node, directions.forward.to.node),
+        ));
+    }
+    if config.allows(Verb::Hold) {
+        let not_held = directions.matching(|link| link.held, false);
+        entries.extend(entry_for_directions(
+            tr!("Hold all on this link"),
+            Icon::Hold,
+            &not_held,
+            Action::Hold,
+        ));
+        entries.extend(entry_for_directions(
+            tr!("Release"),
+            Icon::Play,
+            &directions.matching(|link| link.held, true),
+            Action::Release,
+        ));
+    }
+    if config.allows(Verb::DropAll) {
+        let kinds: SortedSet<&String> = [Some(directions.forward), directions.reverse]
+            .into_iter()
+            .flatten()
+            .flat_map(|link| &link.dropped_kinds)
+            .collect();
         for kind in kinds {
-            let there = ways.where_it(|link| link.dropped.contains(kind), true);
-            let make = |from, to| Action::LetThrough(from, to, kind.clone());
-            all.extend(each(&format!("Let {kind} through"), Icon::Heal, &there, make));
+            let dropping = directions.matching(|link| link.dropped_kinds.contains(kind), true);
+            let make_action = |from, to| Action::StopDropping(from, to, kind.clone());
+            entries.extend(entry_for_directions(
+                &tr!("Let {kind} through"),
+                Icon::Heal,
+                &dropping,
+                make_action,
+            ));
         }
     }
-    all
+    entries
 }

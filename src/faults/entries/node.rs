@@ -1,120 +1,132 @@
-//! What can be done to a node.
+//! Menu entries for nodes.
 
+use faultline_i18n::{tr, translate};
 use faultline_lessons::Verb;
 use faultline_sim::{Action, Disk, NodeView, Status};
 
 use super::super::form::Form;
-use super::{Entry, MenuAction, Scene, joined};
+use super::{Entry, MenuAction, MenuContext, join_sections};
 use crate::widgets::Icon;
 
-/// The items of a node's menu.
-pub fn items(view: &NodeView, scene: Scene<'_>) -> Vec<Entry> {
+/// Returns the menu entries for a node.
+pub fn node_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
     let node = view.node;
-    let crash = scene.offers(Verb::Crash) || scene.offers(Verb::Restart);
+    let can_crash = context.allows(Verb::Crash) || context.allows(Verb::Restart);
     match view.status {
         Status::Left => return vec![],
         Status::Down => {
             let restart = |disk| Action::Restart(node, disk);
-            let mut all = vec![];
-            if crash {
-                all.push(Entry::act("Restart", Icon::Restart, restart(Disk::Kept)).with_key("C"));
-                all.push(Entry::act("Restart with empty disk", Icon::Restart, restart(Disk::Empty)));
+            let mut entries = vec![];
+            if can_crash {
+                entries.push(
+                    Entry::action(tr!("Restart"), Icon::Restart, restart(Disk::Kept)).with_shortcut("C"),
+                );
+                entries.push(Entry::action(
+                    tr!("Restart with empty disk"),
+                    Icon::Restart,
+                    restart(Disk::Empty),
+                ));
             }
-            let mut more = vec![];
-            more.extend(possible("Corrupt a record", Icon::Drop, Action::Corrupt(node), scene));
-            more.extend(possible("Remove", Icon::Close, Action::Remove(node), scene));
-            return joined(all, more);
+            let mut advanced = vec![];
+            advanced.extend(entry_if_supported(
+                tr!("Corrupt a record"),
+                Icon::Drop,
+                Action::Corrupt(node),
+                context,
+            ));
+            advanced.extend(entry_if_supported(tr!("Remove"), Icon::Close, Action::Remove(node), context));
+            return join_sections(entries, advanced);
         }
         Status::Up | Status::Busy | Status::Paused => {}
     }
-    let mut all = operations(view, scene);
-    if crash {
-        all.push(Entry::act("Crash", Icon::Crash, Action::Crash(node)).with_key("C"));
+    let mut entries = operation_entries(view, context);
+    if can_crash {
+        entries.push(Entry::action(tr!("Crash"), Icon::Crash, Action::Crash(node)).with_shortcut("C"));
     }
-    if scene.offers(Verb::Pause) {
-        all.push(match view.status {
-            Status::Paused => Entry::act("Resume", Icon::Play, Action::Resume(node)),
-            _ => Entry::act("Pause", Icon::Pause, Action::Pause(node)),
+    if context.allows(Verb::Pause) {
+        entries.push(match view.status {
+            Status::Paused => Entry::action(tr!("Resume"), Icon::Play, Action::Resume(node)),
+            _ => Entry::action(tr!("Pause"), Icon::Pause, Action::Pause(node)),
         });
     }
-    if scene.offers(Verb::Skew) || scene.offers(Verb::Drift) {
-        all.push(Entry::ask("Set clock…", Icon::Clock, Form::Clock(node)));
+    if context.allows(Verb::Skew) || context.allows(Verb::Drift) {
+        entries.push(Entry::form(tr!("Set clock…"), Icon::Clock, Form::Clock(node)));
     }
-    if scene.offers(Verb::Slow) {
-        all.push(Entry::ask("Slow down…", Icon::Slow, Form::Slow(node)));
+    if context.allows(Verb::Slow) {
+        entries.push(Entry::form(tr!("Slow down…"), Icon::Slow, Form::Slow(node)));
     }
-    let mut more = vec![];
-    more.extend(group("Clock", Icon::Clock, clock(view, scene)));
-    more.extend(group("Disk", Icon::Disk, disk(view, scene)));
-    if scene.offers(Verb::Lie) && !view.lies.is_empty() {
-        more.push(match view.lying {
-            Some(_) => Entry::act("Stop lying", Icon::Heal, Action::Honest(node)),
-            None => Entry::ask("Lie…", Icon::Mask, Form::Lie(node)),
+    let mut advanced = vec![];
+    advanced.extend(submenu(tr!("Clock"), Icon::Clock, clock_entries(view, context)));
+    advanced.extend(submenu(tr!("Disk"), Icon::Disk, disk_entries(view, context)));
+    if context.allows(Verb::Lie) && !view.byzantine_behaviors.is_empty() {
+        advanced.push(match view.active_behavior {
+            Some(_) => Entry::action(tr!("Stop lying"), Icon::Heal, Action::MakeHonest(node)),
+            None => Entry::form(tr!("Lie…"), Icon::Mask, Form::Byzantine(node)),
         });
     }
-    more.extend(possible("Remove", Icon::Close, Action::Remove(node), scene));
-    joined(all, more)
+    advanced.extend(entry_if_supported(tr!("Remove"), Icon::Close, Action::Remove(node), context));
+    join_sections(entries, advanced)
 }
 
-/// An item for each form of operation that the node takes.
-fn operations(view: &NodeView, scene: Scene<'_>) -> Vec<Entry> {
-    let forms = scene.world.map(|world| world.forms(view.node)).unwrap_or_default();
+/// Returns an entry for each operation that the node accepts.
+fn operation_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
+    let forms = context.world.map(|world| world.forms(view.node)).unwrap_or_default();
     let entry = |form: faultline_model::OpForm| {
-        let word = form.example.split_whitespace().next().unwrap_or("ask");
-        let mut label: String = word.chars().take(1).map(|first| first.to_ascii_uppercase()).collect();
-        label.extend(word.chars().skip(1));
-        Entry::ask(&format!("{label}…"), Icon::Pen, Form::Invoke(view.node, vec![form]))
+        let verb = form.example.split_whitespace().next().unwrap_or("request");
+        let mut label: String = verb.chars().take(1).map(|first| first.to_ascii_uppercase()).collect();
+        label.extend(verb.chars().skip(1));
+        Entry::form(&format!("{}…", translate(&label)), Icon::Pen, Form::Invoke(view.node, vec![form]))
     };
     forms.into_iter().map(entry).collect()
 }
 
-fn clock(view: &NodeView, scene: Scene<'_>) -> Vec<Entry> {
+fn clock_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
     let node = view.node;
-    let mut all = vec![];
-    if scene.offers(Verb::Jump) {
-        all.push(Entry::ask("Jump clock…", Icon::Forward, Form::Jump(node)));
+    let mut entries = vec![];
+    if context.allows(Verb::Jump) {
+        entries.push(Entry::form(tr!("Jump clock…"), Icon::Forward, Form::Jump(node)));
     }
-    let runs = |status| matches!(status, Status::Up | Status::Busy);
-    let reference = scene.view.nodes.iter().any(|other| other.node != node && runs(other.status));
-    if scene.offers(Verb::SyncClock) && reference && runs(view.status) {
-        all.push(Entry::ask("Synchronise clock…", Icon::Clock, Form::SyncClock(node)));
+    let is_running = |status| matches!(status, Status::Up | Status::Busy);
+    let has_reference = context.view.nodes.iter().any(|other| other.node != node && is_running(other.status));
+    if context.allows(Verb::SyncClock) && has_reference && is_running(view.status) {
+        entries.push(Entry::form(tr!("Synchronize clock…"), Icon::Clock, Form::SyncClock(node)));
     }
-    all
+    entries
 }
 
-/// What can be done to its disk, and the crash that is milder to it than most.
-fn disk(view: &NodeView, scene: Scene<'_>) -> Vec<Entry> {
+/// Returns the disk fault entries, including a process crash that keeps unsynced writes.
+fn disk_entries(view: &NodeView, context: MenuContext<'_>) -> Vec<Entry> {
     let node = view.node;
-    let mut all = vec![];
-    if view.client {
-        return all;
+    let mut entries = vec![];
+    if view.is_client {
+        return entries;
     }
-    if scene.offers(Verb::Crash) {
-        all.push(Entry::act("Crash, keep unsynced writes", Icon::Crash, Action::Kill(node)));
+    if context.allows(Verb::Crash) {
+        entries.push(Entry::action(tr!("Crash, keep unsynced writes"), Icon::Crash, Action::Kill(node)));
     }
-    if scene.offers(Verb::Disk) {
-        all.push(Entry::ask("Disk latency…", Icon::Delay, Form::DiskLatency(node)));
-        // A disk that writes in no time cannot be slower.
-        if scene.can(&Action::DiskSlow(node, 200)) {
-            all.push(Entry::ask("Slow the disk…", Icon::Slow, Form::DiskSlow(node)));
+    if context.allows(Verb::Disk) {
+        entries.push(Entry::form(tr!("Disk latency…"), Icon::Delay, Form::DiskLatency(node)));
+        // Probe with an arbitrary factor (200%). It is rejected if the disk has zero write latency.
+        if context.can_apply(&Action::DiskSlow(node, 200)) {
+            entries.push(Entry::form(tr!("Slow the disk…"), Icon::Slow, Form::DiskSlow(node)));
         }
-        let label = if view.disk_full { "Free the disk" } else { "Fill the disk" };
-        all.push(Entry::act(label, Icon::Disk, Action::DiskFull(node, !view.disk_full)));
+        let label = if view.disk_full { tr!("Free the disk") } else { tr!("Fill the disk") };
+        entries.push(Entry::action(label, Icon::Disk, Action::DiskFull(node, !view.disk_full)));
     }
-    all.extend(possible("Corrupt a record", Icon::Drop, Action::Corrupt(node), scene));
-    all
+    entries.extend(entry_if_supported(tr!("Corrupt a record"), Icon::Drop, Action::Corrupt(node), context));
+    entries
 }
 
-/// An item that leads to others; one alone needs no second level, and none no item.
-fn group(label: &str, icon: Icon, mut items: Vec<Entry>) -> Option<Entry> {
+/// Wraps `items` in a submenu, unless there are fewer than two.
+fn submenu(label: &str, icon: Icon, mut items: Vec<Entry>) -> Option<Entry> {
     match items.len() {
         0 | 1 => items.pop(),
-        _ => Some(Entry::new(label, icon, MenuAction::Open(items))),
+        _ => Some(Entry::new(label, icon, MenuAction::OpenSubmenu(items))),
     }
 }
 
-/// An item for something that only the protocol knows to be possible.
-fn possible(label: &str, icon: Icon, action: Action, scene: Scene<'_>) -> Option<Entry> {
-    let offered = Verb::of(&action).is_some_and(|verb| scene.offers(verb));
-    (offered && scene.can(&action)).then(|| Entry::act(label, icon, action))
+/// Returns an entry for `action` if the palette allows it and the protocol accepts it.
+fn entry_if_supported(label: &str, icon: Icon, action: Action, context: MenuContext<'_>) -> Option<Entry> {
+    let in_palette = Verb::from_action(&action).is_some_and(|verb| context.allows(verb));
+    (in_palette && context.can_apply(&action)).then(|| Entry::action(label, icon, action))
 }

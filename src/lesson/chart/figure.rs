@@ -1,7 +1,7 @@
 //! A step's chart as it is drawn: first what it has come to, in words, and beside that how.
 
 use faultline_lessons::runner::Phase;
-use faultline_lessons::{Chart, Shows};
+use faultline_lessons::{Chart, Statistic};
 
 use super::{Line, PARTS, said};
 use crate::ui::*;
@@ -20,11 +20,11 @@ pub(super) fn figure(
 ) -> impl IntoView {
     let highest = StoredValue::new(0.0);
     // Runs are compared by one number each: a bar says that best.
-    let bars = chart.names.len() + chart.beside.len() > 1;
+    let bars = chart.names.len() + chart.comparisons.len() > 1;
     let (title, chart) = (chart.title.clone(), StoredValue::new(chart));
     // Before the learner has found it, it would give the answer away.
     let formula =
-        move || if phase.get() == Phase::Told { chart.read_value().formula.clone() } else { vec![] };
+        move || if phase.get() == Phase::Done { chart.read_value().formula.clone() } else { vec![] };
     let words = move || {
         let lines = lines.read();
         let most = lines.iter().filter_map(|line| line.now).fold(f64::MIN_POSITIVE, f64::max);
@@ -41,7 +41,7 @@ pub(super) fn figure(
             <figcaption>{title}</figcaption>
             <ul class:bars=bars>
                 {words}
-                {move || (!formula().is_empty()).then(|| view! { <li class="theory">"In theory"</li> })}
+                {move || (!formula().is_empty()).then(|| view! { <li class="theory">{tr!("In theory")}</li> })}
             </ul>
             {move || (!bars).then(|| drawn(&chart.read_value(), &lines.read(), &labels, &formula(), highest))}
         </figure>
@@ -67,9 +67,9 @@ fn drawn(
     let (width, height) = SIZE;
     let most = lines.iter().flat_map(|line| &line.points).map(|(_, y)| y).chain(&chart.formula);
     let most = most.copied().fold(0.0, f64::max);
-    let most = match chart.shows {
-        Shows::Share => 1.0,
-        Shows::Count => {
+    let most = match chart.statistic {
+        Statistic::Share => 1.0,
+        Statistic::Count => {
             highest.update_value(|highest| *highest = highest.max(most).max(1.0));
             highest.get_value()
         }
@@ -80,10 +80,10 @@ fn drawn(
     let line = |(number, line): (usize, &Line)| {
         let points = line.points.iter().map(|&(at, value)| (x(at), y(value)));
         let bar = width / PARTS as f64;
-        let path: String = match (chart.shows, labels.is_empty()) {
+        let path: String = match (chart.statistic, labels.is_empty()) {
             // A line of no length with round ends is a dot.
-            (Shows::Each, true) => points.clone().map(|(x, y)| format!("M{x:.1} {y:.1}h0")).collect(),
-            (Shows::Count, true) => {
+            (Statistic::Each, true) => points.clone().map(|(x, y)| format!("M{x:.1} {y:.1}h0")).collect(),
+            (Statistic::Count, true) => {
                 let drawn = points.clone().filter(|(_, y)| *y < height);
                 drawn.map(|(x, y)| format!("M{:.1} {height:.1}V{y:.1}", x + bar / 2.0)).collect()
             }
@@ -102,9 +102,9 @@ fn drawn(
     let computed = formula.iter().take(labels.len()).enumerate();
     let formula =
         through(computed.map(|(at, &value)| (x((at as f64 + 0.5) / labels.len() as f64), y(value))));
-    let kind = match (chart.shows, labels.is_empty()) {
-        (Shows::Each, true) => "each",
-        (Shows::Count, true) => "count",
+    let kind = match (chart.statistic, labels.is_empty()) {
+        (Statistic::Each, true) => "each",
+        (Statistic::Count, true) => "count",
         _ => "line",
     };
     view! {

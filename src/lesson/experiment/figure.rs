@@ -2,17 +2,17 @@
 
 use std::sync::Arc;
 
-use faultline_experiments::{Curve, Drawn, Mark, Report, Row};
+use faultline_experiments::{Curve, CurveStyle, Provenance, Report, Row};
 use faultline_model::sort_by_key;
 use leptos::html::Div;
 
 use super::plot::{HEIGHT, Plot};
-use crate::exchange::{csv_line, download, picture, text_blob};
+use crate::exchange::{capture_image, csv_line, download, text_blob};
 use crate::session::Session;
 use crate::ui::*;
 
-/// The hues of arms, in turn; each has its dashes, too, so that no curve is told by its colour alone.
-const HUES: [&str; 7] = ["violet", "rose", "amber", "teal", "sky", "green", "grey"];
+/// The hues of arms, in turn; each has its dashes, too, so that no curve is told by its color alone.
+const HUES: [&str; 7] = ["violet", "rose", "amber", "teal", "sky", "green", "gray"];
 const DASHES: [&str; 3] = ["none", "7 3", "2 3"];
 /// About how many points of each curve the table on the page has; its file has all.
 const LISTED: usize = 12;
@@ -51,21 +51,21 @@ pub fn Figure(session: Session, found: Memo<Option<Measurements>>) -> impl IntoV
 }
 
 fn hue(arm: Option<usize>) -> &'static str {
-    arm.map_or("grey", |arm| HUES[arm % HUES.len()])
+    arm.map_or("gray", |arm| HUES[arm % HUES.len()])
 }
 
 fn dashes(curve: &Curve) -> &'static str {
-    match (curve.drawn, curve.arm) {
-        (Drawn::Points, _) => "none",
+    match (curve.style, curve.arm) {
+        (CurveStyle::Points, _) => "none",
         (_, _) if curve.source.is_some() => "1 3",
         (_, arm) => arm.map_or("none", |arm| DASHES[arm % DASHES.len()]),
     }
 }
 
 fn class(curve: &Curve) -> &'static str {
-    match (curve.drawn, &curve.source) {
-        (Drawn::Points, None) => "chart-mark",
-        (Drawn::Points, Some(_)) => "experiment-stated",
+    match (curve.style, &curve.source) {
+        (CurveStyle::Points, None) => "chart-mark",
+        (CurveStyle::Points, Some(_)) => "experiment-stated",
         _ => "chart-line",
     }
 }
@@ -73,7 +73,7 @@ fn class(curve: &Curve) -> &'static str {
 /// What the source gives lies behind what was measured; its points lie before it.
 fn layers(report: &Report) -> Vec<&Curve> {
     let (points, lines): (Vec<&Curve>, Vec<&Curve>) =
-        report.references.iter().partition(|curve| curve.drawn == Drawn::Points);
+        report.references.iter().partition(|curve| curve.style == CurveStyle::Points);
     lines.into_iter().chain(&report.curves).chain(points).collect()
 }
 
@@ -96,7 +96,7 @@ fn drawing(report: &Report, width: f64) -> View {
     view! {
         <svg
             viewBox=format!("0 0 {} {HEIGHT}", plot.width) width=plot.width height=HEIGHT role="img"
-            aria-label=format!("{} over {}; the numbers stand below", report.y.name, report.x.name)
+            aria-label=tr!("{y} over {x}; the numbers are below", y = report.y.name, x = report.x.name)
         >
             <path class="chart-base" d=plot.grid(report)/>
             {shapes.collect::<Vec<_>>()}
@@ -117,9 +117,9 @@ fn legend(report: &Report) -> View {
         }
     }
     let entry = |curve: &Curve| {
-        let shape = match (curve.drawn, &curve.source) {
-            (Drawn::Points, None) => "M7 6a4 4 0 1 0 8 0a4 4 0 1 0 -8 0",
-            (Drawn::Points, Some(_)) => "M5 6l6 -6l6 6l-6 6Z",
+        let shape = match (curve.style, &curve.source) {
+            (CurveStyle::Points, None) => "M7 6a4 4 0 1 0 8 0a4 4 0 1 0 -8 0",
+            (CurveStyle::Points, Some(_)) => "M5 6l6 -6l6 6l-6 6Z",
             _ => "M0 6H22",
         };
         let mark = curve.source.as_ref().map(|(_, mark)| format!(" ({mark:?})"));
@@ -141,31 +141,34 @@ fn legend(report: &Report) -> View {
 /// Each number of the source beside what was measured.
 fn numbers(found: &Measurements) -> View {
     let row = |row: &Row| {
-        let text = |value| row.unit.text(value);
+        let text = |value| row.unit.format(value);
         let verdict = found.done.then(|| {
-            let (class, sign) =
-                if row.inside { ("held", "✓ agrees") } else { ("found", "✕ does not agree") };
+            let (class, sign) = if row.within_tolerance {
+                ("held", tr!("✓ agrees"))
+            } else {
+                ("found", tr!("✕ does not agree"))
+            };
             let (low, high) = (text(row.range.0), text(row.range.1));
-            let range = if low == high { String::new() } else { format!(", {low} to {high}") };
+            let range = if low == high { String::new() } else { format!(", {}", tr!("{low} to {high}")) };
             view! { <small><span class=class>{sign}</span>{range}</small> }
         });
         let measured = if row.measured.is_nan() { "–".to_owned() } else { text(row.measured) };
         view! {
             <tr>
-                <th scope="row">{row.what.clone()}</th>
+                <th scope="row">{row.label.clone()}</th>
                 <td><b>{measured}</b>{verdict}</td>
-                <td><b>{row.printed.clone()}</b><small>{format!("{:?} · {}", row.mark, row.place)}</small></td>
+                <td><b>{row.printed.clone()}</b><small>{format!("{:?} · {}", row.provenance, row.citation)}</small></td>
             </tr>
         }
     };
     let rows: Vec<View> = found.report.rows.iter().map(row).collect();
-    let mut marks: Vec<Mark> = found.report.rows.iter().map(|row| row.mark).collect();
+    let mut marks: Vec<Provenance> = found.report.rows.iter().map(|row| row.provenance).collect();
     sort_by_key(&mut marks, |mark| format!("{mark:?}"));
     marks.dedup();
-    let marks: Vec<String> = marks.iter().map(|mark| format!("{mark:?}: {}", mark.meaning())).collect();
+    let marks: Vec<String> = marks.iter().map(|mark| format!("{mark:?}: {}", mark.description())).collect();
     view! {
         <table class="experiment-numbers">
-            <thead><tr><th scope="col">"Number"</th><th scope="col">"Measured here"</th><th scope="col">"Source"</th></tr></thead>
+            <thead><tr><th scope="col">{tr!("Number")}</th><th scope="col">{tr!("Measured here")}</th><th scope="col">{tr!("Source")}</th></tr></thead>
             <tbody>{rows}</tbody>
         </table>
         <p class="lesson-quiet">{format!("{}.", marks.join("; "))}</p>
@@ -183,16 +186,16 @@ fn tools(
         let name = format!("faultline-{slug}.{ending}");
         let saved = text.and_then(|text| text_blob(&text, media)).and_then(|blob| download(&name, &blob));
         session.announce(match saved {
-            Ok(()) => format!("Saved as {name}."),
-            Err(why) => format!("It could not be saved: {why}."),
+            Ok(()) => tr!("Saved as {name}."),
+            Err(why) => tr!("The file could not be saved: {reason}.", reason = why),
         });
     };
     let svg = move |_| {
-        let place = field.get_untracked().ok_or_else(|| "the figure is not on the page".to_owned());
+        let place = field.get_untracked().ok_or_else(|| tr!("the figure is not on the page").to_owned());
         save(
             "svg",
             "image/svg+xml",
-            place.and_then(|place| picture(&place, None)).map(|picture| picture.svg),
+            place.and_then(|place| capture_image(&place, None)).map(|picture| picture.svg),
         );
     };
     let csv = move |_| {
@@ -202,12 +205,12 @@ fn tools(
     view! {
         <div class="chart-tools">
             <button
-                type="button" class="chip" aria-label="Table: the points of the curves"
+                type="button" class="chip" aria-label=tr!("Table: the points of the curves")
                 aria-expanded=move || table.get().to_string()
                 on:click=move |_| table.update(|shown| *shown = !*shown)
-            >"Table"</button>
-            <button type="button" class="chip" aria-label="SVG: the figure as a file" on:click=svg>"SVG"</button>
-            <button type="button" class="chip" aria-label="CSV: all points as a file" on:click=csv>"CSV"</button>
+            >{tr!("Table")}</button>
+            <button type="button" class="chip" aria-label=tr!("SVG: the figure as a file") on:click=svg>"SVG"</button>
+            <button type="button" class="chip" aria-label=tr!("CSV: all points as a file") on:click=csv>"CSV"</button>
         </div>
     }
 }
@@ -229,14 +232,14 @@ fn points(report: &Report) -> View {
     for curve in report.curves.iter().chain(&report.references) {
         let every = curve.points.len().div_ceil(LISTED).max(1);
         for (x, y) in thinned(&curve.points, every) {
-            let (x, y) = (report.x.unit.text(x), report.y.unit.text(y));
+            let (x, y) = (report.x.unit.format(x), report.y.unit.format(y));
             rows.push(view! { <tr><td>{curve.name.clone()}</td><td>{x}</td><td>{y}</td></tr> });
         }
     }
-    let head = ["curve".to_owned(), report.x.name.to_string(), report.y.name.to_string()];
+    let head = [tr!("curve").to_owned(), report.x.name.to_string(), report.y.name.to_string()];
     let head: Vec<View> = head.into_iter().map(|name| view! { <th scope="col">{name}</th> }).collect();
     view! {
-        <div class="chart-table" role="region" tabindex="0" aria-label=format!("Points: {}", report.title)>
+        <div class="chart-table" role="region" tabindex="0" aria-label=tr!("Points: {title}", title = translate(&report.title))>
             <table><thead><tr>{head}</tr></thead><tbody>{rows}</tbody></table>
         </div>
     }
@@ -262,8 +265,8 @@ mod tests {
     }
 
     #[test]
-    fn curves_differ_in_more_than_their_colour() {
-        let curve = |arm| Curve::measured("a", arm, Drawn::Line, vec![]);
+    fn curves_differ_in_more_than_their_color() {
+        let curve = |arm| Curve::measured("a", arm, CurveStyle::Line, vec![]);
         for arm in 0..HUES.len() {
             for other in 0..arm {
                 let same = dashes(&curve(arm)) == dashes(&curve(other));

@@ -1,6 +1,6 @@
 //! Curves over one pair of axes, as shapes.
 
-use faultline_experiments::{Axis, Curve, Drawn, Report};
+use faultline_experiments::{Axis, Curve, CurveStyle, Report};
 
 /// The room left of the plot for the numbers of its axis, and on its other sides, pixels.
 const LEFT: f64 = 46.0;
@@ -83,13 +83,13 @@ impl Plot {
 
     /// The numbers along the horizontal axis.
     pub fn across(&self, axis: &Axis) -> Vec<Stop> {
-        let stop = |value| Stop { text: axis.unit.text(value), at: self.x.at(value) };
+        let stop = |value| Stop { text: axis.unit.format(value), at: self.x.at(value) };
         self.x.stops().into_iter().map(stop).collect()
     }
 
     /// The numbers along the vertical axis.
     pub fn up(&self, axis: &Axis) -> Vec<Stop> {
-        let stop = |value| Stop { text: axis.unit.text(value), at: self.y.at(value) };
+        let stop = |value| Stop { text: axis.unit.format(value), at: self.y.at(value) };
         self.y.stops().into_iter().map(stop).collect()
     }
 
@@ -126,24 +126,24 @@ impl Plot {
     pub fn path(&self, curve: &Curve) -> String {
         let points: Vec<(f64, f64)> =
             curve.points.iter().map(|&(x, y)| (self.x.at(x), self.y.at(y))).collect();
-        match curve.drawn {
-            Drawn::Steps => {
+        match curve.style {
+            CurveStyle::Steps => {
                 let foot = self.y.at(0.0);
                 let steps = points.iter().map(|(x, y)| format!("H{x:.1}V{y:.1}"));
                 format!("M{LEFT} {foot:.1}{}H{:.1}", steps.collect::<String>(), self.width - RIGHT)
             }
-            Drawn::Line => {
+            CurveStyle::Line => {
                 let line = points.iter().enumerate();
                 line.map(|(place, (x, y))| format!("{}{x:.1} {y:.1}", if place == 0 { 'M' } else { 'L' }))
                     .collect()
             }
             // What was measured is round, what a source states is a diamond.
-            Drawn::Points if curve.source.is_none() => {
+            CurveStyle::Points if curve.source.is_none() => {
                 let dot =
                     |(x, y): &(f64, f64)| format!("M{:.1} {y:.1}a4 4 0 1 0 8 0a4 4 0 1 0 -8 0", x - 4.0);
                 points.iter().map(dot).collect()
             }
-            Drawn::Points => {
+            CurveStyle::Points => {
                 let diamond = |(x, y): &(f64, f64)| format!("M{:.1} {y:.1}l6 -6l6 6l-6 6Z", x - 6.0);
                 points.iter().map(diamond).collect()
             }
@@ -153,7 +153,7 @@ impl Plot {
 
 #[cfg(test)]
 mod tests {
-    use faultline_experiments::{Mark, Unit};
+    use faultline_experiments::{Provenance, Unit};
 
     use super::*;
 
@@ -161,7 +161,7 @@ mod tests {
         Report {
             slug: String::new(),
             title: String::new(),
-            about: String::new(),
+            description: String::new(),
             source: String::new(),
             trials: 1,
             seed: 1,
@@ -179,14 +179,14 @@ mod tests {
 
     #[test]
     fn axes_are_numbered_by_powers_of_ten_or_in_even_steps() {
-        let logarithmic = report(Axis::logarithmic("t", Unit::Millis, (10.0, 10_000.0)), Axis::SHARE);
+        let logarithmic = report(Axis::logarithmic("t", Unit::Millis, (10.0, 10_000.0)), Axis::CDF);
         let plot = Plot::of(&logarithmic, 356.0);
         let across = plot.across(&logarithmic.x);
         assert_eq!(texts(&across), ["10 ms", "100 ms", "1 s", "10 s"]);
         assert_eq!((across[0].at, across[1].at, across[3].at), (46.0, 146.0, 346.0));
-        assert_eq!(texts(&plot.up(&logarithmic.y)), ["0 %", "20 %", "40 %", "60 %", "80 %", "100 %"]);
+        assert_eq!(texts(&plot.up(&logarithmic.y)), ["0%", "20%", "40%", "60%", "80%", "100%"]);
         let seconds = Axis::linear("t", Unit::Number, (0.0, 0.4));
-        let plot = Plot::of(&report(seconds.clone(), Axis::SHARE), 1.0);
+        let plot = Plot::of(&report(seconds.clone(), Axis::CDF), 1.0);
         assert_eq!(texts(&plot.across(&seconds)), ["0", "0.1", "0.2", "0.3", "0.4"]);
         assert_eq!(plot.width, NARROW);
         assert_eq!(texts(&plot.written(&seconds)), ["0", "0.2", "0.4"], "the others would stand too close");
@@ -194,9 +194,9 @@ mod tests {
 
     #[test]
     fn a_distribution_begins_at_nothing_and_goes_on_to_the_end() {
-        let report = report(Axis::linear("t", Unit::Number, (0.0, 10.0)), Axis::SHARE);
+        let report = report(Axis::linear("t", Unit::Number, (0.0, 10.0)), Axis::CDF);
         let plot = Plot::of(&report, 256.0);
-        let curve = |points| Curve::measured("a", 0, Drawn::Steps, points);
+        let curve = |points| Curve::measured("a", 0, CurveStyle::Steps, points);
         assert_eq!(
             plot.path(&curve(vec![(5.0, 0.5), (99.0, 1.0)])),
             "M46 214.0H146.0V120.0H246.0V26.0H246.0"
@@ -206,12 +206,13 @@ mod tests {
 
     #[test]
     fn what_a_source_states_has_another_shape_than_what_was_measured() {
-        let report = report(Axis::linear("t", Unit::Number, (0.0, 10.0)), Axis::SHARE);
+        let report = report(Axis::linear("t", Unit::Number, (0.0, 10.0)), Axis::CDF);
         let plot = Plot::of(&report, 256.0);
-        let measured = Curve::measured("a", 0, Drawn::Points, vec![(5.0, 0.5)]);
-        let stated = Curve::of_source("a", Some(0), Drawn::Points, vec![(5.0, 0.5)], ("b", Mark::P));
+        let measured = Curve::measured("a", 0, CurveStyle::Points, vec![(5.0, 0.5)]);
+        let stated =
+            Curve::reference("a", Some(0), CurveStyle::Points, vec![(5.0, 0.5)], ("b", Provenance::P));
         assert!(plot.path(&measured).contains('a') && plot.path(&stated).ends_with('Z'));
-        let line = Curve { drawn: Drawn::Line, points: vec![(0.0, 0.0), (10.0, 1.0)], ..stated };
+        let line = Curve { style: CurveStyle::Line, points: vec![(0.0, 0.0), (10.0, 1.0)], ..stated };
         assert_eq!(plot.path(&line), "M46.0 214.0L246.0 26.0");
     }
 }

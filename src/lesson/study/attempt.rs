@@ -1,7 +1,7 @@
 //! An attempt at a step's goals that comes to nothing.
 
-use faultline_lessons::runner::{Phase, Runner};
-use faultline_lessons::{Inline, plain};
+use faultline_lessons::runner::{LessonRunner, Phase};
+use faultline_lessons::{Inline, plain_text};
 use faultline_sim::Timeline;
 
 use super::super::sight::show_what_is_new;
@@ -12,16 +12,16 @@ use crate::ui::*;
 const UNSEEN: u32 = 200;
 /// What is said where an attempt has come to nothing and no try speaks of it.
 const NOTHING: &str =
-    "Nothing more will happen now, and it has not worked yet. Start again and try something else.";
+    msg!("Nothing more will happen now, and it has not worked yet. Reset and try something else.");
 /// What is said to whoever lets time go on before he has tapped anybody.
-const TAP_FIRST: &str = "Nobody has been asked for anything yet. Tap first, and then let it run.";
+const TAP_FIRST: &str = msg!("Nobody has been asked for anything yet. Tap first, and then let it run.");
 
 impl Study {
     /// An attempt has failed, and this is said to it.
     pub(super) fn fail(self, says: Vec<Inline>) {
-        self.runner.update(Runner::fail);
+        self.runner.update(LessonRunner::record_failure);
         self.session.halt();
-        let words = plain(&says);
+        let words = plain_text(&says);
         self.said.set(Some(says));
         show_what_is_new();
         self.say_soon(words);
@@ -32,9 +32,9 @@ impl Study {
         if self.session.details.get_untracked() {
             return;
         }
-        let moving = |timeline: &Timeline| timeline.view().flights.iter().any(|flight| !flight.held);
+        let moving = |timeline: &Timeline| timeline.view().in_flight.iter().any(|flight| !flight.held);
         for _ in 0..UNSEEN {
-            if untrack(|| self.session.look(moving)) != Some(true) || !self.session.step() {
+            if untrack(|| self.session.with_timeline(moving)) != Some(true) || !self.session.step() {
                 break;
             }
         }
@@ -42,7 +42,7 @@ impl Study {
 
     /// Whether the learner has done something in this attempt.
     pub fn acted(self) -> bool {
-        let last = self.session.look(|timeline| {
+        let last = self.session.with_timeline(|timeline| {
             let done = timeline.interventions().iter().map(|done| done.after);
             done.rev().find(|after| !timeline.is_planned(after + 1))
         });
@@ -51,21 +51,21 @@ impl Study {
 
     /// Nothing more is to be seen of the run on stage.
     pub(super) fn rested(self) {
-        match self.runner.with_untracked(Runner::phase) {
-            Phase::Ask | Phase::Watch | Phase::Turn => self.play_out(),
+        match self.runner.with_untracked(LessonRunner::phase) {
+            Phase::Predict | Phase::Watch | Phase::Adjust => self.play_out(),
             // Who has done nothing yet has not failed: the picture waits.
-            Phase::Do if self.acted() && self.said.with_untracked(Option::is_none) => {
+            Phase::Solve if self.acted() && self.said.with_untracked(Option::is_none) => {
                 self.play_unseen();
-                let open = self.runner.with_untracked(Runner::phase) == Phase::Do;
+                let open = self.runner.with_untracked(LessonRunner::phase) == Phase::Solve;
                 if open && self.said.with_untracked(Option::is_none) {
-                    self.fail(vec![Inline::Text(NOTHING.to_owned())]);
+                    self.fail(vec![Inline::Text(translate(NOTHING).to_owned())]);
                 }
                 self.publish();
             }
-            Phase::Do if self.taps() && self.said.with_untracked(Option::is_none) => {
-                self.said.set(Some(vec![Inline::Text(TAP_FIRST.to_owned())]));
+            Phase::Solve if self.taps() && self.said.with_untracked(Option::is_none) => {
+                self.said.set(Some(vec![Inline::Text(translate(TAP_FIRST).to_owned())]));
                 show_what_is_new();
-                self.say_soon(TAP_FIRST.to_owned());
+                self.say_soon(translate(TAP_FIRST).to_owned());
             }
             _ => {}
         }
@@ -73,11 +73,11 @@ impl Study {
 
     /// Whether the next tap takes up an attempt that has failed, so that nobody needs to start again.
     pub fn goes_on_by_taps(self) -> bool {
-        self.taps() && self.session.staging.with_untracked(|staging| staging.words.streams())
+        self.taps() && self.session.config.with_untracked(|staging| staging.labels.is_streaming())
     }
 
     /// Whether a tap on a node asks it for something.
     fn taps(self) -> bool {
-        self.session.staging.with_untracked(|staging| !staging.tap.is_empty())
+        self.session.config.with_untracked(|staging| !staging.tap_command.is_empty())
     }
 }

@@ -1,7 +1,8 @@
 //! The dial of a step: each of its values is a run.
 
+use faultline_i18n::tr;
 use faultline_lessons::Dial;
-use faultline_lessons::runner::{self, Phase, Runner};
+use faultline_lessons::runner::{self, LessonRunner, Phase};
 
 use super::super::sight::show_what_is_new;
 use super::Study;
@@ -16,7 +17,7 @@ impl Study {
     /// Puts the run at a value of the dial on stage.
     pub(super) fn set_dial(self, value: usize) {
         let (lesson, step) = self.place();
-        let Some(run) = runner::turned(&lesson, step, value) else { return };
+        let Some(run) = runner::prepare_dial(&lesson, step, value) else { return };
         self.value.set(value);
         let (run, does) = match run {
             Ok((run, does)) => (Ok(run), does),
@@ -32,14 +33,15 @@ impl Study {
         self.turned_out();
         if let Some(value) = (0..count).rfind(|value| !missed.contains(value)) {
             self.turn_to(value);
-            let about = self.dial(|dial| format!("Watch what comes of “{}”.", dial.values[value].knob));
-            self.session.about.set(about.unwrap_or_default());
+            let about =
+                self.dial(|dial| tr!("Watch what comes of “{choice}”.", choice = dial.values[value].knob));
+            self.session.intro.set(about.unwrap_or_default());
         }
     }
 
     /// What the learner had to find by turning or by ordering has been found.
     pub(super) fn turned_out(self) {
-        self.runner.update(|runner| runner.finish(Phase::Turn));
+        self.runner.update(|runner| runner.finish(Phase::Adjust));
         self.publish();
         show_what_is_new();
     }
@@ -55,13 +57,13 @@ impl Study {
     /// What is said to the value at which the dial stands, once it is seen not to do what is asked; subscribes.
     pub fn said_to_dial(self) -> Option<String> {
         let value = self.value.get();
-        let missed = self.with(Runner::phase) == Phase::Turn && self.missed.read().contains(&value);
+        let missed = self.with(LessonRunner::phase) == Phase::Adjust && self.missed.read().contains(&value);
         missed.then(|| self.said_to(value))
     }
 
     fn said_to(self, value: usize) -> String {
-        let own = self.dial(|dial| dial.said_to(value).map(str::to_owned)).flatten();
-        own.unwrap_or_else(|| "Not with this one. Try another.".to_owned())
+        let own = self.dial(|dial| dial.feedback_for(value).map(str::to_owned)).flatten();
+        own.unwrap_or_else(|| tr!("Not with this one. Try another.").to_owned())
     }
 
     pub(super) fn dial<T>(self, read: impl FnOnce(&Dial) -> T) -> Option<T> {

@@ -1,16 +1,17 @@
 //! Showing the right screen for a run that came from a link or a file.
 
-use faultline_lessons::runner::{Runner, Screen};
+use faultline_lessons::runner::{LessonRunner, Screen};
 
 use super::Study;
-use crate::session::{Session, Tone};
+use crate::session::{Session, Severity};
 use crate::ui::*;
 
 /// Moves `runner` to `screen`. Warns and returns `false` if the lesson has no such step.
-pub(super) fn open_screen(session: Session, runner: &mut Runner, screen: Screen) -> bool {
+pub(super) fn open_screen(session: Session, runner: &mut LessonRunner, screen: Screen) -> bool {
     let exists = runner.open_screen(screen);
     if !exists {
-        session.notify(Tone::Warning, tr!("This lesson has no step {step}.", step = screen.to_parameter()));
+        session
+            .notify(Severity::Warning, tr!("This lesson has no step {step}.", step = screen.to_parameter()));
     }
     exists
 }
@@ -28,7 +29,7 @@ impl Study {
             runner.open_step_of(&scenario);
         }
         if runner.screen() != previous {
-            if runner.content().is_some_and(|step| step.challenge) {
+            if runner.current_step().is_some_and(|step| step.challenge) {
                 session.set_details(true);
             }
             self.doing.set(false);

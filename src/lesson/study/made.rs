@@ -24,12 +24,12 @@ impl Study {
         let (lesson, step) = self.place();
         let Some(content) = lesson.steps.get(step) else { return };
         let number = match (self.doing.get_untracked(), &content.dial) {
-            (true, _) => content.map.len().saturating_sub(1),
+            (true, _) => content.summary_labels.len().saturating_sub(1),
             (false, Some(_)) => self.value.get_untracked(),
             (false, None) => self.scene.get_untracked(),
         };
-        let Some(name) = content.map.get(number).cloned() else { return };
-        let since = Time(self.session.began.get_untracked() as u64);
+        let Some(name) = content.summary_labels.get(number).cloned() else { return };
+        let since = Time(self.session.start_time.get_untracked() as u64);
         let run = Made { place: (step, number), name, operations: timeline.world().history(), since };
         self.made.update_value(|made| {
             made.retain(|other| other.place != run.place);

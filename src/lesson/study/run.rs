@@ -1,7 +1,7 @@
 //! The runs of a lesson on stage: putting them there, following them, taking them away again.
 
-use faultline_lessons::runner::{self, Phase, RehearsalError, Rehearsed, Runner, Trying, Watch};
-use faultline_lessons::story::{Showing, Story};
+use faultline_lessons::pacing::{Pacing, PlaybackMode};
+use faultline_lessons::runner::{self, LessonRunner, Phase, PrepareError, PreparedRun, TrialId, Watcher};
 use faultline_lessons::{Lesson, Note, Scene, Setting};
 use faultline_sim::{Event, Timeline};
 use gloo_timers::callback::Timeout;
@@ -10,9 +10,9 @@ use super::super::card::came_of_it;
 use super::super::followed::{Followed, hear};
 use super::super::sight::{show_verdict, show_what_is_new};
 use super::{StagedRun, Study};
-use crate::session::{Flow, Tone};
+use crate::session::{Flow, Severity};
 use crate::ui::*;
-use crate::widgets::{focus_is_lost, focus_on};
+use crate::widgets::{focus_on, is_focus_lost};
 
 /// How long the outcome of a run is looked at before the next run begins, besides its notes, milliseconds.
 const BETWEEN_MS: f64 = 1_400.0;
@@ -23,8 +23,8 @@ impl Study {
         self.doing.set(false);
         self.found.set(None);
         self.missed.set(vec![]);
-        match self.runner.with_untracked(Runner::phase) {
-            Phase::Turn => match self.dial(|dial| dial.buttons) {
+        match self.runner.with_untracked(LessonRunner::phase) {
+            Phase::Adjust => match self.dial(|dial| dial.buttons) {
                 Some(false) => self.set_dial(0),
                 // Nothing is chosen yet.
                 buttons => {
@@ -37,10 +37,10 @@ impl Study {
                 }
             },
             // What is to be done can be touched at once; time goes on with the first touch, or with the button.
-            Phase::Do
-                if self
-                    .runner
-                    .with_untracked(|runner| runner.content().is_none_or(|step| !step.predicts())) =>
+            Phase::Solve
+                if self.runner.with_untracked(|runner| {
+                    runner.current_step().is_none_or(|step| !step.has_prediction())
+                }) =>
             {
                 self.attempt();
             }
@@ -52,15 +52,16 @@ impl Study {
     pub fn set_stage(self) {
         let (lesson, step) = self.place();
         self.scene.set(0);
-        self.put(runner::stage(&lesson, step, &self.over.get_untracked()), false);
+        self.put(runner::prepare_step(&lesson, step, &self.over.get_untracked()), false);
     }
 
     /// Plays the step's run from its beginning to its outcome.
     pub(super) fn see(self) {
         self.set_stage();
-        if self.runner.with_untracked(Runner::phase) == Phase::Watch {
-            let about = self.runner.with_untracked(|runner| runner.content().map(|step| step.about.clone()));
-            self.session.about.set(about.unwrap_or_default());
+        if self.runner.with_untracked(LessonRunner::phase) == Phase::Watch {
+            let about =
+                self.runner.with_untracked(|runner| runner.current_step().map(|step| step.caption.clone()));
+            self.session.intro.set(about.unwrap_or_default());
             self.session.play();
         }
     }
@@ -71,44 +72,49 @@ impl Study {
         self.scene.set(0);
         self.said.set(None);
         self.doing.set(true);
-        self.put(runner::opening(&lesson, step, &self.over.get_untracked()), false);
+        self.put(runner::prepare_setup(&lesson, step, &self.over.get_untracked()), false);
     }
 
     /// Where the picture stands alone nobody says what is to be done: it shows how it is done.
     pub fn show_how(self) {
         let (lesson, step) = self.place();
         let Some(content) = lesson.steps.get(step).filter(|_| !self.linked.get_value()) else { return };
-        let does = self.runner.with_untracked(Runner::phase) == Phase::Do;
+        let does = self.runner.with_untracked(LessonRunner::phase) == Phase::Solve;
         if let Some(goal) = content.goals.first().filter(|_| does) {
             let (script, notes) = (goal.solution.clone(), content.notes.clone());
             self.doing.set(false);
-            self.put(runner::scene(&lesson, step, &Scene { script, notes, ..Scene::default() }), false);
+            self.put(
+                runner::prepare_scene(&lesson, step, &Scene { script, notes, ..Scene::default() }),
+                false,
+            );
         }
     }
 
     /// The lesson, and the step on screen.
     pub fn place(self) -> (std::sync::Arc<Lesson>, usize) {
-        self.runner.with_untracked(|runner| (runner.lesson().clone(), runner.step()))
+        self.runner.with_untracked(|runner| (runner.lesson().clone(), runner.step_index()))
     }
 
-    pub(super) fn put(self, run: Result<Rehearsed, RehearsalError>, does: bool) {
-        let Rehearsed { timeline, outcome, notes } = match run {
+    pub(super) fn put(self, run: Result<PreparedRun, PrepareError>, does: bool) {
+        let PreparedRun { timeline, outcome, notes } = match run {
             Ok(run) => run,
-            Err(error) => return self.session.notify(Tone::Warning, error.to_string()),
+            Err(error) => return self.session.notify(Severity::Warning, error.to_string()),
         };
         let lesson = self.lesson();
-        let (phase, step) = self.runner.with_untracked(|runner| (runner.phase(), runner.step()));
-        let words = lesson.words_at(step);
+        let (phase, step) = self.runner.with_untracked(|runner| (runner.phase(), runner.step_index()));
+        let words = lesson.labels_at(step);
         let step = lesson.steps.get(step);
         let showing = match step.and_then(|step| step.dial.as_ref()) {
-            Some(dial) if phase >= Phase::Turn && !self.doing.get_untracked() => Showing::turned(dial),
-            _ if self.scene.get_untracked() > 0 => Showing::Next(self.session.pace()),
-            _ => step.map_or(Showing::Alone, Showing::of),
+            Some(dial) if phase >= Phase::Adjust && !self.doing.get_untracked() => {
+                PlaybackMode::for_dial(dial)
+            }
+            _ if self.scene.get_untracked() > 0 => PlaybackMode::FollowUp(self.session.time_scale()),
+            _ => step.map_or(PlaybackMode::Single, PlaybackMode::for_step),
         };
-        let story = Story::of(showing, &timeline, outcome, &words);
+        let story = Pacing::new(showing, &timeline, outcome, &words);
         self.linked.set_value(false);
-        self.session.tell_by(story);
-        self.session.began.set(timeline.world().now().0 as f64);
+        self.session.set_pacing(story);
+        self.session.start_time.set(timeline.world().now().0 as f64);
         self.session.open(timeline);
         self.follow(outcome, notes, does);
     }
@@ -119,10 +125,10 @@ impl Study {
         let mut over = self.over.get_untracked();
         over.set.retain(|setting| setting.knob != knob);
         over.set.push(Setting { knob: knob.to_owned(), value: value.to_owned() });
-        runner::opening(&lesson, step, &over).map_err(|error| error.to_string())?;
+        runner::prepare_setup(&lesson, step, &over).map_err(|error| error.to_string())?;
         self.over.set(over);
         self.set_stage();
-        self.session.announce(format!("{knob} is {value}: the run starts again."));
+        self.session.announce(tr!("{knob} is {value}: the run starts again."));
         Ok(())
     }
 
@@ -139,8 +145,8 @@ impl Study {
 
     /// Begins to follow a run that came with a link or a file.
     pub(super) fn follow_link(self) {
-        let words = self.lesson().words_at(self.place().1);
-        self.session.tell_by(Story { words, ..Story::default() });
+        let labels = self.lesson().labels_at(self.place().1);
+        self.session.set_pacing(Pacing { labels, ..Pacing::default() });
         self.follow(None, vec![], false);
     }
 
@@ -148,7 +154,8 @@ impl Study {
     fn follow(self, outcome: Option<u32>, notes: Vec<Note>, does: bool) {
         let (lesson, step) = self.place();
         let goals = lesson.steps.get(step).map(|step| step.goals.as_slice()).unwrap_or_default();
-        let watch = untrack(|| self.session.look(|timeline| Watch::over(None, &notes, goals, timeline)));
+        let watch =
+            untrack(|| self.session.with_timeline(|timeline| Watcher::new(None, &notes, goals, timeline)));
         self.followed.set_value(watch.map(|watch| Followed { watch, outcome, notes, does }));
         self.staged.update_value(|count| *count += 1);
         self.seen.set(false);
@@ -158,19 +165,19 @@ impl Study {
     }
 
     /// Puts a run of the lesson on stage beside the step's own, which is kept.
-    pub fn try_out(self, what: Trying) {
+    pub fn try_out(self, what: TrialId) {
         let (lesson, step) = self.place();
-        let tried = match runner::attempt(&lesson, step, what) {
+        let tried = match runner::run_trial(&lesson, step, what) {
             Some(Ok(tried)) => tried,
-            Some(Err(error)) => return self.session.notify(Tone::Warning, error.to_string()),
+            Some(Err(error)) => return self.session.notify(Severity::Warning, error.to_string()),
             None => return,
         };
         let mut timeline = tried.timeline;
-        if let Trying::Side { fixed } = what
-            && let Some(Ok(other)) = runner::attempt(&lesson, step, Trying::Side { fixed: !fixed })
+        if let TrialId::Side { fixed } = what
+            && let Some(Ok(other)) = runner::run_trial(&lesson, step, TrialId::Side { fixed: !fixed })
         {
             // Both sides begin where they part: the next event is the difference.
-            timeline.seek(runner::parting(&timeline, &other.timeline));
+            timeline.seek(runner::common_prefix_len(&timeline, &other.timeline));
         }
         if self.on_stage.get_untracked() == StagedRun::Own {
             self.stash.set_value(untrack(|| self.session.run()));
@@ -199,28 +206,28 @@ impl Study {
     /// The run has gone on by one event that is new.
     pub(super) fn told(self, timeline: &Timeline) -> Flow {
         if self.on_stage.with_untracked(|shown| *shown != StagedRun::Own) {
-            return Flow::On;
+            return Flow::Continue;
         }
         let Some((noticed, ended)) = hear(self.followed, self.session, timeline) else {
-            return Flow::On;
+            return Flow::Continue;
         };
-        if ended || !noticed.goals.is_empty() || !noticed.tries.is_empty() {
+        if ended || !noticed.goals.is_empty() || !noticed.mistakes.is_empty() {
             self.keep_made(timeline);
         }
         let cursor = timeline.cursor();
-        let phase = self.runner.with_untracked(Runner::phase);
-        let acted = |event: &Event| event.what.is_intervention() && !timeline.is_planned(cursor);
+        let phase = self.runner.with_untracked(LessonRunner::phase);
+        let acted = |event: &Event| event.kind.is_intervention() && !timeline.is_planned(cursor);
         let by_hand = timeline.events().get(cursor as usize - 1).is_some_and(acted);
         if by_hand {
             // What was said of the last attempt is no answer to this one.
             self.said.set(None);
         }
         // With other rules than the step's own a goal would say something else.
-        let counts = phase >= Phase::Do && self.over.with_untracked(|over| over.set.is_empty());
-        let mut flow = Flow::On;
+        let counts = phase >= Phase::Solve && self.over.with_untracked(|over| over.set.is_empty());
+        let mut flow = Flow::Continue;
         let mut first = vec![];
         for (goal, cost) in noticed.goals.iter().filter(|_| counts) {
-            if self.runner.try_update(|runner| runner.meet(goal, *cost)) == Some(true) {
+            if self.runner.try_update(|runner| runner.complete_goal(goal, *cost)) == Some(true) {
                 first.push(goal.clone());
             }
         }
@@ -228,17 +235,19 @@ impl Study {
             flow = Flow::Pause;
             self.said.set(None);
             show_what_is_new();
-            self.say_soon(format!("Done. {}", self.verdict()));
-        } else if let (true, Some(&(goal, number))) = (phase == Phase::Do, noticed.tries.first()) {
+            self.say_soon(tr!("Done. {verdict}", verdict = self.verdict()));
+        } else if let (true, Some(&(goal, number))) = (phase == Phase::Solve, noticed.mistakes.first()) {
             flow = Flow::Pause;
             let lesson = self.lesson();
-            let step = self.runner.with_untracked(Runner::step);
+            let step = self.runner.with_untracked(LessonRunner::step_index);
             let failed =
-                lesson.steps.get(step).and_then(|step| step.goals.get(goal)?.tries.get(number).cloned());
-            self.fail(failed.map(|failed| failed.says).unwrap_or_default());
+                lesson.steps.get(step).and_then(|step| step.goals.get(goal)?.mistakes.get(number).cloned());
+            self.fail(failed.map(|failed| failed.feedback).unwrap_or_default());
         }
         let turns = || self.dial(|_| ()).is_some();
-        if ended && (phase <= Phase::Turn || (phase == Phase::Do || turns()) && !self.doing.get_untracked()) {
+        if ended
+            && (phase <= Phase::Adjust || (phase == Phase::Solve || turns()) && !self.doing.get_untracked())
+        {
             flow = Flow::Pause;
             self.seen.set(true);
             self.wait_and(move || self.ended());
@@ -252,7 +261,7 @@ impl Study {
         let own = self.on_stage.with_untracked(|shown| *shown == StagedRun::Own);
         if own && self.outcome().is_some_and(|outcome| cursor >= outcome) && !self.seen.get_untracked() {
             self.seen.set(true);
-            untrack(|| self.session.look(|timeline| self.keep_made(timeline)));
+            untrack(|| self.session.with_timeline(|timeline| self.keep_made(timeline)));
             self.ended();
         }
     }
@@ -266,7 +275,7 @@ impl Study {
     fn wait_and(self, then: impl FnOnce() + 'static) {
         let staged = self.staged.get_value();
         let more = self.scene_after().is_some();
-        let ms = self.session.reading() + if more { BETWEEN_MS } else { 0.0 };
+        let ms = self.session.reading_delay_ms() + if more { BETWEEN_MS } else { 0.0 };
         Timeout::new(if more { ms as u32 } else { 0 }, move || {
             if self.staged.try_get_value() == Some(staged) {
                 then();
@@ -277,7 +286,7 @@ impl Study {
 
     /// On to the outcome of the run on stage, for who has seen enough of it.
     pub(super) fn skip_ahead(self) {
-        self.session.read_on();
+        self.session.skip_reading_delay();
         self.staged.update_value(|count| *count += 1);
         while let Some(next) = self.scene_after() {
             self.begin_scene(&next);
@@ -287,9 +296,9 @@ impl Study {
 
     /// Takes all events up to the outcome of the run on stage at once.
     pub(super) fn play_out(self) {
-        let cursor = self.session.moment().with_untracked(|moment| moment.cursor);
+        let cursor = self.session.snapshot().with_untracked(|moment| moment.cursor);
         if let Some(outcome) = self.outcome().filter(|outcome| *outcome > cursor) {
-            self.session.steps(outcome - cursor);
+            self.session.step_by(outcome - cursor);
         }
     }
 
@@ -300,22 +309,22 @@ impl Study {
 
     /// After how many events the attempt on stage began.
     pub(super) fn mark(self) -> Option<u32> {
-        self.followed.with_value(|followed| Some(followed.as_ref()?.watch.mark()))
+        self.followed.with_value(|followed| Some(followed.as_ref()?.watch.start()))
     }
 
     /// The run that follows the one on stage.
     fn scene_after(self) -> Option<Scene> {
         let (lesson, step) = self.place();
-        let asked = self.runner.with_untracked(Runner::phase) <= Phase::Watch;
-        lesson.steps.get(step)?.again.get(self.scene.get_untracked()).filter(|_| asked).cloned()
+        let asked = self.runner.with_untracked(LessonRunner::phase) <= Phase::Watch;
+        lesson.steps.get(step)?.follow_ups.get(self.scene.get_untracked()).filter(|_| asked).cloned()
     }
 
     /// Puts the next run of the step on stage, and says what it is about.
     fn begin_scene(self, next: &Scene) {
         let (lesson, step) = self.place();
         self.scene.update(|scene| *scene += 1);
-        self.put(runner::scene(&lesson, step, next), false);
-        self.session.tell_first(&next.about);
+        self.put(runner::prepare_scene(&lesson, step, next), false);
+        self.session.show_intro(&next.caption);
     }
 
     /// The outcome of the run on stage has been seen.
@@ -324,13 +333,13 @@ impl Study {
             self.begin_scene(&next);
             return self.session.play();
         }
-        let phase = self.runner.with_untracked(Runner::phase);
+        let phase = self.runner.with_untracked(LessonRunner::phase);
         let does =
             self.followed.with_value(|followed| followed.as_ref().is_some_and(|followed| followed.does));
-        if phase == Phase::Turn && !does {
+        if phase == Phase::Adjust && !does {
             return self.missed();
         }
-        if phase == Phase::Watch || phase == Phase::Turn && does {
+        if phase == Phase::Watch || phase == Phase::Adjust && does {
             if does {
                 self.found.set(Some(self.value.get_untracked()));
             }
@@ -344,7 +353,7 @@ impl Study {
             self.say_soon(self.verdict());
             // An answer that was pressed is closed by then: the way on is the main button.
             request_animation_frame(|| {
-                if focus_is_lost() {
+                if is_focus_lost() {
                     focus_on("#go");
                 }
             });

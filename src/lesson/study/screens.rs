@@ -1,23 +1,27 @@
 //! From one screen of a lesson to another.
 
-use faultline_lessons::runner::{Runner, Screen};
+use faultline_i18n::tr;
+use faultline_lessons::runner::{LessonRunner, Screen};
 
 use super::super::sight::begin_reading;
 use super::super::{end, fetch_protocols};
 use super::{StagedRun, Study};
-use crate::session::Tone;
-use crate::widgets::spawn_at_once;
+use crate::session::Severity;
+use crate::widgets::spawn_eager;
 
 impl Study {
     /// One screen on, as soon as the protocols of later steps have come.
     pub fn next(self) {
-        let (before, lesson) = (self.runner.with_untracked(Runner::screen), self.lesson());
-        spawn_at_once(Box::pin(async move {
-            if let Err(why) = fetch_protocols(lesson.protocols_of_steps()).await {
-                return self.session.notify(Tone::Warning, format!("The lesson could not be loaded: {why}."));
+        let (before, lesson) = (self.runner.with_untracked(LessonRunner::screen), self.lesson());
+        spawn_eager(Box::pin(async move {
+            if let Err(why) = fetch_protocols(lesson.step_protocols()).await {
+                return self.session.notify(
+                    Severity::Warning,
+                    tr!("The lesson could not be loaded: {reason}.", reason = why),
+                );
             }
             // Whoever has asked twice meanwhile goes on once.
-            let advance = |runner: &mut Runner| (runner.screen() == before).then(|| runner.advance());
+            let advance = |runner: &mut LessonRunner| (runner.screen() == before).then(|| runner.advance());
             if let Some(screen) = self.runner.try_update(advance).flatten().filter(|screen| *screen != before)
             {
                 self.arrive(screen);
@@ -27,8 +31,8 @@ impl Study {
 
     /// One screen back.
     pub fn back(self) {
-        let was = self.runner.with_untracked(Runner::screen);
-        if let Some(screen) = self.runner.try_update(Runner::back).filter(|screen| *screen != was) {
+        let was = self.runner.with_untracked(LessonRunner::screen);
+        if let Some(screen) = self.runner.try_update(LessonRunner::back).filter(|screen| *screen != was) {
             self.arrive(screen);
         }
     }
@@ -43,7 +47,7 @@ impl Study {
     pub fn challenge(self, step: usize) {
         self.details.set_value(Some(self.session.details.get_untracked()));
         self.session.set_details(true);
-        self.runner.update(|runner| runner.open_at(step));
+        self.runner.update(|runner| runner.go_to(step));
         self.arrive(Screen::Step(step));
     }
 
@@ -63,7 +67,7 @@ impl Study {
         match screen {
             Screen::Step(_) => self.enter(),
             Screen::End => {
-                self.session.about.set(String::new());
+                self.session.intro.set(String::new());
                 self.session.notes.set(vec![]);
                 self.publish();
             }

@@ -1,7 +1,8 @@
 //! What is said of an answer, for who listens: the same that stands on the page.
 
-use faultline_lessons::runner::Runner;
-use faultline_lessons::{Block, Prediction, plain};
+use faultline_i18n::tr;
+use faultline_lessons::runner::LessonRunner;
+use faultline_lessons::{Block, Prediction, plain_text};
 
 use super::Study;
 
@@ -9,31 +10,38 @@ impl Study {
     /// What the step's answer, turn or attempt was worth, and why.
     pub(super) fn verdict(self) -> String {
         let lesson = self.lesson();
-        let (step, chosen) = self
-            .runner
-            .with_untracked(|runner| (runner.step(), runner.predicted().map(|known| known.option)));
+        let (step, chosen) = self.runner.with_untracked(|runner| {
+            (runner.step_index(), runner.prediction_answer().map(|known| known.option))
+        });
         let Some(step) = lesson.steps.get(step) else { return String::new() };
         let answer =
             step.prediction.as_ref().zip(chosen).map(|(asked, chosen)| judged(asked, chosen as usize));
-        let why =
-            if self.runner.with_untracked(Runner::explained) { reasons(&step.explanation) } else { vec![] };
+        let why = if self.runner.with_untracked(LessonRunner::shows_explanation) {
+            reasons(&step.explanation)
+        } else {
+            vec![]
+        };
         answer.into_iter().chain(why).collect::<Vec<_>>().join(" ")
     }
 }
 
 fn judged(asked: &Prediction, chosen: usize) -> String {
-    let Some(choice) = asked.options.get(chosen).filter(|choice| !choice.right) else {
-        return "Right.".to_owned();
+    let Some(choice) = asked.options.get(chosen).filter(|choice| !choice.correct) else {
+        return tr!("Right.").to_owned();
     };
-    let right = asked.options.iter().filter(|option| option.right).map(|option| plain(&option.text));
-    let right = right.collect::<Vec<_>>().join(", or ");
-    format!("Not right. The answer is: {right}. {}", plain(&choice.feedback))
+    let right = asked.options.iter().filter(|option| option.correct).map(|option| plain_text(&option.text));
+    let right = right.collect::<Vec<_>>().join(&format!(", {} ", tr!("or")));
+    tr!(
+        "Not right. The answer is: {answer}. {feedback}",
+        answer = right,
+        feedback = plain_text(&choice.feedback)
+    )
 }
 
 fn reasons(why: &[Block]) -> Vec<String> {
     let lines = |block: &Block| match block {
-        Block::Paragraph(line) => vec![plain(line)],
-        Block::List(lines) => lines.iter().map(|line| plain(line)).collect(),
+        Block::Paragraph(line) => vec![plain_text(line)],
+        Block::List(lines) => lines.iter().map(|line| plain_text(line)).collect(),
     };
     why.iter().flat_map(lines).collect()
 }
@@ -47,9 +55,9 @@ mod tests {
     #[test]
     fn a_verdict_says_what_is_right_and_why() {
         let text = |text: &str| vec![Inline::Text(text.to_owned())];
-        let choice = |words: &str, right, feedback: &str| Choice {
+        let choice = |words: &str, correct, feedback: &str| Choice {
             text: text(words),
-            right,
+            correct,
             feedback: text(feedback),
             belief: None,
         };

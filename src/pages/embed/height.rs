@@ -1,7 +1,7 @@
-//! How high an embed wants to be.
+//! Computes an embed's preferred height.
 //!
-//! That follows from its width and its text, never from the height that it has, and at one width it only grows: so it
-//! settles at once, the page around it does not jump from step to step, and no page grows for ever.
+//! The height depends on the embed's width and text, and at a given width it never shrinks. It therefore
+//! settles after one resize, and the host page doesn't jump between lesson steps.
 
 use leptos::html::Div;
 use wasm_bindgen::JsCast;
@@ -9,68 +9,75 @@ use wasm_bindgen::closure::Closure;
 
 use crate::ui::*;
 
-/// Below this width the picture stands above the text; the style sheet knows it, too.
-const NARROW: f64 = 900.0;
-/// Then it has this share of the height,
-const PICTURE_SHARE: f64 = 0.45;
-/// but no more than this.
-const PICTURE_MOST: f64 = 340.0;
-/// The line below everything.
-const FOOT: f64 = 34.0;
-/// A text that wants more than this scrolls.
-const MAX_HEIGHT: f64 = 1_200.0;
+/// The width below which the stage is stacked above the text. Keep in sync with `style/embed.css`.
+const BREAKPOINT_PX: f64 = 900.0;
+/// The fraction of the height that the stage takes in the stacked layout.
+const STAGE_FRACTION: f64 = 0.45;
+/// The maximum height of the stage in the stacked layout.
+const MAX_STAGE_HEIGHT_PX: f64 = 340.0;
+/// The height of the footer.
+const FOOTER_HEIGHT_PX: f64 = 34.0;
+/// The maximum height of an embed. Longer text scrolls.
+const MAX_HEIGHT_PX: f64 = 1_200.0;
 
-/// What an embed shows.
+/// The contents of an embed.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Shown {
+pub enum EmbedContent {
     /// The whole lesson.
     Lesson,
-    /// The picture alone.
-    Picture,
-    /// The picture, and the diagram below it.
+    /// Only the stage or only the space-time diagram.
+    SingleView,
+    /// The stage with the space-time diagram below it.
     Both,
 }
 
-/// The height at which an embed of that width looks right, whatever its text says; pixels.
-fn least(shown: Shown, width: f64) -> f64 {
-    let picture = match shown {
-        Shown::Lesson if width < NARROW => (width * 0.85).clamp(260.0, PICTURE_MOST) / PICTURE_SHARE,
-        Shown::Lesson => ((width - 340.0) * 0.62).clamp(460.0, 560.0),
-        Shown::Picture => (width * 0.6).clamp(406.0, 560.0),
-        Shown::Both => (width * 0.6).clamp(406.0, 560.0) + 200.0,
+/// Returns the minimum height in pixels for an embed of the given width, regardless of its text.
+fn min_height(content: EmbedContent, width: f64) -> f64 {
+    let player_height = match content {
+        EmbedContent::Lesson if width < BREAKPOINT_PX => {
+            (width * 0.85).clamp(260.0, MAX_STAGE_HEIGHT_PX) / STAGE_FRACTION
+        }
+        EmbedContent::Lesson => ((width - 340.0) * 0.62).clamp(460.0, 560.0),
+        EmbedContent::SingleView => (width * 0.6).clamp(406.0, 560.0),
+        EmbedContent::Both => (width * 0.6).clamp(406.0, 560.0) + 200.0,
     };
-    (picture + FOOT).round()
+    (player_height + FOOTER_HEIGHT_PX).round()
 }
 
-/// The height at which a text fits in that now lacks `missing` pixels in a frame of that height.
-fn enough(width: f64, height: f64, missing: f64) -> f64 {
-    // One pixel may be a matter of rounding, and would come back for ever.
-    if missing <= 1.0 {
+/// Returns the height needed to fit text that overflows by `overflow` pixels at the current `height`, or 0 if
+/// the text already fits.
+fn height_to_fit(width: f64, height: f64, overflow: f64) -> f64 {
+    // A one-pixel overflow may be a rounding error, which would make the embed grow forever.
+    if overflow <= 1.0 {
         return 0.0;
     }
-    let enough = if width < NARROW {
-        let text = height - FOOT - ((height - FOOT) * PICTURE_SHARE).min(PICTURE_MOST) + missing;
-        (text / (1.0 - PICTURE_SHARE)).min(text + PICTURE_MOST) + FOOT
+    let needed = if width < BREAKPOINT_PX {
+        let text_height = height
+            - FOOTER_HEIGHT_PX
+            - ((height - FOOTER_HEIGHT_PX) * STAGE_FRACTION).min(MAX_STAGE_HEIGHT_PX)
+            + overflow;
+        (text_height / (1.0 - STAGE_FRACTION)).min(text_height + MAX_STAGE_HEIGHT_PX) + FOOTER_HEIGHT_PX
     } else {
-        height + missing
+        height + overflow
     };
-    enough.ceil().min(MAX_HEIGHT)
+    needed.ceil().min(MAX_HEIGHT_PX)
 }
 
-/// The height that the embed wants, pixels; 0 until it is known.
-pub fn wanted(shown: Shown, embed: NodeRef<Div>) -> Signal<f64> {
+/// Returns a signal with the embed's preferred height in pixels, which is 0 until it has been measured.
+pub fn preferred_height(content: EmbedContent, embed: NodeRef<Div>) -> Signal<f64> {
     let size = use_element_size(embed);
-    let wanted = RwSignal::new((0.0, 0.0));
+    let preferred_size = RwSignal::new((0.0, 0.0));
     let measure = move || {
         let Some(embed) = embed.get_untracked() else { return };
         let (width, height) = (f64::from(embed.client_width()), f64::from(embed.client_height()));
         let text = embed.query_selector(".lesson-page").ok().flatten();
-        let missing = text.map_or(0, |text| text.scroll_height() - text.client_height());
-        let (old, before) = wanted.get_untracked();
-        let before = if old == width { before } else { 0.0 };
-        let now = least(shown, width).max(enough(width, height, missing.into())).max(before);
-        if width > 0.0 && (width, now) != (old, before) {
-            wanted.set((width, now));
+        let overflow = text.map_or(0, |text| text.scroll_height() - text.client_height());
+        let (old_width, old_height) = preferred_size.get_untracked();
+        let old_height = if old_width == width { old_height } else { 0.0 };
+        let new_height =
+            min_height(content, width).max(height_to_fit(width, height, overflow.into())).max(old_height);
+        if width > 0.0 && (width, new_height) != (old_width, old_height) {
+            preferred_size.set((width, new_height));
         }
     };
     effect(move |_| {
@@ -83,22 +90,22 @@ pub fn wanted(shown: Shown, embed: NodeRef<Div>) -> Signal<f64> {
             watch_text(&embed, measure);
         }
     });
-    Signal::derive(move || wanted.get().1)
+    Signal::derive(move || preferred_size.get().1)
 }
 
-/// Calls `measure` whenever the text is another one, for as long as the page lives.
+/// Calls `measure` whenever the lesson text changes, for the lifetime of the page.
 fn watch_text(embed: &web_sys::HtmlDivElement, measure: impl Fn() + Copy + 'static) {
-    let changed = Closure::<dyn Fn()>::new(move || request_animation_frame(measure)).into_js_value();
+    let on_change = Closure::<dyn Fn()>::new(move || request_animation_frame(measure)).into_js_value();
     let text = embed.query_selector(".pane-lesson").ok().flatten();
     let Some(text) = text else { return };
-    if let Ok(observer) = web_sys::MutationObserver::new(changed.unchecked_ref()) {
-        let what = web_sys::MutationObserverInit::new();
-        what.set_child_list(true);
-        what.set_subtree(true);
-        what.set_character_data(true);
-        // What opens and shuts by itself says so with an attribute.
-        what.set_attribute_filter(&js_sys::Array::of2(&"open".into(), &"hidden".into()));
-        let _ = observer.observe_with_options(&text, &what);
+    if let Ok(observer) = web_sys::MutationObserver::new(on_change.unchecked_ref()) {
+        let options = web_sys::MutationObserverInit::new();
+        options.set_child_list(true);
+        options.set_subtree(true);
+        options.set_character_data(true);
+        // Collapsible elements toggle these attributes when they open or close.
+        options.set_attribute_filter(&js_sys::Array::of2(&"open".into(), &"hidden".into()));
+        let _ = observer.observe_with_options(&text, &options);
         std::mem::forget(observer);
     }
 }
@@ -108,31 +115,38 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_host_that_obeys_is_asked_once() {
-        let room = |width: f64, height: f64| match height - FOOT {
-            player if width < NARROW => player - (player * PICTURE_SHARE).min(PICTURE_MOST),
+    fn text_fits_after_one_resize() {
+        let text_height = |width: f64, height: f64| match height - FOOTER_HEIGHT_PX {
+            player if width < BREAKPOINT_PX => player - (player * STAGE_FRACTION).min(MAX_STAGE_HEIGHT_PX),
             player => player,
         };
         for width in [320.0, 500.0, 700.0, 1_200.0] {
-            let first = least(Shown::Lesson, width);
-            for more in [2.0, 150.0, 400.0] {
-                let text = room(width, first) + more;
-                let second = enough(width, first, more);
+            let initial = min_height(EmbedContent::Lesson, width);
+            for overflow in [2.0, 150.0, 400.0] {
+                let needed = text_height(width, initial) + overflow;
+                let resized = height_to_fit(width, initial, overflow);
                 assert!(
-                    second > first && text - room(width, second) <= 1.0,
-                    "at {width} it still does not fit"
+                    resized > initial && needed - text_height(width, resized) <= 1.0,
+                    "the text still overflows at width {width}"
                 );
-                assert_eq!(enough(width, second, 1.0), 0.0, "what is rounded does not grow");
+                assert_eq!(
+                    height_to_fit(width, resized, 1.0),
+                    0.0,
+                    "a rounding error must not grow the embed"
+                );
             }
         }
     }
 
     #[test]
-    fn heights_are_those_of_a_page_and_not_of_a_screen() {
-        for (width, lesson, picture) in
+    fn min_height_at_typical_widths() {
+        for (width, lesson, single_view) in
             [(320.0, 638.0, 440.0), (700.0, 790.0, 454.0), (1_200.0, 567.0, 594.0)]
         {
-            assert_eq!((least(Shown::Lesson, width), least(Shown::Picture, width)), (lesson, picture));
+            assert_eq!(
+                (min_height(EmbedContent::Lesson, width), min_height(EmbedContent::SingleView, width)),
+                (lesson, single_view)
+            );
         }
     }
 }

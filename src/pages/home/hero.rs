@@ -1,101 +1,103 @@
-//! What the front page begins with: two nodes and a message that the visitor can lose, right there.
+//! The live demo on the home page: two nodes and a message that the visitor can drop.
 
 use std::rc::Rc;
 
-use faultline_catalogue as catalogue;
-use faultline_lessons::story::Story;
-use faultline_lessons::{Layout, NotePlace, Verb, Words};
-use faultline_sim::{Scenario, Timeline, What};
+use faultline_catalog as catalog;
+use faultline_lessons::pacing::Pacing;
+use faultline_lessons::{Labels, Layout, NoteAnchor, Verb};
+use faultline_sim::{EventKind, Scenario, Timeline};
 use gloo_timers::callback::Timeout;
 
-use crate::session::{Session, Staging, Touch};
+use crate::session::{Session, StageConfig, TapTarget};
 use crate::stage::Stage;
 use crate::ui::*;
 use crate::widgets::{LazyPane, LiveRegion, PaneFuture, lazy_from};
 use crate::{checks, playback};
 
 const PROTOCOL: &str = "unreliable-link";
-/// How much longer the message is on its way than in a lesson: nobody knows yet that it can be touched.
-const PACE: f64 = 2.2;
-/// How long the outcome stays before the message is sent again, milliseconds.
-const AGAIN_MS: u32 = 5_000;
+/// Slowdown relative to a lesson, which gives a new visitor time to tap the message.
+const SLOWDOWN: f64 = 2.2;
+/// Time to display the outcome before the message is sent again.
+const REPLAY_DELAY_MS: u32 = 5_000;
 
-/// The stage, and its place until it is there.
+/// Renders the demo, with a placeholder while its protocol loads.
 #[component]
-pub fn Live() -> impl IntoView {
+pub fn LiveDemo() -> impl IntoView {
     let fetch = || -> PaneFuture {
         Box::pin(async {
-            catalogue::fetch(PROTOCOL).await.map_err(|error| error.to_string())?;
-            let stage: LazyPane = Rc::new(running);
+            catalog::fetch(PROTOCOL).await.map_err(|error| error.to_string())?;
+            let stage: LazyPane = Rc::new(render_stage);
             Ok(stage)
         })
     };
-    view! { <div class="live">{lazy_from("The stage", fetch)}</div> }
+    view! { <div class="live">{lazy_from(tr!("The stage"), fetch)}</div> }
 }
 
-fn words() -> Words {
-    let pair = |own: &str, words: &str| (own.to_owned(), words.to_owned());
-    Words {
-        roles: vec![pair("sender", "invites"), pair("receiver", "waits")],
-        messages: vec![pair("Message", "Party at 8")],
+fn labels() -> Labels {
+    let pair = |name: &str, label: &str| (name.to_owned(), label.to_owned());
+    Labels {
+        roles: vec![pair("sender", tr!("invites")), pair("receiver", tr!("waits"))],
+        messages: vec![pair("Message", tr!("Party at 8"))],
         cells: vec![pair("", "")],
-        ..Words::default()
+        ..Labels::default()
     }
 }
 
-fn running() -> View {
+fn render_stage() -> View {
     let session = Session::provide();
     checks::Evidence::provide(session);
     session.set_details(false);
-    session.staging.set(Staging {
+    session.config.set(StageConfig {
         layout: Layout::Pair,
         palette: Some(vec![Verb::Drop]),
-        words: words(),
-        tap: String::new(),
-        touch: Some(Touch::Message),
-        clocks: true,
-        diagram: false,
-        order: false,
+        labels: labels(),
+        tap_command: String::new(),
+        tap_target: Some(TapTarget::Message),
+        show_clocks: true,
+        show_diagram: false,
+        show_ordering: false,
     });
     playback::run();
-    send(session);
-    effect(move |before: Option<u32>| {
-        let now = session.rested.get();
-        if before.is_some_and(|before| before != now) {
-            untrack(|| say_what_came_of_it(session));
-            Timeout::new(AGAIN_MS, move || {
+    start_run(session);
+    effect(move |previous: Option<u32>| {
+        let finish_count = session.finish_count.get();
+        if previous.is_some_and(|previous| previous != finish_count) {
+            untrack(|| show_outcome(session));
+            Timeout::new(REPLAY_DELAY_MS, move || {
                 if session.playing.try_get_untracked() == Some(false) {
-                    send(session);
+                    start_run(session);
                 }
             })
             .forget();
         }
-        now
+        finish_count
     });
     view! { <Stage bar=false/> <LiveRegion/> }
 }
 
-/// Ana sends her message.
-fn send(session: Session) {
-    let set = [("messages", "1"), ("latency", "constant 5ms"), ("name-A", "Ana"), ("name-B", "Bo")];
-    let set = set.map(|(knob, value)| (knob.to_owned(), value.to_owned())).to_vec();
-    let scenario = Scenario { protocol: PROTOCOL.to_owned(), seed: 7, set, ..Scenario::default() };
-    if let Ok(world) = catalogue::build(&scenario) {
-        session.tell_by(Story { words: words(), pace: PACE });
+/// Starts a new run in which Ana sends her message.
+fn start_run(session: Session) {
+    let overrides = [("messages", "1"), ("latency", "constant 5ms"), ("name-A", "Ana"), ("name-B", "Bo")];
+    let overrides = overrides.map(|(knob, value)| (knob.to_owned(), value.to_owned())).to_vec();
+    let scenario = Scenario { protocol: PROTOCOL.to_owned(), seed: 7, overrides, ..Scenario::default() };
+    if let Ok(world) = catalog::build(&scenario) {
+        session.set_pacing(Pacing { labels: labels(), time_scale: SLOWDOWN });
         session.open(Timeline::new(scenario, world));
         session.play();
     }
 }
 
-fn say_what_came_of_it(session: Session) {
-    let lost =
-        session.look(|timeline| timeline.events().iter().any(|event| matches!(event.what, What::Lost(_))));
+fn show_outcome(session: Session) {
+    let lost = session.with_timeline(|timeline| {
+        timeline.events().iter().any(|event| matches!(event.kind, EventKind::Lost(_)))
+    });
     let cast = session.cast();
-    let say = |name: &str, text: &str| session.note(&cast, &NotePlace::Node(name.to_owned()), text);
+    let add_note =
+        |name: &str, text: &str| session.show_note(&cast, &NoteAnchor::Node(name.to_owned()), text);
     if lost == Some(true) {
-        say("Ana", "Bo knows.");
-        say("Bo", "Party? What party?");
+        add_note("Ana", tr!("Bo knows."));
+        add_note("Bo", tr!("Party? What party?"));
     } else {
-        say("Bo", "Party at 8! I’ll come.");
+        add_note("Bo", tr!("Party at 8! I’ll be there."));
     }
 }

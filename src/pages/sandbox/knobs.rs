@@ -1,56 +1,59 @@
-//! The left pane of free play: what a run starts from.
+//! The sandbox's left pane, which configures the scenario.
 
-use faultline_catalogue::{KnobInfo, ProtocolInfo};
+use faultline_catalog::{KnobInfo, ProtocolInfo};
 use faultline_model::{Kind, KnobKind};
 use faultline_sim::Scenario;
 
-use super::arrange;
-use crate::session::{Session, Trouble, use_session};
+use super::choose_layout;
+use crate::session::{Session, SessionError, use_session};
 use crate::ui::*;
 use crate::widgets::Icon;
 
-/// The left pane: what the protocol is, its seed, its size, its knobs.
+/// Renders the protocol's description and the controls for its seed, cluster size and knobs.
 #[component]
 pub fn Knobs(info: ProtocolInfo) -> impl IntoView {
-    let (own, around): (Vec<KnobInfo>, Vec<KnobInfo>) =
+    let (protocol_knobs, environment_knobs): (Vec<KnobInfo>, Vec<KnobInfo>) =
         info.knobs.into_iter().partition(|knob| !knob.environment);
-    let (rules, own): (Vec<KnobInfo>, Vec<KnobInfo>) =
-        own.into_iter().partition(|knob| matches!(knob.knob.kind, KnobKind::Rule { .. }));
-    let set = untrack(|| use_session().scenario()).map(|scenario| scenario.set).unwrap_or_default();
+    let (rules, parameters): (Vec<KnobInfo>, Vec<KnobInfo>) =
+        protocol_knobs.into_iter().partition(|knob| matches!(knob.knob.kind, KnobKind::Rule { .. }));
+    let overrides =
+        untrack(|| use_session().scenario()).map(|scenario| scenario.overrides).unwrap_or_default();
     let group = |name: &'static str, open: bool, knobs: Vec<KnobInfo>| {
-        // What an opened run has set must be seen.
-        let open = open || knobs.iter().any(|info| set.iter().any(|(name, _)| name == info.knob.name));
+        // Expand any group in which the loaded run overrides a knob.
+        let open = open || knobs.iter().any(|info| overrides.iter().any(|(name, _)| name == info.knob.name));
         (!knobs.is_empty()).then(|| {
             view! {
                 <details class="knobs" open=open>
-                    <summary>{name}</summary>
+                    <summary>{translate(name)}</summary>
                     {knobs.into_iter().map(|knob| view! { <KnobField knob/> }).collect_view()}
                 </details>
             }
         })
     };
-    // Of many groups only the first is open.
-    let groups =
-        groups(own).into_iter().enumerate().map(|(place, (name, knobs))| group(name, place == 0, knobs));
+    // Only the first parameter group starts expanded.
+    let groups = group_knobs(parameters)
+        .into_iter()
+        .enumerate()
+        .map(|(index, (name, knobs))| group(name, index == 0, knobs));
     view! {
-        <section class="sandbox" aria-label="Knobs">
-            <div class="kick">"Free play"</div>
-            <h1>{info.name}</h1>
-            <p>{info.claim}</p>
+        <section class="sandbox" aria-label=tr!("Knobs")>
+            <div class="eyebrow">{tr!("Sandbox")}</div>
+            <h1>{translate(info.name)}</h1>
+            <p>{translate(info.claim)}</p>
             <SeedField/>
             <NodesField/>
-            <Restarted/>
-            {group("Rules of the protocol", true, rules)}
+            <RestartNotice/>
+            {group(msg!("Protocol rules"), true, rules)}
             {groups.collect_view()}
-            {group("Network and disks", true, around)}
+            {group(msg!("Network and disks"), true, environment_knobs)}
             <p class="cite">{info.source}</p>
         </section>
     }
 }
 
-/// The protocol's own knobs under the names of their groups.
-fn groups(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
-    let mut groups = vec![("Protocol", vec![])];
+/// Splits the knobs into named groups. A knob with a group name starts a new group.
+fn group_knobs(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
+    let mut groups = vec![(msg!("Protocol"), vec![])];
     for info in knobs {
         if !info.knob.group.is_empty() {
             groups.push((info.knob.group, vec![]));
@@ -61,101 +64,111 @@ fn groups(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
     groups
 }
 
-/// Runs the scenario again with something changed; says so, or why it cannot be.
-fn restart(session: Session, what: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
+/// Applies `change` to the scenario and, if anything changed, restarts the run and announces `description`.
+fn restart(session: Session, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
     let Some(mut scenario) = untrack(|| session.scenario()) else {
         return Ok(());
     };
-    let before = scenario.clone();
+    let original = scenario.clone();
     change(&mut scenario);
-    if scenario == before {
+    if scenario == original {
         return Ok(());
     }
     scenario.lesson = None;
-    session.load(scenario).map_err(|Trouble(why)| why)?;
-    arrange(session);
-    session.announce(format!("{what}: the run starts again."));
+    session.load(scenario).map_err(|SessionError(message)| message)?;
+    choose_layout(session);
+    session.announce(tr!("{change}. The run has restarted.", change = description));
     Ok(())
 }
 
-/// What a knob is set to in a scenario; `None` is its default.
-fn value_of(scenario: Option<Scenario>, knob: &str) -> Option<String> {
-    scenario?.set.into_iter().rev().find(|(name, _)| name == knob).map(|(_, value)| value)
+/// Returns the scenario's override for `knob`, or `None` if it has the default value.
+fn knob_override(scenario: Option<Scenario>, knob: &str) -> Option<String> {
+    scenario?.overrides.into_iter().rev().find(|(name, _)| name == knob).map(|(_, value)| value)
 }
 
-fn set(session: Session, knob: &'static str, default: &str, value: String) -> Result<(), String> {
-    restart(session, &format!("{knob} is {value}"), |scenario| {
-        scenario.set.retain(|(name, _)| name != knob);
+fn set_knob(session: Session, knob: &'static str, default: &str, value: String) -> Result<(), String> {
+    restart(session, &tr!("{knob} is {value}"), |scenario| {
+        scenario.overrides.retain(|(name, _)| name != knob);
         if value != default {
-            scenario.set.push((knob.to_owned(), value));
+            scenario.overrides.push((knob.to_owned(), value));
         }
     })
 }
 
-/// One knob, as its kind asks for.
+/// Renders the control that suits the knob's type.
 #[component]
 fn KnobField(knob: KnobInfo) -> impl IntoView {
     let session = use_session();
-    let (name, about, default) = (knob.knob.name, knob.knob.about, knob.default.clone());
-    let start = default.clone();
-    let now = Memo::new(move |_| {
-        session.story();
-        value_of(session.scenario(), name).unwrap_or_else(|| start.clone())
+    let (name, description, default) = (knob.knob.name, knob.knob.description, knob.default.clone());
+    let fallback = default.clone();
+    let current = Memo::new(move |_| {
+        session.events_revision();
+        knob_override(session.scenario(), name).unwrap_or_else(|| fallback.clone())
     });
     let error = RwSignal::new(String::new());
-    let usual = default.clone();
-    let change = move |value: String| {
-        error.set(set(session, name, &usual, value).err().unwrap_or_default());
+    let default_value = default.clone();
+    let on_change = move |value: String| {
+        error.set(set_knob(session, name, &default_value, value).err().unwrap_or_default());
     };
-    let changed = {
+    let is_changed = {
         let default = default.clone();
-        move || now.with(|now| *now != default)
+        move || current.with(|current| *current != default)
     };
     let field = match knob.knob.kind {
-        KnobKind::Flag | KnobKind::Rule { .. } => switch(name, now, change).into_view(),
-        KnobKind::Choice { options } => choice(name, options, now, change).into_view(),
-        kind => text_field(name, kind, now, error, change).into_view(),
+        KnobKind::Flag | KnobKind::Rule { .. } => switch_field(name, current, on_change).into_view(),
+        KnobKind::Choice { options } => select_field(name, options, current, on_change).into_view(),
+        kind => text_field(name, kind, current, error, on_change).into_view(),
     };
     view! {
-        <div class="knob" class:changed=changed>
+        <div class="knob" class:changed=is_changed>
             {field}
-            <small id=format!("about-{name}")>{about}</small>
-            {move || {
-                let why = error.get();
-                (!why.is_empty()).then(|| view! { <p class="error" role="alert">{why}</p> })
-            }}
+            <small id=format!("about-{name}")>{translate(description)}</small>
+            {error_message(error)}
         </div>
     }
 }
 
-fn switch(name: &'static str, now: Memo<String>, change: impl Fn(String) + 'static) -> impl IntoView {
+/// Renders `error` as an alert unless it is empty.
+fn error_message(error: RwSignal<String>) -> View {
+    let alert = move || {
+        let message = error.get();
+        (!message.is_empty()).then(|| view! { <p class="error" role="alert">{message}</p> })
+    };
+    alert.into_view()
+}
+
+fn switch_field(
+    name: &'static str,
+    current: Memo<String>,
+    on_change: impl Fn(String) + 'static,
+) -> impl IntoView {
     view! {
         <label class="switch">
             <input
                 type="checkbox"
                 role="switch"
-                prop:checked=move || now.with(|now| now == "on")
+                prop:checked=move || current.with(|value| value == "on")
                 on:change=move |event| {
-                    change(if event_target_checked(&event) { "on" } else { "off" }.to_owned());
+                    on_change(if event_target_checked(&event) { "on" } else { "off" }.to_owned());
                 }
             />
-            <span>{words(name)}</span>
+            <span>{knob_label(name)}</span>
         </label>
     }
 }
 
-fn choice(
+fn select_field(
     name: &'static str,
     options: &'static [&'static str],
-    now: Memo<String>,
-    change: impl Fn(String) + 'static,
+    current: Memo<String>,
+    on_change: impl Fn(String) + 'static,
 ) -> impl IntoView {
     let id = format!("knob-{name}");
     view! {
-        <label for=id.clone()>{words(name)}</label>
-        <select id=id class="select" on:change=move |event| change(event_target_value(&event))>
+        <label for=id.clone()>{knob_label(name)}</label>
+        <select id=id class="select" on:change=move |event| on_change(event_target_value(&event))>
             {options.iter().map(|option| view! {
-                <option value=*option selected=move || now.with(|now| now == option)>{*option}</option>
+                <option value=*option selected=move || current.with(|value| value == option)>{*option}</option>
             }).collect_view()}
         </select>
     }
@@ -164,14 +177,14 @@ fn choice(
 fn text_field(
     name: &'static str,
     kind: KnobKind,
-    now: Memo<String>,
+    current: Memo<String>,
     error: RwSignal<String>,
-    change: impl Fn(String) + 'static,
+    on_change: impl Fn(String) + 'static,
 ) -> impl IntoView {
     let id = format!("knob-{name}");
-    let range = range(&kind);
+    let range = describe_range(&kind);
     view! {
-        <label for=id.clone()>{words(name)}</label>
+        <label for=id.clone()>{knob_label(name)}</label>
         <input
             id=id
             class="input"
@@ -181,32 +194,32 @@ fn text_field(
             maxlength="80"
             aria-invalid=move || (!error.get().is_empty()).then_some("true")
             aria-describedby=format!("about-{name}")
-            prop:value=move || now.get()
-            on:change=move |event| change(event_target_value(&event).trim().to_owned())
+            prop:value=move || current.get()
+            on:change=move |event| on_change(event_target_value(&event).trim().to_owned())
         />
         <small class="range">{range}</small>
     }
 }
 
-/// "election-min" as people read it.
-fn words(name: &str) -> String {
-    let mut words = name.replace('-', " ");
-    if let Some(first) = words.get(..1) {
+/// Converts a knob name such as "election-min" to a label such as "Election min".
+fn knob_label(name: &str) -> String {
+    let mut label = name.replace('-', " ");
+    if let Some(first) = label.get(..1) {
         let upper = first.to_uppercase();
-        words.replace_range(..1, &upper);
+        label.replace_range(..1, &upper);
     }
-    words
+    translate(&label).to_owned()
 }
 
-/// What values a knob takes, in a few words.
-fn range(kind: &KnobKind) -> String {
+/// Describes the values that a knob accepts.
+fn describe_range(kind: &KnobKind) -> String {
     match kind {
-        KnobKind::Span { min, max } => format!("{min} to {max}"),
-        KnobKind::Count { min, max } => format!("{min} to {max}"),
-        KnobKind::Chance => "0% to 100%".to_owned(),
-        KnobKind::Latency => "such as constant 5ms, uniform 3ms 7ms, exponential 5ms".to_owned(),
-        KnobKind::Bandwidth => "such as 100KB/s, 10Mbit/s, unlimited".to_owned(),
-        KnobKind::Texts => "texts with | between them".to_owned(),
+        KnobKind::Duration { min, max } => tr!("{min} to {max}"),
+        KnobKind::Count { min, max } => tr!("{min} to {max}"),
+        KnobKind::Probability => tr!("0% to 100%").to_owned(),
+        KnobKind::Latency => tr!("such as constant 5ms, uniform 3ms 7ms, exponential 5ms").to_owned(),
+        KnobKind::Bandwidth => tr!("such as 100KB/s, 10Mbit/s, unlimited").to_owned(),
+        KnobKind::StringList => tr!("values separated by a vertical bar").to_owned(),
         KnobKind::Flag | KnobKind::Rule { .. } | KnobKind::Choice { .. } => String::new(),
     }
 }
@@ -216,9 +229,9 @@ fn SeedField() -> impl IntoView {
     let session = use_session();
     let error = RwSignal::new(String::new());
     let seed = move || session.scenario().map(|scenario| scenario.seed.to_string()).unwrap_or_default();
-    let change = move |seed: u64| {
+    let set_seed = move |seed: u64| {
         error.set(
-            restart(session, &format!("Seed {seed}"), |scenario| {
+            restart(session, &tr!("Seed {seed}"), |scenario| {
                 scenario.seed = seed;
             })
             .err()
@@ -227,7 +240,7 @@ fn SeedField() -> impl IntoView {
     };
     view! {
         <div class="knob">
-            <label for="seed">"Seed"</label>
+            <label for="seed">{tr!("Seed")}</label>
             <div class="row">
                 <input
                     id="seed"
@@ -238,20 +251,17 @@ fn SeedField() -> impl IntoView {
                     maxlength="20"
                     prop:value=seed
                     on:change=move |event| match event_target_value(&event).trim().parse() {
-                        Ok(seed) => change(seed),
-                        Err(_) => error.set("A seed is a whole number, such as 42.".to_owned()),
+                        Ok(seed) => set_seed(seed),
+                        Err(_) => error.set(tr!("The seed must be a whole number, such as 42.").to_owned()),
                     }
                 />
-                <button class="btn" on:click=move |_| change((js_sys::Math::random() * 1e6) as u64)>
+                <button class="btn" on:click=move |_| set_seed((js_sys::Math::random() * 1e6) as u64)>
                     {Icon::Dice.view()}
-                    "New seed"
+                    {tr!("New seed")}
                 </button>
             </div>
-            <small>"The same seed gives the same run, on every machine."</small>
-            {move || {
-                let why = error.get();
-                (!why.is_empty()).then(|| view! { <p class="error" role="alert">{why}</p> })
-            }}
+            <small>{tr!("The same seed produces the same run on every machine.")}</small>
+            {error_message(error)}
         </div>
     }
 }
@@ -260,26 +270,26 @@ fn SeedField() -> impl IntoView {
 fn NodesField() -> impl IntoView {
     let session = use_session();
     let error = RwSignal::new(String::new());
-    // A run that was opened may leave it at the usual number.
-    let usual = move || session.cast().of_kind(Kind::Server).count();
+    // A scenario with zero nodes uses the protocol's default cluster size.
+    let server_count = move || session.cast().of_kind(Kind::Server).count();
     let nodes = move || match session.scenario().map_or(0, |scenario| scenario.nodes) {
-        0 => usual().to_string(),
+        0 => server_count().to_string(),
         nodes => nodes.to_string(),
     };
-    let change = move |text: String| {
+    let on_change = move |text: String| {
         let outcome = match text.trim().parse::<u16>() {
             Ok(nodes) if (1..=200).contains(&nodes) => {
-                restart(session, &format!("{nodes} servers"), |scenario| {
+                restart(session, &trn!("{n} server", "{n} servers", nodes), |scenario| {
                     scenario.nodes = nodes;
                 })
             }
-            _ => Err("Write a whole number from 1 to 200.".to_owned()),
+            _ => Err(tr!("Enter a whole number from 1 to 200.").to_owned()),
         };
         error.set(outcome.err().unwrap_or_default());
     };
     view! {
         <div class="knob">
-            <label for="nodes">"Servers"</label>
+            <label for="nodes">{tr!("Servers")}</label>
             <input
                 id="nodes"
                 class="input"
@@ -287,37 +297,31 @@ fn NodesField() -> impl IntoView {
                 min="1"
                 max="200"
                 prop:value=nodes
-                on:change=move |event| change(event_target_value(&event))
+                on:change=move |event| on_change(event_target_value(&event))
             />
-            {move || {
-                let why = error.get();
-                (!why.is_empty()).then(|| view! { <p class="error" role="alert">{why}</p> })
-            }}
+            {error_message(error)}
         </div>
     }
 }
 
-/// Says that a knob starts the run again, and offers the way back to the defaults.
+/// Explains that changing a knob restarts the run, and offers to restore the defaults.
 #[component]
-fn Restarted() -> impl IntoView {
+fn RestartNotice() -> impl IntoView {
     let session = use_session();
-    let changed = Memo::new(move |_| {
-        session.story();
-        session.scenario().map_or(0, |scenario| scenario.set.len())
+    let override_count = Memo::new(move |_| {
+        session.events_revision();
+        session.scenario().map_or(0, |scenario| scenario.overrides.len())
     });
     view! {
         <p class="restarts">
-            "Changing a knob starts the run again with the same seed."
-            <Show when=move || { changed.get() > 0 }>
+            {tr!("Changing a knob restarts the run with the same seed.")}
+            <Show when=move || { override_count.get() > 0 }>
                 " "
                 <button class="btn" on:click=move |_| {
-                    // Defaults can always be run.
-                    let _ = restart(session, "All knobs are at their defaults", |scenario| scenario.set.clear());
+                    // The defaults are always valid.
+                    let _ = restart(session, tr!("All knobs are at their defaults"), |scenario| scenario.overrides.clear());
                 }>
-                    {move || match changed.get() {
-                        1 => "Undo 1 change".to_owned(),
-                        count => format!("Undo {count} changes"),
-                    }}
+                    {move || trn!("Undo {n} change", "Undo {n} changes", override_count.get())}
                 </button>
             </Show>
         </p>

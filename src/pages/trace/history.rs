@@ -1,14 +1,14 @@
 //! Displays the result of checking a history. The checks are the same as in `faultline history`.
 
-use faultline_check::by_hand::puzzle;
 use faultline_check::history::{Details, History, Report, Verdict, Workload};
 use faultline_check::isolation::Isolation;
-use faultline_check::least::least;
 use faultline_check::linear::OrderVerdict;
+use faultline_check::manual_order::simplify;
+use faultline_check::minimize::minimal_history;
 
 use super::intervals::Intervals;
 use super::{Content, PageState, capitalize, to_sentence, with_code_spans};
-use crate::history::in_order;
+use crate::history::ordering_exercise;
 use crate::ui::*;
 
 /// The maximum number of operations listed from a valid order.
@@ -36,15 +36,16 @@ impl HistoryResult {
         let operations = history.operations();
         let is_small = |part: &History| (1..=MAX_EXERCISE_OPERATIONS).contains(&part.operations().len());
         let has_one_key = operations.iter().all(|operation| operation.call.key == operations[0].call.key);
-        let whole =
-            puzzle(history).ok().filter(|part| has_one_key && is_small(part) && part.operations().len() > 1);
+        let whole = simplify(history)
+            .ok()
+            .filter(|part| has_one_key && is_small(part) && part.operations().len() > 1);
         let (mut order, mut minimal, mut blamed) = (vec![], None, None);
         match verdict {
             OrderVerdict::Holds { order: indices } => {
                 order = indices.iter().take(MAX_LISTED).map(|&index| operations[index].describe()).collect();
             }
-            OrderVerdict::Broken(violation) => {
-                minimal = least(history, history.model(), violation).filter(is_small);
+            OrderVerdict::Violated(violation) => {
+                minimal = minimal_history(history, history.model(), violation).filter(is_small);
                 blamed = violation.blamed;
             }
             OrderVerdict::Undecided { .. } => {}
@@ -67,7 +68,7 @@ fn label_processes(history: History) -> Option<History> {
             operation.process = tr!("Process {number}", number = operation.process).into();
         }
     }
-    Some(History::new(operations).ok()?.starting_with(history.initial().cloned()))
+    Some(History::new(operations).ok()?.with_initial(history.initial().cloned()))
 }
 
 /// Renders the pickers that override the recognized workload and the isolation level.
@@ -99,7 +100,7 @@ pub fn settings(page: PageState) -> View {
         view! { <option value=level.name() selected=is_selected>{capitalize(level.description())}</option> }
     };
     view! {
-        <div class="brought-bar">
+        <div class="import-toolbar">
             <label>
                 {tr!("Workload")}
                 <select class="select" on:change=set_workload>
@@ -150,20 +151,20 @@ pub fn view(page: PageState, result: &HistoryResult) -> View {
         lines.iter().map(|line| view! { <li>{with_code_spans(&capitalize(line))}</li> }).collect_view()
     };
     view! {
-        <div class="brought-said" role="status">
+        <div class="import-status" role="status">
             <h2 class=class><span class="sign" aria-hidden="true">{icon}</span>" "{heading}</h2>
             <p class="history-workload">{workload}</p>
             <p>{with_code_spans(&to_sentence(&summary))}</p>
             {findings.warnings.iter().map(warning).collect_view()}
-            <ul class="places" class:neutral={findings.verdict != Verdict::Invalid}>{items(&findings.evidence)}</ul>
+            <ul class="evidence-list" class:neutral={findings.verdict != Verdict::Invalid}>{items(&findings.evidence)}</ul>
             {(!order.is_empty()).then(|| view! { <details><summary>{tr!("Show a valid order")}</summary><ol>{items(order)}</ol></details> })}
         </div>
         {intervals.view()}
         {exercise.clone().map(|history| view! {
-            <section class="brought-order">
+            <section class="import-order">
                 <h2>{tr!("Order the operations yourself")}</h2>
                 <p>{tr!("Drag each point to the moment when the operation took effect.")}</p>
-                {in_order(page.session, history)}
+                {ordering_exercise(page.session, history)}
             </section>
         })}
     }

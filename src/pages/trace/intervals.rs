@@ -1,7 +1,7 @@
 //! Draws a history as a timeline, with a row per process and a bar from each invocation to its response.
 
-use faultline_check::by_hand::deed;
 use faultline_check::history::{History, Outcome};
+use faultline_check::manual_order::describe_action;
 use leptos::html::Div;
 
 use crate::ui::*;
@@ -50,8 +50,8 @@ impl Intervals {
             let operation = &operations[index];
             let (css_class, label) = match operation.outcome {
                 Outcome::Failed => ("failed", operation.call.to_string()),
-                Outcome::Returned(_) if Some(index) == blamed => ("blamed", deed(operation)),
-                Outcome::Returned(_) => ("", deed(operation)),
+                Outcome::Returned(_) if Some(index) == blamed => ("blamed", describe_action(operation)),
+                Outcome::Returned(_) => ("", describe_action(operation)),
                 _ => ("unanswered", format!("{}?", operation.call)),
             };
             let (start, end) = (rank(operation.invoked), rank(operation.returned.unwrap_or(u32::MAX)));
@@ -74,10 +74,11 @@ impl Intervals {
     pub fn view(&self) -> Option<View> {
         let bars = || self.rows.iter().flat_map(|(_, bars)| bars);
         let width = bars().map(|bar| bar.end).max()?;
-        let blamed = bars().find(|bar| bar.css_class == "blamed").map_or(0, |bar| bar.end * EVENT_WIDTH_PX);
+        let blamed_end_px =
+            bars().find(|bar| bar.css_class == "blamed").map_or(0, |bar| bar.end * EVENT_WIDTH_PX);
         let pane = NodeRef::<Div>::new();
         effect(move |_| {
-            pane.get().map(|pane| pane.set_scroll_left(blamed as i32 - pane.client_width() * 2 / 3))
+            pane.get().map(|pane| pane.set_scroll_left(blamed_end_px as i32 - pane.client_width() * 2 / 3))
         });
         let pixels = |events: u32| format!("{}px", events * EVENT_WIDTH_PX);
         let bar = |Bar { start, end, label, title, css_class }| {
@@ -87,7 +88,7 @@ impl Intervals {
             view! { <b>{process}</b><ul style:width=pixels(width)>{bars.into_iter().map(bar).collect_view()}</ul> }
         };
         let section = view! {
-            <section class="brought-order">
+            <section class="import-order">
                 <h2>{tr!("Timeline: {shown} of {total} operations", shown = bars().count(), total = self.total)}</h2>
                 <p>{tr!("Each row is a process. Failed operations are struck through. Those with no response may take effect at any later time.")}</p>
                 <div class="intervals" role="group" aria-label=tr!("Operations over time") tabindex="0" node_ref=pane>

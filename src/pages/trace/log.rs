@@ -7,7 +7,7 @@ use faultline_trace::{Execution, LogFile, PRESETS};
 use leptos::html::Div;
 
 use super::PageState;
-use crate::inspector::visible;
+use crate::inspector::visible_rows;
 use crate::session::{Session, Target};
 use crate::spacetime::Diagram;
 use crate::ui::*;
@@ -21,7 +21,7 @@ pub fn view(page: PageState, summary: String) -> View {
     let query = RwSignal::new(String::new());
     let matches = Memo::new(move |_| {
         let query = query.get().to_lowercase();
-        session.look(|timeline| matching_events(timeline, &query)).unwrap_or_default()
+        session.with_timeline(|timeline| matching_events(timeline, &query)).unwrap_or_default()
     });
     let status = move || {
         if query.with(String::is_empty) {
@@ -42,7 +42,7 @@ pub fn view(page: PageState, summary: String) -> View {
         }
     };
     view! {
-        <div class="brought-bar">
+        <div class="import-toolbar">
             <input
                 class="input" type="search" aria-label=tr!("Search the log") placeholder=tr!("Search")
                 on:input=move |event| query.set(event_target_value(&event)) on:keydown=on_key
@@ -50,8 +50,8 @@ pub fn view(page: PageState, summary: String) -> View {
             <p role="status">{status}</p>
             {pattern_editor(page, false)}
         </div>
-        <div class="brought-log">
-            <Diagram timeless=true/>
+        <div class="import-log">
+            <Diagram untimed=true/>
             {event_list(session, matches)}
         </div>
     }
@@ -75,11 +75,12 @@ fn select_event(session: Session, event: u32) {
 fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
     let viewport = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(viewport);
-    let top = RwSignal::new(0.0);
+    let scroll_offset = RwSignal::new(0.0);
     let count = Memo::new(move |_| matches.with(Vec::len));
-    let rows = Memo::new(move |_| visible(count.get(), ROW_PX, top.get(), height.get()));
-    let on_scroll =
-        move |_| top.set(viewport.get_untracked().map_or(0.0, |viewport| f64::from(viewport.scroll_top())));
+    let rows = Memo::new(move |_| visible_rows(count.get(), ROW_PX, scroll_offset.get(), height.get()));
+    let on_scroll = move |_| {
+        scroll_offset.set(viewport.get_untracked().map_or(0.0, |viewport| f64::from(viewport.scroll_top())))
+    };
     // Scroll to the event that is selected in the diagram.
     effect(move |_| {
         let row = matches.with(|matches| matches.binary_search(&session.cursor()).ok());
@@ -111,10 +112,10 @@ fn event_row(session: Session, row: usize, event: u32) -> View {
     let (host, text) = narration.text.split_once(": ").unwrap_or(("", &narration.text));
     let (host, text) = (host.to_owned(), text.to_owned());
     let is_current = Memo::new(move |_| session.cursor() == event);
-    let is_highlighted = Memo::new(move |_| session.lit.get() == Some(Target::Event(event)));
-    let highlight = move |on: bool| session.lit.set(on.then_some(Target::Event(event)));
+    let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(event)));
+    let highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
     view! {
-        <li style:--place=row.to_string() class:lit=is_highlighted class:here=is_current>
+        <li style:--place=row.to_string() class:highlighted=is_highlighted class:here=is_current>
             <button
                 type="button" aria-current=move || is_current.get().then_some("true") on:click=move |_| select_event(session, event)
                 on:mouseenter=move |_| highlight(true) on:mouseleave=move |_| highlight(false)
@@ -142,7 +143,7 @@ pub fn execution_picker(page: PageState, file: &LogFile) -> Option<View> {
     };
     let count = file.executions.len();
     (count > 1).then(|| view! {
-        <div class="brought-bar">
+        <div class="import-toolbar">
             <label>
                 {tr!("Execution")}
                 <select class="select" on:change=select>{file.executions.iter().enumerate().map(option).collect_view()}</select>
@@ -170,7 +171,7 @@ pub fn pattern_editor(page: PageState, is_open: bool) -> View {
         }
     };
     view! {
-        <details class="how-read" open=is_open>
+        <details class="line-pattern-form" open=is_open>
             <summary>{tr!("Line pattern")}</summary>
             <select class="select" aria-label=tr!("Preset") on:change=select_preset>
                 {PRESETS.iter().enumerate().map(option).collect_view()}

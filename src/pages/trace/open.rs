@@ -13,12 +13,13 @@ use web_sys::{DataTransfer, File};
 
 use super::history::HistoryResult;
 use super::{Content, PageState, Source, to_sentence};
-use crate::exchange::breathe;
+use crate::exchange::yield_to_browser;
 use crate::ui::*;
 
 const MAX_FILE_MB: f64 = 128.0;
-/// The amount of work between checks of the clock.
+/// The number of log events to parse between checks of the clock.
 const LOG_EVENTS_PER_BATCH: usize = 1_000;
+/// The number of search steps to run between checks of the clock.
 const SEARCH_STEPS_PER_BATCH: u32 = 20_000;
 /// The longest that a task runs before yielding to the browser.
 const TIME_SLICE_MS: f64 = 100.0;
@@ -131,8 +132,8 @@ impl PageState {
 
     /// Lets the browser show the loading message before slow work starts. Returns `false` if canceled.
     async fn wait_for_paint(self, task: u32) -> bool {
-        breathe().await;
-        breathe().await;
+        yield_to_browser().await;
+        yield_to_browser().await;
         self.is_current(task)
     }
 
@@ -149,7 +150,7 @@ impl PageState {
                 Err(_) if Date::now() - slice_start < TIME_SLICE_MS => continue,
                 Err(progress) => self.show_progress(progress),
             }
-            breathe().await;
+            yield_to_browser().await;
             slice_start = self.is_current(task).then(Date::now)?;
         }
     }

@@ -29,7 +29,7 @@ pub fn view(traces: Rc<Vec<Trace>>) -> View {
     let options = traces.iter().take(MAX_ROWS).enumerate().map(option).collect_view();
     let summary = trn!("{n} trace", "{n} traces, longest first", traces.len());
     view! {
-        <div class="brought-bar">
+        <div class="import-toolbar">
             <select class="select" aria-label=tr!("Trace") on:change=move |event| selected.set(event_target_value(&event).parse().unwrap_or(0))>
                 {options}
             </select>
@@ -120,8 +120,8 @@ fn waterfall(trace: &Trace) -> View {
                 <ul class="spans" role="tree" aria-label=tr!("Spans") on:keydown=move |event: KeyboardEvent| selection.on_key(&event, last_row)>
                     {rows.into_iter().collect_view()}
                 </ul>
-                {has_skew.then(|| view! { <p class="brought-more">{tr!("A span appears to start before its parent. That's clock skew between hosts, not an error.")}</p> })}
-                {(hidden > 0).then(|| view! { <p class="brought-more">{trn!("{n} more span isn't shown.", "{n} more spans aren't shown.", hidden)}</p> })}
+                {has_skew.then(|| view! { <p class="import-note">{tr!("A span appears to start before its parent. That's clock skew between hosts, not an error.")}</p> })}
+                {(hidden > 0).then(|| view! { <p class="import-note">{trn!("{n} more span isn't shown.", "{n} more spans aren't shown.", hidden)}</p> })}
             </div>
             {move || selection.open.get().map(|index| details(&spans[index], &trace_id, selection))}
         </div>
@@ -149,8 +149,8 @@ fn row(trace: &Trace, index: usize, hue: &'static str, selection: Selection) -> 
             on:click=open
         >
             <span class="span-title" style:padding-left=format!("{}px", depth.min(&12) * 12)>{name.clone()}</span>
-            <span class="span-way"><i class="span-bar" style:left=percent(*start, trace) style:width=percent(*duration, trace)></i></span>
-            <span class="span-took">{format_duration(*duration)}</span>
+            <span class="span-track"><i class="span-bar" style:left=percent(*start, trace) style:width=percent(*duration, trace)></i></span>
+            <span class="span-duration">{format_duration(*duration)}</span>
             <span class="span-end">{source}</span>
         </li>
     }

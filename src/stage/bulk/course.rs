@@ -1,10 +1,10 @@
 //! Where messages are, computed for many at once. Pure.
 
 use faultline_model::{Hue, MsgId};
-use faultline_sim::FlightView;
+use faultline_sim::InFlightMessage;
 
 use super::super::geometry::{Geometry, Point};
-use crate::session::HELD;
+use crate::session::HELD_PROGRESS;
 
 /// A message on its way: everything that does not change from frame to frame.
 #[derive(Clone, Debug, PartialEq)]
@@ -39,21 +39,21 @@ impl Course {
 }
 
 /// The courses of all messages in flight.
-pub fn courses(flights: &[FlightView], geometry: &Geometry) -> Vec<Course> {
-    let course = |flight: &FlightView| {
+pub fn courses(flights: &[InFlightMessage], geometry: &Geometry) -> Vec<Course> {
+    let course = |flight: &InFlightMessage| {
         let lane = geometry.lane(flight.from.node.index(), flight.to.node.index());
         let long = lane.length().max(1e-6);
-        let slow = flight.doomed || flight.held;
+        let slow = flight.will_be_lost || flight.held;
         let (x, y) = (lane.to.x - lane.from.x, lane.to.y - lane.from.y);
         Course {
-            msg: flight.msg,
+            msg: flight.msg_id,
             from: lane.from,
             way: Point { x, y },
             ahead: Point { x: x / long, y: y / long },
             sent: flight.queued_until.unwrap_or(flight.sent_at).0 as f64,
             due: flight.due.0 as f64,
             pace: if slow { 0.5 } else { 1.0 },
-            most: if flight.held { HELD } else { 1.0 },
+            most: if flight.held { HELD_PROGRESS } else { 1.0 },
             hue: flight.hue,
             reply: flight.reply,
         }
@@ -70,7 +70,7 @@ pub fn nearest(courses: &[Course], time: f64, at: Point) -> Option<MsgId> {
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_lessons::Layout;
     use faultline_sim::Scenario;
 
@@ -81,19 +81,19 @@ mod tests {
     #[test]
     fn a_course_is_where_the_message_is_drawn_one_by_one() {
         let scenario = Scenario { protocol: "raft".into(), nodes: 5, seed: 3, ..Scenario::default() };
-        let mut world = catalogue::build(&scenario).unwrap();
-        while world.view().flights.len() < 4 {
+        let mut world = catalog::build(&scenario).unwrap();
+        while world.view().in_flight.len() < 4 {
             world.step().unwrap();
         }
         let view = world.view();
         let players = Players {
             names: view.nodes.iter().map(|node| node.id.clone()).collect(),
-            clients: view.nodes.iter().map(|node| node.client).collect(),
+            clients: view.nodes.iter().map(|node| node.is_client).collect(),
             ..Players::default()
         };
         let geometry = Geometry::arrange(&Layout::Ring, &players, &[], 784.0, 500.0);
-        let all = courses(&view.flights, &geometry);
-        for (course, flight) in all.iter().zip(&view.flights) {
+        let all = courses(&view.in_flight, &geometry);
+        for (course, flight) in all.iter().zip(&view.in_flight) {
             let lane = geometry.lane(flight.from.node.index(), flight.to.node.index());
             for time in
                 [flight.sent_at.0, view.time.0, (flight.sent_at.0 + flight.due.0) / 2, flight.due.0 + 9]

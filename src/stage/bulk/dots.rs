@@ -10,7 +10,7 @@ use super::super::geometry::{LABELS_FROM, Point};
 use super::super::movement::draw;
 use super::super::node::{is_lit, nudge};
 use super::super::{StageContext, words};
-use crate::faults::target_of;
+use crate::faults::parse_target_id;
 use crate::session::Target;
 use crate::ui::*;
 
@@ -66,7 +66,7 @@ pub fn Dots(stage: StageContext) -> impl IntoView {
 
 fn node_of(event: &web_sys::Event) -> Option<NodeId> {
     let element: web_sys::Element = event.target()?.dyn_into().ok()?;
-    match target_of(&element.closest(".dot").ok()??.id())? {
+    match parse_target_id(&element.closest(".dot").ok()??.id())? {
         Target::Node(node) => Some(node),
         _ => None,
     }
@@ -111,7 +111,7 @@ fn keep_names(stage: StageContext, group: NodeRef<G>) {
         stage.players.track();
         let playing = session.playing.get();
         let now = window().performance().map_or(0.0, |clock| clock.now());
-        session.moment().with(|moment| {
+        session.snapshot().with(|moment| {
             known.update_value(|(last, names)| {
                 if playing && now - *last < RENAMED {
                     return;
@@ -141,9 +141,9 @@ pub fn Rings(stage: StageContext) -> impl IntoView {
         })
     });
     let lit = Memo::new(move |_| {
-        session.lit.with(|lit| match lit {
+        session.highlighted.with(|lit| match lit {
             None => vec![],
-            lit => session.moment().with(|moment| {
+            lit => session.snapshot().with(|moment| {
                 let nodes = moment.view.nodes.iter();
                 let mine = nodes.filter(|view| is_lit(lit.as_ref(), view.node, Some(view)));
                 mine.map(|view| view.node.index()).collect()
@@ -166,7 +166,7 @@ pub fn Rings(stage: StageContext) -> impl IntoView {
         })
     };
     view! {
-        <path class="rings lit" d=move || rings(lit.get())/>
+        <path class="rings highlighted" d=move || rings(lit.get())/>
         <path class="rings" d=move || rings(chosen.get())/>
         {move || {
             // Where names have no room, one that is pointed at says its name.

@@ -1,18 +1,18 @@
-//! The colours of the style sheet, for a canvas: tokens.css stays the only place that names one.
+//! The colors of the style sheet, for a canvas: tokens.css stays the only place that names one.
 
 use crate::ui::*;
-use crate::widgets::{epoch_word, hue_word};
+use crate::widgets::{epoch_attr, hue_attr};
 use faultline_model::{Hue, Tint};
 use leptos::html::Div;
 
 const HUES: [Hue; 8] =
-    [Hue::Sky, Hue::Amber, Hue::Rose, Hue::Violet, Hue::Teal, Hue::Green, Hue::Red, Hue::Grey];
-/// One epoch of each colour.
+    [Hue::Sky, Hue::Amber, Hue::Rose, Hue::Violet, Hue::Teal, Hue::Green, Hue::Red, Hue::Gray];
+/// One epoch of each color.
 const EPOCHS: [u64; 6] = [0, 1, 2, 3, 4, 5];
-/// Colours that are no hues; `style/stage.css` knows these words.
+/// Colors that are no hues; `style/stage.css` knows these words.
 const PLAIN: [&str; 6] = ["bg", "card", "ink", "dim", "line", "bad"];
 
-/// Colours as a canvas takes them.
+/// Colors as a canvas takes them.
 #[derive(Clone, Debug, Default, PartialEq)]
 pub struct Inks {
     hues: Vec<String>,
@@ -37,33 +37,33 @@ impl Inks {
         self.hues.get(number).map_or("", String::as_str)
     }
 
-    /// An epoch's colour.
+    /// An epoch's color.
     pub fn epoch(&self, epoch: u64) -> &str {
-        let same = EPOCHS.iter().position(|other| epoch_word(*other) == epoch_word(epoch));
+        let same = EPOCHS.iter().position(|other| epoch_attr(*other) == epoch_attr(epoch));
         same.and_then(|number| self.epochs.get(number)).map_or("", String::as_str)
     }
 
-    /// The colour of a card.
+    /// The color of a card.
     pub fn tint(&self, tint: Tint) -> &str {
         match tint {
-            Tint::Plain => self.hue(Hue::Grey),
+            Tint::Plain => self.hue(Hue::Gray),
             Tint::Hue(hue) => self.hue(hue),
             Tint::Epoch(epoch) => self.epoch(epoch),
         }
     }
 
-    /// A colour by its word.
+    /// A color by its word.
     pub fn plain(&self, word: &str) -> &str {
         let number = PLAIN.iter().position(|other| *other == word);
         number.and_then(|number| self.plain.get(number)).map_or("", String::as_str)
     }
 }
 
-/// Elements that are not seen and have those colours.
+/// Elements that are not seen and have those colors.
 #[component]
 pub fn Probes(place: NodeRef<Div>) -> impl IntoView {
-    let hues = HUES.map(|hue| view! { <i data-hue=hue_word(hue)></i> });
-    let epochs = EPOCHS.map(|epoch| view! { <i data-epoch=epoch_word(epoch)></i> });
+    let hues = HUES.map(|hue| view! { <i data-hue=hue_attr(hue)></i> });
+    let epochs = EPOCHS.map(|epoch| view! { <i data-epoch=epoch_attr(epoch)></i> });
     let plain = PLAIN.map(|word| view! { <i data-ink=word></i> });
     view! { <div class="inks" hidden node_ref=place>{hues.into_iter().collect_view()}{epochs.into_iter().collect_view()}{plain.into_iter().collect_view()}</div> }
 }

@@ -45,7 +45,7 @@ pub fn block(ctx: &Context, inks: &Inks, Block { at, mark }: &Block) {
             ctx.fill_rect(at.left, at.top, width, height);
             ctx.set_stroke_style_str(inks.tint(card.tint));
             ctx.set_line_width(1.5);
-            dash(ctx, if card.firm { 0.0 } else { 2.5 });
+            dash(ctx, if card.solid { 0.0 } else { 2.5 });
             ctx.stroke_rect(at.left, at.top, width, height);
             dash(ctx, 0.0);
             write(&card.text, middle.x, middle.y + 4.5, "ink", 12);

@@ -1,4 +1,4 @@
-//! Painting on a canvas. Everything of one colour is one path: changing colours is what costs.
+//! Painting on a canvas. Everything of one color is one path: changing colors is what costs.
 
 use std::f64::consts::TAU;
 
@@ -73,13 +73,13 @@ pub fn nodes(
     }
     let r = geometry.radius;
     for ((_, down, busy), members) in &kinds {
-        let hue = members.first().map_or(Hue::Grey, |(_, look)| look.hue);
+        let hue = members.first().map_or(Hue::Gray, |(_, look)| look.hue);
         ctx.begin_path();
         for (node, look) in members {
             outline(ctx, look.shape, geometry.place(*node), r);
         }
         ctx.set_fill_style_str(inks.plain(if *down { "bg" } else { "card" }));
-        ctx.set_stroke_style_str(if *down { inks.hue(Hue::Grey) } else { inks.hue(hue) });
+        ctx.set_stroke_style_str(if *down { inks.hue(Hue::Gray) } else { inks.hue(hue) });
         ctx.set_line_width((r * 0.28).clamp(1.2, 4.0));
         dash(ctx, if *down { (r * 0.4).max(1.5) } else { 0.0 });
         ctx.fill();
@@ -140,7 +140,7 @@ fn outline(ctx: &Context, shape: Shape, at: Point, r: f64) {
     }
 }
 
-/// A cross on what has crashed, two bars on what is paused: never by colour alone.
+/// A cross on what has crashed, two bars on what is paused: never by color alone.
 fn signs(ctx: &Context, all: &[Look], geometry: &Geometry, inks: &Inks, window: Window) {
     let r = (geometry.radius * 0.45).min(7.0);
     ctx.begin_path();
@@ -194,7 +194,7 @@ fn names(ctx: &Context, all: &[Look], geometry: &Geometry, inks: &Inks, window: 
     }
 }
 
-/// The links: plain ones faint, set ones dashed, cut ones dotted and in the colour of harm. Those that a
+/// The links: plain ones faint, set ones dashed, cut ones dotted and in the color of harm. Those that a
 /// partition cuts are left to its outlines.
 pub fn links(ctx: &Context, all: &Links, parted: Option<&Grouping>, geometry: &Geometry, inks: &Inks) {
     let set = |link: &LinkView| {
@@ -313,7 +313,7 @@ pub fn messages(ctx: &Context, all: &[Course], time: f64, inks: &Inks, window: W
         ctx.line_to(at.x + course.ahead.x * 4.0, at.y + course.ahead.y * 4.0);
     };
     for ((_, reply), members) in &kinds {
-        let hue = members.first().map_or(Hue::Grey, |(course, _)| course.hue);
+        let hue = members.first().map_or(Hue::Gray, |(course, _)| course.hue);
         ctx.set_stroke_style_str(inks.hue(hue));
         if trails {
             ctx.begin_path();

@@ -143,7 +143,9 @@ pub fn in_regions(named: &[Region], players: &Players, width: f64, height: f64) 
     let mut map: Vec<Region> = vec![];
     for group in &groups {
         let of = named.iter().find(|region| region.nodes.contains(&players.names[group[0]]));
-        let (name, at) = of.map_or(("Outside".to_owned(), Some([0, 50])), |it| (it.name.clone(), it.at));
+        let (name, at) = of.map_or((faultline_i18n::tr!("Outside").to_owned(), Some([0, 50])), |it| {
+            (it.name.clone(), it.at)
+        });
         map.push(Region { name, nodes: names(group), at });
     }
     let whole = Area { left: 0.0, top: 0.0, width, height, rows: players.rows, largest: players.largest };

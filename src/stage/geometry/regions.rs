@@ -15,7 +15,7 @@ const GAP: f64 = 12.0;
 pub fn dealt(servers: &[String]) -> Vec<Region> {
     let each = servers.len().div_ceil(3).max(1);
     let deal = |(number, nodes): (usize, &[String])| Region {
-        name: format!("Region {}", number + 1),
+        name: faultline_i18n::tr!("Region {number}", number = number + 1),
         nodes: nodes.to_vec(),
         at: None,
     };

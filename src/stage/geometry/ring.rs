@@ -41,7 +41,7 @@ struct Rings {
     radius: f64,
 }
 
-/// The largest radius at which neighbours on one ring do not touch.
+/// The largest radius at which neighbors on one ring do not touch.
 fn one_ring(area: Area, servers: usize, hub: bool) -> f64 {
     let small = area.width.min(area.height);
     let mut radius = if small < 360.0 { 24.0 } else { (small / 11.0).clamp(ROLE_FROM, area.largest) };

@@ -41,7 +41,7 @@ fn all_nodes_stand_on_the_stage_and_apart() {
             for servers in [1, 2, 3, 4, 5, 7, 9, 12, 25, 60] {
                 for clients in [0, 1, 2, 3] {
                     let it = arranged(&layout, &cast(servers, clients), width, height);
-                    expect_apart(&it, &format!("{} {servers}+{clients} on {width}x{height}", layout.word()));
+                    expect_apart(&it, &format!("{} {servers}+{clients} on {width}x{height}", layout.slug()));
                 }
             }
         }
@@ -54,7 +54,7 @@ fn a_thousand_nodes_stand_apart_too() {
         for (width, height) in [(784.0, 500.0), (390.0, 560.0)] {
             for (servers, clients) in [(200, 0), (200, 200), (500, 20), (1_000, 0)] {
                 let it = arranged(&layout, &cast(servers, clients), width, height);
-                expect_apart(&it, &format!("{} {servers}+{clients} on {width}x{height}", layout.word()));
+                expect_apart(&it, &format!("{} {servers}+{clients} on {width}x{height}", layout.slug()));
             }
         }
     }
@@ -73,14 +73,14 @@ fn a_new_node_keeps_the_order_of_the_others() {
             let one_row = |it: &Geometry| (1..servers).all(|i| it.places[i].x > it.places[i - 1].x);
             if one_row(&before) && one_row(&after) {
                 for node in 0..servers {
-                    assert_eq!(row(&before, node), row(&after, node), "{} {servers}", layout.word());
+                    assert_eq!(row(&before, node), row(&after, node), "{} {servers}", layout.slug());
                 }
             }
         }
     }
     // A node at a place of its own stays there to the pixel.
     let spots = |count: u16| {
-        let spot = |i: u16| Spot { node: format!("S{}", i + 1), x: 80 * (i + 1), y: 500 };
+        let spot = |i: u16| NodePosition { node: format!("S{}", i + 1), x: 80 * (i + 1), y: 500 };
         Layout::Free((0..count).map(spot).collect())
     };
     let (five, six) =
@@ -95,8 +95,8 @@ fn five_servers_have_room_for_their_words() {
         // Regions need room for themselves, and names may hash to places that are close.
         let close = matches!(layout, Layout::Regions(_) | Layout::HashRing);
         let least = if close { WORDS_FROM } else { ROLE_FROM };
-        assert!(it.radius >= least, "{}: {}", layout.word(), it.radius);
-        assert!(it.places.iter().all(|p| p.y + it.radius + 40.0 <= 520.0), "{}", layout.word());
+        assert!(it.radius >= least, "{}: {}", layout.slug(), it.radius);
+        assert!(it.places.iter().all(|p| p.y + it.radius + 40.0 <= 520.0), "{}", layout.slug());
     }
 }
 
@@ -227,7 +227,7 @@ fn a_phone_has_room_for_its_people_and_what_stands_beneath_them() {
     ] {
         let players = Players { largest: 52.0, ..cast(servers, 0) };
         let it = arranged(&layout, &players, 390.0, 340.0);
-        let what = format!("{} of {servers}", layout.word());
+        let what = format!("{} of {servers}", layout.slug());
         expect_apart(&it, &what);
         assert!(it.radius >= least, "{what}: {}", it.radius);
         for (node, at) in it.places.iter().enumerate() {
@@ -249,7 +249,7 @@ fn a_phone_has_room_for_its_people_and_what_stands_beneath_them() {
 
 #[test]
 fn places_that_a_lesson_gives_are_apart_on_a_phone_too() {
-    let spot = |node: &str, x, y| Spot { node: node.to_owned(), x, y };
+    let spot = |node: &str, x, y| NodePosition { node: node.to_owned(), x, y };
     let spots = vec![spot("S1", 0, 220), spot("S2", 200, 220), spot("S3", 690, 220), spot("S4", 1000, 220)];
     let players = Players { largest: 40.0, ..cast(4, 0) };
     for width in [320.0, 390.0] {

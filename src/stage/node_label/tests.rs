@@ -1,6 +1,6 @@
 //! What stands beneath a node is where the labels of messages and the other nodes are not.
 
-use faultline_catalogue as catalogue;
+use faultline_catalog as catalog;
 use faultline_lessons::Layout;
 use faultline_model::{Card, NodeId};
 use faultline_sim::Scenario;
@@ -12,9 +12,9 @@ use super::*;
 /// Five servers that have something of everything.
 fn nodes(cells: &[Cell]) -> Vec<NodeView> {
     let scenario = Scenario { protocol: "raft".into(), nodes: 5, ..Scenario::default() };
-    let nodes = catalogue::build(&scenario).unwrap().view().nodes.clone();
+    let nodes = catalog::build(&scenario).unwrap().view().nodes.clone();
     let with = |node| NodeView { epoch: Some(3), epoch_name: "term", cells: cells.to_vec(), ..node };
-    nodes.into_iter().filter(|node| !node.client).map(with).collect()
+    nodes.into_iter().filter(|node| !node.is_client).map(with).collect()
 }
 
 fn stage(nodes: &[NodeView], width: f64, height: f64) -> Geometry {
@@ -65,7 +65,7 @@ fn messages_keep_clear_of_a_row_below_words_that_wrap() {
 #[test]
 fn blocks_of_a_node_cover_neither_each_other_nor_a_node_nor_the_edge() {
     let cells = [
-        Cell::cards("value", "red", vec![Card::new("red").tag("12:00:15").firm(true), Card::new("blue")]),
+        Cell::cards("value", "red", vec![Card::new("red").tag("12:00:15").solid(true), Card::new("blue")]),
         log(3),
         Cell::level("queue", 3, 10),
         Cell::interval("now", "± 4 ms", -4_000, 4_000),
@@ -145,8 +145,8 @@ fn intervals_have_one_scale_at_all_nodes() {
 fn a_crowd_on_a_phone_shows_who_waits() {
     let scenario = Scenario { protocol: "service".into(), nodes: 15, ..Scenario::default() };
     let waiting = Cell { drawing: Drawing::Queue(vec![None; 9]), ..Cell::new("queue", 9) };
-    let view = catalogue::build(&scenario).unwrap().view().clone();
-    let servers = view.nodes.into_iter().filter(|node| !node.client);
+    let view = catalog::build(&scenario).unwrap().view().clone();
+    let servers = view.nodes.into_iter().filter(|node| !node.is_client);
     let nodes: Vec<NodeView> = servers
         .enumerate()
         .map(|(place, node)| NodeView { node: NodeId(place as u16), cells: vec![waiting.clone()], ..node })

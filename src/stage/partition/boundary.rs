@@ -150,7 +150,7 @@ mod tests {
     }
 
     #[test]
-    fn two_groups_of_neighbours_on_the_ring_have_a_line_between_them() {
+    fn two_groups_of_neighbors_on_the_ring_have_a_line_between_them() {
         let found = of(&Layout::Ring, &[0, 0, 0, 1, 1]).unwrap();
         assert!(found.path.starts_with('M') && found.path.contains('Q') && !found.path.contains("NaN"));
     }

@@ -23,7 +23,7 @@ pub fn grouping(nodes: &[NodeView], links: &[LinkView]) -> Option<Grouping> {
     if !cut.values().any(|both| *both) {
         return None;
     }
-    let client = |node: NodeId| nodes.get(node.index()).is_some_and(|node| node.client);
+    let client = |node: NodeId| nodes.get(node.index()).is_some_and(|node| node.is_client);
     // Whom each server cannot reach: servers of one group cannot reach the same ones.
     let mut away: SortedMap<NodeId, Vec<NodeId>> = SortedMap::new();
     for (&(a, b), _) in cut.iter().filter(|&(&(a, b), &both)| both && !client(a) && !client(b)) {
@@ -33,7 +33,7 @@ pub fn grouping(nodes: &[NodeView], links: &[LinkView]) -> Option<Grouping> {
     let mut numbers: SortedMap<Vec<NodeId>, usize> = SortedMap::new();
     let mut groups: Grouping = vec![None; nodes.len()];
     let mut sizes = vec![];
-    for node in nodes.iter().filter(|node| !node.client) {
+    for node in nodes.iter().filter(|node| !node.is_client) {
         let mut key = away.remove(&node.node).unwrap_or_default();
         sort(&mut key);
         let next = numbers.len();
@@ -47,7 +47,7 @@ pub fn grouping(nodes: &[NodeView], links: &[LinkView]) -> Option<Grouping> {
     if !clean || sizes.len() < 2 {
         return None;
     }
-    for node in nodes.iter().filter(|node| node.client) {
+    for node in nodes.iter().filter(|node| node.is_client) {
         let reached = cut.iter().filter(|(_, both)| !**both).filter_map(|(&(a, b), _)| match node.node {
             client if client == a => groups[b.index()],
             client if client == b => groups[a.index()],
@@ -96,7 +96,11 @@ pub fn text(groups: &[Vec<NodeId>], names: &[String], most: usize) -> String {
         let named: Vec<&str> =
             group.iter().take(most).filter_map(|node| names.get(node.index()).map(String::as_str)).collect();
         let more = group.len().saturating_sub(most);
-        let more = if more > 0 { format!(" and {more} more") } else { String::new() };
+        let more = if more > 0 {
+            format!(" {}", faultline_i18n::tr!("and {count} more", count = more))
+        } else {
+            String::new()
+        };
         named.join(" ") + &more
     };
     groups.iter().map(group).collect::<Vec<_>>().join(" | ")
@@ -104,14 +108,14 @@ pub fn text(groups: &[Vec<NodeId>], names: &[String], most: usize) -> String {
 
 #[cfg(test)]
 mod tests {
-    use faultline_catalogue as catalogue;
+    use faultline_catalog as catalog;
     use faultline_sim::{Action, AnyWorld, Scenario};
 
     use super::*;
 
     fn world(protocol: &str, nodes: u16) -> Box<dyn AnyWorld> {
         let scenario = Scenario { protocol: protocol.into(), nodes, ..Scenario::default() };
-        catalogue::build(&scenario).unwrap()
+        catalog::build(&scenario).unwrap()
     }
 
     fn partition(groups: &[&[u16]]) -> Action {

@@ -5,7 +5,7 @@ use faultline_sim::Action;
 
 use super::super::use_stage;
 use super::{Grouping, grouping};
-use crate::session::{Session, Tone, use_session};
+use crate::session::{Session, Severity, use_session};
 use crate::ui::*;
 
 /// With more nodes than this the groups are written as a line instead of chosen one by one.
@@ -27,11 +27,11 @@ pub fn PartitionTool() -> impl IntoView {
     let many = untrack(|| session.view().nodes.len()) > CHOOSERS;
     view! {
         <span class="dimmed whole">
-            {if many { "Draw a line across the stage, or write the groups:" } else { "Draw a line across the stage, or choose a group for each:" }}
+            {if many { tr!("Draw a line across the stage, or write the groups:") } else { tr!("Draw a line across the stage, or choose a group for each:") }}
         </span>
         {if many { view! { <Line session/> } } else { view! { <Choosers session/> } }}
         <Show when=move || split.get()>
-            <button class="btn" on:click=move |_| session.attempt(Action::HealAll)>"Heal all"</button>
+            <button class="btn" on:click=move |_| session.act_or_warn(Action::HealAll)>{tr!("Heal all")}</button>
         </Show>
     }
 }
@@ -40,7 +40,7 @@ pub fn PartitionTool() -> impl IntoView {
 fn rows(session: Session) -> Vec<Row> {
     let view = session.view();
     let grouping = grouping(&view.nodes, &view.links);
-    let servers = view.nodes.iter().filter(|node| !node.client).count();
+    let servers = view.nodes.iter().filter(|node| !node.is_client).count();
     let first = servers / 2 + servers % 2;
     let group = |index: usize, client: bool| match &grouping {
         Some(grouping) => grouping[index].map_or(0, |group| (group as u16 + 1).min(MAX_GROUPS)),
@@ -48,7 +48,7 @@ fn rows(session: Session) -> Vec<Row> {
         None => 1 + u16::from(index >= first),
     };
     let nodes = view.nodes.iter().enumerate();
-    nodes.map(|(index, it)| (it.node, it.id.clone(), it.client, group(index, it.client))).collect()
+    nodes.map(|(index, it)| (it.node, it.id.clone(), it.is_client, group(index, it.is_client))).collect()
 }
 
 /// A chooser for everybody. A number key chooses the group.
@@ -72,13 +72,13 @@ fn Choosers(session: Session) -> impl IntoView {
         let first = if client { 0 } else { 1 };
         let most = MAX_GROUPS.min(rows.with_untracked(Vec::len) as u16).max(2);
         let option = move |group: u16| {
-            let word = if group == 0 { "any".to_owned() } else { group.to_string() };
+            let word = if group == 0 { tr!("any").to_owned() } else { group.to_string() };
             view! { <option value=group selected=move || chosen(group)>{word}</option> }
         };
         view! {
             <label class="group">
                 <span>{name.clone()}</span>
-                <select class="select" aria-label=format!("Group of {name}") on:change=move |event| choose(event_target_value(&event))>
+                <select class="select" aria-label=tr!("Group of {name}") on:change=move |event| choose(event_target_value(&event))>
                     {(first..=most).map(option).collect_view()}
                 </select>
             </label>
@@ -86,12 +86,12 @@ fn Choosers(session: Session) -> impl IntoView {
     };
     let groups = move || rows.with(|rows| groups_of(rows));
     view! {
-        <div class="groups" role="group" aria-label="Groups">
+        <div class="groups" role="group" aria-label=tr!("Groups")>
             {rows.get_untracked().into_iter().enumerate().map(|(index, row)| chooser(index, row)).collect_view()}
         </div>
-        <Show when=move || { groups().len() < 2 }><span class="dimmed">"choose two groups or more"</span></Show>
+        <Show when=move || { groups().len() < 2 }><span class="dimmed">{tr!("choose at least two groups")}</span></Show>
         <Show when=move || { groups().len() > 1 }>
-            <button class="btn p" on:click=move |_| session.attempt(Action::Partition(groups()))>"Split"</button>
+            <button class="btn p" on:click=move |_| session.act_or_warn(Action::Partition(groups()))>{tr!("Split")}</button>
         </Show>
     }
 }
@@ -118,13 +118,13 @@ fn Line(session: Session) -> impl IntoView {
         event.prevent_default();
         let line = line.get_untracked();
         if let Err(trouble) = session.perform(&format!("partition {}", line.trim())) {
-            session.notify(Tone::Warning, trouble.0);
+            session.notify(Severity::Warning, trouble.0);
         }
     };
     view! {
         <form class="groups-line" on:submit=split>
             <label class="field">
-                <span>"Groups, with a bar between them"</span>
+                <span>{tr!("Groups, with a bar between them")}</span>
                 <input
                     class="input"
                     type="text"
@@ -134,7 +134,7 @@ fn Line(session: Session) -> impl IntoView {
                     on:input=move |event| line.set(event_target_value(&event))
                 />
             </label>
-            <button class="btn p" type="submit">"Split"</button>
+            <button class="btn p" type="submit">{tr!("Split")}</button>
         </form>
     }
 }

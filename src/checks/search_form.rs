@@ -1,0 +1,171 @@
+//! The counterexample search form and its progress display.
+
+use super::budget::{BUDGETS, Budget, MAX_MEMORY_MIB};
+use super::search_panel::{SearchPanel, SearchStatus};
+use crate::session::use_session;
+use crate::ui::*;
+use crate::worker::SearchStats;
+
+/// Renders the search form and the progress of the running search.
+#[component]
+pub fn SearchForm() -> impl IntoView {
+    let (session, search_panel) = (use_session(), expect_context::<SearchPanel>());
+    let invariants = Memo::new(move |_| {
+        let view = session.view();
+        let invariants = view.verdicts.iter().filter(|verdict| verdict.scope == "always");
+        invariants.map(|verdict| (verdict.property.clone(), verdict.sentence.clone())).collect::<Vec<_>>()
+    });
+    let server_count = Memo::new(move |_| session.view().nodes.iter().filter(|node| !node.is_client).count());
+    let error = RwSignal::new(String::new());
+    let options = move || {
+        let selected_id = search_panel.property.get_untracked();
+        let option = move |(id, sentence): (String, String)| {
+            let selected = id == selected_id;
+            view! { <option value=id selected=selected>{translate(&sentence).to_owned()}</option> }
+        };
+        invariants.get().into_iter().map(option).collect_view()
+    };
+    let fields = BUDGETS
+        .iter()
+        .enumerate()
+        .map(|(index, budget)| render_budget_field(search_panel, index, budget, error));
+    let searching = Signal::derive(move || search_panel.is_searching());
+    let on_click = move |_| {
+        if searching.get_untracked() { search_panel.cancel() } else { search_panel.search() }
+    };
+    view! {
+        <section class="check-part" aria-labelledby="find-heading">
+            <h2 id="find-heading">{tr!("Search for a violation")}</h2>
+            <p class="panel-lead">{tr!("Explores every possible order of events within these bounds.")}</p>
+            <div class="search-row">
+                <label for="find-property">{tr!("Property to check")}</label>
+                <select id="find-property" class="select" on:change=move |event| search_panel.property.set(event_target_value(&event))>
+                    <option value="">{tr!("Any invariant")}</option>
+                    {options}
+                </select>
+            </div>
+            <div class="search-row">
+                <label for="find-from">{tr!("Start from")}</label>
+                <select id="find-from" class="select" on:change=move |event| search_panel.from_cursor.set(event_target_value(&event) == "here")>
+                    <option value="start" selected=!search_panel.from_cursor.get_untracked()>{tr!("The start of the run")}</option>
+                    <option value="here" selected=search_panel.from_cursor.get_untracked()>{tr!("The current event")}</option>
+                </select>
+            </div>
+            <div class="search-row">
+                <label for="find-clocks">{tr!("Timers fire")}</label>
+                <select id="find-clocks" class="select" on:change=move |event| {
+                    let clocks = event_target_value(&event) == "clocks";
+                    search_panel.budgets.update(|budgets| budgets.ordered_timers = clocks);
+                }>
+                    <option value="any" selected=!search_panel.budgets.get_untracked().ordered_timers>{tr!("At any time (pauses, unbounded clock drift)")}</option>
+                    <option value="clocks" selected=search_panel.budgets.get_untracked().ordered_timers>{tr!("In the order of the nodes’ clocks")}</option>
+                </select>
+            </div>
+            <div class="budgets">{fields.collect_view()}</div>
+            {move || (!error.with(String::is_empty)).then(|| view! { <p class="error" role="alert">{error.get()}</p> })}
+            <p class="panel-lead">
+                {move || (server_count.get() > 3).then(|| tr!("{count} servers have far more states than 3, and 3 are enough to expose most bugs.", count = server_count.get()) + " ")}
+                {tr!("The search also stops if it uses {limit} MiB of memory.", limit = MAX_MEMORY_MIB)}
+            </p>
+            <button type="button" class="btn search-submit" class:p=move || !searching.get() disabled=move || !error.with(String::is_empty) on:click=on_click>
+                {move || if searching.get() { tr!("Cancel") } else { tr!("Search") }}
+            </button>
+            {move || render_progress(search_panel.status.get())}
+        </section>
+    }
+}
+
+fn render_budget_field(
+    search_panel: SearchPanel,
+    index: usize,
+    budget: &'static Budget,
+    error: RwSignal<String>,
+) -> View {
+    let id = format!("find-{}", budget.name);
+    let on_change = move |event| {
+        let value = event_target_value(&event).trim().parse().ok();
+        let mut budgets = search_panel.budgets.get_untracked();
+        let result = budgets.set(index, value);
+        search_panel.budgets.set(budgets);
+        error.set(result.err().unwrap_or_default());
+    };
+    view! {
+        <label for=id.clone()>{translate(budget.label)}</label>
+        <input
+            id=id class="input" type="text" inputmode="numeric" autocomplete="off" maxlength="8"
+            prop:value=search_panel.budgets.get_untracked().values[index].to_string() on:change=on_change
+        />
+    }
+}
+
+/// Renders the search statistics, with a warning if the search is projected to hit the state limit.
+fn render_progress(status: SearchStatus) -> View {
+    match status {
+        SearchStatus::Idle => ().into_view(),
+        SearchStatus::Failed(message) => {
+            view! { <p class="error" role="alert">{tr!("{error}. Your run is unaffected, so you can search again.", error = message)}</p> }
+        }
+        SearchStatus::Searching(stats) => {
+            let warning = stats.forecast.map(|forecast| {
+                let (whole, tenth) = (forecast.growth_tenths / 10, forecast.growth_tenths % 10);
+                tr!(
+                    "This search won’t finish: the number of states grows {factor} times per step and will hit the \
+                     limit at step {step}. Try tighter bounds, fewer servers or a later starting point.",
+                    factor = format!("{whole}.{tenth}"),
+                    step = forecast.limit_depth
+                )
+            });
+            view! {
+                <div class="search-progress">
+                    <progress aria-label=tr!("Searching")></progress>
+                    <span>{format_stats(&stats)}</span>
+                    {warning.map(|warning| view! { <p class="search-warning">{warning}</p> })}
+                </div>
+            }
+        }
+    }
+}
+
+/// Formats search statistics, as in "12,345 states, depth 9, 51,000 states per second, 80 MiB".
+pub fn format_stats(stats: &SearchStats) -> String {
+    let SearchStats { states, depth, memory, .. } = stats;
+    let rate = stats.rate() as u32;
+    tr!(
+        "{states} states, depth {depth}, {rate} states per second, {memory} MiB",
+        states = format_thousands(*states),
+        depth = depth,
+        rate = format_thousands(rate),
+        memory = memory
+    )
+}
+
+/// Formats a number with thousands separators, as in "12,345".
+pub fn format_thousands(number: u32) -> String {
+    let digits = number.to_string();
+    let mut text = String::new();
+    for (index, digit) in digits.chars().enumerate() {
+        if index > 0 && (digits.len() - index).is_multiple_of(3) {
+            text.push(',');
+        }
+        text.push(digit);
+    }
+    text
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn separates_thousands() {
+        assert_eq!(format_thousands(7), "7");
+        assert_eq!(format_thousands(171_446), "171,446");
+        assert_eq!(format_thousands(1_000_000), "1,000,000");
+    }
+
+    #[test]
+    fn formats_search_stats() {
+        let stats = SearchStats { states: 30_000, depth: 9, millis: 600.0, memory: 42, forecast: None };
+        assert_eq!(format_stats(&stats), "30,000 states, depth 9, 50,000 states per second, 42 MiB");
+    }
+}

@@ -1,0 +1,392 @@
+//! Parses the page's URL: the page kind, the typed query parameters and the run in the fragment.
+//!
+//! Parsing never fails. An invalid value produces a warning and leaves the default in place.
+
+use faultline_chunk::chunk;
+use faultline_lessons::Layout;
+use faultline_lessons::runner::Screen;
+use faultline_model::Time;
+use faultline_sim::{Run, link};
+
+use crate::language;
+use crate::session::{Feature, Restrictions, RunPosition, Session, Severity, Speed, StartupOptions};
+use crate::ui::*;
+
+/// The kind of page, read from the document's `data-page` attribute.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum PageKind {
+    /// The home page.
+    Home,
+    /// A lesson, by slug.
+    Lesson(String),
+    /// A protocol sandbox, by slug.
+    Sandbox(String),
+    /// An embedded lesson or sandbox, by slug.
+    Embed(String),
+    /// A custom lesson loaded from a URL or file.
+    CustomLesson,
+    /// The lesson editor.
+    Author,
+    /// The collection of real-world incidents.
+    Incidents,
+    /// The viewer for imported logs and histories.
+    Trace,
+    /// An unrecognized `data-page` value.
+    Other(String),
+}
+
+impl PageKind {
+    /// Returns the lesson or protocol slug, or an empty string if the page has none.
+    pub fn slug(&self) -> String {
+        match self {
+            PageKind::Lesson(slug) | PageKind::Sandbox(slug) | PageKind::Embed(slug) => slug.clone(),
+            _ => String::new(),
+        }
+    }
+}
+
+/// The color theme.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Theme {
+    /// Follows the system preference.
+    #[default]
+    Auto,
+    /// A light background.
+    Light,
+    /// A dark background.
+    Dark,
+}
+
+impl Theme {
+    /// Every theme, with its name in URLs and the API.
+    pub const ALL: [(&str, Theme); 3] =
+        [("auto", Theme::Auto), ("light", Theme::Light), ("dark", Theme::Dark)];
+
+    /// Returns the theme with the given name.
+    pub fn from_name(value: &str) -> Option<Theme> {
+        Theme::ALL.iter().find(|(name, _)| *name == value).map(|(_, theme)| *theme)
+    }
+
+    /// Returns the theme's name in URLs and the API.
+    pub fn name(self) -> &'static str {
+        Theme::ALL.iter().find(|(_, theme)| *theme == self).map_or("auto", |(name, _)| name)
+    }
+}
+
+/// The visualizations that an embed shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum EmbedView {
+    #[default]
+    Stage,
+    /// The space-time diagram.
+    Spacetime,
+    Both,
+}
+
+/// The playback controls that an embed shows.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum Controls {
+    /// All playback controls.
+    #[default]
+    Full,
+    /// Only the Play button.
+    Play,
+    None,
+}
+
+/// The parsed URL of the page.
+#[derive(Clone, Debug, PartialEq)]
+pub struct PageUrl {
+    pub page: PageKind,
+    /// The `seed` and `at` parameters, and the run in the fragment.
+    pub startup: StartupOptions,
+    /// `step`: the lesson screen to open. Steps are numbered from 1 in the URL.
+    pub step: Option<Screen>,
+    pub speed: Option<Speed>,
+    pub theme: Option<Theme>,
+    /// `view`, or `show=stage`; `None` when neither was given.
+    pub view: Option<EmbedView>,
+    pub controls: Controls,
+    pub layout: Option<Layout>,
+    /// `lang`: the language tag, either `en` or `es`.
+    pub language: Option<String>,
+    /// The features named by `hide` and `lock`.
+    pub restrictions: Restrictions,
+    /// `lesson`: the URL of a custom lesson's source.
+    pub lesson: Option<String>,
+    /// One message for each invalid value.
+    pub warnings: Vec<String>,
+}
+
+/// The maximum number of characters of an invalid value to quote in a warning.
+const MAX_QUOTED_CHARS: usize = 40;
+
+/// The error message for an invalid `hide` or `lock` value.
+const EXPECTED_FEATURES: &str =
+    msg!("expected a comma-separated list of answers, hints, details, share or faults");
+
+chunk! {
+    api: fn linked_run(text: String) -> Result<Run, String> { link::decode(&text).map_err(|error| error.to_string()) }
+}
+
+impl PageUrl {
+    /// Parses the current document's URL.
+    pub async fn current() -> PageUrl {
+        let page = document().document_element().and_then(|html| html.get_attribute("data-page"));
+        let location = window().location();
+        let url = PageUrl::parse(&page.unwrap_or_default(), &location.search().unwrap_or_default());
+        url.with_fragment(&location.hash().unwrap_or_default()).await
+    }
+
+    /// Adds the run encoded in a `#s=` fragment, if there is one.
+    async fn with_fragment(mut self, fragment: &str) -> PageUrl {
+        if let Some(text) = fragment.strip_prefix("#s=") {
+            match linked_run(text.to_owned()).await.unwrap_or_else(|error| Err(error.to_string())) {
+                Ok(run) => self.startup.run = Some(run),
+                Err(reason) => self.warnings.push(tr!("The linked run cannot be opened: {reason}.")),
+            }
+        }
+        self
+    }
+
+    /// Parses a `data-page` value and a query string, with or without its leading `?`.
+    fn parse(page: &str, query: &str) -> PageUrl {
+        let page = match page.split_once(':') {
+            _ if page == "home" => PageKind::Home,
+            _ if page == "play" => PageKind::CustomLesson,
+            _ if page == "author" => PageKind::Author,
+            _ if page == "incidents" => PageKind::Incidents,
+            _ if page == "trace" => PageKind::Trace,
+            Some(("lesson", slug)) => PageKind::Lesson(slug.to_owned()),
+            Some(("sandbox", slug)) => PageKind::Sandbox(slug.to_owned()),
+            Some(("embed", slug)) => PageKind::Embed(slug.to_owned()),
+            _ => PageKind::Other(page.to_owned()),
+        };
+        let mut url = PageUrl {
+            page,
+            startup: StartupOptions::default(),
+            step: None,
+            speed: None,
+            theme: None,
+            view: None,
+            controls: Controls::Full,
+            layout: None,
+            language: None,
+            restrictions: Restrictions::default(),
+            lesson: None,
+            warnings: vec![],
+        };
+        for pair in query.trim_start_matches('?').split('&').filter(|pair| !pair.is_empty()) {
+            let (name, value) = pair.split_once('=').unwrap_or((pair, ""));
+            if let Err(expected) = url.set(name, &percent_decode(value)) {
+                let value: String = percent_decode(value).chars().take(MAX_QUOTED_CHARS).collect();
+                url.warnings.push(tr!("Ignored {name}={value} in the URL: {expected}."));
+            }
+        }
+        url
+    }
+
+    /// Sets one parameter, ignoring unknown names. The error describes the expected value.
+    fn set(&mut self, name: &str, value: &str) -> Result<(), &'static str> {
+        match name {
+            "lesson" => self.lesson = Some(value.to_owned()),
+            "seed" => {
+                let seed = value.parse().map_err(|_| tr!("expected a whole number such as 42"))?;
+                self.startup.seed = Some(seed);
+            }
+            "step" => {
+                let step = Screen::from_parameter(value);
+                self.step = Some(step.ok_or(tr!("expected a step number such as 2, or `end`"))?);
+            }
+            "at" => {
+                let position =
+                    match value.parse() {
+                        Ok(event) => RunPosition::Event(event),
+                        Err(_) => RunPosition::Time(value.parse::<Time>().map_err(|_| {
+                            tr!("expected an event number such as 128, or a time such as 1.2s")
+                        })?),
+                    };
+                self.startup.position = Some(position);
+            }
+            "speed" => {
+                let speed = Speed::parse(value);
+                self.speed =
+                    Some(speed.ok_or(tr!("expected `story`, `event` or a number from 0.001 to 10"))?);
+            }
+            "theme" => {
+                self.theme = Some(Theme::from_name(value).ok_or(tr!("expected light, dark or auto"))?);
+            }
+            "lang" if language::is_supported(value) => self.language = Some(value.to_owned()),
+            "lang" => return Err(tr!("expected en (English) or es (Spanish)")),
+            "view" => {
+                self.view = Some(match value {
+                    "stage" => EmbedView::Stage,
+                    "spacetime" => EmbedView::Spacetime,
+                    "both" => EmbedView::Both,
+                    _ => return Err(tr!("expected stage, spacetime or both")),
+                });
+            }
+            // An alias for `view=stage`.
+            "show" if value == "stage" => self.view = Some(EmbedView::Stage),
+            "show" => return Err(tr!("expected stage")),
+            "controls" => {
+                self.controls = match value {
+                    "full" => Controls::Full,
+                    "play" => Controls::Play,
+                    "none" => Controls::None,
+                    _ => return Err(tr!("expected full, play or none")),
+                };
+            }
+            "layout" => {
+                self.layout = Some(Layout::from_slug(value).ok_or(tr!(
+                    "expected pair, ring, chain, star, grid, tiers, regions, hash-ring, overlay or free"
+                ))?);
+            }
+            "hide" => {
+                self.restrictions.hidden = Feature::parse_list(value).ok_or(translate(EXPECTED_FEATURES))?
+            }
+            "lock" => {
+                self.restrictions.locked = Feature::parse_list(value).ok_or(translate(EXPECTED_FEATURES))?
+            }
+            _ => {}
+        }
+        Ok(())
+    }
+
+    /// Applies the URL's settings to `session` and displays any warnings.
+    pub fn apply_to(&self, session: Session) {
+        session.set_startup_options(self.startup.clone());
+        session.restrictions.set_value(self.restrictions.clone());
+        if let Some(speed) = self.speed {
+            session.speed.set(speed);
+        }
+        if let Some(layout) = &self.layout {
+            session.layout.set(Some(layout.clone()));
+        }
+        // Combine the warnings into one notice so that they all stay visible.
+        if !self.warnings.is_empty() {
+            session.notify(Severity::Warning, self.warnings.join(" "));
+        }
+    }
+}
+
+/// Returns the decoded value of a query parameter that [`PageUrl`] doesn't handle, unless it is empty.
+pub fn query_parameter(name: &str) -> Option<String> {
+    raw_parameter(name).map(|value| percent_decode(&value)).filter(|value| !value.is_empty())
+}
+
+/// Returns the value of a query parameter without decoding it.
+fn raw_parameter(name: &str) -> Option<String> {
+    let query = window().location().search().unwrap_or_default();
+    let mut pairs = query.trim_start_matches('?').split('&').filter_map(|pair| pair.split_once('='));
+    pairs.find(|(key, _)| *key == name).map(|(_, value)| value.to_owned())
+}
+
+/// Decodes percent escapes and plus signs. Returns `value` unchanged if the result isn't valid UTF-8.
+fn percent_decode(value: &str) -> String {
+    let bytes = value.as_bytes();
+    let mut decoded = Vec::with_capacity(bytes.len());
+    let mut i = 0;
+    while i < bytes.len() {
+        let escaped = (bytes[i] == b'%').then(|| value.get(i + 1..i + 3)).flatten();
+        match escaped.and_then(|hex| u8::from_str_radix(hex, 16).ok()) {
+            Some(byte) => {
+                decoded.push(byte);
+                i += 3;
+            }
+            None => {
+                decoded.push(if bytes[i] == b'+' { b' ' } else { bytes[i] });
+                i += 1;
+            }
+        }
+    }
+    String::from_utf8(decoded).unwrap_or_else(|_| value.to_owned())
+}
+
+/// Returns this page's URL with the whole run in its fragment.
+///
+/// An offline handout links to the site it came from, since the recipient won't have the local file.
+pub fn share_link(session: Session) -> String {
+    let page = document().document_element().and_then(|html| html.get_attribute("data-page"));
+    let base = document().base_uri().ok().flatten().unwrap_or_default();
+    let mut page = format!("{base}{}/", page.unwrap_or_default().replacen(':', "/", 1));
+    if let Some(lesson_url) = raw_parameter("lesson") {
+        page.push_str(&format!("?lesson={lesson_url}"));
+    }
+    if let Some(screen) = session.lesson_screen() {
+        let separator = if page.contains('?') { '&' } else { '?' };
+        page.push_str(&format!("{separator}step={}", screen.to_parameter()));
+    }
+    let run = session.run().map(|run| link::encode(&run));
+    run.map_or_else(|| page.clone(), |run| format!("{page}#s={run}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn parses_all_parameters() {
+        let query =
+            "?seed=7&step=3&at=1.5s&speed=0.1&theme=dark&lang=es&view=both&controls=play&layout=hash-ring";
+        let url = PageUrl::parse("embed:raft-elections", query);
+        assert_eq!(url.page, PageKind::Embed("raft-elections".to_owned()));
+        assert_eq!(url.startup.seed, Some(7));
+        assert_eq!(url.startup.position, Some(RunPosition::Time(Time(1_500_000))));
+        assert_eq!((url.step, url.speed), (Some(Screen::Step(2)), Some(Speed::Scaled(0.1))));
+        assert_eq!((url.theme, url.view), (Some(Theme::Dark), Some(EmbedView::Both)));
+        assert_eq!((url.controls, url.warnings.len()), (Controls::Play, 0));
+        assert_eq!((url.layout, url.language.as_deref()), (Some(Layout::HashRing), Some("es")));
+        assert_eq!(PageUrl::parse("home", "?at=128").startup.position, Some(RunPosition::Event(128)));
+        let restrictions = PageUrl::parse("embed:x", "?hide=hints%2Cshare&lock=answers").restrictions;
+        assert_eq!(
+            (restrictions.hidden, restrictions.locked),
+            (vec![Feature::Hints, Feature::Share], vec![Feature::Answers])
+        );
+        let custom = PageUrl::parse("play", "?lesson=https%3A%2F%2Fexample.org%2Fone.md");
+        assert_eq!(
+            (custom.page, custom.lesson.as_deref()),
+            (PageKind::CustomLesson, Some("https://example.org/one.md"))
+        );
+    }
+
+    #[test]
+    fn invalid_value_warns_and_keeps_default() {
+        for query in [
+            "seed=x",
+            "seed=-1",
+            "step=0",
+            "at=soon",
+            "speed=0",
+            "speed=NaN",
+            "theme=pink",
+            "lang=xx",
+            "view=",
+            "controls=all",
+            "layout=circle",
+            "hide=everything",
+            "lock=hints,x",
+            "seed=99999999999999999999",
+            "at=%ff",
+            "at=%é",
+            "at=%4",
+        ] {
+            let url = PageUrl::parse("lesson:x", query);
+            assert_eq!(url.warnings.len(), 1, "{query}");
+            let without_warnings = PageUrl { warnings: vec![], ..url };
+            assert_eq!(without_warnings, PageUrl::parse("lesson:x", ""), "{query}");
+        }
+        let long = PageUrl::parse("home", &format!("seed={}", "9".repeat(5_000)));
+        assert!(long.warnings[0].len() < 200);
+    }
+
+    #[test]
+    fn corrupt_fragment_warns() {
+        let parse_fragment = |fragment| {
+            faultline_chunk::now_or_never(PageUrl::parse("home", "").with_fragment(fragment)).unwrap()
+        };
+        let url = parse_fragment("#s=AAAA");
+        assert_eq!((url.startup.run, url.warnings.len()), (None, 1));
+        assert_eq!(parse_fragment("#top").warnings.len(), 0);
+    }
+}

@@ -1,0 +1,161 @@
+//! The non-reactive state of a session.
+
+use faultline_lessons::pacing::Pacing;
+use faultline_model::Time;
+use faultline_sim::{AnyWorld, EventKind, Timeline, WorldView};
+
+use super::{LostMessage, Observer, StartupOptions, StepDirection, progress};
+
+/// The number of events for which a lost message is retained while its marker fades.
+const LOSS_RETENTION_EVENTS: u32 = 40;
+
+/// The timeline and its bookkeeping. Changes reach the UI only when the session publishes a snapshot.
+#[derive(Default)]
+pub(super) struct Engine {
+    pub timeline: Option<Timeline>,
+    /// The world one event before the cursor, used to show what the last event changed.
+    pub previous_world: Option<Box<dyn AnyWorld>>,
+    /// Whether the event list may have changed since the last snapshot.
+    pub events_changed: bool,
+    /// Recently lost messages, oldest first.
+    pub lost_messages: Vec<LostMessage>,
+    pub observers: Vec<(u32, Observer)>,
+    pub last_observer_id: u32,
+    /// A wrapping frame counter, used to throttle updates during playback.
+    pub frame: u32,
+    pub navigation_handler: Option<Box<dyn Fn(StepDirection)>>,
+    /// The URL options, consumed by the first run.
+    pub startup_options: StartupOptions,
+    /// The lesson's pacing for guided playback.
+    pub pacing: Pacing,
+}
+
+impl Engine {
+    /// Steps forward one event and saves the previous world. Returns `false` if no event is pending.
+    pub(super) fn step(&mut self) -> bool {
+        self.step_with(true)
+    }
+
+    /// Like [`Engine::step`], but saves the previous world only if `save_previous` is set.
+    ///
+    /// Under heavy traffic, copying the world costs more than running an event. Playback then skips most
+    /// copies, and [`Engine::refresh_previous_world`] catches up when it pauses.
+    pub(super) fn step_with(&mut self, save_previous: bool) -> bool {
+        let Some(timeline) = &mut self.timeline else {
+            return false;
+        };
+        let before = save_previous.then(|| timeline.world().fork());
+        let stepped = timeline.step().is_some();
+        if stepped {
+            if let Some(before) = before {
+                self.previous_world = Some(before);
+            }
+            self.record_loss();
+        }
+        stepped
+    }
+
+    /// Recomputes `previous_world` if it is stale. Returns `true` if it was.
+    pub(super) fn refresh_previous_world(&mut self) -> bool {
+        let Some(timeline) = &mut self.timeline else {
+            return false;
+        };
+        let cursor = timeline.cursor();
+        let up_to_date = self.previous_world.as_ref().is_none_or(|before| before.event_count() + 1 == cursor);
+        if !up_to_date {
+            timeline.seek(cursor - 1);
+            self.previous_world = Some(timeline.world().fork());
+            timeline.seek(cursor);
+        }
+        !up_to_date
+    }
+
+    pub(super) fn seek(&mut self, event: u32) {
+        let Some(timeline) = &mut self.timeline else {
+            return;
+        };
+        let event = event.min(timeline.len());
+        self.previous_world = None;
+        if event > 0 {
+            timeline.seek(event - 1);
+            self.previous_world = Some(timeline.world().fork());
+        }
+        timeline.seek(event);
+        self.lost_messages.clear();
+        self.record_loss();
+    }
+
+    pub(super) fn is_due(&mut self, until: Time) -> bool {
+        let due = self.timeline.as_mut().and_then(Timeline::next_due);
+        due.is_some_and(|due| due <= until)
+    }
+
+    pub(super) fn now(&self) -> Option<Time> {
+        self.timeline.as_ref().map(|timeline| timeline.world().now())
+    }
+
+    /// Advances the world's clock to `time`, unless an event is due first.
+    pub(super) fn wait_until(&mut self, time: Time) {
+        let Some(timeline) = &mut self.timeline else {
+            return;
+        };
+        let idle = timeline.next_due().is_none_or(|due| due >= time);
+        if idle && time > timeline.world().now() {
+            timeline.wait(time);
+        }
+    }
+
+    /// Builds the view at the cursor. A simplified view uses the lesson's labels and keeps the narration
+    /// from `last` if the event has none.
+    pub(super) fn build_view(&self, timeline: &Timeline, simplified: bool, last: &WorldView) -> WorldView {
+        let mut view = timeline.view();
+        if !simplified {
+            return view;
+        }
+        let labels = &self.pacing.labels;
+        if labels.is_streaming() {
+            // Streaming runs don't narrate individual events, so the previous world isn't needed.
+            view.because = last.because.clone();
+            labels.apply(&mut view);
+            return view;
+        }
+        let event =
+            (timeline.cursor() as usize).checked_sub(1).and_then(|index| timeline.events().get(index));
+        let action = timeline.action_at(timeline.cursor());
+        let narration = event
+            .zip(self.previous_world.as_ref())
+            .map(|(event, before)| labels.narrate(event, &before.view(), &view, action));
+        view.because = match narration {
+            Some(narration) => narration.or_else(|| last.because.clone()),
+            None => None,
+        };
+        labels.apply(&mut view);
+        view
+    }
+
+    /// Records the message lost by the event at the cursor, if any, and discards expired records.
+    pub(super) fn record_loss(&mut self) {
+        let Some(timeline) = &self.timeline else {
+            return;
+        };
+        let cursor = timeline.cursor();
+        self.lost_messages.retain(|lost| lost.event < cursor && lost.event + LOSS_RETENTION_EVENTS > cursor);
+        let Some(event) = (cursor as usize).checked_sub(1).and_then(|i| timeline.events().get(i)) else {
+            return;
+        };
+        let EventKind::Lost(loss) = event.kind else { return };
+        let Some(before) = &self.previous_world else { return };
+        let message =
+            before.view().in_flight.into_iter().find(|message| Some(message.msg_id) == event.msg_id);
+        if let Some(message) = message {
+            let progress_at_loss = progress(&message, event.at.0 as f64);
+            self.lost_messages.push(LostMessage {
+                event: cursor,
+                at: event.at,
+                message,
+                progress: progress_at_loss,
+                loss,
+            });
+        }
+    }
+}

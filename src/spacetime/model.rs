@@ -1,0 +1,309 @@
+//! The diagram's model of the current branch, updated incrementally from the session's timeline.
+
+use faultline_model::{Cast, NodeId};
+use faultline_sim::{Action, Causality, Event, NodeView, Timeline};
+
+use super::axis::Axis;
+use super::clocks::Clocks;
+use super::drawing::ArrowStyle;
+use super::palette::Palette;
+use super::trace::Trace;
+use crate::session::Session;
+use crate::ui::*;
+
+/// The number of events at the start of a run that are checked for epoch changes.
+const EPOCH_SCAN_EVENTS: u32 = 200;
+
+/// Options that determine how a [`DiagramModel`] is built.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub struct ModelOptions {
+    /// The axis onto which events are projected.
+    pub axis: Axis,
+    /// Whether to compute the happened-before relation.
+    pub causality: bool,
+}
+
+/// The trace of the current branch, with the names, colors and annotations needed to draw it.
+#[derive(Clone, Debug, Default)]
+pub struct DiagramModel {
+    pub trace: Trace,
+    /// The node name for each lane.
+    pub names: Vec<String>,
+    /// The happened-before relation, computed only on request.
+    pub causality: Option<Causality>,
+    /// The history of skewed clocks.
+    pub clocks: Clocks,
+    /// `(event, epoch)` for each event that changed a node's epoch (its term, ballot or logical clock).
+    pub epoch_changes: Vec<(u32, u64)>,
+    /// The latest epoch of each node.
+    last_epochs: Vec<Option<u64>>,
+    options: ModelOptions,
+    palette: Palette,
+    protocol: String,
+    branch: usize,
+    last_event: Option<Event>,
+    /// Incremented whenever the drawing may have changed.
+    version: u64,
+    generation: u32,
+}
+
+impl DiagramModel {
+    /// Returns a real-time model that tracks the session's current branch.
+    pub fn for_session(session: Session) -> Memo<DiagramModel> {
+        DiagramModel::with_options(session, Signal::stored(ModelOptions::default()))
+    }
+
+    /// Like [`DiagramModel::for_session`], but with custom options.
+    pub fn with_options(session: Session, options: Signal<ModelOptions>) -> Memo<DiagramModel> {
+        let revision = Memo::new(move |_| session.events_revision());
+        Memo::new_owning(move |old: Option<DiagramModel>| {
+            // Memos are lazy, so this one must be read, not just tracked, to report changes.
+            revision.get();
+            let old = old.unwrap_or_default().reconfigure(options.get());
+            let version = old.version;
+            let new = untrack(|| session.with_timeline(|timeline| old.sync(timeline))).unwrap_or_default();
+            let changed = new.version != version;
+            (new, changed)
+        })
+    }
+
+    /// Returns the axis onto which events are projected.
+    pub fn axis(&self) -> Axis {
+        self.options.axis
+    }
+
+    /// Returns the style of each kind in [`Trace::kinds`].
+    pub fn styles(&self) -> Vec<ArrowStyle> {
+        self.trace.kinds().iter().map(|kind| self.palette.style(kind)).collect()
+    }
+
+    /// Returns the style of a message kind.
+    pub fn style(&self, kind: &str) -> ArrowStyle {
+        self.palette.style(kind)
+    }
+
+    /// Returns a counter that changes when the model is rebuilt, but not when events are appended.
+    pub fn generation(&self) -> u32 {
+        self.generation
+    }
+
+    /// Appends the timeline's new events, or rebuilds the model if the timeline has diverged from it.
+    pub fn sync(mut self, timeline: &Timeline) -> DiagramModel {
+        let branch = timeline.branches().iter().position(|branch| branch.current).unwrap_or(0);
+        let events = timeline.events();
+        let world = timeline.world();
+        let synced_len = self.trace.len() as usize;
+        let protocol = world.metadata().slug;
+        let is_prefix = self.branch == branch
+            && self.protocol == protocol
+            && self.names.len() == world.cast().len()
+            && synced_len <= events.len()
+            && synced_len.checked_sub(1).map(|last| events[last]) == self.last_event;
+        if !is_prefix {
+            let (version, generation) = (self.version + 1, self.generation + 1);
+            let palette = if self.protocol == protocol { self.palette } else { Palette::default() };
+            self = DiagramModel {
+                version,
+                generation,
+                palette,
+                options: self.options,
+                ..DiagramModel::default()
+            };
+            self.protocol = protocol.to_owned();
+            self.branch = branch;
+            self.names = names(world.cast());
+        }
+        if self.options.causality {
+            let causality = self.causality.get_or_insert_default();
+            self.version += u64::from(causality.len() as usize != events.len());
+            causality.extend(events);
+        }
+        for event in &events[self.trace.len() as usize..] {
+            let number = self.trace.len() + 1;
+            self.push_event(event, timeline.action_at(number), world.cast());
+            if event.clock_changed || number <= EPOCH_SCAN_EVENTS {
+                let snapshot = timeline.world_after(number).view();
+                self.record_epoch(number, snapshot.nodes.get(event.node.index()));
+                if event.clock_changed {
+                    self.clocks.record(event.at, &snapshot.nodes);
+                }
+            }
+        }
+        // A clock's rate also changes without an event when a slew ends.
+        if !self.clocks.is_empty() && timeline.cursor() == timeline.len() {
+            self.clocks.record(world.now(), &world.view().nodes);
+        }
+        self.last_event = events.last().copied();
+        self.palette.resolve(&self.trace, timeline);
+        self
+    }
+
+    fn push_event(&mut self, event: &Event, action: Option<&Action>, cast: &Cast) {
+        let projected = self.options.axis.project(self.trace.len() + 1, event, self.causality.as_ref());
+        self.trace.push(&projected, action, |node| cast.name(node));
+        self.version += 1;
+    }
+
+    /// Records the node's epoch after `event` if it changed.
+    fn record_epoch(&mut self, event: u32, node: Option<&NodeView>) {
+        let Some(node) = node else { return };
+        let index = node.node.index();
+        if self.last_epochs.len() <= index {
+            self.last_epochs.resize(index + 1, None);
+        }
+        if node.epoch != self.last_epochs[index] {
+            self.last_epochs[index] = node.epoch;
+            self.epoch_changes.extend(node.epoch.map(|epoch| (event, epoch)));
+        }
+    }
+
+    /// Applies new options. Changing the axis forces a rebuild on the next sync.
+    fn reconfigure(mut self, options: ModelOptions) -> DiagramModel {
+        let options =
+            ModelOptions { causality: options.causality || options.axis == Axis::Logical, ..options };
+        if options.axis != self.options.axis {
+            // No branch has this index, so `sync` will see a branch switch.
+            self.branch = usize::MAX;
+        }
+        DiagramModel { options, ..self }
+    }
+}
+
+fn names(cast: &Cast) -> Vec<String> {
+    (0..cast.len()).map(|i| cast.name(NodeId(i as u16)).to_owned()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_catalog as catalog;
+    use faultline_model::{Hue, NodeId, Time};
+    use faultline_sim::{Action, Scenario};
+
+    use super::*;
+
+    fn timeline() -> Timeline {
+        let scenario = Scenario { protocol: "raft".to_owned(), nodes: 5, seed: 42, ..Scenario::default() };
+        let world = catalog::build(&scenario).unwrap();
+        Timeline::new(scenario, world)
+    }
+
+    fn assert_same(a: &DiagramModel, b: &DiagramModel) {
+        assert_eq!(a.trace.dots(), b.trace.dots());
+        assert_eq!(a.trace.arrows(), b.trace.arrows());
+        assert_eq!(a.trace.bands(), b.trace.bands());
+        assert_eq!(a.styles(), b.styles());
+        assert_eq!(a.names, b.names);
+    }
+
+    #[test]
+    fn incremental_sync_matches_full_build() {
+        let mut timeline = timeline();
+        let mut model = DiagramModel::default();
+        for event in 0..120 {
+            match event {
+                40 => timeline.act(Action::Crash(NodeId(1))).map(Some).unwrap(),
+                60 => {
+                    let groups = vec![vec![NodeId(0)], vec![NodeId(2), NodeId(3), NodeId(4)]];
+                    timeline.act(Action::Partition(groups)).map(Some).unwrap()
+                }
+                _ => timeline.step(),
+            };
+            model = model.sync(&timeline);
+        }
+        assert_eq!(model.trace.len(), 120);
+        assert_eq!(model.generation(), 1);
+        assert_same(&model, &DiagramModel::default().sync(&timeline));
+        let hues: Vec<Hue> = model.styles().iter().map(|style| style.hue).collect();
+        assert!(hues.contains(&Hue::Violet) && hues.contains(&Hue::Teal), "{hues:?}");
+    }
+
+    #[test]
+    fn rebuilds_on_branch_switch() {
+        let mut timeline = timeline();
+        for _ in 0..60 {
+            timeline.step();
+        }
+        let first = DiagramModel::default().sync(&timeline);
+        timeline.seek(20);
+        assert_eq!(first.clone().sync(&timeline).generation(), 1, "seeking should not rebuild the model");
+        timeline.act(Action::Crash(NodeId(0))).unwrap();
+        let second = first.clone().sync(&timeline);
+        assert_eq!((second.trace.len(), second.generation()), (21, 2));
+        timeline.switch(0);
+        let third = second.sync(&timeline);
+        assert_eq!(third.generation(), 3);
+        assert_same(&third, &first);
+    }
+
+    #[test]
+    fn rebuilds_on_axis_change() {
+        let mut timeline = timeline();
+        for _ in 0..100 {
+            timeline.step();
+        }
+        let real = DiagramModel::default().sync(&timeline);
+        let with_axis = |model: DiagramModel, axis| {
+            model.reconfigure(ModelOptions { axis, causality: false }).sync(&timeline)
+        };
+        let numbered = with_axis(real.clone(), Axis::EventNumber);
+        let positions: Vec<u64> = numbered.trace.dots().iter().map(|dot| dot.at.0).collect();
+        assert_eq!(positions, (1..=100).map(|n| n * 1_000).collect::<Vec<u64>>());
+        let logical = with_axis(numbered, Axis::Logical);
+        assert_eq!(logical.trace.len(), 100);
+        for arrow in logical.trace.arrows().iter().filter(|arrow| arrow.cause != 0) {
+            assert!(arrow.sent < arrow.ended, "a message must arrive after it is sent: {arrow:?}");
+        }
+        assert_same(&with_axis(logical, Axis::Time), &real);
+    }
+
+    #[test]
+    fn rebuilt_clocks_match_live_run() {
+        let mut timeline = timeline();
+        let mut live = DiagramModel::default();
+        for event in 0..120 {
+            match event {
+                30 => timeline.act(Action::Skew(NodeId(1), 2_000_000)).map(Some).unwrap(),
+                60 => timeline.act(Action::Drift(NodeId(2), 50_000)).map(Some).unwrap(),
+                90 => timeline.act(Action::Skew(NodeId(1), 0)).map(Some).unwrap(),
+                _ => timeline.step(),
+            };
+            live = live.sync(&timeline);
+        }
+        let window = (Time(0), Time(u64::MAX));
+        let ticks = live.clocks.ticks(window, 100_000);
+        assert!(
+            ticks.iter().any(|tick| tick.node == NodeId(1))
+                && ticks.iter().any(|tick| tick.node == NodeId(2))
+        );
+        assert_eq!(ticks, DiagramModel::default().sync(&timeline).clocks.ticks(window, 100_000));
+    }
+
+    /// The node's clock is two seconds fast until the time server's response corrects it.
+    #[test]
+    fn ticks_stop_after_node_corrects_its_clock() {
+        let scenario =
+            Scenario { protocol: "clock-synchronization".into(), nodes: 2, seed: 1, ..Scenario::default() };
+        let world = catalog::build(&scenario).unwrap();
+        let mut timeline = Timeline::new(scenario, world);
+        timeline.act(Action::Skew(NodeId(1), 2_000_000)).unwrap();
+        for _ in 0..3 {
+            timeline.step();
+        }
+        let ticks = DiagramModel::default().sync(&timeline).clocks.ticks((Time(0), Time(5_000_000)), 100_000);
+        assert!(ticks.iter().any(|tick| tick.local == 3_000_000), "{ticks:?}");
+        assert!(ticks.iter().all(|tick| tick.at <= 1_060_000.0), "{ticks:?}");
+    }
+
+    #[test]
+    fn restored_colors_match_live_run() {
+        let mut timeline = timeline();
+        let mut live = DiagramModel::default();
+        for _ in 0..200 {
+            timeline.step();
+            live = live.sync(&timeline);
+        }
+        let world = catalog::build(timeline.scenario()).unwrap();
+        let restored = Timeline::restore(&timeline.to_run(), world).unwrap();
+        assert_same(&live, &DiagramModel::default().sync(&restored));
+    }
+}

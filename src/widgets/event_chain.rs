@@ -1,0 +1,91 @@
+//! A chain of related events, rendered as a list of buttons that select them.
+
+use faultline_sim::{Event, Timeline};
+
+use super::format::format_time;
+use crate::session::{Session, Target};
+use crate::ui::*;
+
+/// An event in a chain.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ChainItem {
+    /// The event number. 0 represents the start of the run and cannot be selected.
+    pub event: u32,
+    /// The relation to the previous item, such as "sent by".
+    pub relation: String,
+    pub text: String,
+    pub time: String,
+}
+
+impl ChainItem {
+    /// Creates the item for an event.
+    pub fn new(timeline: &Timeline, event: u32, relation: impl Into<String>) -> ChainItem {
+        let record = (event as usize).checked_sub(1).and_then(|index| timeline.events().get(index));
+        let (text, time) = match record {
+            Some(record) => (headline(timeline, event, record), format_time(record.at)),
+            None => (tr!("the start of the run").to_owned(), format_time(faultline_model::Time::ZERO)),
+        };
+        ChainItem { event, relation: relation.into(), text, time }
+    }
+}
+
+/// Describes an event without the rule that caused it.
+fn headline(timeline: &Timeline, event: u32, record: &Event) -> String {
+    timeline.world().narrate(record, timeline.action_at(event)).headline
+}
+
+/// Renders a chain. Clicking an item selects its event and calls `on_select`, without moving the cursor.
+pub fn list(
+    session: Session,
+    label: &str,
+    class: &'static str,
+    items: Vec<ChainItem>,
+    on_select: fn(Session),
+) -> View {
+    if items.is_empty() {
+        return ().into_view();
+    }
+    let rows = items.into_iter().map(|item| render_item(session, item, on_select)).collect_view();
+    view! { <ol class=format!("steps {class}") aria-label=label.to_owned()>{rows}</ol> }
+}
+
+fn render_item(session: Session, item: ChainItem, on_select: fn(Session)) -> View {
+    let ChainItem { event, relation, text, time } = item;
+    let position = if event == 0 { time } else { tr!("event {event}, {time}", event = event, time = time) };
+    let relation = (!relation.is_empty()).then(|| view! { <span class="step-lead">{relation}</span> });
+    let content = view! {
+        {relation}
+        <span class="step-text">{text}</span>
+        <span class="step-position">{position}</span>
+    };
+    if event == 0 {
+        return view! { <li class="step">{content}</li> };
+    }
+    let highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
+    view! {
+        <li class="step">
+            <button
+                type="button"
+                on:click=move |_| {
+                    select(session, event);
+                    on_select(session);
+                }
+                on:mouseenter=move |_| highlight(true)
+                on:mouseleave=move |_| highlight(false)
+                on:focus=move |_| highlight(true)
+                on:blur=move |_| highlight(false)
+            >
+                {content}
+            </button>
+        </li>
+    }
+}
+
+/// Selects and announces an event without moving the cursor.
+pub fn select(session: Session, event: u32) {
+    session.highlighted.set(None);
+    session.selected.set(Some(Target::Event(event)));
+    if let Some(narration) = untrack(|| session.narrate(event)) {
+        session.announce(tr!("Event {event}: {description}", event = event, description = narration.text));
+    }
+}
