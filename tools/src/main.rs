@@ -1,8 +1,7 @@
-//! `wasm-bindgen`, the command that Trunk calls: built from the crates registry, so nothing is
-//! downloaded outside Cargo and Cargo.lock pins it.
+//! A minimal `wasm-bindgen` command for Trunk, built by Cargo so that Cargo.lock pins its version.
 //!
-//! The original comes with the test runner, whose web server and clients take longer to compile than
-//! all the rest. This one takes the flags that the build of the page uses, and works as it does.
+//! The upstream CLI bundles a test runner that dominates its compile time. This one supports only the flags
+//! that our build uses.
 
 use anyhow::{Context, Result, bail};
 use wasm_bindgen_cli_support::Bindgen;
@@ -10,22 +9,22 @@ use wasm_bindgen_cli_support::Bindgen;
 fn main() -> Result<()> {
     let mut bindgen = Bindgen::new();
     bindgen.typescript(true).omit_default_module_path(false);
-    let mut folder = None;
-    for word in std::env::args().skip(1) {
-        match word.split_once('=').unwrap_or((&word, "")) {
+    let mut out_dir = None;
+    for arg in std::env::args().skip(1) {
+        match arg.split_once('=').unwrap_or((&arg, "")) {
             ("--version", _) => {
                 println!("wasm-bindgen {}", env!("CARGO_PKG_VERSION"));
                 return Ok(());
             }
             ("--target", "web") => _ = bindgen.web(true)?,
-            ("--out-dir", path) => folder = Some(path.to_owned()),
+            ("--out-dir", path) => out_dir = Some(path.to_owned()),
             ("--out-name", name) => _ = bindgen.out_name(name),
             ("--no-typescript", _) => _ = bindgen.typescript(false),
             ("--keep-lld-exports", _) => _ = bindgen.keep_lld_exports(true),
             ("--keep-debug", _) => _ = bindgen.keep_debug(true),
-            (flag, _) if flag.starts_with('-') => bail!("{word}: the build of the page does not use this"),
-            _ => _ = bindgen.input_path(&word),
+            (flag, _) if flag.starts_with('-') => bail!("unsupported flag {arg}"),
+            _ => _ = bindgen.input_path(&arg),
         }
     }
-    bindgen.generate(folder.context("--out-dir=FOLDER is missing")?)
+    bindgen.generate(out_dir.context("missing --out-dir=DIR")?)
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask bench`: the engine's speed, natively and optimised.
+//! `cargo xtask bench`: benchmarks an optimized native build of the engine.
 
 use anyhow::Result;
 
@@ -7,14 +7,14 @@ use crate::shell;
 /// The arguments of `cargo xtask bench`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The search beside stateright's, on the same models
+    /// Compare the model checker with stateright on the same models
     #[arg(long)]
-    beside: bool,
+    compare: bool,
 }
 
-/// `cargo xtask bench`.
+/// Runs the selected benchmark.
 pub fn run(args: &Args) -> Result<()> {
-    if args.beside {
+    if args.compare {
         return shell::run(shell::cargo().args(["run", "--release", "--manifest-path", "bench/Cargo.toml"]));
     }
     shell::run(shell::cargo().args([

@@ -1,6 +1,6 @@
-//! What `cargo xtask` and the program that writes the site's pages both know.
+//! Code shared by the `xtask` and `site` binaries.
 
 pub mod shell;
 
-/// Carries `--site` through Trunk to the program that writes the pages.
-pub const SITE_VARIABLE: &str = "FAULTLINE_SITE";
+/// The environment variable that passes `--site` through Trunk to the page generator.
+pub const SITE_URL_ENV: &str = "FAULTLINE_SITE";

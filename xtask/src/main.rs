@@ -1,8 +1,7 @@
-//! `cargo xtask <verb>`: everything one does to this repository, in one place and in Rust, so that
-//! a fresh clone needs nothing but `cargo`.
+//! Repository automation: `cargo xtask <command>`.
 //!
-//! It knows where tools come from, how the page is built and what the house rules are. It
-//! knows no lesson and no protocol: `site.rs` does, a program of its own.
+//! This binary installs tools, builds the site and runs the checks. It does not depend on the lessons or
+//! protocols, so it compiles quickly; tasks that need them live in the `site` binary.
 
 mod bench;
 mod pins;
@@ -18,57 +17,63 @@ use std::process::ExitCode;
 use clap::{Parser, Subcommand};
 use xtask::shell;
 
-/// Faultline's own commands.
+/// Development tasks for Faultline.
 #[derive(Parser)]
 #[command(name = "cargo xtask", bin_name = "cargo xtask")]
 struct Cli {
     #[command(subcommand)]
-    verb: Verb,
+    command: Task,
 }
 
 #[derive(Subcommand)]
-enum Verb {
-    /// Install what the other commands need; does nothing the second time
+enum Task {
+    /// Install the tools that the other commands need
     Setup,
-    /// Build the page and serve it on this machine
+    /// Build the site and serve it locally
     Serve(serve::Args),
-    /// Build the page into dist/, ready for any static host
+    /// Build the site into dist/, ready for any static host
     Build(web::Args),
-    /// Finish a build: called by Trunk, see Trunk.toml
+    /// Generate the site's pages (Trunk's post-build hook)
     #[command(hide = true)]
     Pages,
-    /// Check everything: formatting, lints, house rules, tests, the page in a browser
+    /// Run every check: formatting, lints, native tests and browser tests
     Test(test::Args),
-    /// Check the house rules that no compiler checks
+    /// Run the project's custom lints
     Tidy,
-    /// Print what a visitor downloads and which crates it comes from
+    /// Update the generated documentation and the translation catalogs
+    Generate,
+    /// Retake the README's screenshots from the current build in dist/
+    Screenshots,
+    /// Print download sizes, by file and by crate
     Size,
-    /// Measure the engine natively
+    /// Benchmark the engine natively
     Bench(bench::Args),
-    /// Start a protocol: a file that compiles and a golden run that fails
+    /// Scaffold a protocol and a failing golden script
     NewProtocol {
-        /// How addresses and scripts call it, such as `two-phase-commit`
+        /// The protocol's name in URLs and scripts, such as `two-phase-commit`
         slug: String,
     },
-    /// Start a lesson: a file that parses and a goal that is not met
+    /// Scaffold a lesson
     NewLesson {
-        /// How its address calls it, such as `raft-elections`
+        /// The lesson's name in URLs, such as `raft-elections`
         slug: String,
     },
 }
 
 fn main() -> ExitCode {
-    let outcome = match Cli::parse().verb {
-        Verb::Setup => setup::everything(),
-        Verb::Serve(args) => serve::run(&args),
-        Verb::Build(args) => web::run(&args),
-        Verb::Pages => web::site("pages"),
-        Verb::Test(args) => test::run(&args),
-        Verb::Tidy => tidy::run(),
-        Verb::Size => web::site("size"),
-        Verb::Bench(args) => bench::run(&args),
-        Verb::NewProtocol { slug } => scaffold::protocol(&slug),
-        Verb::NewLesson { slug } => scaffold::lesson(&slug),
+    let result = match Cli::parse().command {
+        Task::Setup => setup::install_all(),
+        Task::Serve(args) => serve::run(&args),
+        Task::Build(args) => web::run(&args),
+        Task::Pages => web::run_site_task("pages"),
+        Task::Test(args) => test::run(&args),
+        Task::Tidy => tidy::run(),
+        Task::Generate => web::run_site_task("generate"),
+        Task::Screenshots => web::screenshots(),
+        Task::Size => web::run_site_task("size"),
+        Task::Bench(args) => bench::run(&args),
+        Task::NewProtocol { slug } => scaffold::protocol(&slug),
+        Task::NewLesson { slug } => scaffold::lesson(&slug),
     };
-    shell::ending(outcome)
+    shell::exit_code(result)
 }

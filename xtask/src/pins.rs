@@ -1,16 +1,15 @@
-//! The version of every tool that is not a crate of the workspace. This is the one place to change
-//! one; `tests` below names each file that has to repeat it.
+//! Pinned versions of external tools. A test checks that the files that repeat them stay in sync.
 
-/// Builds the page. 0.22 needs a newer rustc than ours.
+/// The Trunk version. 0.22 requires a newer rustc than ours.
 pub const TRUNK: &str = "0.21.14";
 
-/// Its command must be exactly as old as the library in Cargo.lock.
+/// The wasm-bindgen CLI version, which must match the library version in Cargo.lock exactly.
 pub const WASM_BINDGEN: &str = "0.2.130";
 
-/// Shrinks the WebAssembly, from conda-forge.
+/// The wasm-opt version installed from conda-forge.
 pub const WASM_OPT: &str = "121";
 
-/// The same where conda-forge is not at hand: the npm package's version, and what its `wasm-opt` says of itself.
+/// The npm fallback for wasm-opt: the package version and the output of `wasm-opt --version`.
 #[cfg(test)]
 const BINARYEN: (&str, &str) = ("132.0.0", "version_132");
 
@@ -19,20 +18,20 @@ mod tests {
     use super::*;
     use crate::shell::root;
 
-    fn says(file: &str, text: &str) {
+    fn assert_contains(file: &str, text: &str) {
         let path = root().join(file);
         let content = std::fs::read_to_string(&path).unwrap();
-        assert!(content.contains(text), "{file} must say {text}, as pins.rs does");
+        assert!(content.contains(text), "{file} must contain {text} to match pins.rs");
     }
 
     #[test]
-    fn other_files_agree() {
-        says("Trunk.toml", &format!("wasm_bindgen = \"{WASM_BINDGEN}\""));
-        says("Trunk.toml", &format!("wasm_opt = \"{}\"", BINARYEN.1));
-        says("Trunk.toml", &format!("trunk-version = \"={TRUNK}\""));
-        says("tools/Cargo.toml", &format!("version = \"{WASM_BINDGEN}\""));
-        says("tools/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
-        says("Cargo.toml", &format!("wasm-bindgen = \"={WASM_BINDGEN}\""));
-        says("e2e/package.json", &format!("\"binaryen\": \"{}\"", BINARYEN.0));
+    fn pinned_versions_are_in_sync() {
+        assert_contains("Trunk.toml", &format!("wasm_bindgen = \"{WASM_BINDGEN}\""));
+        assert_contains("Trunk.toml", &format!("wasm_opt = \"{}\"", BINARYEN.1));
+        assert_contains("Trunk.toml", &format!("trunk-version = \"={TRUNK}\""));
+        assert_contains("tools/Cargo.toml", &format!("version = \"{WASM_BINDGEN}\""));
+        assert_contains("tools/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
+        assert_contains("Cargo.toml", &format!("wasm-bindgen = \"={WASM_BINDGEN}\""));
+        assert_contains("e2e/package.json", &format!("\"binaryen\": \"{}\"", BINARYEN.0));
     }
 }

@@ -1,5 +1,4 @@
-//! Where the repository is and how commands are started: shown before they run, quiet on success
-//! where nobody needs the output, and with the whole command line in the error.
+//! Repository paths and helpers for running external commands.
 
 use std::ffi::{OsStr, OsString};
 use std::path::{Path, PathBuf};
@@ -8,100 +7,100 @@ use std::sync::OnceLock;
 
 use anyhow::{Context, Result, bail};
 
-/// What lints and tests are built with. Features are those that the chosen
-/// packages ask for together: with the same choice everywhere, each crate is compiled once.
-pub const EVERYTHING: [&str; 2] = ["--workspace", "--all-features"];
+/// The Cargo flags for lints and tests. Using the same package and feature selection everywhere means
+/// that each crate is compiled only once.
+pub const WORKSPACE_FLAGS: [&str; 2] = ["--workspace", "--all-features"];
 
-/// The top of the repository: what Cargo says now, since a repository may have moved with its
-/// target folder after this was compiled.
+/// Returns the repository root. Prefers the path that Cargo provides at run time, because the checkout may
+/// have moved since this binary was compiled.
 pub fn root() -> &'static Path {
     static ROOT: OnceLock<PathBuf> = OnceLock::new();
     ROOT.get_or_init(|| {
-        let now = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
-        let here = now.filter(|folder| folder.ends_with("xtask"));
-        let here = here.unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
-        here.parent().expect("xtask has a parent folder").to_owned()
+        let runtime_dir = std::env::var_os("CARGO_MANIFEST_DIR").map(PathBuf::from);
+        let xtask_dir = runtime_dir.filter(|dir| dir.ends_with("xtask"));
+        let xtask_dir = xtask_dir.unwrap_or_else(|| env!("CARGO_MANIFEST_DIR").into());
+        xtask_dir.parent().expect("xtask has a parent directory").to_owned()
     })
 }
 
-/// Where Cargo builds.
+/// Returns Cargo's target directory.
 pub fn target_dir() -> PathBuf {
     std::env::var_os("CARGO_TARGET_DIR").map_or_else(|| root().join("target"), |dir| root().join(dir))
 }
 
-/// Our own tools, ignored by git.
+/// Returns the git-ignored directory that `cargo xtask setup` installs tools into.
 pub fn tools_dir() -> PathBuf {
     root().join(".tools")
 }
 
-/// Where wasm-opt is, if it came with its library.
+/// Returns the prefix where wasm-opt and its shared library are installed from conda-forge.
 pub fn binaryen_dir() -> PathBuf {
     tools_dir().join("binaryen")
 }
 
-/// A program that runs at the top of the repository, with our tools first on PATH.
+/// Creates a command that runs in the repository root with the pinned tools first on `PATH`.
 pub fn program(name: impl AsRef<OsStr>) -> Command {
     let mut command = Command::new(name);
-    command.current_dir(root()).stdin(Stdio::null()).env("PATH", path());
+    command.current_dir(root()).stdin(Stdio::null()).env("PATH", search_path());
     command
 }
 
-/// `cargo`, the one that runs us.
+/// Creates a command for the `cargo` that invoked this binary.
 pub fn cargo() -> Command {
     program(std::env::var_os("CARGO").unwrap_or_else(|| "cargo".into()))
 }
 
-fn path() -> OsString {
-    let ours = [tools_dir().join("bin"), binaryen_dir().join("bin"), root().join("e2e/node_modules/.bin")];
-    let theirs = std::env::var_os("PATH").unwrap_or_default();
-    std::env::join_paths(ours.into_iter().chain(std::env::split_paths(&theirs)))
-        .expect("PATH came from the system")
+fn search_path() -> OsString {
+    let pinned = [tools_dir().join("bin"), binaryen_dir().join("bin"), root().join("e2e/node_modules/.bin")];
+    let inherited = std::env::var_os("PATH").unwrap_or_default();
+    std::env::join_paths(pinned.into_iter().chain(std::env::split_paths(&inherited)))
+        .expect("tool directories contain no path separator")
 }
 
-/// The program's path, if it can be found on PATH.
-pub fn find(name: &str) -> Option<PathBuf> {
-    std::env::split_paths(&path())
+/// Looks up an executable on `PATH`, including the pinned tools.
+pub fn which(name: &str) -> Option<PathBuf> {
+    std::env::split_paths(&search_path())
         .flat_map(|dir| [dir.join(name), dir.join(format!("{name}.exe"))])
         .find(|file| file.is_file())
 }
 
-/// Starts it with its output shown, after a line that says what runs.
-pub fn begin(command: &mut Command) -> Result<Child> {
-    println!("  $ {}", shown(command));
-    command.spawn().with_context(|| format!("cannot start {}", shown(command)))
+/// Echoes the command line and spawns the command. Fails if it cannot be started.
+pub fn spawn(command: &mut Command) -> Result<Child> {
+    println!("  $ {}", command_line(command));
+    command.spawn().with_context(|| format!("cannot start {}", command_line(command)))
 }
 
-/// The same, to its end.
+/// Runs a command to completion. Fails if it cannot be started or exits unsuccessfully.
 pub fn run(command: &mut Command) -> Result<()> {
-    let status = begin(command)?.wait()?;
+    let status = spawn(command)?.wait()?;
     if !status.success() {
-        bail!("{} ended with {status}", shown(command));
+        bail!("`{}` failed with {status}", command_line(command));
     }
     Ok(())
 }
 
-/// Builds that program of the workspace with those flags, and says where it is.
+/// Builds a workspace binary with the given Cargo flags and returns its path.
 pub fn build(name: &str, flags: &[&str]) -> Result<PathBuf> {
     run(cargo().arg("build").args(flags).args(["--bin", name]))?;
     Ok(target_dir().join("debug").join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
 }
 
-/// What it prints, or nothing when it cannot be started or fails.
-pub fn ask(command: &mut Command) -> Option<String> {
+/// Runs a command and returns its trimmed standard output, or `None` if it fails.
+pub fn capture(command: &mut Command) -> Option<String> {
     let output = command.output().ok()?;
     output.status.success().then(|| String::from_utf8_lossy(&output.stdout).trim().to_owned())
 }
 
-fn shown(command: &Command) -> String {
+fn command_line(command: &Command) -> String {
     let program = Path::new(command.get_program()).file_stem().unwrap_or_default();
-    let mut words = vec![program.to_string_lossy().into_owned()];
-    words.extend(command.get_args().map(|arg| arg.to_string_lossy().into_owned()));
-    words.join(" ")
+    let mut parts = vec![program.to_string_lossy().into_owned()];
+    parts.extend(command.get_args().map(|arg| arg.to_string_lossy().into_owned()));
+    parts.join(" ")
 }
 
-/// How a program ends: with what went wrong, if something did.
-pub fn ending(outcome: Result<()>) -> ExitCode {
-    match outcome {
+/// Prints the error, if any, and converts the result to an exit code.
+pub fn exit_code(result: Result<()>) -> ExitCode {
+    match result {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             eprintln!("\nerror: {error:#}");
@@ -110,7 +109,7 @@ pub fn ending(outcome: Result<()>) -> ExitCode {
     }
 }
 
-/// Whether this runs in continuous integration.
+/// Returns `true` when running in continuous integration.
 pub fn in_ci() -> bool {
     std::env::var("CI").is_ok_and(|value| value == "true")
 }

@@ -1,7 +1,9 @@
-//! Writes the site's pages and weighs them: what of `cargo xtask` knows the lessons, or reads
-//! WebAssembly. It is a program of its own so that the other commands compile in seconds and work
-//! whatever state the lessons are in. `cargo xtask pages` and `size` build it and start it.
+//! The tasks that depend on the lessons, the protocols or a WebAssembly parser.
+//!
+//! They are in a separate binary so that `cargo xtask` compiles in seconds and keeps working when a lesson
+//! is broken. `cargo xtask` builds and runs this binary on demand.
 
+mod generate;
 mod pages;
 mod size;
 
@@ -10,10 +12,11 @@ use std::process::ExitCode;
 use xtask::shell;
 
 fn main() -> ExitCode {
-    let outcome = match std::env::args().nth(1).as_deref() {
+    let result = match std::env::args().nth(1).as_deref() {
         Some("pages") => pages::run(),
+        Some("generate") => generate::run(),
         Some("size") => size::run(),
-        _ => Err(anyhow::anyhow!("run `cargo xtask build` or `cargo xtask size` instead")),
+        _ => Err(anyhow::anyhow!("run this through `cargo xtask`")),
     };
-    shell::ending(outcome)
+    shell::exit_code(result)
 }

@@ -1,4 +1,4 @@
-//! `cargo xtask size`: what a visitor downloads, and which crates the program comes from.
+//! `cargo xtask size`: reports download sizes by file and code size by crate.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -9,25 +9,26 @@ use anyhow::{Context, Result, ensure};
 use crate::pages::split::module::functions;
 use crate::shell::{root, target_dir};
 
-/// `cargo xtask size`, of the last release build.
+/// Prints the size report for the most recent release build.
 pub fn run() -> Result<()> {
     let dist = root().join("dist");
     ensure!(dist.is_dir(), "dist/ is missing: run `cargo xtask build --release` first");
-    let sizes = downloads(&dist)?;
-    by_crate(sizes)
+    let bundle_gzip_bytes = print_downloads(&dist)?;
+    print_size_by_crate(bundle_gzip_bytes)
 }
 
-fn downloads(dist: &Path) -> Result<usize> {
+/// Prints the size of every file and lesson, and returns the gzipped size of the main bundle in bytes.
+fn print_downloads(dist: &Path) -> Result<usize> {
     let mut files = Vec::new();
     walk(dist, &mut files)?;
-    files.retain(|path| path.extension().is_none_or(|packed| packed != "br" && packed != "gz"));
+    files.retain(|path| path.extension().is_none_or(|extension| extension != "br" && extension != "gz"));
     files.sort();
     let mut sizes = Vec::new();
     for path in files {
         let content = fs::read(&path)?;
-        let packed =
-            fs::read(path.with_added_extension("gz")).map_or_else(|_| gzip(&content), |copy| copy.len());
-        sizes.push((path.strip_prefix(dist)?.to_owned(), content.len(), packed));
+        let gzip_bytes =
+            fs::read(path.with_added_extension("gz")).map_or_else(|_| gzip_size(&content), |copy| copy.len());
+        sizes.push((path.strip_prefix(dist)?.to_owned(), content.len(), gzip_bytes));
     }
     let lessons: Vec<&Path> = sizes
         .iter()
@@ -37,38 +38,40 @@ fn downloads(dist: &Path) -> Result<usize> {
     let mut pages = Vec::new();
     for lesson in lessons {
         let document = fs::read_to_string(dist.join(lesson))?;
-        let needed = |path: &Path| path == lesson || is_loaded(path, &document);
-        let total: usize = sizes.iter().filter(|(path, ..)| needed(path)).map(|(.., packed)| packed).sum();
+        let needed = |path: &Path| path == lesson || is_first_download(path, &document);
+        let total: usize =
+            sizes.iter().filter(|(path, ..)| needed(path)).map(|(.., gzip_bytes)| gzip_bytes).sum();
         pages.push((total, lesson, document));
     }
     pages.sort();
     let (total, lesson, document) = pages.last().context("no lesson page in dist/")?;
 
-    println!("{:>9} {:>9}  file (* needed until the heaviest lesson can be played)", "bytes", "gzip");
-    let mut program = 0;
-    for (path, bytes, packed) in &sizes {
-        let needed = path == lesson || is_loaded(path, document);
+    println!("{:>9} {:>9}  file (* = needed before the largest lesson can start)", "bytes", "gzip");
+    let mut bundle_gzip_bytes = 0;
+    for (path, bytes, gzip_bytes) in &sizes {
+        let needed = path == lesson || is_first_download(path, document);
         if needed && path.to_string_lossy().ends_with("_bg.wasm") {
-            program = *packed;
+            bundle_gzip_bytes = *gzip_bytes;
         }
-        println!("{bytes:>9} {packed:>9} {} {}", if needed { '*' } else { ' ' }, path.display());
+        println!("{bytes:>9} {gzip_bytes:>9} {} {}", if needed { '*' } else { ' ' }, path.display());
     }
     for (total, lesson, _) in &pages {
         println!("{:>9} {total:>9}  to play {}", "", lesson.display());
     }
-    let code = |path: &Path| {
+    let is_code = |path: &Path| {
         path.extension()
             .is_some_and(|extension| extension == "wasm" || extension == "js" || extension == "css")
     };
-    let all: usize = sizes.iter().filter(|(path, ..)| code(path)).map(|(.., packed)| packed).sum();
-    println!("{:>9} {total:>9}  to play the heaviest lesson", "");
-    println!("{:>9} {all:>9}  all there is of the program, every protocol and room", "");
-    Ok(program)
+    let code_total: usize =
+        sizes.iter().filter(|(path, ..)| is_code(path)).map(|(.., gzip_bytes)| gzip_bytes).sum();
+    println!("{:>9} {total:>9}  to play the largest lesson", "");
+    println!("{:>9} {code_total:>9}  all code, including every chunk", "");
+    Ok(bundle_gzip_bytes)
 }
 
-/// Pages elsewhere link to it by name; what the program imports or is bound to ask for is in the
-/// document, too, so that it is fetched ahead. All styles come only when a lesson plays.
-fn is_loaded(relative: &Path, document: &str) -> bool {
+/// Returns `true` if the file is part of a lesson's first download. The document preloads every such
+/// file by name. The full stylesheet is excluded because it is loaded later.
+fn is_first_download(relative: &Path, document: &str) -> bool {
     let name = relative.to_string_lossy();
     !name.starts_with("style-")
         && !name.ends_with(".html")
@@ -76,8 +79,8 @@ fn is_loaded(relative: &Path, document: &str) -> bool {
         && document.contains(&*name)
 }
 
-fn walk(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
-    for entry in fs::read_dir(folder)? {
+fn walk(dir: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
+    for entry in fs::read_dir(dir)? {
         let path = entry?.path();
         if path.is_dir() {
             walk(&path, files)?;
@@ -88,42 +91,43 @@ fn walk(folder: &Path, files: &mut Vec<PathBuf>) -> Result<()> {
     Ok(())
 }
 
-/// How long `gzip -9` makes it: a deflate stream, a header and a checksum.
-fn gzip(content: &[u8]) -> usize {
+/// Returns the size that `gzip -9` would produce: the deflate stream plus 18 bytes of header and trailer.
+fn gzip_size(content: &[u8]) -> usize {
     18 + miniz_oxide::deflate::compress_to_vec(content, 9).len()
 }
 
-/// Function bodies of the main piece as it was cut, with their symbols; the steps after that take a third away. Code that was inlined
-/// counts where it went, and generic code counts for the crate that wrote it.
-fn by_crate(packed: usize) -> Result<()> {
-    let built = target_dir().join("split/faultline-app.wasm");
-    let wasm = fs::read(built).context("no release build: run `cargo xtask build --release` first")?;
+/// Prints the main bundle's code size by crate, measured after splitting but before wasm-opt, which removes
+/// about a third. Inlined code counts toward its caller, and generic code toward the crate that defines it.
+fn print_size_by_crate(gzip_bytes: usize) -> Result<()> {
+    let bundle = target_dir().join("split/faultline-app.wasm");
+    let wasm = fs::read(bundle).context("no release build: run `cargo xtask build --release` first")?;
     let mut sizes = BTreeMap::<String, usize>::new();
     for (symbol, bytes) in functions(&wasm)? {
         *sizes.entry(crate_of(&symbol)).or_default() += bytes;
     }
-    let all: usize = sizes.values().sum();
-    ensure!(sizes.contains_key("faultline_sim"), "the functions of the main piece have lost their symbols");
+    let total: usize = sizes.values().sum();
+    ensure!(sizes.contains_key("faultline_sim"), "the main bundle has no function symbols");
     let mut rows: Vec<_> = sizes.into_iter().collect();
     rows.sort_by_key(|(_, bytes)| std::cmp::Reverse(*bytes));
 
     println!(
-        "\n{:>9} {:>6}  the main piece by crate ({packed} bytes of gzip with its data)",
+        "\n{:>9} {:>6}  main bundle by crate ({gzip_bytes} bytes gzipped, including data)",
         "bytes", "share"
     );
     for (name, bytes) in rows.iter().take(30) {
-        println!("{bytes:>9} {:>5.1}%  {name}", *bytes as f64 * 100.0 / all as f64);
+        println!("{bytes:>9} {:>5.1}%  {name}", *bytes as f64 * 100.0 / total as f64);
     }
-    println!("{all:>9} 100.0%  all");
+    println!("{total:>9} 100.0%  total");
     Ok(())
 }
 
-/// The crate in which a function was written: the first path in its name.
+/// Returns the crate that defines a function, taken from the first path in its demangled name.
 fn crate_of(symbol: &str) -> String {
     let name = format!("{:#}", rustc_demangle::demangle(symbol));
     let path = name.trim_start_matches(['<', '&', '(', '[', '*']);
-    let path =
-        ["mut ", "const ", "dyn "].iter().fold(path, |path, word| path.strip_prefix(word).unwrap_or(path));
+    let path = ["mut ", "const ", "dyn "]
+        .iter()
+        .fold(path, |path, prefix| path.strip_prefix(prefix).unwrap_or(path));
     match path.split_once("::") {
         Some((first, _)) if first.chars().all(|c| c.is_alphanumeric() || c == '_') => first.to_owned(),
         // `<T as faultline_sim::world::AnyWorld>::step` for a T without a path, and C symbols.
@@ -139,7 +143,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_function_belongs_to_the_first_path_in_its_name() {
+    fn attributes_symbols_to_crates() {
         for (symbol, name) in [
             ("_ZN13faultline_sim5world4step17h0123456789abcdefE", "faultline_sim"),
             ("<leptos::View as core::fmt::Debug>::fmt", "leptos"),

@@ -6,8 +6,8 @@ use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result, ensure};
 
-use crate::setup::{self, Engine, Need};
-use crate::shell::{self, EVERYTHING, begin, cargo, find, program, root, target_dir};
+use crate::setup::{self, Engine, Tool};
+use crate::shell::{self, WORKSPACE_FLAGS, cargo, program, root, spawn, target_dir, which};
 use crate::{tidy, web};
 
 /// Arguments of `cargo xtask test`.
@@ -18,11 +18,15 @@ pub struct Args {
     quick: bool,
 }
 
-/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's root.
+/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's
+/// root.
 const SITE_URL: &str = "http://127.0.0.1:4173/faultline/";
 
 /// The environment variable that seeds proptest.
 const PROPTEST_SEED_VAR: &str = "PROPTEST_RNG_SEED";
+
+/// The environment variable that names the directory of optional third-party test data.
+const CORPUS_VAR: &str = "FAULTLINE_CORPUS";
 
 /// The result of a step that didn't fail.
 enum Outcome {
@@ -40,10 +44,12 @@ const STATIC_CHECKS: &[Step] = &[
     ("Clippy", clippy),
 ];
 
-const QUICK_TESTS: &[Step] = &[("Native tests and doctests", native_tests)];
+const QUICK_TESTS: &[Step] =
+    &[("Native tests and doctests", native_tests), ("Third-party corpus", corpus_tests)];
 
 const FULL_TESTS: &[Step] = &[
     ("Native tests, doctests and the release build", native_tests_and_release_build),
+    ("Third-party corpus", corpus_tests),
     ("End-to-end tests in Chromium", chromium_tests),
     ("Smoke tests in Firefox", || smoke_tests(Engine::Firefox)),
     ("Smoke tests in WebKit", || smoke_tests(Engine::WebKit)),
@@ -53,9 +59,9 @@ const FULL_TESTS: &[Step] = &[
 pub fn run(args: &Args) -> Result<()> {
     let start = Instant::now();
     if args.quick {
-        setup::ensure(&[Need::WasmTarget], || Ok(()))?;
+        setup::ensure(&[Tool::WasmTarget], || Ok(()))?;
     } else {
-        setup::ensure(setup::TO_TEST, || web::compile(true))?;
+        setup::ensure(setup::TEST_TOOLS, || web::precompile(true))?;
     }
     let steps: Vec<_> =
         STATIC_CHECKS.iter().chain(if args.quick { QUICK_TESTS } else { FULL_TESTS }).collect();
@@ -113,17 +119,31 @@ fn check_formatting() -> Result<Outcome> {
 
 fn clippy() -> Result<Outcome> {
     let deny_warnings = ["--", "-D", "warnings"];
-    check(cargo().args(["clippy", "--locked", "--all-targets"]).args(EVERYTHING).args(deny_warnings))
+    check(cargo().args(["clippy", "--locked", "--all-targets"]).args(WORKSPACE_FLAGS).args(deny_warnings))
 }
 
-fn native_tests() -> Result<Outcome> {
+fn cargo_test() -> Command {
     let mut command = cargo();
-    command.args(["test", "--locked", "--no-fail-fast"]).args(EVERYTHING);
+    command.args(["test", "--locked", "--no-fail-fast"]).args(WORKSPACE_FLAGS);
     // A fixed seed keeps the run reproducible. Failures found with other seeds become regression tests.
     if std::env::var_os(PROPTEST_SEED_VAR).is_none() {
         command.env(PROPTEST_SEED_VAR, "20260401");
     }
-    check(&mut command)
+    command
+}
+
+fn native_tests() -> Result<Outcome> {
+    check(&mut cargo_test())
+}
+
+/// Runs the tests that read third-party histories and logs, or skips them if no corpus is configured.
+fn corpus_tests() -> Result<Outcome> {
+    let Some(corpus) = std::env::var_os(CORPUS_VAR).filter(|path| !path.is_empty()) else {
+        return Ok(Outcome::Skipped(format!("{CORPUS_VAR} isn't set (see CONTRIBUTING.md)")));
+    };
+    // Tests run in their crate's directory, so a relative path wouldn't resolve.
+    let corpus = fs::canonicalize(corpus).with_context(|| format!("{CORPUS_VAR} must name a directory"))?;
+    check(cargo_test().env(CORPUS_VAR, corpus).args(["--tests", "--", "--ignored", "corpus_"]))
 }
 
 /// Runs the native tests and the release build concurrently, since both are largely single-threaded. The
@@ -134,7 +154,7 @@ fn native_tests_and_release_build() -> Result<Outcome> {
     println!("  building the site in the background; see {}", log_path.display());
     let mut build = program(std::env::current_exe()?);
     build.args(["build", "--release", "--site", SITE_URL]).stdout(log_file.try_clone()?).stderr(log_file);
-    let mut build = begin(build.env(web::BESIDE_TESTS, "1"))?;
+    let mut build = spawn(build.env(web::PARALLEL_BUILD_ENV, "1"))?;
     let tests = native_tests();
     println!("  waiting for the release build");
     let status = build.wait()?;
@@ -171,7 +191,7 @@ fn playwright() -> Result<Command> {
 }
 
 fn npx() -> Result<Command> {
-    let mut command = program(find("npx").context("npx not found; install Node.js 20 or later")?);
+    let mut command = program(which("npx").context("npx not found; install Node.js 20 or later")?);
     command.current_dir(root().join("e2e"));
     Ok(command)
 }

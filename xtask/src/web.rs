@@ -1,136 +1,146 @@
-//! `cargo xtask build`: the page, by Trunk. What Trunk leaves undone is done by `site.rs`, by way of
-//! `cargo xtask pages`, which Trunk calls as its post-build hook.
+//! `cargo xtask build`: builds the web app with Trunk. Trunk's post-build hook, `cargo xtask pages`, then
+//! generates the individual pages.
 
 use std::path::PathBuf;
 use std::process::Command;
 
 use anyhow::{Context, Result, bail};
 
-use xtask::SITE_VARIABLE;
+use xtask::SITE_URL_ENV;
 
 use crate::setup;
-use crate::shell::{self, EVERYTHING, cargo, find, in_ci, program, root};
+use crate::shell::{self, WORKSPACE_FLAGS, cargo, in_ci, program, root, which};
 
-/// What `cargo xtask build` takes.
+/// The arguments of `cargo xtask build`.
 #[derive(clap::Args)]
 pub struct Args {
-    /// Optimise for size, as visitors get it
+    /// Make a size-optimized production build
     #[arg(long)]
     pub release: bool,
-    /// Where the site will live, such as https://example.org/faultline/. Pages work anywhere
-    /// without it; social previews need it, and the links of the page for missing addresses
+    /// The site's public URL, such as https://example.org/faultline/. Only link previews and the
+    /// 404 page need it
     #[arg(long, value_name = "URL")]
     pub site: Option<String>,
 }
 
-/// `cargo xtask build`.
+/// Installs any missing tools and builds the site into `dist/`.
 pub fn run(args: &Args) -> Result<()> {
-    ensure(args.release)?;
+    ensure_tools(args.release)?;
     build(args)?;
-    println!("\nThe site is in dist/: copy that folder to any static host, under any path.");
+    println!("\nThe site is in dist/. Copy that directory to any static host, under any path.");
     Ok(())
 }
 
-/// Starts the program that knows the lessons, see `site.rs`.
-pub fn site(verb: &str) -> Result<()> {
-    shell::run(program(build_site()?).arg(verb))
+/// Builds the `site` binary and runs one of its tasks.
+pub fn run_site_task(task: &str) -> Result<()> {
+    shell::run(program(build_site_binary()?).arg(task))
 }
 
-/// Set while the page is built beside the tests.
-pub const BESIDE_TESTS: &str = "FAULTLINE_BESIDE_TESTS";
+/// The environment variable that is set while the site is built in parallel with the native tests.
+pub const PARALLEL_BUILD_ENV: &str = "FAULTLINE_PARALLEL_BUILD";
 
-/// Beside the tests it is made of the crates that they have compiled. Else it needs no engine that runs.
-fn build_site() -> Result<PathBuf> {
-    if std::env::var_os(BESIDE_TESTS).is_some() {
-        return shell::build("site", &[&EVERYTHING[..], &["--tests"]].concat());
+/// Builds the `site` binary. During a test run it reuses the crates compiled for the tests; otherwise it
+/// builds the engine unoptimized, since generating pages runs no simulations.
+fn build_site_binary() -> Result<PathBuf> {
+    if std::env::var_os(PARALLEL_BUILD_ENV).is_some() {
+        return shell::build("site", &[&WORKSPACE_FLAGS[..], &["--tests"]].concat());
     }
-    let idle = ["catalogue", "check", "experiments", "model", "protocols", "sim"];
-    let idle = idle.map(|name| format!("--config=profile.dev.package.faultline-{name}.opt-level=0"));
-    let flags = ["--package=xtask", "--features=site"].into_iter().chain(idle.iter().map(String::as_str));
+    let engine_crates = ["catalog", "check", "experiments", "model", "protocols", "sim"];
+    let overrides =
+        engine_crates.map(|name| format!("--config=profile.dev.package.faultline-{name}.opt-level=0"));
+    let flags =
+        ["--package=xtask", "--features=site"].into_iter().chain(overrides.iter().map(String::as_str));
     shell::build("site", &flags.collect::<Vec<_>>())
 }
 
-/// Makes sure that everything is there that the build takes.
-pub fn ensure(release: bool) -> Result<()> {
-    let needs = if release { setup::TO_RELEASE } else { setup::TO_BUILD };
-    setup::ensure(needs, || compile(release))
+/// Installs the tools that the build needs, compiling the app in the meantime.
+pub fn ensure_tools(release: bool) -> Result<()> {
+    let tools = if release { setup::RELEASE_TOOLS } else { setup::BUILD_TOOLS };
+    setup::ensure(tools, || precompile(release))
 }
 
-/// Compiles what the build of the page will ask for: the page itself, by the words that Trunk uses, and
-/// the program that writes its documents.
-pub fn compile(release: bool) -> Result<()> {
-    println!("\nCompiling the page meanwhile");
+/// Warms Cargo's cache by compiling the app with the flags that Trunk will use, and the `site` binary.
+pub fn precompile(release: bool) -> Result<()> {
+    println!("\nCompiling the app while the tools install");
     let mut command = cargo();
     command.args(["build", "--target", "wasm32-unknown-unknown", "--bin", "faultline-app"]);
-    shell::run(for_visitors(&mut command, release))?;
-    if release { Ok(()) } else { build_site().map(drop) }
+    shell::run(with_profile(&mut command, release))?;
+    if release { Ok(()) } else { build_site_binary().map(drop) }
 }
 
-/// What the page is compiled with if visitors are to get it.
-fn for_visitors(command: &mut Command, release: bool) -> &mut Command {
+/// Adds the flags for a production build if `release` is set.
+fn with_profile(command: &mut Command, release: bool) -> &mut Command {
     if release {
         command.args(["--release", "--features", "split"]);
-        // Cargo adds these to the flags of its configuration.
-        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", short_paths());
+        // Cargo appends these to the flags in .cargo/config.toml.
+        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", path_remap_flags());
     }
     command
 }
 
-/// Fetches crates and runs Trunk, offline: it must never download a tool that is not pinned.
+/// Fetches crates, then runs Trunk offline so that it cannot download an unpinned tool.
 pub fn build(args: &Args) -> Result<()> {
-    println!("\nBuilding the page");
+    println!("\nBuilding the site");
     let mut fetch = cargo();
     fetch.args(["fetch", "--quiet", "--target", "wasm32-unknown-unknown"]);
     if in_ci() {
         fetch.arg("--locked");
     }
-    shell::run(&mut fetch).context("the crates could not be fetched")?;
+    shell::run(&mut fetch).context("failed to fetch crates")?;
 
-    let trunk = find("trunk").context("trunk is missing: run `cargo xtask setup`")?;
+    let trunk = which("trunk").context("trunk is missing: run `cargo xtask setup`")?;
     let mut command = program(trunk);
     command.args(["build", "--offline", "true"]).arg(root().join("index.html"));
-    for_visitors(&mut command, args.release);
-    // What went wrong is in Cargo's words above; where in Trunk it was noticed helps nobody.
+    with_profile(&mut command, args.release);
+    // A Trunk backtrace would only bury the compiler's error.
     command.env("RUST_BACKTRACE", "0");
-    // Trunk reads NO_COLOR as true or false, and refuses the usual 1.
+    // Trunk parses NO_COLOR as a boolean and rejects the conventional value 1.
     if std::env::var_os("NO_COLOR").is_some() {
         command.env("NO_COLOR", "true");
     }
     match &args.site {
         Some(site) if !site.contains("://") || !site.ends_with('/') => {
             bail!(
-                "--site {site}: give a whole address that ends in /, such as https://example.org/faultline/"
+                "--site {site}: expected an absolute URL ending in /, such as https://example.org/faultline/"
             )
         }
-        Some(site) => command.env(SITE_VARIABLE, site),
-        None => command.env_remove(SITE_VARIABLE),
+        Some(site) => command.env(SITE_URL_ENV, site),
+        None => command.env_remove(SITE_URL_ENV),
     };
     shell::run(&mut command)?;
     if args.release {
-        first_pictures()?;
+        prerender_lessons()?;
         shell::run(program("node").arg(root().join("xtask/src/pack.mjs")).arg(root().join("dist")))?;
     }
     Ok(())
 }
 
-/// Each lesson's document gets the picture with which it begins, drawn by the program that was just built.
-fn first_pictures() -> Result<()> {
+/// Prerenders each lesson's first frame into its HTML by running the freshly built app in a browser.
+fn prerender_lessons() -> Result<()> {
     let Some(chrome) = setup::chrome() else {
-        println!("  no browser: lessons begin empty, until their program has come");
+        println!("  no browser found: lessons will be blank until the app has loaded");
         return Ok(());
     };
     let script = root().join("e2e/pictures/first.mjs");
     shell::run(program("node").arg(script).arg(root().join("dist")).env("FAULTLINE_CHROME", chrome))
 }
 
-/// Panics name the file they come from. The page that visitors get shall not say where the crates lay on
-/// the machine that built it, and be the same wherever it is built.
-fn short_paths() -> String {
+/// Captures the README's images from the site in `dist/`. Fails if the site has not been built.
+pub fn screenshots() -> Result<()> {
+    setup::ensure(setup::TEST_TOOLS, || Ok(()))?;
+    let chrome = setup::chrome().context("no browser found: run `cargo xtask setup`")?;
+
+    shell::run(program("node").arg("e2e/pictures/readme.mjs").env("FAULTLINE_CHROME", chrome))
+}
+
+/// Returns rustc flags that strip the Cargo registry path from panic messages, so that builds are
+/// reproducible and don't leak local paths.
+fn path_remap_flags() -> String {
     let home = std::env::var_os("CARGO_HOME").map(PathBuf::from);
     let home = home.or_else(|| std::env::home_dir().map(|home| home.join(".cargo")));
     let sources = home.and_then(|home| home.join("registry/src").read_dir().ok());
     let registries = sources.into_iter().flatten().flatten().map(|registry| registry.path());
     let flags = registries.map(|registry| format!("--remap-path-prefix={}/=", registry.display()));
-    // Cargo splits the variable at spaces: a path with one stays as it is.
+    // Cargo splits the variable on whitespace, so paths that contain any cannot be remapped.
     flags.filter(|flag| !flag.contains(char::is_whitespace)).collect::<Vec<_>>().join(" ")
 }

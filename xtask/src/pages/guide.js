@@ -1,4 +1,4 @@
-// The examples name this very site, so that they work as they are copied; and the first one plays.
+// Points the examples at this site so that they work when pasted, adds Copy buttons, and runs the first example.
 for (const code of document.querySelectorAll('code')) {
   code.textContent = code.textContent.replaceAll('https://faultline.example/', document.baseURI);
 }
@@ -10,7 +10,7 @@ for (const code of examples) {
   copy.onclick = async () => {
     getSelection().selectAllChildren(code);
     await navigator.clipboard?.writeText(code.textContent);
-    copy.textContent = navigator.clipboard ? 'Copied' : 'Press Ctrl C';
+    copy.textContent = navigator.clipboard ? 'Copied' : 'Press Ctrl+C';
   };
   code.parentElement.after(copy);
 }

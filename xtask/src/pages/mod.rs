@@ -1,14 +1,15 @@
-//! The post-build hook: turns Trunk's one page into the site.
+//! Trunk's post-build hook, which turns its single `index.html` into a static site.
 //!
-//! 1. Trunk's inline start script becomes a file, so that the policy can forbid inline scripts.
-//! 2. The files of `style/` become one, so that a page is styled before the program has loaded.
-//! 3. The program is cut into chunks and made small, if visitors are to get it.
-//! 4. Every page of the catalogue becomes a document in a folder of its own, with its title, prose
-//!    and preview, readable without the program and servable under any path.
-//! 5. Two scripts learn what there is: the one that hands lessons out, and the service worker.
+//! 1. Moves Trunk's inline start script to a file, so that the CSP can forbid inline scripts.
+//! 2. Concatenates `style/*.css`, so that pages are styled before the app loads.
+//! 3. In release builds, splits the WebAssembly module into chunks and optimizes them.
+//! 4. Writes one HTML document per page of the catalog, with its title, content and link preview. Each is
+//!    readable without the app and can be served under any path prefix.
+//! 5. Compiles the message catalogs in `locales/`.
+//! 6. Embeds a manifest of the site's files in the lesson export script and the service worker.
 
-mod assets;
-mod catalogue;
+pub mod assets;
+mod catalog;
 mod document;
 mod guide;
 mod handout;
@@ -22,33 +23,34 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use faultline_lessons::Lesson;
-use xtask::SITE_VARIABLE;
+use xtask::SITE_URL_ENV;
 
 use self::split::Chunks;
+use crate::generate::locales;
 use crate::shell::root;
 
-/// The styles with which a lesson begins. All of them follow when it plays.
-const QUIET: &[&str] = &["tokens", "lesson", "order", "shell", "stage", "transport", "widgets"];
+/// Stylesheets needed for a lesson's first paint. The full bundle loads when the lesson starts playing.
+const CRITICAL_STYLES: &[&str] = &["tokens", "lesson", "order", "shell", "stage", "transport", "widgets"];
 
-/// One document of the site.
+/// An HTML page of the site.
 pub struct Page {
-    /// Its folder, with a slash at the end: `lesson/raft-elections/`, or nothing for the home page.
+    /// Directory with a trailing slash, such as `lesson/raft-elections/`. Empty for the home page.
     pub path: String,
-    /// What the tab and the preview call it.
+    /// Title for the browser tab and link previews.
     pub title: String,
-    /// One sentence for search engines and previews.
+    /// One-sentence description for search engines and link previews.
     pub description: String,
-    /// Its prose as HTML, which the app replaces. Its links are relative to the site's top, such
-    /// as `lesson/raft-elections/`, whatever the page's own depth: every page has a `<base>`.
+    /// Static content, which the app replaces. Every page has a `<base>` element, so links are relative
+    /// to the site root (`lesson/raft-elections/`) regardless of the page's depth.
     pub body_html: String,
-    /// The slug of the protocol that runs on it, if one does from the start.
+    /// Slug of the protocol that the page runs on load, if any.
     pub protocol: Option<String>,
-    /// What the app or an editor reads for it: name and content, written beside the document.
+    /// Data files written next to the page, as `(name, content)` pairs.
     pub files: Vec<(String, Vec<u8>)>,
 }
 
 impl Page {
-    /// What the app finds in `data-page`: `home`, `lesson:raft-elections`.
+    /// Returns the value of the `data-page` attribute, such as `home` or `lesson:raft-elections`.
     pub fn id(&self) -> String {
         match self.path.trim_end_matches('/') {
             "" => "home".to_owned(),
@@ -56,23 +58,23 @@ impl Page {
         }
     }
 
-    /// Whether it is there to be read, and runs no program.
-    pub fn is_text(&self) -> bool {
-        ["words/", "guide/", guide::PATH].contains(&self.path.as_str())
+    /// Returns `true` if the page is static text and doesn't load the app.
+    pub fn is_static(&self) -> bool {
+        ["glossary/", "guide/", guide::PATH].contains(&self.path.as_str())
     }
 
-    /// Whether it may read lessons from other sites.
-    pub fn reads_elsewhere(&self) -> bool {
+    /// Returns `true` if the page may fetch lessons from other origins.
+    pub fn fetches_cross_origin(&self) -> bool {
         ["author", "play"].contains(&&*self.id())
     }
 
-    /// The lesson that it plays.
+    /// Returns the page's lesson, if it has one.
     fn lesson(&self) -> Option<Lesson> {
         serde_json::from_slice(&self.files.iter().find(|(name, _)| name == "lesson.json")?.1).ok()
     }
 
-    /// The files that its program is bound to ask for before it can play, beside the main one.
-    fn ahead(&self, chunks: &Chunks) -> BTreeSet<String> {
+    /// Returns the chunk files that the page always needs at startup, excluding the main bundle.
+    fn preloads(&self, chunks: &Chunks) -> BTreeSet<String> {
         let (id, lesson) = (self.id(), self.lesson());
         let kind = id.split(':').next().unwrap_or_default();
         let mut names = vec![kind];
@@ -81,15 +83,15 @@ impl Page {
             names.extend(["panes", "extras", "figures"]);
         }
         if let Some(lesson) = &lesson {
-            names.extend(lesson.protocols_to_begin());
-            names.extend(lesson.begins_with_figures().then_some("figures"));
+            names.extend(lesson.initial_protocols());
+            names.extend(lesson.starts_with_figures().then_some("figures"));
             names.extend(lesson.steps.first().filter(|step| step.order.is_some()).map(|_| "order"));
         }
         names.into_iter().filter_map(|name| chunks.get(&name.replace('-', "_"))).flatten().cloned().collect()
     }
 
-    /// The way from this page to the site's top.
-    pub fn to_top(&self) -> String {
+    /// Returns the relative URL from this page to the site root.
+    pub fn relative_root(&self) -> String {
         match self.path.matches('/').count() {
             0 => "./".to_owned(),
             depth => "../".repeat(depth),
@@ -97,68 +99,72 @@ impl Page {
     }
 }
 
-/// `cargo xtask pages`, which Trunk runs.
+/// Runs `cargo xtask pages`. Trunk invokes it as a post-build hook.
 pub fn run() -> Result<()> {
     let staging = std::env::var_os("TRUNK_STAGING_DIR")
-        .context("this is Trunk's hook: run `cargo xtask build` instead")?;
+        .context("`pages` is a Trunk hook; run `cargo xtask build` instead")?;
     let dist = PathBuf::from(staging);
     let chunks = if std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release") {
-        split::program(&dist)?
+        split::split_app(&dist)?
     } else {
         Chunks::new()
     };
-    let site = std::env::var(SITE_VARIABLE).ok();
-    let count = generate(&dist, &catalogue::catalogue()?, &chunks, site.as_deref())?;
+    let site_url = std::env::var(SITE_URL_ENV).ok();
+    let count = generate(&dist, &catalog::all_pages()?, &chunks, site_url.as_deref())?;
     println!("  {count} pages");
     Ok(())
 }
 
-/// Everything, in a folder that holds Trunk's output.
-fn generate(dist: &Path, pages: &[Page], chunks: &Chunks, site: Option<&str>) -> Result<usize> {
+/// Generates the site in `dist`, which holds Trunk's output, and returns the number of pages written.
+fn generate(dist: &Path, pages: &[Page], chunks: &Chunks, site_url: Option<&str>) -> Result<usize> {
     let index = dist.join("index.html");
-    let built = fs::read_to_string(&index).with_context(|| format!("no {}", index.display()))?;
-    let style = assets::join_styles(&root().join("style"), dist, "style", |_| true)?;
-    let quiet = assets::join_styles(&root().join("style"), dist, "quiet", |name| QUIET.contains(&name))?;
-    let free_play = pages.iter().filter(|page| page.path.starts_with("sandbox/"));
-    let protocols: Vec<&str> = free_play.filter_map(|page| page.protocol.as_deref()).collect();
-    assets::name_script(&root().join("scripts/first.js"), dist)?;
-    assets::name_script(&root().join("scripts/worksheet.js"), dist)?;
-    let failure = assets::name_script(&root().join("scripts/failure.js"), dist)?;
-    let built = assets::catch_start_failure(&built, &failure)?;
+    let html = fs::read_to_string(&index).with_context(|| format!("failed to read {}", index.display()))?;
+    let style = assets::bundle_styles(&root().join("style"), dist, "style", |_| true)?;
+    let critical_style =
+        assets::bundle_styles(&root().join("style"), dist, "quiet", |name| CRITICAL_STYLES.contains(&name))?;
+    let sandboxes = pages.iter().filter(|page| page.path.starts_with("sandbox/"));
+    let protocols: Vec<&str> = sandboxes.filter_map(|page| page.protocol.as_deref()).collect();
+    assets::copy_script(&root().join("scripts/first.js"), dist)?;
+    assets::copy_script(&root().join("scripts/worksheet.js"), dist)?;
+    let failure_script = assets::copy_script(&root().join("scripts/failure.js"), dist)?;
+    let html = assets::catch_start_failure(&html, &failure_script)?;
     let handout = handout::write(&root().join("scripts/handout"), dist, &style, &protocols)?;
-    // Only a build for visitors is in chunks.
-    let for_visitors = !chunks.is_empty();
-    let translated = fs::read_to_string(root().join("scripts/translated.js"))?;
-    let more = handout::start(&handout) + &if for_visitors { offline::start() } else { String::new() };
-    let template = assets::move_inline_script(&built, dist, &translated, &more)?;
-    let mut edition = String::new();
-    for page in pages {
-        let mut document = document::fill(&template, page, &style, &page.ahead(chunks), site)?;
-        if page.path.starts_with("lesson/") {
-            document = document::beginning_with(&document, &quiet)?;
-        }
-        write(dist, page, &document)?;
-        edition.push_str(&assets::hash(document.as_bytes()));
-        page.files.iter().for_each(|(_, content)| edition.push_str(&assets::hash(content)));
+    // Only release builds are split into chunks.
+    let release = !chunks.is_empty();
+    let prefix = fs::read_to_string(root().join("scripts/translated.js"))?;
+    let suffix = handout::loader(&handout) + &if release { offline::registration() } else { String::new() };
+    let template = assets::move_inline_script(&html, dist, &prefix, &suffix)?;
+    let mut hashes = String::new();
+    for catalog in locales::compile(dist)? {
+        hashes.push_str(&assets::hash(&fs::read(catalog)?));
     }
-    fs::write(dist.join("404.html"), document::missing(&template, &style, site)?)?;
-    let edition = assets::hash(edition.as_bytes());
-    offline::write(&root().join("scripts/offline.js"), dist, for_visitors, &edition)?;
+    for page in pages {
+        let mut document = document::render(&template, page, &style, &page.preloads(chunks), site_url)?;
+        if page.path.starts_with("lesson/") {
+            document = document::with_critical_styles(&document, &critical_style)?;
+        }
+        write_page(dist, page, &document)?;
+        hashes.push_str(&assets::hash(document.as_bytes()));
+        page.files.iter().for_each(|(_, content)| hashes.push_str(&assets::hash(content)));
+    }
+    fs::write(dist.join("404.html"), document::not_found(&template, &style, site_url)?)?;
+    let version = assets::hash(hashes.as_bytes());
+    offline::write(&root().join("scripts/offline.js"), dist, release, &version)?;
     Ok(pages.len() + 1)
 }
 
-fn write(dist: &Path, page: &Page, document: &str) -> Result<()> {
+fn write_page(dist: &Path, page: &Page, document: &str) -> Result<()> {
     ensure!(
         page.path.is_empty() || page.path.ends_with('/') && !page.path.starts_with('/'),
-        "the page path {:?} must end in a slash and not begin with one",
+        "page path {:?} must be relative and end with a slash",
         page.path
     );
-    let folder = dist.join(&page.path);
-    fs::create_dir_all(&folder)?;
-    fs::write(folder.join("index.html"), document)?;
+    let dir = dist.join(&page.path);
+    fs::create_dir_all(&dir)?;
+    fs::write(dir.join("index.html"), document)?;
     for (name, content) in &page.files {
-        let file = folder.join(name);
-        fs::create_dir_all(file.parent().unwrap_or(&folder))?;
+        let file = dir.join(name);
+        fs::create_dir_all(file.parent().unwrap_or(&dir))?;
         fs::write(file, content)?;
     }
     Ok(())
@@ -180,30 +186,30 @@ mod tests {
     }
 
     #[test]
-    fn ids_and_depths_follow_from_the_path() {
+    fn derives_id_and_root_from_path() {
         assert_eq!(page("").id(), "home");
-        assert_eq!(page("").to_top(), "./");
+        assert_eq!(page("").relative_root(), "./");
         assert_eq!(page("author/").id(), "author");
         assert_eq!(page("lesson/raft-elections/").id(), "lesson:raft-elections");
-        assert_eq!(page("lesson/raft-elections/").to_top(), "../../");
+        assert_eq!(page("lesson/raft-elections/").relative_root(), "../../");
     }
 
     #[test]
-    fn a_page_names_the_chunks_that_it_is_bound_to_need() {
+    fn preloads_required_chunks() {
         let files = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let chunks = Chunks::from([
             ("two_phase_commit".to_owned(), files(&["shared-1.wasm", "two-phase-commit-2.wasm"])),
             ("sandbox".to_owned(), files(&["shared-1.wasm", "sandbox-3.wasm"])),
             ("raft".to_owned(), files(&["raft-4.wasm"])),
         ]);
-        let ahead = |path: &str, protocol: Option<&str>| {
+        let preloads = |path: &str, protocol: Option<&str>| {
             let page = Page { protocol: protocol.map(str::to_owned), ..page(path) };
-            page.ahead(&chunks).into_iter().collect::<Vec<_>>()
+            page.preloads(&chunks).into_iter().collect::<Vec<_>>()
         };
-        assert_eq!(ahead("", None), [""; 0]);
-        assert_eq!(ahead("lesson/atomic-commit/", Some("two-phase-commit")), chunks["two_phase_commit"]);
+        assert_eq!(preloads("", None), [""; 0]);
+        assert_eq!(preloads("lesson/atomic-commit/", Some("two-phase-commit")), chunks["two_phase_commit"]);
         assert_eq!(
-            ahead("sandbox/two-phase-commit/", Some("two-phase-commit")),
+            preloads("sandbox/two-phase-commit/", Some("two-phase-commit")),
             ["sandbox-3.wasm", "shared-1.wasm", "two-phase-commit-2.wasm"]
         );
     }

@@ -1,4 +1,4 @@
-//! The service worker, with which a page that was opened once opens without a network, too.
+//! Generates the service worker that makes visited pages available offline.
 
 use std::fs;
 use std::path::Path;
@@ -6,44 +6,50 @@ use std::path::Path;
 use anyhow::{Context, Result};
 use serde_json::json;
 
-/// Its file. The name never changes: a browser asks for it again to see whether there is anything new.
-const NAME: &str = "sw.js";
+/// The service worker's file name. It isn't hashed, because browsers poll this URL for updates.
+const FILE_NAME: &str = "sw.js";
 
-/// A development build sends the one away that a build for visitors left behind at this address: what was
-/// just built is what one sees.
-const NONE: &str = "addEventListener('install', () => skipWaiting());\n\
+/// The service worker for development builds. It unregisters any worker left by a release build, which
+/// would otherwise serve stale files.
+const UNREGISTER_SCRIPT: &str = "addEventListener('install', () => skipWaiting());\n\
     addEventListener('activate', (event) => event.waitUntil(registration.unregister()));\n";
 
-/// What the start script does of it, in a build for visitors: some seconds after the program has started, when
-/// nothing waits for the network any more. In frames of other sites there is no storage.
-pub fn start() -> String {
+/// Returns the start-script snippet that registers the service worker. It waits a few seconds so as not to
+/// compete with the page's own downloads, and skips iframes, where storage may be blocked.
+pub fn registration() -> String {
     format!(
         "if (globalThis.document && top === window && navigator.serviceWorker) \
-         setTimeout(() => navigator.serviceWorker.register(\"{NAME}\").catch(() => {{}}), 4000);\n"
+         setTimeout(() => navigator.serviceWorker.register(\"{FILE_NAME}\").catch(() => {{}}), 4000);\n"
     )
 }
 
-/// Writes it, if visitors are to get it. `edition` must change with anything on the site.
-pub fn write(script: &Path, dist: &Path, for_visitors: bool, edition: &str) -> Result<()> {
-    let content = if for_visitors {
-        let source = fs::read_to_string(script).with_context(|| format!("no file {}", script.display()))?;
-        format!("const EDITION = \"{edition}\";\nconst SITE = {};\n{source}", site(dist)?)
+/// Writes the service worker to `dist`. `edition` is the cache version and must change whenever any file
+/// does.
+pub fn write(script: &Path, dist: &Path, release: bool, edition: &str) -> Result<()> {
+    let content = if release {
+        let source =
+            fs::read_to_string(script).with_context(|| format!("cannot read {}", script.display()))?;
+        format!("const EDITION = \"{edition}\";\nconst SITE = {};\n{source}", build_manifest(dist)?)
     } else {
-        NONE.to_owned()
+        UNREGISTER_SCRIPT.to_owned()
     };
-    fs::write(dist.join(NAME), content)?;
+    fs::write(dist.join(FILE_NAME), content)?;
     Ok(())
 }
 
-/// What every page shares, and the start script, by which a page says whose it is.
-fn site(dist: &Path) -> Result<serde_json::Value> {
-    let shared = |name: &String| [".js", ".wasm", ".css"].iter().any(|ending| name.ends_with(ending));
+/// Lists the files shared by all pages, and the start script, whose hashed name identifies the build.
+fn build_manifest(dist: &Path) -> Result<serde_json::Value> {
+    let is_shared = |name: &String| [".js", ".wasm", ".css"].iter().any(|suffix| name.ends_with(suffix));
     let names =
         fs::read_dir(dist)?.filter_map(|entry| Some(entry.ok()?.file_name().to_string_lossy().into_owned()));
-    let mut files: Vec<String> = names.filter(shared).filter(|name| name != NAME).collect();
+    let mut files: Vec<String> = names.filter(is_shared).filter(|name| name != FILE_NAME).collect();
     files.sort();
-    let start = files.iter().find(|name| name.starts_with("start-")).context("there is no start script")?;
-    Ok(json!({ "start": start, "files": files }))
+    let start = files.iter().find(|name| name.starts_with("start-")).context("no start script found")?;
+    let catalogs = fs::read_dir(dist.join("locales")).into_iter().flatten().flatten();
+    let mut catalogs: Vec<String> =
+        catalogs.map(|entry| format!("locales/{}", entry.file_name().to_string_lossy())).collect();
+    catalogs.sort();
+    Ok(json!({ "catalogs": catalogs, "files": files, "start": start }))
 }
 
 #[cfg(test)]
@@ -51,21 +57,21 @@ mod tests {
     use super::*;
 
     #[test]
-    fn visitors_get_a_worker_that_knows_the_program_and_a_developer_gets_none() -> Result<()> {
+    fn only_release_builds_get_a_caching_worker() -> Result<()> {
         let dist = std::env::temp_dir().join(format!("faultline-offline-{}", std::process::id()));
         fs::create_dir_all(&dist)?;
         for name in ["app-1.js", "raft-2.wasm", "start-3.js", "style-4.css", "index.html"] {
             fs::write(dist.join(name), "work();\n")?;
         }
-        let written = |for_visitors| {
-            write(&dist.join("app-1.js"), &dist, for_visitors, "e5")
-                .and_then(|()| Ok(fs::read_to_string(dist.join(NAME))?))
+        let generate = |release| {
+            write(&dist.join("app-1.js"), &dist, release, "e5")
+                .and_then(|()| Ok(fs::read_to_string(dist.join(FILE_NAME))?))
         };
-        let files = r#"{"files":["app-1.js","raft-2.wasm","start-3.js","style-4.css"],"start":"start-3.js"}"#;
+        let files = r#"{"catalogs":[],"files":["app-1.js","raft-2.wasm","start-3.js","style-4.css"],"start":"start-3.js"}"#;
         for _ in 0..2 {
-            assert_eq!(written(true)?, format!("const EDITION = \"e5\";\nconst SITE = {files};\nwork();\n"));
+            assert_eq!(generate(true)?, format!("const EDITION = \"e5\";\nconst SITE = {files};\nwork();\n"));
         }
-        assert!(written(false)?.contains("unregister") && !written(false)?.contains("SITE"));
+        assert!(generate(false)?.contains("unregister") && !generate(false)?.contains("SITE"));
         fs::remove_dir_all(dist)?;
         Ok(())
     }

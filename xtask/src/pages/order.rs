@@ -1,8 +1,7 @@
-//! The order of functions in the program, so that it packs well.
+//! Reorders a WebAssembly module's functions so that it compresses better.
 //!
-//! gzip finds what it has seen within the last 32 KB. The copies that Rust makes of a generic function
-//! are much alike and lie far apart. Put side by side, the same code packs a good twelfth smaller. The
-//! order of functions means nothing to a program.
+//! gzip only finds matches within a 32 KB window. Instantiations of a generic function are nearly identical
+//! but end up far apart, so making them adjacent shrinks the gzipped module by about 8%.
 
 use std::fs;
 use std::path::Path;
@@ -11,10 +10,10 @@ use anyhow::{Context, Result};
 use wasm_encoder::{Module, NameMap, NameSection, RawSection, Section};
 use wasmparser::{Parser, Payload, TypeRef};
 
-use crate::shell::{self, find, program};
+use crate::shell::{self, program, which};
 
-/// What the program may use of WebAssembly: what the compiler uses by default. More, such as
-/// wasm-opt's `--all-features`, has it write what browsers refuse.
+/// The WebAssembly features that rustc enables by default. With more, such as `--all-features`, wasm-opt
+/// emits code that browsers reject.
 pub const FEATURES: &[&str] = &[
     "--enable-bulk-memory",
     "--enable-bulk-memory-opt",
@@ -25,25 +24,25 @@ pub const FEATURES: &[&str] = &[
     "--enable-multivalue",
 ];
 
-/// Reorders the functions of a program.
-pub fn functions(path: &Path) -> Result<()> {
-    reorder(path).with_context(|| format!("ordering the functions of {}", path.display()))
+/// Reorders the functions of the module at `path` in place.
+pub fn reorder_functions(path: &Path) -> Result<()> {
+    reorder(path).with_context(|| format!("failed to reorder the functions of {}", path.display()))
 }
 
-/// Gives each function its place as its name, has wasm-opt sort by name, and drops the names.
+/// Names each function after its target position, has wasm-opt sort by name, then strips the names.
 fn reorder(path: &Path) -> Result<()> {
     let mut wasm = fs::read(path)?;
-    let (imports, bodies) = functions_of(&wasm)?;
-    let mut places = vec![0; bodies.len()];
-    for (place, function) in chain(&bodies).into_iter().enumerate() {
-        places[function] = place;
+    let (imports, bodies) = function_bodies(&wasm)?;
+    let mut positions = vec![0; bodies.len()];
+    for (position, function) in similarity_order(&bodies).into_iter().enumerate() {
+        positions[function] = position;
     }
     let mut names = NameMap::new();
     for import in 0..imports {
         names.append(import, &format!("import{import:07}"));
     }
-    for (index, place) in (imports..).zip(&places) {
-        names.append(index, &format!("place{place:07}"));
+    for (index, position) in (imports..).zip(&positions) {
+        names.append(index, &format!("function{position:07}"));
     }
     let mut section = NameSection::new();
     section.functions(&names);
@@ -51,7 +50,7 @@ fn reorder(path: &Path) -> Result<()> {
     let named = path.with_extension("named.wasm");
     fs::write(&named, wasm)?;
 
-    let wasm_opt = find("wasm-opt").context("run `cargo xtask setup` first")?;
+    let wasm_opt = which("wasm-opt").context("run `cargo xtask setup` first")?;
     let mut command = program(wasm_opt);
     command.args(FEATURES).args(["--debuginfo", "--reorder-functions-by-name", "-o"]);
     shell::run(command.arg(path).arg(&named))?;
@@ -60,7 +59,7 @@ fn reorder(path: &Path) -> Result<()> {
     Ok(())
 }
 
-/// The same program without its names, which `--debuginfo` made wasm-opt keep.
+/// Returns the module without the name section that `--debuginfo` preserved.
 fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
     let mut module = Module::new();
     for payload in Parser::new(0).parse_all(wasm) {
@@ -73,8 +72,8 @@ fn without_names(wasm: &[u8]) -> Result<Vec<u8>> {
     Ok(module.finish())
 }
 
-/// How many functions are imported, and the code of the others.
-fn functions_of(wasm: &[u8]) -> Result<(u32, Vec<&[u8]>)> {
+/// Returns the number of imported functions and the bodies of the defined ones.
+fn function_bodies(wasm: &[u8]) -> Result<(u32, Vec<&[u8]>)> {
     let (mut imports, mut bodies) = (0, Vec::new());
     for payload in Parser::new(0).parse_all(wasm) {
         match payload? {
@@ -90,68 +89,74 @@ fn functions_of(wasm: &[u8]) -> Result<(u32, Vec<&[u8]>)> {
     Ok((imports, bodies))
 }
 
-/// How many values describe a function.
-const VALUES: usize = 64;
-/// How many bytes in a row count as a word.
-const WORD: usize = 4;
+/// The number of hash values in a [`Sketch`].
+const SKETCH_SIZE: usize = 64;
+/// The length of a shingle: a run of consecutive bytes that is hashed as a unit.
+const SHINGLE_BYTES: usize = 4;
 
-/// A sketch of the set of words in some code: the share of equal values is about the share of common
-/// words (MinHash; Broder, On the resemblance and containment of documents, 1997).
-type Sketch = [u32; VALUES];
+/// A MinHash sketch of a function body. The fraction of values that two sketches share estimates the
+/// fraction of shingles they share (Broder, *On the Resemblance and Containment of Documents*, 1997).
+type Sketch = [u32; SKETCH_SIZE];
 
 fn sketch(code: &[u8]) -> Sketch {
-    let mut least = [u32::MAX; VALUES];
-    for word in code.windows(WORD) {
-        let word = u64::from(u32::from_le_bytes(word.try_into().expect("four bytes")));
-        for (number, least) in (1u64..).zip(&mut least) {
-            *least = (*least).min((mixed(word + (number << 32)) >> 32) as u32);
+    let mut minima = [u32::MAX; SKETCH_SIZE];
+    for shingle in code.windows(SHINGLE_BYTES) {
+        let shingle = u64::from(u32::from_le_bytes(shingle.try_into().expect("a shingle is four bytes")));
+        for (seed, minimum) in (1u64..).zip(&mut minima) {
+            *minimum = (*minimum).min((mix(shingle + (seed << 32)) >> 32) as u32);
         }
     }
-    least
+    minima
 }
 
-/// SplitMix64's mixing.
-fn mixed(value: u64) -> u64 {
+/// The SplitMix64 finalizer.
+fn mix(value: u64) -> u64 {
     let value = (value ^ (value >> 30)).wrapping_mul(0xBF58_476D_1CE4_E5B9);
     let value = (value ^ (value >> 27)).wrapping_mul(0x94D0_49BB_1331_11EB);
     value ^ (value >> 31)
 }
 
-/// An order in which each function follows the one that it is most like, the longest first.
-fn chain(bodies: &[&[u8]]) -> Vec<usize> {
+/// Orders functions greedily: starts with the longest, then repeatedly appends the most similar one.
+fn similarity_order(bodies: &[&[u8]]) -> Vec<usize> {
     let sketches: Vec<Sketch> = bodies.iter().map(|body| sketch(body)).collect();
-    let mut left: Vec<usize> = (0..bodies.len()).collect();
-    left.sort_by_key(|&function| (std::cmp::Reverse(bodies[function].len()), function));
+    let mut remaining: Vec<usize> = (0..bodies.len()).collect();
+    remaining.sort_by_key(|&function| (std::cmp::Reverse(bodies[function].len()), function));
     let mut order = Vec::with_capacity(bodies.len());
-    let mut next = if left.is_empty() { None } else { Some(0) };
-    while let Some(place) = next {
-        order.push(left.remove(place));
-        next = most_like(&left, &order, &sketches, bodies);
+    let mut next = if remaining.is_empty() { None } else { Some(0) };
+    while let Some(index) = next {
+        order.push(remaining.remove(index));
+        next = most_similar(&remaining, &order, &sketches, bodies);
     }
     order
 }
 
-/// Which of those left is most like the last ones in the order; of equals, the one nearest in length.
-fn most_like(left: &[usize], order: &[usize], sketches: &[Sketch], bodies: &[&[u8]]) -> Option<usize> {
+/// Returns the index in `remaining` of the function most similar to the last three in `order`, breaking
+/// ties by closest length.
+fn most_similar(
+    remaining: &[usize],
+    order: &[usize],
+    sketches: &[Sketch],
+    bodies: &[&[u8]],
+) -> Option<usize> {
     let recent: Vec<&Sketch> = order.iter().rev().take(3).map(|&function| &sketches[function]).collect();
     let length = bodies[*order.last()?].len();
-    let likeness = |function: usize| {
-        let own = &sketches[function];
-        let common = |value: usize| {
-            let found = recent.iter().position(|other| other[value] == own[value]);
-            found.map_or(0, |ago| recent.len() - ago)
+    let similarity = |function: usize| {
+        let candidate = &sketches[function];
+        let weight = |slot: usize| {
+            let found = recent.iter().position(|other| other[slot] == candidate[slot]);
+            found.map_or(0, |age| recent.len() - age)
         };
-        let common: usize = (0..VALUES).map(common).sum();
-        (common, std::cmp::Reverse(bodies[function].len().abs_diff(length)))
+        let score: usize = (0..SKETCH_SIZE).map(weight).sum();
+        (score, std::cmp::Reverse(bodies[function].len().abs_diff(length)))
     };
     let mut best = None;
-    for (place, &function) in left.iter().enumerate() {
-        let likeness = likeness(function);
-        if best.is_none_or(|(_, most)| likeness > most) {
-            best = Some((place, likeness));
+    for (index, &function) in remaining.iter().enumerate() {
+        let score = similarity(function);
+        if best.is_none_or(|(_, best_score)| score > best_score) {
+            best = Some((index, score));
         }
     }
-    best.map(|(place, _)| place)
+    best.map(|(index, _)| index)
 }
 
 #[cfg(test)]
@@ -159,31 +164,32 @@ mod tests {
     use super::*;
 
     #[test]
-    fn copies_come_to_stand_side_by_side() {
-        let code = |seed: u64| -> Vec<u8> { (0..200u64).map(|i| mixed(seed * 1_000 + i) as u8).collect() };
-        let near = |body: &[u8]| {
+    fn similar_functions_become_adjacent() {
+        let code = |seed: u64| -> Vec<u8> { (0..200u64).map(|i| mix(seed * 1_000 + i) as u8).collect() };
+        let near_copy = |body: &[u8]| {
             let mut body = body.to_vec();
             body[100] ^= 1;
             body
         };
         let [one, two, three] = [code(1), code(2), code(3)];
-        let bodies = [one.clone(), two.clone(), three.clone(), near(&one), near(&three), near(&two)];
-        let order = chain(&bodies.iter().map(Vec::as_slice).collect::<Vec<_>>());
+        let bodies =
+            [one.clone(), two.clone(), three.clone(), near_copy(&one), near_copy(&three), near_copy(&two)];
+        let order = similarity_order(&bodies.iter().map(Vec::as_slice).collect::<Vec<_>>());
         let mut sorted = order.clone();
         sorted.sort_unstable();
-        assert_eq!(sorted, [0, 1, 2, 3, 4, 5], "each function once");
+        assert_eq!(sorted, [0, 1, 2, 3, 4, 5], "each function appears once");
         for pair in [[0, 3], [1, 5], [2, 4]] {
-            let place = |function| order.iter().position(|&other| other == function).expect("it is there");
-            assert_eq!(place(pair[0]).abs_diff(place(pair[1])), 1, "{order:?}");
+            let position = |function| order.iter().position(|&other| other == function).unwrap();
+            assert_eq!(position(pair[0]).abs_diff(position(pair[1])), 1, "{order:?}");
         }
     }
 
     #[test]
-    fn a_program_loses_its_names_and_nothing_else() -> Result<()> {
+    fn strips_only_the_name_section() -> Result<()> {
         let mut types = wasm_encoder::TypeSection::new();
         types.ty().function([], []);
         let mut names = NameMap::new();
-        names.append(0, "place0000000");
+        names.append(0, "function0000000");
         let mut section = NameSection::new();
         section.functions(&names);
         let mut module = Module::new();
@@ -195,8 +201,8 @@ mod tests {
     }
 
     #[test]
-    fn code_shorter_than_a_word_has_its_place() {
-        assert_eq!(chain(&[b"ab", b"abcdef"]), [1, 0]);
-        assert_eq!(chain(&[]), [0; 0]);
+    fn handles_bodies_shorter_than_a_shingle() {
+        assert_eq!(similarity_order(&[b"ab", b"abcdef"]), [1, 0]);
+        assert_eq!(similarity_order(&[]), [0; 0]);
     }
 }

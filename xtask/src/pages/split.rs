@@ -1,9 +1,9 @@
-//! Cuts the program into chunks, so that a page loads what it shows and not all there is.
+//! Splits the WebAssembly module into chunks, so that each page downloads only the code it needs.
 //!
-//! Trunk builds the program in one piece, with what the linker knows of it. Here it is cut at every
-//! `chunk!` (crates/chunk): what only that chunk reaches goes into a file of its own, what several
-//! reach into a file that they share or into each of theirs, and the rest stays. Then each piece goes through wasm-bindgen
-//! (only the main one needs it), wasm-opt and the ordering of its functions, as Trunk would do with one.
+//! Trunk builds a single module with relocations, and this splits it at every `chunk!` (see `crates/chunk`).
+//! Code reachable from one chunk moves into that chunk's file. Code reachable from several moves into a
+//! shared file or is duplicated, and the rest stays in the main bundle. The main bundle then goes through
+//! wasm-bindgen, and every file through wasm-opt and function reordering.
 
 mod glue;
 mod link;
@@ -20,188 +20,194 @@ use wasm_split_cli_support::{Options, transform};
 
 use super::assets::hash;
 use super::order;
-use crate::shell::{self, find, program as command, target_dir};
+use crate::shell::{self, program as command, target_dir, which};
 
-/// The name that Cargo gives the program.
-const NAME: &str = "faultline-app";
-/// The main piece, as wasm-bindgen names it.
-const MAIN: &str = "faultline-app_bg.wasm";
-/// What chunks share is a file of its own if it is at least so large, bytes of code; else each of them has a copy:
-/// a file costs a request, and packs worse.
-const WORTH_A_FILE: usize = 24_000;
+/// The name of the app's binary target.
+const APP_NAME: &str = "faultline-app";
+/// The file name that wasm-bindgen gives the main bundle.
+const MAIN_BUNDLE: &str = "faultline-app_bg.wasm";
+/// The minimum size of code that gets a shared file. Anything smaller is copied into each chunk that uses it,
+/// because a separate file costs a request and compresses worse.
+const MIN_SHARED_FILE_BYTES: usize = 24_000;
 
-/// The files that each chunk takes, by the chunk's name.
+/// The files that each chunk needs, keyed by chunk name.
 pub type Chunks = BTreeMap<String, Vec<String>>;
 
-/// Replaces Trunk's program in `dist` by one in pieces.
-pub fn program(dist: &Path) -> Result<Chunks> {
-    let whole = target_dir().join("wasm32-unknown-unknown/release").join(format!("{NAME}.wasm"));
-    let folder = target_dir().join("split");
-    if folder.exists() {
-        fs::remove_dir_all(&folder)?;
+/// Replaces Trunk's single module in `dist` with a main bundle and chunks. Fails if a tool is missing or
+/// fails.
+pub fn split_app(dist: &Path) -> Result<Chunks> {
+    let input = target_dir().join("wasm32-unknown-unknown/release").join(format!("{APP_NAME}.wasm"));
+    let work_dir = target_dir().join("split");
+    if work_dir.exists() {
+        fs::remove_dir_all(&work_dir)?;
     }
-    let small = folder.join("small");
-    fs::create_dir_all(&small)?;
-    let wasm = fs::read(&whole).with_context(|| format!("no program at {}", whole.display()))?;
-    let chunks = cut(&glue::without_stream_exports(&wasm)?, &folder)?;
-    let bindgen = find("wasm-bindgen").context("run `cargo xtask setup` first")?;
+    let optimized_dir = work_dir.join("small");
+    fs::create_dir_all(&optimized_dir)?;
+    let wasm = fs::read(&input).with_context(|| format!("cannot read {}", input.display()))?;
+    let chunks = split(&glue::without_stream_exports(&wasm)?, &work_dir)?;
+    let bindgen = which("wasm-bindgen").context("run `cargo xtask setup` first")?;
     let flags = ["--target=web", "--no-typescript", "--keep-lld-exports"];
-    let out = [format!("--out-name={NAME}"), format!("--out-dir={}", folder.display())];
-    shell::run(command(bindgen).args(flags).args(out).arg(folder.join(format!("{NAME}.wasm"))))?;
-    let (main, script) = (folder.join(MAIN), folder.join(format!("{NAME}.js")));
+    let out = [format!("--out-name={APP_NAME}"), format!("--out-dir={}", work_dir.display())];
+    shell::run(command(bindgen).args(flags).args(out).arg(work_dir.join(format!("{APP_NAME}.wasm"))))?;
+    let (main, script) = (work_dir.join(MAIN_BUNDLE), work_dir.join(format!("{APP_NAME}.js")));
     let trimmed = glue::trim(&fs::read(&main)?, &fs::read_to_string(&script)?)?;
     fs::write(main, trimmed.0).and(fs::write(script, trimmed.1))?;
     let files: BTreeSet<&str> = chunks.values().flatten().map(String::as_str).collect();
-    // The main piece takes as long as most of the others together.
-    let pieces: Mutex<Vec<&str>> = Mutex::new(files.iter().copied().chain([MAIN]).collect());
-    let next = || pieces.lock().ok()?.pop();
-    let work =
-        || std::iter::from_fn(next).try_for_each(|piece| shrink(&folder.join(piece), &small.join(piece)));
+    // The main bundle takes about as long as all the chunks together, so it's popped first.
+    let queue: Mutex<Vec<&str>> = Mutex::new(files.iter().copied().chain([MAIN_BUNDLE]).collect());
+    let next = || queue.lock().ok()?.pop();
+    let work = || {
+        std::iter::from_fn(next)
+            .try_for_each(|file| optimize(&work_dir.join(file), &optimized_dir.join(file)))
+    };
     thread::scope(|scope| {
-        let other = scope.spawn(work);
-        work().and(other.join().map_err(|_| anyhow!("a piece could not be made small"))?)
+        let second_worker = scope.spawn(work);
+        work().and(second_worker.join().map_err(|_| anyhow!("an optimizer thread panicked"))?)
     })?;
-    install(&folder, dist, &chunks, &files)
+    install(&work_dir, dist, &chunks, &files)
 }
 
-/// Cuts. What most chunks share, the engine above all, stays in the main piece: a second cut is told so by its exports.
-fn cut(wasm: &[u8], folder: &Path) -> Result<Chunks> {
-    let first = cut_once(wasm, folder)?;
-    let mut kept = BTreeSet::new();
-    for (file, users) in users(&first) {
-        if 2 * users > first.len() {
-            let functions = module::functions(&fs::read(folder.join(&file))?)?;
-            kept.extend(functions.into_iter().map(|(name, _)| name));
+/// Splits the module in two passes. The first finds the code that most chunks share, mainly the engine. The
+/// second keeps that code in the main bundle by exporting it.
+fn split(wasm: &[u8], work_dir: &Path) -> Result<Chunks> {
+    let first_pass = split_once(wasm, work_dir)?;
+    let mut pinned = BTreeSet::new();
+    for (file, users) in count_users(&first_pass) {
+        if 2 * users > first_pass.len() {
+            let functions = module::functions(&fs::read(work_dir.join(&file))?)?;
+            pinned.extend(functions.into_iter().map(|(name, _)| name));
         }
-        fs::remove_file(folder.join(file))?;
+        fs::remove_file(work_dir.join(file))?;
     }
-    let mut chunks = cut_once(&module::exporting(wasm, &kept)?, folder)?;
-    let main = folder.join(format!("{NAME}.wasm"));
-    fs::write(&main, module::without_exports(&fs::read(&main)?, module::KEPT)?)?;
-    let mut apart = BTreeSet::new();
-    for (file, _) in users(&chunks).into_iter().filter(|(_, users)| *users > 1) {
-        let piece = fs::read(folder.join(&file))?;
-        let code: usize = module::functions(&piece)?.iter().map(|(_, bytes)| bytes).sum();
-        // A second copy would set variables back to how they began.
-        if code >= WORTH_A_FILE || module::has_variables(&piece)? {
-            merge(folder, std::slice::from_ref(&file), &file)?;
-            apart.insert(file);
+    let mut chunks = split_once(&module::with_exports(wasm, &pinned)?, work_dir)?;
+    let main = work_dir.join(format!("{APP_NAME}.wasm"));
+    fs::write(&main, module::without_exports(&fs::read(&main)?, module::PINNED_EXPORT_PREFIX)?)?;
+    let mut shared_files = BTreeSet::new();
+    for (file, _) in count_users(&chunks).into_iter().filter(|(_, users)| *users > 1) {
+        let content = fs::read(work_dir.join(&file))?;
+        let code_bytes: usize = module::functions(&content)?.iter().map(|(_, bytes)| bytes).sum();
+        // Mutable data can't be duplicated: loading a second copy would reinitialize it.
+        if code_bytes >= MIN_SHARED_FILE_BYTES || module::has_mutable_data(&content)? {
+            merge(work_dir, std::slice::from_ref(&file), &file)?;
+            shared_files.insert(file);
         }
     }
     for (chunk, files) in &mut chunks {
-        let parts: Vec<String> = files.extract_if(.., |file| !apart.contains(file)).collect();
-        let own = format!("split_{chunk}.wasm");
-        merge(folder, &parts, &own)?;
-        files.push(own);
+        let parts: Vec<String> = files.extract_if(.., |file| !shared_files.contains(file)).collect();
+        let chunk_file = format!("split_{chunk}.wasm");
+        merge(work_dir, &parts, &chunk_file)?;
+        files.push(chunk_file);
     }
     Ok(chunks)
 }
 
-/// Makes one file of several. Each imports the memory and the table by itself, so they are joined to a module that
-/// does it once.
-fn merge(folder: &Path, parts: &[String], merged: &str) -> Result<()> {
-    let contents = parts.iter().map(|part| fs::read(folder.join(part))).collect::<Result<Vec<_>, _>>()?;
+/// Merges several modules into one. Each imports the memory and table separately, so they are linked against
+/// a forwarding module that imports them once.
+fn merge(work_dir: &Path, parts: &[String], merged: &str) -> Result<()> {
+    let contents = parts.iter().map(|part| fs::read(work_dir.join(part))).collect::<Result<Vec<_>, _>>()?;
     for (part, content) in parts.iter().zip(&contents) {
-        fs::write(folder.join(part), module::naming_functions_only(content)?)?;
+        fs::write(work_dir.join(part), module::with_function_names_only(content)?)?;
     }
-    fs::write(folder.join("imports.wasm"), module::forwarding(&contents, link::MAIN)?)?;
-    let mut merge = command(find("wasm-merge").context("run `cargo xtask setup` first")?);
-    merge.current_dir(folder).args(order::FEATURES).args([
+    fs::write(work_dir.join("imports.wasm"), module::forwarding_module(&contents, link::MAIN_MODULE)?)?;
+    let mut merge = command(which("wasm-merge").context("run `cargo xtask setup` first")?);
+    merge.current_dir(work_dir).args(order::FEATURES).args([
         "--enable-multimemory",
         "--debuginfo",
         "-o",
         merged,
     ]);
     merge.args(["imports.wasm", "__wasm_split"]).args(parts.iter().flat_map(|part| [part, part]));
-    let done = merge.output()?;
-    ensure!(done.status.success(), "merging {merged}: {}", String::from_utf8_lossy(&done.stderr));
+    let output = merge.output()?;
+    ensure!(output.status.success(), "merging {merged}: {}", String::from_utf8_lossy(&output.stderr));
     Ok(())
 }
 
-fn cut_once(wasm: &[u8], folder: &Path) -> Result<Chunks> {
-    let main = folder.join(format!("{NAME}.wasm"));
+fn split_once(wasm: &[u8], work_dir: &Path) -> Result<Chunks> {
+    let main = work_dir.join(format!("{APP_NAME}.wasm"));
     let mut options = Options::new(wasm);
-    options.output_dir = folder;
+    options.output_dir = work_dir;
     options.main_out_path = &main;
-    options.link_name = link::MODULE;
-    let split = transform(options).map_err(|error| anyhow!("cutting the program: {error:#}"))?;
+    options.link_name = link::LOADER_MODULE;
+    let split = transform(options).map_err(|error| anyhow!("failed to split the module: {error:#}"))?;
     let files = |stems: Vec<String>| stems.into_iter().map(|stem| format!("{stem}.wasm")).collect();
     Ok(split.prefetch_map.into_iter().map(|(chunk, stems)| (chunk, files(stems))).collect())
 }
 
-/// How many chunks take each file.
-fn users(chunks: &Chunks) -> BTreeMap<String, usize> {
+/// Counts the chunks that need each file.
+fn count_users(chunks: &Chunks) -> BTreeMap<String, usize> {
     let mut users = BTreeMap::new();
     chunks.values().flatten().for_each(|file| *users.entry(file.clone()).or_default() += 1);
     users
 }
 
-/// Makes one piece small. The large one keeps its names, from which `cargo xtask size` counts.
-fn shrink(large: &Path, small: &Path) -> Result<()> {
-    let wasm_opt = find("wasm-opt").context("run `cargo xtask setup` first")?;
+/// Optimizes one module for size. The input keeps its symbol names for `cargo xtask size`.
+fn optimize(input: &Path, output: &Path) -> Result<()> {
+    let wasm_opt = which("wasm-opt").context("run `cargo xtask setup` first")?;
     let mut command = command(wasm_opt);
-    // The lowest kilobyte is the far end of the stack.
+    // `--low-memory-unused` is safe because the lowest kilobyte is the far end of the stack.
     command
         .args(order::FEATURES)
         .args(["-Oz", "--low-memory-unused", "--strip-debug", "--strip-producers", "-o"])
-        .arg(small)
-        .arg(large);
+        .arg(output)
+        .arg(input);
     shell::run(&mut command)?;
-    order::functions(small)
+    order::reorder_functions(output)
 }
 
-/// Gives each piece a name by its content, and has the others and the page call it by that.
-fn install(folder: &Path, dist: &Path, chunks: &Chunks, files: &BTreeSet<&str>) -> Result<Chunks> {
-    let small = folder.join("small");
-    let mut named = BTreeMap::new();
+/// Copies the optimized files to `dist` under content-hashed names and updates all references to them.
+fn install(work_dir: &Path, dist: &Path, chunks: &Chunks, files: &BTreeSet<&str>) -> Result<Chunks> {
+    let optimized_dir = work_dir.join("small");
+    let mut hashed_names = BTreeMap::new();
     for file in files {
-        let content = fs::read(small.join(file))?;
+        let content = fs::read(optimized_dir.join(file))?;
         let stem = match file.strip_prefix("split_") {
             Some(chunk) => chunk.trim_end_matches(".wasm").replace('_', "-"),
             None => "shared".to_owned(),
         };
         let name = format!("{stem}-{}.wasm", hash(&content));
         fs::write(dist.join(&name), content)?;
-        named.insert((*file).to_owned(), name);
+        hashed_names.insert((*file).to_owned(), name);
     }
-    let name = |file: &String| named.get(file).cloned().with_context(|| format!("{file} has no name"));
+    let hashed_name =
+        |file: &String| hashed_names.get(file).cloned().with_context(|| format!("unknown file {file}"));
     let chunks = chunks
         .iter()
-        .map(|(chunk, files)| Ok((chunk.clone(), files.iter().map(name).collect::<Result<_>>()?)))
+        .map(|(chunk, files)| Ok((chunk.clone(), files.iter().map(hashed_name).collect::<Result<_>>()?)))
         .collect::<Result<Chunks>>()?;
-    let script = fs::read_to_string(folder.join(format!("{NAME}.js")))?;
-    let program = fs::read(small.join(MAIN))?;
-    // Both scripts name each other, so one name is for both.
-    let own = hash(&[link::script(&chunks, NAME).as_bytes(), script.as_bytes(), &program].concat());
-    let (stem, linking) = (format!("{NAME}-{own}"), format!("./chunks-{own}.js"));
-    rename(dist, &stem, &linking)?;
-    fs::write(dist.join(&linking), link::script(&chunks, &stem))?;
-    // The program itself goes on calling it by its first name.
-    let from = |name: &str| format!("from \"{name}\"");
-    ensure!(script.contains(&from(link::MODULE)), "the program has no chunks");
-    let script =
-        script.replace(&from(link::MODULE), &from(&linking)).replace(MAIN, &format!("{stem}_bg.wasm"));
+    let script = fs::read_to_string(work_dir.join(format!("{APP_NAME}.js")))?;
+    let bundle = fs::read(optimized_dir.join(MAIN_BUNDLE))?;
+    // The two scripts import each other, so they share one hash.
+    let build_hash = hash(&[link::script(&chunks, APP_NAME).as_bytes(), script.as_bytes(), &bundle].concat());
+    let (stem, loader) = (format!("{APP_NAME}-{build_hash}"), format!("./chunks-{build_hash}.js"));
+    replace_trunk_output(dist, &stem, &loader)?;
+    fs::write(dist.join(&loader), link::script(&chunks, &stem))?;
+    // Only the JavaScript import changes. The module still refers to the loader by its original name.
+    let import_clause = |name: &str| format!("from \"{name}\"");
+    ensure!(script.contains(&import_clause(link::LOADER_MODULE)), "the app has no chunks");
+    let script = script
+        .replace(&import_clause(link::LOADER_MODULE), &import_clause(&loader))
+        .replace(MAIN_BUNDLE, &format!("{stem}_bg.wasm"));
     fs::write(dist.join(format!("{stem}.js")), script)?;
-    fs::write(dist.join(format!("{stem}_bg.wasm")), program)?;
+    fs::write(dist.join(format!("{stem}_bg.wasm")), bundle)?;
     Ok(chunks)
 }
 
-/// Takes Trunk's program away and has its page name ours, with the script that it imports.
-fn rename(dist: &Path, stem: &str, linking: &str) -> Result<()> {
+/// Deletes Trunk's output files and points `index.html` at the split app and its chunk loader.
+fn replace_trunk_output(dist: &Path, stem: &str, loader: &str) -> Result<()> {
     let mut old = None;
     for entry in fs::read_dir(dist)? {
         let name = entry?.file_name().to_string_lossy().into_owned();
-        if name.starts_with(&format!("{NAME}-")) {
+        if name.starts_with(&format!("{APP_NAME}-")) {
             fs::remove_file(dist.join(&name))?;
             old = name.strip_suffix(".js").map(str::to_owned).or(old);
         }
     }
-    let old = old.context("Trunk wrote no program")?;
+    let old = old.context("Trunk produced no script")?;
     let index = dist.join("index.html");
     let html = fs::read_to_string(&index)?;
-    ensure!(html.contains(&old), "the page does not name the program {old}");
-    let ahead = format!("<link rel=\"modulepreload\" href=\"{linking}\" crossorigin=\"anonymous\"></head>");
-    fs::write(index, html.replace(&old, stem).replace("</head>", &ahead))?;
+    ensure!(html.contains(&old), "index.html does not reference {old}");
+    let preload = format!("<link rel=\"modulepreload\" href=\"{loader}\" crossorigin=\"anonymous\"></head>");
+    fs::write(index, html.replace(&old, stem).replace("</head>", &preload))?;
     Ok(())
 }
 
@@ -210,24 +216,24 @@ mod tests {
     use super::*;
 
     #[test]
-    fn what_two_chunks_take_is_shared() {
+    fn counts_users_of_each_file() {
         let files = |names: &[&str]| names.iter().map(|name| (*name).to_owned()).collect::<Vec<_>>();
         let chunks = Chunks::from([
             ("a".to_owned(), files(&["chunk_1.wasm", "split_a.wasm"])),
             ("b".to_owned(), files(&["chunk_1.wasm", "chunk_2.wasm", "split_b.wasm"])),
             ("c".to_owned(), files(&["chunk_2.wasm", "chunk_1.wasm"])),
         ]);
-        assert_eq!(users(&chunks).into_values().collect::<Vec<_>>(), [3, 2, 1, 1]);
+        assert_eq!(count_users(&chunks).into_values().collect::<Vec<_>>(), [3, 2, 1, 1]);
     }
 
     #[test]
-    fn the_page_names_the_program_anew() -> Result<()> {
+    fn rewrites_references_in_index() -> Result<()> {
         let dist = std::env::temp_dir().join(format!("faultline-split-{}", std::process::id()));
         fs::create_dir_all(&dist)?;
         fs::write(dist.join("faultline-app-1.js"), "")?;
         fs::write(dist.join("faultline-app-1_bg.wasm"), "")?;
         fs::write(dist.join("index.html"), "<a ./faultline-app-1.js><b ./faultline-app-1_bg.wasm></head>")?;
-        rename(&dist, "faultline-app-2", "./chunks-2.js")?;
+        replace_trunk_output(&dist, "faultline-app-2", "./chunks-2.js")?;
         let html = fs::read_to_string(dist.join("index.html"))?;
         assert_eq!(
             html,
@@ -235,7 +241,10 @@ mod tests {
              <link rel=\"modulepreload\" href=\"./chunks-2.js\" crossorigin=\"anonymous\"></head>"
         );
         assert!(!dist.join("faultline-app-1.js").exists() && !dist.join("faultline-app-1_bg.wasm").exists());
-        assert!(rename(&dist, "faultline-app-3", "").is_err(), "there is nothing to replace");
+        assert!(
+            replace_trunk_output(&dist, "faultline-app-3", "").is_err(),
+            "Trunk's files are already gone"
+        );
         fs::remove_dir_all(dist)?;
         Ok(())
     }

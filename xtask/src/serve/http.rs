@@ -1,6 +1,5 @@
-//! As much of HTTP as a folder of files needs. It does what a static host does, so that what works
-//! here works there: a folder answers with its index.html, a folder without its slash is sent on,
-//! and what is missing gets 404.html.
+//! A minimal HTTP server that behaves like a static host: a directory serves its `index.html`, a directory
+//! URL without a trailing slash is redirected, and anything else that isn't a file gets `404.html`.
 
 use std::fs;
 use std::io::{BufRead, BufReader, Result, Write};
@@ -8,45 +7,45 @@ use std::net::TcpStream;
 use std::path::{Component, Path, PathBuf};
 use std::time::Duration;
 
-/// A folder, served under a path.
+/// A directory served under a base path.
 pub struct Site {
     pub root: PathBuf,
-    /// Begins and ends with a slash.
+    /// The base path, which starts and ends with a slash.
     pub base: String,
 }
 
 #[derive(Debug, PartialEq, Eq)]
-enum Answer {
+enum Response {
     File(PathBuf),
-    Moved(String),
-    Missing,
+    Redirect(String),
+    NotFound,
 }
 
-const IDLE: Duration = Duration::from_secs(30);
+const IDLE_TIMEOUT: Duration = Duration::from_secs(30);
 
 impl Site {
-    /// Answers one connection's requests until the other side closes it or falls silent.
-    pub fn talk(&self, stream: TcpStream) -> Result<()> {
-        stream.set_read_timeout(Some(IDLE))?;
+    /// Serves requests on one connection until the client closes it. Fails on I/O errors and idle timeouts.
+    pub fn serve_connection(&self, stream: TcpStream) -> Result<()> {
+        stream.set_read_timeout(Some(IDLE_TIMEOUT))?;
         stream.set_nodelay(true)?;
         let mut writer = stream.try_clone()?;
         let mut reader = BufReader::new(stream);
         loop {
-            let mut first = String::new();
-            if reader.read_line(&mut first)? == 0 {
+            let mut request_line = String::new();
+            if reader.read_line(&mut request_line)? == 0 {
                 return Ok(());
             }
-            // No header changes what we say.
+            // Request headers are ignored.
             let mut header = String::new();
             while reader.read_line(&mut header)? > 2 {
                 header.clear();
             }
-            let mut words = first.split_whitespace();
-            let (Some(method), Some(target)) = (words.next(), words.next()) else {
+            let mut parts = request_line.split_whitespace();
+            let (Some(method), Some(target)) = (parts.next(), parts.next()) else {
                 return Ok(());
             };
             match method {
-                "GET" | "HEAD" => self.answer(&mut writer, target, method == "GET")?,
+                "GET" | "HEAD" => self.respond(&mut writer, target, method == "GET")?,
                 _ => {
                     return send(&mut writer, "405 Method Not Allowed", "text/plain", "", b"", true);
                 }
@@ -54,44 +53,44 @@ impl Site {
         }
     }
 
-    fn answer(&self, writer: &mut TcpStream, target: &str, with_body: bool) -> Result<()> {
-        match self.find(target) {
-            Answer::File(path) => {
+    fn respond(&self, writer: &mut TcpStream, target: &str, with_body: bool) -> Result<()> {
+        match self.resolve(target) {
+            Response::File(path) => {
                 let body = fs::read(&path)?;
                 send(writer, "200 OK", mime(&path), "", &body, with_body)
             }
-            Answer::Moved(to) => {
+            Response::Redirect(to) => {
                 let location = format!("Location: {to}\r\n");
                 send(writer, "301 Moved Permanently", "text/plain", &location, b"", with_body)
             }
-            Answer::Missing => {
+            Response::NotFound => {
                 let body = fs::read(self.root.join("404.html")).unwrap_or_default();
                 send(writer, "404 Not Found", "text/html; charset=utf-8", "", &body, with_body)
             }
         }
     }
 
-    fn find(&self, target: &str) -> Answer {
+    fn resolve(&self, target: &str) -> Response {
         let (path, query) = target.split_once('?').map_or((target, ""), |(path, query)| (path, query));
         if path == self.base.trim_end_matches('/') && !path.is_empty() {
-            return Answer::Moved(with_query(&self.base, query));
+            return Response::Redirect(with_query(&self.base, query));
         }
-        let Some(inside) = path.strip_prefix(&self.base).and_then(decode) else {
-            return Answer::Missing;
+        let Some(subpath) = path.strip_prefix(&self.base).and_then(percent_decode) else {
+            return Response::NotFound;
         };
-        let relative = Path::new(&inside);
+        let relative = Path::new(&subpath);
         if !relative.components().all(|part| matches!(part, Component::Normal(_))) {
-            return Answer::Missing;
+            return Response::NotFound;
         }
         let file = self.root.join(relative);
         if file.is_dir() {
-            if !inside.is_empty() && !inside.ends_with('/') {
-                return Answer::Moved(with_query(&format!("{path}/"), query));
+            if !subpath.is_empty() && !subpath.ends_with('/') {
+                return Response::Redirect(with_query(&format!("{path}/"), query));
             }
             let index = file.join("index.html");
-            return if index.is_file() { Answer::File(index) } else { Answer::Missing };
+            return if index.is_file() { Response::File(index) } else { Response::NotFound };
         }
-        if file.is_file() && !inside.ends_with('/') { Answer::File(file) } else { Answer::Missing }
+        if file.is_file() && !subpath.ends_with('/') { Response::File(file) } else { Response::NotFound }
     }
 }
 
@@ -99,26 +98,26 @@ fn with_query(path: &str, query: &str) -> String {
     if query.is_empty() { path.to_owned() } else { format!("{path}?{query}") }
 }
 
-/// Nothing is cached here: what was just built is what one sees. Any origin may read, as on most
-/// static hosts, so that a page in a sandboxed frame can load its own program.
+/// Writes a response. Caching is disabled so that a reload shows the latest build. Any origin is allowed, as
+/// on most static hosts, so that the app can load inside a sandboxed iframe.
 fn send(
-    to: &mut TcpStream,
+    stream: &mut TcpStream,
     status: &str,
-    kind: &str,
-    more: &str,
+    content_type: &str,
+    extra_headers: &str,
     body: &[u8],
     with_body: bool,
 ) -> Result<()> {
     let head = format!(
-        "HTTP/1.1 {status}\r\nContent-Type: {kind}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\
-        Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n{more}\r\n",
+        "HTTP/1.1 {status}\r\nContent-Type: {content_type}\r\nContent-Length: {}\r\nCache-Control: no-store\r\n\
+        Access-Control-Allow-Origin: *\r\nX-Content-Type-Options: nosniff\r\n{extra_headers}\r\n",
         body.len()
     );
     let mut message = head.into_bytes();
     if with_body {
         message.extend_from_slice(body);
     }
-    to.write_all(&message)
+    stream.write_all(&message)
 }
 
 fn mime(path: &Path) -> &'static str {
@@ -140,8 +139,8 @@ fn mime(path: &Path) -> &'static str {
     }
 }
 
-/// `%2e` and its like, or nothing when it is not UTF-8 after that.
-fn decode(text: &str) -> Option<String> {
+/// Percent-decodes a path. Returns `None` if an escape is malformed or the result is not UTF-8.
+fn percent_decode(text: &str) -> Option<String> {
     let mut bytes = Vec::with_capacity(text.len());
     let mut rest = text.as_bytes();
     while let Some((&first, after)) = rest.split_first() {
@@ -162,22 +161,28 @@ mod tests {
     use super::*;
 
     #[test]
-    fn it_finds_what_a_static_host_finds() {
+    fn resolves_paths_like_a_static_host() {
         let root = std::env::temp_dir().join(format!("faultline-http-{}", std::process::id()));
         fs::create_dir_all(root.join("lesson/a b")).unwrap();
         fs::write(root.join("index.html"), "home").unwrap();
         fs::write(root.join("lesson/a b/index.html"), "lesson").unwrap();
         let site = Site { root: root.clone(), base: "/f/".to_owned() };
 
-        assert_eq!(site.find("/f/"), Answer::File(root.join("index.html")));
-        assert_eq!(site.find("/f"), Answer::Moved("/f/".to_owned()));
-        assert_eq!(site.find("/f/lesson/a%20b/?seed=1"), Answer::File(root.join("lesson/a b/index.html")));
-        assert_eq!(site.find("/f/lesson/a%20b?seed=1"), Answer::Moved("/f/lesson/a%20b/?seed=1".to_owned()));
-        for nothing in ["/", "/f/lesson/", "/f/index.html/", "/f/none", "/f/%ff", "/f/%zz"] {
-            assert_eq!(site.find(nothing), Answer::Missing, "{nothing}");
+        assert_eq!(site.resolve("/f/"), Response::File(root.join("index.html")));
+        assert_eq!(site.resolve("/f"), Response::Redirect("/f/".to_owned()));
+        assert_eq!(
+            site.resolve("/f/lesson/a%20b/?seed=1"),
+            Response::File(root.join("lesson/a b/index.html"))
+        );
+        assert_eq!(
+            site.resolve("/f/lesson/a%20b?seed=1"),
+            Response::Redirect("/f/lesson/a%20b/?seed=1".to_owned())
+        );
+        for missing in ["/", "/f/lesson/", "/f/index.html/", "/f/none", "/f/%ff", "/f/%zz"] {
+            assert_eq!(site.resolve(missing), Response::NotFound, "{missing}");
         }
         for outside in ["/f/../Cargo.toml", "/f/%2e%2e/Cargo.toml", "/f//etc/passwd"] {
-            assert_eq!(site.find(outside), Answer::Missing, "{outside}");
+            assert_eq!(site.resolve(outside), Response::NotFound, "{outside}");
         }
         fs::remove_dir_all(root).unwrap();
     }

@@ -1,5 +1,5 @@
-//! `cargo xtask serve`: builds the page and serves dist/. The files are read anew for each request,
-//! so a `cargo xtask build` beside it is seen by reloading.
+//! `cargo xtask serve`: builds the site and serves `dist/`. Files are read on every request, so reloading
+//! picks up the result of a `cargo xtask build` in another terminal.
 
 mod http;
 
@@ -11,36 +11,36 @@ use anyhow::{Context, Result, ensure};
 use crate::shell::root;
 use crate::web;
 
-/// What `cargo xtask serve` takes.
+/// The arguments of `cargo xtask serve`.
 #[derive(clap::Args)]
 pub struct Args {
-    /// On which port of 127.0.0.1
+    /// The port to listen on, at 127.0.0.1
     #[arg(long, default_value_t = 8080)]
     port: u16,
-    /// Build it as visitors get it: slower to build, faster to run
+    /// Make a production build, which is slower to compile and faster to run
     #[arg(long)]
     release: bool,
-    /// Serve what dist/ holds already
+    /// Serve the current contents of dist/ without building
     #[arg(long, conflicts_with = "release")]
     no_build: bool,
-    /// Under which path, as a host would that is shared with other sites
+    /// The base path to serve the site under
     #[arg(long, default_value = "/", value_name = "PATH")]
     base: String,
 }
 
-/// `cargo xtask serve`.
+/// Builds the site, unless `--no-build` is given, and serves it until interrupted.
 pub fn run(args: &Args) -> Result<()> {
     ensure!(
         args.base.starts_with('/') && args.base.ends_with('/'),
-        "--base {}: begin and end it with a slash, such as /faultline/",
+        "--base {}: expected a path that starts and ends with a slash, such as /faultline/",
         args.base
     );
-    // Taken before the build, so that a taken port is not found out minutes later.
+    // Bind first, so that a port conflict is reported before a build that takes minutes.
     let listener = TcpListener::bind(("127.0.0.1", args.port))
-        .with_context(|| format!("port {} is taken: choose another one with --port", args.port))?;
+        .with_context(|| format!("port {} is in use: choose another with --port", args.port))?;
     if !args.no_build {
         let build = web::Args { release: args.release, site: None };
-        web::ensure(args.release)?;
+        web::ensure_tools(args.release)?;
         web::build(&build)?;
     }
     let dist = root().join("dist");
@@ -48,11 +48,13 @@ pub fn run(args: &Args) -> Result<()> {
 
     let site = Arc::new(http::Site { root: dist, base: args.base.clone() });
     println!("\n  Faultline is ready: http://127.0.0.1:{}{}", args.port, args.base);
-    println!("  Ctrl+C ends it. After a change: `cargo xtask build` in another terminal, then reload.\n");
+    println!(
+        "  Press Ctrl+C to stop. To see a change, run `cargo xtask build` in another terminal and reload.\n"
+    );
     for stream in listener.incoming() {
         let (stream, site) = (stream?, Arc::clone(&site));
-        // A visitor who goes away in the middle is no error of ours.
-        std::thread::spawn(move || drop(site.talk(stream)));
+        // Errors here are client disconnects and idle timeouts, which are expected.
+        std::thread::spawn(move || drop(site.serve_connection(stream)));
     }
     Ok(())
 }

@@ -7,7 +7,7 @@ use std::path::PathBuf;
 use anyhow::{Context, Result, bail, ensure};
 
 use super::{report_installed, report_installing};
-use crate::shell::{ask, find, program, root, run};
+use crate::shell::{capture, program, root, run, which};
 
 /// The environment variable that overrides the path to Chrome.
 const CHROME_VAR: &str = "FAULTLINE_CHROME";
@@ -31,7 +31,7 @@ const MACOS_FIREFOX: &str = "/Applications/Firefox.app/Contents/MacOS/firefox";
 /// Returns the path to Chrome or Chromium.
 pub fn chrome() -> Option<PathBuf> {
     let configured = std::env::var_os(CHROME_VAR).map(PathBuf::from);
-    let on_path = || CHROME_NAMES.iter().find_map(|name| find(name));
+    let on_path = || CHROME_NAMES.iter().find_map(|name| which(name));
     let candidate = configured.or_else(on_path).or_else(|| Some(PathBuf::from(MACOS_CHROME)));
     candidate.filter(|path| path.is_file()).or_else(playwright_chromium)
 }
@@ -40,7 +40,7 @@ pub fn chrome() -> Option<PathBuf> {
 fn playwright_chromium() -> Option<PathBuf> {
     const SCRIPT: &str =
         "import('playwright-core').then(p => console.log(p.default.chromium.executablePath()))";
-    let path = ask(program("node").current_dir(root().join("e2e")).args(["-e", SCRIPT]))?;
+    let path = capture(program("node").current_dir(root().join("e2e")).args(["-e", SCRIPT]))?;
     Some(PathBuf::from(path)).filter(|path| path.is_file())
 }
 
@@ -102,13 +102,13 @@ impl Engine {
         let configured = std::env::var_os(self.path_var()).map(PathBuf::from);
         match self {
             Engine::Firefox => {
-                let candidates = [find("firefox-esr"), find("firefox"), Some(PathBuf::from(MACOS_FIREFOX))];
+                let candidates = [which("firefox-esr"), which("firefox"), Some(PathBuf::from(MACOS_FIREFOX))];
                 // On Ubuntu, `firefox` can be a stub that only prints how to install the snap.
-                let works = |path: &PathBuf| ask(program(path).arg("--version")).is_some();
+                let works = |path: &PathBuf| capture(program(path).arg("--version")).is_some();
                 configured.or_else(|| candidates.into_iter().flatten().find(works))
             }
             // WebKitGTK has no headless mode, so it also needs a virtual display.
-            Engine::WebKit => find("Xvfb").and(configured.or_else(|| find("WebKitWebDriver"))),
+            Engine::WebKit => which("Xvfb").and(configured.or_else(|| which("WebKitWebDriver"))),
         }
     }
 
@@ -142,10 +142,10 @@ fn check_path_var(name: &str) -> Result<()> {
 }
 
 fn apt_install(packages: &[&str]) -> Result<()> {
-    ensure!(find("apt-get").is_some(), "apt-get isn't available");
-    let is_root = ask(program("id").arg("-u")).is_some_and(|id| id == "0");
+    ensure!(which("apt-get").is_some(), "apt-get isn't available");
+    let is_root = capture(program("id").arg("-u")).is_some_and(|id| id == "0");
     ensure!(
-        is_root || ask(program("sudo").args(["-n", "true"])).is_some(),
+        is_root || capture(program("sudo").args(["-n", "true"])).is_some(),
         "installing packages requires root or passwordless sudo"
     );
     let apt_get = || {

@@ -13,12 +13,13 @@ pub use browser::{Engine, chrome};
 
 use crate::pins;
 use crate::shell::{
-    EVERYTHING, ask, begin, binaryen_dir, build, cargo, find, program, root, run, target_dir, tools_dir,
+    WORKSPACE_FLAGS, binaryen_dir, build, capture, cargo, program, root, run, spawn, target_dir, tools_dir,
+    which,
 };
 
 /// A tool that a command depends on.
 #[derive(Clone, Copy, PartialEq, Eq)]
-pub enum Need  {
+pub enum Tool {
     WasmTarget,
     Trunk,
     WasmBindgen,
@@ -28,19 +29,19 @@ pub enum Need  {
 }
 
 /// The tools for a development build.
-pub const TO_BUILD: &[Need] = &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen];
+pub const BUILD_TOOLS: &[Tool] = &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBindgen];
 
 /// The tools for a release build.
-pub const TO_RELEASE: &[Need] =
-    &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen, Need::NodePackages, Need::WasmOpt];
+pub const RELEASE_TOOLS: &[Tool] =
+    &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBindgen, Tool::NodePackages, Tool::WasmOpt];
 
 /// The tools for the full test suite.
-pub const TO_TEST: &[Need] =
-    &[Need::WasmTarget, Need::Trunk, Need::WasmBindgen, Need::NodePackages, Need::WasmOpt, Need::Browsers];
+pub const TEST_TOOLS: &[Tool] =
+    &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBindgen, Tool::NodePackages, Tool::WasmOpt, Tool::Browsers];
 
 /// Runs `cargo xtask setup`.
-pub fn everything() -> Result<()> {
-    ensure(TO_TEST, || Ok(()))?;
+pub fn install_all() -> Result<()> {
+    ensure(TEST_TOOLS, || Ok(()))?;
     println!("\nReady. Run `cargo xtask serve` to view the site or `cargo xtask test` to run all checks.");
     Ok(())
 }
@@ -49,19 +50,19 @@ pub fn everything() -> Result<()> {
 ///
 /// Compiling Trunk takes by far the longest and is mostly single-threaded, so it runs in the background. In
 /// that case only, `while_waiting` is called to make use of the time.
-pub fn ensure(tools: &[Need], while_waiting: impl FnOnce() -> Result<()>) -> Result<()> {
+pub fn ensure(tools: &[Tool], while_waiting: impl FnOnce() -> Result<()>) -> Result<()> {
     println!("Setting up");
-    if tools.contains(&Need::WasmTarget) {
+    if tools.contains(&Tool::WasmTarget) {
         install_wasm_target()?;
     }
-    let trunk_build = if tools.contains(&Need::Trunk) { install_trunk()? } else { None };
+    let trunk_build = if tools.contains(&Tool::Trunk) { install_trunk()? } else { None };
     for tool in tools {
         match tool {
-            Need::WasmTarget | Need::Trunk => {}
-            Need::WasmBindgen => install_wasm_bindgen()?,
-            Need::NodePackages => install_node_packages()?,
-            Need::WasmOpt => install_wasm_opt(),
-            Need::Browsers => {
+            Tool::WasmTarget | Tool::Trunk => {}
+            Tool::WasmBindgen => install_wasm_bindgen()?,
+            Tool::NodePackages => install_node_packages()?,
+            Tool::WasmOpt => install_wasm_opt(),
+            Tool::Browsers => {
                 browser::ensure_chrome()?;
                 Engine::Firefox.try_install()?;
                 Engine::WebKit.try_install()?;
@@ -86,7 +87,7 @@ fn report_installing(name: &str, purpose: &str) {
 
 fn install_wasm_target() -> Result<()> {
     const TARGET: &str = "wasm32-unknown-unknown";
-    let lib_dir = ask(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
+    let lib_dir = capture(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
     if lib_dir.is_some_and(|dir| Path::new(&dir).is_dir()) {
         report_installed(TARGET);
         return Ok(());
@@ -96,8 +97,8 @@ fn install_wasm_target() -> Result<()> {
         .with_context(|| format!("add the {TARGET} target to your Rust toolchain manually"))
 }
 
-/// Installs Trunk from conda-forge if possible, which takes seconds. Otherwise starts compiling it and returns
-/// the running process.
+/// Installs Trunk from conda-forge if possible, which takes seconds. Otherwise starts compiling it and
+/// returns the running process.
 fn install_trunk() -> Result<Option<Child>> {
     let name = format!("trunk {}", pins::TRUNK);
     if has_version("trunk", &name) {
@@ -123,7 +124,7 @@ fn install_trunk_from_conda(conda: &Path) -> Result<()> {
 }
 
 fn find_conda() -> Option<PathBuf> {
-    ["micromamba", "mamba", "conda"].into_iter().find_map(find)
+    ["micromamba", "mamba", "conda"].into_iter().find_map(which)
 }
 
 fn conda_install(conda: &Path, package: &str, prefix: &Path) -> Result<()> {
@@ -143,7 +144,7 @@ fn spawn_trunk_build() -> Result<Child> {
         .arg("--target-dir")
         .arg(target_dir().join("tools-install"))
         .env("CARGO_PROFILE_DEV_DEBUG", "false");
-    begin(&mut command)
+    spawn(&mut command)
 }
 
 /// Copies an executable to `.tools/bin`, which is first on the `PATH` of every command we run.
@@ -155,8 +156,8 @@ fn copy_to_tools(executable: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Builds wasm-bindgen from the workspace's `tools` package. Trunk tries to download a copy unless it finds this
-/// exact version on `PATH`.
+/// Builds wasm-bindgen from the workspace's `tools` package. Trunk tries to download a copy unless it finds
+/// this exact version on `PATH`.
 fn install_wasm_bindgen() -> Result<()> {
     let name = format!("wasm-bindgen {}", pins::WASM_BINDGEN);
     if has_version("wasm-bindgen", &name) {
@@ -164,7 +165,7 @@ fn install_wasm_bindgen() -> Result<()> {
         return Ok(());
     }
     report_installing(&name, "to generate the JavaScript bindings (takes about a minute)");
-    copy_to_tools(&build("wasm-bindgen", &EVERYTHING)?)
+    copy_to_tools(&build("wasm-bindgen", &WORKSPACE_FLAGS)?)
 }
 
 /// Runs `npm ci` if the lock file has changed since the last installation.
@@ -178,7 +179,7 @@ fn install_node_packages() -> Result<()> {
         return Ok(());
     }
     report_installing(name, "to test and minify the site");
-    if find("npm").is_none() {
+    if which("npm").is_none() {
         bail!("npm not found; install Node.js 20 or later and try again");
     }
     let flags = ["--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
@@ -187,8 +188,8 @@ fn install_node_packages() -> Result<()> {
     Ok(())
 }
 
-/// Installs a native wasm-opt if conda is available. The fallback is the JavaScript build from npm, which adds
-/// minutes to a release build.
+/// Installs a native wasm-opt if conda is available. The fallback is the JavaScript build from npm, which
+/// adds minutes to a release build.
 fn install_wasm_opt() {
     let name = format!("wasm-opt {}", pins::WASM_OPT);
     if has_version("wasm-opt", &format!("wasm-opt version {}", pins::WASM_OPT)) {
@@ -203,5 +204,7 @@ fn install_wasm_opt() {
 
 /// Returns `true` if `name --version` prints exactly `expected`.
 fn has_version(name: &str, expected: &str) -> bool {
-    find(name).and_then(|path| ask(program(path).arg("--version"))).is_some_and(|output| output == expected)
+    which(name)
+        .and_then(|path| capture(program(path).arg("--version")))
+        .is_some_and(|output| output == expected)
 }

@@ -1,40 +1,38 @@
-//! Trunk cannot tell Cargo to build the app's package alone: it builds it among the workspace's
-//! default members, and a feature that one of those asks of a shared crate would silently be compiled
-//! into the page. This compares what the page asks for with what it gets.
+//! Detects unwanted feature unification. Trunk builds the app together with the workspace's default members,
+//! so a feature that one of them enables in a shared crate would silently end up in the WebAssembly module.
 
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result};
 
 use super::Finding;
-use crate::shell::{ask, cargo};
+use crate::shell::{capture, cargo};
 
-/// Every crate of the page that gets more features than the page asks for.
+/// Returns a finding for each dependency that is built with more features than the app requests.
 pub fn check() -> Result<Vec<Finding>> {
-    let asked = tree(&["--package", "faultline"])?;
-    let built = tree(&[])?;
-    Ok(judge(&asked, &built))
+    let requested = dependency_tree(&["--package", "faultline"])?;
+    let built = dependency_tree(&[])?;
+    Ok(compare(&requested, &built))
 }
 
-fn judge(asked: &BTreeSet<String>, built: &BTreeSet<String>) -> Vec<Finding> {
-    let grown = asked.difference(built);
-    grown
+fn compare(requested: &BTreeSet<String>, built: &BTreeSet<String>) -> Vec<Finding> {
+    let unified = requested.difference(built);
+    unified
         .map(|name| Finding {
             file: "Cargo.toml".to_owned(),
             line: 1,
-            what: format!(
-                "the page gets more of {name} than it asks for: another package wants more features"
-            ),
+            message: format!("{name} is built with extra features that another workspace member enables"),
         })
         .collect()
 }
 
-/// Name, version and features of all that those packages depend on as WebAssembly.
-fn tree(packages: &[&str]) -> Result<BTreeSet<String>> {
-    const SHAPE: &[&str] = &["--edges", "normal", "--prefix", "none", "--no-dedupe", "--format", "{p} [{f}]"];
+/// Returns the name, version and features of every WebAssembly dependency of `packages`.
+fn dependency_tree(packages: &[&str]) -> Result<BTreeSet<String>> {
+    const FORMAT: &[&str] =
+        &["--edges", "normal", "--prefix", "none", "--no-dedupe", "--format", "{p} [{f}]"];
     const TARGET: &[&str] = &["--target", "wasm32-unknown-unknown", "--offline"];
     let text =
-        ask(cargo().arg("tree").args(packages).args(SHAPE).args(TARGET)).context("cargo tree failed")?;
+        capture(cargo().arg("tree").args(packages).args(FORMAT).args(TARGET)).context("cargo tree failed")?;
     Ok(text.lines().map(str::to_owned).collect())
 }
 
@@ -43,10 +41,10 @@ mod tests {
     use super::*;
 
     #[test]
-    fn a_feature_from_elsewhere_is_found() {
+    fn detects_extra_features() {
         let set = |lines: &[&str]| lines.iter().map(|line| (*line).to_owned()).collect();
-        let asked = set(&["serde_json v1 [std]"]);
-        assert_eq!(judge(&asked, &set(&["clap v4 []", "serde_json v1 [std]"])), []);
-        assert_eq!(judge(&asked, &set(&["serde_json v1 [preserve_order,std]"])).len(), 1);
+        let requested = set(&["serde_json v1 [std]"]);
+        assert_eq!(compare(&requested, &set(&["clap v4 []", "serde_json v1 [std]"])), []);
+        assert_eq!(compare(&requested, &set(&["serde_json v1 [preserve_order,std]"])).len(), 1);
     }
 }

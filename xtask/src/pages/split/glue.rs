@@ -1,4 +1,4 @@
-//! Takes out of wasm-bindgen's script, and of the main piece, what nobody needs of them.
+//! Removes unused code from the main bundle and its wasm-bindgen bindings.
 
 use anyhow::{Result, bail, ensure};
 use wasm_encoder::{EntityType, ImportSection};
@@ -6,32 +6,33 @@ use wasmparser::{Payload, TypeRef};
 
 use super::module::{rewrite, without_exports};
 
-/// Leptos brings streams for talking to a server, and wasm-bindgen exports their classes whether used or not.
-const STREAMS: &str = "IntoUnderlying";
+/// The name prefix of the stream classes that Leptos pulls in. wasm-bindgen exports them even when unused.
+const STREAM_CLASS_PREFIX: &str = "IntoUnderlying";
 
-/// The program without those streams. Before it is cut: afterwards the table of functions holds on to their code.
+/// Removes the stream exports. Must run before splitting, after which the function table keeps their code
+/// alive.
 pub fn without_stream_exports(wasm: &[u8]) -> Result<Vec<u8>> {
-    without_exports(wasm, &STREAMS.to_lowercase())
+    without_exports(wasm, &STREAM_CLASS_PREFIX.to_lowercase())
 }
 
-/// The script without those streams, and both with numbers for the names of imports: each name ends in a
-/// hash, which cannot be packed.
+/// Removes the stream classes from the script, and replaces import names with numbers in both the module and
+/// the script. The original names end in hashes, which don't compress.
 pub fn trim(wasm: &[u8], script: &str) -> Result<(Vec<u8>, String)> {
     let mut script = without_streams(script);
     let wasm = rewrite(wasm, |payload, module| {
         let Payload::ImportSection(section) = payload else { return Ok(false) };
         let mut imports = ImportSection::new();
-        for (number, import) in section.clone().into_imports().enumerate() {
+        for (index, import) in section.clone().into_imports().enumerate() {
             let import = import?;
-            let TypeRef::Func(signature) = import.ty else { bail!("{} is no function", import.name) };
+            let TypeRef::Func(signature) = import.ty else { bail!("{} is not a function", import.name) };
             let mut name = import.name.to_owned();
             if name.starts_with("__wb") {
                 let entry = format!(" {name}: ");
                 ensure!(
                     script.matches(&entry).count() == 1,
-                    "wasm-bindgen's script does not define {name} once"
+                    "expected exactly one definition of {name} in wasm-bindgen's script"
                 );
-                name = number.to_string();
+                name = index.to_string();
                 script = script.replace(&entry, &format!(" {name}: "));
             }
             imports.import(import.module, &name, EntityType::Function(signature));
@@ -42,21 +43,21 @@ pub fn trim(wasm: &[u8], script: &str) -> Result<(Vec<u8>, String)> {
     Ok((wasm, script))
 }
 
-/// A statement begins at the left edge, and what is indented or closes it belongs to it.
+/// Drops the top-level statements that mention a stream class. A statement starts at an unindented word.
 fn without_streams(script: &str) -> String {
-    let mut wanted = true;
-    let kept = script.split_inclusive('\n').filter(|line| {
+    let mut keep = true;
+    let lines = script.split_inclusive('\n').filter(|line| {
         if line.starts_with(char::is_alphabetic) {
-            wanted = !line.contains(STREAMS);
+            keep = !line.contains(STREAM_CLASS_PREFIX);
         }
-        wanted
+        keep
     });
-    kept.collect()
+    lines.collect()
 }
 
 #[test]
-fn program_and_script_agree_on_shorter_names() -> Result<()> {
-    let importing = |name: &str| {
+fn shortens_imports_in_module_and_script() -> Result<()> {
+    let module_with_import = |name: &str| {
         let (mut module, mut imports) = (wasm_encoder::Module::new(), ImportSection::new());
         imports.import("script", name, EntityType::Function(0)).import(
             "chunks",
@@ -67,7 +68,10 @@ fn program_and_script_agree_on_shorter_names() -> Result<()> {
         module.finish()
     };
     let script = "class IntoUnderlyingSink {\n  free() {}\n}\nall = { __wbg_log_1f: log };\n";
-    assert_eq!(trim(&importing("__wbg_log_1f"), script)?, (importing("0"), "all = { 0: log };\n".to_owned()));
-    assert!(trim(&importing("__wbg_other_2e"), script).is_err());
+    assert_eq!(
+        trim(&module_with_import("__wbg_log_1f"), script)?,
+        (module_with_import("0"), "all = { 0: log };\n".to_owned())
+    );
+    assert!(trim(&module_with_import("__wbg_other_2e"), script).is_err());
     Ok(())
 }

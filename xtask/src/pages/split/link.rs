@@ -1,15 +1,16 @@
-//! The script that fetches chunks: the program imports it, and it links each chunk with the program.
+//! Generates the chunk loader: the script that fetches a chunk and links it against the main bundle.
 
 use super::Chunks;
 
-/// How the program calls this script until it has its name.
-pub const MODULE: &str = "./chunks.js";
-/// How chunks call the main piece.
-pub const MAIN: &str = "main";
+/// The name under which the app imports the loader, before content hashing.
+pub const LOADER_MODULE: &str = "./chunks.js";
+/// The module name under which chunks import the main bundle.
+pub const MAIN_MODULE: &str = "main";
 
-/// The script, for a program whose own script is `stem`.js. Every chunk has a function that the
-/// program calls with a function of its own to call back, by its place in the table of functions, and
-/// something to give it; what failed may be called again.
+/// Returns the loader for an app whose bindings are in `<stem>.js`.
+///
+/// It exports one function per chunk, which takes a callback's index in the function table and an argument
+/// to pass to it. A failed load can be retried.
 pub fn script(chunks: &Chunks, stem: &str) -> String {
     let mut script = format!("import {{ initSync }} from \"./{stem}.js\";\n{LOADER}");
     for (chunk, files) in chunks {
@@ -19,11 +20,11 @@ pub fn script(chunks: &Chunks, stem: &str) -> String {
     script
 }
 
-/// A host that sends WebAssembly under another type than its own is put up with, as by wasm-bindgen.
+/// The shared part of the loader. Like wasm-bindgen, it tolerates hosts that send the wrong MIME type.
 const LOADER: &str = r#"const loaded = new Map();
 async function instantiate(file) {
   const response = await fetch(new URL(file, import.meta.url));
-  if (!response.ok) throw new Error(`${file}: the server answers ${response.status}`);
+  if (!response.ok) throw new Error(`${file}: HTTP ${response.status}`);
   const imports = { main: initSync() };
   if (response.headers.get("Content-Type")?.startsWith("application/wasm")) {
     return WebAssembly.instantiateStreaming(response, imports);
@@ -57,7 +58,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn each_chunk_has_its_way_in() {
+    fn exports_one_loader_per_chunk() {
         let files = vec!["shared-1.wasm".to_owned(), "raft-2.wasm".to_owned()];
         let script = script(&Chunks::from([("raft".to_owned(), files)]), "app-3");
         assert!(script.starts_with("import { initSync } from \"./app-3.js\";\n"));

@@ -1,13 +1,13 @@
-//! Which pages there are: the one place where the site meets the lessons.
+//! The list of pages in the site.
 
 use anyhow::{Result, anyhow};
 
 use super::{Page, guide};
 
-/// Every page of the site. A lesson that cannot be compiled fails the build here.
-pub fn catalogue() -> Result<Vec<Page>> {
+/// Returns every page of the site. Fails if a lesson does not compile.
+pub fn all_pages() -> Result<Vec<Page>> {
     let sources = faultline_lessons::pages().map_err(|error| anyhow!("{error}"))?;
-    let page = |source: faultline_lessons::PageSource| Page {
+    let to_page = |source: faultline_lessons::PageSource| Page {
         path: source.path,
         title: source.title,
         description: source.description,
@@ -15,5 +15,5 @@ pub fn catalogue() -> Result<Vec<Page>> {
         protocol: source.protocol,
         files: source.data,
     };
-    Ok(sources.into_iter().map(page).chain([guide::page()?]).collect())
+    Ok(sources.into_iter().map(to_page).chain([guide::page()?]).collect())
 }

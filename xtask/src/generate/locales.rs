@@ -1,0 +1,276 @@
+//! Extracts translatable messages and maintains the gettext catalogs in `locales/`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs;
+use std::io::BufWriter;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result, anyhow};
+use polib::catalog::Catalog;
+use polib::message::{Message, MessageView};
+use polib::metadata::CatalogMetadata;
+use polib::{mo_file, po_file};
+use proc_macro2::{TokenStream, TokenTree};
+use quote::ToTokens;
+
+use super::{protocols, read};
+use crate::pages::assets::list_files;
+use crate::shell::{capture, program, root};
+
+/// The catalog that translations into a new language start from.
+pub const TEMPLATE: &str = "locales/messages.pot";
+
+const TEMPLATE_METADATA: &str = "Project-Id-Version: Faultline\nMIME-Version: 1.0\n\
+    Content-Type: text/plain; charset=UTF-8\nContent-Transfer-Encoding: 8bit\n\
+    Plural-Forms: nplurals=2; plural=n != 1;\n";
+
+/// The messages in the source code, keyed by their singular form.
+#[derive(Default)]
+struct Messages(BTreeMap<String, Usage>);
+
+#[derive(Default)]
+struct Usage {
+    plural: Option<String>,
+    /// The files that use the message. Line numbers are left out because they change too often.
+    files: BTreeSet<String>,
+}
+
+impl Messages {
+    /// Collects the arguments of `tr!`, `trn!` and `msg!`, and the text that protocols and the course declare.
+    fn extract() -> Result<Messages> {
+        let mut messages = Messages::default();
+        let mut git = program("git");
+        git.args(["ls-files", "--cached", "--others", "--exclude-standard", "src/*.rs", "crates/*/src/*.rs"]);
+        let listing = capture(&mut git).context("git ls-files failed")?;
+        for file in listing.lines().filter(|file| root().join(file).exists()) {
+            let tokens = read(file)?.parse().map_err(|error| anyhow!("cannot parse {file}: {error}"))?;
+            messages.scan(file, tokens);
+        }
+        for protocol in protocols()? {
+            let file = format!("crates/protocols/src/{}.rs", protocol.slug.replace('-', "_"));
+            let rules = protocol.rules.iter().map(|rule| rule.sentence);
+            let properties = protocol.properties.iter().map(|property| property.sentence);
+            let operations = protocol.operations.iter().map(|operation| operation.name);
+            for text in
+                [protocol.name, protocol.claim].into_iter().chain(rules).chain(properties).chain(operations)
+            {
+                messages.add(&file, text);
+            }
+            for info in &protocol.knobs {
+                let file = if info.environment { "crates/model/src/environment.rs" } else { &file };
+                // The sandbox labels a knob such as `election-min` as "Election min".
+                let mut label = info.knob.name.replace('-', " ");
+                if let Some(initial) = label.get_mut(..1) {
+                    initial.make_ascii_uppercase();
+                }
+                messages.add(file, &label);
+                messages.add(file, info.knob.description);
+                messages.add(file, info.knob.group);
+            }
+        }
+        for chapter in faultline_lessons::chapters() {
+            let lessons = chapter.lessons.iter().flat_map(|lesson| [lesson.title, lesson.topic]);
+            for text in lessons.chain([chapter.title]) {
+                messages.add("crates/lessons/content", text);
+            }
+        }
+        // gettext reserves the empty message for metadata.
+        messages.0.remove("");
+        Ok(messages)
+    }
+
+    fn add(&mut self, file: &str, text: &str) -> &mut Usage {
+        let usage = self.0.entry(text.to_owned()).or_default();
+        usage.files.insert(file.to_owned());
+        usage
+    }
+
+    /// Adds the messages in `tokens`. Scanning tokens instead of a syntax tree also reaches inside `view!`.
+    fn scan(&mut self, file: &str, tokens: TokenStream) {
+        let tokens: Vec<TokenTree> = tokens.into_iter().collect();
+        for (index, token) in tokens.iter().enumerate() {
+            let TokenTree::Group(group) = token else { continue };
+            if let [.., TokenTree::Ident(name), TokenTree::Punct(bang)] = &tokens[..index]
+                && bang.as_char() == '!'
+                && (name == "tr" || name == "trn" || name == "msg")
+            {
+                let mut arguments = group.stream().into_iter().step_by(2).map_while(string_literal);
+                if let Some(singular) = arguments.next() {
+                    let usage = self.add(file, &singular);
+                    usage.plural = arguments.next().or(usage.plural.take());
+                }
+            }
+            self.scan(file, group.stream());
+        }
+    }
+
+    /// Builds a catalog of these messages, grouped by file, keeping the translations in `previous`.
+    fn merge(&self, previous: &Catalog) -> Catalog {
+        let mut catalog = Catalog::new(previous.metadata.clone());
+        let mut messages: Vec<_> = self.0.iter().collect();
+        messages.sort_by_key(|(_, usage)| usage.files.first());
+        for (text, usage) in messages {
+            let mut builder =
+                if usage.plural.is_some() { Message::build_plural() } else { Message::build_singular() };
+            builder.with_msgid(text.clone()).with_source(Vec::from_iter(usage.files.clone()).join("\n"));
+            if let Some(plural) = &usage.plural {
+                builder.with_msgid_plural(plural.clone()).with_msgstr_plural(vec![String::new(); 2]);
+            }
+            if let Some(old) = previous.find_message(None, text, usage.plural.as_deref()) {
+                builder.with_translator_comments(old.translator_comments().to_owned());
+                builder.with_flags(old.flags().clone());
+                match translations(old) {
+                    forms if old.is_plural() => builder.with_msgstr_plural(forms),
+                    forms => builder.with_msgstr(forms.concat()),
+                };
+            }
+            catalog.append_or_update(builder.done());
+        }
+        catalog
+    }
+
+    /// Describes each missing, unused or malformed entry in `catalog`.
+    fn problems(&self, catalog: &Catalog) -> Vec<String> {
+        let mut problems = Vec::new();
+        for (text, usage) in &self.0 {
+            let entry = catalog.find_message(None, text, usage.plural.as_deref());
+            let Some(entry) = entry.filter(|entry| entry.is_translated() && !entry.is_fuzzy()) else {
+                problems.push(format!("missing: {text}"));
+                continue;
+            };
+            let expected = placeholders(usage.plural.as_ref().unwrap_or(text));
+            let forms = translations(entry);
+            // A singular form may spell out its count, so only the last form needs every placeholder.
+            let is_complete = forms.last().is_some_and(|form| placeholders(form) == expected);
+            if !is_complete || forms.iter().any(|form| !placeholders(form).is_subset(&expected)) {
+                problems.push(format!("mismatched placeholders: {text}"));
+            }
+        }
+        let unused = catalog.messages().filter(|entry| !self.0.contains_key(entry.msgid()));
+        problems.extend(unused.map(|entry| format!("unused: {}", entry.msgid())));
+        problems
+    }
+}
+
+fn string_literal(token: TokenTree) -> Option<String> {
+    syn::parse2::<syn::LitStr>(token.into_token_stream()).ok().map(|literal| literal.value())
+}
+
+fn placeholders(text: &str) -> BTreeSet<&str> {
+    faultline_i18n::placeholders(text).into_iter().collect()
+}
+
+/// Returns an entry's translation, one string per plural form.
+fn translations(entry: &dyn MessageView) -> Vec<String> {
+    entry.msgstr_plural().cloned().unwrap_or_else(|_| entry.msgstr().map(str::to_owned).into_iter().collect())
+}
+
+fn po_files() -> Result<Vec<PathBuf>> {
+    list_files(&root().join("locales"), "po")
+}
+
+fn parse(path: &Path) -> Result<Catalog> {
+    let text = fs::read_to_string(path)?;
+    // Some editors start the file with an empty comment, which makes polib panic.
+    let text = text.trim_start_matches("#\n");
+    po_file::parse_from_reader(text.as_bytes()).with_context(|| format!("cannot parse {}", path.display()))
+}
+
+/// Renders the content of [`TEMPLATE`].
+pub fn render_template() -> Result<String> {
+    let catalog = Messages::extract()?.merge(&Catalog::new(CatalogMetadata::parse(TEMPLATE_METADATA)?));
+    let mut writer = BufWriter::new(Vec::new());
+    po_file::write(&catalog, &mut writer)?;
+    Ok(String::from_utf8(writer.into_inner()?)?)
+}
+
+/// Adds an empty entry to each translation for every new message, and removes unused entries.
+pub fn update_translations() -> Result<()> {
+    let messages = Messages::extract()?;
+    for path in po_files()? {
+        let catalog = messages.merge(&parse(&path)?);
+        po_file::write_to_file(&catalog, &path)?;
+        let name = path.strip_prefix(root())?.display();
+        println!("  wrote {name} ({} entries need translating or fixing)", messages.problems(&catalog).len());
+    }
+    Ok(())
+}
+
+/// Compiles each translation to `locales/<language>.mo` in `dist`, and returns the paths of those files.
+pub fn compile(dist: &Path) -> Result<Vec<PathBuf>> {
+    let dir = dist.join("locales");
+    fs::create_dir_all(&dir)?;
+    let compile = |source: PathBuf| {
+        let output = dir.join(source.file_name().unwrap_or_default()).with_extension("mo");
+        mo_file::compile_from_po(&source, &output)
+            .map_err(|error| anyhow!("cannot compile {}: {error}", source.display()))?;
+        Ok(output)
+    };
+    po_files()?.into_iter().map(compile).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn translations_are_complete() -> Result<()> {
+        let messages = Messages::extract()?;
+        for path in po_files()? {
+            let problems = messages.problems(&parse(&path)?).join("\n");
+            assert!(
+                problems.is_empty(),
+                "run `cargo xtask generate`, then fix {}:\n{problems}",
+                path.display()
+            );
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn compiled_catalogs_can_be_loaded() -> Result<()> {
+        let dist = std::env::temp_dir().join(format!("faultline-locales-{}", std::process::id()));
+        let compiled = compile(&dist)?;
+        assert!(!compiled.is_empty());
+        for path in compiled {
+            assert!(
+                faultline_i18n::Catalog::from_mo(fs::read(&path)?.leak()).is_some(),
+                "{}",
+                path.display()
+            );
+        }
+        Ok(fs::remove_dir_all(dist)?)
+    }
+
+    #[test]
+    fn reports_missing_unused_and_malformed_entries() -> Result<()> {
+        let mut messages = Messages::default();
+        let source = quote::quote! {
+            view! { <p title=tr!("Play")>{trn!("{n} vote", "{n} votes", count)}</p> };
+            tr!("{node} crashes", node = translate(msg!("Stage")));
+        };
+        messages.scan("src/example.rs", source);
+        let po = r#"msgid ""
+msgstr "Language: es\n"
+
+msgid "Play"
+msgstr "Reproducir"
+
+msgid "Pause"
+msgstr "Pausar"
+
+msgid "{node} crashes"
+msgstr "{nodo} falla"
+
+msgid "{n} vote"
+msgid_plural "{n} votes"
+msgstr[0] "un voto"
+msgstr[1] "{n} votos"
+"#;
+        let catalog = po_file::parse_from_reader(po.as_bytes())?;
+        let unresolved = ["missing: Stage", "mismatched placeholders: {node} crashes"];
+        assert_eq!(messages.problems(&catalog), [&unresolved[..], &["unused: Pause"]].concat());
+        assert_eq!(messages.problems(&messages.merge(&catalog)), unresolved);
+        Ok(())
+    }
+}
