@@ -1,6 +1,6 @@
-// The end-to-end tests run in Chromium against the release build in dist/. The site is served under a base path, to
-// catch links that only work at a host's root. `cargo xtask test` builds the site first. To run the tests on their
-// own, run `cargo xtask build --release` and then `npx playwright test` in this directory.
+// The end-to-end tests run in Chromium against the release build in dist/. The site is served under a base
+// path, to catch links that only work at a host's root. `cargo xtask test` builds the site first. To run the
+// tests on their own, run `cargo xtask build --release` and then `npx playwright test` in this directory.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { defineConfig, devices } from '@playwright/test';
@@ -24,8 +24,8 @@ export default defineConfig({
   forbidOnly: !!process.env.CI,
   retries: 0,
   workers: 2,
-  // No test measures speed. The timeouts are generous enough that only a hang reaches them, even on a busy machine,
-  // and `maxFailures` cuts the run short if the whole site is broken.
+  // No test measures speed. The timeouts are generous enough that only a hang reaches them, even on a busy
+  // machine, and `maxFailures` cuts the run short if the whole site is broken.
   timeout: 600_000,
   expect: { timeout: 120_000 },
   maxFailures: 10,
@@ -51,7 +51,8 @@ export default defineConfig({
       ],
     },
   },
-  // Tests run on the desktop by default. The tags @desktop, @tablet and @phone select projects; @everywhere selects all.
+  // Tests run on the desktop by default. The tags @desktop, @tablet and @phone select projects; @everywhere
+  // selects all.
   projects: [
     {
       name: 'desktop',

@@ -1,7 +1,9 @@
-// Smoke tests in Firefox and WebKit, which `cargo xtask test` runs if the browsers are installed. To run them on their
-// own, run `cargo xtask build --release` and then `npx playwright test --config engines` in the parent directory.
+// Smoke tests in Firefox and WebKit, which `cargo xtask test` runs if the browsers are installed. To run them
+// on their own, run `cargo xtask build --release` and then `npx playwright test --config engines` in the
+// parent directory.
 //
-// Playwright is only the test runner here. It can't drive stock builds of these browsers, so webdriver.ts does.
+// Playwright is only the test runner here. It can't drive stock builds of these browsers, so webdriver.ts
+// does.
 import { defineConfig } from '@playwright/test';
 import base from '../playwright.config';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { test as base, expect } from '@playwright/test';
 import type { LessonStatus } from '../pages/api';
-import { Course } from '../pages/course';
+import { CourseServer } from '../pages/course';
 import { Browser, Key } from './webdriver';
 
 const LESSON = 'lost-message';
@@ -86,7 +86,7 @@ test('a lesson can be played to the end', async ({ engine, baseURL }) => {
 });
 
 test('a cross-site embed plays and reports to its host', async ({ engine, baseURL }) => {
-  const course = await Course.open();
+  const course = await CourseServer.open();
   const html = `<script>events = []; onmessage = ({ data }) => events.push(data.name)</script>
     <iframe src="${baseURL}embed/${LESSON}/" width="760" height="520"></iframe>`;
   await course.show(engine, html);
@@ -131,7 +131,8 @@ test('the search runs in a worker and finds a counterexample', async ({ engine, 
   expect(new Set(await engine.evaluate(() => window.events))).toEqual(new Set(['message']));
 });
 
-// Each digest covers 200 runs with faults. The Chromium suite checks every protocol; a sample keeps this step short.
+// Each digest covers 200 runs with faults. The Chromium suite checks every protocol; a sample keeps this step
+// short.
 test('digests match the native build', async ({ engine, baseURL }) => {
   const slugs = ['unreliable-link', 'last-writer-wins', 'two-phase-commit', 'paxos', 'raft'];
   await engine.goto(`${baseURL}sandbox/raft/`);

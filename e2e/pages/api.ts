@@ -1,4 +1,4 @@
-// The shapes of what `window.faultline` gives, as far as journeys read them.
+// Types of the values that `window.faultline` returns, limited to the fields that the tests read.
 
 export interface Node {
   id: string;
@@ -15,12 +15,13 @@ export interface Node {
   diskLatency: number | null;
   diskFull: boolean;
   diskSlow: number;
+  /** The Byzantine behaviors that the node supports. `lying` is the ID of the active one. */
   lies: { id: string; sentence: string }[];
   lying: string | null;
   operations: string[];
 }
 
-export interface Flight {
+export interface InFlightMessage {
   id: string;
   from: string;
   to: string;
@@ -29,6 +30,7 @@ export interface Flight {
   sentAt: number;
   due: number;
   held: boolean;
+  /** Whether the message will be lost instead of delivered. */
   doomed: boolean;
 }
 
@@ -43,10 +45,11 @@ export interface Link {
   bandwidth: string | null;
   queue: number;
   held: boolean;
+  /** The message kinds that the link drops. */
   dropped: string[];
 }
 
-export interface Planned {
+export interface PlanEntry {
   id: number;
   at: number;
   text: string;
@@ -58,14 +61,17 @@ export interface View {
   time: number;
   event: number;
   nodes: Node[];
-  flights: Flight[];
+  /** The messages in flight. */
+  flights: InFlightMessage[];
   links: Link[];
   verdicts: { property: string; holds: boolean; why: string; nodes: string[]; scope: string }[];
   next: { text: string; due: number; node: string }[];
+  /** The explanation of the latest event, and the protocol rule behind it. */
   because: { text: string; source: string; rule: string } | null;
   workload: { text: string; issued: number; missed: number; finished: boolean } | null;
+  /** Whether nodes can join and leave. */
   elastic: boolean;
-  plan: Planned[];
+  plan: PlanEntry[];
 }
 
 export interface Branch {
@@ -90,6 +96,9 @@ export interface LessonStatus {
   title: string;
   step: number;
   steps: number;
+  /**
+   * `ask` awaits a prediction, `turn` a dial value or an ordering, and `do` a goal. `told` means complete.
+   */
   phase: 'ask' | 'watch' | 'turn' | 'do' | 'told' | 'end';
   answers: { step: number; question: string; chosen: string; right: boolean }[];
   goals: { id: string; text: string; met: boolean }[];
@@ -99,7 +108,7 @@ export interface LessonStatus {
   completed: boolean;
 }
 
-export interface Acted {
+export interface ActResult {
   event: number;
   at: number;
   text: string;

@@ -1,11 +1,11 @@
-// Somebody else's course page, on another site: another name and another port than the lessons have.
+// A third-party course page for embedding tests. Its host name and port differ from the site's.
 import { readFileSync } from 'node:fs';
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import ts from 'typescript';
 
-/** A statement as a learning record store gets it. */
+/** An xAPI statement as received by a learning record store. */
 export interface Statement {
   authorization?: string;
   actor: object;
@@ -15,8 +15,8 @@ export interface Statement {
   context: { registration?: string };
 }
 
-/** Serves one page, and keeps the statements that are posted to it. */
-export class Course {
+/** A server for a single page that also records the xAPI statements posted to it. */
+export class CourseServer {
   readonly statements: Statement[] = [];
   private body = '';
   private readonly server: Server = createServer((request, response) => {
@@ -27,26 +27,26 @@ export class Course {
       return;
     }
     let text = '';
-    request.on('data', (part) => (text += part));
+    request.on('data', (chunk) => (text += chunk));
     request.on('end', () => {
       this.statements.push({ ...JSON.parse(text), authorization: request.headers.authorization });
       response.writeHead(200, headers).end('[]');
     });
   });
 
-  static async open(): Promise<Course> {
-    const course = new Course();
-    await new Promise<void>((listening) => course.server.listen(0, '127.0.0.1', listening));
+  static async open(): Promise<CourseServer> {
+    const course = new CourseServer();
+    await new Promise<void>((resolve) => course.server.listen(0, '127.0.0.1', resolve));
     return course;
   }
 
-  get address(): string {
+  get url(): string {
     return `http://localhost:${(this.server.address() as AddressInfo).port}/`;
   }
 
   async show(page: { goto(url: string): Promise<unknown> }, body: string) {
     this.body = body;
-    await page.goto(this.address);
+    await page.goto(this.url);
   }
 
   close() {
@@ -55,22 +55,22 @@ export class Course {
   }
 }
 
-/** The examples of docs/embedding.md, in their order, with the address of this site. */
-export function examples(site: string): { language: string; text: string }[] {
+/** Returns the code blocks of docs/embedding.md in order, with the placeholder URL replaced by `site`. */
+export function embeddingExamples(site: string): { language: string; text: string }[] {
   const guide = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'embedding.md'), 'utf8');
   const blocks = guide.matchAll(/^```(\w+)\n(.*?)^```$/gms);
   return [...blocks].map(([, language, text]) => ({ language, text: text.replaceAll('https://faultline.example/', site) }));
 }
 
-/** What React makes of MDX that has no component in it: a script that puts the element where it stands. */
-export function rendered(mdx: string): string {
+/** Compiles a single MDX element to a script that inserts it in place, as React would render it. */
+export function renderMdx(mdx: string): string {
   const { outputText } = ts.transpileModule(mdx, { compilerOptions: { jsx: ts.JsxEmit.React, jsxFactory: 'element' }, fileName: 'example.tsx' });
   return `<script>
     function element(name, { style, ...attributes }) {
-      const made = document.createElement(name);
-      for (const [name, value] of Object.entries(attributes)) made.setAttribute(name, value);
-      for (const [name, value] of Object.entries(style)) made.style[name] = typeof value === 'number' ? value + 'px' : value;
-      return made;
+      const node = document.createElement(name);
+      for (const [name, value] of Object.entries(attributes)) node.setAttribute(name, value);
+      for (const [name, value] of Object.entries(style)) node.style[name] = typeof value === 'number' ? value + 'px' : value;
+      return node;
     }
     document.currentScript.after(${outputText.trim().replace(/;$/, '')});
   </script>`;

@@ -1,31 +1,31 @@
-// What leads into the page and out of it: the Share sheet, the row that says what came of it, files that
-// are chosen, dropped and pasted.
+// Page object for import and export: the Share sheet, the status bar, file uploads, drag and drop, and
+// pasting.
 import { readFile } from 'node:fs/promises';
 import { type Download, type Locator, type Page, expect } from '@playwright/test';
 
 export class Exchange {
-  /** The row under the header: what was opened or saved, and the way back. */
-  readonly desk: Locator;
+  /** The bar below the header that reports imports and exports, and offers to restore the previous run. */
+  readonly statusBar: Locator;
 
   constructor(readonly page: Page) {
-    this.desk = page.getByRole('region', { name: 'Open and save', exact: true });
+    this.statusBar = page.getByRole('region', { name: 'Open and save', exact: true });
   }
 
-  /** Opens the sheet unless it is open. */
-  async share() {
+  /** Opens the Share sheet if it is closed. */
+  async openShareSheet() {
     const button = this.page.getByRole('button', { name: 'Share', exact: true });
     if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
   }
 
-  async choose(name: string, content: Buffer | string) {
-    await this.share();
+  async chooseFile(name: string, content: Buffer | string) {
+    await this.openShareSheet();
     const chooser = this.page.waitForEvent('filechooser');
     await this.page.getByRole('button', { name: 'Choose a file…', exact: true }).click();
     const buffer = Buffer.from(content);
     await (await chooser).setFiles({ name, mimeType: 'application/octet-stream', buffer });
   }
 
-  /** Drops a file onto the page, or text when it has no name. */
+  /** Drops `content` onto the page as a file, or as plain text if `name` is omitted. */
   async drop(content: string, name?: string) {
     await this.page.evaluate(
       ([content, name]) => {
@@ -50,21 +50,21 @@ export class Exchange {
     }, text);
   }
 
-  async expectOpened(what: string | RegExp = /^Opened /) {
-    await expect(this.desk).toContainText(what);
+  async expectOpened(expected: string | RegExp = /^Opened /) {
+    await expect(this.statusBar).toContainText(expected);
   }
 
-  /** What comes of pressing something: the file's name and content. */
-  async saved(press: () => Promise<void>): Promise<{ name: string; content: Buffer }> {
-    const waiting = this.page.waitForEvent('download');
-    await press();
-    const download: Download = await waiting;
+  /** Runs `trigger` and returns the name and content of the file that it downloads. */
+  async download(trigger: () => Promise<void>): Promise<{ name: string; content: Buffer }> {
+    const pending = this.page.waitForEvent('download');
+    await trigger();
+    const download: Download = await pending;
     return { name: download.suggestedFilename(), content: await readFile(await download.path()) };
   }
 }
 
-/** Comma-separated values without quoted fields of several lines. */
-export function csv(text: string): string[][] {
+/** Parses CSV. Quoted fields must not span lines. */
+export function parseCsv(text: string): string[][] {
   const field = /("(?:[^"]|"")*"|[^,]*)(,|$)/g;
   const lines = text.trimEnd().split('\r\n');
   return lines.map((line) => {

@@ -1,4 +1,5 @@
-// Test servers for handouts: a static web host, and two learning management systems (LMSs) that run SCORM packages.
+// Test servers for handouts: a static web host, and two learning management systems (LMSs) that run SCORM
+// packages.
 import { readFileSync } from 'node:fs';
 import { type IncomingMessage, type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
@@ -122,7 +123,9 @@ export interface StrictLmsState {
   offline: boolean;
 }
 
-/** An LMS that saves only what is explicitly committed, and rejects every call after the session has finished. */
+/**
+ * An LMS that saves only what is explicitly committed, and rejects every call after the session has finished.
+ */
 export class StrictLms extends Lms {
   /** The data model at launch. */
   initialData: Record<string, string> = {};

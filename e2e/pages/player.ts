@@ -1,19 +1,19 @@
-// The one page object: the names of the public contract, said once. A journey speaks of nodes,
-// messages and buttons; where they are in the document is nobody's business.
+// The main page object. It wraps the accessible names of the public contract, so that tests refer to nodes,
+// messages and buttons without depending on the DOM structure.
 import { type Locator, type Page, expect } from '@playwright/test';
-import type { Acted, LessonStatus, View } from './api';
+import type { ActResult, LessonStatus, View } from './api';
 
-/** What the menu of a node, a message or a link offers. */
+/** An item in the menu of a node, message or link. */
 export type MenuItem =
   | 'Crash' | 'Restart' | 'Restart with empty disk' | 'Pause' | 'Resume' | 'Set clock…' | 'Slow down…'
   | 'Deliver now' | 'Drop' | 'Delay…' | 'Duplicate'
-  | 'Cut' | 'Heal' | 'Cut one way' | 'Lose packets…' | 'Duplicate packets…' | 'Keep order' | 'Latency…'
+  | 'Cut' | 'Heal' | 'Cut one way' | 'Lose packets…' | 'Duplicate packets…' | 'Preserve order' | 'Latency…'
   | 'Drop all like this' | 'Hold all on this link' | 'Release' | 'Bandwidth…' | `Let ${string} through`
   | 'Write…' | 'Lie…' | 'Stop lying' | 'Remove' | 'Clock' | 'Disk';
 
-/** What the menus behind "Clock" and "Disk" offer. */
-export type InnerItem =
-  | 'Jump clock…' | 'Synchronise clock…'
+/** An item in the Clock or Disk submenu. */
+export type SubmenuItem =
+  | 'Jump clock…' | 'Synchronize clock…'
   | 'Crash, keep unsynced writes' | 'Disk latency…' | 'Slow the disk…' | 'Fill the disk' | 'Free the disk' | 'Corrupt a record';
 
 export type TransportButton =
@@ -30,8 +30,8 @@ export class Player {
   readonly timeline: Locator;
   readonly speed: Locator;
   readonly branches: Locator;
-  /** One polite live region says every event. */
-  readonly sentence: Locator;
+  /** The polite live region that announces every event. */
+  readonly liveRegion: Locator;
 
   constructor(readonly page: Page) {
     this.stage = page.getByRole('region', { name: 'Stage', exact: true });
@@ -41,12 +41,12 @@ export class Player {
     this.timeline = page.getByRole('slider', { name: 'Timeline', exact: true });
     this.speed = page.getByRole('combobox', { name: 'Speed', exact: true });
     this.branches = page.getByRole('list', { name: 'Branches', exact: true });
-    this.sentence = page.locator('[aria-live="polite"]');
+    this.liveRegion = page.locator('[aria-live="polite"]');
   }
 
   async openHome() {
     await this.page.goto('');
-    await this.page.waitForFunction(() => document.querySelector('.home') && !document.querySelector('#first, .gliding'));
+    await this.page.waitForFunction(() => document.querySelector('.home') && !document.querySelector('#first, .animating'));
   }
 
   async openLesson(slug: string, query = '') {
@@ -55,7 +55,7 @@ export class Player {
     await expect.poll(() => this.call<LessonStatus | null>('lesson')).not.toBeNull();
   }
 
-  /** A lesson with its details open, as somebody left it who looks inside. */
+  /** Opens a lesson with the Details view enabled. */
   async openWorkbench(slug: string, query = '') {
     await this.page.addInitScript(() => localStorage.setItem('faultline.details', 'open'));
     await this.openLesson(slug, query);
@@ -71,20 +71,22 @@ export class Player {
     await this.ready();
   }
 
-  /** The program has started and has a run. On a small screen its stage may be behind a tab. */
+  /**
+   * Waits until the app has loaded a run and replaced the prerendered page. The stage may still be hidden.
+   */
   async ready() {
     await this.page.waitForFunction(() => {
       const api = (window as unknown as { faultline?: { view(): { nodes: unknown[] } } }).faultline;
-      return api !== undefined && api.view().nodes.length > 0 && !document.querySelector('#first, .gliding');
+      return api !== undefined && api.view().nodes.length > 0 && !document.querySelector('#first, .animating');
     });
   }
 
-  /** On a small screen: brings one of the panes to the front. */
-  async show(pane: 'Lesson' | 'Knobs' | 'Stage' | 'Diagram' | 'Inspector') {
+  /** Switches to a pane on a small screen. */
+  async showPane(pane: 'Lesson' | 'Knobs' | 'Stage' | 'Diagram' | 'Inspector') {
     await this.page.getByRole('tablist', { name: 'Panes' }).getByRole('tab', { name: pane, exact: true }).click();
   }
 
-  /** A message above the stage. */
+  /** Returns the notice above the stage that contains `text`. */
   notice(text: string | RegExp): Locator {
     return this.page.locator('.notice').filter({ hasText: text });
   }
@@ -93,50 +95,50 @@ export class Player {
     return this.page.getByRole('menu').getByRole('menuitem', { name: item, exact: true });
   }
 
-  /** The button in the lesson that goes on, whatever it says at the moment. */
+  /** Returns the button with the given name in the lesson pane. */
   lessonButton(name: string): Locator {
     return this.lesson.getByRole('button', { name, exact: true });
   }
 
-  /** An answer to the question on screen: its name goes on once it is known whether it is right. */
+  /** Returns an answer to the current question. Ignores the suffix that marks it as right or wrong. */
   option(text: string): Locator {
     return this.lesson.getByRole('button', { name: new RegExp(`^${text.replace(/[.*+?^${}()|[\]\\]/g, '\\$&')}(, |$)`) });
   }
 
-  /** The main button of the lesson, whatever it says. */
-  get go(): Locator {
+  /** The lesson's primary button, regardless of its current label. */
+  get primaryButton(): Locator {
     return this.page.locator('#go');
   }
 
-  /** Begins an attempt at the step's goals, and stops time before any of it has passed. */
-  async attempt() {
+  /** Starts an attempt at the step's goals and pauses before any virtual time passes. */
+  async startAttempt() {
     await this.page.evaluate(() => {
       document.getElementById('go')!.click();
       (window as unknown as { faultline: { pause(): void } }).faultline.pause();
     });
   }
 
-  /** Turns the steps of the lesson until its end. */
-  async toTheEnd() {
+  /** Skips the remaining steps of the lesson. */
+  async skipToEnd() {
     while ((await this.status()).phase !== 'end') await this.page.keyboard.press('Shift+ArrowRight');
-    // The end is fetched when it is reached.
+    // The final page is loaded lazily.
     await expect(this.page.locator('.lesson-step-title')).toBeAttached();
   }
 
-  /** Sees the runs of the step on screen to their outcome, without waiting for them. */
-  async see() {
+  /** Fast-forwards the current step's runs to their outcome. */
+  async skipToOutcome() {
     while ((await this.status()).phase === 'watch') {
       await this.call('seek', { end: true });
       await this.page.evaluate(() => new Promise(requestAnimationFrame));
     }
   }
 
-  /** "S2": its name goes on with its role and more. */
+  /** Returns the node with an ID such as "S2". Its accessible name also includes its role and state. */
   node(id: string): Locator {
     return this.stage.getByRole('button', { name: new RegExp(`^${id}\\b`) });
   }
 
-  /** Messages in flight, of one kind from one node to another. */
+  /** Returns the in-flight messages of one kind between two nodes. */
   message(kind: string, from: string, to: string): Locator {
     return this.stage.getByRole('button', { name: `${kind} from ${from} to ${to}`, exact: true });
   }
@@ -145,25 +147,25 @@ export class Player {
     return this.stage.getByRole('button', { name: `link ${from} to ${to}`, exact: true });
   }
 
-  /** Opens the thing's menu and takes one item. */
-  async choose(thing: Locator, item: MenuItem) {
-    await thing.press('Enter');
+  /** Opens the menu of `target` and selects `item`. */
+  async choose(target: Locator, item: MenuItem) {
+    await target.press('Enter');
     await this.page.getByRole('menu').getByRole('menuitem', { name: item, exact: true }).click();
   }
 
-  /** Takes an item of the menu that another item opens. */
-  async chooseIn(thing: Locator, outer: 'Clock' | 'Disk', item: InnerItem) {
-    await this.choose(thing, outer);
+  /** Opens a submenu of `target` and selects `item`. */
+  async chooseInSubmenu(target: Locator, submenu: 'Clock' | 'Disk', item: SubmenuItem) {
+    await this.choose(target, submenu);
     await this.menuItem(item).click();
   }
 
-  /** The form that an item of a menu has opened. */
+  /** The form opened by a menu item. */
   get form(): Locator {
     return this.page.getByRole('dialog').locator('form');
   }
 
-  /** The marker of a planned fault, named as a script says it. */
-  planned(line: string): Locator {
+  /** Returns the marker of a planned fault, identified by its script command. */
+  planMarker(line: string): Locator {
     return this.page.getByRole('region', { name: 'Plan', exact: true }).getByRole('slider', { name: line, exact: true });
   }
 
@@ -192,32 +194,32 @@ export class Player {
     return (await this.status()).goals.some((goal) => goal.id === id && goal.met);
   }
 
-  act(argument: object): Promise<Acted> {
-    return this.call<Acted>('act', argument);
+  act(argument: object): Promise<ActResult> {
+    return this.call<ActResult>('act', argument);
   }
 
-  /** A script of several lines, each an `act` of its own. */
+  /** Runs a script, with one `act` call per line. */
   async perform(script: string) {
     for (const line of script.split('\n').filter((line) => line.trim() !== '')) {
       await this.act({ script: line });
     }
   }
 
-  /** Presses "One event forward" until the view is as wanted. */
-  async stepUntil(wanted: (view: View) => boolean, most = 400): Promise<View> {
-    for (let i = 0; i < most; i++) {
+  /** Steps forward one event at a time until `predicate` holds, and returns that view. */
+  async stepUntil(predicate: (view: View) => boolean, maxEvents = 400): Promise<View> {
+    for (let i = 0; i < maxEvents; i++) {
       const view = await this.view();
-      if (wanted(view)) return view;
+      if (predicate(view)) return view;
       await this.press('One event forward');
     }
-    throw new Error(`not reached within ${most} events`);
+    throw new Error(`condition not met within ${maxEvents} events`);
   }
 
-  async expectStep(step: number, of: number) {
-    await expect(this.page.getByRole('progressbar', { name: `Step ${step} of ${of}`, exact: true })).toBeVisible();
+  async expectStep(step: number, total: number) {
+    await expect(this.page.getByRole('progressbar', { name: `Step ${step} of ${total}`, exact: true })).toBeVisible();
   }
 
-  /** A call of the public `window.faultline`, such as `call('digest')`. */
+  /** Calls a method of `window.faultline`, as in `call('digest')`. */
   async call<T>(name: string, ...args: unknown[]): Promise<T> {
     return this.page.evaluate(
       async ([name, args]) => {

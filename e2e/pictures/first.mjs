@@ -1,6 +1,7 @@
-// Draws the start page and the first picture of each lesson into their documents, by the program itself, so that
-// they can be read and answered while it is still on its way. `cargo xtask build --release` runs this where there
-// is a browser: `node e2e/pictures/first.mjs dist`. scripts/first.js shows the picture, src/first.rs takes it away.
+// Prerenders the home page and the first step of each lesson by running the app in a browser, so that
+// learners can read and answer while the app is still loading. `cargo xtask build --release` runs this if a
+// browser is available: `node e2e/pictures/first.mjs dist`. scripts/first.js shows the prerendered page, and
+// src/prerender.rs removes it.
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { chromium } from '@playwright/test';
@@ -8,7 +9,7 @@ import { saveWorksheet } from './worksheet.mjs';
 
 const site = resolve(process.argv[2]);
 const host = 'http://faultline.invalid/';
-const named = (await readdir(site)).find((name) => /^first-.*\.js$/.test(name));
+const script = (await readdir(site)).find((name) => /^first-.*\.js$/.test(name));
 const browser = await chromium.launch({
   executablePath: process.env.FAULTLINE_CHROME ?? '/usr/bin/chromium',
   args: ['--no-sandbox', '--disable-gpu'],
@@ -19,47 +20,47 @@ await page.route('**/*', (route) => {
   return route.fulfill({ path: join(site, path.endsWith('/') ? `${path}index.html` : path) });
 });
 
-/** The screens for which a picture is drawn; style/widgets.css chooses one. A phone's browser leaves a low one. */
+/** Viewport sizes to prerender; style/widgets.css selects one. `low` is a phone with its toolbars showing. */
 const SCREENS = { wide: [1440, 900], narrow: [390, 844], low: [390, 664] };
 
-/** The page as it stands, for all screens: they differ in the picture alone. */
-async function first() {
+/** Returns the HTML of the current page, with one copy of the stage for each viewport size. */
+async function capture() {
   await page.waitForSelector('.home svg.picture, .app .lesson-step-title');
   await page.waitForSelector('svg.picture, .order');
-  // A lesson is whole once scripts can talk to it.
+  // A lesson has finished loading once `window.faultline` exists.
   await page.waitForFunction(() => globalThis.faultline ?? document.querySelector('.home'));
   for (const [screen, [width, height]] of Object.entries(SCREENS)) {
     await page.setViewportSize({ width, height });
     await page.evaluate(async (screen) => {
-      // Text, field and picture follow each other, a frame apart.
-      for (let same = 0, before; same < 4; ) {
+      // The text, container and stage resize on successive frames, so wait until the size is stable.
+      for (let stableFrames = 0, previous; stableFrames < 4; ) {
         await new Promise(requestAnimationFrame);
         const picture = document.querySelector('svg.picture');
-        const now = `${picture?.clientHeight} ${picture?.getAttribute('viewBox')}`;
-        [same, before] = [now === before ? same + 1 : 0, now];
+        const size = `${picture?.clientHeight} ${picture?.getAttribute('viewBox')}`;
+        [stableFrames, previous] = [size === previous ? stableFrames + 1 : 0, size];
       }
-      if (!globalThis.begun) {
-        globalThis.begun = document.querySelector('.app, .home').cloneNode(true);
-        globalThis.begun.querySelector('svg.picture')?.remove();
+      if (!globalThis.snapshot) {
+        globalThis.snapshot = document.querySelector('.app, .home').cloneNode(true);
+        globalThis.snapshot.querySelector('svg.picture')?.remove();
       }
-      const shown = document.querySelector('svg.picture');
-      if (!shown) return;
-      const picture = shown.cloneNode(true);
+      const original = document.querySelector('svg.picture');
+      if (!original) return;
+      const picture = original.cloneNode(true);
       picture.classList.add(`for-${screen}`);
-      Object.assign(picture.dataset, { width: shown.clientWidth, height: shown.clientHeight });
-      globalThis.begun.querySelector('.stage-field').append(picture);
+      Object.assign(picture.dataset, { width: original.clientWidth, height: original.clientHeight });
+      globalThis.snapshot.querySelector('.stage-field').append(picture);
     }, screen);
   }
   return page.evaluate(() => {
-    const first = globalThis.begun;
-    // Where a slider stands is not in its markup.
-    for (const input of first.querySelectorAll('input')) input.setAttribute('value', input.value);
-    // A diagram comes later, and so do its styles.
-    first.querySelector('.pane-diagram')?.replaceChildren();
-    // Nothing in the picture can be reached before the program is there.
-    first.querySelector('.order')?.setAttribute('inert', '');
-    for (const mark of first.querySelectorAll('svg.picture [tabindex]')) mark.removeAttribute('tabindex');
-    return first.outerHTML.replace(/<!--.*?-->/g, '');
+    const root = globalThis.snapshot;
+    // A slider's current value isn't reflected in its markup.
+    for (const input of root.querySelectorAll('input')) input.setAttribute('value', input.value);
+    // The diagram and its styles are loaded later.
+    root.querySelector('.pane-diagram')?.replaceChildren();
+    // Nothing on the stage is interactive until the app has loaded.
+    root.querySelector('.order')?.setAttribute('inert', '');
+    for (const element of root.querySelectorAll('svg.picture [tabindex]')) element.removeAttribute('tabindex');
+    return root.outerHTML.replace(/<!--.*?-->/g, '');
   });
 }
 
@@ -68,20 +69,20 @@ const pages = ['', ...entries.filter((entry) => entry.isDirectory()).map(({ name
 for (const path of pages) {
   const file = join(site, path, 'index.html');
   const html = await readFile(file, 'utf8');
-  // It was drawn before.
+  // Already prerendered.
   if (html.includes('<div id="first">')) continue;
   const prose = /<main id="prose">[^]*?<\/main>/;
-  if (!prose.test(html)) throw new Error(`${file} has no prose`);
+  if (!prose.test(html)) throw new Error(`${file} has no #prose element`);
   await page.setViewportSize({ width: SCREENS.wide[0], height: SCREENS.wide[1] });
   await page.goto(host + path);
-  const drawn = `<div id="first">${await first()}</div>`;
-  // The script is read before the body is painted.
-  const begun = html.replace('</head>', () => `<script src="${named}"></script></head>`);
-  // The program reads the map of the course from the prose.
+  const prerendered = `<div id="first">${await capture()}</div>`;
+  // The script must run before the first paint.
+  const withScript = html.replace('</head>', () => `<script src="${script}"></script></head>`);
+  // The app reads the course outline from the static content.
   const [map] = html.match(/<pre id="course"[^]*?<\/pre>/) ?? [''];
-  const replaced = (whole) => `${drawn}\n${map}\n<noscript>${whole.replace(map, '')}</noscript>`;
-  await writeFile(file, begun.replace(prose, replaced));
+  const replacement = (match) => `${prerendered}\n${map}\n<noscript>${match.replace(map, '')}</noscript>`;
+  await writeFile(file, withScript.replace(prose, replacement));
   if (path) await saveWorksheet(page, site, path.split('/')[1]);
 }
 await browser.close();
-console.log(`  ${pages.length} pages begin with their first picture`);
+console.log(`  prerendered ${pages.length} pages`);

@@ -1,8 +1,12 @@
-// Saves each lesson's worksheet next to its page, so that scripts/worksheet.js can print it before the app has loaded.
+// Saves each lesson's worksheet next to its page, so that scripts/worksheet.js can print it before the app
+// has loaded.
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
-/** Writes `worksheet.html` for the lesson that is open in `page`, and adds the print script to its page and embed. */
+/**
+ * Writes `worksheet.html` for the lesson that is open in `page`, and adds the print script to its page and
+ * embed.
+ */
 export async function saveWorksheet(page, site, slug) {
   const names = await readdir(site);
   await page.waitForSelector('html[data-printable]', { state: 'attached' });

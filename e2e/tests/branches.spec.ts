@@ -1,15 +1,15 @@
-// Branches: a tree under the timeline, names, and two of them compared.
+// Listing, renaming and comparing branches.
 import type { Branch } from '../pages/api';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 
-test('two branches are compared with the sentence that names the first difference', async ({ page, player }) => {
+test('comparing two branches reports their first difference', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.stepUntil((view) => view.flights.length > 1);
   const { event, flights } = await player.view();
-  const [flight] = flights;
+  const [message] = flights;
   await player.act({ script: 'run 200ms' });
   await player.call('seek', { event });
-  await player.choose(player.message(flight.kind, flight.from, flight.to).first(), 'Drop');
+  await player.choose(player.message(message.kind, message.from, message.to).first(), 'Drop');
   await player.act({ script: 'run 200ms' });
   await expect(player.branches.getByRole('listitem')).toHaveCount(2);
 
@@ -18,27 +18,27 @@ test('two branches are compared with the sentence that names the first differenc
   await expect(tab).toHaveAttribute('aria-selected', 'true');
   await expect(tab).toBeFocused();
   const panel = page.getByRole('tabpanel', { name: 'Compare' });
-  const sentence = panel.getByRole('status');
-  await expect(sentence).toContainText(`The runs are the same up to event ${event} at`);
-  const lost = `${flight.kind} from ${flight.from} to ${flight.to} \\(term 1\\) is lost: dropped by hand`;
-  await expect(sentence).toHaveText(new RegExp(`, in B ${lost}\\.$`));
-  await expect(panel.getByRole('img', { name: /^Branches A and B on one clock/ })).toBeVisible();
+  const summary = panel.getByRole('status');
+  await expect(summary).toContainText(`The runs are the same up to event ${event} at`);
+  const dropped = `${message.kind} from ${message.from} to ${message.to} \\(term 1\\) is dropped`;
+  await expect(summary).toHaveText(new RegExp(`Next in B: ${dropped}\\.$`));
+  await expect(panel.getByRole('img', { name: /^Branches A and B on a shared time axis/ })).toBeVisible();
 
-  const ends = panel.getByRole('table', { name: 'In the end' });
-  const length = ends.getByRole('row', { name: /^length/ });
+  const finalState = panel.getByRole('table', { name: 'Final state' });
+  const length = finalState.getByRole('row', { name: /^length/ });
   const branches = await player.call<Branch[]>('branches');
   await expect(length.getByRole('cell')).toHaveText(branches.map((branch) => new RegExp(`^${branch.length} events`)));
-  await expect(ends.getByRole('row', { name: /at most one leader/i }).getByRole('cell')).toHaveText([/holds/, /holds/]);
+  await expect(finalState.getByRole('row', { name: /at most one leader/i }).getByRole('cell')).toHaveText([/holds/, /holds/]);
 
-  // The other way round the sentence changes sides.
+  // Swapping the branches swaps A and B in the summary.
   await panel.getByRole('combobox', { name: 'Branch A' }).selectOption({ index: 1 });
   await panel.getByRole('combobox', { name: 'Branch B' }).selectOption({ index: 0 });
-  await expect(sentence).toHaveText(new RegExp(`then in A ${lost}, in B `));
+  await expect(summary).toHaveText(new RegExp(`Next in A: ${dropped}\\. Next in B: `));
   await panel.getByRole('combobox', { name: 'Branch A' }).selectOption({ index: 0 });
-  await expect(sentence).toContainText('where both end.');
+  await expect(summary).toContainText('where both end.');
 });
 
-test('a branch is named, chosen and folded away by keyboard', async ({ page, player }) => {
+test('branches can be renamed, selected and collapsed by keyboard', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=12');
   const keys = page.keyboard;
   await keys.press('ArrowLeft');

@@ -1,8 +1,9 @@
-// The names that assistive technology, course pages and tests rely on, each where it is promised.
-import { expect, test } from '../pages/journey';
+// The public contract: accessible names and URL parameters that assistive technology, course pages and tests
+// rely on.
+import { expect, test } from '../pages/fixtures';
 import type { MenuItem, Tab, TransportButton } from '../pages/player';
 
-test('every name of the workbench is there', async ({ page, player }) => {
+test('the workbench has all contract names', async ({ page, player }) => {
   await player.openWorkbench('raft-commit');
   for (const region of [player.stage, player.spacetime, player.inspector, player.lesson]) await expect(region).toBeVisible();
   const view = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));
@@ -13,8 +14,8 @@ test('every name of the workbench is there', async ({ page, player }) => {
   for (const a of servers) for (const b of servers) {
     if (a.id !== b.id) await expect(player.link(a.id, b.id)).toHaveCount(1);
   }
-  const flying = await player.stepUntil((view) => view.flights.length > 0);
-  for (const { kind, from, to } of flying.flights) await expect(player.message(kind, from, to)).not.toHaveCount(0);
+  const withMessages = await player.stepUntil((view) => view.flights.length > 0);
+  for (const { kind, from, to } of withMessages.flights) await expect(player.message(kind, from, to)).not.toHaveCount(0);
 
   const transport: TransportButton[] = ['Play', 'One event forward', 'One event back', 'To the start', 'To the end'];
   for (const name of transport) await expect(page.getByRole('button', { name, exact: true })).toBeVisible();
@@ -25,10 +26,10 @@ test('every name of the workbench is there', async ({ page, player }) => {
   const tabs: Tab[] = ['State', 'Messages', 'Next', 'Checks', 'Events', 'Charts'];
   for (const tab of tabs) await expect(await player.inspect(tab), tab).toBeVisible();
   await expect(page.getByRole('heading', { level: 1 })).toHaveCount(1);
-  await expect(player.sentence).toHaveCount(1);
+  await expect(player.liveRegion).toHaveCount(1);
 });
 
-test('a lesson is quiet: its names, and at most eight controls besides the answers', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a lesson has its contract names and at most eight controls besides the answers', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
   await player.openLesson('lost-message');
   await expect(player.stage).toBeVisible();
   await expect(player.lesson.getByRole('heading', { level: 1 })).toBeVisible();
@@ -45,52 +46,52 @@ test('a lesson is quiet: its names, and at most eight controls besides the answe
 
   await page.getByRole('button', { name: 'More', exact: true }).click();
   const items = await page.getByRole('menu').getByRole('menuitem').allTextContents();
-  expect(items.map((item) => item.trim())).toEqual(['Share', 'Embed', 'Free play', 'Theme', 'Keys']);
+  expect(items.map((item) => item.trim())).toEqual(['Share', 'Embed', 'Sandbox', 'Theme', 'Keys']);
   await page.keyboard.press('Escape');
   await expect(page.getByRole('button', { name: 'More', exact: true })).toBeFocused();
 });
 
-test('every item of every menu is there when it can be done', async ({ page, player }) => {
+test('menus offer every applicable action', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.stepUntil((view) => view.flights.length > 0);
   const { kind, from, to } = (await player.view()).flights[0];
-  const items = async (thing: ReturnType<typeof player.node>) => {
-    await thing.press('Enter');
+  const items = async (target: ReturnType<typeof player.node>) => {
+    await target.press('Enter');
     await expect(page.getByRole('menu')).toBeVisible();
     const names = await page.getByRole('menu').getByRole('menuitem').allTextContents();
     await page.keyboard.press('Escape');
     await expect(page.getByRole('menu')).toHaveCount(0);
     return names.map((name) => name.trim());
   };
-  // The items of the public contract come first; what else can be done follows.
-  const begins = (found: string[], wanted: MenuItem[]) => expect(found.slice(0, wanted.length)).toEqual(wanted);
+  // Contract items come first, and other actions may follow.
+  const expectPrefix = (actual: string[], prefix: MenuItem[]) => expect(actual.slice(0, prefix.length)).toEqual(prefix);
   const node: MenuItem[] = ['Crash', 'Pause', 'Set clock…', 'Slow down…'];
   const message: MenuItem[] = ['Deliver now', 'Drop', 'Delay…', 'Duplicate'];
-  const link: MenuItem[] = ['Cut', 'Cut one way', 'Lose packets…', 'Duplicate packets…', 'Keep order', 'Latency…'];
+  const link: MenuItem[] = ['Cut', 'Cut one way', 'Lose packets…', 'Duplicate packets…', 'Preserve order', 'Latency…'];
   expect(await items(player.node('S1'))).toEqual(expect.arrayContaining(node));
-  begins(await items(player.message(kind, from, to).first()), message);
-  begins(await items(player.link('S1', 'S3')), link);
+  expectPrefix(await items(player.message(kind, from, to).first()), message);
+  expectPrefix(await items(player.link('S1', 'S3')), link);
   await player.act({ pause: 'S1' });
   await player.act({ crash: 'S2' });
   await player.act({ cut: ['S1', 'S3'] });
   expect(await items(player.node('S1'))).toContain('Resume');
-  begins(await items(player.node('S2')), ['Restart', 'Restart with empty disk']);
+  expectPrefix(await items(player.node('S2')), ['Restart', 'Restart with empty disk']);
   expect(await items(player.link('S1', 'S3'))).toContain('Heal');
 });
 
-test('an event has one sentence: in the live region, in the list, in the diagram', async ({ player }) => {
+test('the live region, event list and diagram describe an event identically', async ({ player }) => {
   await player.openSandbox('raft', '?at=12');
   await player.press('One event forward');
   const { because, event } = await player.view();
-  await expect(player.sentence).toHaveText(because!.text);
+  await expect(player.liveRegion).toHaveText(because!.text);
   await expect(player.spacetime.getByRole('button', { name: because!.text, exact: true }).and(player.page.locator(`[data-event="${event}"]`))).toHaveCount(1);
   const events = await player.inspect('Events');
   await expect(events.locator('[aria-current=true]')).toHaveAccessibleName(because!.text);
   await events.getByRole('button').first().click();
-  expect((await player.view()).event, 'an event of the list is a place to go to').toBeLessThan(event);
+  expect((await player.view()).event, 'clicking an event seeks to it').toBeLessThan(event);
 });
 
-test('parameters of the address are obeyed', async ({ page, player }) => {
+test('URL parameters are applied', async ({ page, player }) => {
   await player.openSandbox('raft', '?seed=7&at=25&speed=0.1&theme=dark');
   expect((await player.view()).event).toBe(25);
   expect((await player.call<{ scenario: { seed: number } }>('run')).scenario.seed).toBe(7);
@@ -99,7 +100,7 @@ test('parameters of the address are obeyed', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=0.2s');
   const { time, next } = await player.view();
   expect(time).toBeLessThanOrEqual(200_000);
-  expect(next[0].due, 'no event until then is left out').toBeGreaterThan(200_000);
+  expect(next[0].due, 'all events up to that time have run').toBeGreaterThan(200_000);
 
   await player.openEmbed('lost-message', '?view=spacetime&controls=play');
   await expect(player.stage).toHaveCount(0);

@@ -3,14 +3,14 @@ import { execFile } from 'node:child_process';
 import { existsSync, readFileSync, readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 
 const root = join(import.meta.dirname, '..', '..');
 const target = process.env.CARGO_TARGET_DIR ?? join(root, 'target');
 
 /** Returns the latest modification time of the CLI's source files. */
 function lastSourceChange(): number {
-  const crates = ['model', 'sim', 'protocols', 'check', 'catalogue', 'lessons', 'cli'].map((name) => join(root, 'crates', name, 'src'));
+  const crates = ['model', 'sim', 'protocols', 'check', 'catalog', 'lessons', 'cli'].map((name) => join(root, 'crates', name, 'src'));
   const files = crates.flatMap((directory) => readdirSync(directory, { recursive: true, withFileTypes: true }));
   return Math.max(...files.map((file) => statSync(join(file.parentPath, file.name)).mtimeMs));
 }
@@ -29,8 +29,8 @@ async function nativeDigest(cli: string, args: string[]): Promise<string> {
 
 /** Digests printed by the CLI. Changing one breaks existing links, so note it in the changelog. */
 const PINNED: Record<string, string> = {
-  raft: '6f82a0405da55b4d',
-  'raft on a slow network': 'bf17f387d8fbbcd4',
+  raft: '4ef79640de284afc',
+  'raft on a slow network': 'd625810af86769cb',
   'last writer wins': '6b527aef321b5413',
 };
 

@@ -1,44 +1,44 @@
-// Lessons in somebody else's page, on another site: what is copied plays there, fits, and tells what came of it.
+// Lessons embedded in a third-party page: the copied snippet plays, resizes to fit and reports results.
 import type { FrameLocator, Page } from '@playwright/test';
-import { Course, examples, rendered } from '../pages/course';
-import { expect, holdBack, test as base } from '../pages/journey';
+import { CourseServer, embeddingExamples, renderMdx } from '../pages/course';
+import { expect, holdRequests, test as base } from '../pages/fixtures';
 
-const test = base.extend<{ course: Course }>({
+const test = base.extend<{ course: CourseServer }>({
   course: async ({}, use) => {
-    const course = await Course.open();
+    const course = await CourseServer.open();
     await use(course);
     course.close();
   },
 });
 
-/** Puts down what the frames of a page say, and asks them. */
-const LISTENER = `<script>
-  window.told = [];
-  window.waiting = new Map();
+/** Host page script that records messages from the embed and calls its API. */
+const HOST_SCRIPT = `<script>
+  window.received = [];
+  window.pending = new Map();
   addEventListener('message', (event) => {
-    if (event.data.faultline === 'answer') waiting.get(event.data.id)?.(event.data);
-    else told.push(event.data);
+    if (event.data.faultline === 'answer') pending.get(event.data.id)?.(event.data);
+    else received.push(event.data);
   });
   let id = 0;
-  window.ask = (name, argument) => new Promise((resolve) => {
-    waiting.set(++id, resolve);
+  window.callEmbed = (name, argument) => new Promise((resolve) => {
+    pending.set(++id, resolve);
     frames[0].postMessage({ faultline: 'call', id, name, argument }, '*');
   });
 </script>`;
 
-type Host = { told: Record<string, unknown>[]; ask(name: string, argument?: unknown): Promise<{ value?: unknown; error?: string }> };
-const told = (page: Page) => page.evaluate(() => (window as unknown as Host).told);
-const ask = (page: Page, name: string, argument?: unknown) =>
-  page.evaluate(([name, argument]) => (window as unknown as Host).ask(name as string, argument), [name, argument] as const);
+type Host = { received: Record<string, unknown>[]; callEmbed(name: string, argument?: unknown): Promise<{ value?: unknown; error?: string }> };
+const received = (page: Page) => page.evaluate(() => (window as unknown as Host).received);
+const callEmbed = (page: Page, name: string, argument?: unknown) =>
+  page.evaluate(([name, argument]) => (window as unknown as Host).callEmbed(name as string, argument), [name, argument] as const);
 
-/** Answers the first question and sees what comes of it. */
+/** Answers the first question and skips to the outcome. */
 async function answer(frame: FrameLocator) {
   await frame.locator('.answer').first().click();
   await frame.getByRole('button', { name: 'Skip ahead' }).click();
   await expect(frame.getByRole('button', { name: /, right$/ })).toBeVisible();
 }
 
-test('what the Embed sheet copies plays in a course page of any width, and Tab leads through it', async ({ context, page, player, course }) => {
+test('the Embed snippet fits any width and does not trap focus', async ({ context, page, player, course }) => {
   await context.grantPermissions(['clipboard-read', 'clipboard-write']);
   await player.openLesson('lost-message');
   await page.getByRole('button', { name: 'More', exact: true }).click();
@@ -46,61 +46,61 @@ test('what the Embed sheet copies plays in a course page of any width, and Tab l
   const sheet = page.getByRole('region', { name: 'Embed', exact: true });
   const preview = sheet.frameLocator('iframe');
   await expect(preview.getByRole('heading', { level: 1 })).toBeVisible();
-  await sheet.getByRole('button', { name: 'The picture alone' }).click();
+  await sheet.getByRole('button', { name: 'Diagram only' }).click();
   await expect(preview.getByRole('region', { name: 'Lesson', exact: true })).toHaveCount(0);
-  await sheet.getByRole('button', { name: 'The lesson', exact: true }).click();
-  await sheet.getByText('Change it').click();
-  await sheet.getByRole('combobox', { name: 'Theme' }).selectOption('dark');
+  await sheet.getByRole('button', { name: 'Full lesson', exact: true }).click();
+  await sheet.getByText('Customize').click();
+  await sheet.getByRole('combobox', { name: 'Theme' }).selectOption('Dark');
   await expect(preview.locator('html')).toHaveAttribute('data-theme', 'dark');
   await sheet.getByRole('button', { name: 'Copy', exact: true }).click();
   await expect(sheet.getByRole('button', { name: 'Copied', exact: true })).toBeVisible();
   const copied = await page.evaluate(() => navigator.clipboard.readText());
 
-  const fit = examples('').find(({ text }) => text.includes("'resize'"))!.text;
-  await course.show(page, `<a href="#">before</a><div id="column">${copied}</div><a href="#">after</a>${fit}${LISTENER}<div style="height: 2000px"></div>`);
+  const resizeScript = embeddingExamples('').find(({ text }) => text.includes("'resize'"))!.text;
+  await course.show(page, `<a href="#">before</a><div id="column">${copied}</div><a href="#">after</a>${resizeScript}${HOST_SCRIPT}<div style="height: 2000px"></div>`);
   const frame = page.frameLocator('iframe');
   await expect(frame.locator('html')).toHaveAttribute('data-theme', 'dark');
   await answer(frame);
   const heights: number[][] = [[], [], []];
   const height = async () => (await page.locator('iframe').boundingBox())!.height;
   for (const round of [0, 1]) {
-    for (const [place, width] of [320, 700, 1200].entries()) {
+    for (const [index, width] of [320, 700, 1200].entries()) {
       await page.locator('#column').evaluate((column, width) => (column.style.width = `${width}px`), width);
-      const room = () => frame.locator('.lesson-page').evaluate((text) => ({
+      const overflow = () => frame.locator('.lesson-page').evaluate((text) => ({
         width: innerWidth,
         below: Math.max(0, text.scrollHeight - text.clientHeight - 1),
         beside: document.documentElement.scrollWidth - innerWidth,
       }));
-      await expect.poll(room, { message: `${width} px, round ${round}` }).toEqual({ width, below: 0, beside: 0 });
-      // The frame is told its height a moment after it has its width.
+      await expect.poll(overflow, { message: `${width} px, round ${round}` }).toEqual({ width, below: 0, beside: 0 });
+      // The frame's height is updated shortly after its width changes.
       let before = -1;
       await expect.poll(async () => before === (before = await height()), { intervals: [300] }).toBe(true);
-      heights[place].push(before);
+      heights[index].push(before);
     }
   }
-  for (const [first, second] of heights) expect(second, 'a height does not grow with time').toBe(first);
+  for (const [first, second] of heights) expect(second, 'the height is stable').toBe(first);
 
   for (const part of ['.stage-field', '.lesson-page']) {
     await page.evaluate(() => scrollTo(0, 0));
     await frame.locator(part).hover();
     await page.mouse.wheel(0, 200);
-    await expect.poll(() => page.evaluate(() => scrollY), { message: `the wheel over ${part} moves the page` }).toBeGreaterThan(0);
+    await expect.poll(() => page.evaluate(() => scrollY), { message: `the wheel over ${part} scrolls the host page` }).toBeGreaterThan(0);
   }
 
   await page.getByRole('link', { name: 'before' }).focus();
-  let within = 0;
+  let tabStops = 0;
   while (!(await page.getByRole('link', { name: 'after' }).evaluate((link) => link === document.activeElement))) {
     await page.keyboard.press('Tab');
-    within += Number(await page.locator('iframe').evaluate((frame) => frame === document.activeElement));
-    expect(within, 'the frame lets the focus go').toBeLessThan(60);
+    tabStops += Number(await page.locator('iframe').evaluate((frame) => frame === document.activeElement));
+    expect(tabStops, 'focus leaves the frame').toBeLessThan(60);
   }
-  expect(within, 'the frame can be reached').toBeGreaterThan(2);
+  expect(tabStops, 'focus enters the frame').toBeGreaterThan(2);
 });
 
-test('every example of the guide works as it stands', async ({ page, course, baseURL }) => {
-  const all = examples(baseURL!);
-  const html = all.filter(({ language }) => language === 'html').map(({ text }) => text);
-  const mdx = all.filter(({ language }) => language === 'mdx').map(({ text }) => rendered(text));
+test('every example in the embedding guide works unmodified', async ({ page, course, baseURL }) => {
+  const blocks = embeddingExamples(baseURL!);
+  const html = blocks.filter(({ language }) => language === 'html').map(({ text }) => text);
+  const mdx = blocks.filter(({ language }) => language === 'mdx').map(({ text }) => renderMdx(text));
   await course.show(page, [...html, ...mdx].join('\n'));
   const frames = page.locator('iframe');
   await expect(frames).toHaveCount(3);
@@ -112,28 +112,29 @@ test('every example of the guide works as it stands', async ({ page, course, bas
   await page.getByRole('button', { name: 'Dark' }).click();
   await expect(first.locator('html')).toHaveAttribute('data-theme', 'dark');
   await answer(first);
+  // "If you want more" is a heading on the lesson's final screen.
   while (!(await first.getByText('If you want more').isVisible())) await first.locator('body').press('Shift+ArrowRight');
-  await expect(page.locator('#result')).toHaveText(/^Done: \d+ %$/);
+  await expect(page.locator('#result')).toHaveText(/^Score: \d+%$/);
 
-  const links = all.filter(({ language }) => language === 'md').map(({ text }) => /https?:\S+/.exec(text)![0]);
+  const links = blocks.filter(({ language }) => language === 'md').map(({ text }) => /https?:\S+/.exec(text)![0]);
   expect(links).toHaveLength(1);
   await page.goto(links[0]);
   await expect(page.locator('.nodes .handle').first()).toBeVisible();
 });
 
-test('what is asked and answered before the calls have come is not lost', async ({ page, course, baseURL }) => {
-  const arrive = await holdBack(page, /\/api-[0-9a-f]+\.wasm$/);
-  await course.show(page, `${LISTENER}<iframe src="${baseURL}embed/lost-message/" width="900" height="560"></iframe>`);
+test('calls and answers made before the API loads are not lost', async ({ page, course, baseURL }) => {
+  const release = await holdRequests(page, /\/api-[0-9a-f]+\.wasm$/);
+  await course.show(page, `${HOST_SCRIPT}<iframe src="${baseURL}embed/lost-message/" width="900" height="560"></iframe>`);
   await answer(page.frameLocator('iframe'));
-  const asked = await page.evaluateHandle(() => ({ lesson: (window as unknown as Host).ask('lesson') }));
-  arrive();
-  await expect.poll(async () => (await told(page)).filter(({ name }) => name === 'answer')).toHaveLength(1);
-  expect(await asked.evaluate(({ lesson }) => lesson)).toMatchObject({ value: { slug: 'lost-message' } });
+  const pending = await page.evaluateHandle(() => ({ lesson: (window as unknown as Host).callEmbed('lesson') }));
+  release();
+  await expect.poll(async () => (await received(page)).filter(({ name }) => name === 'answer')).toHaveLength(1);
+  expect(await pending.evaluate(({ lesson }) => lesson)).toMatchObject({ value: { slug: 'lost-message' } });
 });
 
-test('a locked-in lesson plays without a storage, and tells a learning record store', async ({ page, course, baseURL }) => {
+test('a sandboxed embed plays without storage and sends xAPI statements', async ({ page, course, baseURL }) => {
   const launch = new URLSearchParams({
-    endpoint: `${course.address}xapi/`,
+    endpoint: `${course.url}xapi/`,
     auth: 'bGVhcm5lcjpzZWNyZXQ=',
     actor: JSON.stringify({ name: ['Ada'], mbox: ['mailto:ada@example.org'] }),
     registration: '760e3480-ba55-4991-94b0-01820dbd23a2',
@@ -150,6 +151,7 @@ test('a locked-in lesson plays without a storage, and tells a learning record st
     result: { success: expect.any(Boolean) },
     context: { registration: '760e3480-ba55-4991-94b0-01820dbd23a2' },
   });
+  // Skip to the lesson's final screen.
   while (!(await frame.getByText('If you want more').isVisible())) await frame.locator('body').press('Shift+ArrowRight');
   await expect.poll(() => course.statements.at(-1)).toMatchObject({
     verb: { id: 'http://adlnet.gov/expapi/verbs/completed' },
@@ -159,47 +161,47 @@ test('a locked-in lesson plays without a storage, and tells a learning record st
   await expect(frame.getByRole('link')).toHaveCount(0);
 });
 
-test('the picture of each lesson plays its story, and free play a protocol', async ({ page, course, baseURL }) => {
-  const pages: string[] = await (await page.request.get(baseURL!)).text().then((home) => [...home.matchAll(/href="lesson\/([\w-]+)\/"/g)].map(([, slug]) => slug));
-  expect(pages.length).toBeGreaterThan(10);
-  await course.show(page, `<iframe title="An embed" width="700" height="440"></iframe>${LISTENER}`);
-  for (const embed of [...pages.map((slug) => `${slug}/?show=stage`), 'free/raft/']) {
-    await page.evaluate((address) => {
-      (window as unknown as Host).told.length = 0;
-      document.querySelector('iframe')!.src = address;
+test('every stage-only embed and the sandbox embed can play', async ({ page, course, baseURL }) => {
+  const slugs: string[] = await (await page.request.get(baseURL!)).text().then((home) => [...home.matchAll(/href="lesson\/([\w-]+)\/"/g)].map(([, slug]) => slug));
+  expect(slugs.length).toBeGreaterThan(10);
+  await course.show(page, `<iframe title="An embed" width="700" height="440"></iframe>${HOST_SCRIPT}`);
+  for (const embed of [...slugs.map((slug) => `${slug}/?show=stage`), 'free/raft/']) {
+    await page.evaluate((url) => {
+      (window as unknown as Host).received.length = 0;
+      document.querySelector('iframe')!.src = url;
     }, `${baseURL}embed/${embed}`);
-    await expect.poll(async () => (await told(page)).map((each) => each.name), { message: embed }).toContain('ready');
-    // What is to be put into an order is there to be moved, and has no Play.
+    await expect.poll(async () => (await received(page)).map((message) => message.name), { message: embed }).toContain('ready');
+    // Ordering exercises have no run to play.
     const lesson = await page.request.get(`${baseURL}lesson/${embed.split('/')[0]}/lesson.json`);
     const [first] = lesson.ok() ? (await lesson.json()).steps : [{}];
     if (first.order) continue;
-    await ask(page, 'play');
-    const happened = async () => (await told(page)).filter((each) => each.name === 'event' && (each.value as { event: number }).event > 0);
-    await expect.poll(async () => (await happened()).length, { message: embed }).toBeGreaterThan(0);
+    await callEmbed(page, 'play');
+    const events = async () => (await received(page)).filter((message) => message.name === 'event' && (message.value as { event: number }).event > 0);
+    await expect.poll(async () => (await events()).length, { message: embed }).toBeGreaterThan(0);
   }
 });
 
-test('a page talks to its embed by postMessage, in every dialect', async ({ page, course, baseURL }) => {
-  await course.show(page, `${LISTENER}<iframe src="${baseURL}embed/lost-message/?show=stage" width="900" height="520"></iframe>`);
-  await expect.poll(async () => (await told(page)).map((each) => each.name)).toContain('ready');
-  await expect.poll(async () => (await told(page)).some((each) => each.name === 'resize' && Number(each.value) > 100)).toBe(true);
-  expect(await told(page)).toContainEqual({ context: 'iframe.resize', height: expect.any(Number) });
-  expect(await told(page)).toContainEqual({ subject: 'lti.frameResize', height: expect.any(Number) });
-  expect(await told(page)).toContainEqual({ context: 'h5p', action: 'hello' });
-  // H5P's resizer greets whoever greets it, and is answered once.
+test('the host page controls the embed via postMessage and gets every resize format', async ({ page, course, baseURL }) => {
+  await course.show(page, `${HOST_SCRIPT}<iframe src="${baseURL}embed/lost-message/?show=stage" width="900" height="520"></iframe>`);
+  await expect.poll(async () => (await received(page)).map((message) => message.name)).toContain('ready');
+  await expect.poll(async () => (await received(page)).some((message) => message.name === 'resize' && Number(message.value) > 100)).toBe(true);
+  expect(await received(page)).toContainEqual({ context: 'iframe.resize', height: expect.any(Number) });
+  expect(await received(page)).toContainEqual({ subject: 'lti.frameResize', height: expect.any(Number) });
+  expect(await received(page)).toContainEqual({ context: 'h5p', action: 'hello' });
+  // H5P's resizer replies to every hello, so the embed must reply only once to avoid a loop.
   for (const _ of [1, 2]) await page.evaluate(() => frames[0].postMessage({ context: 'h5p', action: 'hello' }, '*'));
-  const h5p = async (action: string) => (await told(page)).filter((each) => each.context === 'h5p' && each.action === action);
+  const h5p = async (action: string) => (await received(page)).filter((message) => message.context === 'h5p' && message.action === action);
   await expect.poll(async () => (await h5p('resize')).length).toBe(2);
   expect(await h5p('hello')).toHaveLength(2);
 
-  const start = await ask(page, 'digest');
+  const start = await callEmbed(page, 'digest');
   expect(start.value).toMatch(/^[0-9a-f]{16}$/);
-  expect(await ask(page, 'step', 3)).toMatchObject({ value: { event: 3 } });
-  expect((await ask(page, 'digest')).value).not.toBe(start.value);
-  expect((await ask(page, 'act', { script: 'run until quiet' })).value).toMatchObject({ event: expect.any(Number) });
-  expect(await ask(page, 'act', { crash: 'Z' })).toMatchObject({ error: expect.stringContaining('there is no node Z') });
-  expect(await ask(page, 'explode')).toMatchObject({ error: expect.stringContaining('explode') });
-  expect(await ask(page, 'theme', 'pink')).toMatchObject({ error: expect.stringContaining('theme takes') });
+  expect(await callEmbed(page, 'step', 3)).toMatchObject({ value: { event: 3 } });
+  expect((await callEmbed(page, 'digest')).value).not.toBe(start.value);
+  expect((await callEmbed(page, 'act', { script: 'run until quiet' })).value).toMatchObject({ event: expect.any(Number) });
+  expect(await callEmbed(page, 'act', { crash: 'Z' })).toMatchObject({ error: expect.stringContaining('unknown node Z') });
+  expect(await callEmbed(page, 'explode')).toMatchObject({ error: expect.stringContaining('explode') });
+  expect(await callEmbed(page, 'theme', 'pink')).toMatchObject({ error: expect.stringContaining('theme expects') });
 
   const frame = page.frameLocator('iframe');
   const stage = frame.getByRole('region', { name: 'Stage', exact: true });
@@ -217,7 +219,7 @@ test('a page talks to its embed by postMessage, in every dialect', async ({ page
   await expect(frame.getByRole('menu')).toBeHidden();
 });
 
-test('the embed leads on to the whole lesson', async ({ context, page, player }) => {
+test('the embed links to the full lesson', async ({ context, page, player }) => {
   await player.openEmbed('lost-message');
   const opened = context.waitForEvent('page');
   await page.getByRole('link', { name: 'Open in Faultline' }).click();

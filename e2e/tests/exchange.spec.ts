@@ -1,11 +1,10 @@
-// Runs go out of the page in every form and come back the same; what is no run is refused in words and
-// changes nothing.
-import { Exchange, csv } from '../pages/exchange';
-import { expect, test } from '../pages/journey';
+// Every export format can be imported again. Invalid files are rejected with a message and change nothing.
+import { Exchange, parseCsv } from '../pages/exchange';
+import { expect, test } from '../pages/fixtures';
 import { Player } from '../pages/player';
 
-/** A run with a branch, faults of several kinds and the cursor before the end. */
-async function faultyRun(player: Player) {
+/** Sets up a run with several kinds of faults and the cursor before the end. */
+async function setUpFaultyRun(player: Player) {
   await player.openSandbox('raft', '?seed=11');
   await player.act({ script: 'run until leader' });
   await player.act({ invoke: 'C1', operation: 'write x=1' });
@@ -18,7 +17,7 @@ async function faultyRun(player: Player) {
   await player.call('seek', { event: 80 });
 }
 
-const FORMS = [
+const FORMATS = [
   ['file', 'run.json'],
   ['script', 'run.txt'],
   ['link', 'link.txt'],
@@ -28,26 +27,26 @@ const FORMS = [
   ['diagram-png', 'diagram.png'],
 ] as const;
 
-test('every form of a run opens as the run', async ({ page, player }) => {
-  await faultyRun(player);
+test('every export format imports as the same run', async ({ page, player }) => {
+  await setUpFaultyRun(player);
   const [digest, view] = [await player.digest(), await player.view()];
   const texts: string[] = [];
-  for (const [form] of FORMS) texts.push(await player.call<string>('export', form));
+  for (const [format] of FORMATS) texts.push(await player.call<string>('export', format));
   const exchange = new Exchange(page);
-  for (const [i, [form, name]] of FORMS.entries()) {
+  for (const [i, [format, name]] of FORMATS.entries()) {
     await player.openSandbox('raft');
     const text = texts[i];
     const content = text.startsWith('data:') ? Buffer.from(text.split(',')[1], 'base64') : Buffer.from(text);
-    await exchange.choose(name, content);
+    await exchange.chooseFile(name, content);
     await exchange.expectOpened(`Opened ${name}: `);
-    expect(await player.digest(), form).toBe(digest);
-    expect((await player.view()).nodes, form).toEqual(view.nodes);
-    await expect(exchange.desk).not.toContainText('not as its file says');
+    expect(await player.digest(), format).toBe(digest);
+    expect((await player.view()).nodes, format).toEqual(view.nodes);
+    await expect(exchange.statusBar).not.toContainText('match the file');
   }
 });
 
-test('a file of JSON says what made it', async ({ player }) => {
-  await faultyRun(player);
+test('a run file records its format and versions', async ({ player }) => {
+  await setUpFaultyRun(player);
   const file = JSON.parse(await player.call<string>('export', 'file'));
   const version = await player.page.evaluate(() => (window as never as { faultline: { version: { app: string; digest: string } } }).faultline.version);
   expect(file).toMatchObject({
@@ -62,10 +61,10 @@ test('a file of JSON says what made it', async ({ player }) => {
   expect(file.run).toEqual(await player.call('export', 'json'));
 });
 
-test('the events are a line each', async ({ player }) => {
-  await faultyRun(player);
-  const [head, ...rows] = csv(await player.call<string>('export', 'csv'));
-  expect(head).toEqual(['event', 'time_us', 'what', 'node', 'kind', 'message', 'from', 'to', 'rule', 'sentence']);
+test('the CSV export has one row per event', async ({ player }) => {
+  await setUpFaultyRun(player);
+  const [header, ...rows] = parseCsv(await player.call<string>('export', 'csv'));
+  expect(header).toEqual(['event', 'time_us', 'what', 'node', 'kind', 'message', 'from', 'to', 'rule', 'sentence']);
   const events = await player.call<{ event: number; at: number; text: string; rule: string }[]>('events', { from: 1, to: 100_000 });
   expect(rows.map((row) => [row[0], row[1], row[8], row[9]])).toEqual(
     events.map((event) => [String(event.event), String(event.at), event.rule, event.text]),
@@ -74,36 +73,36 @@ test('the events are a line each', async ({ player }) => {
   expect(crash.slice(3, 8)).toEqual(['S2', '', '', '', '']);
 });
 
-test('a link is pasted, a script is dropped, and the way back is open both ways', async ({ page, player }) => {
+test('links can be pasted, scripts dropped and the previous run restored', async ({ page, player }) => {
   const exchange = new Exchange(page);
-  await faultyRun(player);
+  await setUpFaultyRun(player);
   const [digest, link] = [await player.digest(), await player.call<string>('export', 'link')];
   await player.openSandbox('raft', '?seed=3&at=25');
   await player.call('fork');
   await player.act({ crash: 'S1' });
-  const [mine, branches] = [await player.digest(), await player.call('branches')];
+  const [previousDigest, branches] = [await player.digest(), await player.call('branches')];
   await exchange.paste(link);
-  await exchange.expectOpened('Opened What was pasted: ');
+  await exchange.expectOpened('Opened Pasted text: ');
   expect(await player.digest()).toBe(digest);
 
   const back = page.getByRole('button', { name: 'Back to the previous run', exact: true });
   await back.focus();
   await page.keyboard.press('Enter');
-  await expect.poll(() => player.digest()).toBe(mine);
-  expect(await player.call('branches'), 'nothing of it is lost').toEqual(branches);
+  await expect.poll(() => player.digest()).toBe(previousDigest);
+  expect(await player.call('branches'), 'all branches are restored').toEqual(branches);
   await back.click();
   await expect.poll(() => player.digest()).toBe(digest);
 
   await exchange.drop('protocol raft\nseed 5\nrun 33 events\ncrash S4\n');
-  await exchange.expectOpened('Opened What was dropped: 34 events');
+  await exchange.expectOpened('Opened Dropped text: 34 events');
   await exchange.drop('crash S1\n', 'more.txt');
-  await exchange.expectOpened('Opened more.txt: 1 events');
-  expect((await player.call<{ scenario: { seed: number } }>('run')).scenario.seed, 'lines without a header are for the run on stage').toBe(5);
+  await exchange.expectOpened('Opened more.txt: 1 event,');
+  expect((await player.call<{ scenario: { seed: number } }>('run')).scenario.seed, 'a script without a header uses the current scenario').toBe(5);
 });
 
-test('a run of another version says what differs, and opens as far as it can', async ({ page, player }) => {
+test('a run from another version reports differences and replays as far as possible', async ({ page, player }) => {
   const exchange = new Exchange(page);
-  await faultyRun(player);
+  await setUpFaultyRun(player);
   const file = JSON.parse(await player.call<string>('export', 'file'));
   const open = (change: (file: never) => void) => {
     const copy = structuredClone(file);
@@ -114,33 +113,33 @@ test('a run of another version says what differs, and opens as far as it can', a
     copy.app = '9.1.0';
     copy.protocolVersion = 'ffffffff';
   });
-  await exchange.expectOpened('it was made by Faultline 9.1.0, and this is');
-  await expect(exchange.desk).toContainText('the protocol raft was version ffffffff there');
-  await expect(exchange.desk).toContainText('Event for event it plays the same here.');
+  await exchange.expectOpened('it was made by Faultline 9.1.0, but this is');
+  await expect(exchange.statusBar).toContainText('the raft protocol has changed from version ffffffff');
+  await expect(exchange.statusBar).toContainText('Every event still replays identically.');
 
   await open((copy: { trace: { marks: string } }) => {
     copy.trace.marks = `${copy.trace.marks.slice(0, 41 * 6)}${'0'.repeat(copy.trace.marks.length - 41 * 6)}`;
   });
-  await exchange.expectOpened('event 42 is the first that is another one (here: “');
-  const here = await player.call<{ text: string }[]>('events', { from: 42, to: 42 });
-  await expect(exchange.desk).toContainText(here[0].text);
+  await exchange.expectOpened('the replay diverges at event 42 (now: “');
+  const divergent = await player.call<{ text: string }[]>('events', { from: 42, to: 42 });
+  await expect(exchange.statusBar).toContainText(divergent[0].text);
 
-  const at = file.run.interventions.at(-1).after as number;
+  const lastValidEvent = file.run.interventions.at(-1).after as number;
   await open((copy: { run: { interventions: { action: unknown }[] } }) => {
     copy.run.interventions.at(-1)!.action = { crash: 1 };
   });
-  await exchange.expectOpened(`It could be played only up to event ${at}: `);
-  await expect(exchange.desk).toContainText('S2 is already down');
-  expect((await player.view()).event).toBe(Math.min(80, at));
+  await exchange.expectOpened(`The replay stopped at event ${lastValidEvent}: `);
+  await expect(exchange.statusBar).toContainText('S2 is already down');
+  expect((await player.view()).event).toBe(Math.min(80, lastValidEvent));
 });
 
-test('what is no run is refused in words and changes nothing', async ({ page, player }) => {
+test('invalid files are rejected with a message and change nothing', async ({ page, player }) => {
   const exchange = new Exchange(page);
-  await faultyRun(player);
+  await setUpFaultyRun(player);
   const file = JSON.parse(await player.call<string>('export', 'file'));
   const png = Buffer.from((await player.call<string>('export', 'png')).split(',')[1], 'base64');
   const before = [await player.digest(), await player.call('branches')];
-  const changed = (change: (run: typeof file.run) => void) => {
+  const withRunChange = (change: (run: typeof file.run) => void) => {
     const copy = structuredClone(file);
     change(copy.run);
     return JSON.stringify(copy);
@@ -149,42 +148,42 @@ test('what is no run is refused in words and changes nothing', async ({ page, pl
   flipped[200] ^= 1;
   const cases: [string, Buffer | string, RegExp][] = [
     ['empty.json', '', /it is empty/],
-    ['cut.json', JSON.stringify(file).slice(0, -40), /this is no JSON: .+/],
-    ['other.json', '{"format": "something"}', /its format is not “faultline run”/],
-    ['list.json', '[1, 2]', /this JSON is no run/],
+    ['cut.json', JSON.stringify(file).slice(0, -40), /invalid JSON: .+/],
+    ['other.json', '{"format": "something"}', /expected the format “faultline run”/],
+    ['list.json', '[1, 2]', /this JSON is not a run/],
     ['newer.json', JSON.stringify({ ...file, version: 2 }), /made by a newer Faultline/],
-    ['third.json', changed((run) => (run.interventions[2].action = { Explode: 1 })), /intervention 3 cannot be read: unknown variant `Explode`/],
-    ['cursor.json', changed((run) => (run.cursor = run.length + 1)), /the cursor stands at event/],
-    ['endless.json', changed((run) => (run.length = 4_000_000_000)), /at most 2000000 are allowed/],
-    ['protocol.json', changed((run) => (run.scenario.protocol = '<img src=x>')), /there is no protocol `<img src=x>`; there are: /],
-    ['knob.json', changed((run) => (run.scenario.set = [['no-such-knob', '1']])), /no-such-knob/],
-    ['script.txt', 'protocol raft\nrun 5 events\ncrush S1', /as a script: .*line 3/i],
+    ['third.json', withRunChange((run) => (run.interventions[2].action = { Explode: 1 })), /intervention 3 is invalid: unknown variant `Explode`/],
+    ['cursor.json', withRunChange((run) => (run.cursor = run.length + 1)), /the cursor is at event/],
+    ['endless.json', withRunChange((run) => (run.length = 4_000_000_000)), /the limit is 2000000/],
+    ['protocol.json', withRunChange((run) => (run.scenario.protocol = '<img src=x>')), /unknown protocol `<img src=x>`; expected one of: /],
+    ['knob.json', withRunChange((run) => (run.scenario.set = [['no-such-knob', '1']])), /no-such-knob/],
+    ['script.txt', 'protocol raft\nrun 5 events\ncrush S1', /invalid script: .*line 3/i],
     ['photo.jpg', Buffer.from([0xff, 0xd8, 0xff, 0xe0, 0, 1]), /neither text nor a PNG/],
     ['plain.svg', '<svg xmlns="http://www.w3.org/2000/svg"><script>alert(1)</script></svg>', /this SVG doesn't contain a run/],
-    ['cut.png', png.subarray(0, 300), /this PNG is damaged: it breaks off/],
-    ['flipped.png', flipped, /this PNG is damaged: the checksum/],
+    ['cut.png', png.subarray(0, 300), /this PNG is damaged: it is truncated/],
+    ['flipped.png', flipped, /this PNG is damaged: the embedded run's checksum/],
     ['address.txt', 'https://example.org/', /this URL doesn't contain a run/],
     ['link.txt', 'https://example.org/#s=AQAAAA', /damaged/],
-    ['nested.json', '['.repeat(100_000), /this is no JSON|this JSON is no run/],
+    ['nested.json', '['.repeat(100_000), /invalid JSON|this JSON is not a run/],
     ['large.json', `{"x": "${'y'.repeat(5_000_000)}"}`, /too large/],
   ];
-  for (const [name, content, why] of cases) {
-    await exchange.choose(name, content);
-    await expect(exchange.desk, name).toContainText(`${name} cannot be opened: `);
-    await expect(exchange.desk, name).toContainText(why);
+  for (const [name, content, error] of cases) {
+    await exchange.chooseFile(name, content);
+    await expect(exchange.statusBar, name).toContainText(`${name} cannot be opened: `);
+    await expect(exchange.statusBar, name).toContainText(error);
   }
   expect([await player.digest(), await player.call('branches')]).toEqual(before);
   await expect(page.locator('img')).toHaveCount(0);
 });
 
-test('a run of another protocol opens on its own page, and the way back is open', async ({ page, player, baseURL }) => {
+test('a run of another protocol opens on its own page and can be undone', async ({ page, player, baseURL }) => {
   const exchange = new Exchange(page);
-  await faultyRun(player);
+  await setUpFaultyRun(player);
   const digest = await player.digest();
   await exchange.paste('protocol paxos\nseed 2\ninvoke P1 propose A\nrun until quiet');
   await expect(page).toHaveURL(`${baseURL}sandbox/paxos/`);
   await player.ready();
-  await exchange.expectOpened('Opened What was pasted: ');
+  await exchange.expectOpened('Opened Pasted text: ');
   expect((await player.call<{ scenario: { protocol: string } }>('run')).scenario.protocol).toBe('paxos');
   await page.getByRole('button', { name: 'Back to the previous run', exact: true }).click();
   await expect(page).toHaveURL(`${baseURL}sandbox/raft/`);
@@ -193,7 +192,7 @@ test('a run of another protocol opens on its own page, and the way back is open'
   expect(await player.digest()).toBe(digest);
 });
 
-test('the start page and a lesson take runs, too', async ({ page, player, baseURL }) => {
+test('lessons and the home page accept dropped runs', async ({ page, player, baseURL }) => {
   const exchange = new Exchange(page);
   await player.openLesson('raft-elections');
   await player.call('step', 30);
@@ -217,79 +216,79 @@ test('the start page and a lesson take runs, too', async ({ page, player, baseUR
   await player.openHome();
   await expect(page.getByRole('navigation', { name: 'Site', exact: true })).toBeVisible();
   await exchange.drop('no run at all', 'x.txt');
-  await expect(exchange.desk).toContainText('x.txt cannot be opened');
+  await expect(exchange.statusBar).toContainText('x.txt cannot be opened');
 });
 
-test('everything is saved from the sheet by keyboard', async ({ page, player }) => {
+test('every format can be saved by keyboard', async ({ page, player }) => {
   const exchange = new Exchange(page);
-  await faultyRun(player);
+  await setUpFaultyRun(player);
   const digest = await player.digest();
   await page.getByRole('button', { name: 'Share', exact: true }).focus();
   await page.keyboard.press('Enter');
   const sheet = page.getByRole('region', { name: 'Share', exact: true });
-  for (const [word, ending, begins] of [
-    ['Run, JSON', '.json', '{'],
-    ['Run, script', '.txt', 'protocol raft'],
-    ['Events, CSV', '.csv', 'event,time_us'],
-    ['Stage, SVG', '.svg', '<svg'],
-    ['Stage, PNG', '.png', '\u0089PNG'],
-    ['Diagram, SVG', '-diagram.svg', '<svg'],
-    ['Diagram, PNG', '-diagram.png', '\u0089PNG'],
+  for (const [label, suffix, prefix] of [
+    ['Run (JSON)', '.json', '{'],
+    ['Run (script)', '.txt', 'protocol raft'],
+    ['Events (CSV)', '.csv', 'event,time_us'],
+    ['Stage (SVG)', '.svg', '<svg'],
+    ['Stage (PNG)', '.png', '\u0089PNG'],
+    ['Diagram (SVG)', '-diagram.svg', '<svg'],
+    ['Diagram (PNG)', '-diagram.png', '\u0089PNG'],
   ]) {
-    const button = sheet.getByRole('group', { name: 'Save' }).getByRole('button', { name: word, exact: true });
+    const button = sheet.getByRole('group', { name: 'Save' }).getByRole('button', { name: label, exact: true });
     await button.focus();
-    const { name, content } = await exchange.saved(() => page.keyboard.press('Enter'));
-    expect(name).toBe(`faultline-raft-${digest}${ending}`);
-    expect(content.toString('latin1').startsWith(begins), word).toBe(true);
-    await expect(exchange.desk).toContainText(`Saved as ${name}.`);
+    const { name, content } = await exchange.download(() => page.keyboard.press('Enter'));
+    expect(name).toBe(`faultline-raft-${digest}${suffix}`);
+    expect(content.toString('latin1').startsWith(prefix), label).toBe(true);
+    await expect(exchange.statusBar).toContainText(`Saved as ${name}.`);
   }
   const text = sheet.getByRole('textbox', { name: 'Link, script or JSON', exact: true });
   await text.fill('seed 9\nrun 12 events');
   await page.keyboard.press('Tab');
   await page.keyboard.press('Enter');
   await exchange.expectOpened('Opened The text: 12 events');
-  await expect(sheet, 'the sheet makes room').toHaveCount(0);
+  await expect(sheet, 'the sheet closes').toHaveCount(0);
   await expect(page.getByRole('button', { name: 'Back to the previous run', exact: true })).toBeFocused();
   await page.keyboard.press('Enter');
   await expect.poll(() => player.digest()).toBe(digest);
 });
 
-test('the stage is recorded until somebody stops it', async ({ page, player }) => {
+test('records the stage as a video until stopped', async ({ page, player }) => {
   const exchange = new Exchange(page);
   await player.openSandbox('raft', '?speed=0.05');
-  await exchange.share();
+  await exchange.openShareSheet();
   await page.getByRole('button', { name: 'Record the stage', exact: true }).click();
-  const desk = page.getByRole('region', { name: 'Recording', exact: true });
-  await expect(desk).toContainText(/Recording the stage: ([2-9]|\d\d+) s, [1-9]/);
+  const recorder = page.getByRole('region', { name: 'Recording', exact: true });
+  await expect(recorder).toContainText(/Recording the stage: ([2-9]|\d\d+) s, [1-9]/);
   const stage = (await page.locator('.stage-field').boundingBox())!;
-  await expect(desk.getByRole('button', { name: 'Stop and save', exact: true })).toBeFocused();
-  const { name, content } = await exchange.saved(() => desk.getByRole('button', { name: 'Stop and save', exact: true }).click());
+  await expect(recorder.getByRole('button', { name: 'Stop and save', exact: true })).toBeFocused();
+  const { name, content } = await exchange.download(() => recorder.getByRole('button', { name: 'Stop and save', exact: true }).click());
   expect(name).toMatch(/^faultline-raft-[0-9a-f]{16}\.webm$/);
   expect(content.subarray(0, 4).toString('hex'), 'an EBML header').toBe('1a45dfa3');
   expect(content.length).toBeGreaterThan(2_000);
-  // It plays, and it has the size of the stage.
-  const screen = await page.context().newPage();
-  const size = await screen.evaluate(async (data) => {
+  // The video plays and has the stage's aspect ratio.
+  const videoPage = await page.context().newPage();
+  const size = await videoPage.evaluate(async (data) => {
     const video = document.createElement('video');
     video.src = `data:video/webm;base64,${data}`;
     await new Promise((resolve, reject) => {
       video.onloadeddata = resolve;
-      video.onerror = () => reject(new Error('it does not play'));
+      video.onerror = () => reject(new Error('the video failed to load'));
     });
     return [video.videoWidth, video.videoHeight];
   }, content.toString('base64'));
-  await screen.close();
+  await videoPage.close();
   expect(size[0] / size[1]).toBeCloseTo(stage.width / stage.height, 1);
 
-  await exchange.share();
+  await exchange.openShareSheet();
   await page.getByRole('button', { name: 'Record the stage', exact: true }).click();
-  await desk.getByRole('button', { name: 'Cancel recording', exact: true }).click();
-  await expect(exchange.desk).toContainText('The recording was thrown away.');
+  await recorder.getByRole('button', { name: 'Cancel recording', exact: true }).click();
+  await expect(exchange.statusBar).toContainText('Recording discarded.');
 });
 
-test('a browser that cannot record says so', async ({ page, player }) => {
+test('reports when the browser cannot record', async ({ page, player }) => {
   await page.addInitScript(() => delete (window as { MediaRecorder?: unknown }).MediaRecorder);
   await player.openSandbox('raft');
-  await new Exchange(page).share();
+  await new Exchange(page).openShareSheet();
   await expect(page.getByRole('group', { name: 'Record', exact: true })).toContainText('This browser cannot record');
 });

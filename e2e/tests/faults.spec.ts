@@ -1,18 +1,18 @@
-// Every fault by hand: with the keyboard alone, through the menus behind menus, and what each does to
-// the run; what cannot be done is not offered.
+// Injecting faults through menus and submenus, including by keyboard. Checks each fault's effect on the run,
+// and that inapplicable actions aren't offered.
 import type { Page } from '@playwright/test';
 import type { Operation } from '../pages/api';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
 const node = async (player: Player, id: string) => (await player.view()).nodes.find((node) => node.id === id)!;
 const link = async (player: Player, from: string, to: string) =>
   (await player.view()).links.find((link) => link.from === from && link.to === to)!;
-const on = async (player: Player, from: string, to: string) =>
-  (await player.view()).flights.filter((flight) => flight.from === from && flight.to === to);
+const messagesOn = async (player: Player, from: string, to: string) =>
+  (await player.view()).flights.filter((message) => message.from === from && message.to === to);
 
-/** Walks down the open menu to an item and takes it, without a pointer. */
-async function take(page: Page, label: string) {
+/** Selects an item of the open menu with the arrow keys and Enter. */
+async function selectByKeyboard(page: Page, label: string) {
   await expect(page.getByRole('menuitem').first()).toBeFocused();
   for (let i = 0; i < 16; i++) {
     if ((await page.evaluate(() => document.activeElement?.getAttribute('aria-label'))) === label) break;
@@ -22,78 +22,78 @@ async function take(page: Page, label: string) {
   await page.keyboard.press('Enter');
 }
 
-test('a message is dropped, and all like it, by keyboard alone', async ({ page, player }) => {
+test('Drop and Drop all like this work by keyboard', async ({ page, player }) => {
   await player.openSandbox('raft');
-  const flying = await player.stepUntil((view) => view.flights.length >= 2);
-  const [first, second] = flying.flights;
-  const now = async (id: string) => (await player.view()).flights.find((flight) => flight.id === id);
+  const view = await player.stepUntil((view) => view.flights.length >= 2);
+  const [first, second] = view.flights;
+  const findMessage = async (id: string) => (await player.view()).flights.find((message) => message.id === id);
 
   await player.message(first.kind, first.from, first.to).first().focus();
   await page.keyboard.press('Enter');
-  await take(page, 'Drop');
-  expect(await now(first.id)).toBeUndefined();
+  await selectByKeyboard(page, 'Drop');
+  expect(await findMessage(first.id)).toBeUndefined();
   await expect(page.getByRole('menu')).toHaveCount(0);
 
   await player.message(second.kind, second.from, second.to).first().focus();
   await page.keyboard.press('Enter');
-  await take(page, 'Drop all like this');
-  expect((await now(second.id))?.doomed ?? true, 'it dies on its way').toBe(true);
+  await selectByKeyboard(page, 'Drop all like this');
+  expect((await findMessage(second.id))?.doomed ?? true, 'the message will be dropped').toBe(true);
   expect((await link(player, second.from, second.to)).dropped).toEqual([second.kind]);
 });
 
-test('all like a message are dropped until they are let through', async ({ player }) => {
+test('a message kind is dropped until it is let through', async ({ player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
-  const flying = await player.stepUntil((view) => view.flights.some((flight) => flight.kind === 'AppendEntries'));
-  const { kind, from, to } = flying.flights.find((flight) => flight.kind === 'AppendEntries')!;
+  const view = await player.stepUntil((view) => view.flights.some((message) => message.kind === 'AppendEntries'));
+  const { kind, from, to } = view.flights.find((message) => message.kind === 'AppendEntries')!;
   await player.choose(player.message(kind, from, to).first(), 'Drop all like this');
-  const arrives = `${to} gets AppendEntries from ${from}`;
-  const heard = async (since: number) => {
-    const told = await player.call<{ text: string }[]>('events', { from: since });
-    return told.filter((event) => event.text.startsWith(arrives)).length;
+  const prefix = `${to} receives AppendEntries from ${from}`;
+  const deliveriesSince = async (since: number) => {
+    const events = await player.call<{ text: string }[]>('events', { from: since });
+    return events.filter((event) => event.text.startsWith(prefix)).length;
   };
-  const dropped = (await player.view()).event;
+  const droppedAt = (await player.view()).event;
   await player.call('step', 40);
-  expect(await heard(dropped), 'none arrives while they are dropped').toBe(0);
+  expect(await deliveriesSince(droppedAt), 'none arrive while the filter is active').toBe(0);
   await player.choose(player.link(from, to), `Let ${kind} through`);
   expect((await link(player, from, to)).dropped).toEqual([]);
-  const through = (await player.view()).event;
+  const resumedAt = (await player.view()).event;
   await player.call('step', 300);
-  expect(await heard(through), 'and they arrive again').toBeGreaterThan(0);
+  expect(await deliveriesSince(resumedAt), 'delivery resumes').toBeGreaterThan(0);
 });
 
-test('a held link keeps its messages and releases all of them', async ({ player }) => {
+test('a held link queues messages and delivers them on release', async ({ player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;
-  const other = leader === 'S1' ? 'S2' : 'S1';
-  await player.choose(player.link(leader, other), 'Hold all on this link');
-  expect([(await link(player, leader, other)).held, (await link(player, other, leader)).held]).toEqual([true, true]);
+  const follower = leader === 'S1' ? 'S2' : 'S1';
+  await player.choose(player.link(leader, follower), 'Hold all on this link');
+  expect([(await link(player, leader, follower)).held, (await link(player, follower, leader)).held]).toEqual([true, true]);
   await player.call('step', 30);
-  const waiting = await on(player, leader, other);
+  const waiting = await messagesOn(player, leader, follower);
   expect(waiting.length).toBeGreaterThan(0);
-  expect(waiting.every((flight) => flight.held)).toBe(true);
-  await player.choose(player.link(leader, other), 'Release');
-  const kept = (await on(player, leader, other)).map((flight) => flight.id);
-  expect(kept, 'nothing is lost by the release').toEqual(waiting.map((flight) => flight.id));
+  expect(waiting.every((message) => message.held)).toBe(true);
+  await player.choose(player.link(leader, follower), 'Release');
+  const releasedIds = (await messagesOn(player, leader, follower)).map((message) => message.id);
+  expect(releasedIds, 'releasing loses no messages').toEqual(waiting.map((message) => message.id));
   await player.call('step', 40);
-  const left = (await on(player, leader, other)).map((flight) => flight.id);
-  expect(left.filter((id) => kept.includes(id))).toEqual([]);
+  const remainingIds = (await messagesOn(player, leader, follower)).map((message) => message.id);
+  expect(remainingIds.filter((id) => releasedIds.includes(id))).toEqual([]);
 });
 
-test('a link’s latency is drawn as it will be, and its bandwidth makes messages queue', async ({ player }) => {
+test('the latency form previews its distribution, and limited bandwidth queues messages', async ({ player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;
-  const other = leader === 'S1' ? 'S2' : 'S1';
-  const way = player.link(leader, other);
+  const follower = leader === 'S1' ? 'S2' : 'S1';
+  const linkButton = player.link(leader, follower);
 
-  await player.choose(way, 'Latency…');
+  await player.choose(linkButton, 'Latency…');
   const shapes = [
-    ['uniform', { 'At least': '40', 'At most': '120' }, 'uniform 40ms 120ms'],
+    ['uniform', { Minimum: '40', Maximum: '120' }, 'uniform 40ms 120ms'],
     ['exponential', { Mean: '80' }, 'exponential 80ms'],
-    ['Pareto', { 'At least': '40', Exponent: '2.5' }, 'pareto 40ms 2.5'],
-    ['normal', { Mean: '60', Deviation: '15' }, 'normal 60ms 15ms'],
+    ['Pareto', { Minimum: '40', Exponent: '2.5' }, 'pareto 40ms 2.5'],
+    ['normal', { Mean: '60', 'Standard deviation': '15' }, 'normal 60ms 15ms'],
   ] as const;
   for (const [shape, fields, text] of shapes) {
     await player.form.getByRole('combobox', { name: 'Distribution', exact: true }).selectOption({ label: shape });
@@ -101,106 +101,106 @@ test('a link’s latency is drawn as it will be, and its bandwidth makes message
     await expect(player.form.getByRole('img', { name: `Density of ${text}`, exact: true })).toBeVisible();
   }
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
-  expect((await link(player, other, leader)).latency).toBe('normal 60ms 15ms');
+  expect((await link(player, follower, leader)).latency).toBe('normal 60ms 15ms');
 
-  await player.choose(way, 'Bandwidth…');
-  await player.form.getByLabel('Carries', { exact: true }).fill('0');
+  await player.choose(linkButton, 'Bandwidth…');
+  await player.form.getByLabel('Rate', { exact: true }).fill('0');
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
-  await expect(player.form).toContainText('It lies between 1B/s and 1000GB/s, or is unlimited.');
-  await player.form.getByLabel('Carries', { exact: true }).fill('1');
-  await expect(player.form).toContainText('A message of 1000 bytes keeps the link busy for 1s.');
+  await expect(player.form).toContainText('Must be between 1B/s and 1000GB/s, or unlimited.');
+  await player.form.getByLabel('Rate', { exact: true }).fill('1');
+  await expect(player.form).toContainText('A 1000-byte message occupies the link for 1s.');
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
-  expect((await link(player, leader, other)).bandwidth).toBe('1KB/s');
+  expect((await link(player, leader, follower)).bandwidth).toBe('1KB/s');
   await player.call('step', 60);
-  expect((await link(player, leader, other)).queue).toBeGreaterThan(0);
+  expect((await link(player, leader, follower)).queue).toBeGreaterThan(0);
 });
 
-test('a full disk holds up its node’s writes until there is room', async ({ page, player }) => {
+test('a full disk blocks writes until it is freed', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.node('S2').focus();
   await page.keyboard.press('Enter');
-  await take(page, 'Disk');
+  await selectByKeyboard(page, 'Disk');
   await expect(page.getByRole('menuitem', { name: 'Crash, keep unsynced writes', exact: true })).toBeFocused();
   await page.keyboard.press('ArrowLeft');
   await expect(player.menuItem('Disk')).toBeFocused();
   await page.keyboard.press('ArrowRight');
   await expect(page.getByRole('menuitem', { name: 'Crash, keep unsynced writes', exact: true })).toBeFocused();
-  // A disk that writes in no time is not offered to be slowed.
+  // A disk with zero latency can't be slowed down.
   await expect(player.menuItem('Slow the disk…')).toHaveCount(0);
   for (let i = 0; i < 2; i++) await page.keyboard.press('ArrowDown');
   await expect(player.menuItem('Fill the disk')).toBeFocused();
   await page.keyboard.press('Enter');
   expect((await node(player, 'S2')).diskFull).toBe(true);
   await player.call('step', 60);
-  expect((await node(player, 'S2')).writing, 'a vote or a term waits for room').toBeGreaterThan(0);
-  await player.chooseIn(player.node('S2'), 'Disk', 'Free the disk');
+  expect((await node(player, 'S2')).writing, 'a vote or term write is blocked').toBeGreaterThan(0);
+  await player.chooseInSubmenu(player.node('S2'), 'Disk', 'Free the disk');
   expect((await node(player, 'S2')).diskFull).toBe(false);
   await player.call('step', 10);
   expect((await node(player, 'S2')).writing).toBe(0);
 
-  await player.chooseIn(player.node('S2'), 'Disk', 'Disk latency…');
-  await player.form.getByLabel('Time', { exact: true }).fill('35');
+  await player.chooseInSubmenu(player.node('S2'), 'Disk', 'Disk latency…');
+  await player.form.getByLabel('Duration', { exact: true }).fill('35');
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
   expect((await node(player, 'S2')).diskLatency).toBe(35_000);
-  await player.chooseIn(player.node('S2'), 'Disk', 'Slow the disk…');
+  await player.chooseInSubmenu(player.node('S2'), 'Disk', 'Slow the disk…');
   await player.form.getByRole('textbox').fill('300');
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
   expect((await node(player, 'S2')).diskSlow).toBe(300);
 });
 
-test('a clock jumps and is synchronised with another', async ({ player }) => {
+test('a clock can jump and be synchronized with another', async ({ player }) => {
   await player.openSandbox('raft', '?at=30');
-  await player.chooseIn(player.node('S2'), 'Clock', 'Jump clock…');
-  await player.form.getByRole('combobox', { name: 'Direction', exact: true }).selectOption('backwards');
+  await player.chooseInSubmenu(player.node('S2'), 'Clock', 'Jump clock…');
+  await player.form.getByRole('combobox', { name: 'Direction', exact: true }).selectOption('backward');
   await player.form.getByRole('button', { name: 'Jump', exact: true }).click();
   expect((await node(player, 'S2')).offset).toBe(-5_000_000);
-  await player.chooseIn(player.node('S2'), 'Clock', 'Synchronise clock…');
-  await player.form.getByRole('combobox', { name: 'By the clock of', exact: true }).selectOption('S3');
-  await player.form.getByRole('button', { name: 'Synchronise', exact: true }).click();
+  await player.chooseInSubmenu(player.node('S2'), 'Clock', 'Synchronize clock…');
+  await player.form.getByRole('combobox', { name: 'Reference clock', exact: true }).selectOption('S3');
+  await player.form.getByRole('button', { name: 'Synchronize', exact: true }).click();
   const { offset, synced } = await node(player, 'S2');
   expect(synced!.with).toBe('S3');
-  expect(Math.abs(offset), 'off by half the round trip at most').toBeLessThanOrEqual(synced!.error);
+  expect(Math.abs(offset), 'the error is at most half the round trip').toBeLessThanOrEqual(synced!.error);
 });
 
-test('a fast clock makes a later write lose', async ({ player }) => {
+test('a fast clock causes a later write to be lost', async ({ player }) => {
   await player.openSandbox('last-writer-wins');
   await player.choose(player.node('A'), 'Set clock…');
-  await player.form.getByLabel('Off by', { exact: true }).fill('8');
+  await player.form.getByLabel('Offset', { exact: true }).fill('8');
   await player.form.getByRole('button', { name: 'Set', exact: true }).click();
   expect((await node(player, 'A')).offset).toBe(8_000_000);
-  const done = async (client: string) =>
-    (await player.call<Operation[]>('history')).find((each) => each.process === client)?.result;
+  const resultOf = async (client: string) =>
+    (await player.call<Operation[]>('history')).find((operation) => operation.process === client)?.result;
   const write = async (client: string, value: string) => {
     await player.choose(player.node(client), 'Write…');
     await player.form.getByLabel('Value', { exact: true }).fill(value);
     await expect(player.form.getByLabel('Operation', { exact: true })).toHaveValue(`write x=${value}`);
     await player.form.getByRole('button', { name: 'Send', exact: true }).click();
-    for (let i = 0; i < 20 && (await done(client)) !== 'ok'; i++) await player.press('One event forward');
-    expect(await done(client)).toBe('ok');
+    for (let i = 0; i < 20 && (await resultOf(client)) !== 'ok'; i++) await player.press('One event forward');
+    expect(await resultOf(client)).toBe('ok');
   };
   await write('C1', 'green');
-  await player.stepUntil((view) => view.flights.every((flight) => flight.to !== 'B'), 40);
+  await player.stepUntil((view) => view.flights.every((message) => message.to !== 'B'), 40);
   await write('C2', 'violet');
   const verdict = (await player.view()).verdicts.find((verdict) => verdict.property === 'no-lost-acknowledged-write')!;
   expect(verdict.holds, verdict.why).toBe(false);
 });
 
-test('a pause makes two leaders, in different terms', async ({ player }) => {
+test('pausing the leader yields two leaders in different terms', async ({ player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   const leaders = async () => (await player.view()).nodes.filter((node) => node.role === 'leader');
-  const [old] = await leaders();
-  await player.choose(player.node(old.id), 'Pause');
+  const [oldLeader] = await leaders();
+  await player.choose(player.node(oldLeader.id), 'Pause');
   await player.stepUntil((view) => view.nodes.filter((node) => node.role === 'leader').length === 2);
-  await player.choose(player.node(old.id), 'Resume');
+  await player.choose(player.node(oldLeader.id), 'Resume');
   const both = await leaders();
   expect(both).toHaveLength(2);
   expect(new Set(both.map((node) => node.epoch)).size, 'in different terms').toBe(2);
   const safety = (await player.view()).verdicts.find((verdict) => verdict.property === 'election-safety')!;
-  expect(safety.holds, 'one leader a term').toBe(true);
+  expect(safety.holds, 'at most one leader per term').toBe(true);
 });
 
-test('nodes join and leave where the protocol lets them', async ({ page, player }) => {
+test('nodes can join and leave only if the protocol supports it', async ({ page, player }) => {
   await player.openSandbox('last-writer-wins');
   const before = (await player.view()).nodes.length;
   await page.getByRole('button', { name: 'Add a node', exact: true }).click();
@@ -214,7 +214,7 @@ test('nodes join and leave where the protocol lets them', async ({ page, player 
   await expect(page.getByRole('button', { name: 'Add a node', exact: true })).toHaveCount(0);
 });
 
-test('a node lies, and is honest again', async ({ player }) => {
+test('Byzantine behavior can be enabled and disabled', async ({ player }) => {
   await player.openSandbox('paxos');
   const liar = (await player.view()).nodes.find((node) => node.lies.length > 0)!;
   await player.choose(player.node(liar.id), 'Lie…');
@@ -225,16 +225,16 @@ test('a node lies, and is honest again', async ({ player }) => {
   expect((await node(player, liar.id)).lying).toBeNull();
 });
 
-test('a workload begins, is counted, and is stopped', async ({ page, player }) => {
+test('a workload starts, counts its operations and stops', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   await page.getByRole('button', { name: 'Workload', exact: true }).click();
   const tool = page.getByRole('group', { name: 'Workload', exact: true });
-  await tool.getByLabel('Rate, per second', { exact: true }).fill('often');
+  await tool.getByLabel('Requests per second', { exact: true }).fill('often');
   await tool.getByRole('button', { name: 'Start', exact: true }).click();
-  await expect(tool).toContainText('`often/s` is no number');
+  await expect(tool).toContainText('`often/s` is not a number');
   expect((await player.view()).workload).toBeNull();
-  await tool.getByLabel('Rate, per second', { exact: true }).fill('100');
+  await tool.getByLabel('Requests per second', { exact: true }).fill('100');
   await tool.getByRole('slider', { name: 'Compare and set', exact: true }).fill('0');
   await expect(tool).toContainText('workload open 100/s write 50% read 50% keys 10 zipf 0.99');
   await tool.getByRole('button', { name: 'Start', exact: true }).click();
@@ -249,9 +249,9 @@ test('a workload begins, is counted, and is stopped', async ({ page, player }) =
   expect((await player.view()).workload).toBeNull();
 });
 
-test('a menu is a sheet on a phone, and fits @phone', async ({ page, player }) => {
+test('menus open as bottom sheets on phones @phone', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=40');
-  await player.show('Stage');
+  await player.showPane('Stage');
   await player.node('S1').tap();
   const menu = page.getByRole('menu');
   await expect(menu).toBeVisible();
@@ -263,6 +263,6 @@ test('a menu is a sheet on a phone, and fits @phone', async ({ page, player }) =
   }
   await player.menuItem('Clock').tap();
   await player.menuItem('Jump clock…').tap();
-  await expect(player.form.getByLabel('Jumps by', { exact: true })).toBeFocused();
+  await expect(player.form.getByLabel('Jump by', { exact: true })).toBeFocused();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 });

@@ -1,10 +1,11 @@
-// Downloading lessons as a standalone file, a folder or a SCORM package. scorm.spec.ts covers the session lifecycle.
+// Downloading lessons as a standalone file, a folder or a SCORM package. scorm.spec.ts covers the session
+// lifecycle.
 import { writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import type { Page } from '@playwright/test';
 import { Exchange } from '../pages/exchange';
 import { lessonStatus, skipToEnd, turnPage } from '../pages/handout';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import { ScormAgainLms, StaticHost } from '../pages/platform';
 
 const LESSON = 'lost-message';
@@ -15,7 +16,7 @@ async function download(page: Page, format: string, scope: 'lesson' | 'chapter' 
   await page.getByRole('menuitem', { name: 'Embed', exact: true }).click();
   const row = page.getByRole('group', { name: 'Hand out', exact: true });
   await row.getByRole('combobox').selectOption(scope);
-  return new Exchange(page).saved(() => row.getByRole('button', { name: format, exact: true }).click());
+  return new Exchange(page).download(() => row.getByRole('button', { name: format, exact: true }).click());
 }
 
 test('the HTML file works from disk without network requests', async ({ page, player, context, baseURL }, info) => {
@@ -53,7 +54,7 @@ test('a zipped chapter has an index that tracks completed lessons', async ({ pag
   await lessons.nth(1).getByRole('link').click();
   await player.ready();
   expect((await player.status()).slug).not.toBe(LESSON);
-  await player.toTheEnd();
+  await player.skipToEnd();
   await page.getByRole('link', { name: 'All lessons', exact: true }).first().click();
   await expect(lessons.nth(1)).toContainText('done');
   await expect(lessons.nth(0)).not.toContainText('done');

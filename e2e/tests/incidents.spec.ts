@@ -1,36 +1,38 @@
-// What happened to others: each incident is one tap away, and so is what would have helped.
+// Incident replays: each incident plays as it happened, and again with a fix.
 import type { Page } from '@playwright/test';
 import type { View } from '../pages/api';
-import { expectClean } from '../pages/clean';
-import { expect, test } from '../pages/journey';
+import { expectAccessible } from '../pages/axe';
+import { expect, test } from '../pages/fixtures';
 
 const incidents = (page: Page) => page.getByRole('region', { name: 'Incidents' });
-const value = (page: Page, name: string) => incidents(page).getByRole('button', { name, exact: true });
+const variant = (page: Page, name: string) => incidents(page).getByRole('button', { name, exact: true });
 
-/** What stands under a node. */
+/** Returns the text of the cells shown below a node. */
 const cells = (page: Page, node: string) =>
   page.evaluate(async (node) => {
     const view: View = await (window as never as { faultline: { view(): Promise<View> } }).faultline.view();
     return view.nodes.find(({ id }) => id === node)?.cells.map(({ text }) => text) ?? [];
   }, node);
 
-test('an incident plays as it was, and mended @desktop @phone', async ({ page, player }) => {
+test('an incident replays with and without its fix @desktop @phone', async ({ page, player }) => {
   await page.goto('./');
-  await page.getByRole('link', { name: 'Incidents, played' }).click();
+  await page.getByRole('link', { name: 'Replay real incidents and their fixes' }).click();
   const titles = incidents(page).getByRole('heading', { level: 2 }).getByRole('button');
   await expect(titles).toHaveCount(6);
   await expect(titles.first()).toHaveAttribute('aria-expanded', 'true');
+  // In this incident, a client's write arrives after its lock has expired and overwrites a newer value.
   await incidents(page).getByRole('button', { name: /came after its lock/ }).click();
   await expect(page).toHaveURL(/#late-write$/);
-  await expect(value(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
+  await expect(variant(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
   await player.ready();
   await expect.poll(() => cells(page, 'Storage')).toEqual(['old']);
-  // What it replaced stood there only for a moment, which a slow machine may miss.
+  // The overwritten value was visible only briefly, so rewind to it instead of polling.
   await player.call('pause');
   let { event } = await player.view();
   while (event > 0 && (await cells(page, 'Storage')).includes('old')) await player.call('seek', { event: --event });
   expect(await cells(page, 'Storage')).toEqual(['new']);
-  await value(page, 'Fencing tokens').click();
+  await variant(page, 'Fencing tokens').click();
+  // The storage has already seen fencing token 34, so it rejects the write with token 33.
   await expect(page.getByText('33? I have seen 34.').first()).toBeVisible();
   expect(await cells(page, 'Storage')).toEqual(['new']);
   await expect(incidents(page).getByText('The storage refuses a number')).toBeVisible();
@@ -38,15 +40,15 @@ test('an incident plays as it was, and mended @desktop @phone', async ({ page, p
   await expect(titles.first()).toHaveAttribute('aria-expanded', 'true');
 });
 
-test('an address that names an incident shows it @desktop @phone', async ({ page }) => {
+test('a URL fragment opens its incident @desktop @phone', async ({ page }) => {
   await page.goto('incidents/#charged-twice');
   const open = incidents(page).getByRole('heading', { level: 2 }).getByRole('button', { expanded: true });
   await expect(open).toContainText('twice');
   await expect(open).toBeInViewport();
 });
 
-test('the page of the incidents is clean @everywhere', async ({ page }) => {
+test('the incidents page is accessible @everywhere', async ({ page }) => {
   await page.goto('incidents/#charged-twice');
-  await expect(value(page, 'One key for all attempts')).toBeVisible();
-  await expectClean(page, 'incidents');
+  await expect(variant(page, 'One key for all attempts')).toBeVisible();
+  await expectAccessible(page, 'incidents');
 });

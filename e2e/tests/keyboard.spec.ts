@@ -1,27 +1,27 @@
-// The whole player by keyboard alone: not one click.
+// Operates the player and whole lessons using only the keyboard.
 import type { Page } from '@playwright/test';
 import type { Branch } from '../pages/api';
-import { drawn, expect, test } from '../pages/journey';
+import { waitForRender, expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
-/** Presses a key until the element in focus has an id that begins so. */
-async function reach(page: Page, key: 'Tab' | 'ArrowDown', prefix: string, most = 80) {
-  for (let i = 0; i < most; i++) {
+/** Presses `key` until the focused element's ID starts with `prefix`, and returns that ID. */
+async function pressUntilId(page: Page, key: 'Tab' | 'ArrowDown', prefix: string, maxPresses = 80) {
+  for (let i = 0; i < maxPresses; i++) {
     await page.keyboard.press(key);
     const id = await page.evaluate(() => document.activeElement?.id ?? '');
     if (id.startsWith(prefix)) return id;
   }
-  throw new Error(`${key} does not lead to ${prefix}`);
+  throw new Error(`${key} never focused ${prefix}`);
 }
 
-test('the player is played by keyboard alone', async ({ page, player }) => {
+test('the player is fully operable by keyboard', async ({ page, player }) => {
   await player.openSandbox('raft');
   const keys = page.keyboard;
   const event = async () => (await player.view()).event;
-  const pauseShown = page.getByRole('button', { name: 'Pause', exact: true });
-  const playShown = page.getByRole('button', { name: 'Play', exact: true });
+  const pauseButton = page.getByRole('button', { name: 'Pause', exact: true });
+  const playButton = page.getByRole('button', { name: 'Play', exact: true });
 
-  await reach(page, 'Tab', 'node-');
+  await pressUntilId(page, 'Tab', 'node-');
   await expect(player.node('S1')).toBeFocused();
   await keys.press('Enter');
   await expect(page.getByRole('menu')).toBeVisible();
@@ -46,27 +46,27 @@ test('the player is played by keyboard alone', async ({ page, player }) => {
   await expect(player.node('S1')).toHaveAccessibleName(/crashed/);
 
   await keys.press('Space');
-  await expect(pauseShown).toBeVisible();
+  await expect(pauseButton).toBeVisible();
   await expect.poll(event).toBeGreaterThan(6);
   await keys.press('Space');
-  await expect(playShown).toBeVisible();
-  const here = await event();
+  await expect(playButton).toBeVisible();
+  const position = await event();
   await keys.press('ArrowLeft');
-  expect(await event()).toBe(here - 1);
+  expect(await event()).toBe(position - 1);
   await keys.press('ArrowRight');
-  expect(await event()).toBe(here);
+  expect(await event()).toBe(position);
   await keys.press('Home');
   expect(await event()).toBe(0);
   await keys.press('End');
-  expect(await event()).toBe(here);
+  expect(await event()).toBe(position);
 
   for (let i = 0; i < 200 && (await player.view()).flights.length === 0; i++) await keys.press('ArrowRight');
-  const id = await reach(page, 'ArrowDown', 'msg-');
-  const flight = `m${id.slice('msg-'.length)}`;
-  const flying = async () => (await player.view()).flights.some((each) => each.id === flight);
-  expect(await flying()).toBe(true);
+  const id = await pressUntilId(page, 'ArrowDown', 'msg-');
+  const messageId = `m${id.slice('msg-'.length)}`;
+  const isInFlight = async () => (await player.view()).flights.some((message) => message.id === messageId);
+  expect(await isInFlight()).toBe(true);
   await keys.press('d');
-  await expect.poll(flying).toBe(false);
+  await expect.poll(isInFlight).toBe(false);
 
   await keys.press('Home');
   await keys.press('ArrowRight');
@@ -87,10 +87,10 @@ test('the player is played by keyboard alone', async ({ page, player }) => {
   await expect(list.getByRole('heading', { name: 'Keys' })).toHaveCount(0);
 });
 
-test('keys never fire while somebody is typing', async ({ page, player }) => {
+test('shortcuts are ignored while typing', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
   const before = await player.view();
-  const still = async () => {
+  const expectUnchanged = async () => {
     expect(await player.view()).toEqual(before);
     expect(await player.call<Branch[]>('branches')).toHaveLength(1);
     await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
@@ -103,14 +103,14 @@ test('keys never fire while somebody is typing', async ({ page, player }) => {
   await page.keyboard.press('ArrowLeft');
   await page.keyboard.press('Home');
   await expect(knob).toHaveValue(/ fFbBdDcC\?$/);
-  await still();
+  await expectUnchanged();
 
   await page.getByRole('button', { name: 'Client request', exact: true }).click();
   const operation = page.getByLabel('Operation', { exact: true });
   await operation.fill('');
   await operation.pressSequentially('write c=f ?');
   await expect(operation).toHaveValue('write c=f ?');
-  await still();
+  await expectUnchanged();
 
   await player.speed.focus();
   await page.keyboard.press('End');
@@ -120,7 +120,7 @@ test('keys never fire while somebody is typing', async ({ page, player }) => {
   expect(await player.view()).toEqual(before);
 });
 
-test('arrows in a list of tabs or on the timeline are its own', async ({ page, player }) => {
+test('tab lists and the timeline handle their own arrow keys', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
   await player.inspector.getByRole('tab', { name: 'State' }).focus();
   await page.keyboard.press('ArrowRight');
@@ -128,12 +128,12 @@ test('arrows in a list of tabs or on the timeline are its own', async ({ page, p
   expect((await player.view()).event).toBe(20);
   await player.timeline.focus();
   await page.keyboard.press('ArrowLeft');
-  expect((await player.view()).event, 'one, not two').toBe(19);
+  expect((await player.view()).event, 'moves back exactly one event').toBe(19);
   await page.keyboard.press('Home');
   expect((await player.view()).event).toBe(0);
 });
 
-test('Shift and arrows turn the steps of a lesson', async ({ page, player }) => {
+test('Shift+arrow keys move between lesson steps', async ({ page, player }) => {
   await player.openLesson('raft-commit', '?step=3');
   const { steps } = await player.status();
   await page.keyboard.press('Shift+ArrowLeft');
@@ -142,21 +142,21 @@ test('Shift and arrows turn the steps of a lesson', async ({ page, player }) => 
   await player.expectStep(3, steps);
 });
 
-test('Escape closes a menu that has not taken the focus yet', async ({ page, player }) => {
+test('Escape closes a menu before it has received focus', async ({ page, player }) => {
   await player.openSandbox('raft');
-  // The first menu fetches its part of the program; from then on a menu is drawn at once.
+  // The first menu loads its chunk. Later menus render immediately.
   await player.node('S1').focus();
   await page.keyboard.press('Enter');
   await expect(page.getByRole('menu')).toBeVisible();
   await page.keyboard.press('Escape');
   await expect(page.getByRole('menu')).toBeHidden();
-  // Within one task: the menu is drawn, and the next frame, which brings the focus, has not come.
-  const seen = await page.evaluate(async () => {
+  // Stay within one task, so that the menu is rendered but the frame that focuses it hasn't run.
+  const result = await page.evaluate(async () => {
     const press = (key: string) =>
       document.activeElement!.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, cancelable: true }));
     const count = () => document.querySelectorAll('[role=menu]').length;
-    const settled = async (wanted: number) => {
-      for (let i = 0; i < 50 && count() !== wanted; i++) await Promise.resolve();
+    const settled = async (expected: number) => {
+      for (let i = 0; i < 50 && count() !== expected; i++) await Promise.resolve();
       return count();
     };
     document.querySelector<SVGElement>('#node-0')!.focus();
@@ -166,107 +166,109 @@ test('Escape closes a menu that has not taken the focus yet', async ({ page, pla
     press('Escape');
     return { opened, outside, closed: await settled(0) };
   });
-  expect(seen).toEqual({ opened: 1, outside: 'node-0', closed: 0 });
+  expect(result).toEqual({ opened: 1, outside: 'node-0', closed: 0 });
   await expect(player.node('S1')).toBeFocused();
 });
 
-// Four lessons from their first screen to "Next lesson" with nothing but keys. After each of them something has the
-// focus, and it can be seen.
+// The following tests play four lessons from start to finish by keyboard. After every key press, some element
+// must have visible focus. The patterns match the lessons' own answers and labels, and the phase `told` means
+// that a step is complete.
 
-interface Focus { name: string; id: string; seen: boolean; onStage: boolean }
+interface Focus { name: string; id: string; visible: boolean; onStage: boolean }
 
 const focus = (page: Page) =>
   page.evaluate((): Focus => {
-    const here = document.activeElement!;
-    const box = here.getBoundingClientRect();
-    const seen = here !== document.body && here.matches(':focus-visible') && box.bottom > 0 && box.top < innerHeight;
-    const name = here.getAttribute('aria-label') ?? here.textContent!.trim();
-    return { name, id: here.id, seen, onStage: here.closest('.picture') !== null };
+    const active = document.activeElement!;
+    const box = active.getBoundingClientRect();
+    const visible = active !== document.body && active.matches(':focus-visible') && box.bottom > 0 && box.top < innerHeight;
+    const name = active.getAttribute('aria-label') ?? active.textContent!.trim();
+    return { name, id: active.id, visible, onStage: active.closest('.picture') !== null };
   });
 
-class Keys {
+class KeyboardUser {
   constructor(readonly page: Page, readonly player: Player) {}
 
   async press(key: string): Promise<Focus> {
     await this.page.keyboard.press(key);
-    // What the key has opened may have to be fetched, and takes the focus then.
+    // The key may open a lazily loaded component, which takes focus once it has loaded.
     await expect(this.page.locator('.lazy[aria-busy]')).toHaveCount(0);
-    await drawn(this.page);
-    await expect.poll(async () => (await focus(this.page)).seen, `the focus can be seen after ${key}`).toBe(true);
+    await waitForRender(this.page);
+    await expect.poll(async () => (await focus(this.page)).visible, `focus is visible after ${key}`).toBe(true);
     return focus(this.page);
   }
 
-  /** Presses a key until the focus is where it is wanted; gives how many times that took. */
-  async to(name: RegExp, key = 'Tab', most = 24): Promise<number> {
-    const passed: string[] = [];
-    for (let i = 1; i <= most; i++) {
-      const here = await this.press(key);
-      if (name.test(here.name)) return i;
-      passed.push(here.name);
+  /** Presses `key` until the focused element matches `name`, and returns the number of presses. */
+  async moveTo(name: RegExp, key = 'Tab', maxPresses = 24): Promise<number> {
+    const visited: string[] = [];
+    for (let i = 1; i <= maxPresses; i++) {
+      const active = await this.press(key);
+      if (name.test(active.name)) return i;
+      visited.push(active.name);
     }
-    throw new Error(`${key} does not lead to ${name}, but to ${passed.join(' → ')}`);
+    throw new Error(`${key} never focused ${name}; visited ${visited.join(' → ')}`);
   }
 
-  /** Answers, skips to the verdict, and goes on. */
+  /** Selects an answer, skips to the outcome and continues to the next step. */
   async answer(name: RegExp) {
-    await this.to(name);
+    await this.moveTo(name);
     await this.press('Enter');
-    await expect(this.player.go).toBeFocused();
-    await this.toTheVerdict();
+    await expect(this.player.primaryButton).toBeFocused();
+    await this.skipToOutcome();
     await this.next();
   }
 
-  /** Presses the main button, which has the focus, until the run has been told. */
-  async toTheVerdict() {
+  /** Presses the focused primary button until the run reaches its outcome. */
+  async skipToOutcome() {
     while ((await this.player.status()).phase === 'watch') await this.press('Enter');
   }
 
-  /** On to the next step, whose heading is read first. */
+  /** Continues to the next step. */
   async next() {
-    await expect(this.player.go).toHaveText(/^(Next|Finish)$/);
-    if ((await focus(this.page)).id !== 'go') await this.to(/^(Next|Finish)$/);
+    await expect(this.player.primaryButton).toHaveText(/^(Next|Finish)$/);
+    if ((await focus(this.page)).id !== 'go') await this.moveTo(/^(Next|Finish)$/);
     await this.press('Enter');
   }
 
-  async atTheEnd() {
+  async expectEnd() {
     expect((await this.player.status()).phase).toBe('end');
-    await this.to(/^(Next lesson|All lessons)$/, 'Shift+Tab', 40);
+    await this.moveTo(/^(Next lesson|All lessons)$/, 'Shift+Tab', 40);
   }
 }
 
-test('the lesson of the lost message, with a message lost by keys', async ({ page, player }) => {
+test('lost-message can be completed by keyboard, including dropping a message', async ({ page, player }) => {
   await player.openLesson('lost-message');
-  const keys = new Keys(page, player);
+  const keys = new KeyboardUser(page, player);
   await keys.answer(/^Nothing/);
   await keys.press('Enter');
-  await keys.toTheVerdict();
+  await keys.skipToOutcome();
   await keys.next();
-  // Tab comes to a message, for one is to be lost: the last. When the first arrives, its receiver has the focus.
-  await keys.to(/^1 Hi Bo from Ana to Bo$/);
+  // Tab stops on a message because the goal is to drop one. When that message arrives, focus moves to its
+  // receiver.
+  await keys.moveTo(/^1 Hi Bo from Ana to Bo$/);
   expect((await keys.press('ArrowRight')).name).toMatch(/^Bo\b/);
   for (let i = 0; i < 3; i++) await keys.press('ArrowRight');
-  await keys.to(/^3 Bring cake from Ana to Bo$/, 'ArrowDown');
+  await keys.moveTo(/^3 Bring cake from Ana to Bo$/, 'ArrowDown');
   await keys.press('Enter');
-  await keys.to(/^Lose it$/, 'ArrowDown', 3);
+  await keys.moveTo(/^Drop$/, 'ArrowDown', 3);
   await keys.press('Enter');
   await expect.poll(async () => (await player.status()).phase).toBe('told');
   await keys.press('Escape');
   await keys.next();
   await keys.answer(/^She cannot tell/);
-  await keys.to(/^Messages$/);
+  await keys.moveTo(/^Messages$/);
   await keys.press('ArrowRight');
-  await keys.to(/^No number is enough$/);
+  await keys.moveTo(/^No number is enough$/);
   await keys.press('Enter');
-  await expect(player.go).toBeFocused();
+  await expect(player.primaryButton).toBeFocused();
   await keys.next();
-  await keys.atTheEnd();
+  await keys.expectEnd();
 });
 
-test('the lesson of the last writer, with its dials', async ({ page, player }) => {
+test('last-writer-wins can be completed by keyboard, including its sliders', async ({ page, player }) => {
   await player.openLesson('last-writer-wins');
-  const keys = new Keys(page, player);
+  const keys = new KeyboardUser(page, player);
   await keys.answer(/^Red/);
-  await keys.to(/^Oslo’s clock$/);
+  await keys.moveTo(/^Oslo’s clock$/);
   for (let i = 0; i < 4 && (await player.status()).phase === 'turn'; i++) {
     await keys.press('ArrowRight');
     await page.waitForFunction(() => !document.querySelector('[aria-label=Pause]'));
@@ -274,19 +276,19 @@ test('the lesson of the last writer, with its dials', async ({ page, player }) =
   await keys.next();
   await keys.answer(/^Red in one city/);
   for (const rule of [/^Each keeps its own/, /^Keep both and ask/]) {
-    await keys.to(rule);
+    await keys.moveTo(rule);
     await keys.press('Enter');
     await expect(player.lesson.getByRole('button', { name: /, (right|wrong)$/, pressed: true })).toBeFocused();
   }
   await keys.next();
-  await keys.atTheEnd();
+  await keys.expectEnd();
 });
 
-test('the lesson of elections, with the network cut by keys, and a stage that is one stop', async ({ page, player }) => {
+test('raft-elections can be completed by keyboard, and the stage is a single tab stop', async ({ page, player }) => {
   await player.openLesson('raft-elections');
-  const keys = new Keys(page, player);
-  // One stop for the whole stage: arrows lead on within it, Escape out of it.
-  await keys.to(/^S1\b/);
+  const keys = new KeyboardUser(page, player);
+  // The stage is a single tab stop: arrow keys move within it, and Escape leaves it.
+  await keys.moveTo(/^S1\b/);
   expect((await keys.press('ArrowDown')).name).toMatch(/^S2\b/);
   expect((await keys.press('ArrowUp')).name).toMatch(/^S1\b/);
   expect((await keys.press('Tab')).onStage).toBe(false);
@@ -295,43 +297,44 @@ test('the lesson of elections, with the network cut by keys, and a stage that is
   await page.keyboard.press('Shift+Tab');
   await keys.answer(/^Whoever loses patience/);
   await keys.answer(/^Never/);
-  await keys.to(/^Extra wait/);
+  await keys.moveTo(/^Extra wait/);
   for (let i = 0; i < 4 && (await player.status()).phase === 'turn'; i++) {
     await keys.press('ArrowRight');
     await page.waitForFunction(() => !document.querySelector('[aria-label=Pause]'));
   }
   await keys.next();
-  await keys.to(/^S1\b/);
+  await keys.moveTo(/^S1\b/);
   await keys.press('Enter');
-  await keys.to(/^Cut it off$/, 'ArrowDown', 3);
+  await keys.moveTo(/^Isolate$/, 'ArrowDown', 3);
   await keys.press('Enter');
   await expect.poll(async () => (await player.status()).phase).toBe('told');
   await keys.press('Escape');
   await keys.next();
   await keys.answer(/^Only the eggs/);
-  await keys.atTheEnd();
+  await keys.expectEnd();
 });
 
-test('the lesson of two-phase commit, with a server stopped and a message lost by keys', async ({ page, player }) => {
+test('two-phase-commit can be completed by keyboard, including a crash and a dropped message', async ({ page, player }) => {
   await player.openLesson('two-phase-commit');
-  const keys = new Keys(page, player);
+  const keys = new KeyboardUser(page, player);
+  // The lesson calls the coordinator "Clerk" and its commit message "Do it".
   await keys.answer(/^When the clerk says/);
   await keys.answer(/^Only wait/);
-  await keys.to(/^Clerk\b/);
-  const promised = async () => (await player.view()).nodes.filter((node) => /^(prepared|promised)$/.test(node.role)).length;
-  for (let i = 0; i < 40 && (await promised()) < 2; i++) await keys.press('ArrowRight');
+  await keys.moveTo(/^Clerk\b/);
+  const preparedCount = async () => (await player.view()).nodes.filter((node) => /^(prepared|promised)$/.test(node.role)).length;
+  for (let i = 0; i < 40 && (await preparedCount()) < 2; i++) await keys.press('ArrowRight');
   await keys.press('c');
   await expect.poll(async () => (await player.status()).phase).toBe('told');
   await keys.press('Escape');
   await keys.next();
   const commit = () => player.stage.getByRole('button', { name: /^Do it from Clerk to Bo$/ });
-  await keys.to(/from Clerk to/);
+  await keys.moveTo(/from Clerk to/);
   for (let i = 0; i < 40 && (await commit().count()) === 0; i++) await keys.press('ArrowRight');
-  await keys.to(/^Do it from Clerk to Bo$/, 'ArrowDown');
+  await keys.moveTo(/^Do it from Clerk to Bo$/, 'ArrowDown');
   await keys.press('d');
   await expect.poll(async () => (await player.status()).phase).toBe('told');
   await keys.press('Escape');
   await keys.next();
   await keys.answer(/^Three clerks/);
-  await keys.atTheEnd();
+  await keys.expectEnd();
 });

@@ -1,20 +1,20 @@
-// The pages speak Spanish: their own words, and what a run tells.
-import { expect, test } from '../pages/journey';
+// The Spanish translation of the interface and of event narration.
+import { expect, test } from '../pages/fixtures';
 
-test('the interface and the narrator speak Spanish, and keep to it', async ({ page, player }) => {
+test('the interface and narration stay in Spanish across pages', async ({ page, player }) => {
   await page.goto('?lang=es');
-  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Rompe un sistema distribuido. Mira exactamente por qué.');
-  await expect(page.getByText(/^Aún por venir: Multi-Paxos y/)).toBeVisible();
+  await expect(page.getByRole('heading', { level: 1 })).toHaveText('Rompe un sistema distribuido. Descubre exactamente por qué falla.');
+  await expect(page.getByText(/^Próximamente: Multi-Paxos y/)).toBeVisible();
   await player.openSandbox('raft', '?at=14');
   await expect(page.getByRole('button', { name: 'Reproducir', exact: true })).toBeVisible();
-  await expect(page.getByText(/recibe AppendEntriesReply de S\d \(mandato 1\): oye que el seguidor está ahí/).first()).toBeAttached();
+  await expect(page.getByText(/recibe AppendEntriesReply de S\d \(mandato 1\): anota que el seguidor está vivo/).first()).toBeAttached();
   await page.goto('trace/');
   await page.getByRole('button', { name: 'Probar un ejemplo' }).click();
-  await expect(page.getByText('8 sucesos de 3 máquinas.').first()).toBeVisible();
+  await expect(page.getByText('8 eventos en 3 máquinas.').first()).toBeVisible();
 });
 
-test('a lesson that is not translated keeps its own words', async ({ page, player, trouble }) => {
-  trouble.allow(/404/);
+test('an untranslated lesson falls back to English', async ({ page, player, errors }) => {
+  errors.allow(/404/);
   await player.openLesson('paxos', '?lang=es');
   const lesson = await (await page.request.get('lesson/paxos/lesson.json')).json();
   await expect(page.locator('.lesson-step-title')).toHaveText(lesson.steps[0].title);

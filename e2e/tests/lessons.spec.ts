@@ -1,8 +1,8 @@
-// Every lesson is played in the page itself: through all its steps to its end, each goal by its solution and by
-// its wrong path, and what was achieved outlives a reload.
+// Plays every lesson to its end in the browser. For a sample of lessons, also tries each goal's wrong path
+// and solution, and checks that progress survives a reload.
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
 interface Goal {
@@ -21,55 +21,55 @@ interface Step {
   dial?: { values: object[]; goal?: object };
 }
 
-async function stepsOf(player: Player, slug: string): Promise<Step[]> {
+async function fetchSteps(player: Player, slug: string): Promise<Step[]> {
   const lesson = await (await player.page.request.get(`lesson/${slug}/lesson.json`)).json();
   return lesson.steps;
 }
 
-/** A wrong path may end in a refusal: something it waits for never comes. */
-const refused = (why: unknown) => String(why);
+/** Ignores an error. A wrong path may fail because it waits for something that never happens. */
+const ignoreError = (error: unknown) => String(error);
 
-/** Answers rightly if something is asked, and sees what comes of it. */
-async function settle(player: Player, step: Step) {
+/** Answers the step's question correctly, if it has one, and skips to the outcome. */
+async function answerAndSkip(player: Player, step: Step) {
   if (step.prediction) {
     const right = step.prediction.options.findIndex((option) => option.right);
     await player.lesson.locator('.answer').nth(right).click();
   }
-  await player.see();
+  await player.skipToOutcome();
 }
 
-// What holds for the goals of all lessons is tested without a browser, by their gates. Here the page follows one of each
-// kind: a message lost, a dial, a network that is cut, a server that stops, requests of one's own.
+// The lesson checks cover all goals without a browser. This samples one lesson per kind of interaction:
+// dropping a message, moving a slider, cutting the network, crashing a server and sending requests.
 for (const slug of ['lost-message', 'last-writer-wins', 'raft-elections', 'two-phase-commit', 'one-server']) {
-  test(`${slug}: every wrong path leaves its goal open and every solution meets it`, async ({ page, player }) => {
-    const steps = await stepsOf(player, slug);
-    const all: string[] = [];
+  test(`${slug}: solutions meet their goals and wrong paths do not`, async ({ page, player }) => {
+    const steps = await fetchSteps(player, slug);
+    const goalIds: string[] = [];
     for (const [index, step] of steps.entries()) {
       for (const goal of step.goals ?? []) {
-        all.push(goal.id);
+        goalIds.push(goal.id);
         await player.openLesson(slug, `?step=${index + 1}`);
-        if ((await player.status()).phase !== 'do') await settle(player, step);
-        // The wrong path of one goal may be the way to its neighbour, which has been met by then.
+        if ((await player.status()).phase !== 'do') await answerAndSkip(player, step);
+        // Skip the wrong path if an earlier goal's wrong path has already met this goal.
         const before = step.goals!.slice(0, step.goals!.indexOf(goal));
         if (!before.some((other) => other.wrong === goal.solution)) {
-          await player.attempt();
-          expect(await player.goalMet(goal.id), `${goal.id} at first`).toBe(false);
-          await player.perform(goal.wrong).catch(refused);
+          await player.startAttempt();
+          expect(await player.goalMet(goal.id), `${goal.id} initially`).toBe(false);
+          await player.perform(goal.wrong).catch(ignoreError);
           expect(await player.goalMet(goal.id), `${goal.id} on the wrong path`).toBe(false);
         }
-        await player.attempt();
+        await player.startAttempt();
         await player.perform(goal.solution);
         await expect.poll(() => player.goalMet(goal.id), { message: `${goal.id} solved` }).toBe(true);
       }
     }
-    if (all.length === 0) {
-      // It has dials in the place of goals.
+    if (goalIds.length === 0) {
+      // This lesson has sliders instead of goals.
       await player.openLesson(slug);
-      await settle(player, steps[0]);
+      await answerAndSkip(player, steps[0]);
     }
     await page.reload();
     await player.ready();
-    await expect.poll(async () => (await player.status())?.goals.filter((goal) => goal.met).map((goal) => goal.id)).toEqual(all);
+    await expect.poll(async () => (await player.status())?.goals.filter((goal) => goal.met).map((goal) => goal.id)).toEqual(goalIds);
     await player.openHome();
     await expect(page.getByRole('main').locator(`a[href="lesson/${slug}/"]`).last()).toContainText(/step \d of \d|done/);
   });
@@ -77,25 +77,25 @@ for (const slug of ['lost-message', 'last-writer-wins', 'raft-elections', 'two-p
 }
 
 for (const slug of readdirSync(join(import.meta.dirname, '..', '..', 'dist', 'lesson')).sort()) {
-  test(`${slug} is gone through to its end, and nothing refuses`, async ({ page, player }) => {
-    const steps = (await stepsOf(player, slug)).filter((step) => !step.challenge);
+  test(`${slug} plays to its end without errors`, async ({ page, player }) => {
+    const steps = (await fetchSteps(player, slug)).filter((step) => !step.challenge);
     await player.openLesson(slug);
     for (const [index, step] of steps.entries()) {
       await player.expectStep(index + 1, steps.length);
-      await expect(player.lesson.getByRole('heading', { level: 1 })).toBeFocused({ timeout: index === 0 ? 1 : undefined }).catch(() => undefined);
-      if (!step.matching) await settle(player, step);
+      if (index > 0) await expect(player.lesson.getByRole('heading', { level: 1 })).toBeFocused();
+      if (!step.matching) await answerAndSkip(player, step);
       const { phase } = await player.status();
       if (['ask', 'turn', 'do'].includes(phase)) await page.keyboard.press('Shift+ArrowRight');
-      else await player.go.click();
+      else await player.primaryButton.click();
     }
     expect(await player.status()).toMatchObject({ phase: 'end', completed: true });
-    await expect(player.go).toHaveText(/Next lesson|All lessons/);
+    await expect(player.primaryButton).toHaveText(/Next lesson|All lessons/);
   });
 }
 
-test('one tap runs it: the answer is told within seconds, in the picture and beside it', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('one tap plays the run and shows feedback on the stage and in the text', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
   await player.openLesson('lost-message');
-  const [step] = await stepsOf(player, 'lost-message');
+  const [step] = await fetchSteps(player, 'lost-message');
   const wrong = step.prediction!.options.findIndex((option) => !option.right);
   const before = (await player.view()).event;
   await player.lesson.locator('.answer').nth(wrong).click();
@@ -104,26 +104,27 @@ test('one tap runs it: the answer is told within seconds, in the picture and bes
   await expect(player.lesson.getByRole('button', { name: /, right$/ })).toBeVisible();
   await expect(page.getByRole('note').first()).toBeVisible();
   await expect(player.lesson.locator('.lesson-why')).toBeVisible();
-  await expect(player.go).toHaveText('Next');
+  await expect(player.primaryButton).toHaveText('Next');
   expect((await player.status()).answers).toEqual([expect.objectContaining({ step: 1, right: false })]);
 });
 
-test('a failed try is told why, and what comes by itself does not take that away', async ({ page, player }) => {
+test('feedback on a failed attempt survives scheduled events', async ({ page, player }) => {
   await player.openLesson('leases-and-fencing', '?step=2');
+  // In this lesson, a "ticket" is a lease with its fencing token, and an "order" is a write to a shared oven.
   await player.stage.getByRole('button', { name: /^Ticket 33/ }).press('Enter');
-  await player.menuItem('Lose it').click();
-  const said = player.lesson.locator('.lesson-said');
-  await expect(said).toHaveText('Ana’s order is lost. It can no longer burn anything.');
-  await expect(page.getByRole('button', { name: 'Play', exact: true }), 'time stands still').toBeVisible();
+  await player.menuItem('Drop').click();
+  const feedback = player.lesson.locator('.lesson-said');
+  await expect(feedback).toHaveText('Ana’s order is lost. It can no longer burn anything.');
+  await expect(page.getByRole('button', { name: 'Play', exact: true }), 'playback is paused').toBeVisible();
   const before = (await player.view()).event;
-  // Bo’s ticket and his order are planned: nobody has done them by hand.
+  // Bo's ticket and order are scheduled, so they must not count as learner actions.
   await player.call('play');
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before + 6);
-  await expect(said).toHaveCount(1);
-  await expect(said).not.toHaveText(/Nothing more will happen/);
+  await expect(feedback).toHaveCount(1);
+  await expect(feedback).not.toHaveText(/Nothing more will happen/);
 });
 
-test('details open the workbench around the same run, and shut it again', async ({ page, player }) => {
+test('Details toggles the workbench without changing the run', async ({ page, player }) => {
   await player.openLesson('lost-message');
   await player.call('step', 3);
   const digest = await player.digest();
@@ -136,12 +137,12 @@ test('details open the workbench around the same run, and shut it again', async 
   expect(await player.digest()).toBe(digest);
   await page.reload();
   await player.ready();
-  await expect(player.inspector, 'it is remembered').toBeVisible();
+  await expect(player.inspector, 'the setting persists').toBeVisible();
   await details.click();
   await expect(player.inspector).toHaveCount(0);
 });
 
-const storages: [string, () => void, RegExp][] = [
+const storageFailures: [string, () => void, RegExp][] = [
   [
     'forbidden',
     () => {
@@ -151,7 +152,7 @@ const storages: [string, () => void, RegExp][] = [
         },
       });
     },
-    /does not let the page keep your progress/,
+    /is blocking storage/,
   ],
   [
     'full',
@@ -163,9 +164,9 @@ const storages: [string, () => void, RegExp][] = [
     /storage is full/,
   ],
 ];
-for (const [name, break_it, notice] of storages) {
-  test(`a storage that is ${name} is said and loses nothing on screen`, async ({ page, player }) => {
-    await page.addInitScript(break_it);
+for (const [name, breakStorage, notice] of storageFailures) {
+  test(`warns when storage is ${name} and keeps progress in memory`, async ({ page, player }) => {
+    await page.addInitScript(breakStorage);
     await player.openLesson('leases-and-fencing');
     await player.lesson.locator('.answer').first().click();
     await expect(player.lesson.getByText(notice)).toBeVisible();

@@ -1,7 +1,7 @@
-// Pairs are made with the mouse, with a finger and with keys alone; what is wrong is refuted by a run.
+// The matching exercise by mouse, touch and keyboard. For each wrong pair, a run shows why it is wrong.
 import type { Page } from '@playwright/test';
-import { expectClean } from '../pages/clean';
-import { expect, test } from '../pages/journey';
+import { expectAccessible } from '../pages/axe';
+import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
 interface Pair {
@@ -10,30 +10,30 @@ interface Pair {
 }
 
 const SLUG = 'eight-fallacies';
-const words = (line: { text: string }[]) => line.map((part) => part.text).join('');
+const plainText = (line: { text: string }[]) => line.map((part) => part.text).join('');
 
-/** Opens the lesson at the step with its pairs. */
+/** Opens the lesson at its matching step. */
 async function open(page: Page, player: Player): Promise<{ causes: string[]; effects: string[] }> {
   const lesson = await (await page.request.get(`lesson/${SLUG}/lesson.json`)).json();
   const steps = lesson.steps as { matching?: { pairs: Pair[] } }[];
   const index = steps.findIndex((step) => step.matching !== undefined);
   const pairs = steps[index].matching!.pairs;
   await player.openLesson(SLUG, `?step=${index + 1}`);
-  return { causes: pairs.map((pair) => words(pair.cause)), effects: pairs.map((pair) => words(pair.effect)) };
+  return { causes: pairs.map((pair) => plainText(pair.cause)), effects: pairs.map((pair) => plainText(pair.effect)) };
 }
 
-const place = (player: Player, cause: string) => player.lesson.getByRole('button', { name: new RegExp(`^${cause}: `) });
+const slot = (player: Player, cause: string) => player.lesson.getByRole('button', { name: new RegExp(`^${cause}: `) });
 const effect = (player: Player, name: string) =>
   player.lesson.getByRole('group', { name: 'Not paired yet', exact: true }).getByRole('button', { name, exact: true });
 
 async function drag(page: Page, player: Player, name: string, cause: string) {
-  const target = place(player, cause);
+  const target = slot(player, cause);
   await effect(player, name).scrollIntoViewIfNeeded();
   const from = (await effect(player, name).boundingBox())!;
   await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2);
   await page.mouse.down();
   await page.mouse.move(from.x + from.width / 2, from.y + from.height / 2 - 10);
-  // The pane scrolls at its edge, a little with each move that a frame sees, until the place is in sight.
+  // The pane scrolls a little on each move near its edge. Keep moving until the slot is visible.
   for (let i = 0; ; i++) {
     const to = (await target.boundingBox())!;
     const pane = (await page.locator('.lesson-page').boundingBox())!;
@@ -46,9 +46,9 @@ async function drag(page: Page, player: Player, name: string, cause: string) {
   await expect(target).toHaveAccessibleName(`${cause}: ${name}`);
 }
 
-/** The same with a finger, which scrolls everywhere but on the grip. */
+/** Drags by touch. The drag must start on the grip, because touching anywhere else scrolls. */
 async function dragByTouch(page: Page, player: Player, name: string, cause: string) {
-  const [button, target] = [effect(player, name), place(player, cause)];
+  const [button, target] = [effect(player, name), slot(player, cause)];
   await button.scrollIntoViewIfNeeded();
   const from = (await button.locator('.pair-grip').boundingBox())!;
   const touch = await page.context().newCDPSession(page);
@@ -64,20 +64,20 @@ async function dragByTouch(page: Page, player: Player, name: string, cause: stri
   await expect(target).toHaveAccessibleName(`${cause}: ${name}`);
 }
 
-test('pairs are dragged, changed, taken back, locked and refuted', { tag: ['@desktop', '@tablet'] }, async ({ page, player }) => {
+test('pairs can be dragged, undone, submitted and refuted', { tag: ['@desktop', '@tablet'] }, async ({ page, player }) => {
   const { causes, effects } = await open(page, player);
   await expect(player.lessonButton('Undo')).toBeDisabled();
   for (const [index, cause] of causes.slice(0, 6).entries()) await drag(page, player, effects[index], cause);
-  // The last two the wrong way round.
+  // Swap the last two.
   await drag(page, player, effects[7], causes[6]);
   await expect(player.lessonButton('See what happens')).toBeDisabled();
   await drag(page, player, effects[6], causes[7]);
   await expect(player.lesson.getByText('All are paired.')).toBeVisible();
   await player.lessonButton('Undo').click();
-  await expect(place(player, causes[7])).toHaveAccessibleName(`${causes[7]}: empty`);
+  await expect(slot(player, causes[7])).toHaveAccessibleName(`${causes[7]}: empty`);
   await drag(page, player, effects[6], causes[7]);
   await player.lessonButton('See what happens').click();
-  await player.see();
+  await player.skipToOutcome();
   await expect(player.lesson.getByText('6 of 8 are right.')).toBeVisible();
   await expect(player.lesson.getByText('✕ yours')).toHaveCount(2);
   const before = await player.digest();
@@ -91,78 +91,78 @@ test('pairs are dragged, changed, taken back, locked and refuted', { tag: ['@des
   await expect(player.lesson.getByText('✓ yours')).toHaveCount(6);
 });
 
-test('pairs are made with keys alone, and each change is said', async ({ page, player }) => {
+test('pairs can be made by keyboard, and every change is announced', async ({ page, player }) => {
   const { causes, effects } = await open(page, player);
-  const said = player.sentence;
+  const liveRegion = player.liveRegion;
   await effect(player, effects[2]).focus();
   await page.keyboard.press('Enter');
-  await expect(said).toContainText(`Taken up: ${effects[2]}`);
-  await expect(place(player, causes[0])).toBeFocused();
+  await expect(liveRegion).toContainText(`Picked up: ${effects[2]}`);
+  await expect(slot(player, causes[0])).toBeFocused();
   const cursor = (await player.view()).event;
   await page.keyboard.press('ArrowDown');
   await page.keyboard.press('ArrowDown');
-  await expect(place(player, causes[2])).toBeFocused();
+  await expect(slot(player, causes[2])).toBeFocused();
   await page.keyboard.press('Space');
-  await expect(place(player, causes[2])).toHaveAccessibleName(`${causes[2]}: ${effects[2]}`);
-  await expect(said).toContainText('1 of 8 paired.');
-  // On with the next; Escape puts it back.
+  await expect(slot(player, causes[2])).toHaveAccessibleName(`${causes[2]}: ${effects[2]}`);
+  await expect(liveRegion).toContainText('1 of 8 paired.');
+  // Focus moves to the next effect. Escape puts it back after it is picked up.
   const first = player.lesson.getByRole('group', { name: 'Not paired yet', exact: true }).getByRole('button').first();
   await expect(first).toBeFocused();
   await page.keyboard.press('Enter');
   await page.keyboard.press('Escape');
   await expect(first).toBeFocused();
-  await expect(said).toContainText('Put back.');
-  expect((await player.view()).event, 'arrows stayed with the pairs').toBe(cursor);
-  // A place that is full gives its effect up; two change places.
-  await place(player, causes[2]).focus();
+  await expect(liveRegion).toContainText('Put back.');
+  expect((await player.view()).event, 'arrow keys did not move the timeline').toBe(cursor);
+  // An effect can be moved from one slot to another.
+  await slot(player, causes[2]).focus();
   await page.keyboard.press('Enter');
   await page.keyboard.press('ArrowUp');
   await page.keyboard.press('Enter');
-  await expect(place(player, causes[1])).toHaveAccessibleName(`${causes[1]}: ${effects[2]}`);
-  await expect(place(player, causes[2])).toHaveAccessibleName(`${causes[2]}: empty`);
-  await place(player, causes[1]).focus();
+  await expect(slot(player, causes[1])).toHaveAccessibleName(`${causes[1]}: ${effects[2]}`);
+  await expect(slot(player, causes[2])).toHaveAccessibleName(`${causes[2]}: empty`);
+  await slot(player, causes[1]).focus();
   await page.keyboard.press('Delete');
   await expect(player.lesson.getByRole('group', { name: 'Not paired yet', exact: true }).getByRole('button')).toHaveCount(8);
   for (const [index, cause] of causes.entries()) {
     await effect(player, effects[index]).focus();
     await page.keyboard.press('Enter');
-    // What is taken up goes to the first place that is free: its own, as they are filled in order.
-    await expect(said).toContainText(`Taken up: ${effects[index]}`);
-    await expect(place(player, cause)).toBeFocused();
+    // Picking up an effect focuses the first free slot, which is correct because slots are filled in order.
+    await expect(liveRegion).toContainText(`Picked up: ${effects[index]}`);
+    await expect(slot(player, cause)).toBeFocused();
     await page.keyboard.press('Enter');
-    await expect(place(player, cause)).toHaveAccessibleName(`${cause}: ${effects[index]}`);
-    // The focus goes on to the next of those that are left.
+    await expect(slot(player, cause)).toHaveAccessibleName(`${cause}: ${effects[index]}`);
+    // Focus moves to the next unpaired effect.
     if (index + 1 < causes.length) await expect(first).toBeFocused();
   }
   await player.lessonButton('See what happens').press('Enter');
-  await player.see();
+  await player.skipToOutcome();
   await expect(player.lesson.getByText('8 of 8 are right.')).toBeVisible();
 });
 
-test('pairs are made by tapping, and are clean', { tag: '@everywhere' }, async ({ page, player }) => {
+test('pairs can be made by tapping and are accessible', { tag: '@everywhere' }, async ({ page, player }) => {
   const { causes, effects } = await open(page, player);
   await effect(player, effects[4]).click();
-  await place(player, causes[4]).click();
-  await expect(place(player, causes[4])).toHaveAccessibleName(`${causes[4]}: ${effects[4]}`);
+  await slot(player, causes[4]).click();
+  await expect(slot(player, causes[4])).toHaveAccessibleName(`${causes[4]}: ${effects[4]}`);
   await effect(player, effects[0]).click();
-  await expectClean(page, 'an effect taken up');
-  await place(player, causes[0]).click();
-  const small: string[] = [];
+  await expectAccessible(page, 'effect picked up');
+  await slot(player, causes[0]).click();
+  const tooSmall: string[] = [];
   const phone = (page.viewportSize()?.width ?? 0) < 700;
   for (const button of await player.lesson.locator('.pair-place, .pair-effect').all()) {
     const box = (await button.boundingBox())!;
-    if (box.height < (phone ? 44 : 24) || box.width < 44) small.push(await button.innerText());
+    if (box.height < (phone ? 44 : 24) || box.width < 44) tooSmall.push(await button.innerText());
   }
-  expect(small).toEqual([]);
+  expect(tooSmall).toEqual([]);
   expect(await page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth)).toBeLessThanOrEqual(0);
   if (phone) await dragByTouch(page, player, effects[6], causes[6]);
   for (const [index, cause] of causes.entries()) {
     if (index === 0 || index === 4 || (phone && index === 6)) continue;
     await effect(player, effects[index]).click();
-    await place(player, cause).click();
+    await slot(player, cause).click();
   }
   await player.lessonButton('See what happens').click();
-  await player.see();
+  await player.skipToOutcome();
   await expect(player.lesson.getByText('8 of 8 are right.')).toBeVisible();
-  await expectClean(page, 'right pairs');
+  await expectAccessible(page, 'correct pairs');
 });

@@ -2,7 +2,7 @@
 import { type Server, createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import type { Page } from '@playwright/test';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 
 test.use({ serviceWorkers: 'allow' });
 
@@ -40,8 +40,8 @@ async function waitForCache(page: Page, url: string, text = '') {
   await expect.poll(cachedText).toContain(text);
 }
 
-test('a visited lesson works offline', async ({ page, player, trouble, baseURL }) => {
-  trouble.allow(/ERR_|503/);
+test('a visited lesson works offline', async ({ page, player, errors, baseURL }) => {
+  errors.allow(/ERR_|503/);
   const proxy = new SiteProxy(baseURL!);
   const site = await proxy.start();
   const lesson = `${site}lesson/lost-message/`;
@@ -64,8 +64,8 @@ test('a visited lesson works offline', async ({ page, player, trouble, baseURL }
   proxy.close();
 });
 
-test('an updated lesson appears on the next visit and replaces the cached one', async ({ page, player, trouble, baseURL }) => {
-  trouble.allow(/ERR_/);
+test('an updated lesson appears on the next visit and replaces the cached one', async ({ page, player, errors, baseURL }) => {
+  errors.allow(/ERR_/);
   const proxy = new SiteProxy(baseURL!);
   const lesson = `${await proxy.start()}lesson/lost-message/`;
   await page.goto(lesson);

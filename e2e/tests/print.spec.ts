@@ -3,7 +3,7 @@ import { writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import type { Locator, Page } from '@playwright/test';
 import { createHandout } from '../pages/handout';
-import { expect, holdBack, test } from '../pages/journey';
+import { expect, holdRequests, test } from '../pages/fixtures';
 
 /** Starts printing and returns the worksheet, which must exist by the time the event has been handled. */
 async function startPrinting(page: Page): Promise<Locator> {
@@ -54,13 +54,13 @@ test('printing shows the worksheet and leaves the run unchanged', async ({ page,
 for (const [path, pending, file] of [
   ['lesson/lost-message/', 'any module', /\/(start|faultline-app)-[^/]+$/],
   ['lesson/lost-message/?step=3', 'the main bundle', /_bg\.wasm$/],
-  ['lesson/lost-message/', 'the printing code', /\/rooms-[^/]+\.wasm$/],
+  ['lesson/lost-message/', 'the printing code', /\/panels-[^/]+\.wasm$/],
   ['lesson/lost-message/', 'the full stylesheet', /\/style-[^/]+\.css$/],
   ['embed/lost-message/', 'the main bundle', /_bg\.wasm$/],
 ] as const) {
-  test(`${path} prints the same worksheet before ${pending} has loaded`, async ({ page, player, baseURL, trouble }) => {
-    trouble.allow(/preloaded using link preload/);
-    const release = await holdBack(page, file);
+  test(`${path} prints the same worksheet before ${pending} has loaded`, async ({ page, player, baseURL, errors }) => {
+    errors.allow(/preloaded using link preload/);
+    const release = await holdRequests(page, file);
     await page.goto(path, { waitUntil: 'commit' });
     await page.waitForFunction(() => document.readyState !== 'loading');
     if (pending === 'the printing code') await player.ready();

@@ -1,29 +1,29 @@
-// Free play with Raft: every knob starts the run again and says so, every fault of the menus does
-// what it says, and what cannot be done is refused with a reason.
+// The Raft sandbox: changing a knob restarts the run, menu actions inject their faults, and invalid actions
+// are rejected with a reason.
 import type { Locator } from '@playwright/test';
 import type { Operation } from '../pages/api';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
 const node = async (player: Player, id: string) => (await player.view()).nodes.find((node) => node.id === id)!;
 const link = async (player: Player, from: string, to: string) =>
   (await player.view()).links.find((link) => link.from === from && link.to === to)!;
 
-/** Opens a menu's form, fills its first field and sends it. */
-async function fill(player: Player, thing: Locator, item: Parameters<Player['choose']>[1], value: string, button = 'Set') {
-  await player.choose(thing, item);
+/** Opens a menu item's form, fills in its first field and submits it. */
+async function submitForm(player: Player, target: Locator, item: Parameters<Player['choose']>[1], value: string, button = 'Set') {
+  await player.choose(target, item);
   const form = player.page.getByRole('dialog').locator('form');
   await form.getByRole('textbox').first().fill(value);
   await form.getByRole('button', { name: button, exact: true }).click();
 }
 
-test('a knob starts the run again and says so', async ({ page, player }) => {
+test('changing a knob restarts the run and announces it', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=40');
   expect((await player.view()).event).toBe(40);
   const knob = page.getByLabel('Election min', { exact: true });
   await knob.fill('200ms');
   await knob.press('Enter');
-  await expect(player.sentence).toHaveText('election-min is 200ms: the run starts again.');
+  await expect(player.liveRegion).toHaveText('election-min is 200ms. The run has restarted.');
   expect((await player.view()).event).toBe(0);
   const run = await player.call<{ scenario: { set: [string, string][] } }>('run');
   expect(run.scenario.set).toContainEqual(['election-min', '200ms']);
@@ -32,17 +32,17 @@ test('a knob starts the run again and says so', async ({ page, player }) => {
   await knob.fill('soon');
   await knob.press('Enter');
   await expect(page.getByRole('alert')).toContainText('election-min');
-  expect(await player.digest(), 'a bad value leaves the run alone').toBe(changed);
+  expect(await player.digest(), 'an invalid value leaves the run unchanged').toBe(changed);
 
   await page.getByRole('button', { name: 'Undo 1 change', exact: true }).click();
   await player.call('step', 40);
   expect(await player.digest()).not.toBe(changed);
   await page.getByLabel('Seed', { exact: true }).fill('43');
   await page.getByLabel('Seed', { exact: true }).press('Enter');
-  await expect(player.sentence).toHaveText('Seed 43: the run starts again.');
+  await expect(player.liveRegion).toHaveText('Seed 43. The run has restarted.');
 });
 
-test('every fault of a node’s menu does what it says', async ({ player }) => {
+test('node menu actions inject their faults', async ({ player }) => {
   await player.openSandbox('raft', '?at=60');
   const s2 = player.node('S2');
   await player.choose(s2, 'Crash');
@@ -52,67 +52,67 @@ test('every fault of a node’s menu does what it says', async ({ player }) => {
   await player.choose(s2, 'Crash');
   await player.choose(s2, 'Restart with empty disk');
   expect((await node(player, 'S2')).status).toBe('up');
-  await expect(player.sentence).toContainText('empty disk');
+  await expect(player.liveRegion).toContainText('empty disk');
   await player.choose(s2, 'Pause');
   expect((await node(player, 'S2')).status).toBe('paused');
   await expect(s2).toHaveAccessibleName(/paused/);
   await player.choose(s2, 'Resume');
   expect((await node(player, 'S2')).status).toBe('up');
-  await fill(player, s2, 'Set clock…', '3');
+  await submitForm(player, s2, 'Set clock…', '3');
   expect((await node(player, 'S2')).offset).toBe(3_000_000);
   await expect(s2).toHaveAccessibleName(/clock \+3s/);
-  await fill(player, s2, 'Slow down…', '250');
+  await submitForm(player, s2, 'Slow down…', '250');
   expect((await node(player, 'S2')).slow).toBe(250);
 
   await player.choose(s2, 'Slow down…');
   const form = player.page.getByRole('dialog').locator('form');
   await form.getByRole('textbox').fill('very');
   await form.getByRole('button', { name: 'Set' }).click();
-  await expect(form.getByText('Write a whole number from 1 to 100000.')).toBeVisible();
+  await expect(form.getByText('Enter a whole number from 1 to 100000.')).toBeVisible();
   expect((await node(player, 'S2')).slow).toBe(250);
 });
 
-test('every fault of a message’s menu does what it says', async ({ player }) => {
+test('message menu actions inject their faults', async ({ player }) => {
   await player.openSandbox('raft');
-  const flying = await player.stepUntil((view) => view.flights.length >= 4);
-  const [first, second, third, fourth] = flying.flights;
-  const at = (flight: { kind: string; from: string; to: string }) => player.message(flight.kind, flight.from, flight.to).first();
-  const now = async (id: string) => (await player.view()).flights.find((flight) => flight.id === id);
+  const view = await player.stepUntil((view) => view.flights.length >= 4);
+  const [first, second, third, fourth] = view.flights;
+  const locate = (message: { kind: string; from: string; to: string }) => player.message(message.kind, message.from, message.to).first();
+  const findMessage = async (id: string) => (await player.view()).flights.find((message) => message.id === id);
 
-  await player.choose(at(first), 'Deliver now');
-  expect(await now(first.id)).toBeUndefined();
-  await player.choose(at(second), 'Drop');
-  expect(await now(second.id)).toBeUndefined();
-  await fill(player, at(third), 'Delay…', '20', 'Delay');
-  expect((await now(third.id))!.due).toBe(third.due + 20_000);
-  await player.choose(at(fourth), 'Duplicate');
+  await player.choose(locate(first), 'Deliver now');
+  expect(await findMessage(first.id)).toBeUndefined();
+  await player.choose(locate(second), 'Drop');
+  expect(await findMessage(second.id)).toBeUndefined();
+  await submitForm(player, locate(third), 'Delay…', '20', 'Delay');
+  expect((await findMessage(third.id))!.due).toBe(third.due + 20_000);
+  await player.choose(locate(fourth), 'Duplicate');
   const copies = (await player.view()).flights.filter(
-    (flight) => flight.kind === fourth.kind && flight.from === fourth.from && flight.to === fourth.to,
+    (message) => message.kind === fourth.kind && message.from === fourth.from && message.to === fourth.to,
   );
   expect(copies).toHaveLength(2);
 });
 
-test('every fault of a link’s menu does what it says', async ({ player }) => {
+test('link menu actions inject their faults', async ({ player }) => {
   await player.openSandbox('raft', '?at=30');
-  const way = player.link('S1', 'S3');
-  await player.choose(way, 'Cut');
+  const linkButton = player.link('S1', 'S3');
+  await player.choose(linkButton, 'Cut');
   expect([(await link(player, 'S1', 'S3')).cut, (await link(player, 'S3', 'S1')).cut]).toEqual([true, true]);
-  await player.choose(way, 'Heal');
+  await player.choose(linkButton, 'Heal');
   expect([(await link(player, 'S1', 'S3')).cut, (await link(player, 'S3', 'S1')).cut]).toEqual([false, false]);
-  await player.choose(way, 'Cut one way');
+  await player.choose(linkButton, 'Cut one way');
   expect([(await link(player, 'S1', 'S3')).cut, (await link(player, 'S3', 'S1')).cut]).toEqual([true, false]);
-  await player.choose(way, 'Heal');
-  await fill(player, way, 'Lose packets…', '30');
+  await player.choose(linkButton, 'Heal');
+  await submitForm(player, linkButton, 'Lose packets…', '30');
   expect((await link(player, 'S3', 'S1')).loss).toBe('30%');
-  await fill(player, way, 'Duplicate packets…', '20');
+  await submitForm(player, linkButton, 'Duplicate packets…', '20');
   expect((await link(player, 'S1', 'S3')).duplication).toBe('20%');
-  await player.choose(way, 'Keep order');
+  await player.choose(linkButton, 'Preserve order');
   expect((await link(player, 'S1', 'S3')).fifo).toBe(true);
-  await fill(player, way, 'Latency…', '80');
+  await submitForm(player, linkButton, 'Latency…', '80');
   expect((await link(player, 'S1', 'S3')).latency).toBe('constant 80ms');
 });
 
-test('the network is partitioned by a list, and healed', async ({ page, player }) => {
+test('the Partition form splits and heals the network', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=30');
   await page.getByRole('button', { name: 'Partition', exact: true }).click();
   const tool = page.getByRole('group', { name: 'Partition', exact: true });
@@ -128,7 +128,7 @@ test('the network is partitioned by a list, and healed', async ({ page, player }
   expect((await player.view()).links.some((link) => link.cut)).toBe(false);
 });
 
-test('a client’s write returns', async ({ page, player }) => {
+test('a client write completes', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   await page.getByRole('button', { name: 'Client request', exact: true }).click();
@@ -136,39 +136,39 @@ test('a client’s write returns', async ({ page, player }) => {
   await tool.getByRole('combobox', { name: 'Node' }).selectOption('C1');
   await tool.getByLabel('Operation', { exact: true }).fill('write x=41');
   await tool.getByRole('button', { name: 'Send', exact: true }).click();
-  const mine = async () => (await player.call<Operation[]>('history')).find((each) => each.call === 'write x=41');
-  expect(await mine()).toMatchObject({ process: 'C1', result: null, returned: null });
+  const findWrite = async () => (await player.call<Operation[]>('history')).find((operation) => operation.call === 'write x=41');
+  expect(await findWrite()).toMatchObject({ process: 'C1', result: null, returned: null });
   await player.speed.selectOption({ label: '×0.5' });
   await player.press('Play');
-  await expect.poll(async () => (await mine())?.result).toBe('ok');
+  await expect.poll(async () => (await findWrite())?.result).toBe('ok');
   await player.press('Pause');
-  const done = (await mine())!;
+  const done = (await findWrite())!;
   expect(done.returned!).toBeGreaterThan(done.invoked);
 });
 
-test('a refusal says why and changes nothing', async ({ page, player }) => {
+test('invalid actions are rejected with a reason and change nothing', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=30');
   const before = await player.view();
-  const refusals: [object, RegExp][] = [
-    [{ crash: 'S9' }, /there is no node S9; there are: S1, S2/],
+  const invalidActions: [object, RegExp][] = [
+    [{ crash: 'S9' }, /unknown node S9; expected one of: S1, S2/],
     [{ restart: 'S1' }, /S1.*(is not|not) (down|crashed)|S1 is (up|running)/i],
     [{ drop: 'm99999' }, /m99999/],
-    [{ drop: 17 }, /a message is named by its id/],
-    [{ cut: ['S1'] }, /a link is named by its ends/],
-    [{ invoke: 'C1', operation: 'frobnicate' }, /`frobnicate` is no operation: write `write x=1`/],
+    [{ drop: 17 }, /expected a message ID/],
+    [{ cut: ['S1'] }, /expected a link as a pair/],
+    [{ invoke: 'C1', operation: 'frobnicate' }, /`frobnicate` is not a valid operation: expected `write x=1`/],
     [{ script: 'drop S1->S9 AppendEntries' }, /S9/],
     [{ script: 'crash S1\ncrash S2' }, /one/i],
-    [{ explode: 'S1' }, /act takes an object with one of: .*\bdrop, .*\bcrash, /],
-    [{}, /act takes an object with one of/],
+    [{ explode: 'S1' }, /act expects an object with one of: .*\bdrop, .*\bcrash, /],
+    [{}, /act expects an object with one of/],
   ];
-  for (const [argument, why] of refusals) {
-    await expect(player.act(argument), JSON.stringify(argument)).rejects.toThrow(why);
+  for (const [argument, error] of invalidActions) {
+    await expect(player.act(argument), JSON.stringify(argument)).rejects.toThrow(error);
   }
   expect(await player.view()).toEqual(before);
 
   await page.getByRole('button', { name: 'Client request', exact: true }).click();
   await page.getByLabel('Operation', { exact: true }).fill('frobnicate');
   await page.getByRole('button', { name: 'Send', exact: true }).click();
-  await expect(page.getByRole('group', { name: 'Client request', exact: true })).toContainText('`frobnicate` is no operation');
+  await expect(page.getByRole('group', { name: 'Client request', exact: true })).toContainText('`frobnicate` is not a valid operation');
   expect(await player.view()).toEqual(before);
 });

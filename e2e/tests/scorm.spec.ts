@@ -1,7 +1,7 @@
 // A SCORM package must not lose a result, however the learner leaves the page.
 import type { Frame, Page } from '@playwright/test';
 import { answerFirstStepCorrectly, createHandout, lessonStatus, skipToEnd } from '../pages/handout';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import { type ScormVersion, StrictLms } from '../pages/platform';
 
 const LESSON = 'lost-message';
@@ -54,7 +54,7 @@ async function currentScore(lesson: Frame): Promise<number> {
 
 for (const version of ['1.2', '2004'] as const) {
   test.describe(`SCORM ${version}`, () => {
-    test('commits a pass, and a later increase in its score, immediately', async ({ page }) => {
+    test('immediately commits a passing status and any later score increase', async ({ page }) => {
       const { lesson, grade } = await launch(page, version);
       await skipToEnd(lesson);
       expect(await grade()).toEqual({ passed: true, score: 0 });
@@ -121,7 +121,7 @@ test('compresses progress that exceeds the suspend data limit', async ({ page })
   await lesson.evaluate(() => localStorage.setItem('filler', 'x'.repeat(10_000)));
   await skipToEnd(lesson);
   const suspendData = async () => (await state()).committed['cmi.suspend_data'];
-  expect(JSON.parse(await suspendData()).results, 'the pass does not wait for compression').toEqual({ [LESSON]: [0, true] });
+  expect(JSON.parse(await suspendData()).results, 'the passing grade is committed before compression finishes').toEqual({ [LESSON]: [0, true] });
   await expect.poll(() => dispatch(launcher, 'visibilitychange').then(suspendData)).toContain('"gzip"');
   expect((await suspendData()).length).toBeLessThanOrEqual(4096);
 

@@ -3,7 +3,7 @@ import type { Browser } from '@playwright/test';
 import type { Branch } from '../pages/api';
 import { Exchange } from '../pages/exchange';
 import { turnPage } from '../pages/handout';
-import { drawn, expect, test } from '../pages/journey';
+import { waitForRender, expect, test } from '../pages/fixtures';
 import { Player } from '../pages/player';
 
 /** Opens `link` in a new browser context, which has none of the sender's storage. */
@@ -37,7 +37,7 @@ test('a link restores a run with a crash, a dropped vote and a fork', async ({ b
   const vote = voting.flights.find((flight) => flight.kind === 'RequestVoteReply')!;
   await player.choose(player.message('RequestVoteReply', vote.from, vote.to), 'Drop');
   await expect(player.message('RequestVoteReply', vote.from, vote.to)).toHaveCount(0);
-  await expect(player.sentence).toContainText(vote.from);
+  await expect(player.liveRegion).toContainText(vote.from);
 
   await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader' && node.status === 'up'));
   const after = await player.view();
@@ -101,8 +101,8 @@ for (const step of [1, 2, 4]) {
     await player.openLesson('lost-message', `?step=${step}`);
     const recipient = await openAsRecipient(browser, (await share(player)).link);
     const { phase } = await recipient.status();
-    await (phase === 'ask' ? recipient.page.locator('.answer').first() : recipient.go).click();
-    await recipient.see();
+    await (phase === 'ask' ? recipient.page.locator('.answer').first() : recipient.primaryButton).click();
+    await recipient.skipToOutcome();
     expect(await recipient.status()).toMatchObject({ step, phase: 'told' });
     await recipient.page.close();
   });
@@ -150,7 +150,7 @@ test('a pasted link opens its step, and going back restores the previous one', a
   const exchange = new Exchange(page);
   await exchange.paste(link);
   await expect.poll(() => sharedState(player)).toEqual(state);
-  await exchange.desk.getByRole('button').first().click();
+  await exchange.statusBar.getByRole('button').first().click();
   await expect.poll(() => sharedState(player)).toEqual(previous);
 
   await player.openSandbox('raft');
@@ -160,7 +160,7 @@ test('a pasted link opens its step, and going back restores the previous one', a
   await expect.poll(() => sharedState(player)).toEqual(state);
 });
 
-test('the links that leave an embed keep its step', async ({ page, player }) => {
+test('links out of an embed keep its step', async ({ page, player }) => {
   await player.openEmbed('lost-message', '?step=3');
   await expect(page.locator('.embed-foot a')).toHaveAttribute('href', 'lesson/lost-message/?step=3');
   await player.openLesson('lost-message', '?step=3');
@@ -172,7 +172,9 @@ test('the links that leave an embed keep its step', async ({ page, player }) => 
   await expect(page.locator('#embed-text')).toHaveValue(/embed\/lost-message\/\?step=3#s=/);
 });
 
-/** Starts copying from a sheet in the sandbox. Returns a function that makes the clipboard reject the write. */
+/**
+ * Starts copying from a sheet in the sandbox. Returns a function that makes the clipboard reject the write.
+ */
 async function startCopying(player: Player, sheet: 'Share' | 'Embed') {
   const { page } = player;
   await player.openSandbox('raft', '?at=60');
@@ -186,7 +188,7 @@ async function startCopying(player: Player, sheet: 'Share' | 'Embed') {
   await page.waitForFunction((write) => write.reject, write);
   return async () => {
     await write.evaluate((write) => write.reject!());
-    await drawn(page);
+    await waitForRender(page);
   };
 }
 
@@ -195,7 +197,7 @@ for (const [sheet, field] of [['Share', '#sheet-text'], ['Embed', '#embed-text']
     const reject = await startCopying(player, sheet);
     await reject();
     await expect(page.locator(field)).toBeFocused();
-    await expect(player.sentence).toContainText('copy it with the keyboard');
+    await expect(player.liveRegion).toContainText('Press Ctrl+C to copy it');
   });
 
   test(`${sheet}: a late clipboard error does not steal the focus`, async ({ page, player }) => {
@@ -204,6 +206,6 @@ for (const [sheet, field] of [['Share', '#sheet-text'], ['Embed', '#embed-text']
     await closeButton.focus();
     await reject();
     await expect(closeButton).toBeFocused();
-    await expect(player.sentence).toContainText('Not copied');
+    await expect(player.liveRegion).toContainText("Couldn't copy");
   });
 }

@@ -1,7 +1,7 @@
-// The site stands up: every kind of page loads under a path of its own, starts the program, breaks
-// no policy and says nothing on the console.
+// Smoke tests: every kind of page loads under a base path and starts the app without CSP violations or
+// console errors.
 import { expect, test } from '@playwright/test';
-import { Trouble } from '../pages/trouble';
+import { ErrorMonitor } from '../pages/errors';
 
 const pages = [
   { path: '', id: 'home' },
@@ -12,7 +12,7 @@ const pages = [
 
 for (const { path, id } of pages) {
   test(`${id} loads and starts`, { tag: '@everywhere' }, async ({ page }) => {
-    const trouble = await Trouble.watch(page);
+    const errors = await ErrorMonitor.watch(page);
     await page.addInitScript(() => {
       addEventListener('TrunkApplicationStarted', () => (document.documentElement.dataset.started = 'yes'));
     });
@@ -21,14 +21,14 @@ for (const { path, id } of pages) {
     await expect(page.locator('html')).toHaveAttribute('data-started', 'yes');
     await expect(page).toHaveTitle(/Faultline/);
     await page.waitForLoadState('networkidle');
-    trouble.expectNone();
+    errors.expectNone();
   });
 }
 
 test.describe('without JavaScript', () => {
   test.use({ javaScriptEnabled: false });
 
-  test('a lesson can be read and links lead on', async ({ page }) => {
+  test('lessons are readable and links work', async ({ page }) => {
     await page.goto('lesson/raft-elections/');
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
     await page.goto('');
@@ -37,7 +37,7 @@ test.describe('without JavaScript', () => {
   });
 });
 
-test('a missing address says so and leads home', async ({ page, baseURL }) => {
+test('an unknown URL returns a 404 page that links home', async ({ page, baseURL }) => {
   const response = await page.goto('lesson/no-such-lesson/');
   expect(response?.status()).toBe(404);
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
@@ -45,7 +45,7 @@ test('a missing address says so and leads home', async ({ page, baseURL }) => {
   await expect(page).toHaveURL(baseURL!);
 });
 
-test('an inline script would not run', async ({ page }) => {
+test('the CSP blocks inline scripts', async ({ page }) => {
   await page.goto('');
   const ran = await page.evaluate(() => {
     const script = document.createElement('script');

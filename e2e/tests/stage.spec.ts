@@ -1,15 +1,15 @@
-// The stage itself: its layouts, a partition drawn across it, hundreds of nodes, its clocks.
+// The stage: layouts, drawing partitions, zooming, large clusters and clocks.
 import type { Locator, Page } from '@playwright/test';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
-async function middle(thing: Locator): Promise<{ x: number; y: number }> {
-  const box = await thing.boundingBox();
-  if (!box) throw new Error('it is not on the page');
+async function center(target: Locator): Promise<{ x: number; y: number }> {
+  const box = await target.boundingBox();
+  if (!box) throw new Error('element is not visible');
   return { x: box.x + box.width / 2, y: box.y + box.height / 2 };
 }
 
-async function tool(player: Player, name: string): Promise<Locator> {
+async function openTool(player: Player, name: string): Promise<Locator> {
   const row = player.stage.getByRole('group', { name, exact: true });
   if (!(await row.isVisible())) {
     await player.stage.getByRole('button', { name: new RegExp(`^${name}( on)?$`) }).click();
@@ -18,22 +18,22 @@ async function tool(player: Player, name: string): Promise<Locator> {
   return row;
 }
 
-/** Who cannot reach whom, as sorted text: "S1>S4". */
+/** Returns the cut links as sorted strings such as "S1>S4". */
 async function cuts(player: Player): Promise<string[]> {
   const view = await player.view();
   return view.links.filter((link) => link.cut).map((link) => `${link.from}>${link.to}`).sort();
 }
 
-/** The cuts between two groups. */
+/** Returns the links between two groups in both directions, in the format of `cuts`. */
 function between(a: string[], b: string[]): string[] {
-  return a.flatMap((one) => b.flatMap((other) => [`${one}>${other}`, `${other}>${one}`])).sort();
+  return a.flatMap((from) => b.flatMap((peer) => [`${from}>${peer}`, `${peer}>${from}`])).sort();
 }
 
-/** A line from above to below the stage, halfway between two nodes. */
+/** Returns a vertical line across the stage, halfway between two nodes. */
 async function lineBetween(player: Player, left: string, right: string) {
-  const [a, b] = [await middle(player.node(left)), await middle(player.node(right))];
+  const [a, b] = [await center(player.node(left)), await center(player.node(right))];
   const field = await player.stage.locator('.picture').boundingBox();
-  if (!field) throw new Error('no picture');
+  if (!field) throw new Error('stage is not visible');
   const x = (a.x + b.x) / 2;
   return { from: { x, y: field.y + 6 }, to: { x, y: field.y + field.height - 6 } };
 }
@@ -46,34 +46,34 @@ async function drag(page: Page, from: { x: number; y: number }, to: { x: number;
   if (drop) await page.mouse.up();
 }
 
-/** The same with a finger, by the browser's own touch events. */
+/** Drags with one finger, using native touch events. */
 async function swipe(page: Page, from: { x: number; y: number }, to: { x: number; y: number }) {
   const touch = await page.context().newCDPSession(page);
   const send = (type: 'touchStart' | 'touchMove' | 'touchEnd', points: { x: number; y: number }[]) =>
     touch.send('Input.dispatchTouchEvent', { type, touchPoints: points });
   await send('touchStart', [from]);
   for (let i = 1; i <= 12; i++) {
-    const share = i / 12;
-    await send('touchMove', [{ x: from.x + (to.x - from.x) * share, y: from.y + (to.y - from.y) * share }]);
+    const fraction = i / 12;
+    await send('touchMove', [{ x: from.x + (to.x - from.x) * fraction, y: from.y + (to.y - from.y) * fraction }]);
   }
   await send('touchEnd', []);
 }
 
-/** Puts an open tool away: the stage has its whole room again. */
-async function close(player: Player, name: string) {
+/** Closes a tool, which restores the stage to its full size. */
+async function closeTool(player: Player, name: string) {
   await player.stage.getByRole('button', { name: `Close ${name}`, exact: true }).click();
   await expect(player.stage.getByRole('group', { name, exact: true })).toHaveCount(0);
 }
 
-async function layout(player: Player, word: string) {
-  const row = await tool(player, 'View');
-  await row.getByRole('combobox', { name: 'Layout' }).selectOption(word);
+async function selectLayout(player: Player, name: string) {
+  const row = await openTool(player, 'View');
+  await row.getByRole('combobox', { name: 'Layout' }).selectOption(name);
 }
 
-test('a line across the stage splits the network, and Escape takes the line back', async ({ page, player }) => {
+test('drawing a line partitions the network, and Escape cancels it', async ({ page, player }) => {
   await player.openSandbox('raft');
-  await layout(player, 'chain');
-  await tool(player, 'Partition');
+  await selectLayout(player, 'chain');
+  await openTool(player, 'Partition');
   const { from, to } = await lineBetween(player, 'S2', 'S3');
 
   await drag(page, from, to, false);
@@ -85,10 +85,10 @@ test('a line across the stage splits the network, and Escape takes the line back
   expect(await cuts(player)).toEqual([]);
 
   await drag(page, from, to);
-  // C1 stands at the left of the chain and goes with the servers there.
+  // C1 is at the left end of the chain, so it joins the left group.
   await expect.poll(() => cuts(player)).toEqual(between(['S1', 'S2', 'C1'], ['S3', 'S4', 'S5']));
 
-  // A second line parts the group that it runs through; the first cut stays.
+  // A second line splits the group that it crosses and keeps the first partition.
   const second = await lineBetween(player, 'S3', 'S4');
   await drag(page, second.from, second.to);
   const expected = [
@@ -98,57 +98,57 @@ test('a line across the stage splits the network, and Escape takes the line back
   await expect.poll(() => cuts(player)).toEqual(expected);
   await expect(player.stage.locator('.partition')).toHaveCount(1);
 
-  await (await tool(player, 'Partition')).getByRole('button', { name: 'Heal all' }).click();
+  await (await openTool(player, 'Partition')).getByRole('button', { name: 'Heal all' }).click();
   await expect.poll(() => cuts(player)).toEqual([]);
 });
 
-test('a finger draws a partition', { tag: '@phone' }, async ({ page, player }) => {
+test('a partition can be drawn by touch', { tag: '@phone' }, async ({ page, player }) => {
   await player.openSandbox('raft');
-  await layout(player, 'ring');
-  await tool(player, 'Partition');
+  await selectLayout(player, 'ring');
+  await openTool(player, 'Partition');
   const field = await player.stage.locator('.picture').boundingBox();
-  const [two, three] = [await middle(player.node('S2')), await middle(player.node('S3'))];
-  if (!field) throw new Error('no picture');
-  const y = (two.y + three.y) / 2;
+  const [s2, s3] = [await center(player.node('S2')), await center(player.node('S3'))];
+  if (!field) throw new Error('stage is not visible');
+  const y = (s2.y + s3.y) / 2;
   await swipe(page, { x: field.x + 4, y }, { x: field.x + field.width - 4, y });
-  // The client goes where it stands: beside the ring, or below it.
-  const low = (await middle(player.node('C1'))).y > y;
+  // The client's group depends on whether it is placed beside or below the ring.
+  const clientIsBelow = (await center(player.node('C1'))).y > y;
   const [above, below] = [['S1', 'S2', 'S5'], ['S3', 'S4']];
-  (low ? below : above).push('C1');
+  (clientIsBelow ? below : above).push('C1');
   await expect.poll(() => cuts(player)).toEqual(between(above, below));
 });
 
-test('two fingers make the stage larger, one moves it', { tag: '@phone' }, async ({ page, player }) => {
+test('pinching zooms the stage and dragging pans it', { tag: '@phone' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
-  const apart = async () => {
-    const [a, b] = [await middle(player.node('S1')), await middle(player.node('S4'))];
+  const distance = async () => {
+    const [a, b] = [await center(player.node('S1')), await center(player.node('S4'))];
     return Math.hypot(a.x - b.x, a.y - b.y);
   };
-  const whole = await apart();
+  const initialDistance = await distance();
   const field = await player.stage.locator('.picture').boundingBox();
-  if (!field) throw new Error('no picture');
+  if (!field) throw new Error('stage is not visible');
   const touch = await page.context().newCDPSession(page);
   const [x, y] = [field.x + field.width / 2, field.y + field.height / 2];
-  const send = (type: 'touchStart' | 'touchMove' | 'touchEnd', far?: number) =>
+  const send = (type: 'touchStart' | 'touchMove' | 'touchEnd', radius?: number) =>
     touch.send('Input.dispatchTouchEvent', {
       type,
-      touchPoints: far === undefined ? [] : [{ x: x - far, y, id: 0 }, { x: x + far, y, id: 1 }],
+      touchPoints: radius === undefined ? [] : [{ x: x - radius, y, id: 0 }, { x: x + radius, y, id: 1 }],
     });
   await send('touchStart', 30);
-  for (let far = 35; far <= 90; far += 5) await send('touchMove', far);
+  for (let radius = 35; radius <= 90; radius += 5) await send('touchMove', radius);
   await send('touchEnd');
-  await expect.poll(apart).toBeGreaterThan(whole * 1.5);
-  const before = await middle(player.node('S1'));
+  await expect.poll(distance).toBeGreaterThan(initialDistance * 1.5);
+  const before = await center(player.node('S1'));
   await swipe(page, { x, y }, { x: x + 60, y: y + 40 });
-  const after = await middle(player.node('S1'));
+  const after = await center(player.node('S1'));
   expect(after.x - before.x).toBeGreaterThan(40);
   expect(await page.evaluate(() => document.documentElement.scrollWidth <= window.innerWidth)).toBe(true);
   await expect(page.getByRole('menu')).toHaveCount(0);
 });
 
-test('groups are chosen by number keys alone, as many as there are', async ({ page, player }) => {
+test('partition groups can be assigned with number keys', async ({ page, player }) => {
   await player.openSandbox('raft');
-  const row = await tool(player, 'Partition');
+  const row = await openTool(player, 'Partition');
   for (const [node, group] of [['S1', '1'], ['S2', '2'], ['S3', '2'], ['S4', '3'], ['S5', '3']]) {
     const chooser = row.getByRole('combobox', { name: `Group of ${node}` });
     await chooser.focus();
@@ -164,66 +164,66 @@ test('groups are chosen by number keys alone, as many as there are', async ({ pa
   await expect.poll(() => cuts(player)).toEqual(expected);
 });
 
-test('every layout has everybody on the stage, apart from each other', { tag: '@everywhere' }, async ({ page, player }) => {
+test('every layout keeps all nodes on the stage without overlap', { tag: '@everywhere' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=30');
-  if ((page.viewportSize()?.width ?? 0) < 700) await player.show('Stage');
-  for (const word of ['pair', 'ring', 'chain', 'star', 'grid', 'tiers', 'regions', 'hash-ring', 'overlay', 'free']) {
-    await layout(player, word);
+  if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
+  for (const name of ['pair', 'ring', 'chain', 'star', 'grid', 'tiers', 'regions', 'hash-ring', 'overlay', 'free']) {
+    await selectLayout(player, name);
     const field = await player.stage.locator('.stage-field').boundingBox();
-    if (!field) throw new Error('no stage');
-    const places: { x: number; y: number }[] = [];
+    if (!field) throw new Error('stage is not visible');
+    const positions: { x: number; y: number }[] = [];
     for (const id of ['S1', 'S2', 'S3', 'S4', 'S5', 'C1']) {
-      const at = await middle(player.stage.locator(`.node:has([aria-label^="${id},"]) .body`));
-      expect(at.x, `${id} in ${word}`).toBeGreaterThan(field.x);
-      expect(at.x, `${id} in ${word}`).toBeLessThan(field.x + field.width);
-      expect(at.y, `${id} in ${word}`).toBeGreaterThan(field.y);
-      expect(at.y, `${id} in ${word}`).toBeLessThan(field.y + field.height);
-      for (const other of places) expect(Math.hypot(at.x - other.x, at.y - other.y), word).toBeGreaterThan(18);
-      places.push(at);
+      const position = await center(player.stage.locator(`.node:has([aria-label^="${id},"]) .body`));
+      expect(position.x, `${id} in ${name}`).toBeGreaterThan(field.x);
+      expect(position.x, `${id} in ${name}`).toBeLessThan(field.x + field.width);
+      expect(position.y, `${id} in ${name}`).toBeGreaterThan(field.y);
+      expect(position.y, `${id} in ${name}`).toBeLessThan(field.y + field.height);
+      for (const peer of positions) expect(Math.hypot(position.x - peer.x, position.y - peer.y), name).toBeGreaterThan(18);
+      positions.push(position);
     }
   }
 });
 
-test('a free layout is arranged by keyboard and outlives a reload', async ({ page, player }) => {
+test('the free layout can be arranged by keyboard and survives a reload', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=5');
-  await layout(player, 'free');
-  const row = await tool(player, 'View');
+  await selectLayout(player, 'free');
+  const row = await openTool(player, 'View');
   await expect(row.getByRole('switch', { name: /^Arrange/ })).toBeChecked();
-  await close(player, 'View');
-  const before = await middle(player.node('S2'));
+  await closeTool(player, 'View');
+  const before = await center(player.node('S2'));
   const event = (await player.view()).event;
   await player.node('S2').focus();
   for (let i = 0; i < 3; i++) await page.keyboard.press('Shift+ArrowLeft');
   await page.keyboard.press('ArrowDown');
-  await expect(player.sentence).toHaveText(/^S2 at \d+ % across, \d+ % down$/);
-  const after = await middle(player.node('S2'));
+  await expect(player.liveRegion).toHaveText(/^S2 at \d+% across, \d+% down$/);
+  const after = await center(player.node('S2'));
   expect(after.x).toBeLessThan(before.x - 60);
   expect(after.y).toBeGreaterThan(before.y + 2);
-  expect((await player.view()).event, 'arrows did not move the cursor').toBe(event);
+  expect((await player.view()).event, 'arrow keys did not move the cursor').toBe(event);
 
   await page.reload();
   await player.ready();
-  const kept = await middle(player.node('S2'));
-  expect(Math.hypot(kept.x - after.x, kept.y - after.y)).toBeLessThan(3);
+  const restored = await center(player.node('S2'));
+  expect(Math.hypot(restored.x - after.x, restored.y - after.y)).toBeLessThan(3);
 
-  // By pointer, too; and without arranging a node is a button again.
-  await (await tool(player, 'View')).getByRole('switch', { name: /^Arrange/ }).check();
-  const from = await middle(player.node('S1'));
+  // Nodes can also be dragged, which doesn't open their menu.
+  await (await openTool(player, 'View')).getByRole('switch', { name: /^Arrange/ }).check();
+  const from = await center(player.node('S1'));
   await drag(page, from, { x: from.x + 120, y: from.y + 60 });
-  const dragged = await middle(player.node('S1'));
+  const dragged = await center(player.node('S1'));
   expect(Math.hypot(dragged.x - from.x - 120, dragged.y - from.y - 60)).toBeLessThan(8);
   await expect(page.getByRole('menu')).toHaveCount(0);
 });
 
-test('the address names a layout', async ({ player }) => {
+test('the layout URL parameter selects a layout', async ({ player }) => {
   await player.openSandbox('raft', '?layout=grid');
-  const row = await tool(player, 'View');
+  const row = await openTool(player, 'View');
   await expect(row.getByRole('combobox', { name: 'Layout' })).toHaveValue('grid');
   await player.openSandbox('raft', '?layout=circle');
-  await expect(player.notice('a layout is')).toBeVisible();
+  await expect(player.notice('Ignored layout=circle in the URL: expected pair, ring')).toBeVisible();
 });
 
-test('two hundred nodes and thousands of messages', async ({ page, player }) => {
+test('handles 200 nodes and over 1,000 messages', async ({ page, player }) => {
   await player.openSandbox('last-writer-wins');
   const servers = page.getByLabel('Servers', { exact: true });
   await servers.fill('100');
@@ -231,7 +231,7 @@ test('two hundred nodes and thousands of messages', async ({ page, player }) => 
   await expect.poll(async () => (await player.view()).nodes.length).toBe(200);
   await expect(player.stage.locator('canvas')).toHaveCount(2);
 
-  // Everybody is a button; Tab stops at one, and arrows lead on.
+  // Every node is still a button, and arrow keys move between them.
   await expect(player.stage.getByRole('button', { name: /^C100\b/ })).toHaveCount(1);
   await player.stage.locator('#node-7').hover();
   await expect(player.stage.locator('.named')).toBeVisible();
@@ -249,7 +249,7 @@ test('two hundred nodes and thousands of messages', async ({ page, player }) => 
   for (let i = 0; i < 400 && (await player.view()).flights.length < 1_500; i++) await player.call('step', 5);
   const view = await player.view();
   expect(view.flights.length).toBeGreaterThan(1_000);
-  // The messages that arrive next are buttons as ever.
+  // The next messages to arrive are still buttons.
   const next = view.flights.reduce((a, b) => (b.due < a.due ? b : a));
   await expect(player.message(next.kind, next.from, next.to).first()).toBeVisible();
 
@@ -261,57 +261,57 @@ test('two hundred nodes and thousands of messages', async ({ page, player }) => 
   expect(painted).toBe(true);
 });
 
-test('the stage shows what clocks say', async ({ player }) => {
+test('the stage shows local clock readings', async ({ player }) => {
   await player.openSandbox('raft', '?at=20');
   await player.act({ script: 'skew S2 +5s' });
-  const row = await tool(player, 'View');
+  const row = await openTool(player, 'View');
   await row.getByRole('switch', { name: 'Clocks' }).check();
   const seconds = (text: string | null) => Number((text ?? '').replace(/[^\d.]/g, ''));
-  const truth = seconds(await player.stage.locator('.reading', { hasText: 'true time' }).textContent());
+  const trueTime = seconds(await player.stage.locator('.reading', { hasText: 'true time' }).textContent());
   const local = seconds(await player.stage.locator('.node:has([aria-label^="S2,"]) .reading').textContent());
-  expect(local - truth).toBeCloseTo(5, 2);
+  expect(local - trueTime).toBeCloseTo(5, 2);
 });
 
-test('the stage is made larger and fits again', async ({ page, player }) => {
+test('the stage can be zoomed and reset to fit', async ({ page, player }) => {
   await player.openSandbox('raft', '?at=20');
-  const apart = async () => {
-    const [a, b] = [await middle(player.node('S1')), await middle(player.node('S4'))];
+  const distance = async () => {
+    const [a, b] = [await center(player.node('S1')), await center(player.node('S4'))];
     return Math.hypot(a.x - b.x, a.y - b.y);
   };
-  const row = await tool(player, 'View');
-  const whole = await apart();
+  const row = await openTool(player, 'View');
+  const initialDistance = await distance();
   await row.getByRole('button', { name: 'Larger' }).click();
-  expect(await apart()).toBeGreaterThan(whole * 1.2);
+  expect(await distance()).toBeGreaterThan(initialDistance * 1.2);
   await row.getByRole('button', { name: 'Fit' }).click();
-  expect(Math.abs((await apart()) - whole)).toBeLessThan(2);
+  expect(Math.abs((await distance()) - initialDistance)).toBeLessThan(2);
   await player.node('S1').focus();
   await page.keyboard.press('+');
-  expect(await apart()).toBeGreaterThan(whole * 1.1);
+  expect(await distance()).toBeGreaterThan(initialDistance * 1.1);
   await page.keyboard.press('0');
-  expect(Math.abs((await apart()) - whole)).toBeLessThan(2);
+  expect(Math.abs((await distance()) - initialDistance)).toBeLessThan(2);
 });
 
-test.describe('with less motion', () => {
+test.describe('with reduced motion', () => {
   test.use({ contextOptions: { reducedMotion: 'reduce' } });
 
-  test('messages stand still between events and leave a trail', async ({ player }) => {
+  test('messages do not move between events', async ({ player }) => {
     await player.openSandbox('raft', '?speed=0.05');
     await player.act({ script: 'run until leader' });
     await player.stepUntil((view) => view.flights.length > 0);
     await player.call('play');
     await expect.poll(async () => (await player.view()).flights.length).toBeGreaterThan(0);
-    // Wherever a message is drawn, it is drawn at the time of the last event.
-    const drawn = await player.stage.evaluate(async (stage) => {
-      const places = () => [...stage.querySelectorAll('.msg')].map((mark) => mark.getAttribute('transform')).join();
+    // Message positions depend only on the time of the last event.
+    const moveCount = await player.stage.evaluate(async (stage) => {
+      const positions = () => [...stage.querySelectorAll('.msg')].map((element) => element.getAttribute('transform')).join();
       const api = (window as unknown as { faultline: { view(): { event: number } } }).faultline;
       let moved = 0;
       for (let i = 0; i < 40; i++) {
-        const [event, before] = [api.view().event, places()];
+        const [event, before] = [api.view().event, positions()];
         await new Promise(requestAnimationFrame);
-        if (api.view().event === event && places() !== before) moved += 1;
+        if (api.view().event === event && positions() !== before) moved += 1;
       }
       return moved;
     });
-    expect(drawn).toBe(0);
+    expect(moveCount).toBe(0);
   });
 });

@@ -1,8 +1,8 @@
 // The /trace/ page: opening logs, traces and histories, including malformed ones.
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
-import { expectClean } from '../pages/clean';
-import { expect, test } from '../pages/journey';
+import { expectAccessible } from '../pages/axe';
+import { expect, test } from '../pages/fixtures';
 
 const upload = async (page: Page, name: string, text: string | Buffer) => {
   await page.goto('trace/');
@@ -44,7 +44,7 @@ test('a log can be searched and an event traced to its causes @desktop @phone', 
   await page.getByRole('searchbox', { name: 'Search the log' }).fill('cake');
   await expect(lines(page)).toHaveCount(4);
   await lines(page).last().click();
-  await page.getByRole('button', { name: 'Past (P)' }).click();
+  await page.getByRole('button', { name: 'Causal past (P)' }).click();
   await expect(page.getByText(/7 events happened before it/).first()).toBeVisible();
   await page.getByRole('button', { name: 'Lane bank' }).click();
   await expect(page.getByRole('button', { name: 'Lane bank' })).toHaveAttribute('aria-expanded', 'false');
@@ -76,8 +76,8 @@ test('a small history can be ordered manually @desktop @phone', async ({ page })
   );
   await upload(page, 'history.edn', overlapping);
   await expect(page.getByRole('heading', { name: 'Linearizable', exact: true })).toBeVisible();
-  const board = page.getByRole('region', { name: 'Line of time' });
-  await expect(board).toContainText('Process 1 read nothing, but Process 0 saved 1 before that.');
+  const board = page.getByRole('region', { name: 'Operation timeline' });
+  await expect(board).toContainText('Process 1 read nothing, but Process 0 wrote 1 before that.');
   const point = board.getByRole('slider', { name: 'Process 1 read nothing' });
   await point.scrollIntoViewIfNeeded();
   const { x, y, width, height } = (await point.boundingBox())!;
@@ -85,9 +85,9 @@ test('a small history can be ordered manually @desktop @phone', async ({ page })
   await page.mouse.down();
   await page.mouse.move(x - 400, y + height / 2, { steps: 4 });
   await page.mouse.up();
-  await expect(board).toContainText('This order explains every answer.');
+  await expect(board).toContainText('This order explains every response.');
   await point.press('ArrowRight');
-  await expect(board).toContainText('but Process 0 saved 1 before that.');
+  await expect(board).toContainText('but Process 0 wrote 1 before that.');
 });
 
 test('infers the initial value of a register', async ({ page }) => {
@@ -103,16 +103,16 @@ test('reduces a long history to a minimal violation', async ({ page }) => {
   const stale: [number, string, string, string][] = [[2, 'invoke', 'read', 'nil'], [2, 'ok', 'read', '1']];
   await upload(page, 'history.edn', history(...Array(40).fill(rounds).flat(), ...stale));
   await expect(page.getByRole('heading', { name: 'Not linearizable' })).toBeVisible();
-  const board = page.getByRole('region', { name: 'Line of time' });
+  const board = page.getByRole('region', { name: 'Operation timeline' });
   await expect(board.getByRole('slider')).toHaveCount(2);
   await expect(page.getByRole('heading', { name: 'Timeline: 151 of 321 operations' })).toBeVisible();
   await expect(page.locator('.intervals .blamed')).toHaveText('read 1');
   await expect(page.locator('.intervals .blamed')).toBeInViewport();
   await board.getByRole('button', { name: 'No order explains it' }).click();
-  await expect(board).toContainText('Process 0 saved 3. Only after that did Process 2 ask, and Process 2 read 1.');
+  await expect(board).toContainText('Process 0 wrote 3. Process 2 started only after that, yet Process 2 read 1.');
 });
 
-test('names the workload and checks its own guarantee', async ({ page }) => {
+test('detects the workload and checks the matching guarantee', async ({ page }) => {
   const cases: [string, string, RegExp][] = [
     ['counter-valid.edn', 'Valid', /Workload: eventually consistent counter/],
     ['counter-lost-add.edn', 'Invalid', /Line 8: process 1's final read is 3, not 5/],
@@ -139,7 +139,7 @@ test('the workload and the isolation level can be overridden', async ({ page }) 
   await expect(page.getByRole('heading', { name: 'Not strictly serializable' })).toBeVisible();
   await page.getByRole('combobox', { name: 'Isolation level' }).selectOption('serializable');
   await expect(page.getByRole('heading', { name: 'Serializable', exact: true })).toBeVisible();
-  await expectClean(page, 'a transaction history');
+  await expectAccessible(page, 'a transaction history');
 });
 
 test('switches between the executions of a log', async ({ page }) => {
@@ -166,7 +166,7 @@ test('the waterfall has a time axis and shows span details @desktop @phone', asy
   await page.keyboard.press('ArrowDown');
   await expect(spans.last()).toBeFocused();
   await expect(details).toContainText('starts 15 ms before its parent');
-  await expectClean(page, 'a waterfall');
+  await expectAccessible(page, 'a waterfall');
   await page.keyboard.press('Escape');
   await expect(details).toBeHidden();
   await page.keyboard.press('Enter');
@@ -178,7 +178,7 @@ test('the waterfall has a time axis and shows span details @desktop @phone', asy
   await expect(details).toContainText(/db\.system\s*postgresql/);
 });
 
-test('an unreadable file gets an error that says what it is', async ({ page }) => {
+test('the error for an unreadable file identifies its type', async ({ page }) => {
   const cases: [string, string | Buffer, RegExp][] = [
     ['picture.png', Buffer.from([137, 80, 78, 71, 0, 0]), /This is an image/],
     ['notes.txt', 'hello\n', /This is plain text/],
@@ -198,7 +198,7 @@ test('the page passes the accessibility and layout checks @everywhere', async ({
   await page.goto('trace/');
   await page.getByRole('button', { name: 'Try an example' }).click();
   await expect(lines(page)).toHaveCount(8);
-  await expectClean(page, 'a log');
+  await expectAccessible(page, 'a log');
   await page.getByRole('button', { name: 'Open another' }).click();
-  await expectClean(page, 'trace');
+  await expectAccessible(page, 'trace');
 });

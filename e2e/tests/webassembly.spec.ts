@@ -2,9 +2,9 @@
 import { writeFile } from 'node:fs/promises';
 import { pathToFileURL } from 'node:url';
 import type { Frame, Page } from '@playwright/test';
-import { expectClean } from '../pages/clean';
+import { expectAccessible } from '../pages/axe';
 import { createHandout } from '../pages/handout';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import { StrictLms } from '../pages/platform';
 
 const PAGES = [
@@ -31,8 +31,8 @@ async function expectExplanation(page: Page | Frame) {
 }
 
 for (const [name, disable] of [['missing', removeWebAssembly], ['blocked by the host', blockWebAssembly]] as const) {
-  test(`every page explains that WebAssembly is ${name}`, async ({ page, trouble }) => {
-    trouble.allow(/wasm-eval|preloaded using link preload/);
+  test(`every page explains that WebAssembly is ${name}`, async ({ page, errors }) => {
+    errors.allow(/wasm-eval|preloaded using link preload/);
     await disable(page);
     for (const path of PAGES) {
       await page.goto(path);
@@ -42,12 +42,12 @@ for (const [name, disable] of [['missing', removeWebAssembly], ['blocked by the 
   });
 }
 
-test('the explanation is accessible and translated', async ({ page, trouble }) => {
-  trouble.allow(/preloaded using link preload/);
+test('the explanation is accessible and translated', async ({ page, errors }) => {
+  errors.allow(/preloaded using link preload/);
   await removeWebAssembly(page);
   await page.goto('lesson/lost-message/?lang=es');
   await expect(page.getByRole('alert')).toContainText('necesita WebAssembly');
-  await expectClean(page, 'the explanation');
+  await expectAccessible(page, 'the explanation');
 });
 
 test('handouts and SCORM packages explain that WebAssembly is missing', async ({ page }, info) => {
@@ -65,8 +65,8 @@ test('handouts and SCORM packages explain that WebAssembly is missing', async ({
   lms.close();
 });
 
-test('a failed download offers a retry instead of blaming WebAssembly', async ({ page, player, trouble }) => {
-  trouble.allow(/faultline-app-|Failed to fetch|ERR_FAILED|preloaded using link preload/);
+test('a failed download offers a retry instead of blaming WebAssembly', async ({ page, player, errors }) => {
+  errors.allow(/faultline-app-|Failed to fetch|ERR_FAILED|preloaded using link preload/);
   await page.route(/_bg\.wasm$/, (route) => route.abort());
   await page.goto('sandbox/raft/');
   await expect(page.getByRole('alert')).toContainText('Check your connection');

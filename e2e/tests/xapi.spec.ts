@@ -2,7 +2,7 @@
 import type { Page } from '@playwright/test';
 import type { Statement } from '../pages/course';
 import { answerFirstStepCorrectly, lessonStatus, skipToEnd } from '../pages/handout';
-import { expect, test } from '../pages/journey';
+import { expect, test } from '../pages/fixtures';
 import { Player } from '../pages/player';
 
 /** Opens an embed whose record store responds with `store.status`, or is unreachable if that is 0. */
@@ -20,8 +20,8 @@ async function openWithStore(page: Page, baseURL: string) {
 
 const completions = (statements: Statement[]) => statements.filter(({ result }) => result.completion);
 
-test('retries a completion under the same ID until the store accepts it', async ({ page, baseURL, trouble }) => {
-  trouble.allow(/record store|xapi|503|ERR_FAILED/);
+test('retries a completion under the same ID until the store accepts it', async ({ page, baseURL, errors }) => {
+  errors.allow(/record store|xapi|503|ERR_FAILED/);
   const store = await openWithStore(page, baseURL!);
   store.status = 0;
   await skipToEnd(page.mainFrame());

@@ -1,13 +1,14 @@
-// Streams of requests: a tap sends one, what waits is seen, and a chart grows with the run.
-import { expect, test } from '../pages/journey';
+// Lessons about load: sending requests by tapping, visible queues and live charts.
+import { expect, test } from '../pages/fixtures';
 
-test('guests are sent by taps until they wait, and the chart says how long', async ({ page, player }) => {
+test('tapping sends requests until they queue, and the chart shows their latency', async ({ page, player }) => {
   await player.openLesson('one-server');
+  // The lesson presents requests as guests waiting for a cook.
   const guests = player.node('Guests');
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText('How long it took each guest');
-  await expect(player.go, 'nothing would come of letting it run').toBeHidden();
-  // The first is served before the others come, however fast they are.
+  await expect(player.primaryButton, 'there is nothing to run yet').toBeHidden();
+  // Let the first request complete before sending more, regardless of machine speed.
   await guests.click();
   await expect(chart).toContainText(/On average \d+(\.\d+)? s/);
   await expect(async () => {
@@ -18,45 +19,49 @@ test('guests are sent by taps until they wait, and the chart says how long', asy
   await expect(page.locator('.queue path').first()).toBeAttached();
 });
 
-test('a wiped board, a database that is woken up, three spares: one tap each, and the picture answers', async ({ player }) => {
-  const told = async () => expect.poll(async () => (await player.status()).phase).toBe('told');
+test('taps complete the cache, overload and availability steps', async ({ player }) => {
+  const expectOutcome = async () => expect.poll(async () => (await player.status()).phase).toBe('told');
 
+  // Tapping the board empties the cache, which causes a thundering herd.
   await player.openLesson('caches');
   await player.node('Board').click();
-  await told();
+  await expectOutcome();
   await expect(player.lesson).toContainText('Until somebody is back');
 
+  // Tapping resumes the paused server. "Tickets sold" counts successes, and "Questions asked" all attempts.
   await player.openLesson('overload');
   await player.node('Office').click();
-  await told();
-  // It works again, and everybody still gives up.
+  await expectOutcome();
+  // The server has recovered, but every request still times out.
   await expect(player.node('Office')).not.toContainText('frozen');
   await expect(player.stage.getByRole('figure')).toContainText(/Tickets sold 0\s*Questions asked \d{3}/);
 
+  // Each tap adds a spare machine, which reduces the hours that the shop is closed.
   await player.openLesson('nines-and-traces');
   for (const machine of ['Web', 'Prices', 'Cards']) await player.node(machine).click();
-  await told();
+  await expectOutcome();
   await expect(player.stage).toContainText(/closed [12]\d h/);
 });
 
-test('two runs that follow each other stay beside each other in the chart', async ({ player }) => {
+test('the chart keeps consecutive runs side by side', async ({ player }) => {
+  // Servers are shop tills. The two runs compare random choice with the power of two choices.
   await player.openLesson('load-balancing', '?step=3');
   await player.option('About three seconds').click();
-  await player.see();
+  await player.skipToOutcome();
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText(/Any till \d+(\.\d+)? s/);
   await expect(chart).toContainText(/The emptier of two \d+(\.\d+)? s/);
 });
 
-test('in free play a service is put together of tiers, measured and broken', async ({ page, player }) => {
+test('a multi-tier service can be assembled, measured and crashed in the sandbox', async ({ page, player }) => {
   await player.openSandbox('service');
   for (const tier of ['Cache', 'Database']) await page.getByRole('switch', { name: tier, exact: true }).click();
   const boxes = await Promise.all(['C1', 'S1', 'K', 'D'].map((name) => player.node(name).boundingBox()));
   const left = boxes.map((box) => box!.x);
-  expect(left, 'whoever asks stands before whom he asks').toEqual([...left].sort((a, b) => a - b));
+  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
 
-  // More comes than the database can do: the cache forgets everything at once.
-  for (const [group, knob, value] of [['Cache', 'Fresh', 'constant 0ms'], ['Database', 'Database work', 'constant 30ms']]) {
+  // Overload the database by making cache entries expire immediately.
+  for (const [group, knob, value] of [['Cache', 'Ttl', 'constant 0ms'], ['Database', 'Database work', 'constant 30ms']]) {
     await page.locator('summary').filter({ hasText: new RegExp(`^${group}$`) }).click();
     await page.getByRole('textbox', { name: knob, exact: true }).fill(value);
     await page.getByRole('textbox', { name: knob, exact: true }).press('Enter');
@@ -71,15 +76,16 @@ test('in free play a service is put together of tiers, measured and broken', asy
   expect((await player.view()).nodes.find((node) => node.id === 'D')!.status).toBe('down');
 });
 
-test('a tap freezes a server at once', async ({ player }) => {
+test('a tap freezes a server immediately', async ({ player }) => {
   await player.openLesson('tail-at-scale', '?step=4');
+  // Pausing both replicas defeats the hedged request.
   for (const server of ['Oslo', 'Rome']) await player.node(server).click();
   await expect(player.lesson).toContainText('when the second server is stuck, too');
 });
 
-test('panes that fell behind a crowd of messages catch up with a pause', async ({ page, player }) => {
+test('panes that lag under heavy traffic catch up on pause', async ({ page, player }) => {
   await player.openSandbox('service');
-  await player.call('load', { protocol: 'service', nodes: 12, params: { every: 'constant 1ms', latency: 'constant 1s' } });
+  await player.call('load', { protocol: 'service', nodes: 12, params: { 'arrival-interval': 'constant 1ms', latency: 'constant 1s' } });
   await player.act({ script: 'run 1s' });
   const before = await player.view();
   await player.call('play');

@@ -1,18 +1,18 @@
 // The prerendered first step of a lesson can be read and answered before the app has loaded.
 import { type Page } from '@playwright/test';
-import { drawn, expect, holdBack, test } from '../pages/journey';
+import { waitForRender, expect, holdRequests, test } from '../pages/fixtures';
 
 const MAIN_BUNDLE = /faultline-app-.*\.wasm$/;
 
 /** Opens a lesson, and blocks the download of the app until the returned function is called. */
 async function openWithoutApp(page: Page, slug: string) {
-  const release = await holdBack(page, MAIN_BUNDLE);
+  const release = await holdRequests(page, MAIN_BUNDLE);
   await page.goto(`lesson/${slug}/`, { waitUntil: 'commit' });
   await expect(page.locator('#first h1')).toBeVisible();
   return release;
 }
 
-/** Returns how far the answers and nodes move, in pixels, when the app reboxes the prerendered page. */
+/** Returns how far the answers and nodes move, in pixels, when the app replaces the prerendered page. */
 function measureLayoutShift(page: Page) {
   return page.evaluate(async () => {
     for (let before: DOMRect[] = []; ; ) {
@@ -40,7 +40,7 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
     expect(Math.abs((await answer.boundingBox())!.y - before.y), 'the answer stays under the pointer').toBeLessThan(2);
 
     const shift = measureLayoutShift(page);
-    await drawn(page);
+    await waitForRender(page);
     release();
     expect(await shift).toBeLessThan(2);
     await player.ready();
@@ -49,7 +49,7 @@ for (const [width, height] of [[1440, 900], [1024, 768], [768, 1024], [390, 844]
       return Math.abs(Math.max(200, (width * svg.clientHeight) / svg.clientWidth) - height);
     });
     expect(sizeError, 'the stage is laid out for its actual size').toBeLessThan(2);
-    await player.see();
+    await player.skipToOutcome();
     await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
   });
 }
@@ -62,7 +62,7 @@ test('nothing moves at the screen size used for prerendering', async ({ page, pl
   await answer.click();
   release();
   await player.ready();
-  await drawn(page);
+  await waitForRender(page);
   for (const [index, box] of (await boxes()).entries()) {
     expect(Math.abs(box.x - before[index].x)).toBeLessThan(2);
     expect(Math.abs(box.y - before[index].y)).toBeLessThan(2);
@@ -70,6 +70,7 @@ test('nothing moves at the screen size used for prerendering', async ({ page, pl
 });
 
 test('replays every early tap on a node', { tag: '@phone' }, async ({ page, player }) => {
+  // "Guests" is the client node, and each tap sends one request.
   const release = await openWithoutApp(page, 'one-server');
   for (let tap = 0; tap < 3; tap++) await player.node('Guests').tap();
   await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
@@ -85,8 +86,8 @@ test('replays an early click on any other button', async ({ page, player }) => {
   await expect(player.inspector).toBeVisible();
 });
 
-test('reports a failed download and offers a retry', async ({ page, player, trouble }) => {
-  trouble.allow(/faultline-app-|Failed to fetch|ERR_FAILED/);
+test('reports a failed download and offers a retry', async ({ page, player, errors }) => {
+  errors.allow(/faultline-app-|Failed to fetch|ERR_FAILED/);
   await page.route(MAIN_BUNDLE, (route) => route.abort());
   await page.goto('lesson/lost-message/');
   await expect(player.lesson.getByRole('alert')).toHaveText('The lesson couldn’t be loaded. Try again');

@@ -1,72 +1,76 @@
-// Copies of the same data: two phones that are changed apart, and a history that is put into an order by hand.
-import { expectClean } from '../pages/clean';
-import { expect, test } from '../pages/journey';
+// Interactions in the replication lessons: concurrent edits, ordering a history, sliders and the run summary.
+import { expectAccessible } from '../pages/axe';
+import { expect, test } from '../pages/fixtures';
 
-test('two phones each add an egg in a tunnel, and the list says one', async ({ page, player }) => {
+test('concurrent offline edits lose an update', async ({ page, player }) => {
   await player.openLesson('crdts');
-  // Who lets time go on before he has tapped anybody is told so.
+  // Running before tapping a node shows a reminder.
   await player.lesson.getByRole('button', { name: 'Let it run' }).click();
   await expect(player.lesson).toContainText('Tap first, and then let it run.');
   await player.node('Ana').click();
   await player.node('Bo').click();
-  // Time stands still until both have been asked.
+  // Time stays paused until both nodes have been tapped.
   await expect(player.lesson.getByRole('button', { name: 'Let it run' })).toBeVisible();
   await player.lesson.getByRole('button', { name: 'Let it run' }).click();
   await expect.poll(async () => (await player.status()).phase).toBe('told');
+  // Each client added one egg to the shopping list, but the merged count is 1.
   await expect(page.getByRole('note')).toContainText('So: 1.');
   await expect(player.lesson).toContainText('An egg is missing.');
 });
 
-test('a history is put into an order by dragging', async ({ page, player }) => {
+test('a history can be ordered by dragging', async ({ page, player }) => {
+  // The register holds a soccer score, which Ana changes from 0:0 to 1:0.
   await player.openLesson('linearizability', '?step=2');
-  const board = page.getByRole('region', { name: 'Line of time' });
-  await expect(board).toContainText('Bo read 0:0, but Ana saved 1:0 before that.');
+  const board = page.getByRole('region', { name: 'Operation timeline' });
+  await expect(board).toContainText('Bo read 0:0, but Ana wrote 1:0 before that.');
   const point = (await board.getByRole('slider', { name: 'Bo read 0:0' }).boundingBox())!;
   await page.mouse.move(point.x + point.width / 2, point.y + point.height / 2);
   await page.mouse.down();
   await page.mouse.move(point.x - 3 * point.width, point.y + point.height / 2, { steps: 4 });
   await page.mouse.up();
-  await expect(board).toContainText('This order explains every answer.');
+  await expect(board).toContainText('This order explains every response.');
   expect((await player.status()).phase).toBe('told');
 });
 
-test('where no order explains the answers, keys find none, and the page says why', async ({ page, player }) => {
+test('a non-linearizable history cannot be ordered by keyboard, and the page explains why', async ({ page, player }) => {
   await player.openLesson('linearizability', '?step=3');
-  const board = page.getByRole('region', { name: 'Line of time' });
+  const board = page.getByRole('region', { name: 'Operation timeline' });
   const later = board.getByRole('slider', { name: 'Cleo read 0:0' });
   await later.press('ArrowLeft');
   await later.press('ArrowLeft');
-  await expect(later).toHaveAttribute('aria-valuetext', 'number 3 of 3');
+  await expect(later).toHaveAttribute('aria-valuetext', 'position 3 of 3');
   await board.getByRole('button', { name: 'No order explains it' }).press('Enter');
-  await expect(board).toContainText('Bo read 1:0. Only after that did Cleo ask, and Cleo read 0:0.');
+  await expect(board).toContainText('Bo read 1:0. Cleo started only after that, yet Cleo read 0:0.');
   expect((await player.status()).phase).toBe('told');
 });
 
-test('at the end the learner’s own runs are points on a map', async ({ page, player }) => {
+test('the final page summarizes the learner’s runs', async ({ page, player }) => {
   await player.openLesson('choose-two');
-  const make = async (name: string) => {
+  const playOption = async (name: string) => {
     await player.lesson.getByRole('button', { name: new RegExp(`^${name}`) }).click();
     await player.call('seek', { end: true });
     await expect(player.lesson.getByRole('button', { name: new RegExp(`^${name}, (right|wrong)`) })).toBeVisible();
   };
-  await make('Leave it');
-  await make('Cut it');
-  await player.go.click();
+  await playOption('Leave it');
+  await playOption('Cut it');
+  await player.primaryButton.click();
   await player.stage.getByRole('button', { name: 'link Oslo to Rome' }).press('Enter');
-  await player.menuItem('Cut the line').click();
+  await player.menuItem('Cut the link').click();
   await expect(player.lesson).toContainText('One of them was wrong.');
-  await player.toTheEnd();
-  const map = player.lesson.getByRole('table', { name: 'Your runs' });
-  // Two ways to Oslo, two to Rome, and back: 10 milliseconds each.
-  await expect(map.getByRole('row')).toHaveText([
-    'Nobody missed what was saved', /Fast cable\s*40 ms/, /Both wait\s*for ever/, 'Somebody heard old news', /Both answer\s*\d+ ms/,
+  await player.skipToEnd();
+  const summary = player.lesson.getByRole('table', { name: 'Your runs' });
+  // The runs are grouped by whether any read was stale. 40 ms is a round trip to Oslo plus one to Rome, at
+  // 10 ms per hop.
+  await expect(summary.getByRole('row')).toHaveText([
+    'Nobody missed what was saved', /Fast cable\s*40 ms/, /Both wait\s*forever/, 'Somebody heard old news', /Both answer\s*\d+ ms/,
   ]);
-  await expectClean(page, 'the map');
+  await expectAccessible(page, 'the map');
 });
 
-test('two dials are turned, each by itself, until the old answer is gone', async ({ player }) => {
+test('two sliders adjust independently until the stale read disappears', async ({ player }) => {
   await player.openLesson('quorums');
-  const [ana, bo] = ['Ana', 'Bo'].map((who) => player.lesson.getByRole('slider', { name: `${who} waits for` }));
+  // Ana's slider sets the write quorum and Bo's the read quorum. Cleo, Dan and Eve are the replicas.
+  const [ana, bo] = ['Ana', 'Bo'].map((name) => player.lesson.getByRole('slider', { name: `${name} waits for` }));
   await bo.press('ArrowRight');
   await expect(player.lesson).toContainText('Only Cleo had the new code, and Bo heard Eve and Dan.');
   await ana.press('ArrowRight');
@@ -75,18 +79,20 @@ test('two dials are turned, each by itself, until the old answer is gone', async
   await expect.poll(async () => (await player.status()).phase).toBe('told');
 });
 
-test('a second run keeps its name to its end, and no longer', async ({ player }) => {
+test('a second run’s label lasts until the step ends', async ({ player }) => {
   await player.openLesson('load-balancing', '?step=3');
   await player.option('About one second').click();
-  await player.see();
+  await player.skipToOutcome();
+  // The caption of the second run, in which the load balancer ("the door") samples two servers.
   await expect(player.stage).toContainText('Now the door looks at two');
-  await player.go.click();
+  await player.primaryButton.click();
   await expect(player.stage).not.toContainText('Now the door');
 });
 
-test('a note that is over leaves its place', async ({ page, player }) => {
+test('an expired note is removed', async ({ page, player }) => {
   await player.openLesson('primary-backup', '?step=2');
   await player.option('When South has answered').click();
+  // "There it is." is the run's final note. The earlier note about a retransmission must be gone by then.
   await expect(page.getByRole('note', { name: 'There it is.' })).toBeVisible();
   await expect(page.getByRole('note', { name: 'I had to send it twice.' })).toHaveCount(0);
 });

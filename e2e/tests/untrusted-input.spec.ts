@@ -1,6 +1,6 @@
-// Whatever an address, a link, a lesson file or a form brings: a visible sentence, a page that works,
-// text that stays text, and never a dialog (the watch of every journey sees to that one).
-import { expect, test } from '../pages/journey';
+// Malicious or malformed URLs, links, lesson files and form input. The page must show an error, keep working
+// and never interpret text as markup. The `errors` fixture fails the test if a dialog opens.
+import { expect, test } from '../pages/fixtures';
 
 const MARKUP = '<img src=x onerror=alert(1)>';
 
@@ -16,20 +16,20 @@ const parameters = [
   ['controls', 'some'],
 ];
 
-test('each bad parameter is said and the page works with the default', async ({ page, player }) => {
+test('each invalid parameter is reported and falls back to its default', async ({ page, player }) => {
   for (const [name, value] of parameters) {
     await player.openSandbox('raft', `?${name}=${value}`);
-    await expect(player.notice(`The address says ${name}=${value}, which cannot be used`)).toBeVisible();
+    await expect(player.notice(`Ignored ${name}=${value} in the URL`)).toBeVisible();
     expect((await player.view()).event).toBe(0);
     await player.press('One event forward');
     expect((await player.view()).event).toBe(1);
   }
   expect((await player.call<{ scenario: { seed: number } }>('run')).scenario.seed).toBe(42);
   await page.getByRole('button', { name: 'Dismiss this message' }).click();
-  await expect(player.notice('cannot be used')).toHaveCount(0);
+  await expect(player.notice('in the URL')).toHaveCount(0);
 });
 
-test('many bad parameters at once are all said', async ({ page, player }) => {
+test('multiple invalid parameters are all reported', async ({ page, player }) => {
   const query = parameters.slice(1).map(([name, value]) => `${name}=${value}`).join('&');
   for (const path of ['lesson/lost-message/', 'sandbox/raft/', 'embed/lost-message/']) {
     await page.goto(`${path}?${query}`);
@@ -38,48 +38,48 @@ test('many bad parameters at once are all said', async ({ page, player }) => {
   }
 });
 
-test('the start page says what it cannot use', async ({ page }) => {
+test('the home page reports invalid parameters', async ({ page }) => {
   await page.goto('?theme=pink');
-  await expect(page.getByText('The address says theme=pink, which cannot be used')).toBeVisible();
+  await expect(page.getByText('Ignored theme=pink in the URL')).toBeVisible();
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
 });
 
-test('a bad parameter is quoted as text', async ({ page, player }) => {
+test('an invalid parameter is escaped', async ({ page, player }) => {
   await player.openSandbox('raft', `?seed=${encodeURIComponent(MARKUP)}`);
   await expect(player.notice(`seed=${MARKUP}`)).toBeVisible();
   await expect(page.locator('img')).toHaveCount(0);
 });
 
-test('a damaged link says so and the page works', async ({ page, player }) => {
+test('a corrupted link is reported and the page still works', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.call('step', 20);
   await player.act({ crash: 'S1' });
   const link = await player.call<string>('export', 'link');
-  const [address, text] = link.split('#s=');
+  const [url, text] = link.split('#s=');
   const bytes = Buffer.from(text, 'base64url');
   const newer = Buffer.from(bytes);
   newer[0] = 200;
   const flipped = Buffer.from(bytes);
   flipped[bytes.length - 3] ^= 0x10;
   const cases: [string, RegExp][] = [
-    ['', /holds no run/],
+    ['', /doesn't contain a run/],
     [text.slice(0, -4), /damaged/],
-    [`${text.slice(0, 8)}!${text.slice(9)}`, /'!' at position 9 does not belong/],
+    [`${text.slice(0, 8)}!${text.slice(9)}`, /unexpected character '!' at position 9/],
     [flipped.toString('base64url'), /damaged.*checksum/],
     [newer.toString('base64url'), /made by a newer Faultline/],
     ['A'.repeat(70_000), /too long/],
   ];
-  for (const [fragment, why] of cases) {
+  for (const [fragment, error] of cases) {
     await page.goto('about:blank');
-    await page.goto(`${address}#s=${fragment}`);
+    await page.goto(`${url}#s=${fragment}`);
     await player.ready();
-    await expect(player.notice(/The linked run cannot be opened/)).toContainText(why);
+    await expect(player.notice(/The linked run cannot be opened/)).toContainText(error);
     await player.press('One event forward');
     expect((await player.view()).event).toBe(1);
   }
 });
 
-test('a link to another protocol, or with faults that cannot be, is refused in words', async ({ page, player }) => {
+test('rejects runs with an unknown protocol, excessive length or impossible faults', async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.call('step', 20);
   const run = await player.call<Record<string, unknown>>('export', 'json');
@@ -94,8 +94,8 @@ test('a link to another protocol, or with faults that cannot be, is refused in w
   await expect(page.locator('img')).toHaveCount(0);
 });
 
-test('an unknown lesson answers with a page that leads home', async ({ page, trouble, baseURL }) => {
-  trouble.allow(/404/);
+test('unknown lessons and protocols return a 404 page that links home', async ({ page, errors, baseURL }) => {
+  errors.allow(/404/);
   for (const path of ['lesson/no-such-lesson/', 'sandbox/no-such-protocol/', 'embed/..%2f..%2fetc/']) {
     const response = await page.goto(path);
     expect(response!.status()).toBe(404);
@@ -105,29 +105,29 @@ test('an unknown lesson answers with a page that leads home', async ({ page, tro
   }
 });
 
-test('a lesson file that does not come, or is damaged, is said and can be tried again', async ({ page, player, trouble }) => {
-  trouble.allow(/lesson\.json|503/);
-  let answer: 'fail' | 'nonsense' | 'real' = 'fail';
+test('an unavailable or corrupted lesson file is reported and can be retried', async ({ page, player, errors }) => {
+  errors.allow(/lesson\.json|503/);
+  let mode: 'fail' | 'nonsense' | 'real' = 'fail';
   await page.route('**/lesson.json', (route) => {
-    if (answer === 'real') return route.continue();
-    return answer === 'fail' ? route.fulfill({ status: 503 }) : route.fulfill({ body: '{"title": 5}' });
+    if (mode === 'real') return route.continue();
+    return mode === 'fail' ? route.fulfill({ status: 503 }) : route.fulfill({ body: '{"title": 5}' });
   });
   await page.goto('lesson/lost-message/');
-  await expect(player.lesson.getByText(/the server answers 503/)).toBeVisible();
-  answer = 'nonsense';
+  await expect(player.lesson.getByText(/the server responded with status 503/)).toBeVisible();
+  mode = 'nonsense';
   await player.lessonButton('Try again').click();
   await expect(player.lesson.getByText(/the file is damaged/)).toBeVisible();
-  answer = 'real';
+  mode = 'real';
   await player.lessonButton('Try again').click();
   await player.ready();
-  await expect.poll(() => player.status(), 'the lesson is there').not.toBeNull();
+  await expect.poll(() => player.status(), 'the lesson has loaded').not.toBeNull();
   await player.expectStep(1, (await player.status()).steps);
 });
 
-test('markup in a client’s operation stays text', async ({ page, player }) => {
+test('markup in a client operation is escaped', async ({ page, player }) => {
   await player.openSandbox('last-writer-wins');
   const operation = `write x=${MARKUP}`;
-  const outcome = await player.act({ invoke: 'C1', operation }).catch((why: Error) => why.message);
+  const outcome = await player.act({ invoke: 'C1', operation }).catch((error: Error) => error.message);
   expect(JSON.stringify(outcome)).toMatch(/img|word|letters/);
   await player.act({ script: `invoke C1 ${operation}` }).catch(String);
   await page.getByRole('button', { name: 'Client request', exact: true }).click();
@@ -139,7 +139,7 @@ test('markup in a client’s operation stays text', async ({ page, player }) => 
   await expect(page.locator('[onerror]')).toHaveCount(0);
 });
 
-test('markup and script addresses in a lesson file stay text', async ({ page, player, trouble }) => {
+test('markup in a lesson file is escaped and javascript: links are rejected', async ({ page, player, errors }) => {
   await page.route('**/lesson.json', async (route) => {
     const lesson = await (await route.fetch()).json();
     lesson.title = MARKUP;
@@ -158,7 +158,7 @@ test('markup and script addresses in a lesson file stay text', async ({ page, pl
     lesson.steps[0].prose = [{ paragraph: [{ link: { text: [{ text: 'here' }], href: 'javascript:alert(1)' } }] }];
     await route.fulfill({ json: lesson });
   });
-  trouble.allow(/lesson\.json/);
+  errors.allow(/lesson\.json/);
   await page.goto('lesson/lost-message/');
   await expect(player.lesson.getByText(/the file is damaged/)).toBeVisible();
   await expect(page.locator('a[href^="javascript"]')).toHaveCount(0);

@@ -1,0 +1,30 @@
+// Accessibility checks with axe-core.
+import AxeBuilder from '@axe-core/playwright';
+import { type Page, expect } from '@playwright/test';
+
+/** Returns one line per violated rule, optionally limited to the element `within` and to `rules`. */
+export async function axeViolations(page: Page, within = 'html', rules?: string[]): Promise<string[]> {
+  // All frames are same-origin, so legacy mode can check them in one pass without opening a helper page.
+  const axe = new AxeBuilder({ page }).include(within).setLegacyMode();
+  const { violations } = await (rules ? axe.withRules(rules) : axe).analyze();
+  return violations.map(({ id, nodes }) => {
+    const targets = nodes.slice(0, 3).map((node) => `${node.target} ${node.any[0]?.message ?? node.all[0]?.message ?? ''}`);
+    return `${id}: ${targets.join(' | ')}`;
+  });
+}
+
+const LIGHT = ['light', undefined] as const;
+const DARK = ['dark', ['color-contrast', 'link-in-text-block']] as const;
+
+/**
+ * Asserts that axe finds no violations. The dark theme only changes colors, so it is checked only against the
+ * color rules, and only on the desktop.
+ */
+export async function expectAccessible(page: Page, label: string, within?: string) {
+  const themes = page.viewportSize()!.width > 1024 ? [LIGHT, DARK] : [LIGHT];
+  for (const [colorScheme, rules] of themes) {
+    await page.emulateMedia({ colorScheme, reducedMotion: 'reduce' });
+    // Poll, because colors from both themes are mixed in the frame in which the theme changes.
+    await expect.poll(() => axeViolations(page, within, rules && [...rules]), `${label}, ${colorScheme}`).toEqual([]);
+  }
+}

@@ -1,0 +1,89 @@
+// Captures the README's images from the site in dist/. Run it with `cargo xtask screenshots`.
+// The page's clock is advanced manually, so the images don't depend on the speed of the machine.
+import { mkdir, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { chromium } from '@playwright/test';
+import gifenc from 'gifenc';
+import { PNG } from 'pngjs';
+
+const root = fileURLToPath(new URL('../../', import.meta.url));
+const outputDir = join(root, 'docs/images');
+const ORIGIN = 'http://faultline.invalid/';
+const FRAME_MS = 80;
+const MAX_FRAMES = 400;
+
+const browser = await chromium.launch({ executablePath: process.env.FAULTLINE_CHROME, args: ['--disable-gpu'] });
+
+/** Opens a page of the site, waits for the app to start, and stops the clock. */
+async function open(path, viewport) {
+  const page = await browser.newPage({ viewport, colorScheme: 'light', serviceWorkers: 'block' });
+  await page.route('**/*', (route) => {
+    const { pathname } = new URL(route.request().url());
+    return route.fulfill({ path: join(root, 'dist', pathname.replace(/\/$/, '/index.html')) });
+  });
+  await page.clock.install({ time: 0 });
+  await page.goto(ORIGIN + path);
+  await page.waitForFunction(() => globalThis.faultline);
+  await page.waitForLoadState('networkidle');
+  await page.clock.pauseAt(600_000);
+  return page;
+}
+
+/** Encodes screenshots as a looping GIF that stores only the pixels that change between frames. */
+function encodeGif(screenshots) {
+  const frames = screenshots.map((screenshot) => PNG.sync.read(screenshot));
+  const sample = Buffer.concat(frames.filter((_, index) => index % 10 === 0).map((frame) => frame.data));
+  const palette = gifenc.quantize(new Uint8Array(sample), 255);
+  const transparentIndex = palette.length;
+  const gif = gifenc.GIFEncoder();
+  let previous;
+  for (const { data, width, height } of frames) {
+    const pixels = gifenc.applyPalette(new Uint8Array(data), palette);
+    const changed = pixels.map((color, index) => (color === previous?.[index] ? transparentIndex : color));
+    const first = previous ? {} : { palette: [...palette, [0, 0, 0]] };
+    gif.writeFrame(changed, width, height, { ...first, delay: FRAME_MS, transparent: true, transparentIndex, dispose: 1 });
+    previous = pixels;
+  }
+  gif.finish();
+  return gif.bytes();
+}
+
+async function captureLeaderCrash() {
+  const page = await open('embed/free/raft/?view=stage&seed=1', { width: 880, height: 560 });
+  const leader = () =>
+    page.evaluate(() => faultline.view().nodes.find((node) => node.role === 'leader' && node.status !== 'down')?.id);
+  const screenshots = [];
+  const recordUntil = async (isDone) => {
+    while (!(await isDone())) {
+      if (screenshots.length === MAX_FRAMES) throw new Error('no new leader was elected');
+      await page.clock.runFor(FRAME_MS);
+      screenshots.push(await page.screenshot());
+    }
+  };
+  const recordFor = (ms) => {
+    const end = screenshots.length + ms / FRAME_MS;
+    return recordUntil(() => screenshots.length >= end);
+  };
+
+  await page.evaluate(() => faultline.play());
+  while (!(await leader())) await page.clock.runFor(FRAME_MS);
+  await recordFor(2500);
+  await page.evaluate((crash) => faultline.act({ crash }).then(() => faultline.play()), await leader());
+  await recordUntil(leader);
+  await recordFor(3000);
+  await writeFile(join(outputDir, 'leader-crash.gif'), encodeGif(screenshots));
+}
+
+async function captureLesson() {
+  const page = await open('lesson/raft-elections/', { width: 1280, height: 720 });
+  await page.locator('.answer').first().click();
+  while ((await page.evaluate(() => faultline.lesson().phase)) !== 'told') await page.clock.runFor(500);
+  await page.screenshot({ path: join(outputDir, 'lesson.png') });
+}
+
+await mkdir(outputDir, { recursive: true });
+await captureLeaderCrash();
+await captureLesson();
+await browser.close();
+console.log('  wrote the images in docs/images/');

@@ -1,0 +1,80 @@
+// Download budgets: the bytes that a lesson needs before it can play. Lower the budgets as pages shrink.
+import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { brotliCompressSync } from 'node:zlib';
+import { type Page } from '@playwright/test';
+import { waitForRender, expect, holdRequests, test } from '../pages/fixtures';
+
+const site = join(import.meta.dirname, '..', '..', 'dist');
+const read = (name: string) => readFileSync(join(site, name));
+
+/** Default budget in kilobytes, after Brotli compression. */
+const DEFAULT_BUDGET_KB = 413;
+/** Budgets for lessons that use a large protocol or open with a chart. */
+const BUDGETS_KB: Record<string, number> = {
+  caches: 417, 'replica-lag': 417, 'retries-and-backoff': 417, quorums: 420, paxos: 423, 'two-phase-commit': 428,
+  'tail-at-scale': 444, overload: 444, 'one-server': 444, 'raft-elections': 445, 'load-balancing': 445, gossip: 447,
+  linearizability: 463, 'raft-logs': 472, 'raft-commit': 472,
+};
+
+const lessons = readdirSync(join(site, 'lesson'));
+
+/**
+ * Returns a lesson's HTML and the files that it references, except the full stylesheet, which loads later.
+ */
+function budgetedFiles(slug: string): string[] {
+  const document = `lesson/${slug}/index.html`;
+  const references = read(document).toString().matchAll(/(?:href|src)="(?:\.\/)?(?!style-)([^":]+\.(?:wasm|js|css|json))"/g);
+  return [...new Set([document, ...[...references].map(([, name]) => name)])];
+}
+
+test('every lesson stays within its budget', () => {
+  const compressed = (name: string) => (existsSync(join(site, `${name}.br`)) ? read(`${name}.br`) : brotliCompressSync(read(name)));
+  for (const slug of lessons) {
+    const kilobytes = budgetedFiles(slug).reduce((sum, name) => sum + compressed(name).length, 0) / 1000;
+    expect.soft(kilobytes, slug).toBeLessThanOrEqual(BUDGETS_KB[slug] ?? DEFAULT_BUDGET_KB);
+  }
+});
+
+/** Opens a lesson, and stalls all files outside its budget until the returned function is called. */
+async function openWithBudgetedFiles(page: Page, slug: string) {
+  const allowed = budgetedFiles(slug);
+  const release = await holdRequests(page, ({ href }) => /\.(wasm|css|js)$/.test(href) && !allowed.some((name) => href.endsWith(name)));
+  await page.goto(`lesson/${slug}/`, { waitUntil: 'domcontentloaded' });
+  return release;
+}
+
+test('the budgeted files are enough for the first run', async ({ page, player }) => {
+  await openWithBudgetedFiles(page, 'lost-message');
+  await player.option('Nothing').first().click();
+  await expect(player.lesson.getByRole('button', { name: 'Nothing, right' })).toBeVisible();
+});
+
+test('the budgeted files are enough for a lesson that starts with a tap', async ({ page, player }) => {
+  await openWithBudgetedFiles(page, 'caches');
+  await expect(page.locator('#first')).toHaveCount(0);
+  await player.node('Board').click();
+  await expect(player.primaryButton).toHaveText('Next');
+});
+
+test('deferred files do not change the first screen, except for the diagram', async ({ page, player }) => {
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  const snapshot = async () => {
+    await waitForRender(page);
+    return page.locator('.app :not(.pane-diagram *)').evaluateAll((elements) => elements.flatMap((element) => {
+      const { x, y, width, height } = element.getBoundingClientRect();
+      const { color, fill, stroke } = getComputedStyle(element);
+      const paint = element instanceof SVGElement ? [fill, stroke] : color;
+      return width + height > 0 ? `${element.localName}.${element.classList} ${[x, y, width, height].map(Math.round)} ${paint}` : [];
+    }));
+  };
+  for (const slug of lessons) {
+    const release = await openWithBudgetedFiles(page, slug);
+    await expect(page.locator('#first, .animating, .pane-stage .lazy')).toHaveCount(0);
+    const before = await snapshot();
+    release();
+    await player.ready();
+    await page.waitForFunction(() => document.styleSheets.length === 2 && !document.querySelector('.lazy'));
+    expect.soft(before, slug).toEqual(await snapshot());
+  }
+});
