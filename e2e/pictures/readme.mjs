@@ -76,7 +76,7 @@ async function captureLeaderCrash() {
 }
 
 async function captureLesson() {
-  const page = await open('lesson/raft-elections/', { width: 1280, height: 720 });
+  const page = await open('lesson/raft-elections/', { width: 1280, height: 800 });
   await page.locator('.answer').first().click();
   while ((await page.evaluate(() => faultline.lesson().phase)) !== 'told') await page.clock.runFor(500);
   await page.screenshot({ path: join(outputDir, 'lesson.png') });
