@@ -101,7 +101,7 @@ impl Membership {
     }
 
     /// Returns `true` if the server is a voter or a learner.
-    fn contains(&self, id: &NodeId) -> bool {
+    pub(super) fn contains(&self, id: &NodeId) -> bool {
         self.is_voter(id) || self.learners.contains(id)
     }
 

@@ -283,7 +283,11 @@ impl Server {
     pub fn on_timer(&mut self, timer: Timer, cx: &mut Ctx<'_>) {
         match (timer, self.role) {
             (Timer::Election, Role::Leader) | (Timer::Retry, _) => cx.because(WRONG_ROLE),
-            (Timer::Election, _) if self.is_non_voter(cx) => cx.because(NOT_A_VOTER),
+            (Timer::Election, _) if self.is_non_voter(cx) => {
+                cx.because(NOT_A_VOTER);
+                // A removed server won't hear of later leaders, so it must stop redirecting clients.
+                self.leader = None;
+            }
             (Timer::Election, _) if cx.params().pre_vote => self.start_pre_vote(cx),
             (Timer::Election, _) => self.start_election(false, cx),
             (Timer::CheckQuorum, Role::Leader) => self.check_quorum(cx),
@@ -362,9 +366,18 @@ impl Server {
     /// Appends an entry in the current term, replicates it and persists it.
     pub(super) fn append_and_replicate(&mut self, command: Command, cx: &mut Ctx<'_>) {
         self.log.push(Entry { term: self.current_term, command });
+        let previous_members = self.members.clone();
         self.refresh_members(cx);
-        if self.members.as_ref().is_some_and(|members| members.index == self.log.last_index()) {
+        if let (Some(previous), Some(members)) = (previous_members, &self.members)
+            && members.index == self.log.last_index()
+        {
             self.departed.clear();
+            // A server that rejoins may have been wiped, so its earlier progress no longer counts.
+            for peer in cx.peers().filter(|peer| members.contains(peer) && !previous.contains(peer)) {
+                if let Some(match_index) = self.match_index.get_mut(&peer) {
+                    *match_index = 0;
+                }
+            }
         }
         for peer in self.peers(cx) {
             self.replicate(peer, cx);
@@ -954,8 +967,9 @@ impl Server {
         }
         if !serials.is_empty() {
             cx.because(CONFIRM_LEADERSHIP);
-            self.serve_reads(cx);
         }
+        // Earlier reads may be ready too, if a membership change has made the majority smaller.
+        self.serve_reads(cx);
     }
 
     /// Resends the unanswered confirmation requests of pending reads, in case they were lost.
