@@ -344,6 +344,8 @@ impl Protocol for Node {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        // A server must not respond until its first boot is on disk, or a restart would rejoin it empty.
+        cx.flush();
         match (self, msg) {
             (Node::Master { chain }, Msg::Pong) if chain.contains(&from) => {
                 cx.because(ALIVE);
