@@ -345,11 +345,24 @@ fn check_echo(records: &[&Record<'_>]) -> Findings {
 }
 
 /// Finds the `--consistency-models` setting in the command line or test map at the top of `jepsen.log`.
+///
+/// A level that has no checker is replaced by the strongest supported level that it implies, so that
+/// anomalies it permits aren't reported.
 fn logged_isolation(text: &str) -> Option<Isolation> {
     let (_, rest) = text.split_once("consistency-models")?;
     let mut tokens =
         rest.split(|c: char| !c.is_ascii_alphabetic() && c != '-').filter(|word| !word.is_empty());
-    Isolation::from_name(tokens.next()?)
+    let name = tokens.next()?;
+    match name.trim_start_matches("strong-session-") {
+        "snapshot-isolation"
+        | "strong-snapshot-isolation"
+        | "parallel-snapshot-isolation"
+        | "repeatable-read"
+        | "cursor-stability"
+        | "read-atomic"
+        | "monotonic-atomic-view" => Some(Isolation::ReadCommitted),
+        other => Isolation::from_name(other),
+    }
 }
 
 fn check_transactions(

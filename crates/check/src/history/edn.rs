@@ -20,7 +20,7 @@ const MAX_DEPTH: usize = 100;
 pub(crate) enum Edn<'a> {
     #[default]
     Nil,
-    /// A number, exactly as written but without a `+` sign or an `N` or `M` suffix.
+    /// A number, exactly as written but without a `+` sign, an `N` or `M` suffix, or JSON's `.0`.
     Number(&'a str),
     /// A keyword (with its colon), symbol, boolean or character.
     Symbol(&'a str),
@@ -219,6 +219,8 @@ impl<'a> Reader<'a> {
             return Ok(Edn::Symbol(token));
         }
         let number = token.trim_start_matches('+').trim_end_matches(['N', 'M']);
+        // JSON has only one number type, so `2.0` and `2` are the same value.
+        let number = number.strip_suffix(".0").filter(|_| self.is_json).unwrap_or(number);
         if number.starts_with("0x") || number.bytes().all(|b| b.is_ascii_digit() || b"+-./eE".contains(&b)) {
             return Ok(Edn::Number(number));
         }
@@ -281,6 +283,7 @@ mod tests {
     fn equal_values_have_the_same_canonical_text() {
         assert_eq!(canonical("#{2 1}", false), canonical("#{1, 2}", false));
         assert_eq!(canonical("(1N nil)", false), canonical("[1,null]", true));
+        assert_eq!(canonical("[2.0,2.05]", true), canonical("[2 2.05]", false));
         assert_eq!(
             canonical(r#"{"b" 2, "a" "é😀"}"#, false),
             canonical(r#"{"a":"\u00e9\ud83d\ude00","b":2}"#, true)

@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use faultline_i18n::{tr, trn};
 
 use super::analysis::{Findings, Verdict};
+use super::edn::Edn;
 use super::entry::{Entry, EntryType, Syntax};
 use super::error::{HistoryError, shorten};
 use super::operations::read_elements;
@@ -88,14 +89,14 @@ pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<F
     let mut findings = Findings::default();
     let counter = ObjectHistory::new(records, syntax, &mut findings);
     let sums = Sums::new(&counter)?;
-    let mut out_of_bounds = 0;
     let mut incorrect = BTreeMap::new();
     for read in &counter.reads {
-        let value = parse_integer(read, read.last_entry())?;
+        // Many stores return nil for a counter that hasn't been written yet.
+        let entry = read.last_entry();
+        let value = if entry.value == Edn::Nil { 0 } else { parse_integer(read, entry)? };
         let bounds = [sums.bounds(read)];
         let expected = if read.invoked > counter.last_update { &sums.totals[..] } else { &bounds };
         if !expected.iter().any(|&(low, high)| (low..=high).contains(&value)) {
-            out_of_bounds += 1;
             incorrect.insert(read.invoked, (value, format_ranges(expected)));
         }
     }
@@ -114,18 +115,29 @@ pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<F
             findings
                 .conclude(tr!("every read at the end of the history equals the sum of the adds, {total}"));
         }
-        None if !counter.reads.is_empty() && out_of_bounds == 0 => {
+        None if !counter.reads.is_empty() && incorrect.is_empty() => {
             findings.warn(no_final_reads());
             findings.conclude(tr!("every read reflects all the adds that were acknowledged before it"));
         }
         _ => findings.inconclusive(no_final_reads()),
     }
-    if findings.verdict != Verdict::Invalid {
-        let (low, high) = sums.extremes;
-        if let Some((value, _)) = incorrect.values().find(|(value, _)| !(low..=high).contains(value)) {
-            findings.warn(tr!("a read returned {value}, which no combination of the adds can produce"));
+    let (low, high) = sums.extremes;
+    let is_possible = |value: i128| (low..=high).contains(&value);
+    let impossible = counter.reads.iter().find_map(|read| {
+        let value = incorrect.get(&read.invoked)?.0;
+        (!is_possible(value)).then_some((*read, value))
+    });
+    if let Some((read, value)) = impossible {
+        let message = tr!("a read returned {value}, which no combination of the adds can produce");
+        // Maelstrom judges only final reads. Jepsen's counter workload has none, and judges every read.
+        if counter.final_reads.is_none() {
+            findings.violation(read, message);
+        } else if findings.verdict != Verdict::Invalid {
+            findings.warn(message);
         }
-        note_stale_reads(&mut findings, out_of_bounds);
+    }
+    if findings.verdict != Verdict::Invalid {
+        note_stale_reads(&mut findings, incorrect.values().filter(|(value, _)| is_possible(*value)).count());
     }
     Ok(findings)
 }

@@ -143,6 +143,12 @@ fn checks_final_reads_of_counters() {
         ("0 add 2 ok 2; 1 add 4 fail 4; 0 read! nil ok 6", Invalid),
         ("0 add 2 ok 2; 0 read! nil ok 4", Invalid),
         ("0 add 2 ok 2; 0 read! nil ok 2; 1 read! nil info nil", Valid),
+        // A counter that reads as nil is zero.
+        ("1 read nil ok nil; 0 add 2 ok 2; 0 read! nil ok 2", Valid),
+        ("0 add 2 ok 2; 0 read! nil ok 2; 1 read! nil ok nil", Invalid),
+        // Staleness can't explain a read that exceeds the sum of all adds.
+        ("0 add 2 ok 2; 1 read nil ok 7; 0 add 1 ok 1", Invalid),
+        ("0 add 2 ok 2; 1 read nil ok 7; 1 read nil ok 2", Invalid),
         // Without final reads, a stale read proves nothing.
         ("0 add 2 ok 2; 1 read nil ok 0", Unknown),
         ("0 add 2 ok 2; 1 read nil ok 0; 1 read! nil info nil", Unknown),
@@ -155,6 +161,14 @@ fn checks_final_reads_of_counters() {
     for (operations, expected) in cases {
         assert_eq!(verdict(&edn(operations)), expected, "{operations}");
     }
+}
+
+#[test]
+fn an_impossible_read_before_correct_final_reads_is_a_warning() {
+    let findings = analyze(&edn("0 add 2 ok 2; 1 read nil ok 7; 1 read! nil ok 2")).findings;
+    assert_eq!(findings.verdict, Valid);
+    assert_eq!(findings.warnings, ["a read returned 7, which no combination of the adds can produce"]);
+    assert!(findings.evidence.is_empty(), "the read isn't stale: {:?}", findings.evidence);
 }
 
 #[test]
@@ -270,6 +284,9 @@ fn checks_transactions_at_the_requested_level() {
     assert_eq!(analyze_with(&write_skew, &options).headline(), "read committed");
     let log = format!("lein run test --consistency-models read-uncommitted\n{}", to_log(&write_skew));
     assert_eq!(analyze(&log).headline(), "read uncommitted");
+    let at_level = |level: &str| analyze(&log.replace("read-uncommitted", level)).headline();
+    assert_eq!(at_level("snapshot-isolation"), "read committed", "snapshot isolation permits write skew");
+    assert_eq!(at_level("strong-session-serializable"), "not serializable");
     let completions_only = "{:type :ok, :value [[:append 1 1]]} {:type :ok, :value [[:r 1 []]]}";
     assert_eq!(analyze(completions_only).headline(), "serializable");
 }
