@@ -734,7 +734,9 @@ impl Service {
         let mean = cx.params().time_to_failure;
         if mean > Duration::ZERO && !matches!(cx.role(), "clients" | "balancer" | "cache") {
             let ordinal = self.last_id + self.requests;
-            cx.set_timer(Timer::Fail, Latency::Exponential(mean).sample(&mut cx.rng(FAILURE, ordinal)));
+            let uptime = Latency::Exponential(mean).sample(&mut cx.rng(FAILURE, ordinal));
+            // With no uptime and an instant recovery, time would never advance.
+            cx.set_timer(Timer::Fail, uptime.max(Duration::micros(1)));
         }
     }
 
