@@ -153,8 +153,8 @@ pub fn Player(
                 </Show>
                 <div
                     class="pane pane-lesson"
-                    on:click:capture=|event: MouseEvent| keep_control_in_place(event.into())
-                    on:input:capture=keep_control_in_place
+                    on:click:capture=|event: MouseEvent| keep_control_in_place(&event, ".answer, .move")
+                    on:input:capture=|event: web_sys::Event| keep_control_in_place(&event, ".dials")
                 >
                     {left()}
                 </div>
@@ -178,9 +178,9 @@ pub fn Player(
 
 /// Keeps an answer, move or slider under the finger. On short phones, the transport and the chart take their room
 /// from the top of the text once a run starts.
-fn keep_control_in_place(event: web_sys::Event) {
+fn keep_control_in_place(event: &web_sys::Event, selector: &str) {
     let target = event.target().map(JsCast::unchecked_into::<Element>);
-    let control = target.and_then(|target| target.closest(".answer, .move, .dials").ok()?);
+    let control = target.and_then(|target| target.closest(selector).ok()?);
     let Some(page) = control.and_then(|control| control.closest(".lesson-page").ok()?) else { return };
     // Moves are replaced after a tap, so the title is measured instead.
     let Some(title) = page.first_element_child() else { return };

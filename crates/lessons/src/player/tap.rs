@@ -85,8 +85,9 @@ impl Player {
         let move_at = |target| self.moves().iter().find(|it| it.is_at(target)).map(|it| it.key.clone());
         // On a phone, a message can cover all of its link, so it passes on a tap that it has no use for.
         let link_beneath = || {
+            let Target::Message(id) = target else { return None };
             let view = timeline.world().stage_view();
-            let message = view.in_flight.iter().find(|it| Target::Message(it.msg_id) == target)?;
+            let message = view.in_flight.iter().find(|it| it.msg_id == id)?;
             Some(Target::Link(message.from.node, message.to.node))
         };
         if let Some(key) = move_at(target).or_else(|| move_at(link_beneath()?)) {
