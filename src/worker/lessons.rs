@@ -9,7 +9,6 @@ use faultline_chunk::chunk;
 use faultline_lessons::authoring::{Analysis, Analyzer};
 use faultline_lessons::check::Checker;
 use faultline_lessons::{chapters, compile_all, glossary, init_outline, runner};
-use faultline_model::FigureKind;
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -50,10 +49,7 @@ pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String>
     for entry in catalog::protocols().iter().filter(|entry| request.text.contains(entry.slug)) {
         catalog::fetch(entry.slug).await.map_err(|error| error.to_string())?;
     }
-    // Each of these is in a different chunk.
-    for kind in [FigureKind::Table, FigureKind::Ring] {
-        faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
-    }
+    faultline_scene::fetch_all_figures().await.map_err(|error| error.to_string())?;
     Ok(create_job(request, GLOSSARY.get().cloned().unwrap_or_default()))
 }
 

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{Card, Hue, NodeId};
+use crate::{Card, Duration, Hue, NodeId};
 
 /// A diagram of state across nodes, drawn next to their cards. See [`crate::Protocol::figure`].
 ///
@@ -22,6 +22,13 @@ pub enum Figure {
     Ring(Ring),
     /// The links of an overlay network, arranged by distance from one node.
     Network(Network),
+    /// The distribution of a latency.
+    Histogram(Histogram),
+    /// Outlines around the cards in each set, such as a read quorum and a write quorum. At most two are drawn.
+    Sets(Vec<NodeSet>),
+    /// A world map behind the cards, with nodes at their latitudes and longitudes in degrees. Lessons supply
+    /// this figure, because protocols know nothing about geography.
+    Map(Vec<(NodeId, [i32; 2])>),
 }
 
 /// The variants of [`Figure`] without their data. Lessons select a protocol's figure by its kind.
@@ -35,6 +42,9 @@ pub enum FigureKind {
     Graph,
     Ring,
     Network,
+    Histogram,
+    Sets,
+    Map,
 }
 
 impl Figure {
@@ -47,6 +57,9 @@ impl Figure {
             Figure::Graph(_) => FigureKind::Graph,
             Figure::Ring(_) => FigureKind::Ring,
             Figure::Network(_) => FigureKind::Network,
+            Figure::Histogram(_) => FigureKind::Histogram,
+            Figure::Sets(_) => FigureKind::Sets,
+            Figure::Map(_) => FigureKind::Map,
         }
     }
 }
@@ -108,6 +121,9 @@ pub struct Lanes {
     pub start: u64,
     /// The lanes, from top to bottom.
     pub lanes: Vec<Lane>,
+    /// The node that hands out the lanes' work, such as a load balancer. If a lesson hides its card, it's drawn
+    /// to the left of the lanes, with a line to each.
+    pub dispatcher: Option<NodeId>,
     /// Labeled vertical lines across all lanes, such as the timestamp of a snapshot.
     pub markers: Vec<(u64, String)>,
     /// The meanings of the bars' styles: each card has the style of some bars, and their meaning as its text.
@@ -139,6 +155,9 @@ pub struct Lane {
     pub bars: Vec<Bar>,
     /// Instants in this lane, each drawn as a pin with its card's text above the bars.
     pub pins: Vec<(u64, Card)>,
+    /// The style of the line from [`Lanes::dispatcher`], if it's highlighted: an arrow if the card is solid, and
+    /// otherwise dashed.
+    pub route: Option<Card>,
 }
 
 /// An interval in a [`Lane`].
@@ -286,6 +305,34 @@ pub struct Network {
     pub reach: u16,
     /// The meanings of the dots' styles, as in [`Ring::key`].
     pub key: Vec<Card>,
+}
+
+/// Counts of samples in equal ranges of a duration. A phone has room for about 16 bins.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Histogram {
+    /// A few words on what is counted, such as "Pages by load time".
+    pub title: String,
+    /// A short fact beside the title. May be empty.
+    pub remark: String,
+    /// The width of each bin. The first starts at zero, and the last has no upper limit.
+    pub bin_width: Duration,
+    /// Each bin's count and color.
+    pub bins: Vec<(u64, Hue)>,
+    /// Labeled vertical lines, such as percentiles, each with the index of the bin that it points to.
+    pub markers: Vec<(usize, Card)>,
+    /// The meanings of the bins' colors, as in [`Ring::key`].
+    pub key: Vec<Card>,
+}
+
+/// A set of nodes that belongs to another node, such as the replicas in a client's quorum.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct NodeSet {
+    /// The node whose set this is. The label goes beside its card, and the outline has its color.
+    pub owner: NodeId,
+    /// Two or three words, such as "Read quorum".
+    pub label: String,
+    /// The members. An empty set isn't drawn.
+    pub members: Vec<NodeId>,
 }
 
 /// A named value that lessons can test and display without depending on a protocol's private state.

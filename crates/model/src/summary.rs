@@ -17,6 +17,8 @@ pub enum Body {
     Balancer,
     /// A server wearing a hard hat.
     Worker,
+    /// A window on a pedestal, which stands for its hypervisor.
+    VirtualMachine,
     Phone,
     Laptop,
     Bank,
@@ -127,6 +129,10 @@ pub enum Drawing {
         len: u32,
         /// The number of messages whose [`crate::Protocol::deadline`] has passed.
         expired: u32,
+        /// Whether the newest entry is served first.
+        lifo: bool,
+        /// The colors of the latest entries that can still meet a deadline, newest first. May end early.
+        hues: Vec<Hue>,
     },
     /// The number of requests that the node itself has set aside. Drawn like a queue. See [`Cell::waiting`].
     Waiting(u32),
@@ -267,7 +273,10 @@ impl Cell {
     /// Creates a cell that shows one dot per message in the node's inbox. Nodes cannot inspect their inbox,
     /// so the simulator fills in the contents.
     pub fn queue(label: &str) -> Cell {
-        Cell { drawing: Drawing::Queue { len: 0, expired: 0 }, ..Cell::new(label, 0) }
+        Cell {
+            drawing: Drawing::Queue { len: 0, expired: 0, lifo: false, hues: vec![] },
+            ..Cell::new(label, 0)
+        }
     }
 
     /// Creates a queue of `count` requests that the node has received and is holding back.

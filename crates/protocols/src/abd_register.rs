@@ -242,6 +242,14 @@ impl Protocol for AbdRegister {
         }
     }
 
+    fn figure(global: &GlobalState<'_, Self>, kind: FigureKind) -> Option<Figure> {
+        let clients = global.nodes().filter_map(|(id, node, _)| match node {
+            AbdRegister::Client(client) => Some((id, client)),
+            _ => None,
+        });
+        (kind == FigureKind::Sets).then(|| register::quorums(global, clients))
+    }
+
     fn properties() -> Vec<Property<Self>> {
         vec![
             register::linearizable("Herlihy & Wing 1990 §2; Attiya, Bar-Noy & Dolev 1995 §3"),

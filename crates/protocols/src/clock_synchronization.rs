@@ -636,7 +636,8 @@ impl Protocol for ClockSynchronization {
 }
 
 /// Compares the two trips of the first machine's latest exchange with the equal halves that it assumes. The
-/// difference is its error. Returns `None` with slewing or a service time, for which that doesn't hold.
+/// difference is its error, which is at most one half either way. Returns `None` with slewing or a service time,
+/// for which that doesn't hold.
 fn exchange_lanes(global: &GlobalState<'_, ClockSynchronization>) -> Option<Lanes> {
     if global.params.correction == CorrectionMode::Slew || global.params.service_time > Duration::ZERO {
         return None;
@@ -659,7 +660,7 @@ fn exchange_lanes(global: &GlobalState<'_, ClockSynchronization>) -> Option<Lane
     };
     let sample = client.sample.filter(|_| client.pending_t1.is_none());
     let sent = client.pending_t1.or(sample.map(|sample| sample.started)).map(|t1| global.true_time(id, t1));
-    let (mut actual, mut assumed, mut error) = (vec![], vec![], vec![]);
+    let (mut actual, mut assumed, mut error, mut bound) = (vec![], vec![], vec![], vec![]);
     if let Some(sent) = sent {
         let t2 = (global.node)(server).0.arrivals.0.get(&id);
         let arrived = t2.map(|&t2| global.true_time(server, t2)).filter(|&arrived| arrived >= sent);
@@ -668,6 +669,14 @@ fn exchange_lanes(global: &GlobalState<'_, ClockSynchronization>) -> Option<Lane
         if let (Some(arrived), Some(finished)) = (arrived, finished) {
             let middle = (sent + finished) / 2;
             assumed = trips(sent, Some(middle), Some(finished));
+            let time = format_duration(middle.saturating_sub(sent) as i64);
+            let side = |start, end, text: String| Bar {
+                start,
+                end: Some(end),
+                card: Card::new(&time).detail(text).hue(Hue::Pink),
+            };
+            bound =
+                vec![side(sent, middle, tr!("{time} behind")), side(middle, finished, tr!("{time} ahead"))];
             if arrived != middle {
                 error.push(bar(arrived.min(middle), Some(arrived.max(middle)), "", Hue::Pink));
             }
@@ -676,7 +685,12 @@ fn exchange_lanes(global: &GlobalState<'_, ClockSynchronization>) -> Option<Lane
     let lane = |label: &str, bars| Lane { label: label.to_owned(), bars, ..Lane::default() };
     Some(Lanes {
         start: sent.unwrap_or(global.now.0),
-        lanes: vec![lane(tr!("Actual"), actual), lane(tr!("Assumed"), assumed), lane(tr!("Error"), error)],
+        lanes: vec![
+            lane(tr!("Actual"), actual),
+            lane(tr!("Assumed"), assumed),
+            lane(tr!("Error"), error),
+            lane(tr!("At worst"), bound),
+        ],
         ..Lanes::default()
     })
 }

@@ -165,16 +165,20 @@ impl Server {
         self.log.len() as u64
     }
 
-    /// Sends the client its reply for log entry `seq`.
-    fn reply(&self, seq: u64, cx: &mut Ctx<'_>) {
+    /// Returns the result of executing log entry `seq`.
+    fn result(&self, seq: u64) -> Version {
         let prefix = &self.log[..seq as usize];
-        let Entry { client, id, op } = prefix[prefix.len() - 1].clone();
-        let version = match &op {
+        match &prefix[prefix.len() - 1].op {
             Op::Write(..) => Version::write_ack(seq),
             Op::Read(key) => latest_write(prefix, key)
                 .map_or_else(Version::initial, |(write_seq, value)| Version::new(write_seq, value.clone())),
-        };
-        cx.send(client, Msg::Reply(id, version));
+        }
+    }
+
+    /// Sends the client its reply for log entry `seq`.
+    fn reply(&self, seq: u64, cx: &mut Ctx<'_>) {
+        let Entry { client, id, .. } = self.log[seq as usize - 1];
+        cx.send(client, Msg::Reply(id, self.result(seq)));
     }
 
     fn on_request(&mut self, entry: Entry, cx: &mut Ctx<'_>) {
@@ -314,13 +318,15 @@ impl Server {
             .leader(matches!(self.mode, Mode::Primary | Mode::Live))
             .mood(mood)
             .timer_arc("suspicion");
-        let hypervisor = match self.mode {
-            _ if is_holding_reply => Some(Card::new(tr!("holds reply")).hue(Hue::Violet).solid(true)),
-            Mode::Primary => Some(Card::new(tr!("records")).hue(Hue::Gray)),
-            Mode::Backup => Some(Card::new(tr!("replays")).hue(Hue::Gray)),
-            Mode::Claiming | Mode::Live | Mode::Halted => None,
+        let latest_reply = || Card::new(self.result(self.last_seq()).client_result());
+        let unsent = match self.mode {
+            _ if is_holding_reply => Some(Cell::row("held", [latest_reply().hue(Hue::Green)])),
+            Mode::Backup if !self.log.is_empty() => {
+                Some(Cell::row("discarded", [latest_reply().struck_out(true)]))
+            }
+            _ => None,
         };
-        summary.cells([Cell::row("has", cards)]).cells(hypervisor.map(|card| Cell::row("hypervisor", [card])))
+        summary.cells([Cell::row("has", cards)]).cells(unsent)
     }
 }
 

@@ -409,7 +409,11 @@ impl Protocol for QuorumRegister {
     }
 
     fn figure(global: &GlobalState<'_, Self>, kind: FigureKind) -> Option<Figure> {
-        (kind == FigureKind::Graph).then(|| Figure::Graph(display::quorum_graph(global)))
+        let clients = global.nodes().filter_map(|(id, node, _)| match node {
+            QuorumRegister::Client(client) => Some((id, client)),
+            _ => None,
+        });
+        (kind == FigureKind::Sets).then(|| register::quorums(global, clients))
     }
 
     fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {

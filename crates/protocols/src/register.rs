@@ -10,7 +10,7 @@ use std::collections::VecDeque;
 use std::fmt::{self, Display};
 
 use faultline_model::prelude::*;
-use faultline_model::{ByzantineBehavior, Reply, RuleId, renamed};
+use faultline_model::{ByzantineBehavior, NodeSet, Reply, RuleId, renamed};
 
 use crate::display_only::DisplayOnly;
 
@@ -383,6 +383,31 @@ impl Client {
     }
 }
 
+/// Returns the servers whose responses have counted toward the latest phase of each client's operation.
+/// They're called a quorum only once the operation is complete.
+pub(crate) fn quorums<'a, P: QuorumProtocol>(
+    global: &GlobalState<'a, P>,
+    clients: impl Iterator<Item = (NodeId, &'a Client)>,
+) -> Figure {
+    let (r, w) = P::quorum_sizes(global.cast.of_role("replica").count(), global.params);
+    let set = |(owner, client): (NodeId, &Client)| {
+        // Until the first acknowledgment, `quorum` still holds the replies to the preceding query.
+        let members = match &client.phase {
+            Some(Phase::Update { replies, .. }) => replies.iter().copied().collect(),
+            _ => client.quorum.0.clone(),
+        };
+        let progress = |total: usize| tr!("{count} of {total} replies", count = members.len(), total = total);
+        let label = match (&client.phase, &client.last_op) {
+            (Some(Phase::Query { .. }), _) => progress(r),
+            (Some(Phase::Update { .. }), _) => progress(w),
+            (None, Some(CompletedOp { ret: Ret::Value(_), .. })) => tr!("Read quorum").to_owned(),
+            (None, _) => tr!("Write quorum").to_owned(),
+        };
+        NodeSet { owner, label, members }
+    };
+    Figure::Sets(clients.map(set).collect())
+}
+
 /// A replica, which stores the newest version it has seen.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Hash, Serialize)]
 pub struct Replica {
@@ -409,7 +434,7 @@ impl Replica {
 
     pub(crate) fn summary(&self) -> NodeSummary {
         NodeSummary::new("replica", Body::Database, Hue::Blue)
-            .epoch("write", self.version.timestamp.sequence)
+            .epoch("version", self.version.timestamp.sequence)
             .cells([Cell::row("x", self.version.value.iter().map(|value| Card::value(value)))])
     }
 }

@@ -11,8 +11,11 @@
 //!
 //! The procedure credits a durable bank account, so the balance reveals how many times it ran.
 
+mod interleaving;
+
 use faultline_model::{Annotation, OpRecord, RuleId, prelude::*, sort};
 
+use self::interleaving::{Interleaving, Step};
 use crate::display_only::DisplayOnly;
 
 rules! {
@@ -208,6 +211,8 @@ pub struct Bank {
     pub running: Vec<Option<Job>>,
     /// Requests waiting for a free thread.
     pub waiting: Vec<Job>,
+    #[serde(skip)]
+    interleaving: DisplayOnly<Interleaving>,
 }
 
 impl Bank {
@@ -222,6 +227,7 @@ impl Bank {
             completed,
             running: vec![None; cx.params().threads as usize],
             waiting: vec![],
+            interleaving: DisplayOnly::default(),
         };
         bank.completed.iter().for_each(|entry| schedule_expiry(entry.call, cx));
         bank
@@ -250,29 +256,18 @@ impl Bank {
         Cell::row("credits", cards)
     }
 
-    /// Returns a cell for each thread with the ID of the call that it's executing, if there are a few threads.
-    fn thread_cells(&self) -> impl Iterator<Item = Cell> {
-        let threads = if (2..=MAX_CARDS).contains(&self.running.len()) { &self.running[..] } else { &[] };
-        threads.iter().enumerate().map(|(index, job)| {
-            let label = format!("thread {}", index + 1);
-            match job {
-                Some(job) => {
-                    let text = tr!("paying key {key}", key = job.call.0);
-                    Cell::row(&label, [Card::new(text).hue(Hue::Violet)])
-                }
-                None => Cell::new(&label, tr!("idle")),
-            }
-        })
-    }
-
     fn recorded_result(&self, call: OpId) -> Option<u64> {
         self.completed.iter().find(|entry| entry.call == call).map(|entry| entry.balance)
     }
 
-    /// Resends the recorded result if `job` is a known duplicate. Returns `true` if it was.
-    fn reply_if_duplicate(&self, job: &Job, cx: &mut Ctx<'_>) -> bool {
+    /// Resends the recorded result if `job` is a known duplicate. Returns `true` if it was. The lookup doesn't
+    /// need a thread, but is drawn on `thread` if there is one.
+    fn reply_if_duplicate(&mut self, job: &Job, thread: Option<usize>, cx: &mut Ctx<'_>) -> bool {
         let Some(balance) = self.recorded_result(job.call) else { return false };
         cx.because(RESEND_REPLY);
+        if let Some(thread) = thread {
+            self.interleaving.0.record(thread, Step::Hit);
+        }
         // The reply must wait until the effect is durable.
         cx.flush();
         cx.send(job.from, Msg::Reply { call: job.call, balance });
@@ -280,10 +275,11 @@ impl Bank {
     }
 
     fn on_request(&mut self, job: Job, cx: &mut Ctx<'_>) {
-        if self.reply_if_duplicate(&job, cx) {
+        let free_thread = self.running.iter().position(Option::is_none);
+        if self.reply_if_duplicate(&job, free_thread, cx) {
             return;
         }
-        match self.running.iter().position(Option::is_none) {
+        match free_thread {
             Some(thread) => self.start(thread, job, cx),
             None => {
                 cx.because(QUEUE);
@@ -293,9 +289,12 @@ impl Bank {
     }
 
     fn start(&mut self, thread: usize, job: Job, cx: &mut Ctx<'_>) {
+        if cx.params().dedup == Dedup::Memory && job.op != Op::Balance {
+            self.interleaving.0.record(thread, Step::Miss);
+        }
         let execution_time = cx.params().execution_time;
         if execution_time == Duration::ZERO {
-            let rule = self.finish(&job, cx);
+            let rule = self.finish(thread, &job, cx);
             return cx.because(rule);
         }
         cx.because(START);
@@ -308,10 +307,10 @@ impl Bank {
         let Some(job) = self.running.get_mut(thread).and_then(Option::take) else {
             return cx.because(UNEXPECTED);
         };
-        let rule = self.finish(&job, cx);
+        let rule = self.finish(thread, &job, cx);
         while !self.waiting.is_empty() && self.running[thread].is_none() {
             let next = self.waiting.remove(0);
-            if !self.reply_if_duplicate(&next, cx) {
+            if !self.reply_if_duplicate(&next, Some(thread), cx) {
                 self.start(thread, next, cx);
             }
         }
@@ -319,13 +318,13 @@ impl Bank {
     }
 
     /// Applies the call and sends the reply. Returns the rule that describes the outcome.
-    fn finish(&mut self, job: &Job, cx: &mut Ctx<'_>) -> RuleId {
+    fn finish(&mut self, thread: usize, job: &Job, cx: &mut Ctx<'_>) -> RuleId {
         let &Job { from, call, ref op } = job;
         let dedup = cx.params().dedup;
         let mut rule = READ;
         if let Op::Credit(amount) = *op {
             // Check atomically with the effect, in case a concurrent duplicate finished first.
-            if dedup == Dedup::Durable && self.reply_if_duplicate(job, cx) {
+            if dedup == Dedup::Durable && self.reply_if_duplicate(job, Some(thread), cx) {
                 return RESEND_REPLY;
             }
             rule = if dedup == Dedup::Off { EXECUTE_UNCHECKED } else { EXECUTE };
@@ -336,6 +335,8 @@ impl Bank {
                 self.completed.push(CompletedCall { call, balance: self.balance });
                 schedule_expiry(call, cx);
             }
+            let step = if dedup == Dedup::Durable { Step::ExecuteAtomically } else { Step::Execute };
+            self.interleaving.0.record(thread, step);
             self.persist(cx);
         }
         // Don't reveal a balance that isn't durable yet.
@@ -514,7 +515,6 @@ impl Protocol for RemoteProcedureCall {
                     .cells(ids)
                     .cells(storage)
                     .cells(work)
-                    .cells(bank.thread_cells())
             }
             Self::Client { pending, succeeded } => {
                 let (role, mood) =
@@ -549,11 +549,23 @@ impl Protocol for RemoteProcedureCall {
         }
     }
 
+    fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {
+        let (_, bank) = bank(global);
+        (kind == FigureKind::Lanes)
+            .then(|| bank.interleaving.0.lanes(bank.running.len()).map(Figure::Lanes))?
+    }
+
     fn observables(global: &Global<'_>) -> Vec<Observable> {
         let (_, bank) = bank(global);
+        let busy = bank.running.iter().flatten().count();
         vec![
             Observable::new("account.balance", bank.balance),
-            Observable::new("threads.busy", bank.running.iter().flatten().count()),
+            Observable::new("threads.busy", busy),
+            // Durable deduplication checks at the end of a call, so no thread is ever between its check and its effect.
+            Observable::new(
+                "threads.past-check",
+                if global.params.dedup == Dedup::Durable { 0 } else { busy },
+            ),
         ]
     }
 

@@ -9,7 +9,7 @@
 //! the sender's timeline. The latest timeline wins: its primary's log replaces all others, and writes missing
 //! from that log are lost.
 
-use faultline_model::prelude::*;
+use faultline_model::{Table, TableRow, prelude::*};
 
 mod client;
 mod properties;
@@ -286,6 +286,10 @@ impl Protocol for ReplicaLag {
         }
     }
 
+    fn figure(global: &GlobalState<'_, ReplicaLag>, kind: FigureKind) -> Option<Figure> {
+        (kind == FigureKind::Table).then(|| Figure::Table(log_table(global)))
+    }
+
     fn observables(global: &GlobalState<'_, ReplicaLag>) -> Vec<Observable> {
         properties::observables(global)
     }
@@ -293,4 +297,24 @@ impl Protocol for ReplicaLag {
     fn properties() -> Vec<Property<ReplicaLag>> {
         properties::all()
     }
+}
+
+/// Returns the servers' logs side by side, which shows how far each one lags. Writes that the primary doesn't have
+/// are struck out.
+fn log_table(global: &GlobalState<'_, ReplicaLag>) -> Table {
+    let primary = properties::primary(global);
+    let card = |Entry { write, .. }: &Entry| {
+        let is_lost =
+            primary.is_some_and(|(_, server)| server.writes.iter().all(|it| it.write.op != write.op));
+        Some(Card::value(&write.value).struck_out(is_lost))
+    };
+    let row = |(node, state, _): (NodeId, &ReplicaLag, bool)| {
+        let ReplicaLag::Server(server) = state else { return None };
+        let cells = server.writes.iter().map(card).collect();
+        Some(TableRow { node, cells, remark: String::new() })
+    };
+    let rows: Vec<TableRow> = global.nodes().filter_map(row).collect();
+    let longest = rows.iter().map(|row| row.cells.len()).max().unwrap_or_default();
+    let columns = (1..=longest).map(|position| format!("#{position}")).collect();
+    Table { title: tr!("Log").to_owned(), columns, rows, key: None }
 }

@@ -40,10 +40,6 @@ pub struct Region {
     pub name: String,
     /// The names of the nodes in the region.
     pub nodes: Vec<String>,
-    /// The position as `[x, y]`, in percent from the top left. Only the relative order of regions matters.
-    /// Defaults to the order in which they are listed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub at: Option<[u8; 2]>,
 }
 
 /// An explicit position for a node.
@@ -80,8 +76,8 @@ pub enum ArrangementError {
     #[error("`layout` has an empty {0}; add a node or remove it")]
     Empty(&'static str),
     /// A position is outside the stage.
-    #[error("`layout` puts `{0}` outside the stage: {1}")]
-    OutOfBounds(String, &'static str),
+    #[error("`layout` puts `{0}` outside the stage: x and y must be between 0 and 1000")]
+    OutOfBounds(String),
 }
 
 /// The maximum number of names that an error lists.
@@ -149,17 +145,16 @@ impl Arrangement {
                 (tiers.iter().flatten().collect(), !tiers.is_empty())
             }
             Arrangement::Regions(regions) => {
-                regions.iter().try_for_each(Region::check)?;
+                if regions.iter().any(|region| region.nodes.is_empty()) {
+                    return Err(ArrangementError::Empty("region"));
+                }
                 (regions.iter().flat_map(|region| &region.nodes).collect(), !regions.is_empty())
             }
             Arrangement::Free(positions) => {
                 if let Some(position) =
                     positions.iter().find(|position| position.x > 1_000 || position.y > 1_000)
                 {
-                    return Err(ArrangementError::OutOfBounds(
-                        position.node.clone(),
-                        "x and y must be between 0 and 1000",
-                    ));
+                    return Err(ArrangementError::OutOfBounds(position.node.clone()));
                 }
                 (positions.iter().map(|position| &position.node).collect(), false)
             }
@@ -189,27 +184,12 @@ impl Arrangement {
     }
 }
 
-impl Region {
-    fn check(&self) -> Result<(), ArrangementError> {
-        if self.nodes.is_empty() {
-            return Err(ArrangementError::Empty("region"));
-        }
-        match self.at {
-            Some([x, y]) if x > 100 || y > 100 => Err(ArrangementError::OutOfBounds(
-                self.name.clone(),
-                "`at` must be [x, y] in percent, each from 0 to 100",
-            )),
-            _ => Ok(()),
-        }
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    fn region(name: &str, nodes: &[&str], at: Option<[u8; 2]>) -> Region {
-        Region { name: name.to_owned(), nodes: nodes.iter().map(|&node| node.to_owned()).collect(), at }
+    fn region(name: &str, nodes: &[&str]) -> Region {
+        Region { name: name.to_owned(), nodes: nodes.iter().map(|&node| node.to_owned()).collect() }
     }
 
     fn tiers(rows: &[&[&str]]) -> Arrangement {
@@ -239,8 +219,7 @@ mod tests {
             (tiers(&[&["S1", "S2", "S3"], &["S1"]]), "`S1` more than once"),
             (tiers(&[&["S1", "S9"]]), "unknown node `S9`; expected one of: S1, S2, S3, C1"),
             (tiers(&[&["S1", "S2", "S3"], &[]]), "empty tier"),
-            (Arrangement::Regions(vec![region("Asia", &[], None)]), "empty region"),
-            (Arrangement::Regions(vec![region("Asia", &["S1", "S2", "S3"], Some([3, 101]))]), "percent"),
+            (Arrangement::Regions(vec![region("Asia", &[])]), "empty region"),
             (
                 Arrangement::Free(vec![NodePosition { node: "S1".into(), x: 0, y: 1_001 }]),
                 "between 0 and 1000",

@@ -97,6 +97,10 @@ fn shape(body: Body) -> (&'static str, u8) {
             r#"<rect class="h" x="15" y="28" width="66" height="62" rx="13"/><rect class="l" x="21" y="38" width="54" height="34" rx="9"/><path class="sd" stroke-width="7" d="M24 80h48"/><path class="gold" d="M22 28a26 24 0 0 1 52 0z"/><g class="gold-dark"><rect x="11" y="25" width="74" height="8" rx="4"/><rect x="43" y="3" width="10" height="16" rx="4"/></g>"#,
             55,
         ),
+        Body::VirtualMachine => (
+            r#"<path class="sd" stroke-width="5" d="M32 62v14M64 62v14"/><rect class="h" x="13" y="4" width="70" height="60" rx="10"/><rect class="l" x="18" y="20" width="60" height="39" rx="6"/><rect class="d" x="3" y="73" width="90" height="18" rx="7"/><path class="led" d="M24 12h0M32 12h0M82 82h0"/><path class="sh" d="M14 82h40"/>"#,
+            39,
+        ),
         Body::Phone => (
             r#"<rect class="d" x="22" y="4" width="52" height="88" rx="12"/><rect class="l" x="26" y="9" width="44" height="78" rx="8"/><path class="sd" stroke-width="6" d="M42 12h12"/><path class="sh" stroke-width="6" d="M35 67h26M35 77h14"/>"#,
             40,

@@ -158,6 +158,11 @@ pub(crate) struct Gauge {
     pub font: Font,
 }
 
+/// Returns the value that a card shows on a clock face, if any.
+fn analog_clock(rows: &[Row]) -> Option<&Value> {
+    rows.iter().map(|row| &row.value).find(|value| matches!(value, Value::Clock(Clocks::Analog, ..)))
+}
+
 /// Returns a measure by which to pick the value that needs the most room.
 pub(crate) fn value_extent(value: &Value) -> f64 {
     // Longer lists than this are cut short anyway, so they shouldn't cause a new layout.
@@ -242,7 +247,7 @@ impl Scale {
             }
             Value::Bar(.., text) | Value::Countdown(.., text) if text.is_empty() => BAR_WIDTH,
             Value::Bar(.., text) | Value::Countdown(.., text) => BAR_WIDTH + GAP + self.chip.width(text),
-            Value::Clock(Clocks::TimeOfDay, ..) => self.value.width("00:00:00"),
+            Value::Clock(Clocks::TimeOfDay | Clocks::Analog, ..) => self.value.width("00:00:00"),
             Value::Clock(..) => self.value.width("000.000 s"),
         }
     }
@@ -386,6 +391,9 @@ impl Style {
                 let margin = if self.form == Form::Row { (7.0 - padding).max(0.0) } else { 0.0 };
                 let mut inner = beside + name.widest(&title).max(label.widest(&status) + crown) + margin;
                 inner = inner.max(if self.form == Form::Tall { self.art * 1.3 } else { 0.0 });
+                if analog_clock(rows).is_some() {
+                    inner = if self.form == Form::Row { inner + self.art } else { inner.max(2.0 * self.art) };
+                }
                 if let Some((_, value)) = node.widest_atom.as_ref().filter(|_| !rows.is_empty()) {
                     inner = inner.max(self.scale.atom_width(value) + 2.0 * self.inset());
                 }
@@ -413,7 +421,7 @@ impl Style {
         };
         if let Some(len) = node.queue.filter(|len| *len > 0 || density == Density::Workbench) {
             let len = if density == Density::Workbench { 16 } else { len };
-            size.width = size.width.max(if self.detail > Detail::Name { 92.0 } else { 0.0 });
+            size.width = size.width.max(if self.detail > Detail::Name { 88.0 } else { 0.0 });
             size.queue = self.pile(size.width, len).height;
         }
         size
@@ -429,11 +437,20 @@ impl Style {
         let mut rest = if has_card { bounds.inflated(-padding) } else { bounds };
         let panel = rest.take_bottom(size.panel);
         rest.take_bottom(if size.panel > 0.0 { padding / 2.0 } else { 0.0 });
-        let (slot, align) = match self.form {
+        let (mut slot, align) = match self.form {
             Form::Row => (rest.take_left(self.art), Align::Left),
             _ => (rest.take_top(self.art), Align::Center),
         };
         rest.take_left(if self.form == Form::Row { padding } else { 0.0 });
+        let clock = analog_clock(&node.rows).filter(|_| size.panel > 0.0).map(|value| {
+            let room = if self.form == Form::Row {
+                rest.take_right(self.art)
+            } else {
+                slot.take_right(slot.width / 2.0)
+            };
+            let side = self.art * 0.94;
+            Gauge { bounds: Rect::around(room.center(), side, side), value: value.clone(), font: label }
+        });
         let art = Rect::around(slot.center(), self.art, self.art);
         match self.art >= MIN_ART {
             true => *pen.add("art", Shape::Art(art, node.body, node.face)) = Some(node.hue),
@@ -457,7 +474,9 @@ impl Style {
         if status_height > 0.0 {
             self.draw_status(pen, node, rest.take_top(status_height), align);
         }
-        self.draw_rows(pen, node, panel)
+        let mut gauges = self.draw_rows(pen, node, panel);
+        gauges.extend(clock);
+        gauges
     }
 
     fn draw_status(self, pen: &mut Pen, node: &Node, mut bounds: Rect, align: Align) {
@@ -579,7 +598,11 @@ impl Style {
                     Rect { x: track.x + track.width * from, width: track.width * (to - from), ..track };
                 *pen.rect("dot", fill, 4.0) = Some(hue);
             }
-            Value::Clock(..) => return Some(Gauge { bounds, value: value.clone(), font }),
+            Value::Clock(format, offset, drift) => {
+                // The face is a gauge of its own, beside the drawing.
+                let format = if *format == Clocks::Analog { Clocks::TimeOfDay } else { *format };
+                return Some(Gauge { bounds, value: Value::Clock(format, *offset, *drift), font });
+            }
         }
         None
     }

@@ -1,6 +1,6 @@
 //! A lesson's choice of drawings, colors and names.
 
-use faultline_model::{Body, Figure, FigureKind, Hue};
+use faultline_model::{Body, Figure, FigureKind, Hue, Member, NodeId};
 use faultline_sim::{AnyWorld, NodeView};
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +49,12 @@ pub struct Part {
     /// Whether the card's values exist only in memory, so that they're struck out while the node is down.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub volatile: Option<bool>,
+    /// The names of the nodes whose links to this one are drawn even if no message uses them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub links: Option<Vec<String>>,
+    /// The node's latitude and longitude on a map, in degrees.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub location: Option<[i32; 2]>,
 }
 
 /// The display of local clocks on the cards.
@@ -62,6 +68,8 @@ pub enum Clocks {
     Offset,
     /// Every clock shows the time of day, in whole seconds.
     TimeOfDay,
+    /// Every server has a clock face, and shows the time of day and its offset from true time.
+    Analog,
     /// Every clock shows the seconds since the start of the run, with three decimals.
     Seconds,
 }
@@ -80,12 +88,21 @@ impl Casting {
 
     /// Returns the current contents of the selected figure.
     pub fn figure_in(&self, world: &dyn AnyWorld) -> Option<Figure> {
-        world.figure(self.figure?)
+        let locate =
+            |(id, member): (NodeId, &Member)| Some((id, self.part_of(&member.name, member.role).location?));
+        match self.figure? {
+            FigureKind::Map => Some(Figure::Map(world.cast().iter().filter_map(locate).collect())),
+            kind => world.figure(kind),
+        }
     }
 
     /// Merges all parts that apply to `node`.
     pub fn part(&self, node: &NodeView) -> Part {
-        let applies = |(key, _): &&(String, Part)| *key == node.id || key == node.cast_role;
+        self.part_of(&node.id, node.cast_role)
+    }
+
+    fn part_of(&self, name: &str, role: &str) -> Part {
+        let applies = |(key, _): &&(String, Part)| key == name || key == role;
         self.parts.iter().filter(applies).fold(Part::default(), |base, (_, part)| Part {
             drawing: part.drawing.or(base.drawing),
             color: part.color.or(base.color),
@@ -93,6 +110,8 @@ impl Casting {
             shows: part.shows.clone().or(base.shows),
             hidden: part.hidden.or(base.hidden),
             volatile: part.volatile.or(base.volatile),
+            links: part.links.clone().or(base.links),
+            location: part.location.or(base.location),
         })
     }
 

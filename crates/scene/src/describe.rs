@@ -2,7 +2,7 @@
 
 use faultline_i18n::{tr, translate};
 use faultline_model::{Card, Cell, Drawing, Duration, Figure, Hue, Mood, NodeId, SortedMap, Time, Tint};
-use faultline_sim::{InFlightMessage, LinkView, NodeView, Status, WorldView};
+use faultline_sim::{InFlightMessage, LinkView, NodeView, Status, WorldView, format};
 
 use crate::figure::renderer;
 use crate::messages::MAX_MESSAGE_ITEMS;
@@ -44,8 +44,19 @@ pub fn describe(view: &WorldView, figure: Option<Figure>, casting: &Casting, ove
     let links =
         describe_links(view.links.iter().filter(|link| is_visible(link.from.node, link.to.node)), overlay);
     (scene.messages, scene.links) = (messages, links);
+    if casting.parts.iter().any(|(_, part)| part.links.is_some()) {
+        let lists = |a: NodeId, b: NodeId| {
+            let [a, b] = [a, b].map(|id| view.nodes.iter().find(|node| node.node == id));
+            a.and_then(|a| casting.part(a).links).zip(b).is_some_and(|(names, b)| names.contains(&b.id))
+        };
+        for Link { ends: [a, b], is_pinned, .. } in &mut scene.links {
+            *is_pinned = lists(*a, *b) || lists(*b, *a);
+        }
+    }
     let rows: Vec<NodeId> = match &figure {
-        Some(Figure::Lanes(lanes)) => lanes.lanes.iter().filter_map(|lane| lane.node).collect(),
+        Some(Figure::Lanes(lanes)) => {
+            lanes.lanes.iter().filter_map(|lane| lane.node).chain(lanes.dispatcher).collect()
+        }
         // Hiding some of a table's nodes removes their rows. Hiding all of them moves them into the table.
         Some(Figure::Table(table)) if table.rows.iter().all(|row| scene.node(row.node).is_none()) => {
             table.rows.iter().map(|row| row.node).collect()
@@ -70,7 +81,11 @@ fn describe_node(
     casting: &Casting,
     overlay: &Overlay,
 ) -> Node {
-    let queue = view.cells.iter().filter_map(queue).reduce(|a, b| if b.len > a.len { b } else { a });
+    let mut queue = view.cells.iter().filter_map(queue).reduce(|a, b| if b.len > a.len { b } else { a });
+    // The protocol's colors wouldn't match messages that the lesson has recolored.
+    if let Some(queue) = queue.as_mut().filter(|_| !casting.colors.is_empty()) {
+        queue.hues.clear();
+    }
     let outline =
         overlay.outlines.iter().find(|(node, _)| *node == view.node).map_or(Tone::Neutral, |it| it.1);
     let face = match (view.status, view.mood) {
@@ -159,16 +174,16 @@ pub(crate) fn join(separator: &str, parts: &[&str]) -> String {
 }
 
 fn queue(cell: &Cell) -> Option<Queue> {
-    let (len, expired) = match &cell.drawing {
-        Drawing::Waiting(count) => (*count, 0),
-        Drawing::Queue { len, expired } => (*len, *expired),
+    let (len, expired, is_lifo, hues) = match &cell.drawing {
+        Drawing::Waiting(count) => (*count, 0, false, vec![]),
+        Drawing::Queue { len, expired, lifo, hues } => (*len, *expired, *lifo, hues.clone()),
         _ => return None,
     };
     let label = match cell.label.as_str() {
         "" | "queue" => tr!("queued"),
         label => translate(label),
     };
-    Some(Queue { label: label.to_owned(), len, expired })
+    Some(Queue { label: label.to_owned(), len, expired, is_lifo, hues })
 }
 
 fn rows(view: &NodeView, part: &Part, casting: &Casting) -> Vec<Row> {
@@ -208,11 +223,18 @@ fn rows(view: &NodeView, part: &Part, casting: &Casting) -> Vec<Row> {
     }
     let clock = match casting.clocks {
         Clocks::Hidden => None,
+        Clocks::Analog if view.is_client => None,
         Clocks::Offset => clock_error(view).map(Value::Text),
         format => Some(Value::Clock(format, view.offset, view.drift)),
     };
     if let Some(value) = clock.filter(|_| is_running) {
-        rows.insert(0, Row { label: tr!("clock").to_owned(), value });
+        let time = format::brief_duration(view.offset.unsigned_abs());
+        let label = match (casting.clocks, view.offset) {
+            (Clocks::Analog, 1..) => tr!("{time} fast"),
+            (Clocks::Analog, ..=-1) => tr!("{time} slow"),
+            _ => tr!("clock").to_owned(),
+        };
+        rows.insert(0, Row { label, value });
     }
     rows
 }
@@ -277,11 +299,11 @@ pub(crate) fn describe_figure(mut figure: Figure, scene: &Scene, casting: &Casti
             let bars = || lanes.lanes.iter().flat_map(|lane| &lane.bars);
             lanes.key.retain(|entry| bars().any(|bar| has_same_style(entry, &bar.card)));
         }
-        Figure::Ring(_) | Figure::Network(_) => {}
         Figure::Graph(graph) => {
             graph.vertices.iter_mut().for_each(|vertex| recolor(&mut vertex.card));
             graph.key.retain(|entry| graph.vertices.iter().any(|vertex| has_same_style(entry, &vertex.card)));
         }
+        _ => {}
     }
     figure
 }
@@ -401,6 +423,7 @@ fn describe_links<'v>(views: impl Iterator<Item = &'v LinkView>, overlay: &Overl
         };
         Link {
             ends: [a, b],
+            is_pinned: false,
             exists: views.map(|view| view.is_some()),
             cut: views.map(|view| view.is_some_and(|view| view.cut)),
             faults: if there == back {

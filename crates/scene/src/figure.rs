@@ -1,12 +1,16 @@
 //! Figures, which show state across nodes. Each kind has a module that measures and draws it.
 //!
-//! Most lessons have no figure, so the code is in two chunks of its own, behind [`Renderer`].
+//! Most lessons have no figure, so the code is in three chunks of its own, behind [`Renderer`].
 
+mod backdrop;
 mod graph;
+mod histogram;
 mod hosting;
 mod lanes;
+mod map;
 mod network;
 mod ring;
+mod sets;
 mod table;
 mod tally;
 
@@ -21,7 +25,7 @@ use crate::describe::describe_figure;
 use crate::geometry::Rect;
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
-use crate::{Casting, Drag, Font, Item, Key, Layout, Node, Scene, Tone};
+use crate::{Casting, Drag, Font, Item, Key, Layout, Node, Requirements, Scene, Tone};
 
 const HEADING: Font = Font::regular(14.0);
 const EM: Font = Font::bold(1.0);
@@ -35,7 +39,7 @@ type Drawn = (Vec<Item>, Option<Box<Layout>>);
 /// The entry points of the figures' code.
 pub(crate) struct Renderer {
     pub describe: fn(Figure, &mut Scene, &Casting, Option<Drag>),
-    pub include: fn(&mut Option<FigureNeeds>, &Figure, &Scene) -> bool,
+    pub include: fn(&mut Requirements, &Figure, &Scene) -> bool,
     pub measure: fn(Style, &FigureNeeds, f64) -> (f64, f64, usize),
 
     pub draw: fn(&Layout, &Scene) -> Option<Drawn>,
@@ -47,7 +51,7 @@ chunk! {
         &Renderer {
             describe: |figure, scene, casting, _| scene.figure = Some(describe_figure(figure, scene, casting)),
             include: |needs, figure, scene| {
-                needs.get_or_insert_with(|| FigureNeeds::new(figure.kind())).include(figure, scene)
+                needs.figure.get_or_insert_with(|| FigureNeeds::new(figure.kind())).include(figure, scene)
             },
             measure: Style::measure,
             draw,
@@ -58,17 +62,47 @@ chunk! {
 
 chunk! { stage_rings: fn load_hosting() -> &'static Renderer { &hosting::RENDERER } }
 
-/// The code of the figures that are drawn on a card, and of those that draw nodes themselves, once fetched.
-static RENDERERS: [OnceLock<&'static Renderer>; 2] = [const { OnceLock::new() }; 2];
+chunk! { stage_backdrops: fn load_backdrops() -> &'static Renderer { &backdrop::RENDERER } }
 
-/// Returns `true` if figures of this kind draw nodes themselves. They scale to fill any room.
-pub(crate) fn hosts_nodes(kind: FigureKind) -> bool {
-    matches!(kind, FigureKind::Ring | FigureKind::Network)
+/// The code of each [`Family`], once fetched.
+static RENDERERS: [OnceLock<&'static Renderer>; Family::REPRESENTATIVES.len()] =
+    [const { OnceLock::new() }; _];
+
+/// The kinds of figure that relate to the nodes' cards in the same way, and share a chunk.
+#[derive(Clone, Copy, PartialEq)]
+enum Family {
+    /// Drawn on a panel beside the cards.
+    Panel,
+    /// Drawn with nodes in it, in place of their cards. These figures scale to fill any room.
+    Hosting,
+    /// Drawn behind the cards.
+    Backdrop,
+}
+
+impl Family {
+    /// One kind from each family.
+    const REPRESENTATIVES: [FigureKind; 3] = [FigureKind::Table, FigureKind::Ring, FigureKind::Sets];
+
+    fn of(kind: FigureKind) -> Family {
+        match kind {
+            FigureKind::Table
+            | FigureKind::Tally
+            | FigureKind::Lanes
+            | FigureKind::Graph
+            | FigureKind::Histogram => Family::Panel,
+            FigureKind::Ring | FigureKind::Network => Family::Hosting,
+            FigureKind::Sets | FigureKind::Map => Family::Backdrop,
+        }
+    }
 }
 
 /// Returns the name of the chunk that draws figures of this kind.
 pub fn figure_chunk(kind: FigureKind) -> &'static str {
-    if hosts_nodes(kind) { "stage-rings" } else { "stage-figures" }
+    match Family::of(kind) {
+        Family::Panel => "stage-figures",
+        Family::Hosting => "stage-rings",
+        Family::Backdrop => "stage-backdrops",
+    }
 }
 
 /// Loads the code that draws a kind of figure. In a split build, scenes have no such figure until this succeeds.
@@ -77,23 +111,40 @@ pub fn figure_chunk(kind: FigureKind) -> &'static str {
 ///
 /// Fails if the chunk can't be downloaded.
 pub async fn fetch_figure(kind: FigureKind) -> Result<(), FetchError> {
-    let renderer = if hosts_nodes(kind) { load_hosting().await? } else { load().await? };
-    RENDERERS[usize::from(hosts_nodes(kind))].get_or_init(|| renderer);
+    let renderer = match Family::of(kind) {
+        Family::Panel => load().await?,
+        Family::Hosting => load_hosting().await?,
+        Family::Backdrop => load_backdrops().await?,
+    };
+    RENDERERS[Family::of(kind) as usize].get_or_init(|| renderer);
+    Ok(())
+}
+
+/// Loads the code for every kind of figure.
+///
+/// # Errors
+///
+/// Fails if a chunk can't be downloaded.
+pub async fn fetch_all_figures() -> Result<(), FetchError> {
+    for kind in Family::REPRESENTATIVES {
+        fetch_figure(kind).await?;
+    }
     Ok(())
 }
 
 /// Returns the code for a kind of figure, or `None` if it hasn't been fetched.
 pub(crate) fn renderer(kind: FigureKind) -> Option<&'static Renderer> {
-    if RENDERERS[usize::from(hosts_nodes(kind))].get().is_none() {
+    if RENDERERS[Family::of(kind) as usize].get().is_none() {
         now_or_never(fetch_figure(kind))?.ok()?;
     }
-    RENDERERS[usize::from(hosts_nodes(kind))].get().copied()
+    RENDERERS[Family::of(kind) as usize].get().copied()
 }
 
 /// The largest extent of a figure during a run. Widths are in ems.
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) struct FigureNeeds {
     pub kind: FigureKind,
+    /// The number of rows, or the highest count in a histogram.
     rows: usize,
     /// The number of columns in a table, or of voters in a tally.
     columns: usize,
@@ -158,7 +209,7 @@ impl FigureNeeds {
     }
 
     pub fn hosts_nodes(&self) -> bool {
-        hosts_nodes(self.kind)
+        Family::of(self.kind) == Family::Hosting
     }
 
     /// Makes room for `figure`. Returns `true` if that took more room.
@@ -169,7 +220,8 @@ impl FigureNeeds {
             Figure::Tally(tally) => self.include_tally(tally),
             Figure::Lanes(lanes) => self.include_lanes(lanes, scene),
             Figure::Graph(graph) => self.include_graph(graph),
-            Figure::Ring(_) | Figure::Network(_) => {}
+            Figure::Histogram(histogram) => self.include_histogram(histogram),
+            _ => {}
         }
         *self != before
     }
@@ -258,7 +310,8 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
         Figure::Tally(tally) => style.draw_tally(&mut pen, tally, needs, inner),
         Figure::Lanes(lanes) => style.draw_row_heads(&mut pen, scene, lanes, needs, inner),
         Figure::Graph(graph) => style.draw_graph(&mut pen, graph, needs, inner),
-        Figure::Ring(_) | Figure::Network(_) => return None,
+        Figure::Histogram(histogram) => style.draw_histogram(&mut pen, histogram, needs, inner),
+        _ => return None,
     };
     Some((vec![Item::fixed(Key::Figure, "figure", *bounds, pen, label)], None))
 }
@@ -290,7 +343,8 @@ impl Style {
             FigureKind::Tally => self.measure_tally(needs, max_width),
             FigureKind::Lanes => self.measure_lanes(needs, max_width),
             FigureKind::Graph => self.measure_graph(needs, max_width),
-            FigureKind::Ring | FigureKind::Network => (max_width, 0.0, 0),
+            FigureKind::Histogram => self.measure_histogram(max_width),
+            _ => (max_width, 0.0, 0),
         }
     }
 

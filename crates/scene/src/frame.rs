@@ -7,13 +7,13 @@ use faultline_sim::format;
 use crate::card::{Detail, Form, Gauge};
 use crate::figure::renderer;
 use crate::geometry::{Point, Rect, point};
-use crate::layout::MAX_WIRES;
+use crate::layout::{MAX_WIRES, REGION_FONT, region_caption};
 use crate::legend::{self, Entry, Swatch};
 use crate::mark::{Align, Mark, Pen, Shape};
 use crate::wire::{Wire, interpolate};
 use crate::{
-    Clocks, Density, Face, Font, Layout, Link, Scene, Screen, Staging, Target, Value, annotations, messages,
-    plan, plan_comparison,
+    Clocks, Density, Face, Font, Layout, Link, Scene, Screen, Staging, Target, Value, annotations,
+    clock_face, messages, plan, plan_comparison, queue_line,
 };
 
 /// Everything to draw, from back to front: `items`, then `moving`, then `particles`.
@@ -67,6 +67,8 @@ pub enum Key {
     Lost(MsgId),
     /// The protocol's figure.
     Figure,
+    /// The label of the set with this index.
+    SetLabel(u16),
     /// The caption or chart in the middle of a ring.
     Inset,
     /// The part of the figure that changes with time, such as growing bars.
@@ -168,7 +170,12 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
             }
         }
         let obstacles = annotations.iter().chain(&figure_items).filter(|item| item.is_solid);
-        frame.draw_links(seated.as_deref().unwrap_or(layout), scene, obstacles.map(|it| it.bounds).collect());
+        let obstacles = obstacles.map(|item| item.bounds).collect();
+        // A figure without room of its own goes behind the links and cards.
+        if layout.figure.is_none() {
+            frame.items.append(&mut figure_items);
+        }
+        frame.draw_links(seated.as_deref().unwrap_or(layout), scene, obstacles);
         frame.draw_nodes(layout, scene);
         frame.items.extend(figure_items);
     }
@@ -279,7 +286,7 @@ impl Frame {
         for (index, (name, bounds)) in layout.groups.iter().enumerate() {
             let mut pen = Pen::default();
             pen.rect("region", *bounds, 18.0);
-            pen.text("dim", Rect { height: 23.0, ..*bounds }, Align::Center, Font::regular(14.0), name);
+            pen.text("name", region_caption(name, *bounds), Align::Left, REGION_FONT, name);
             self.items.push(Item::decoration(Key::Group(index as u16), "group", *bounds, pen));
         }
     }
@@ -391,10 +398,16 @@ impl Frame {
                 at,
                 ..Item::fixed(Key::Node(node.id), node.class(), slot.bounds, pen, node.description.clone())
             });
-            if let Some(queue) = node.queue.as_ref().filter(|queue| queue.len > 0 && slot.size.queue > 0.0) {
+            if let Some(queue) = node.queue.as_ref().filter(|_| slot.size.queue > 0.0) {
                 let mut pen = Pen::default();
-                slot.style.draw_queue(&mut pen, queue, slot.queue(), slot.queue_capacity, slot.queue_hue);
-                self.items.push(Item::fixed(Key::Queue(node.id), "queue", slot.queue(), pen, String::new()));
+                if slot.queue.width > slot.bounds.width {
+                    queue_line::draw(&mut pen, queue, slot);
+                } else if queue.len > 0 {
+                    slot.style.draw_queue(&mut pen, queue, slot.queue, slot.queue_capacity, slot.queue_hue);
+                } else {
+                    continue;
+                }
+                self.items.push(Item::fixed(Key::Queue(node.id), "queue", slot.queue, pen, String::new()));
             }
         }
     }
@@ -446,6 +459,10 @@ fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
         Value::Clock(format, offset, drift) => {
             let local = time_us + offset as f64 + (time_us - scene.time.0 as f64) * f64::from(drift) / 1e6;
             let text = match format {
+                Clocks::Analog => {
+                    clock_face::draw(&mut pen, gauge.bounds, (local / 1e6).floor(), offset as f64 / 1e6);
+                    return Item::decoration(key, "gauge", gauge.bounds, pen);
+                }
                 Clocks::TimeOfDay => format_time_of_day((local / 1e6).floor() as i64 * 1_000_000),
                 _ => {
                     let millis = (local.abs() / 1e3) as u64;

@@ -12,7 +12,7 @@ use crate::geometry::{Point, Rect, point, rect};
 use crate::placement::{Pattern, patterns};
 use crate::requirements::{LinkNeeds, MANY_MESSAGES};
 use crate::wire::{Wire, pill_size};
-use crate::{Arrangement, Density, Font, Note, Requirements, Screen, annotations, legend};
+use crate::{Arrangement, Density, Font, Note, Requirements, Screen, annotations, legend, queue_line};
 
 /// The most nodes with the same role that still get cards.
 const MAX_GROUP: usize = 8;
@@ -27,6 +27,9 @@ const MAX_STRETCH_ALONE: f64 = 1.3;
 /// The smallest height to which a comparison shrinks a ring or a network.
 const MIN_COMPARED_HEIGHT: f64 = 400.0;
 const BAND_HEIGHT: f64 = 46.0;
+/// The room for a region's name, below its cards.
+const REGION_CAPTION_HEIGHT: f64 = 18.0;
+pub(crate) const REGION_FONT: Font = Font::bold(15.0);
 
 /// The positions and sizes of everything on the stage.
 #[derive(Clone, Debug, PartialEq)]
@@ -67,14 +70,10 @@ pub(crate) struct CardSlot {
     pub bounds: Rect,
     pub style: card::Style,
     pub size: Size,
+    /// The room for the queue. If it's wider than the card, the queue is drawn as a line.
+    pub queue: Rect,
     pub queue_capacity: u32,
     pub queue_hue: Hue,
-}
-
-impl CardSlot {
-    pub fn queue(&self) -> Rect {
-        Rect { y: self.bounds.bottom(), height: self.size.queue, ..self.bounds }
-    }
 }
 
 impl Layout {
@@ -128,7 +127,7 @@ impl Layout {
 
     /// Returns the bounds of the cards, their queues and the figure, unless messages may cross it.
     pub(crate) fn obstacles(&self) -> Vec<Rect> {
-        let queues = self.cards.iter().filter(|slot| slot.size.queue > 0.0).map(CardSlot::queue);
+        let queues = self.cards.iter().filter(|slot| slot.size.queue > 0.0).map(|slot| slot.queue);
         self.cards
             .iter()
             .map(|slot| slot.bounds)
@@ -158,8 +157,8 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> 
 /// Lays out two runs, one above the other: the previous one, then the current one.
 ///
 /// If there is no room for two full pictures, the previous run is reduced to its title and outcome, or left
-/// out altogether. The current run never shows less than it would on its own, and on a phone it keeps
-/// its arrangement.
+/// out altogether. The current run never shows less than it would on its own, and it keeps its
+/// arrangement on a phone or if its cards are outlined as sets.
 pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> [Layout; 2] {
     let is_phone = screen.is_phone();
     let (gap, padding, header) = if is_phone { (4.0, 3.0, 20.0) } else { (12.0, 10.0, 46.0) };
@@ -201,9 +200,9 @@ pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: 
                 .figure
                 .iter()
                 .all(|(bounds, _, needs)| !needs.hosts_nodes() || bounds.height >= MIN_COMPARED_HEIGHT)
-            && (!is_phone || layout.resembles(&alone))
+            && (!is_phone && needs.card_margin == 0.0 || layout.resembles(&alone))
     };
-    if is_as_good(&full) {
+    if is_as_good(&full) && !needs.has_map {
         return [previous.run(arrangement), full];
     }
     let [previous, current] =
@@ -247,6 +246,16 @@ fn reserve_footer(needs: &Requirements, screen: Screen, with_band: bool) -> Regi
     Regions { area, band, legend, elapsed, ..Regions::default() }
 }
 
+/// Returns the bounds of a region's name. Wires leave from the middle of a card, so it keeps to the corner.
+pub(crate) fn region_caption(name: &str, outline: Rect) -> Rect {
+    let width = REGION_FONT.width(name).min(outline.width - 16.0);
+    rect(outline.x + 13.0, outline.bottom() - REGION_CAPTION_HEIGHT - 3.0, width, REGION_CAPTION_HEIGHT)
+}
+
+fn any_overlap(boxes: Vec<Rect>) -> bool {
+    boxes.iter().enumerate().any(|(index, it)| boxes[..index].iter().any(|other| other.overlaps(*it)))
+}
+
 fn merged_kinds(needs: &Requirements) -> Vec<legend::Entry> {
     let mut entries = vec![];
     needs.kinds.iter().for_each(|entry| legend::add(&mut entries, entry.swatch, &entry.label));
@@ -280,7 +289,7 @@ impl<'n> Search<'n> {
         let peers: Vec<usize> = needs.nodes.iter().map(|node| count(node.group)).collect();
         let in_crowd: Vec<bool> = peers.iter().map(|&peers| peers > MAX_GROUP).collect();
         // Among three peers, a missing wire would look like a partition. If they have the stage to themselves,
-        // one used link is enough to draw all three.
+        // one used link is enough to draw all three, unless the lesson has chosen the links itself.
         let closes_triangle = |ends: &[NodeId; 2]| {
             let node = |id: NodeId| needs.nodes.iter().find(|node| node.id == id);
             let is_used = |a: NodeId, b: NodeId| {
@@ -288,7 +297,8 @@ impl<'n> Search<'n> {
             };
             let group = node(ends[0]).map(|node| node.group).filter(|&group| count(group) == 3);
             let mut peers = needs.nodes.iter().filter(|node| Some(node.group) == group);
-            node(ends[1]).map(|node| node.group) == group
+            !needs.has_pinned_links
+                && node(ends[1]).map(|node| node.group) == group
                 && peers.any(|third| {
                     let sides = ends.iter().filter(|&&end| is_used(end, third.id)).count();
                     !ends.contains(&third.id) && (sides == 2 || sides == 1 && needs.nodes.len() == 3)
@@ -373,6 +383,11 @@ impl<'n> Search<'n> {
             if (is_workbench || !has_values) && style.detail > Detail::Name {
                 // Nothing is lost by leaving out values that don't exist, or that the inspector shows.
                 style_cost = style_cost.min(7.0 + style_cost / 10.0);
+            }
+            // Large cards would hide a map.
+            if self.needs.has_map && (style.form == card::Form::Tall || style.art > self.screen.width / 10.0)
+            {
+                style_cost += 8.0;
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;
@@ -495,11 +510,25 @@ impl<'n> Search<'n> {
         divisions
     }
 
+    /// Returns the index of the node whose queue can be a line across the stage: the only one of a pair that has a
+    /// queue.
+    fn line_owner(&self) -> Option<usize> {
+        let [a, b] = &self.needs.nodes[..] else { return None };
+        let [a, b] = [a, b].map(|node| node.queue > Some(0));
+        (a != b
+            && self.needs.nodes[usize::from(b)].queue <= Some(queue_line::MAX_LENGTH)
+            && self.screen.density == Density::Lesson)
+            .then_some(usize::from(b))
+    }
+
     /// Measures the cards, and gives nodes with the same role the same size.
     fn sizes(&self, styles: &[card::Style]) -> Vec<Size> {
         let mut groups: Vec<(&str, Size)> = vec![];
         for (node, style) in self.needs.nodes.iter().zip(styles) {
-            let size = style.measure(node, self.screen.density, self.needs.status_ems());
+            let mut size = style.measure(node, self.screen.density, self.needs.status_ems());
+            if let Some(capacity) = self.line_owner().and(node.queue) {
+                size.queue = size.queue.max(queue_line::height(capacity, self.screen));
+            }
             // Two nodes that face each other look best with matching cards.
             let group = if self.needs.nodes.len() == 2 { "" } else { node.group };
             match groups.iter_mut().find(|(other, _)| *other == group) {
@@ -523,10 +552,16 @@ impl<'n> Search<'n> {
         arrangement: &Arrangement,
     ) -> Option<()> {
         let regions = if let Arrangement::Regions(regions) = arrangement { &regions[..] } else { &[] };
-        let mut area = division.rest;
+        let (margin, rest) = (self.needs.card_margin, division.rest);
+        let mut area = Rect::around(
+            rest.center(),
+            rest.width - margin,
+            rest.height - if self.screen.is_phone() { 0.0 } else { margin },
+        );
+        let padding = if self.screen.is_phone() { 5.0 } else { 12.0 };
         if !regions.is_empty() {
-            area = area.inflated(-6.0);
-            area.take_top(18.0);
+            area = area.inflated(-padding);
+            area.take_bottom(REGION_CAPTION_HEIGHT);
         }
         let is_workbench = self.screen.density == Density::Workbench;
         let (cards, wrapping) = (cost < self.bound()).then(|| pattern.place(sizes, area, is_workbench))??;
@@ -545,6 +580,7 @@ impl<'n> Search<'n> {
             bounds: cards[index],
             style: styles[index],
             size: sizes[index],
+            queue: Rect { y: cards[index].bottom(), height: sizes[index].queue, ..cards[index] },
             queue_capacity: node
                 .queue
                 .filter(|_| !is_workbench)
@@ -554,15 +590,39 @@ impl<'n> Search<'n> {
         };
         let cards = (cost < self.bound()).then(|| self.needs.nodes.iter().enumerate().map(slot).collect())?;
         let mut layout = Layout { cards, figure: division.figure.clone(), ..self.empty_layout() };
+        if let (Some(index), [a, b]) = (self.line_owner(), &layout.cards[..]) {
+            let line = a.queue.union(b.queue);
+            // The line leads from the sender on the left to the server on the right.
+            if line.height < a.queue.height + 1.0 && layout.cards[index].bounds.x > line.x {
+                layout.cards[index].queue = line;
+            }
+        }
+        if margin > 0.0 && any_overlap(layout.cards.iter().map(|slot| slot.bounds.inflated(margin)).collect())
+        {
+            cost += 4.0;
+        }
         cost = self.route_wires(&mut layout, cost)?;
         for region in regions {
             let is_member =
                 |(node, _): &(&crate::requirements::NodeNeeds, &CardSlot)| region.nodes.contains(&node.key);
             let members =
                 self.needs.nodes.iter().zip(&layout.cards).filter(is_member).map(|(_, slot)| slot.bounds);
-            let outline =
-                members.reduce(Rect::union).map(|it| it.inflated(5.0).union(it.shifted(point(0.0, -23.0))));
-            layout.groups.extend(outline.map(|outline| (region.name.clone(), outline)));
+            let Some(cards) = members.reduce(Rect::union) else { continue };
+            let mut outline = cards.inflated(padding);
+            outline.height += REGION_CAPTION_HEIGHT;
+            let caption = region_caption(&region.name, outline).inflated(3.0);
+            if layout
+                .wires
+                .values()
+                .flat_map(|wire| wire.points(24))
+                .any(|at| caption.contains(Rect::around(at, 0.0, 0.0)))
+            {
+                cost += 6.0;
+            }
+            layout.groups.push((region.name.clone(), outline));
+        }
+        if any_overlap(layout.groups.iter().map(|group| group.1).collect()) {
+            cost += 9.0;
         }
         if !self.screen.is_phone() && self.regions.panel.is_none() {
             annotations::reserve_note_slots(&mut layout, self.needs);

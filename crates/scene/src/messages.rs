@@ -226,13 +226,22 @@ fn find_room(
             let cost = origin.distance(wire.at(t)) * bias + bounds.center().distance(home) * 2.0;
             let is_free =
                 || area.contains(bounds) && !obstacles.iter().any(|it| it.overlaps(bounds.inflated(1.5)));
-            if best.is_none_or(|(least, ..)| cost < least) && is_free() {
+            if best.is_none_or(|(least, ..)| cost < least)
+                && is_free()
+                && (is_still || !is_on_another_wire(layout, wire, bounds))
+            {
                 best = Some((cost, bounds, t));
             }
         }
     }
     let max_cost = if layout.screen.density == Density::Workbench { 40.0 } else { f64::INFINITY };
     best.filter(|(cost, ..)| *cost <= max_cost).map(|(_, bounds, t)| (bounds, t))
+}
+
+/// Returns `true` if a pill has left `wire` and covers another, so that it would seem to come from the wrong node.
+fn is_on_another_wire(layout: &Layout, wire: &Wire, pill: Rect) -> bool {
+    let is_on = |wire: &Wire| wire.points(32).any(|at| pill.contains(Rect::around(at, 0.0, 0.0)));
+    !is_on(wire) && layout.wires.values().any(is_on)
 }
 
 fn pill(layout: &Layout, message: &Message, label: &str, wire: &Wire, bounds: Rect, t: f64) -> Item {

@@ -4,7 +4,7 @@ use std::f64::consts::TAU;
 
 use crate::card::Size;
 use crate::geometry::{Point, Rect, point, rect};
-use crate::{Arrangement, Requirements};
+use crate::{Arrangement, Region, Requirements};
 
 /// A way to place the nodes, which are given by their index in the requirements.
 #[derive(Clone, Debug, PartialEq)]
@@ -29,26 +29,6 @@ pub(crate) fn patterns(
 ) -> Vec<(f64, Pattern)> {
     let all = || 0..needs.nodes.len();
     let (clients, servers): (Vec<usize>, Vec<usize>) = all().partition(|&index| needs.nodes[index].is_client);
-    let find = |name: &String| needs.nodes.iter().position(|node| node.key.eq_ignore_ascii_case(name));
-    let listed = |groups: Vec<&Vec<String>>| {
-        let mut tiers: Vec<Vec<usize>> =
-            groups.iter().map(|names| names.iter().filter_map(find).collect()).collect();
-        // A step may have more nodes than the lesson lists. They join a node with the same role.
-        for index in all() {
-            if !tiers.iter().any(|tier| tier.contains(&index)) {
-                let has_peer = |tier: &&mut Vec<usize>| {
-                    tier.iter().any(|&peer| needs.nodes[peer].group == needs.nodes[index].group)
-                };
-                match tiers.iter_mut().find(has_peer) {
-                    Some(tier) => tier.push(index),
-                    None => {
-                        tiers.insert(if needs.nodes[index].is_client { 0 } else { tiers.len() }, vec![index])
-                    }
-                }
-            }
-        }
-        tiers
-    };
     let singles = |nodes: &[usize]| nodes.iter().map(|&index| vec![index]).collect::<Vec<_>>();
     let automatic = automatic_tiers(needs);
     let mut patterns = vec![];
@@ -63,10 +43,8 @@ pub(crate) fn patterns(
     };
     let are_peers = servers.iter().all(|&index| needs.nodes[index].group == needs.nodes[servers[0]].group);
     let (cost, mut tiers) = match arrangement {
-        Arrangement::Tiers(tiers) if !tiers.is_empty() => (0.0, listed(tiers.iter().collect())),
-        Arrangement::Regions(regions) if !regions.is_empty() => {
-            (0.0, listed(regions.iter().map(|it| &it.nodes).collect()))
-        }
+        Arrangement::Tiers(tiers) if !tiers.is_empty() => (0.0, listed_tiers(needs, tiers.iter().collect())),
+        Arrangement::Regions(regions) if !regions.is_empty() => (0.0, region_tiers(needs, regions)),
         Arrangement::Regions(_) => (
             0.0,
             [
@@ -88,10 +66,11 @@ pub(crate) fn patterns(
             )
         }
         Arrangement::Free(positions) => {
-            let position = |index: usize| match positions.iter().find(|it| find(&it.node) == Some(index)) {
-                Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
-                None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
-            };
+            let position =
+                |index: usize| match positions.iter().find(|it| find(needs, &it.node) == Some(index)) {
+                    Some(it) => point(f64::from(it.x) / 1e3, f64::from(it.y) / 1e3),
+                    None => point(0.5, 0.5).moved(on_circle(index, needs.nodes.len()), 0.5),
+                };
             patterns.push((0.0, Pattern::Free(all().map(position).collect())));
             (8.0, automatic.clone())
         }
@@ -130,6 +109,39 @@ pub(crate) fn patterns(
         patterns.push((9.0, Pattern::Ring { members: all().collect(), hub: None, clients: vec![] }));
     }
     patterns
+}
+
+fn find(needs: &Requirements, name: &str) -> Option<usize> {
+    needs.nodes.iter().position(|node| node.key.eq_ignore_ascii_case(name))
+}
+
+/// Returns a tier for each group of names.
+fn listed_tiers(needs: &Requirements, groups: Vec<&Vec<String>>) -> Vec<Vec<usize>> {
+    let mut tiers: Vec<Vec<usize>> =
+        groups.iter().map(|names| names.iter().filter_map(|name| find(needs, name)).collect()).collect();
+    // A step may have more nodes than the lesson lists. They join a node with the same role.
+    for index in 0..needs.nodes.len() {
+        if !tiers.iter().any(|tier| tier.contains(&index)) {
+            let has_peer = |tier: &&mut Vec<usize>| {
+                tier.iter().any(|&peer| needs.nodes[peer].group == needs.nodes[index].group)
+            };
+            match tiers.iter_mut().find(has_peer) {
+                Some(tier) => tier.push(index),
+                None => tiers.insert(if needs.nodes[index].is_client { 0 } else { tiers.len() }, vec![index]),
+            }
+        }
+    }
+    tiers
+}
+
+/// Returns a tier for each region. Regions of one node each are peers instead, and face the clients side by side.
+fn region_tiers(needs: &Requirements, regions: &[Region]) -> Vec<Vec<usize>> {
+    let tiers = listed_tiers(needs, regions.iter().map(|region| &region.nodes).collect());
+    if regions.iter().any(|region| region.nodes.len() > 1) {
+        return tiers;
+    }
+    let (clients, servers) = tiers.concat().into_iter().partition(|&index| needs.nodes[index].is_client);
+    vec![clients, servers]
 }
 
 /// Groups the nodes by role, in the order in which a client's request reaches them.

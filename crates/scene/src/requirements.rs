@@ -14,7 +14,11 @@ use crate::{Font, Node, Note, Row, Scene, Travel, Value, card};
 pub struct Requirements {
     pub(crate) nodes: Vec<NodeNeeds>,
     pub(crate) links: SortedMap<[NodeId; 2], LinkNeeds>,
+    pub(crate) has_pinned_links: bool,
     pub(crate) figure: Option<FigureNeeds>,
+    /// The room around each card for a figure that is drawn behind the cards, in pixels.
+    pub(crate) card_margin: f64,
+    pub(crate) has_map: bool,
     /// The notes at each anchor, one per line of the text.
     pub(crate) notes: Vec<Note>,
     pub(crate) has_concurrent_notes: bool,
@@ -57,7 +61,7 @@ pub(crate) struct NodeNeeds {
     pub widest_atom: Option<(f64, Value)>,
     /// The most rows at once.
     pub row_count: usize,
-    /// The length of the longest queue, rounded up to a power of two, or `None` if the node has no queue.
+    /// The length of the longest queue, rounded up, or `None` if the node has no queue.
     pub queue: Option<u32>,
     /// The color of the first request sent to the node, which its queue shares.
     pub request_hue: Option<Hue>,
@@ -126,7 +130,10 @@ impl Requirements {
         }
         for link in &scene.links {
             let is_new = !self.links.contains_key(&link.ends);
-            grew |= raise(&mut self.links.entry(link.ends).or_default().is_used, link.tappable) || is_new;
+            grew |=
+                raise(&mut self.links.entry(link.ends).or_default().is_used, link.tappable || link.is_pinned)
+                    || is_new;
+            grew |= raise(&mut self.has_pinned_links, link.is_pinned);
         }
         for note in &scene.notes {
             match self.notes.iter_mut().find(|other| (other.node, other.to) == (note.node, note.to)) {
@@ -144,7 +151,7 @@ impl Requirements {
         if let Some(figure) = &scene.figure
             && let Some(renderer) = renderer(figure.kind())
         {
-            grew |= (renderer.include)(&mut self.figure, figure, scene);
+            grew |= (renderer.include)(self, figure, scene);
         }
         grew | self.include_messages(scene)
             | raise(&mut self.has_concurrent_notes, scene.notes.len() > 1)
@@ -210,7 +217,9 @@ impl NodeNeeds {
 
     /// Makes room for the name and the queue, which affect even a card of a fixed size.
     fn include_outline(&mut self, node: &Node) -> bool {
-        let queue = node.queue.as_ref().map(|queue| queue.len.next_power_of_two() * queue.len.min(1));
+        // Rounding keeps a growing queue from causing a new layout at every event.
+        let round = |len: u32| len.next_multiple_of(len.next_power_of_two() / if len > 128 { 8 } else { 1 });
+        let queue = node.queue.as_ref().map(|queue| round(queue.len));
         widen(&mut self.name, &node.name) | raise(&mut self.queue, queue)
     }
 

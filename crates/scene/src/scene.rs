@@ -236,6 +236,10 @@ pub struct Queue {
     pub len: u32,
     /// The number of requests whose deadline has passed.
     pub expired: u32,
+    /// Whether the newest request is served first.
+    pub is_lifo: bool,
+    /// The colors of the latest requests, newest first. The rest have that of the first request to the node.
+    pub hues: Vec<Hue>,
 }
 
 /// The link between two nodes, in both directions.
@@ -249,6 +253,8 @@ pub struct Link {
     pub cut: [bool; 2],
     /// The link's other faults, such as "loses 10%". May be empty.
     pub faults: String,
+    /// Whether the link is drawn even if no message uses it.
+    pub is_pinned: bool,
     /// Whether the link is marked as tappable.
     pub tappable: bool,
 }

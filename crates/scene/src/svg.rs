@@ -70,7 +70,14 @@ impl Mark {
             Shape::Curve([a, b, c, d]) => write!(out, r#"<path {attributes} d="M{a}C{b} {c} {d}"/>"#),
             Shape::Dots(points, diameter) => {
                 write!(out, r#"<path {attributes} stroke-width="{}" d=""#, Px(*diameter))?;
-                points.iter().try_for_each(|point| write!(out, "M{point}h0"))?;
+                // Relative moves repeat in a grid of dots, so a prerendered page compresses well. Rounding the
+                // positions rather than the moves keeps errors from adding up.
+                let mut last = Point::default();
+                for dot in points {
+                    let [x, y] = [dot.x, dot.y].map(|it| (it * 10.0).round() / 10.0);
+                    write!(out, "m{} {}h0", Px(x - last.x), Px(y - last.y))?;
+                    last = Point { x, y };
+                }
                 write!(out, r#""/>"#)
             }
             Shape::Text(at, align, font, text) => {

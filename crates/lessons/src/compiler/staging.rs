@@ -22,6 +22,12 @@ impl BlockContext<'_> {
     ) -> Casting {
         let part = |(key, form): (SpannedText, PartForm)| {
             self.refer(self.span_of(&key), Name::CastKey(key.0.value.clone()));
+            if form.location.is_some_and(|[latitude, longitude]| {
+                !(-80..=80).contains(&latitude) || !(-180..=180).contains(&longitude)
+            }) {
+                let message = "`location` must be a latitude from -80 to 80 and a longitude from -180 to 180";
+                self.report(self.span_of(&key), message.to_owned());
+            }
             let part = Part {
                 drawing: form.drawing.and_then(|name| self.variant("drawing", &name.0)),
                 color: form.color.and_then(|name| self.variant("color", &name.0)),
@@ -29,6 +35,8 @@ impl BlockContext<'_> {
                 shows: form.shows,
                 hidden: form.hidden,
                 volatile: form.volatile,
+                links: form.links.map(|names| names.into_iter().map(|name| self.node_name(name)).collect()),
+                location: form.location,
             };
             (key.0.value, part)
         };
@@ -43,23 +51,25 @@ impl BlockContext<'_> {
         }
     }
 
+    /// Returns a node's name, which is checked once the cast is known.
+    fn node_name(&self, name: SpannedText) -> String {
+        self.refer(self.span_of(&name), Name::Node(name.0.value.clone()));
+        name.0.value
+    }
+
     fn variant<T: DeserializeOwned>(&self, noun: &str, name: &SpannedText) -> Option<T> {
         let report = |known| self.report(self.span_of(name), unknown(noun, &name.0.value, known));
         parse_variant(&name.0.value).map_err(report).ok()
     }
 
     pub fn outcome_rule(&self, form: OutcomeRuleForm) -> OutcomeRule {
-        let mark = |name: SpannedText| {
-            self.refer(self.span_of(&name), Name::Node(name.0.value.clone()));
-            name.0.value
-        };
         OutcomeRule {
             when: form.when.map(|when| self.predicate(when)),
             at_end: form.at_end,
             tone: form.tone,
             number: form.number.map(|number| self.template(number)).unwrap_or_default(),
             text: self.template(form.says),
-            marks: form.marks.into_iter().map(mark).collect(),
+            marks: form.marks.into_iter().map(|name| self.node_name(name)).collect(),
         }
     }
 

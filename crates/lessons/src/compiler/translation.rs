@@ -335,6 +335,7 @@ impl<'t> Translator<'t> {
     fn casting(&mut self, casting: &mut Casting) {
         for (key, part) in &mut casting.parts {
             *key = self.replace_words(key);
+            part.links.iter_mut().flatten().for_each(|name| *name = self.replace_words(name));
             part.name.iter_mut().for_each(|name| self.text(name));
             for label in part.shows.iter_mut().flatten() {
                 if self.cell_labels.contains(label) {

@@ -251,8 +251,8 @@ fn validates_layouts() {
     let parse = |layout: &str| with(layout).map(|lesson| lesson.layout).unwrap();
     assert_eq!(parse("layout: grid").slug(), "grid");
     assert_eq!(parse("layout: {tiers: [[C1], [S1, S2], [S3, S4, S5]]}").slug(), "tiers");
-    let regions = "layout:\n  regions:\n    - {name: Europe, nodes: [S1, S2], at: [20, 30]}\n    \
-               - {name: Asia, nodes: [S3, S4, S5], at: [80, 30]}";
+    let regions = "layout:\n  regions:\n    - {name: Europe, nodes: [S1, S2]}\n    \
+               - {name: Asia, nodes: [S3, S4, S5]}";
     assert_eq!(parse(regions).slug(), "regions");
     for (layout, expected) in [
         ("layout: circle", "grid"),
@@ -383,4 +383,17 @@ fn schema_covers_every_block() {
         goal["properties"]["par"].is_object() && goal["required"].as_array().unwrap().len() >= 5,
         "{goal}"
     );
+}
+
+#[test]
+fn validates_links_and_locations() {
+    let with = |part: &str| {
+        let cast = format!("layout: ring\ncast: {{ S1: {{ {part} }} }}");
+        compile("a.md", &file("## One\n\ntext\n").replace("layout: ring", &cast))
+    };
+    with("links: [S2], location: [-12, -77]").unwrap();
+    for (part, expected) in [("links: [S9]", "S9"), ("location: [120, 11]", "latitude from -80 to 80")] {
+        let error = with(part).expect_err(part).to_string();
+        assert!(error.starts_with("a.md:12:") && error.contains(expected), "{error}");
+    }
 }

@@ -177,6 +177,7 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
     };
     let ships_at = u64::from(honest.height() - confirmations(honest)) + global.params.confirmations;
     Lanes {
+        dispatcher: None,
         axis: Axis::Order,
         start: first.into(),
         lanes: vec![lane(miner, honest, &theirs), lane(ATTACKER, rival, &ours)],

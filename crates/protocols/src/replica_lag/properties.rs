@@ -47,7 +47,7 @@ fn running_servers<'a>(global: &'a Global<'_>) -> impl Iterator<Item = (NodeId, 
 }
 
 /// Returns the running primary with the latest timeline.
-fn primary<'a>(global: &'a Global<'_>) -> Option<(NodeId, &'a Server)> {
+pub(super) fn primary<'a>(global: &'a Global<'_>) -> Option<(NodeId, &'a Server)> {
     running_servers(global)
         .filter(|(_, server)| server.is_primary())
         .max_by_key(|(_, server)| server.timeline)

@@ -220,11 +220,16 @@ impl Server {
         }
         let tag = |write: &Write| if latest.len() == 1 { String::new() } else { write.key.to_string() };
         let cards = latest.iter().map(|write| Card::value(&write.value).tag(tag(write)));
+        let entry_card = |(position, Entry { write, .. }): (u64, &Entry)| Card {
+            text: format!("#{position} {}", write.value),
+            ..Card::value(&write.value)
+        };
         summary
             .mood(if waiting > 0 { Mood::Busy } else { Mood::Fine })
             .cells([Cell::row("data", cards)])
             .cell("writes", self.len())
             .cell_if(waiting > 0, "blocked reads", waiting)
+            .cells([Cell::row("log", (1..).zip(&self.writes).map(entry_card))])
     }
 }
 

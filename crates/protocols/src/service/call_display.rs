@@ -1,6 +1,6 @@
 //! Display data for tail latency and retries: fan-outs, timelines of calls, percentiles and traces.
 
-use faultline_model::{Axis, Bar, Lane, Lanes, Network, Tint, prelude::*};
+use faultline_model::{Axis, Bar, Histogram, Lane, Lanes, Network, Tint, prelude::*};
 
 use super::{Call, Knobs, Service, format_duration, is_always_zero};
 
@@ -241,8 +241,7 @@ fn page_load(global: &GlobalState<'_, Service>, id: NodeId, client: &Service) ->
     Lanes { start, lanes, key, ..Lanes::default() }
 }
 
-/// Returns a grid of 100 pages, sorted by response time, so that the nth tile is the nth percentile. With
-/// hedging, a last lane shows the extra load on the same scale, where a full lane is 100%.
+/// Returns a grid of 100 pages, sorted by response time, so that the nth tile is the nth percentile.
 fn percentiles(client: &Service, knobs: &Knobs) -> Lanes {
     const COLUMNS: usize = 20;
     const TILE: u64 = 100 / COLUMNS as u64;
@@ -271,12 +270,6 @@ fn percentiles(client: &Service, knobs: &Knobs) -> Lanes {
         }
         lanes.push(lane);
     }
-    if knobs.hedge_after > Duration::ZERO {
-        let percent = hedge_percent(client).min(100);
-        let style = card(tr!("{percent}% more requests", percent = percent), Hue::Amber);
-        let bars = vec![Bar { start: 0, end: Some(percent), card: card("", Hue::Amber) }];
-        lanes.push(Lane { node: None, label: tr!("Copies").into(), bars, pins: vec![(percent, style)] });
-    }
     let (fast, slow) = (fast.0 / 1_000, SLOW.0 / 1_000);
     let key = vec![
         card(format!("0–{fast} ms"), Hue::Green),
@@ -284,6 +277,32 @@ fn percentiles(client: &Service, knobs: &Knobs) -> Lanes {
         card(format!("> {slow} ms"), Hue::Red),
     ];
     Lanes { axis: Axis::Order, lanes, key, ..Lanes::default() }
+}
+
+/// Returns the distribution of the first client's first [`MAX_ENTRIES`] response times, with its p50 and p99,
+/// and the extra load from any hedging.
+pub(super) fn histogram(global: &GlobalState<'_, Service>) -> Option<Histogram> {
+    const BIN_WIDTH: Duration = Duration::millis(100);
+    const LAST_BIN: usize = 15;
+    let (_, client) = first_of_role(global, "clients")?;
+    let log = &client.log.0;
+    let bin = |time: Duration| ((time.0.saturating_sub(1) / BIN_WIDTH.0) as usize).min(LAST_BIN);
+    let mut bins = vec![(0, Hue::Green); LAST_BIN + 1];
+    bins[bin(SLOW) + 1..].fill((0, Hue::Red));
+    log.response_times.iter().for_each(|&time| bins[bin(time)].0 += 1);
+    let marker = |percent: usize| {
+        let time = log.response_times[log.rank(percent)?];
+        Some((bin(time), card(format!("p{percent} = {}", format_duration(time)), bins[bin(time)].1)))
+    };
+    let remark = (log.hedges > 0).then(|| tr!("{percent}% more requests", percent = hedge_percent(client)));
+    Some(Histogram {
+        title: trn!("Latency of {n} page", "Latency of {n} pages", log.response_times.len() as u64),
+        remark: remark.unwrap_or_default(),
+        bin_width: BIN_WIDTH,
+        markers: [50, 99].into_iter().filter_map(marker).collect(),
+        bins,
+        key: vec![card(tr!("fast"), Hue::Green), card(tr!("slow"), Hue::Red)],
+    })
 }
 
 /// Returns the client's hedged requests as a percentage of its original ones.

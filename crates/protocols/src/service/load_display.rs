@@ -19,7 +19,8 @@ fn dispatcher<'a>(global: &GlobalState<'a, Service>) -> Option<&'a Service> {
 pub(super) fn backlogs(global: &GlobalState<'_, Service>) -> Option<Lanes> {
     let dispatcher = dispatcher(global)?;
     // With automatic arrivals, the highlights would just flicker.
-    let runner_up = dispatcher.runner_up.filter(|_| is_always_zero(global.params.arrival_interval));
+    let is_manual = is_always_zero(global.params.arrival_interval);
+    let runner_up = dispatcher.runner_up.filter(|_| is_manual);
     let lanes = dispatcher.backends.iter().zip(0..).map(|(backend, index)| {
         let hue = match runner_up {
             Some(_) if index == dispatcher.last_choice => Hue::Teal,
@@ -31,12 +32,16 @@ pub(super) fn backlogs(global: &GlobalState<'_, Service>) -> Option<Lanes> {
             Bar { start, end: Some(last.min(MAX_DRAWN)), card: Card::new(last).hue(hue).solid(true) }
         };
         let bars = (0..backend.outstanding.min(MAX_BLOCKS)).map(bar).collect();
-        Lane { node: Some(backend.node), bars, ..Lane::default() }
+        let is_chosen = is_manual && index == dispatcher.last_choice && backend.outstanding > 0;
+        let route =
+            (is_chosen || runner_up == Some(index)).then(|| Card::default().hue(hue).solid(is_chosen));
+        Lane { node: Some(backend.node), bars, route, ..Lane::default() }
     });
     let key = [(tr!("request"), Hue::Blue), (tr!("chosen"), Hue::Teal), (tr!("also checked"), Hue::Amber)];
     Some(Lanes {
         axis: Axis::Order,
         lanes: lanes.collect(),
+        dispatcher: global.cast.of_role("balancer").next(),
         key: key.into_iter().map(|(text, hue)| Card::new(text).hue(hue).solid(true)).collect(),
         ..Lanes::default()
     })
@@ -47,8 +52,8 @@ pub(super) fn session_cell(server: &Service, knobs: &Knobs) -> Option<Cell> {
     let users = &knobs.values.0;
     let card = |(user, key): (&Symbol, u64)| {
         let is_lost = server.restarted_sessions.0.contains(&key);
-        let hue = if is_lost { Hue::Red } else { Hue::Teal };
-        server.sessions.contains(&key).then(|| Card::new(user).hue(hue).solid(!is_lost).struck_out(is_lost))
+        let (hue, tag) = if is_lost { (Hue::Red, tr!("empty")) } else { (Hue::Teal, "") };
+        server.sessions.contains(&key).then(|| Card::new(user).hue(hue).solid(!is_lost).tag(tag))
     };
     (knobs.sessions && server.role == "server" && !users.is_empty())
         .then(|| Cell::row("users", users.iter().zip(1..).filter_map(card)))

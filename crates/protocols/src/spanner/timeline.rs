@@ -50,7 +50,14 @@ pub fn lanes(global: &Global<'_>) -> Lanes {
     }
     let pins = lanes.iter().flat_map(|lane| &lane.pins).map(|pin| pin.0);
     let first = pins.chain(markers.iter().map(|marker| marker.0)).fold(first, u64::min);
-    Lanes { axis: Axis::AbsoluteTime, start: first - first % START_STEP_US, lanes, markers, key: vec![] }
+    Lanes {
+        dispatcher: None,
+        axis: Axis::AbsoluteTime,
+        start: first - first % START_STEP_US,
+        lanes,
+        markers,
+        key: vec![],
+    }
 }
 
 /// Returns a lane of writes for the first client, and for each other client that has written recently.

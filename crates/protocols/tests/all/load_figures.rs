@@ -11,18 +11,18 @@ use crate::golden;
 const FAN_OUT: &str = "protocol service\nnodes 3\nset fan-out = 3\nset latency = constant 10us\n";
 const MANUAL: &str = "set arrival-interval = constant 0ms\nset work = constant 100ms\n";
 
-fn run<P: Protocol>(text: &str) -> Timeline {
+pub fn run<P: Protocol>(text: &str) -> Timeline {
     let script = Script::parse(text).unwrap();
     let mut timeline = golden::timeline::<P>(&script);
     script.run(&mut timeline).unwrap_or_else(|failure| panic!("{failure}"));
     timeline
 }
 
-fn figure<P: Protocol>(text: &str, kind: FigureKind) -> Figure {
+pub fn figure<P: Protocol>(text: &str, kind: FigureKind) -> Figure {
     run::<P>(text).world().figure(kind).expect("protocol should have a figure")
 }
 
-fn lanes<P: Protocol>(text: &str) -> Vec<Lane> {
+pub fn lanes<P: Protocol>(text: &str) -> Vec<Lane> {
     let Figure::Lanes(figure) = figure::<P>(text, FigureKind::Lanes) else { panic!("expected lanes") };
     figure.lanes
 }
@@ -63,7 +63,19 @@ fn a_long_queue_counts_only_requests_past_their_deadline_as_expired() {
     let view = run::<Service>(&text).world().view();
     let mut cells = view.nodes.iter().flat_map(|node| &node.cells);
     let queue = cells.find(|cell| cell.label == "queue").unwrap();
-    assert_eq!(queue.drawing, Drawing::Queue { len: 300, expired: 200 });
+    assert!(matches!(queue.drawing, Drawing::Queue { len: 300, expired: 200, lifo: false, .. }), "{queue:?}");
+}
+
+#[test]
+fn a_queued_retry_keeps_its_color() {
+    let setup = "protocol service\nnodes 1\nset timeout = 1s\nset retries = 1\nset order = newest\n";
+    let text = format!("{setup}{MANUAL}pause S1\ninvoke C1 ask 1\nrun 1500ms\ninvoke C1 ask 1\nrun 100ms");
+    let view = run::<Service>(&text).world().view();
+    let queue = view.nodes.iter().flat_map(|node| &node.cells).find(|cell| cell.label == "queue").unwrap();
+    assert_eq!(
+        queue.drawing,
+        Drawing::Queue { len: 3, expired: 1, lifo: true, hues: vec![Hue::Blue, Hue::Amber] }
+    );
 }
 
 #[test]
@@ -115,4 +127,27 @@ fn the_site_is_down_in_every_week_that_a_service_is() {
     weeks.dedup();
     assert!(weeks.len() > 5);
     assert_eq!(red_tiles(&lanes[2]), weeks);
+}
+
+#[test]
+fn the_histogram_colors_only_slow_pages_red() {
+    let load = "set arrival-interval = constant 1s\nset work = constant 100ms\n";
+    let text = format!("{FAN_OUT}{load}run 2500ms\nslow S1 510%\nrun 2s\nslow S1 100%\nrun 96s");
+    let Figure::Histogram(histogram) = figure::<Service>(&text, FigureKind::Histogram) else {
+        panic!("expected a histogram")
+    };
+    let filled: Vec<_> = histogram.bins.into_iter().enumerate().filter(|(_, bin)| bin.0 > 0).collect();
+    assert_eq!(filled, [(1, (98, Hue::Green)), (5, (2, Hue::Red))]);
+    let markers: Vec<_> = histogram.markers.iter().map(|(bin, card)| (*bin, card.text.as_str())).collect();
+    assert_eq!(markers, [(1, "p50 = 100 ms"), (5, "p99 = 510 ms")]);
+}
+
+#[test]
+fn the_balancer_points_at_the_server_that_it_chose_and_marks_the_other_choice() {
+    let setup = "protocol service\nnodes 4\nset balancer = on\nset balancing = two-choices\nset latency = constant 1ms\n";
+    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 1\nrun 10ms"));
+    let mut routes: Vec<_> =
+        lanes.iter().filter_map(|lane| Some((lane.route.as_ref()?.solid, lane.bars.len()))).collect();
+    routes.sort_unstable();
+    assert_eq!(routes, [(false, 0), (true, 1)]);
 }

@@ -26,6 +26,7 @@ mod raft_scripts;
 mod raft_votes;
 mod registers;
 mod remote_procedure_call;
+mod replication_figures;
 mod snapshot;
 mod swim;
 mod unreliable_link;

@@ -10,7 +10,7 @@ use crate::geometry::{Point, Rect, point};
 use crate::mark::{Pen, Shape};
 use crate::requirements::raise;
 use crate::wire::Wire;
-use crate::{Casting, Drag, Face, Item, Key, Layout, Node, Scene, Tone};
+use crate::{Casting, Drag, Face, Item, Key, Layout, Node, Requirements, Scene, Tone};
 
 pub(super) static RENDERER: Renderer = Renderer {
     describe,
@@ -34,7 +34,8 @@ fn describe(mut figure: Figure, scene: &mut Scene, _: &Casting, drag: Option<Dra
     scene.figure = Some(figure);
 }
 
-fn include(needs: &mut Option<FigureNeeds>, figure: &Figure, scene: &Scene) -> bool {
+fn include(needs: &mut Requirements, figure: &Figure, scene: &Scene) -> bool {
+    let needs = &mut needs.figure;
     let before = needs.clone();
     match (needs.get_or_insert_with(|| FigureNeeds::new(figure.kind())), figure) {
         (needs, Figure::Ring(ring)) => needs.include_ring(ring, scene),

@@ -1,18 +1,18 @@
 //! Lanes: bars along a shared axis.
 
 use faultline_i18n::tr;
-use faultline_model::{Axis, Bar, Card, Hue, Lane, Lanes, SortedSet};
+use faultline_model::{Axis, Bar, Card, Hue, Lanes, NodeId, SortedSet};
 use faultline_sim::format;
 
 use super::{CAPTION_HEIGHT, EM, FigureNeeds, HEADING, Style, name_class};
 use crate::card::tint;
 use crate::describe::join;
-use crate::geometry::{Rect, point, rect};
+use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
 use crate::{Font, Node, Scale, Scene};
 
-const MAX_WIDTH: f64 = 1_000.0;
+pub(super) const MAX_WIDTH: f64 = 1_000.0;
 /// The largest share of the width that the lanes' heads may take, except in the smallest style.
 const MAX_HEAD_SHARE: f64 = 0.36;
 const PIN_HEIGHT: f64 = CAPTION_HEIGHT + 2.0;
@@ -31,6 +31,7 @@ pub(super) struct Needs {
     /// The indices of the lanes that need room for pins.
     pinned: SortedSet<usize>,
     has_markers: bool,
+    has_dispatcher: bool,
 }
 
 impl Needs {
@@ -50,9 +51,10 @@ impl FigureNeeds {
         raise(&mut self.lanes.span, last_position(lanes, scene.time.0).saturating_sub(lanes.start));
         self.lanes.has_ticks |= lanes.axis != Axis::Order;
         self.lanes.has_markers |= !lanes.markers.is_empty();
+        self.lanes.has_dispatcher |= head(lanes.dispatcher, scene).is_some();
         self.include_key(&lanes.key);
         for (index, lane) in lanes.lanes.iter().enumerate() {
-            let head = head(lane, scene);
+            let head = head(lane.node, scene);
             self.has_drawings |= head.is_some();
             if !lane.pins.is_empty() {
                 self.lanes.pinned.insert(index);
@@ -63,9 +65,9 @@ impl FigureNeeds {
     }
 }
 
-/// Returns the node that is drawn at the head of a lane, if any.
-fn head<'s>(lane: &Lane, scene: &'s Scene) -> Option<&'s Node> {
-    scene.row_heads.iter().find(|node| Some(node.id) == lane.node)
+/// Returns the node if it's drawn in the figure instead of as a card.
+fn head(id: Option<NodeId>, scene: &Scene) -> Option<&Node> {
+    scene.row_heads.iter().find(|node| Some(node.id) == id)
 }
 
 fn end(bar: &Bar, axis: Axis, time_us: u64) -> u64 {
@@ -89,6 +91,10 @@ fn draw_tile(pen: &mut Pen, bounds: Rect, card: &Card) {
     }
 }
 
+pub(super) fn draw_tile_swatch(pen: &mut Pen, bounds: Rect, entry: &Card) {
+    draw_tile(pen, bounds, &Card { text: String::new(), ..entry.clone() });
+}
+
 /// Returns the rightmost position of anything in the lanes.
 fn last_position(lanes: &Lanes, time_us: u64) -> u64 {
     let bars = lanes.lanes.iter().flat_map(|lane| &lane.bars).map(|bar| end(bar, lanes.axis, time_us));
@@ -107,6 +113,8 @@ fn tick_label(micros: u64, step: u64) -> String {
 
 /// The regions of a lanes figure.
 struct Grid {
+    /// The room for the dispatcher and its lines.
+    dispatcher: Rect,
     heads: Rect,
     /// The room for all lanes' bars and pins.
     plot: Rect,
@@ -139,8 +147,15 @@ impl Style {
         plot.take_bottom(needs.key_height(plot.width));
         plot.take_bottom(if needs.lanes.has_ticks { CAPTION_HEIGHT } else { 0.0 });
         plot.take_top(if needs.lanes.has_markers { CAPTION_HEIGHT } else { 0.0 });
+        let dispatcher =
+            plot.take_left(if needs.lanes.has_dispatcher { (plot.width * 0.22).max(80.0) } else { 0.0 });
         let heads = plot.take_left(self.head_width(needs));
-        Grid { heads, plot, pitch: (plot.height - needs.lanes.total_pin_height()) / needs.rows.max(1) as f64 }
+        Grid {
+            dispatcher,
+            heads,
+            plot,
+            pitch: (plot.height - needs.lanes.total_pin_height()) / needs.rows.max(1) as f64,
+        }
     }
 
     /// Draws everything except the plot, and returns the text alternative of the whole figure.
@@ -152,17 +167,37 @@ impl Style {
         needs: &FigureNeeds,
         mut bounds: Rect,
     ) -> String {
-        let Grid { mut heads, pitch, .. } = self.grid(needs, bounds);
+        let Grid { dispatcher: mut routes, mut heads, pitch, .. } = self.grid(needs, bounds);
         match tile_length(lanes) {
-            Some(_) => needs.draw_key_with(pen, &lanes.key, &mut bounds, &|pen, slot, entry| {
-                draw_tile(pen, slot, &Card { text: String::new(), ..entry.clone() });
-            }),
+            Some(_) => needs.draw_key_with(pen, &lanes.key, &mut bounds, &draw_tile_swatch),
             None => needs.draw_key(pen, &lanes.key, &mut bounds),
         }
         let mut spoken = vec![];
+        let dispatcher = head(lanes.dispatcher, scene);
+        if let Some(node) = dispatcher {
+            let room = routes.take_left((routes.width * 0.5).max(58.0));
+            let art = Rect::around(room.center(), room.width * 0.85, room.width * 0.85);
+            *pen.add("art", Shape::Art(art, node.body, node.face)) = Some(node.hue);
+            pen.text(
+                "name",
+                Rect { y: art.bottom(), height: CAPTION_HEIGHT, ..room.inflated(3.0) },
+                Align::Center,
+                LABEL,
+                &node.name,
+            );
+            spoken.push(node.name.clone());
+        }
         for (index, lane) in lanes.lanes.iter().enumerate() {
             heads.take_top(needs.lanes.pin_height(index));
-            let (mut slot, head) = (heads.take_top(pitch), head(lane, scene));
+            let (mut slot, head) = (heads.take_top(pitch), head(lane.node, scene));
+            if dispatcher.is_some() {
+                draw_route(
+                    pen,
+                    point(routes.x - 3.0, routes.center().y),
+                    point(slot.x, slot.center().y),
+                    lane.route.as_ref(),
+                );
+            }
             self.draw_row_head(pen, head, needs, &mut slot);
             let status = head.map_or("", |node| &node.status);
             if self.shows_status() && !status.is_empty() {
@@ -256,6 +291,16 @@ impl Style {
     }
 }
 
+/// Draws the line from the dispatcher to a lane. See [`faultline_model::Lane::route`].
+fn draw_route(pen: &mut Pen, from: Point, to: Point, style: Option<&Card>) {
+    let class = style.map_or("wire faint", |card| if card.solid { "hop" } else { "hop dashed" });
+    let bend = |fraction: f64, y: f64| point(from.toward(to, fraction).x, y);
+    *pen.add(class, Shape::Curve([from, bend(0.6, from.y), bend(0.1, to.y), to])) = style.map(tint);
+    if let Some(card) = style.filter(|card| card.solid) {
+        *pen.arrowhead(class, to, point(1.0, 0.0), 5.0) = Some(tint(card));
+    }
+}
+
 fn describe_bar(bar: &Bar, lanes: &Lanes) -> String {
     let name = if bar.card.detail.is_empty() { &bar.card.text } else { &bar.card.detail };
     let origin = if lanes.axis == Axis::Time { lanes.start } else { 0 };
@@ -297,7 +342,12 @@ fn draw_ticks(pen: &mut Pen, lanes: &Lanes, length: f64, plot: Rect, time_us: u6
 
 /// Draws labels in `strip`, each as near its x coordinate as its neighbors allow. Returns the coordinates and
 /// colors.
-fn draw_labels(pen: &mut Pen, labels: Vec<(f64, &str, Hue)>, font: Font, mut strip: Rect) -> Vec<(f64, Hue)> {
+pub(super) fn draw_labels(
+    pen: &mut Pen,
+    labels: Vec<(f64, &str, Hue)>,
+    font: Font,
+    mut strip: Rect,
+) -> Vec<(f64, Hue)> {
     // An insertion sort, since there are few labels and the standard sort is a large download.
     let mut sorted: Vec<(f64, &str, Hue)> = vec![];
     for label in labels {

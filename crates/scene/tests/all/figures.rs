@@ -1,7 +1,7 @@
-//! Lanes and graphs.
+//! Lanes, graphs and histograms.
 
-use faultline_model::{Axis, Bar, Card, Figure, Graph, Lanes, Time, Vertex};
-use faultline_scene::{Defect, Frame, Key, Rect, Scene, Shape, check};
+use faultline_model::{Axis, Bar, Card, Duration, Figure, Graph, Histogram, Hue, Lanes, Time, Vertex};
+use faultline_scene::{Defect, Frame, Key, Rect, Scene, Shape, Staging, check};
 
 use crate::{desktop, fixtures, item, phone};
 
@@ -94,4 +94,27 @@ fn a_graph_that_is_too_wide_is_a_defect() {
     scene.figure = Some(Figure::Graph(Graph { vertices, ..Graph::default() }));
     assert_eq!(check(&staging.still(&scene, desktop())), []);
     assert!(check(&staging.still(&scene, phone())).iter().any(|defect| matches!(defect, Defect::Clipped(_))));
+}
+
+#[test]
+fn a_histogram_is_to_scale_and_merges_the_markers_of_one_bin() {
+    let histogram = Histogram {
+        title: "Pages".to_owned(),
+        bin_width: Duration::millis(100),
+        bins: [40, 0, 80].map(|count| (count, Hue::Green)).into(),
+        markers: vec![(2, Card::new("p50")), (2, Card::new("p99"))],
+        ..Histogram::default()
+    };
+    let scene = Scene { figure: Some(Figure::Histogram(histogram)), ..Scene::default() };
+    for screen in [phone(), desktop()] {
+        let mut frame = Staging::default().still(&scene, screen);
+        assert_eq!(check(&frame), []);
+        let figure = item(&mut frame, Key::Figure);
+        assert_eq!(figure.label, "Pages. 0.0 s: 40. 0.2 s+: 80. p50, p99");
+        let columns = figure.marks.iter().filter(|mark| mark.class == "tile").map(|mark| &mark.shape);
+        let [Shape::Rect(low, _), Shape::Rect(high, _)] = columns.collect::<Vec<_>>()[..] else {
+            panic!("expected two columns")
+        };
+        assert!((high.height / low.height - 2.0).abs() < 0.1);
+    }
 }

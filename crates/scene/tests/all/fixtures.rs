@@ -50,6 +50,7 @@ pub fn send(scene: &mut Scene, from: u16, to: u16, label: &str, percent: u64) {
             exists: [true; 2],
             cut: [false; 2],
             faults: String::new(),
+            is_pinned: false,
             tappable: false,
         });
     }
@@ -90,7 +91,7 @@ pub fn herd() -> (Staging, Scene) {
     let database = Node {
         face: Face::Overloaded,
         outline: Tone::Bad,
-        queue: Some(Queue { label: "queued".to_owned(), len: 16, expired: 0 }),
+        queue: Some(Queue { label: "queued".to_owned(), len: 16, expired: 0, is_lifo: false, hues: vec![] }),
         ..node(2, "database", "Database", Body::Database, "overloaded", vec![chips("score", &["1–0"])])
     };
     let mut scene = Scene {
@@ -215,6 +216,7 @@ pub fn straggler() -> (Staging, Scene) {
         card: Card::new(number).detail(format!("map task {number}")).hue(Hue::Blue).solid(end.is_some()),
     };
     let lane = |id: u16| Lane {
+        route: None,
         node: Some(NodeId(id)),
         label: format!("Worker {}", id + 1),
         bars: match u64::from(id) {

@@ -1,13 +1,14 @@
 //! Tests of the layout and the frame check, on hand-made and random scenes.
 
+mod backdrops;
 mod figures;
 mod fixtures;
 mod rings;
 
 use faultline_model::{Body, NodeId};
 use faultline_scene::{
-    Arrangement, Defect, Density, Frame, Item, Key, Requirements, Scene, Screen, Shape, Staging, Travel,
-    WINDOWS, Window, check, frame, plan,
+    Arrangement, Clocks, Defect, Density, Frame, Item, Key, Queue, Requirements, Scene, Screen, Shape,
+    Staging, Travel, Value, WINDOWS, Window, check, frame, plan,
 };
 use fixtures::{chips, node, note, send, text};
 use proptest::prelude::*;
@@ -393,4 +394,54 @@ fn a_changed_value_replaces_only_its_own_marks() {
     let markup: String = changed.map(|(index, _)| new.markup(index..index + 1, Some(&old))).collect();
     assert!(markup.ends_with(">2</text>") && markup.matches("<text").count() == 1, "{markup}");
     assert!(new.kept_marks(&new).into_iter().eq((0..new.marks.len()).map(Some)));
+}
+
+#[test]
+fn pinned_links_are_drawn_without_messages_and_are_not_completed_to_a_triangle() {
+    let (staging, mut scene) = fixtures::cluster(3);
+    scene.links.iter_mut().for_each(|link| link.is_pinned = true);
+    send(&mut scene, 1, 2, "Vote", 50);
+    scene.messages.clear();
+    let keys = staging.still(&scene, desktop()).items.into_iter().map(|item| item.key);
+    let wires: Vec<Key> = keys.filter(|key| matches!(key, Key::Wire(..))).collect();
+    assert_eq!(wires, [1, 2].map(|id| Key::Wire(NodeId(0), NodeId(id))));
+}
+
+#[test]
+fn the_end_of_a_line_that_is_served_next_is_under_the_server() {
+    for (is_lifo, screen) in [(false, phone()), (true, phone()), (false, desktop())] {
+        let (staging, mut scene) = fixtures::pair();
+        scene.dots = true;
+        scene.nodes[1].queue =
+            Some(Queue { label: "queued".to_owned(), len: 140, expired: 100, is_lifo, hues: vec![] });
+        let mut frame = staging.still(&scene, screen);
+        assert_eq!(check(&frame), []);
+        let server = item(&mut frame, Key::Node(NodeId(1))).bounds;
+        let mut groups = item(&mut frame, Key::Queue(NodeId(1))).marks.iter().filter_map(|mark| match &mark
+            .shape
+        {
+            Shape::Dots(centers, _) => Some((centers.len(), centers.iter().fold(0.0, |x, it| it.x.max(x)))),
+            _ => None,
+        });
+        let (expired, live) = (groups.next().unwrap(), groups.next().unwrap());
+        assert_eq!((expired.0, live.0), (100, 40));
+        let (front, back) = if is_lifo { (live.1, expired.1) } else { (expired.1, live.1) };
+        assert!(back < front && server.center().x < front && front < server.right());
+    }
+}
+
+#[test]
+fn a_clock_face_shows_the_local_time_and_shades_its_offset() {
+    for (offset_us, direction) in [(0, [0.0, -1.0]), (15_000_000, [1.0, 0.0]), (-15_000_000, [-1.0, 0.0])] {
+        let (staging, mut scene) = fixtures::pair();
+        scene.nodes[0].rows[0].value = Value::Clock(Clocks::Analog, offset_us, 0);
+        let mut frame = staging.still(&scene, phone());
+        assert_eq!(check(&frame), []);
+        let marks = &item(&mut frame, Key::Gauge(NodeId(0), 1)).marks;
+        let shape = |class: &str| marks.iter().find(|mark| mark.class == class).map(|mark| &mark.shape);
+        let Some(Shape::Polyline(hand)) = shape("second-hand") else { panic!("expected a second hand") };
+        let deltas = [hand[1].x - hand[0].x, hand[1].y - hand[0].y];
+        assert_eq!(deltas.map(|delta| (delta / hand[0].distance(hand[1])).round()), direction);
+        assert_eq!(shape("sector").is_some(), offset_us != 0);
+    }
 }

@@ -3,7 +3,9 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use faultline_model::{Cell, Drawing, Kind, Member, MessageLabel, NodeId, ParamField, Protocol, Time, sort};
+use faultline_model::{
+    Cast, Cell, Drawing, Kind, Member, MessageLabel, NodeId, ParamField, Protocol, QueueOrder, Time, sort,
+};
 
 use super::{AnyWorld, World};
 use crate::narrate::{Upcoming, describe_upcoming};
@@ -92,14 +94,25 @@ fn link_views(
     pairs.iter().map(view).collect()
 }
 
+/// The most queued messages whose colors are looked up, since that takes building their labels.
+const MAX_QUEUE_HUES: usize = 64;
+
 /// Fills the queue cells with the contents of the inbox, which the protocol cannot see.
-fn fill_queue_cells<P: Protocol>(mut cells: Vec<Cell>, slot: &Slot<P>, now: Time) -> Vec<Cell> {
+fn fill_queue_cells<P: Protocol>(mut cells: Vec<Cell>, slot: &Slot<P>, cast: &Cast, now: Time) -> Vec<Cell> {
+    let live_hue = |input: &Input<P>| match input {
+        Input::Message(_, payload) if P::deadline(payload)? > now => Some(P::label(payload, cast).hue),
+        _ => None,
+    };
     let is_expired = |input: &Input<P>| match input {
         Input::Message(_, payload) => P::deadline(payload).is_some_and(|deadline| deadline <= now),
         _ => false,
     };
     for cell in &mut cells {
-        if let Drawing::Queue { len, expired } = &mut cell.drawing {
+        if let Drawing::Queue { len, expired, lifo, hues } = &mut cell.drawing {
+            hues.extend(
+                slot.inbox.iter().rev().take(MAX_QUEUE_HUES).map_while(|queued| live_hue(&queued.input)),
+            );
+            *lifo = slot.inbox_config.order == QueueOrder::Lifo;
             *len = slot.inbox.len() as u32;
             *expired = slot.inbox.iter().filter(|queued| is_expired(&queued.input)).count() as u32;
             cell.text = slot.inbox.len().to_string();
@@ -160,7 +173,7 @@ impl<P: Protocol> World<P> {
             hue: summary.hue,
             epoch: summary.epoch,
             epoch_name: summary.epoch_name,
-            cells: fill_queue_cells(summary.cells, slot, system.now),
+            cells: fill_queue_cells(summary.cells, slot, cast, system.now),
             timer_arc: summary.timer_arc.and_then(|arc| timers.iter().position(|timer| timer.kind == arc)),
             timers,
             offset: slot.clock.offset(system.now),

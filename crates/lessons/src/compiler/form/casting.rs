@@ -27,6 +27,10 @@ pub(in crate::compiler) struct PartForm {
     pub hidden: Option<bool>,
     /// Whether the card's values exist only in memory, so that they're struck out while the node is down.
     pub volatile: Option<bool>,
+    /// The nodes whose links to this one are drawn even in a step that doesn't use them.
+    pub links: Option<Vec<SpannedText>>,
+    /// The node's latitude and longitude in whole degrees, for the `map` figure. South and west are negative.
+    pub location: Option<[i32; 2]>,
 }
 
 /// Declares the unparsed name of an enum's variant, with a schema that lists the valid names.

@@ -1,0 +1,72 @@
+//! The figures and cells that show quorums, held replies, lagging logs and racing threads.
+
+use faultline_model::{Figure, FigureKind, NodeId};
+use faultline_protocols::primary_backup::PrimaryBackup;
+use faultline_protocols::quorum_register::QuorumRegister;
+use faultline_protocols::remote_procedure_call::RemoteProcedureCall;
+use faultline_protocols::replica_lag::ReplicaLag;
+
+use crate::load_figures::{figure, lanes, run};
+
+#[test]
+fn replies_are_called_a_quorum_only_once_there_are_enough() {
+    let writer = |replicas: &[&str]| {
+        let acks: Vec<String> =
+            replicas.iter().map(|it| format!("deliver C1->{it} Update\ndeliver {it}->C1 Ack\n")).collect();
+        let text = format!("protocol quorum-register\ninvoke C1 write x=1\n{}", acks.concat());
+        let Figure::Sets(sets) = figure::<QuorumRegister>(&text, FigureKind::Sets) else {
+            panic!("expected sets")
+        };
+        (sets[0].label.clone(), sets[0].members.clone())
+    };
+    assert_eq!(writer(&["S3"]), ("1 of 2 replies".to_owned(), vec![NodeId(2)]));
+    assert_eq!(writer(&["S3", "S1", "S2"]), ("Write quorum".to_owned(), vec![NodeId(0), NodeId(2)]));
+}
+
+#[test]
+fn a_reply_is_shown_as_held_until_the_backup_acknowledges_the_request() {
+    let held = |output_rule: &str, time: &str| {
+        let setup = format!(
+            "protocol primary-backup\nset latency = constant 10ms\nset output-rule = {output_rule}\n"
+        );
+        let view = run::<PrimaryBackup>(&format!("{setup}invoke C1 write x=1\nrun {time}")).world().view();
+        view.nodes[0].cells.iter().any(|cell| cell.label == "held")
+    };
+    assert_eq!([held("on", "25ms"), held("on", "35ms"), held("off", "25ms")], [true, false, false]);
+}
+
+#[test]
+fn a_lagging_replica_has_a_shorter_row() {
+    let text = "protocol replica-lag\nnodes 2\nset lag = 2s\ninvoke C1 write a=1\nrun 3s\ninvoke C1 write b=2\nrun 1s";
+    let Figure::Table(table) = figure::<ReplicaLag>(text, FigureKind::Table) else {
+        panic!("expected a table")
+    };
+    assert_eq!(table.rows.iter().map(|row| row.cells.len()).collect::<Vec<_>>(), [2, 1]);
+}
+
+#[test]
+fn both_threads_miss_the_key_unless_the_check_is_atomic() {
+    let steps = |dedup: &str| {
+        let setup = "protocol remote-procedure-call\nset threads = 2\nset execution-time = 150ms\n";
+        let lanes =
+            lanes::<RemoteProcedureCall>(&format!("{setup}set dedup = {dedup}\ninvoke C1 credit 10\nrun 1s"));
+        let mut bars: Vec<_> = (1..)
+            .zip(&lanes)
+            .flat_map(|(thread, lane)| lane.bars.iter().map(move |bar| (thread, bar)))
+            .collect();
+        bars.sort_by_key(|(_, bar)| bar.start);
+        bars.iter().map(|(thread, bar)| format!("{thread}: {}", bar.card.text)).collect::<Vec<_>>()
+    };
+    assert_eq!(steps("memory"), ["1: checks", "2: checks", "1: pays", "2: pays"]);
+    assert_eq!(steps("durable"), ["1: checks, pays, saves", "2: finds key"]);
+}
+
+#[test]
+fn replies_to_a_query_do_not_count_toward_the_update_that_follows() {
+    let setup = "protocol quorum-register\nset writers = 2\nset latency = constant 10ms\n";
+    let text = format!("{setup}invoke C1 write x=1\nrun 25ms\nexpect in flight C1->S1 Update");
+    let Figure::Sets(sets) = figure::<QuorumRegister>(&text, FigureKind::Sets) else {
+        panic!("expected sets")
+    };
+    assert_eq!(sets[0].label, "0 of 2 replies");
+}
