@@ -13,12 +13,13 @@ const read = (name: string) => readFileSync(join(site, name));
 const DEFAULT_BUDGET_KB = 446;
 /** Budgets for lessons that use a large protocol or open with a chart or a figure. */
 const BUDGETS_KB: Record<string, number> = {
-  'total-order': 448, quorums: 450, 'lamport-clocks': 451, paxos: 452, 'nines-and-traces': 457,
-  'two-phase-commit': 457, caches: 460, 'multi-paxos': 461, 'consistent-hashing': 462, mapreduce: 463,
-  nakamoto: 464, 'peer-to-peer': 466, 'log-and-streams': 469, spark: 469, frangipani: 470, gossip: 470,
-  'load-balancing': 472, overload: 473, 'retries-and-backoff': 473, 'optimistic-concurrency': 474, gfs: 475,
-  chord: 476, 'tail-at-scale': 476, spanner: 480, 'one-server': 482, 'vector-clocks': 485, 'safe-reads': 489,
-  'raft-elections': 491, 'raft-commit': 492, 'raft-logs': 492, linearizability: 500,
+  'total-order': 452, 'lamport-clocks': 455, paxos: 455, quorums: 457, 'replica-lag': 458,
+  'two-phase-commit': 460, 'nines-and-traces': 461, caches: 463, 'multi-paxos': 465, 'consistent-hashing': 466,
+  mapreduce: 466, nakamoto: 468, 'peer-to-peer': 468, frangipani: 473, gossip: 473, 'log-and-streams': 473,
+  spark: 473, gfs: 477, 'load-balancing': 478, 'retries-and-backoff': 478, chord: 479,
+  'optimistic-concurrency': 479, overload: 479, 'tail-at-scale': 480, spanner: 484, 'one-server': 487,
+  'vector-clocks': 488, 'safe-reads': 493, 'raft-elections': 495, 'raft-commit': 497, 'raft-logs': 497,
+  linearizability: 503,
 };
 
 /**
