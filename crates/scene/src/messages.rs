@@ -210,6 +210,8 @@ fn find_room(
         Density::Lesson if is_still => {
             &[0.0, 0.25, -0.25, 0.5, -0.5, 0.75, -0.75, 1.0, -1.0, 1.5, -1.5, 2.0, -2.0]
         }
+        // Beside a steep wire, even half a lane is wider than the gap to the next wire.
+        Density::Lesson if normal.y.abs() < 0.3 => &[0.0, 0.1, -0.1, 0.2, -0.2, 0.5, -0.5, 1.0, -1.0],
         Density::Lesson => &[0.0, 0.5, -0.5, 1.0, -1.0],
     };
     let mut best: Option<(f64, Rect, f64)> = None;
@@ -228,7 +230,7 @@ fn find_room(
                 || area.contains(bounds) && !obstacles.iter().any(|it| it.overlaps(bounds.inflated(1.5)));
             if best.is_none_or(|(least, ..)| cost < least)
                 && is_free()
-                && (is_still || !is_on_another_wire(layout, wire, bounds))
+                && (is_still || !is_astray(layout, wire, bounds))
             {
                 best = Some((cost, bounds, t));
             }
@@ -238,10 +240,17 @@ fn find_room(
     best.filter(|(cost, ..)| *cost <= max_cost).map(|(_, bounds, t)| (bounds, t))
 }
 
-/// Returns `true` if a pill has left `wire` and covers another, so that it would seem to come from the wrong node.
-fn is_on_another_wire(layout: &Layout, wire: &Wire, pill: Rect) -> bool {
-    let is_on = |wire: &Wire| wire.points(32).any(|at| pill.contains(Rect::around(at, 0.0, 0.0)));
-    !is_on(wire) && layout.wires.values().any(is_on)
+/// Returns `true` if a pill has left `wire` and is nearer to another, so that it would seem to come from the wrong
+/// node.
+fn is_astray(layout: &Layout, wire: &Wire, pill: Rect) -> bool {
+    if wire.points(32).any(|at| pill.contains(Rect::around(at, 0.0, 0.0))) {
+        return false;
+    }
+    let distance =
+        |wire: &Wire| wire.points(32).map(|at| at.distance(pill.center())).fold(f64::INFINITY, f64::min);
+    // `wire` is among the layout's, perhaps reversed, so the margin keeps it from beating itself.
+    let limit = distance(wire) - 1.0;
+    layout.wires.values().any(|other| distance(other) < limit)
 }
 
 fn pill(layout: &Layout, message: &Message, label: &str, wire: &Wire, bounds: Rect, t: f64) -> Item {

@@ -124,21 +124,17 @@ fn regions_of_one_server_stand_apart_and_the_wire_between_them_misses_their_name
 }
 
 #[test]
-fn a_crowded_message_is_never_pushed_onto_the_wire_of_another_replica() {
-    for percent in (5..100).step_by(10) {
+fn a_crowded_message_between_two_other_wires_stays_on_its_own() {
+    let percents = || (5..100).step_by(10);
+    for (own, other) in percents().flat_map(|own| percents().map(move |other| (own, other))) {
         let (staging, mut scene) = quorums([&[], &[]]);
         scene.nodes.iter_mut().for_each(|node| node.rows = vec![chips("code", &["1234"])]);
-        send(&mut scene, 4, 2, "Code?", 30);
-        send(&mut scene, 1, 4, "5678", percent);
-        send(&mut scene, 4, 0, "Code?", 50);
-        scene.messages.pop();
-        scene.links.iter_mut().for_each(|link| link.is_pinned = true);
+        send(&mut scene, 2, 4, "1234", other);
+        send(&mut scene, 1, 4, "5678", own);
+        send(&mut scene, 4, 0, "Get", 50);
         let mut frame = staging.still(&scene, phone());
-        let reply = item(&mut frame, Key::Message(scene.messages[1].id)).bounds;
-        let [a, b, c, bo] = [0, 1, 2, 4].map(|id| item(&mut frame, Key::Node(NodeId(id))).bounds.center());
-        let is_on_wire = |end| {
-            (0..50).any(|step| reply.contains(Rect::around(bo.toward(end, f64::from(step) / 50.0), 0.0, 0.0)))
-        };
-        assert!(is_on_wire(b) || !is_on_wire(a) && !is_on_wire(c), "at {percent}%");
+        let wire = item(&mut frame, Key::Node(NodeId(1))).bounds.center().x;
+        let reply = item(&mut frame, Key::Message(scene.messages[1].id)).bounds.inflated(8.0);
+        assert!(reply.x < wire && wire < reply.right(), "at {own}% and {other}%");
     }
 }
