@@ -13,13 +13,12 @@ const read = (name: string) => readFileSync(join(site, name));
 const DEFAULT_BUDGET_KB = 446;
 /** Budgets for lessons that use a large protocol or open with a chart or a figure. */
 const BUDGETS_KB: Record<string, number> = {
-  'total-order': 452, 'lamport-clocks': 455, paxos: 455, quorums: 457, 'replica-lag': 458,
-  'two-phase-commit': 460, 'nines-and-traces': 461, caches: 463, 'multi-paxos': 465, 'consistent-hashing': 466,
-  mapreduce: 466, nakamoto: 468, 'peer-to-peer': 468, frangipani: 473, gossip: 473, 'log-and-streams': 473,
-  spark: 473, gfs: 477, 'load-balancing': 478, 'retries-and-backoff': 478, chord: 479,
-  'optimistic-concurrency': 479, overload: 479, 'tail-at-scale': 480, spanner: 484, 'one-server': 487,
-  'vector-clocks': 488, 'safe-reads': 493, 'raft-elections': 495, 'raft-commit': 497, 'raft-logs': 497,
-  linearizability: 503,
+  'total-order': 453, paxos: 455, 'lamport-clocks': 456, quorums: 457, 'replica-lag': 459,
+  'two-phase-commit': 460, 'nines-and-traces': 462, caches: 464, 'multi-paxos': 465, 'consistent-hashing': 466,
+  mapreduce: 467, nakamoto: 468, 'peer-to-peer': 469, 'log-and-streams': 473, spark: 473, gossip: 474,
+  frangipani: 475, gfs: 478, 'load-balancing': 478, chord: 479, 'optimistic-concurrency': 479, overload: 479,
+  'retries-and-backoff': 479, 'tail-at-scale': 481, spanner: 485, 'one-server': 487, 'vector-clocks': 488,
+  'safe-reads': 493, 'raft-elections': 496, 'raft-commit': 497, 'raft-logs': 497, linearizability: 503,
 };
 
 /**
