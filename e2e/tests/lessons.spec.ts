@@ -260,3 +260,17 @@ for (const [name, breakStorage, notice] of storageFailures) {
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
   });
 }
+
+test('a button in the header returns to the previous step', async ({ page, player }) => {
+  await player.openLesson('leases-and-fencing');
+  const { steps } = await player.status();
+  const previous = page.getByRole('button', { name: 'Previous step' });
+  for (const width of [1440, 390]) {
+    await page.setViewportSize({ width, height: 750 });
+    await expect(previous).toBeHidden();
+    await page.keyboard.press('Shift+ArrowRight');
+    await player.expectStep(2, steps);
+    await previous.click();
+    await player.expectStep(1, steps);
+  }
+});

@@ -1,4 +1,4 @@
-//! The lesson header: a link to the home page, the title, a progress bar, the Details toggle and the More menu.
+//! The lesson header: a link to the home page, the title, the step navigation, the Details toggle and the More menu.
 
 use std::rc::Rc;
 
@@ -8,7 +8,7 @@ use faultline_chunk::chunk;
 use super::Heading;
 use super::sheets::Sheet;
 use crate::language::translate_in_context;
-use crate::session::use_session;
+use crate::session::{StepDirection, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
 
@@ -64,12 +64,20 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
         <header class="top lesson-header">
             <a class="btn square quiet" href="./" aria-label=tr!("All lessons") title=tr!("All lessons")>{Icon::Back.view()}</a>
             <p class="top-title"><b>{title}</b><span>{hook}</span></p>
-            <div
-                class="steps" class:single=move || progress.get().1 < 2 role="progressbar"
-                aria-label=move || tr!("Step {step} of {total}", step = progress.get().0, total = progress.get().1)
-                aria-valuemin="1" aria-valuemax=move || progress.get().1 aria-valuenow=move || progress.get().0
-            >
-                {bars}
+            <div class="step-nav">
+                <button
+                    type="button" class="btn quiet" aria-label=tr!("Previous step") title=tr!("Previous step")
+                    disabled=move || progress.get().0 == 1 on:click=move |_| session.navigate(StepDirection::Previous)
+                >
+                    {Icon::Back.view()}
+                </button>
+                <div
+                    class="steps" class:single=move || progress.get().1 < 2 role="progressbar"
+                    aria-label=move || tr!("Step {step} of {total}", step = progress.get().0, total = progress.get().1)
+                    aria-valuemin="1" aria-valuemax=move || progress.get().1 aria-valuenow=move || progress.get().0
+                >
+                    {bars}
+                </div>
             </div>
             {details_button(remember_details)}
             <More heading sheet/>
