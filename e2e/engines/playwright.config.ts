@@ -11,9 +11,9 @@ export default defineConfig({
   ...base,
   testDir: '.',
   outputDir: '../test-results/engines',
-  // All tests of a project share one browser.
+  // All tests of a project share one browser, and the projects run side by side.
   fullyParallel: false,
-  workers: 1,
+  workers: 2,
   reporter: 'list',
   use: { baseURL: base.use!.baseURL },
   projects: [{ name: 'firefox' }, { name: 'webkit' }],

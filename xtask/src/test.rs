@@ -51,8 +51,7 @@ const FULL_TESTS: &[Step] = &[
     ("Clippy, native tests, doctests and the release build", native_tests_and_release_build),
     ("Third-party corpus", corpus_tests),
     ("End-to-end tests in Chromium", chromium_tests),
-    ("Smoke tests in Firefox", || smoke_tests(Engine::Firefox)),
-    ("Smoke tests in WebKit", || smoke_tests(Engine::WebKit)),
+    ("Smoke tests in Firefox and WebKit", smoke_tests),
 ];
 
 /// Runs `cargo xtask test`.
@@ -176,15 +175,23 @@ fn chromium_tests() -> Result<Outcome> {
     check(playwright()?.env("FAULTLINE_CHROME", chrome))
 }
 
-/// Runs the tests in `e2e/engines`, or skips them if `engine` isn't installed.
-fn smoke_tests(engine: Engine) -> Result<Outcome> {
-    let Some(executable) = engine.find() else {
-        return Ok(Outcome::Skipped(engine.install_hint()));
-    };
-    let project = engine.name().to_lowercase();
-    check(
-        playwright()?.args(["--config", "engines", "--project", &project]).env(engine.path_var(), executable),
-    )
+/// Runs the tests in `e2e/engines` in all installed engines at once, since they mostly wait. The step counts as
+/// skipped if any engine is missing.
+fn smoke_tests() -> Result<Outcome> {
+    let engines = [Engine::Firefox, Engine::WebKit];
+    let (mut command, mut missing) = (playwright()?, vec![]);
+    command.args(["--config", "engines"]);
+    for engine in engines {
+        if let Some(executable) = engine.find() {
+            command.args(["--project", &engine.name().to_lowercase()]).env(engine.path_var(), executable);
+        } else {
+            missing.push(engine.install_hint());
+        }
+    }
+    if missing.len() < engines.len() {
+        shell::run(&mut command)?;
+    }
+    Ok(if missing.is_empty() { Outcome::Passed } else { Outcome::Skipped(missing.join("; ")) })
 }
 
 fn playwright() -> Result<Command> {
