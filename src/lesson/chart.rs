@@ -186,8 +186,7 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
         }
         series
     });
-    let large = dial_len > 0 && untrack(|| session.view()).nodes.len() <= 2;
-    figure::figure(chart, series, labels, phase, large)
+    figure::figure(chart, series, labels, phase)
 }
 
 #[cfg(test)]

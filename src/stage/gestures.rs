@@ -113,7 +113,10 @@ impl Gestures {
         }
         let reach = if event.pointer_type() == "touch" { TOUCH_REACH_PX } else { MOUSE_REACH_PX };
         let point = stage.viewport.get().to_picture(self.position(event));
-        stage.renderer.with(|renderer| renderer.message_near(point, reach)).map(Target::Msg).or(hit)
+        stage.renderer.with(|renderer| {
+            let proxy = renderer.frame().and_then(|frame| frame.proxy_at(point)).map(Target::Node);
+            proxy.or(renderer.message_near(point, reach).map(Target::Msg)).or(hit)
+        })
     }
 
     fn press(self, event: &PointerEvent) {

@@ -24,6 +24,8 @@ pub enum Figure {
     Network(Network),
     /// The distribution of a latency.
     Histogram(Histogram),
+    /// A count that grows toward a limit, such as the servers that a rumor has reached.
+    Curve(Curve),
     /// Outlines around the cards in each set, such as a read quorum and a write quorum. At most two are drawn.
     Sets(Vec<NodeSet>),
     /// A world map behind the cards, with nodes at their latitudes and longitudes in degrees. Lessons supply
@@ -43,6 +45,7 @@ pub enum FigureKind {
     Ring,
     Network,
     Histogram,
+    Curve,
     Sets,
     Map,
 }
@@ -58,6 +61,7 @@ impl Figure {
             Figure::Ring(_) => FigureKind::Ring,
             Figure::Network(_) => FigureKind::Network,
             Figure::Histogram(_) => FigureKind::Histogram,
+            Figure::Curve(_) => FigureKind::Curve,
             Figure::Sets(_) => FigureKind::Sets,
             Figure::Map(_) => FigureKind::Map,
         }
@@ -182,6 +186,8 @@ pub struct Graph {
     pub vertices: Vec<Vertex>,
     /// The edges, drawn from back to front.
     pub edges: Vec<GraphEdge>,
+    /// The indices of the vertices that can be tapped in place of a node's card, at most one per node.
+    pub proxies: Vec<(u16, NodeId)>,
     /// The meanings of the vertices' styles, as in [`Lanes::key`].
     pub key: Vec<Card>,
 }
@@ -322,6 +328,23 @@ pub struct Histogram {
     pub markers: Vec<(usize, Card)>,
     /// The meanings of the bins' colors, as in [`Ring::key`].
     pub key: Vec<Card>,
+}
+
+/// A line chart of a count over numbered steps. The x-axis is as long as the longest run of a lesson's step.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize)]
+pub struct Curve {
+    /// A few words on what is counted, such as "Servers with the update".
+    pub title: String,
+    /// The label of the x-axis, such as "Round".
+    pub step_name: String,
+    /// The count after each step so far, starting with step 0. None may exceed [`Curve::limit`].
+    pub counts: Vec<u64>,
+    /// The count at the top of the y-axis, which is drawn as a line. Must be positive.
+    pub limit: u64,
+    /// The label of that line, such as "all 64".
+    pub limit_label: String,
+    /// The color of the curve and its points.
+    pub hue: Hue,
 }
 
 /// A set of nodes that belongs to another node, such as the replicas in a client's quorum.

@@ -1,8 +1,10 @@
 //! Figures, which show state across nodes. Each kind has a module that measures and draws it.
 //!
-//! Most lessons have no figure, so the code is in three chunks of its own, behind [`Renderer`].
+//! Most lessons have no figure, so the code is in four chunks of its own, behind [`Renderer`].
 
 mod backdrop;
+mod chart;
+mod curve;
 mod graph;
 mod histogram;
 mod hosting;
@@ -60,6 +62,8 @@ chunk! {
     }
 }
 
+chunk! { stage_charts: fn load_charts() -> &'static Renderer { &chart::RENDERER } }
+
 chunk! { stage_rings: fn load_hosting() -> &'static Renderer { &hosting::RENDERER } }
 
 chunk! { stage_backdrops: fn load_backdrops() -> &'static Renderer { &backdrop::RENDERER } }
@@ -73,6 +77,8 @@ static RENDERERS: [OnceLock<&'static Renderer>; Family::REPRESENTATIVES.len()] =
 enum Family {
     /// Drawn on a panel beside the cards.
     Panel,
+    /// Drawn on a panel too, but without reference to any node.
+    Chart,
     /// Drawn with nodes in it, in place of their cards. These figures scale to fill any room.
     Hosting,
     /// Drawn behind the cards.
@@ -81,15 +87,13 @@ enum Family {
 
 impl Family {
     /// One kind from each family.
-    const REPRESENTATIVES: [FigureKind; 3] = [FigureKind::Table, FigureKind::Ring, FigureKind::Sets];
+    const REPRESENTATIVES: [FigureKind; 4] =
+        [FigureKind::Table, FigureKind::Curve, FigureKind::Ring, FigureKind::Sets];
 
     fn of(kind: FigureKind) -> Family {
         match kind {
-            FigureKind::Table
-            | FigureKind::Tally
-            | FigureKind::Lanes
-            | FigureKind::Graph
-            | FigureKind::Histogram => Family::Panel,
+            FigureKind::Table | FigureKind::Tally | FigureKind::Lanes | FigureKind::Graph => Family::Panel,
+            FigureKind::Histogram | FigureKind::Curve => Family::Chart,
             FigureKind::Ring | FigureKind::Network => Family::Hosting,
             FigureKind::Sets | FigureKind::Map => Family::Backdrop,
         }
@@ -100,6 +104,7 @@ impl Family {
 pub fn figure_chunk(kind: FigureKind) -> &'static str {
     match Family::of(kind) {
         Family::Panel => "stage-figures",
+        Family::Chart => "stage-charts",
         Family::Hosting => "stage-rings",
         Family::Backdrop => "stage-backdrops",
     }
@@ -113,6 +118,7 @@ pub fn figure_chunk(kind: FigureKind) -> &'static str {
 pub async fn fetch_figure(kind: FigureKind) -> Result<(), FetchError> {
     let renderer = match Family::of(kind) {
         Family::Panel => load().await?,
+        Family::Chart => load_charts().await?,
         Family::Hosting => load_hosting().await?,
         Family::Backdrop => load_backdrops().await?,
     };
@@ -146,7 +152,7 @@ pub(crate) struct FigureNeeds {
     pub kind: FigureKind,
     /// The number of rows, or the highest count in a histogram.
     rows: usize,
-    /// The number of columns in a table, or of voters in a tally.
+    /// The number of columns in a table, voters in a tally or points on a curve.
     columns: usize,
     title: f64,
     heading: f64,
@@ -220,7 +226,6 @@ impl FigureNeeds {
             Figure::Tally(tally) => self.include_tally(tally),
             Figure::Lanes(lanes) => self.include_lanes(lanes, scene),
             Figure::Graph(graph) => self.include_graph(graph),
-            Figure::Histogram(histogram) => self.include_histogram(histogram),
             _ => {}
         }
         *self != before
@@ -302,21 +307,32 @@ fn key_entry_width(text: &str) -> f64 {
 /// Draws the scene's figure on a card.
 fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
     let (bounds, style, needs) = layout.figure.as_ref()?;
-    let (mut pen, inner) = (Pen::default(), bounds.inflated(-style.padding));
-    pen.shadow(*bounds, style.padding + 4.0);
-    pen.rect("card", *bounds, style.padding + 4.0);
+    let (mut pen, inner) = style.draw_panel(*bounds);
+    let mut items = vec![];
     let label = match scene.figure.as_ref()? {
         Figure::Table(table) => style.draw_table(&mut pen, scene, table, needs, inner),
         Figure::Tally(tally) => style.draw_tally(&mut pen, tally, needs, inner),
         Figure::Lanes(lanes) => style.draw_row_heads(&mut pen, scene, lanes, needs, inner),
-        Figure::Graph(graph) => style.draw_graph(&mut pen, graph, needs, inner),
-        Figure::Histogram(histogram) => style.draw_histogram(&mut pen, histogram, needs, inner),
+        Figure::Graph(graph) => {
+            let (label, boxes) = style.draw_graph(&mut pen, graph, needs, inner);
+            items = graph::proxies(graph, &boxes, scene);
+            label
+        }
         _ => return None,
     };
-    Some((vec![Item::fixed(Key::Figure, "figure", *bounds, pen, label)], None))
+    items.insert(0, Item::fixed(Key::Figure, "figure", *bounds, pen, label));
+    Some((items, None))
 }
 
 impl Style {
+    /// Draws an empty panel, and returns the room inside it.
+    fn draw_panel(self, bounds: Rect) -> (Pen, Rect) {
+        let mut pen = Pen::default();
+        pen.shadow(bounds, self.padding + 4.0);
+        pen.rect("card", bounds, self.padding + 4.0);
+        (pen, bounds.inflated(-self.padding))
+    }
+
     fn header(self) -> f64 {
         17.0 + self.gap
     }
@@ -343,7 +359,6 @@ impl Style {
             FigureKind::Tally => self.measure_tally(needs, max_width),
             FigureKind::Lanes => self.measure_lanes(needs, max_width),
             FigureKind::Graph => self.measure_graph(needs, max_width),
-            FigureKind::Histogram => self.measure_histogram(max_width),
             _ => (max_width, 0.0, 0),
         }
     }

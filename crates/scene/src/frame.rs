@@ -67,6 +67,8 @@ pub enum Key {
     Lost(MsgId),
     /// The protocol's figure.
     Figure,
+    /// A part of the figure that passes taps on to a node's card. Only the card takes the keyboard focus.
+    Proxy(NodeId),
     /// The label of the set with this index.
     SetLabel(u16),
     /// The caption or chart in the middle of a ring.
@@ -139,7 +141,7 @@ impl Item {
         }
     }
 
-    fn decoration(key: Key, class: &'static str, bounds: Rect, pen: Pen) -> Item {
+    pub(crate) fn decoration(key: Key, class: &'static str, bounds: Rect, pen: Pen) -> Item {
         Item { is_solid: false, ..Item::fixed(key, class, bounds, pen, String::new()) }
     }
 
@@ -202,6 +204,14 @@ impl Staging {
 }
 
 impl Frame {
+    /// Returns the node whose proxy is at `point`, if any.
+    pub fn proxy_at(&self, point: Point) -> Option<NodeId> {
+        self.items.iter().find_map(|item| match item.key {
+            Key::Proxy(node) if item.bounds.contains(Rect::around(point, 0.0, 0.0)) => Some(node),
+            _ => None,
+        })
+    }
+
     /// Updates the moving items and the particles for another time between the same two events.
     pub fn advance(&mut self, layout: &Layout, scene: &Scene, time_us: f64) {
         let layout = self.seated.as_deref().unwrap_or(layout);

@@ -84,7 +84,8 @@ impl Screen {
     pub fn lesson(window: Window, has_lower_pane: bool) -> Screen {
         let [width, height] = [window.width, window.height].map(|it| f64::from(it) / window.magnification());
         if window.width < 700 {
-            return Screen { width, height: (height / 2.0).clamp(320.0, 440.0), density: Density::Lesson };
+            let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
+            return Screen { width, height, density: Density::Lesson };
         }
         let (text_pane, header, transport, lower_pane) = if window.is_presenting {
             ((width * 0.33).clamp(290.0, 340.0), 0.0, 44.0, 124.0)

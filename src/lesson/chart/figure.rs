@@ -11,21 +11,20 @@ use crate::ui::*;
 const WIDTH: f64 = 360.0;
 const HEIGHT: f64 = 96.0;
 /// The space above the largest value, and below the plot for the x-axis labels.
-const TOP_MARGIN: f64 = 16.0;
+const TOP_MARGIN: f64 = 24.0;
 const LABEL_HEIGHT: f64 = 18.0;
 /// The top of the y-axis as a multiple of the chart's limit, so that the scale holds still until it's well exceeded.
 const LIMIT_HEADROOM: f64 = 1.4;
 
-/// Renders a chart. `labels` are the dial's values if they form the x-axis, and empty otherwise. A `large`
-/// chart takes the full width of a phone.
+/// Renders a chart. `labels` are the dial's values if they form the x-axis, and empty otherwise. With
+/// labels, a chart takes the full width of a phone.
 pub(super) fn figure(
     chart: Chart,
     series: Memo<Vec<Series>>,
     labels: Vec<String>,
     phase: Memo<Phase>,
-    large: bool,
 ) -> impl IntoView {
-    let max_count = StoredValue::new(0.0);
+    let (large, max_count) = (!labels.is_empty(), StoredValue::new(0.0));
     // Runs are compared by one number each, so they get bars instead of a plot.
     let bars = chart.names.len() > 1;
     let (title, chart) = (chart.title.clone(), StoredValue::new(chart));

@@ -4,12 +4,12 @@ use faultline_i18n::tr;
 use faultline_model::{Card, Graph, GraphEdge, Hue};
 
 use super::{CAPTION_HEIGHT, EM, FigureNeeds, HEADING, Style};
-use crate::Font;
 use crate::card::{draw_chip_box, tint};
 use crate::describe::join;
 use crate::geometry::{Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
+use crate::{Font, Item, Key, Scene};
 
 /// The narrowest and widest room for edges between two columns, in pixels.
 const CORRIDOR: (f64, f64) = (16.0, 110.0);
@@ -115,13 +115,14 @@ impl Style {
         (width, height, usize::from(width_with(CORRIDOR.0 + self.gap - 3.0) > max_width) * 9)
     }
 
+    /// Draws the graph, and returns its text alternative and the bounds of its vertices.
     pub(super) fn draw_graph(
         self,
         pen: &mut Pen,
         graph: &Graph,
         needs: &FigureNeeds,
         mut rest: Rect,
-    ) -> String {
+    ) -> (String, Vec<Rect>) {
         needs.draw_key(pen, &graph.key, &mut rest);
         rest.take_bottom(self.gap);
         let mut header = rest.take_top(self.graph_header(needs));
@@ -193,7 +194,7 @@ impl Style {
             ));
         }
         spoken.retain(|sentence| !sentence.is_empty());
-        spoken.join(". ")
+        (spoken.join(". "), boxes)
     }
 
     fn draw_vertex(self, pen: &mut Pen, bounds: Rect, card: &Card) {
@@ -212,6 +213,21 @@ impl Style {
                 Some(tint(card));
         }
     }
+}
+
+/// Returns a halo for each of the graph's proxies whose node can be tapped. `boxes` are the vertices' bounds.
+pub(super) fn proxies(graph: &Graph, boxes: &[Rect], scene: &Scene) -> Vec<Item> {
+    let mut items = vec![];
+    for &(vertex, id) in &graph.proxies {
+        if let Some(bounds) = boxes.get(usize::from(vertex))
+            && scene.node(id).is_some_and(|node| node.tappable)
+        {
+            let mut pen = Pen::default();
+            pen.rect("halo", bounds.inflated(5.0), 13.0);
+            items.push(Item::decoration(Key::Proxy(id), "proxy", bounds.inflated(9.0), pen));
+        }
+    }
+    items
 }
 
 /// Draws an edge between the facing sides of two vertices. Labeled edges that point right run above those that

@@ -226,6 +226,7 @@ impl Style {
             draw_ticks(&mut pen, lanes, length, plot, time_us as u64, &x);
         }
         let (mut rest, tile_length) = (plot, tile_length(lanes));
+        let mut pin_labels = vec![];
         for (index, lane) in lanes.lanes.iter().enumerate() {
             let (above, line) = (rest.take_top(needs.lanes.pin_height(index)), rest.take_top(pitch));
             let line = Rect::around(line.center(), line.width, (self.row - self.gap).clamp(23.0, 48.0));
@@ -252,7 +253,11 @@ impl Style {
             let extra = (font.size - LABEL.size) * 1.5;
             let labels =
                 Rect { y: line.y - above.height - extra, height: CAPTION_HEIGHT - 3.0 + extra, ..above };
-            for (at, hue) in draw_labels(&mut pen, pins.collect(), font, labels) {
+            let first_mark = pen.marks.len();
+            let pins = draw_labels(&mut pen, pins.collect(), font, labels);
+            pin_labels
+                .extend(pen.marks[first_mark..].iter().filter_map(|mark| Some(mark.text()?.2.inflated(2.0))));
+            for (at, hue) in pins {
                 *pen.add(
                     "pin",
                     Shape::Polyline(vec![point(at, line.y), point(at, line.y + line.height / 4.0)]),
@@ -264,8 +269,16 @@ impl Style {
             lanes.markers.iter().map(|(position, label)| (x(*position), label.as_str(), Hue::Slate));
         let labels = Rect { y: plot.y - CAPTION_HEIGHT, height: CAPTION_HEIGHT, ..plot };
         for (at, hue) in draw_labels(&mut pen, markers.collect(), LABEL, labels) {
-            *pen.add("pin dashed", Shape::Polyline(vec![point(at, plot.y), point(at, plot.bottom())])) =
-                Some(hue);
+            // The line is interrupted wherever it would cross a pin's label.
+            let crossed = pin_labels.iter().filter(|label| (label.x..label.right()).contains(&at));
+            let mut top = plot.y;
+            for gap in crossed.chain([&rect(at, plot.bottom(), 0.0, 0.0)]) {
+                if top < gap.y {
+                    *pen.add("pin dashed", Shape::Polyline(vec![point(at, top), point(at, gap.y)])) =
+                        Some(hue);
+                }
+                top = gap.bottom();
+            }
         }
         pen
     }
@@ -274,6 +287,8 @@ impl Style {
         // A class that starts with "chip" would flash whenever the bar grows.
         let class = match (card.struck_out, card.solid) {
             (true, _) => "lane-bar chip void",
+            // The outlines of narrow bars would run together.
+            (_, true) if bounds.width < 12.0 => "lane-bar chip narrow",
             (_, true) => "lane-bar chip",
             (_, false) => "lane-bar chip tentative",
         };

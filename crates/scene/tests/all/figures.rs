@@ -1,6 +1,8 @@
 //! Lanes, graphs and histograms.
 
-use faultline_model::{Axis, Bar, Card, Duration, Figure, Graph, Histogram, Hue, Lanes, Time, Vertex};
+use faultline_model::{
+    Axis, Bar, Card, Curve, Duration, Figure, Graph, Histogram, Hue, Lane, Lanes, Time, Vertex,
+};
 use faultline_scene::{Defect, Frame, Key, Rect, Scene, Shape, Staging, check};
 
 use crate::{desktop, fixtures, item, phone};
@@ -117,4 +119,39 @@ fn a_histogram_is_to_scale_and_merges_the_markers_of_one_bin() {
         };
         assert!((high.height / low.height - 2.0).abs() < 0.1);
     }
+}
+
+#[test]
+fn a_curve_is_to_scale_and_its_labels_never_overlap() {
+    for (steps, screen) in [3, 14, 101].into_iter().flat_map(|steps| [(steps, phone()), (steps, desktop())]) {
+        let counts = (0..steps).map(|step| (250 * step * step).min(1_000)).collect();
+        let curve = Curve { step_name: "Round".to_owned(), counts, limit: 1_000, ..Curve::default() };
+        let scene = Scene { figure: Some(Figure::Curve(curve)), ..Scene::default() };
+        let mut frame = Staging::default().still(&scene, screen);
+        assert_eq!(check(&frame), []);
+        let figure = item(&mut frame, Key::Figure);
+        assert!(figure.label.ends_with(&format!("Round {}: 1000", steps - 1)), "{}", figure.label);
+        let Some(Shape::Dots(points, _)) = figure.marks.last().map(|mark| &mark.shape) else {
+            panic!("expected the points on top")
+        };
+        assert_eq!(points.len() as u64, steps);
+        assert!(((points[0].y - points[2].y) / (points[0].y - points[1].y) - 4.0).abs() < 0.01);
+        let labels: Vec<_> =
+            figure.marks.iter().filter_map(|mark| mark.text()).filter(|it| it.0 == "1000").collect();
+        assert!(!labels.is_empty() && labels.windows(2).all(|pair| pair[0].2.right() < pair[1].2.x));
+    }
+}
+
+#[test]
+fn a_marker_does_not_cross_the_label_of_a_pin() {
+    let lane = Lane { pins: vec![(5, Card::new("30 min down"))], ..Lane::default() };
+    let (lanes, markers) = (vec![Lane::default(), lane], vec![(5, "SLA".to_owned())]);
+    let lanes = Lanes { axis: Axis::Order, lanes, markers, ..Lanes::default() };
+    let scene = Scene { figure: Some(Figure::Lanes(lanes)), ..Scene::default() };
+    let frame = Staging::default().still(&scene, phone());
+    let marks = || frame.moving.iter().flat_map(|item| &item.marks);
+    let (.., label) = marks().filter_map(|mark| mark.text()).find(|it| it.0 == "30 min down").unwrap();
+    let lines: Vec<_> = marks().filter(|mark| mark.class == "pin dashed").map(|mark| &mark.shape).collect();
+    let [Shape::Polyline(above), Shape::Polyline(below)] = lines[..] else { panic!("expected two segments") };
+    assert!(above[1].y < label.y && label.bottom() < below[0].y);
 }
