@@ -3,6 +3,6 @@
 if (globalThis.document) {
   addEventListener('click', ({ target }) => {
     const page = target.closest('.lesson-more')?.parentElement.querySelector('.lesson-page');
-    page?.scrollBy({ top: page.clientHeight - 70, behavior: matchMedia('(prefers-reduced-motion)').matches ? 'auto' : 'smooth' });
+    page?.scrollBy({ top: Math.max(page.clientHeight - 70, page.clientHeight * 0.6), behavior: matchMedia('(prefers-reduced-motion)').matches ? 'auto' : 'smooth' });
   });
 }

@@ -263,8 +263,8 @@ fn reading_pane(player: LessonPlayer) -> View {
         move || player.with(|runner| runner.current_step().is_some_and(|step| step.chart.is_some()));
     let more = move || match player.with(LessonRunner::phase) {
         Phase::Predict | Phase::Adjust => tr!("See all options"),
-        Phase::Solve => tr!("See all moves"),
-        Phase::Watch | Phase::Done => tr!("Keep reading"),
+        Phase::Solve if player.read(|it| !it.moves().is_empty()) => tr!("See all moves"),
+        Phase::Solve | Phase::Watch | Phase::Done => tr!("Keep reading"),
     };
     view! {
         <section class="lesson" aria-label=tr!("Lesson") data-phase=phase data-chart=has_chart>

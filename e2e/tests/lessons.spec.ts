@@ -110,7 +110,7 @@ test('a failed choice stays beside the one that works', { tag: ['@desktop', '@ph
   await expect(player.option(fix)).toHaveAccessibleName(`${fix}, right`);
   await player.expectTone('good');
   await expect(player.outcome).toHaveText(/^1\D/);
-  await expect(previous.filter({ hasText: 'Your last try' })).toBeInViewport();
+  await expect(previous.filter({ hasText: 'Earlier try' })).toBeInViewport();
   await expect(previous.filter({ hasText: new RegExp(`^${failedCount}\\s*queries`) })).toBeInViewport();
   await expect(player.node('Database'), 'only the current run is interactive').toHaveCount(1);
   await player.primaryButton.click();

@@ -33,7 +33,7 @@ for (const [label, open] of pages) {
 
 /** The results of `Screen::lesson` by project: the picture's size without and with a chart or diagram below it. */
 const SCREENS: Record<string, { window: [number, number]; full: string; reduced: string }> = {
-  phone: { window: [390, 664], full: '390 332', reduced: '390 332' },
+  phone: { window: [390, 664], full: '390 332', reduced: '390 320' },
   tablet: { window: [1024, 768], full: '664 644', reduced: '664 424' },
   desktop: { window: [1440, 900], full: '1000 776', reduced: '1000 556' },
 };
@@ -74,6 +74,20 @@ test('a large chart leaves room for the text and its buttons', { tag: '@phone' }
     await page.setViewportSize({ width: 390, height });
     await expect(page.locator('.pane-lesson'), `${height} px`).toBeInViewport({ ratio: 0.99 });
   }
+});
+
+test('a slider below a chart stays in place, and its explanation fits', { tag: '@phone' }, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 750 });
+  await player.openLesson('one-server', '?step=3');
+  await expect(page.locator('.live-chart.large')).toBeVisible();
+  await page.evaluate(() => document.fonts.ready);
+  const slider = player.lesson.getByRole('slider');
+  const before = (await slider.boundingBox())!.y;
+  await slider.fill('1');
+  await waitForRender(page);
+  expect(Math.abs((await slider.boundingBox())!.y - before)).toBeLessThan(8);
+  await slider.fill('4');
+  await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
 });
 
 test('touch targets are at least 44 px', { tag: '@phone' }, async ({ page, player }) => {
@@ -139,7 +153,8 @@ test('moves and sliders stay in place when the transport appears above a short t
     await control.evaluate(async (element: HTMLElement) => {
       if (!(element instanceof HTMLInputElement)) return element.click();
       element.stepUp();
-      element.dispatchEvent(new Event('input', { bubbles: true }));
+      // A tap on the track fires both events, and the text must not scroll once for each.
+      for (const type of ['input', 'change']) element.dispatchEvent(new Event(type, { bubbles: true }));
       // Pause after one frame, because the verdict scrolls its feedback into view.
       await new Promise(requestAnimationFrame);
       (window as unknown as { faultline: { pause(): void } }).faultline.pause();
@@ -172,6 +187,15 @@ test('on a short screen, a wrong answer stays in view with its feedback, and a b
   await expect(player.lesson.getByRole('button', { name: /, yours, wrong$/ })).toBeInViewport({ ratio: 1 });
   await player.lesson.getByText('Keep reading').tap();
   await expect(player.lesson.locator('.lesson-why')).toBeInViewport({ ratio: 1 });
+});
+
+test('a fix keeps its caption, so that its picture isn’t taken for the prediction’s', { tag: '@phone' }, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 750 });
+  await player.openLesson('eight-fallacies');
+  await player.option('A page that never stops loading').tap();
+  await player.skipToOutcome();
+  await expect(player.lesson.locator('.lesson-then + .lesson-why')).toBeInViewport();
+  await expect(player.lesson.locator('.lesson-then')).toBeInViewport();
 });
 
 test('a menu opens by touch and stays on the screen', { tag: '@phone' }, async ({ page, player }) => {

@@ -1,6 +1,6 @@
 //! A step's goals, with their hints, moves and feedback.
 
-use faultline_lessons::player::{Input, Move, Player};
+use faultline_lessons::player::{Input, Move};
 use faultline_lessons::runner::{LessonRunner, Phase};
 use faultline_lessons::{Goal, GoalCost, Par, plain_text};
 
@@ -60,7 +60,9 @@ pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
     move || {
         let (feedback, is_exploring) = feedback.get()?;
         let verdict = (!is_exploring).then(|| view! { <b>{tr!("Not quite.")}</b>" " });
-        Some(view! { <p class="lesson-said">{verdict}{line(&feedback)}</p> })
+        let can_restart = untrack(|| player.read(|it| !it.offered_moves().is_empty()));
+        let restart = can_restart.then(|| view! { " "{tr!("Pick another move to start over.")} });
+        Some(view! { <p class="lesson-said">{verdict}{line(&feedback)}{restart}</p> })
     }
 }
 
@@ -69,10 +71,11 @@ pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
 fn MoveList(player: LessonPlayer) -> impl IntoView {
     let moves = Memo::new(move |old: Option<&Vec<(Move, bool)>>| {
         player.read(|player| {
-            keep_places(old.map_or(&[], Vec::as_slice), player.moves(), |a, b| a.label == b.label)
+            keep_places(old.map_or(&[], Vec::as_slice), player.offered_moves(), |a, b| a.label == b.label)
         })
     });
-    let is_busy = Memo::new(move |_| !player.test(Player::awaits_move));
+    let is_busy =
+        Memo::new(move |_| !player.test(|it, timeline| it.awaits_move(timeline) || it.moves().is_empty()));
     let is_locked = player.faults_disabled();
     let (has_focus, is_first) = (StoredValue::new(false), StoredValue::new(true));
     move || {

@@ -28,6 +28,20 @@ impl Player {
         if self.is_task() && self.visit.result.is_none() { &self.visit.moves } else { &[] }
     }
 
+    /// Returns the moves that the learner can choose. If the first move was a mistake, the opening moves
+    /// stay on offer, and choosing one starts over.
+    pub fn offered_moves(&self) -> &[Move] {
+        if self.has_failed_at_first_move() { &self.visit.moves } else { self.moves() }
+    }
+
+    pub(super) fn has_failed_at_first_move(&self) -> bool {
+        self.is_task()
+            && matches!(self.visit.result, Some(Err(_)))
+            && self.visit.moves_made.len() == 1
+            // A drag is aimed at the picture, which no longer shows the starting state.
+            && self.visit.moves.iter().all(|it| it.dragged_node().is_none())
+    }
+
     /// Returns the keys of the moves that the learner has made in this attempt, in order.
     pub fn moves_made(&self) -> impl Iterator<Item = &str> {
         self.visit.moves_made.iter().map(|(key, _)| key.as_str())
@@ -132,8 +146,13 @@ impl Player {
     }
 
     pub(super) fn make_move(&mut self, key: &str, timeline: &Timeline) -> Result<(), PrepareError> {
-        let chosen = Move::find(self.moves(), key).filter(|chosen| !self.is_spent(chosen));
+        let chosen = Move::find(self.offered_moves(), key).filter(|chosen| !self.is_spent(chosen));
         let Some(chosen) = chosen else { return Ok(()) };
+        if self.has_failed_at_first_move() {
+            let start = copy_until(timeline, self.visit.moves_made[0].1)?;
+            self.begin_attempt()?;
+            return self.make_move(key, &start);
+        }
         if let Some(node) = chosen.dragged_node() {
             self.commands.extend(self.awaits_move(timeline).then_some(Command::PickUp(node)));
             return Ok(());
@@ -160,8 +179,12 @@ impl Player {
         drag.map(|it| format!("{} {position}", it.key)).map_or(Ok(()), |key| self.make_move(&key, timeline))
     }
 
-    /// Returns `true` if a move of the last decision won't be possible once the current one has played out.
+    /// Returns `true` if a move of the last decision won't be possible once the current one has played out, or
+    /// has just failed.
     pub fn is_spent(&self, offered: &Move) -> bool {
+        if self.has_failed_at_first_move() {
+            return self.visit.moves_made[0].0 == offered.key;
+        }
         self.visit.next_moves.as_ref().is_some_and(|next| offered.counterpart(next).is_none())
     }
 
@@ -308,7 +331,7 @@ impl Player {
 
     fn fail(&mut self, mut feedback: Vec<Inline>) {
         if let Some(queued) = self.visit.queued_moves.first() {
-            let too_late = tr!("“{label}” came too late: moves take turns.", label = queued.label);
+            let too_late = tr!("The attempt ended before “{label}” could start.", label = queued.label);
             feedback.insert(0, Inline::Text(too_late + " "));
         }
         if self.runner.phase() == Phase::Solve {

@@ -171,7 +171,7 @@ impl Player {
         // A chart already keeps the earlier runs, and takes the room for a second picture.
         if self.is_choice() && self.step().is_some_and(|step| step.chart.is_none()) {
             let mut scene = self.scene(timeline);
-            scene.title = tr!("Your last try: {choice}", choice = self.caption());
+            scene.title = tr!("Earlier try: {choice}", choice = self.caption());
             self.visit.failed_choice = Some((value, Arc::new(scene)));
         }
         let feedback = self.feedback().map(|feedback| plain_text(&feedback));

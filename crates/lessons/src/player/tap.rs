@@ -82,7 +82,8 @@ impl Player {
     }
 
     pub(super) fn tap(&mut self, target: Target, timeline: &Timeline) -> Result<(), PrepareError> {
-        let move_at = |target| self.moves().iter().find(|it| it.is_at(target)).map(|it| it.key.clone());
+        let move_at =
+            |target| self.offered_moves().iter().find(|it| it.is_at(target)).map(|it| it.key.clone());
         // On a phone, a message can cover all of its link, so it passes on a tap that it has no use for.
         let link_beneath = || {
             let Target::Message(id) = target else { return None };
@@ -105,8 +106,13 @@ impl Player {
 
     /// Returns the targets to mark as tappable.
     pub(super) fn tappable(&self, timeline: &Timeline, view: &WorldView) -> Vec<Target> {
-        if self.awaits_move(timeline) {
-            return self.moves().iter().filter_map(|it| it.target).collect();
+        if self.awaits_move(timeline) || self.has_failed_at_first_move() {
+            return self
+                .offered_moves()
+                .iter()
+                .filter(|it| !self.is_spent(it))
+                .filter_map(|it| it.target)
+                .collect();
         }
         let mut targets = vec![];
         match self.tap_target().filter(|_| self.visit.result.is_none() || self.taps_resume_playback()) {

@@ -272,7 +272,7 @@ fn feedback_names_a_queued_move_that_was_never_made() {
     driver.send(Input::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
     driver.act(Input::Move("ask".to_owned()));
     let feedback = driver.feedback().unwrap();
-    assert_eq!(feedback, "“Ask for the lock” came too late: moves take turns. C1 won.");
+    assert_eq!(feedback, "The attempt ended before “Ask for the lock” could start. C1 won.");
 }
 
 #[test]
@@ -389,7 +389,7 @@ fn failed_choice_stays_beside_the_next() {
     let previous = staging.previous.unwrap();
     assert_eq!(
         (previous.title.as_str(), previous.banner.as_ref().unwrap().tone),
-        ("Your last try: The first", Tone::Bad)
+        ("Earlier try: The first", Tone::Bad)
     );
     assert_eq!((staging.overlay.title.as_str(), staging.overlay.outlines.len()), ("The second", 1));
     assert_eq!((driver.feedback(), driver.primary()), (None, Some(PrimaryAction::Next)));
@@ -435,6 +435,23 @@ fn tapping_a_message_makes_the_move_of_its_link_unless_it_has_its_own() {
         let expected = if has_own_move { "deliver C1->Lock Acquire" } else { "ask" };
         assert_eq!(driver.player.visit.moves_made[0].0, expected);
     }
+}
+
+#[test]
+fn another_move_starts_over_after_a_wrong_first_move() {
+    let (mut driver, mut fresh) = (Driver::open(task_step()), Driver::open(task_step()));
+    let target = driver.player.moves()[0].target.unwrap();
+    driver.make("deliver C1->Lock Acquire");
+    assert_eq!(driver.feedback().as_deref(), Some("C1 won."));
+    driver.make("deliver C1->Lock Acquire");
+    assert_eq!(driver.player.runner().progress().failed_attempts, 1, "a double tap counts once");
+    assert!(driver.staging().overlay.tappable.contains(&target));
+    driver.act(Input::Tap(target));
+    fresh.make("ask");
+    assert_eq!((driver.timeline.digest(), driver.feedback()), (fresh.timeline.digest(), None));
+
+    driver.make("deliver C1->Lock Acquire");
+    assert_eq!(driver.player.offered_moves(), [], "a stray tap must not discard a longer attempt");
 }
 
 #[test]
