@@ -18,7 +18,7 @@ use std::hash::Hash;
 use std::rc::Rc;
 
 use faultline_model::prelude::*;
-use faultline_model::{Argument, Axis, Bar, Lane, Lanes, Purpose, StableHasher};
+use faultline_model::{Argument, Curve, Purpose, StableHasher};
 use serde::Serializer;
 
 use crate::display_only::DisplayOnly;
@@ -795,7 +795,7 @@ impl Protocol for Gossip {
     }
 
     fn figure(global: &GlobalState<'_, Gossip>, kind: FigureKind) -> Option<Figure> {
-        (kind == FigureKind::Lanes).then(|| Figure::Lanes(spread_by_round(global)))
+        (kind == FigureKind::Curve).then(|| Figure::Curve(spread_by_round(global)))
     }
 
     /// The counts of informed sites assume that the stores start empty and that there is one update.
@@ -843,33 +843,22 @@ fn display_value(value: &Option<Symbol>) -> &str {
 
 type GlobalRef<'a, 'b> = &'a GlobalState<'b, Gossip>;
 
-/// Draws the spread of a single update: how many sites had it at the end of every few rounds.
-fn spread_by_round(global: GlobalRef<'_, '_>) -> Lanes {
-    const LANE_COUNT: u64 = 7;
-    let round_of = |time: Time| time.0 / global.params.round.0;
-    let current = round_of(global.now);
-    let stride = current.div_ceil(LANE_COUNT).max(2);
-    let total = global.cast.len() as u64;
-    let bar = |start: u64, end: u64, hue| Bar {
-        start,
-        end: Some(end),
-        card: Card::new(end - start).hue(hue).solid(hue == Hue::Pink),
-    };
-    let lane = |round: u64| {
-        let is_informed = |site: &Gossip| !site.store.is_empty() && round_of(site.updated_at.0) <= round;
-        let informed = global.nodes().filter(|(_, site, _)| is_informed(site)).count() as u64;
-        let mut bars = vec![bar(0, informed, Hue::Pink), bar(informed, total, Hue::Gray)];
-        bars.retain(|bar| round < current + stride && bar.end != Some(bar.start));
-        Lane { label: tr!("Round {round}", round = round), bars, ..Lane::default() }
-    };
-    Lanes {
-        axis: Axis::Order,
-        lanes: (1..=LANE_COUNT).map(|index| lane(index * stride)).collect(),
-        key: vec![
-            Card::new(tr!("has the update")).hue(Hue::Pink).solid(true),
-            Card::new(tr!("not yet")).hue(Hue::Gray).solid(false),
-        ],
-        ..Lanes::default()
+/// Plots the spread of a single update: how many sites had it at the end of each round. The curve ends at
+/// the last round that informed a site.
+fn spread_by_round(global: GlobalRef<'_, '_>) -> Curve {
+    /// Later rounds are left out, since anti-entropy can take days to reach a site.
+    const MAX_ROUNDS: u64 = 100;
+    let informed = global.nodes().filter(|(_, site, _)| !site.store.is_empty());
+    let rounds: Vec<u64> = informed.map(|(_, site, _)| site.updated_at.0.0 / global.params.round.0).collect();
+    let last = rounds.iter().copied().fold(0, u64::max).min(MAX_ROUNDS);
+    let limit = global.cast.len() as u64;
+    Curve {
+        title: tr!("Servers with the update").to_owned(),
+        step_name: tr!("Round").to_owned(),
+        counts: (0..=last).map(|end| rounds.iter().filter(|&&round| round <= end).count() as u64).collect(),
+        limit,
+        limit_label: tr!("all {count}", count = limit),
+        hue: Hue::Pink,
     }
 }
 

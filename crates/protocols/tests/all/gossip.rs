@@ -1,6 +1,6 @@
 //! Compares the speed of simulated gossip with reference values.
 
-use faultline_model::NodeId;
+use faultline_model::{Figure, FigureKind, NodeId};
 use faultline_protocols::gossip::Gossip;
 use faultline_sim::{Action, AnyWorld, EventKind, World};
 
@@ -53,4 +53,18 @@ fn push_pull_takes_half_as_many_rounds_as_push() {
     let actual = mean(1_000, |seed| rounds_to_full_dissemination(64, seed, "push-pull"));
     println!("push-pull: {actual}");
     assert!((actual - 5.98).abs() < 0.13, "{actual}");
+}
+
+#[test]
+fn the_curve_matches_the_sites_informed_at_the_end_of_each_round() {
+    let mut world = start_epidemic(32, 1, &[]);
+    let mut counts = vec![1];
+    while counts.last() != Some(&32) {
+        world.step().expect("rounds should continue");
+        let informed = (0..32).filter(|&site| !world.system().node(NodeId(site)).store.is_empty()).count();
+        counts.truncate((world.now().0 / 100_000) as usize);
+        counts.push(informed as u64);
+    }
+    let Some(Figure::Curve(curve)) = world.figure(FigureKind::Curve) else { panic!("expected a curve") };
+    assert_eq!((curve.counts, curve.limit), (counts, 32));
 }
