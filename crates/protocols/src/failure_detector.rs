@@ -189,6 +189,9 @@ impl Monitor {
         state.last_heartbeat = cx.now();
         state.heartbeats += 1;
         let was_suspected = state.timeout.suspects || state.accrual.suspects;
+        if was_suspected {
+            cx.measure("false alarms", 1);
+        }
         if state.timeout.suspects {
             cx.annotate(Annotation::Trusts(from));
         }

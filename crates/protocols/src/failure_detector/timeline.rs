@@ -114,13 +114,18 @@ pub(super) fn lanes(global: &GlobalState<'_, FailureDetector>) -> Option<Lanes> 
     Some(Lanes { start: page_start, lanes, key, ..Lanes::default() })
 }
 
-/// Returns each peer's effective timeout, as `peer1.timeout` and so on, and the number of suspected peers.
+/// Returns each peer's effective timeout, as `peer1.timeout` and so on, the number of suspected peers, and
+/// the number of times that a heartbeat has proved the fixed timeout wrong.
 pub(super) fn observables(global: &GlobalState<'_, FailureDetector>) -> Vec<Observable> {
     let (FailureDetector::Monitor(monitor), _) = (global.node)(global.cast.node_with_role("monitor")) else {
         return vec![];
     };
     let suspected = monitor.peers.values().filter(|peer| current_silence(peer).suspected.is_some());
-    let mut observables = vec![Observable::new("monitor.suspected", suspected.count())];
+    let false_alarms: u64 = monitor.peers.values().map(|peer| peer.timeout.mistakes).sum();
+    let mut observables = vec![
+        Observable::new("monitor.suspected", suspected.count()),
+        Observable::new("timeout.false-alarms", false_alarms),
+    ];
     for (number, peer) in (1..).zip(monitor.peers.values()) {
         let timeout = format_seconds(effective_timeout(peer));
         observables.push(Observable::new(format!("peer{number}.timeout"), timeout));

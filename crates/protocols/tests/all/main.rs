@@ -7,6 +7,7 @@ mod bittorrent;
 mod clock_synchronization;
 mod consensus_figures;
 mod digests;
+mod failure_detector;
 mod golden;
 mod gossip;
 mod heartbeat_monitor;
