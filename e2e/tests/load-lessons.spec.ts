@@ -18,7 +18,7 @@ test('tapping sends requests until they queue, and the chart shows their latency
   await expect(page.locator('.queue > *').first()).toBeAttached();
 });
 
-test('the overload and availability steps reach their outcomes', async ({ player }) => {
+test('the overload and availability steps reach their outcomes', async ({ page, player }) => {
   const expectOutcome = async () => expect.poll(async () => (await player.status()).phase).toBe('told');
 
   await player.openLesson('overload');
@@ -28,9 +28,13 @@ test('the overload and availability steps reach their outcomes', async ({ player
   await expect(player.node('Database')).not.toContainText('frozen');
   await expect(player.stage).toContainText(/(?<![1-9])0\s*replies a second arrive in time/);
 
-  // Both of Stock's machines share a plug, so one tap takes the shop down.
+  // Both of Stock's machines share a plug, so one tap takes the shop down, even after a wrong one.
   await player.openLesson('nines-and-traces', '?step=3');
-  await player.node('Stock').click();
+  await player.node('Web').click();
+  await expect(player.lesson).toContainText('The machine on plug B took over');
+  // Its plug in the figure stands in for its card.
+  const plug = (await player.stage.locator('.proxy').first().boundingBox())!;
+  await page.mouse.click(plug.x + plug.width / 2, plug.y + plug.height / 2);
   await expectOutcome();
   await expect(player.stage).toContainText('One plug took the shop down');
 });

@@ -14,10 +14,10 @@ const DEFAULT_BUDGET_KB = 446;
 /** Budgets for lessons that use a large protocol or open with a chart or a figure. */
 const BUDGETS_KB: Record<string, number> = {
   'total-order': 453, paxos: 455, 'lamport-clocks': 456, quorums: 457, 'replica-lag': 459,
-  'two-phase-commit': 460, 'nines-and-traces': 462, caches: 464, 'multi-paxos': 465, 'consistent-hashing': 466,
+  'two-phase-commit': 460, 'nines-and-traces': 462, caches: 466, 'multi-paxos': 465, 'consistent-hashing': 466,
   mapreduce: 467, nakamoto: 468, 'peer-to-peer': 469, 'log-and-streams': 473, spark: 473, gossip: 474,
-  frangipani: 475, gfs: 478, 'load-balancing': 478, chord: 479, 'optimistic-concurrency': 479, overload: 479,
-  'retries-and-backoff': 479, 'tail-at-scale': 481, spanner: 485, 'one-server': 487, 'vector-clocks': 488,
+  frangipani: 475, gfs: 478, 'load-balancing': 480, chord: 479, 'optimistic-concurrency': 479, overload: 481,
+  'retries-and-backoff': 481, 'tail-at-scale': 483, spanner: 485, 'one-server': 489, 'vector-clocks': 488,
   'safe-reads': 493, 'raft-elections': 496, 'raft-commit': 497, 'raft-logs': 497, linearizability: 503,
 };
 

@@ -120,6 +120,9 @@ pub struct Service {
     /// The part of `downtime` spent on completed checkpoints.
     #[serde(skip)]
     pub checkpoint_time: DisplayOnly<Duration>,
+    /// Whether plug A has been pulled, and none of its machines has been repaired since.
+    #[serde(skip)]
+    pub is_unplugged: DisplayOnly<bool>,
     /// The weeks in which a machine failed.
     #[serde(skip)]
     pub failure_weeks: DisplayOnly<Weeks>,
@@ -360,6 +363,7 @@ impl Protocol for Availability {
                     Timer::Fail(machine) => service.fail(machine, cx),
                     Timer::Repair(machine) => {
                         cx.because(REPAIR);
+                        service.is_unplugged.0 &= !service.is_on_plug_a(machine);
                         service.machines[machine as usize] = true;
                         service.schedule_failure(machine, cx);
                     }
@@ -387,6 +391,7 @@ impl Protocol for Availability {
         if let (Availability::Service(service), Op::Unplug) = (self, op) {
             let was_up = service.is_up();
             cx.because(UNPLUG);
+            service.is_unplugged.0 = true;
             service.stop_machines(Service::is_on_plug_a, cx);
             service.report_status(was_up, cx);
             return cx.reply(id, Response::Done("pulled".into()));
@@ -413,7 +418,7 @@ impl Protocol for Availability {
                 };
                 let machine = |(index, &is_up): (u64, &bool)| {
                     let plug = if service.is_on_plug_a(index) { "A" } else { "B" };
-                    let (state, hue) = if is_up { ("on", Hue::Green) } else { ("off", Hue::Red) };
+                    let (state, hue) = if is_up { ("up", Hue::Green) } else { ("down", Hue::Red) };
                     let card = if knobs.single_plug > 0 {
                         Card::new(plug).struck_out(!is_up)
                     } else {
@@ -434,7 +439,11 @@ impl Protocol for Availability {
     }
 
     fn figure(global: &GlobalState<'_, Availability>, kind: FigureKind) -> Option<Figure> {
-        (kind == FigureKind::Lanes).then(|| figures::lanes(global))?.map(Figure::Lanes)
+        match kind {
+            FigureKind::Lanes => figures::lanes(global).map(Figure::Lanes),
+            FigureKind::Graph => figures::dependencies(global).map(Figure::Graph),
+            _ => None,
+        }
     }
 
     fn observables(global: &GlobalState<'_, Availability>) -> Vec<Observable> {

@@ -1146,6 +1146,7 @@ impl Protocol for Service {
         };
         match kind {
             FigureKind::Lanes => lanes().map(Figure::Lanes),
+            FigureKind::Graph => call_display::breaker(global).map(Figure::Graph),
             FigureKind::Network => call_display::fan_out(global).map(Figure::Network),
             FigureKind::Histogram => call_display::histogram(global).map(Figure::Histogram),
             _ => None,

@@ -1,6 +1,6 @@
-//! Display data for availability: a calendar of outages, and the sum of downtimes.
+//! Display data for availability: a calendar of outages, the sum of downtimes, and a dependency graph.
 
-use faultline_model::{Axis, Bar, Lane, Lanes, prelude::*};
+use faultline_model::{Axis, Bar, Graph, GraphEdge, Lane, Lanes, prelude::*};
 
 use super::{Availability, Service, Site, WEEK, format_duration};
 
@@ -133,4 +133,38 @@ fn downtime_sum(global: &GlobalState<'_, Availability>) -> Option<Lanes> {
     let sla = global.params.sla;
     let limit = (sla > Duration::ZERO).then(|| (seconds(sla), format!("SLA: {}", format_duration(sla))));
     Some(Lanes { axis: Axis::Order, lanes, markers: limit.into_iter().collect(), ..Lanes::default() })
+}
+
+/// Returns the path of power from each plug through its machines and their service to the site. Whatever is down
+/// is red, as are the edges that leave it.
+pub(super) fn dependencies(global: &GlobalState<'_, Availability>) -> Option<Graph> {
+    let ((site_id, site), services) = (site(global)?, services(global));
+    let rows = |service: &Service| service.machines.len().max(2) as u16;
+    let color = |is_up: bool, hue: Hue| if is_up { hue } else { Hue::Red };
+    let part = |text: &str, is_up: bool, hue: Hue| card(text, color(is_up, hue)).solid(is_up);
+    let edge =
+        |from, to, is_up, hue| GraphEdge { from, to, hue: Some(color(is_up, hue)), ..GraphEdge::default() };
+    let columns = [tr!("Plug"), tr!("Machine"), tr!("Service"), ""].map(str::to_owned).into();
+    let (mut graph, mut top) = (Graph { columns, ..Graph::default() }, 0);
+    let middle = services.iter().map(|(_, service, _)| rows(service)).sum::<u16>().checked_sub(1)?;
+    let root =
+        graph.add_vertex(3, middle, part(global.name(site_id), site.down_services.is_empty(), Hue::Green));
+    for (id, service, hue) in services {
+        let parent =
+            graph.add_vertex(2, top + rows(service) - 1, part(global.name(id), service.is_up(), hue));
+        graph.edges.push(edge(parent, root, service.is_up(), hue));
+        let plugs =
+            [("A", top, !service.is_unplugged.0), ("B", top + 2, true)].map(|(name, half_row, is_live)| {
+                (graph.add_vertex(0, half_row, part(name, is_live, hue)), is_live)
+            });
+        graph.proxies.push((plugs[0].0, id));
+        for (index, &is_up) in (0_u16..).zip(&service.machines) {
+            let state = if is_up { tr!("up") } else { tr!("down") };
+            let machine = graph.add_vertex(1, top + 2 * index, part(state, is_up, hue));
+            let (plug, is_live) = plugs[usize::from(!service.is_on_plug_a(index.into()))];
+            graph.edges.extend([edge(plug, machine, is_live, hue), edge(machine, parent, is_up, hue)]);
+        }
+        top += 2 * rows(service);
+    }
+    Some(graph)
 }

@@ -1,8 +1,8 @@
 //! Display data for tail latency and retries: fan-outs, timelines of calls, percentiles and traces.
 
-use faultline_model::{Axis, Bar, Histogram, Lane, Lanes, Network, Tint, prelude::*};
+use faultline_model::{Axis, Bar, Graph, GraphEdge, Histogram, Lane, Lanes, Network, Tint, prelude::*};
 
-use super::{Call, Knobs, Service, format_duration, is_always_zero};
+use super::{BalancingPolicy, Call, Knobs, Service, format_duration, is_always_zero};
 
 /// The most entries kept in each list of a [`CallLog`]. Later ones aren't recorded.
 const MAX_ENTRIES: usize = 200;
@@ -25,6 +25,13 @@ struct CallRecord {
     success: Option<bool>,
     /// The arrival of the reply, even if the call had been abandoned by then.
     replied: Option<Time>,
+}
+
+impl CallRecord {
+    /// Returns whether the call succeeded, or `None` while it's open.
+    fn result(&self) -> Option<bool> {
+        self.end.map(|_| self.success == Some(true))
+    }
 }
 
 /// Start and end times. The last period has no end while it lasts.
@@ -52,6 +59,10 @@ fn push_bounded<T>(list: &mut Vec<T>, entry: T) {
     if list.len() < MAX_ENTRIES {
         list.push(entry);
     }
+}
+
+fn contains(periods: &[(Time, Option<Time>)], time: Time) -> bool {
+    periods.iter().any(|&(start, end)| start <= time && end.is_none_or(|end| time < end))
 }
 
 /// Starts or ends a period if `is_active` has changed.
@@ -131,8 +142,8 @@ fn bar(start: Time, end: Option<Time>, card: Card) -> Bar {
     Bar { start: start.0, end: end.map(|end| end.0), card }
 }
 
-/// Returns the figure for a service that fans out, that retries or guards its calls to a database, or that has
-/// several layers.
+/// Returns the figure for a service that fans out, whose client is routed by hand, that retries or guards its
+/// calls to a database, or that has several layers.
 pub(super) fn lanes(global: &GlobalState<'_, Service>) -> Option<Lanes> {
     let knobs = global.params;
     let (id, client) = first_of_role(global, "clients")?;
@@ -140,10 +151,84 @@ pub(super) fn lanes(global: &GlobalState<'_, Service>) -> Option<Lanes> {
         let is_manual = is_always_zero(knobs.arrival_interval);
         return Some(if is_manual { page_load(global, id, client) } else { percentiles(client, knobs) });
     }
+    if knobs.balancing == BalancingPolicy::Manual
+        && knobs.workers == 1
+        && first_of_role(global, "balancer").is_none()
+    {
+        return Some(completions(client));
+    }
     let Some((database, node)) = first_of_role(global, "database") else {
         return (knobs.layers > 1).then(|| trace(global, id, client));
     };
     (knobs.retries > 0 || knobs.breaker > 0).then(|| attempts(global, database, &node.log.0))
+}
+
+/// Returns a timeline of each server's progress through the client's calls. A call's bar starts when the one
+/// before it ends, so queued calls appear only in the count.
+fn completions(client: &Service) -> Lanes {
+    let lane = |(backend, index): (&super::Backend, u64)| {
+        let calls = || client.log.0.calls.iter().filter(move |record| record.call.backend == index);
+        let (mut bars, mut free_at) = (vec![], Time::ZERO);
+        for (record, number) in calls().zip(1_u64..) {
+            let style = Card { text: number.to_string(), ..result_style(record.result()) };
+            bars.push(bar(free_at.max(record.start), record.end, style));
+            let Some(end) = record.end else { break };
+            free_at = end;
+        }
+        let count = calls().filter(|record| record.end.is_some()).count();
+        let progress = tr!("{done} of {total} done", done = count, total = calls().count());
+        let pins = vec![(free_at.0, card(progress, Hue::Slate))];
+        Lane { node: Some(backend.node), bars, pins, ..Lane::default() }
+    };
+    Lanes { lanes: client.backends.iter().zip(0..).map(lane).collect(), ..Lanes::default() }
+}
+
+/// Returns a row for each of the first client's latest requests: the state in which it found the circuit breaker,
+/// and its result. A blocked request's path ends at the breaker.
+pub(super) fn breaker(global: &GlobalState<'_, Service>) -> Option<Graph> {
+    const ROWS: usize = 4;
+    let (_, client) = first_of_role(global, "clients").filter(|_| global.params.breaker > 0)?;
+    let log = &client.log.0;
+    let mut requests: Vec<_> = log.calls.iter().map(|record| (record.start, Some(record))).collect();
+    for &at in &log.blocked {
+        requests.insert(requests.partition_point(|earlier| earlier.0 <= at), (at, None));
+    }
+    let columns = [tr!("Request"), tr!("Breaker"), tr!("Result")].map(str::to_owned).into();
+    let mut graph = Graph { columns, ..Graph::default() };
+    let (closed, open) = (card(tr!("closed"), Hue::Teal), card(tr!("open"), Hue::Amber));
+    let first = requests.len().saturating_sub(ROWS);
+    for (index, half_row) in (first..=requests.len()).zip((0..).step_by(2)) {
+        let Some(&(at, record)) = requests.get(index) else {
+            graph.add_vertex(0, half_row, card(tr!("next"), Hue::Gray).solid(false));
+            graph.add_vertex(1, half_row, if client.breaker_is_open(global.params) { open } else { closed });
+            break;
+        };
+        let (state, result) = match record {
+            Some(record) => {
+                let is_probe = contains(&log.blocking, at);
+                (
+                    if is_probe { card(tr!("half-open"), Hue::Violet) } else { closed.clone() },
+                    result_style(record.result()),
+                )
+            }
+            None => (open.clone(), card(tr!("blocked"), Hue::Amber).solid(false)),
+        };
+        let request = graph.add_vertex(0, half_row, card(index + 1, Hue::Blue));
+        let (state, result) = (graph.add_vertex(1, half_row, state), graph.add_vertex(2, half_row, result));
+        let edge = |from, to| GraphEdge { from, to, hue: Some(Hue::Blue), ..GraphEdge::default() };
+        graph.edges.push(edge(request, state));
+        graph.edges.extend(record.map(|_| edge(state, result)));
+    }
+    Some(graph)
+}
+
+/// Returns the style of a call with the given [`CallRecord::result`].
+fn result_style(result: Option<bool>) -> Card {
+    match result {
+        Some(true) => card(tr!("succeeded"), Hue::Green),
+        Some(false) => card(tr!("failed"), Hue::Red),
+        None => card(tr!("waiting"), Hue::Blue),
+    }
 }
 
 /// Returns the style of something that took `time`, or that hasn't finished.
@@ -313,7 +398,7 @@ fn hedge_percent(client: &Service) -> u64 {
 }
 
 /// Returns a trace of the client's latest request. A node's span lasts from the arrival of the request until
-/// its reply reaches the caller.
+/// its reply reaches the caller. It's dashed from the moment that its call reaches the next node.
 fn trace(global: &GlobalState<'_, Service>, id: NodeId, client: &Service) -> Lanes {
     const HUES: [Hue; 5] = [Hue::Blue, Hue::Violet, Hue::Teal, Hue::Pink, Hue::Amber];
     let start = client.log.0.calls.last().map_or(global.now, |record| record.start);
@@ -326,11 +411,21 @@ fn trace(global: &GlobalState<'_, Service>, id: NodeId, client: &Service) -> Lan
         };
         let callee = (global.node)(backend.node).0;
         let span = record.zip(callee.log.0.last_request).filter(|(record, arrival)| *arrival >= record.start);
-        let span = span.map(|(record, arrival)| {
-            let text = record.end.map(|end| format_duration(end.since(arrival)));
-            bar(arrival, record.end, card(text.unwrap_or_default(), hue))
-        });
-        lanes.push(Lane { node: Some(backend.node), bars: span.into_iter().collect(), ..Lane::default() });
+        let mut bars = vec![];
+        if let Some((record, arrival)) = span {
+            let time =
+                |from: Time, to: Option<Time>| to.map_or(String::new(), |to| format_duration(to.since(from)));
+            // A call is logged before the work that precedes it, so the hand-off is timed at its receiver.
+            let child = callee.log.0.calls.last().filter(|child| child.start >= arrival);
+            let next = child.and_then(|child| callee.backends.get(child.call.backend as usize));
+            let hand_off = next
+                .and_then(|next| (global.node)(next.node).0.log.0.last_request)
+                .filter(|&at| at >= arrival);
+            let worked_until = hand_off.or(record.end);
+            bars.push(bar(arrival, worked_until, card(time(arrival, worked_until), hue)));
+            bars.extend(hand_off.map(|at| bar(at, record.end, card(tr!("waiting"), hue).solid(false))));
+        }
+        lanes.push(Lane { node: Some(backend.node), bars, ..Lane::default() });
         caller = callee;
     }
     Lanes { start: start.0, lanes, ..Lanes::default() }
@@ -340,16 +435,10 @@ fn trace(global: &GlobalState<'_, Service>, id: NodeId, client: &Service) -> Lan
 /// caller has one lane per attempt number.
 fn attempts(global: &GlobalState<'_, Service>, database: NodeId, database_log: &CallLog) -> Lanes {
     let knobs = global.params;
-    let style = |success: Option<bool>| match success {
-        Some(true) => card(tr!("succeeded"), Hue::Green),
-        Some(false) => card(tr!("failed"), Hue::Red),
-        None => card(tr!("waiting"), Hue::Blue),
-    };
     let (blocked, down) = (card(tr!("blocked"), Hue::Amber), card(tr!("down"), Hue::Gray));
+    let backoff = card(tr!("pause"), Hue::Violet).solid(false);
     let blocking = card(tr!("blocking"), Hue::Amber).solid(false);
-    let draw = |record: &CallRecord| {
-        bar(record.start, record.end, style(record.end.map(|_| record.success == Some(true))))
-    };
+    let draw = |record: &CallRecord| bar(record.start, record.end, result_style(record.result()));
     let spans = |periods: &Periods, style: &Card| {
         periods.iter().map(|&(start, end)| bar(start, end, style.clone())).collect()
     };
@@ -363,6 +452,14 @@ fn attempts(global: &GlobalState<'_, Service>, database: NodeId, database_log: &
             log.calls.iter().filter(belongs).map(draw).collect()
         };
         lane.bars = in_lane(0);
+        for (index, pair) in log.calls.windows(2).enumerate().rev().filter(|_| retry_lanes == 0) {
+            if let Some(end) =
+                pair[0].end.filter(|&end| pair[0].call.job == pair[1].call.job && end < pair[1].start)
+            {
+                let wait = Card { text: format_duration(pair[1].start.since(end)), ..backoff.clone() };
+                lane.bars.insert(index + 1, bar(end, Some(pair[1].start), wait));
+            }
+        }
         for &at in &log.blocked {
             let index = lane.bars.partition_point(|earlier| earlier.start <= at.0);
             lane.bars.insert(index, bar(at, Some(at + BLOCKED_WIDTH), blocked.clone()));
@@ -384,7 +481,15 @@ fn attempts(global: &GlobalState<'_, Service>, database: NodeId, database_log: &
         let bars = spans(&database_log.outages, &down);
         lanes.push(Lane { node: Some(database), bars, ..Lane::default() });
     }
-    let key = vec![style(None), style(Some(true)), style(Some(false)), blocked, blocking, down];
+    let key = vec![
+        result_style(None),
+        result_style(Some(true)),
+        result_style(Some(false)),
+        backoff,
+        blocked,
+        blocking,
+        down,
+    ];
     Lanes { lanes, key, ..Lanes::default() }
 }
 
@@ -394,8 +499,7 @@ pub(super) fn observables(global: &GlobalState<'_, Service>) -> Vec<Observable> 
     let Some((_, client)) = first_of_role(global, "clients") else { return vec![] };
     let log = &client.log.0;
     let outages = first_of_role(global, "database").map_or(&[][..], |(_, node)| &node.log.0.outages);
-    let is_up =
-        |at: &&Time| !outages.iter().any(|&(start, end)| start <= **at && end.is_none_or(|end| **at < end));
+    let is_up = |at: &&Time| !contains(outages, **at);
     vec![
         Observable::new("pages.slow", (log.response_times.len() - log.count_within(SLOW)) as u64),
         Observable::new("pages.p50", format_duration(log.percentile(50))),

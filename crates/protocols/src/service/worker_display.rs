@@ -9,7 +9,7 @@ const MAX_REQUESTS: usize = 24;
 /// The most workers that a timeline has room for.
 const MAX_WORKERS: u64 = 4;
 /// The color of each core. A server with more cores has no timeline.
-const CORE_HUES: [Hue; 2] = [Hue::Blue, Hue::Violet];
+const CORE_HUES: [Hue; 2] = [Hue::Blue, Hue::Pink];
 
 /// A server's first requests: when a worker took each one, and when it got and released a core.
 #[derive(Clone, Debug, Default)]
@@ -69,7 +69,8 @@ pub(super) fn timeline(global: &GlobalState<'_, Service>) -> Option<Lanes> {
     // The time that one worker would need is a baseline, and gives runs of the same requests the same scale.
     let serial: u64 =
         requests.iter().map(|[_, started, computed]| computed.0 - started.0 + knobs.io_wait.0).sum();
-    let has_baseline = knobs.workers > 1 && server.queue_length == 0 && start.0 + serial > end.0;
+    let sent: u64 = global.cast.of_role("clients").map(|id| (global.node)(id).0.calls_sent.0).sum();
+    let has_baseline = knobs.workers > 1 && requests.len() as u64 == sent && start.0 + serial > end.0;
     let markers =
         Vec::from_iter(has_baseline.then(|| (start.0 + serial, tr!("one worker’s time").to_owned())));
     let waits = [for_disk(tr!("waiting for disk")), for_core(tr!("waiting for a core"))];

@@ -86,6 +86,26 @@ fn the_worker_timeline_marks_the_time_that_one_worker_would_need() {
     assert_eq!(first_labels(&figure.lanes), ["core 1", "waiting"], "the workers share one core");
     let end = figure.lanes[1].bars.last().and_then(|bar| bar.end).unwrap();
     assert_eq!((end - figure.start, figure.markers[0].0 - figure.start), (500_000, 800_000));
+
+    let mut timeline = run::<Service>(&text);
+    for cursor in 0..timeline.len() {
+        timeline.seek(cursor);
+        let Some(Figure::Lanes(earlier)) = timeline.world().figure(FigureKind::Lanes) else {
+            panic!("expected lanes")
+        };
+        assert!(
+            earlier.markers.is_empty() || earlier.markers == figure.markers,
+            "the marker moves at event {cursor}"
+        );
+    }
+}
+
+#[test]
+fn the_waits_between_attempts_are_labeled() {
+    let setup = "protocol service\nnodes 1\nset layers = 0\nset database = on\nset retries = 2\nset backoff = 200ms\n";
+    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke D fail\ninvoke C1 ask 1\nrun 1s"));
+    let texts: Vec<&str> = lanes[0].bars.iter().map(|bar| bar.card.text.as_str()).collect();
+    assert_eq!(texts, ["failed", "200 ms", "failed", "400 ms", "failed"]);
 }
 
 #[test]
@@ -102,7 +122,9 @@ fn percentiles_are_pinned_to_their_tiles() {
 fn each_span_of_a_trace_contains_the_next() {
     let setup = "protocol service\nnodes 1\nset layers = 3\nset latency = constant 50ms\n";
     let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 1\nrun 1s"));
-    assert_eq!(first_labels(&lanes), ["550 ms", "350 ms", "150 ms"]);
+    assert_eq!(first_labels(&lanes), ["150 ms"; 3], "100 ms of work, and one message");
+    let lengths = lanes.iter().map(|lane| lane.bars.last().unwrap().end.unwrap() - lane.bars[0].start);
+    assert_eq!(lengths.collect::<Vec<_>>(), [550_000, 350_000, 150_000]);
     assert!(lanes.windows(2).all(|pair| pair[0].bars[0].start < pair[1].bars[0].start));
 }
 
@@ -150,4 +172,51 @@ fn the_balancer_points_at_the_server_that_it_chose_and_marks_the_other_choice() 
         lanes.iter().filter_map(|lane| Some((lane.route.as_ref()?.solid, lane.bars.len()))).collect();
     routes.sort_unstable();
     assert_eq!(routes, [(false, 0), (true, 1)]);
+}
+
+#[test]
+fn each_request_shows_the_state_in_which_it_found_the_breaker() {
+    let setup = "protocol service\nnodes 1\nset layers = 0\nset database = on\nset breaker = 2\n\
+                 set probe-interval = 3s\nset time-to-recovery = constant 2s\n";
+    let ask = "invoke C1 ask 1\nrun 500ms\n";
+    let text = format!("{setup}{MANUAL}invoke D fail\n{ask}{ask}{ask}run 3s\n{ask}");
+    let Figure::Graph(graph) = figure::<Service>(&text, FigureKind::Graph) else {
+        panic!("expected a graph")
+    };
+    let texts: Vec<&str> = graph.vertices.iter().map(|vertex| vertex.card.text.as_str()).collect();
+    assert_eq!(
+        texts.join(" "),
+        "1 closed failed 2 closed failed 3 open blocked 4 half-open succeeded next closed"
+    );
+    assert_eq!(graph.edges.len(), 7, "the blocked request ends at the breaker");
+}
+
+#[test]
+fn a_servers_timeline_draws_the_request_in_progress_and_counts_the_queued() {
+    let setup = "protocol service\nnodes 1\nset balancing = manual\nset latency = constant 1ms\n";
+    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 3\nrun 150ms"));
+    let tints: Vec<Tint> = lanes[0].bars.iter().map(|bar| bar.card.tint).collect();
+    assert_eq!(tints, [Hue::Green, Hue::Blue].map(Tint::Hue));
+    assert_eq!(
+        (Some(lanes[0].bars[1].start), &*lanes[0].pins[0].1.text),
+        (lanes[0].bars[0].end, "1 of 3 done")
+    );
+}
+
+#[test]
+fn a_power_failure_reaches_the_site_only_through_a_shared_plug() {
+    let failed_columns = |service: &str| {
+        let setup = "protocol availability\nnodes 2\nset machines = 2\nset single-plug = 2\n";
+        let text = format!("{setup}invoke {service} unplug\nrun 1s");
+        let Figure::Graph(graph) = figure::<Availability>(&text, FigureKind::Graph) else {
+            panic!("expected a graph")
+        };
+        graph
+            .vertices
+            .iter()
+            .filter(|vertex| !vertex.card.solid)
+            .map(|vertex| vertex.column)
+            .collect::<Vec<_>>()
+    };
+    assert_eq!((failed_columns("S1"), failed_columns("S2")), (vec![0, 1], vec![3, 2, 0, 1, 1]));
 }
