@@ -32,7 +32,7 @@ test('the overload and availability steps reach their outcomes', async ({ page, 
   await player.openLesson('nines-and-traces', '?step=3');
   await player.node('Web').click();
   await expect(player.lesson).toContainText('The machine on plug B took over');
-  // Its plug in the figure stands in for its card.
+  // Clicking Stock's plug in the figure has the same effect as clicking its card.
   const plug = (await player.stage.locator('.proxy').first().boundingBox())!;
   await page.mouse.click(plug.x + plug.width / 2, plug.y + plug.height / 2);
   await expectOutcome();
