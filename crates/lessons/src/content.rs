@@ -103,15 +103,27 @@ pub fn interface_catalog(language: &str) -> Result<Catalog, CompileError> {
 const CONTENT_DIR: &str = "crates/lessons/content";
 /// The directory of incidents: single-step lessons with a dial that are not part of the course.
 const INCIDENTS_DIR: &str = "incidents";
+/// The directory of the playgrounds that no lesson ends with. Each is a lesson of one step.
+const PLAYGROUNDS_DIR: &str = "playgrounds";
 
 /// Returns all lesson files in chapter order, excluding translations.
 pub fn files() -> Result<Vec<LessonFile>, CompileError> {
-    Ok(course_files()?.into_iter().filter(|file| file.language().is_none()).collect())
+    originals(|dir| ![INCIDENTS_DIR, PLAYGROUNDS_DIR].contains(&dir))
 }
 
 /// Returns the PO files of all translations.
 pub fn translations() -> Result<Vec<LessonFile>, CompileError> {
-    Ok(course_files()?.into_iter().filter(|file| file.language().is_some()).collect())
+    Ok(load(|_| true)?.into_iter().filter(|file| file.language().is_some()).collect())
+}
+
+/// Returns the files of the playgrounds that no lesson ends with, excluding translations.
+pub fn playground_files() -> Result<Vec<LessonFile>, CompileError> {
+    originals(|dir| dir == PLAYGROUNDS_DIR)
+}
+
+/// Compiles the playgrounds that no lesson ends with.
+pub fn playgrounds() -> Result<Vec<Lesson>, CompileError> {
+    in_parallel(&playground_files()?, LessonFile::compile).into_iter().collect()
 }
 
 /// Compiles all incidents in the order of `content/incidents.txt`.
@@ -130,8 +142,8 @@ fn position(list: &str, slug: &str) -> usize {
     list.lines().position(|line| line == slug).unwrap_or(usize::MAX)
 }
 
-fn course_files() -> Result<Vec<LessonFile>, CompileError> {
-    load(|dir| dir != INCIDENTS_DIR)
+fn originals(filter: fn(&str) -> bool) -> Result<Vec<LessonFile>, CompileError> {
+    Ok(load(filter)?.into_iter().filter(|file| file.language().is_none()).collect())
 }
 
 fn load(filter: fn(&str) -> bool) -> Result<Vec<LessonFile>, CompileError> {
@@ -191,10 +203,10 @@ pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
     Ok(lessons)
 }
 
-/// Compiles the lesson or incident with the given slug, or returns `None` if it doesn't exist.
+/// Compiles the lesson, incident or playground with the given slug, or returns `None` if it doesn't exist.
 pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
-    match load(|_| true).map(|files| files.into_iter().filter(|file| file.language().is_none())) {
-        Ok(mut files) => files.find(|file| file.slug() == slug).map(|file| file.compile()),
+    match originals(|_| true) {
+        Ok(files) => files.iter().find(|file| file.slug() == slug).map(LessonFile::compile),
         Err(error) => Some(Err(error)),
     }
 }

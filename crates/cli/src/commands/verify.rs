@@ -13,7 +13,7 @@ const MAX_LISTED_PROBLEMS: usize = 10;
 /// The arguments of `faultline verify`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The slugs or files of the lessons and incidents to check (default: all).
+    /// The slugs or files of the lessons, playgrounds and incidents to check (default: all).
     lessons: Vec<String>,
     /// Skip the goals' searches, which take most of the time.
     #[arg(long)]
@@ -23,8 +23,9 @@ pub struct Args {
 /// Checks the lessons and their translations, and prints the findings.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     let incidents = content::incidents().into_diagnostic()?;
+    let course = if args.lessons.is_empty() { content::lessons().into_diagnostic()? } else { vec![] };
     let lessons = if args.lessons.is_empty() {
-        [content::lessons().into_diagnostic()?, incidents.clone()].concat()
+        [course.clone(), content::playgrounds().into_diagnostic()?, incidents.clone()].concat()
     } else {
         args.lessons.iter().map(|slug| load_lesson(slug)).collect::<Result<_>>()?
     };
@@ -44,8 +45,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         reports.push(report);
     }
     let translations_passed = check_translations(&lessons, check_lesson)?;
-    let is_fair =
-        !args.lessons.is_empty() || check_positions(&lessons[..lessons.len() - incidents.len()], json);
+    let is_fair = !args.lessons.is_empty() || check_positions(&course, json);
     let passed_count = reports.iter().filter(|report| report.passed()).count();
     if json {
         print_json(&reports)?;

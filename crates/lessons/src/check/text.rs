@@ -63,7 +63,9 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
         }
     }
     report.record(check, "the first step", check_first_step(lesson));
-    report.record(check, "the quiz", check_quiz(lesson));
+    if !lesson.is_playground() {
+        report.record(check, "the quiz", check_quiz(lesson));
+    }
     report.record(check, "the goals", check_goals(lesson));
 }
 
@@ -138,7 +140,7 @@ fn check_quiz(lesson: &Lesson) -> Result<String, String> {
 /// Checks quoted numbers and their verification status against the reference table.
 pub(super) fn check_numbers(lesson: &Lesson, report: &mut Report) {
     let check = LessonCheck::NumbersAreSourced;
-    if lesson.sources.is_empty() {
+    if lesson.sources.is_empty() && !lesson.is_playground() {
         report.record(check, "the sources", Err("the lesson has no sources".to_owned()));
     }
     for source in &lesson.sources {

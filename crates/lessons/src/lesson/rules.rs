@@ -195,6 +195,11 @@ impl Lesson {
         self.steps.iter().any(|step| step.playground.is_some())
     }
 
+    /// Returns `true` if the lesson is nothing but a playground, as in a protocol's sandbox.
+    pub fn is_playground(&self) -> bool {
+        matches!(&self.steps[..], [only] if only.has_dares())
+    }
+
     /// Returns a copy of the lesson in which the repair step at `index` is the task before it, on the system with the
     /// given repair. Returns `None` if there is no such repair.
     pub fn with_repair(&self, index: usize, option: usize) -> Option<Lesson> {
