@@ -90,6 +90,9 @@ choice! {
     pub enum Order { Oldest = "oldest", Newest = "newest", Deadline = "deadline", }
 }
 
+/// The amount of retry budget that one retry uses.
+const RETRY_COST: u64 = 1_000_000;
+
 const OPTIONAL_DURATION: KnobKind = KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
 
 params! {
@@ -486,7 +489,8 @@ impl Service {
             let work = if parts > 1 { self.sample_backend_work(self.last_id, cx) } else { work };
             let backend = (first + part) % backend_count;
             // The retry budget holds at most ten retries.
-            self.retry_tokens = (self.retry_tokens + u64::from(cx.params().retry_budget.0)).min(10_000_000);
+            self.retry_tokens =
+                (self.retry_tokens + u64::from(cx.params().retry_budget.0)).min(10 * RETRY_COST);
             self.start_call(Call { job, backend, work, attempt: 1, backoff: Duration::ZERO, twin: None }, cx);
         }
     }
@@ -613,7 +617,6 @@ impl Service {
 
     /// Handles a timeout or rejection by retrying, possibly after a backoff, or by giving up.
     fn retry_or_give_up(&mut self, call: Call, cx: &mut Ctx<'_>) {
-        const RETRY_COST: u64 = 1_000_000;
         let knobs = cx.params();
         if call.twin.is_some_and(|twin| self.calls.contains_key(&twin)) {
             return;
@@ -1223,6 +1226,7 @@ impl ProtocolDisplay for Service {
             .cell_if(self.session_misses > 0, "strangers", self.session_misses)
             .cells(load_display::session_cell(self, knobs))
             .cells(call_display::result_cell(self, knobs))
+            .cells(call_display::budget_cell(self, knobs))
             .cells(rate.map(|rate| Cell::new("rate", format!("{rate}/s"))))
     }
 

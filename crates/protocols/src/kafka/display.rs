@@ -7,6 +7,7 @@ use super::consumer::Cursor;
 use super::consumer::Stage;
 use super::producer::VALUES;
 use super::properties::{brokers, controller, leader, lost_record, sink};
+use super::sink::Output;
 use super::verdict::{self, repeated_outputs};
 use super::{Broker, CommitMode, Consumer, Kafka, Knobs, Msg, partitions};
 use crate::display_only::DisplayOnly;
@@ -54,12 +55,9 @@ impl ProtocolDisplay for Kafka {
                     .cells(is_waiting.then(|| Cell::row(msg!("waiting"), pending)))
             }
             Kafka::Consumer(consumer) => consumer_summary(consumer, knobs),
-            Kafka::Sink(sink) => {
-                let outputs = tail(&sink.outputs).iter().map(|output| value_card(&output.record.value));
-                NodeSummary::new(msg!("sink"), Body::Database, Hue::Green)
-                    .cells([Cell::cartons(msg!("output"), outputs.collect())])
-                    .cells(is_atomic.then(|| saved_offsets(&sink.offsets)))
-            }
+            Kafka::Sink(sink) => NodeSummary::new(msg!("sink"), Body::Database, Hue::Green)
+                .cells([Cell::cartons(msg!("output"), cartons(&sink.outputs, knobs))])
+                .cells(is_atomic.then(|| saved_offsets(&sink.offsets))),
         }
     }
 
@@ -122,7 +120,7 @@ impl ProtocolDisplay for Kafka {
             Kafka::Consumer(consumer) => consumer.read.0.0.last(),
             _ => None,
         });
-        let offset = cursors(global).into_iter().find_map(|(_, offset)| offset);
+        let offset = consumer_offset(global);
         let mut observables = vec![
             Observable::new("leader.name", leader.map_or("none", |broker| global.name(broker.id))),
             Observable::new("leader.log", leader.map_or("none".to_owned(), log)),
@@ -168,6 +166,18 @@ fn value_card(value: &str) -> Card {
         Some(index) => card.hue(HUES[index]),
         None => card,
     }
+}
+
+/// Returns a carton for each of the latest outputs. With one partition, an outline stands for skipped records.
+fn cartons(outputs: &[Output], knobs: &Knobs) -> Vec<Card> {
+    let mut cards = vec![];
+    for Output { offset, record, .. } in tail(outputs) {
+        if knobs.partitions == 1 && *offset > 0 && outputs.iter().all(|other| other.offset + 1 != *offset) {
+            cards.push(Card::new(tr!("none")));
+        }
+        cards.push(value_card(&record.value));
+    }
+    tail(&cards).to_vec()
 }
 
 fn saved_offsets(offsets: &[u64]) -> Cell {
@@ -216,22 +226,18 @@ fn consumer_summary(consumer: &Consumer, knobs: &Knobs) -> NodeSummary {
         .cells([consumer.read.cell(msg!("read"))])
 }
 
-/// Returns each consumer with its offset in partition 0, if it's running and has one.
-fn cursors(global: &GlobalState<'_, Kafka>) -> Vec<(NodeId, Option<u64>)> {
-    let cursor = |(id, node, is_up): (NodeId, &Kafka, bool)| {
+/// Returns the offset in partition 0 of the first running consumer that has one.
+fn consumer_offset(global: &GlobalState<'_, Kafka>) -> Option<u64> {
+    global.live_nodes().find_map(|(_, node)| {
         let Kafka::Consumer(consumer) = node else { return None };
-        let cursor = consumer.cursors.get(&0).filter(|cursor| is_up && cursor.stage != Stage::Locating);
-        Some((id, cursor.map(Cursor::position)))
-    };
-    global.nodes().filter_map(cursor).collect()
+        consumer.cursors.get(&0).filter(|cursor| cursor.stage != Stage::Locating).map(Cursor::position)
+    })
 }
 
-/// Draws each broker's log of partition 0, and each consumer's position in it.
+/// Draws each broker's log of partition 0.
 fn log_table(global: &GlobalState<'_, Kafka>) -> Table {
-    let cursors = cursors(global);
     let longest = brokers(global).map(|broker| broker.replicas[0].end_offset()).max().unwrap_or(0);
-    // Leave an empty column for the next record.
-    let end = (longest + u64::from(!cursors.is_empty())).max(3);
+    let end = longest.max(3);
     let offsets = end.saturating_sub(MAX_COLUMNS)..end;
     let lost = lost_record(global, 0);
     let log_row = |broker: &Broker| {
@@ -244,14 +250,10 @@ fn log_table(global: &GlobalState<'_, Kafka>) -> Table {
         let remark = lost.map_or(String::new(), |(_, value)| tr!("no {value}", value = value));
         TableRow { node: broker.id, cells: offsets.clone().map(cell).collect(), remark }
     };
-    let cursor_row = |&(node, position): &(NodeId, Option<u64>)| {
-        let cell = |offset| (position == Some(offset)).then(|| Card::new(tr!("next")).hue(Hue::Slate));
-        TableRow { node, cells: offsets.clone().map(cell).collect(), remark: String::new() }
-    };
     Table {
         title: tr!("Log").to_owned(),
         columns: offsets.clone().map(|offset| tr!("offset {n}", n = offset)).collect(),
-        rows: brokers(global).map(log_row).chain(cursors.iter().map(cursor_row)).collect(),
+        rows: brokers(global).map(log_row).collect(),
         key: (brokers(global).count() > 1)
             .then(|| [tr!("committed"), tr!("not committed")].map(str::to_owned)),
     }

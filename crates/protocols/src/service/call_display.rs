@@ -5,7 +5,7 @@ use faultline_model::{
     format, prelude::*,
 };
 
-use super::{BalancingPolicy, Call, Knobs, Service, is_always_zero};
+use super::{BalancingPolicy, Call, Knobs, RETRY_COST, Service, is_always_zero};
 
 /// The most entries kept in each list of a [`CallLog`]. The latest events are kept, but the earliest response
 /// times.
@@ -219,6 +219,14 @@ pub(super) fn result_cell(client: &Service, knobs: &Knobs) -> Option<Cell> {
             call.map_or_else(|| Card::new(tr!("idle")), |call| result_style(call.result()))
         };
         Cell::row("result", [result])
+    })
+}
+
+/// Returns a meter that is full while a client can afford a retry, if it has a retry budget.
+pub(super) fn budget_cell(client: &Service, knobs: &Knobs) -> Option<Cell> {
+    (client.role == "clients" && (1..RETRY_COST).contains(&knobs.retry_budget.0.into())).then(|| {
+        let meter = Cell::level(msg!("retries"), client.retry_tokens, RETRY_COST);
+        Cell { text: (client.retry_tokens / RETRY_COST).to_string(), ..meter }.detail()
     })
 }
 

@@ -23,11 +23,12 @@ struct Span {
 }
 
 /// Returns the clients' lanes, followed by a lane for each shard with a pin for each timestamp. A shard's bar
-/// is its current TrueTime interval or, with a plain clock, the distance by which a timestamp is ahead.
+/// is its current TrueTime interval. A snapshot is about the past, so it replaces the intervals and the true time.
 pub fn lanes(global: &Global<'_>) -> Lanes {
     let sharding = Sharding::of(global.params, global.cast);
     let spans = spans(global, sharding);
     let mut markers = read_markers(global);
+    let shows_present = markers.is_empty();
     let first_request = spans.first().map_or(global.now, |span| span.invoked);
     let (mut lanes, mut first) = (client_lanes(global, &spans), first_request.0);
     for shard in 0..sharding.shards {
@@ -35,17 +36,24 @@ pub fn lanes(global: &Global<'_>) -> Lanes {
         let mut lane = Lane { node: Some(node), ..Lane::default() };
         for span in spans.iter().filter(|span| span.shard == shard) {
             if let Some(commit) = commit_of(global, span.id) {
-                add_timestamp(&mut lane, span, &commit);
+                let text = format!("{} {}", span.card.text, stamp(commit.timestamp));
+                lane.pins.push((commit.timestamp.0, Card { text, ..span.card.clone() }));
             }
         }
-        if let Some(interval) = interval_at(global, node, global.now).filter(|_| global.params.truetime) {
+        if let Some(interval) = interval_at(global, node, global.now)
+            && global.params.truetime
+            && shows_present
+        {
             // The axis starts where the interval was at first, so that it doesn't move along with it.
             first = interval_at(global, node, first_request).map_or(first, |it| first.min(it.earliest.0));
-            lane.bars = vec![interval_bar(interval, interval_hue(interval, global.now))];
+            lane.bars = vec![interval_bar(
+                interval,
+                interval_hue(interval, global.now, lane.pins.last().map(|pin| Time(pin.0))),
+            )];
         }
         lanes.push(lane);
     }
-    markers.push((global.now.0, tr!("true time").to_owned()));
+    markers.extend(shows_present.then(|| (global.now.0, tr!("true time").to_owned())));
     let pins = lanes.iter().flat_map(|lane| &lane.pins).map(|pin| pin.0);
     let first = pins.chain(markers.iter().map(|marker| marker.0)).fold(first, u64::min);
     Lanes {
@@ -129,26 +137,19 @@ fn add_write(lane: &mut Lane, span: &Span, card: Card) {
     }
 }
 
-/// Adds a pin for a commit's timestamp, and a dashed bar that leads to it from the true time of the commit.
-fn add_timestamp(lane: &mut Lane, span: &Span, commit: &RecentCommit) {
-    let (start, end) = (commit.picked_at.0, commit.timestamp.0);
-    let text = format!("{} {}", span.card.text, stamp(commit.timestamp));
-    lane.pins.push((end, Card { text, ..span.card.clone() }));
-    let millis = rounded_millis(end.saturating_sub(start));
-    if millis > 0 && lane.bars.last().is_none_or(|bar| bar.end <= Some(start)) {
-        let card = Card::new(tr!("{millis} ms ahead")).hue(Hue::Gray).solid(false);
-        lane.bars.push(Bar { start, end: Some(end), card });
-    }
-}
-
 /// Returns a node's interval at the true time `at`.
 pub fn interval_at(global: &Global<'_>, node: NodeId, at: Time) -> Option<Interval> {
     let clock = Time(at.0.saturating_add_signed((global.clock)(node).offset(global.now)));
     Some((global.node)(node).0.truetime()?.interval(clock, global.params))
 }
 
-fn interval_hue(Interval { earliest, latest }: Interval, true_time: Time) -> Hue {
-    if (earliest..=latest).contains(&true_time) { Hue::Blue } else { Hue::Red }
+/// Returns red for an interval that misses the true time, and green for one that has cleared `timestamp`.
+fn interval_hue(Interval { earliest, latest }: Interval, true_time: Time, timestamp: Option<Time>) -> Hue {
+    match timestamp {
+        _ if !(earliest..=latest).contains(&true_time) => Hue::Red,
+        Some(timestamp) if earliest > timestamp => Hue::Green,
+        _ => Hue::Blue,
+    }
 }
 
 fn interval_bar(Interval { earliest, latest }: Interval, hue: Hue) -> Bar {
@@ -164,4 +165,17 @@ fn read_markers(global: &Global<'_>) -> Vec<(u64, String)> {
         client.open.values().next().or(client.last.as_ref().map(|last| &last.txn))?.read_timestamp
     });
     timestamps.map(|at| (at.0, tr!("snapshot {timestamp}", timestamp = stamp(at)))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn an_interval_turns_green_once_all_of_it_is_past_the_timestamp() {
+        let interval = Interval { earliest: Time(30), latest: Time(40) };
+        let hues =
+            [(35, 30), (35, 29), (25, 29)].map(|(now, at)| interval_hue(interval, Time(now), Some(Time(at))));
+        assert_eq!(hues, [Hue::Blue, Hue::Green, Hue::Red]);
+    }
 }
