@@ -14,6 +14,7 @@ mod figures;
 mod properties;
 mod service;
 mod site;
+mod verdict;
 
 use faultline_model::Probability;
 use faultline_model::prelude::*;
@@ -127,6 +128,8 @@ impl Protocol for Availability {
         default_servers: 5,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["time-to-repair"];
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_node("W", "site").with_nodes("S", servers, "service")

@@ -8,6 +8,7 @@
 
 use faultline_model::prelude::*;
 
+use crate::all_clear::all_clear;
 use crate::display_only::DisplayOnly;
 
 rules! {
@@ -68,6 +69,9 @@ pub struct CacheAside {
     /// The number of sets that the cache has rejected.
     #[serde(skip)]
     pub rejected: DisplayOnly<u64>,
+    /// Whether an invalidation overtook the last set that the cache accepted.
+    #[serde(skip)]
+    pub is_late: DisplayOnly<bool>,
 }
 
 type Ctx<'a> = Cx<'a, CacheAside>;
@@ -79,6 +83,7 @@ impl CacheAside {
             self.rejected.0 += 1;
             return cx.because(LEASE);
         }
+        self.is_late.0 = lease != self.deletes;
         self.value = Some(value);
         cx.because(SET);
     }
@@ -126,6 +131,8 @@ impl Protocol for CacheAside {
         default_servers: 2,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["leases"];
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "reader").with_node("K", "cache").with_node("D", "database")
@@ -216,6 +223,30 @@ impl ProtocolDisplay for CacheAside {
             .cells((self.role == "cache" && knobs.leases).then(|| self.lease_cell()))
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let ids = ["cache", "database"].map(|role| global.cast.node_with_role(role));
+        let [cached, stored] = ids.map(|id| (global.node)(id).0.value.as_deref());
+        let stopped = ids.into_iter().find(|&id| !conditions.is_running(id));
+        Some(match (cached, stored, stopped) {
+            (Some(cached), Some(stored), _) if cached != stored && stopped != Some(ids[0]) => {
+                SystemVerdict::new(
+                    Tone::Bad,
+                    tr!("The cache serves {cached}, but the database has {stored}"),
+                    &ids[..1],
+                )
+            }
+            (_, _, Some(id)) => SystemVerdict::new(
+                Tone::Warn,
+                tr!("{node} has stopped, so its requests go unanswered", node = global.name(id)),
+                &[id],
+            ),
+            (Some(cached), ..) => all_clear(global, tr!("The cache serves {cached}, which is up to date")),
+            _ => {
+                SystemVerdict::new(Tone::Neutral, tr!("The cache is empty, so reads go to the database"), &[])
+            }
+        })
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Get(_) => MessageLabel::new("Get", "", Hue::Blue),
@@ -241,6 +272,8 @@ impl ProtocolDisplay for CacheAside {
             Observable::new("cache.value", cache.value.as_deref().unwrap_or("empty")),
             Observable::new("cache.deletes", cache.deletes),
             Observable::new("cache.rejected", cache.rejected.0),
+            Observable::new("cache.late-set", u8::from(cache.is_late.0)),
+            Observable::new("cache.leases", u8::from(global.params.leases)),
             Observable::new("database.value", database.value.as_deref().unwrap_or("empty")),
         ]
     }

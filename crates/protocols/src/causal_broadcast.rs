@@ -13,6 +13,7 @@
 mod display;
 mod process;
 mod properties;
+mod verdict;
 
 use faultline_model::{Member, prelude::*};
 
@@ -117,6 +118,8 @@ impl Protocol for CausalBroadcast {
         default_servers: 3,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["delivery"];
 
     fn cast(_: &Knobs, processes: usize) -> Cast {
         let name = |index| NAMES.get(index).map_or_else(|| format!("N{}", index + 1), ToString::to_string);

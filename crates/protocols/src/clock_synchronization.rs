@@ -19,6 +19,7 @@ mod exchange;
 mod hybrid_clock;
 mod machine;
 mod properties;
+mod verdict;
 
 use std::rc::Rc;
 

@@ -15,6 +15,7 @@ mod client;
 mod display;
 mod properties;
 mod replica;
+mod verdict;
 mod version;
 
 use std::fmt::{self, Display};
@@ -168,6 +169,8 @@ impl Protocol for DynamoVersions {
         default_servers: 3,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["max-clock-size"];
 
     /// Names the replicas Sx, Sy and Sz, as in the paper's Fig. 3, then S4, S5 and so on.
     fn cast(knobs: &Knobs, servers: usize) -> Cast {

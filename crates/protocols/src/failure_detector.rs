@@ -14,6 +14,7 @@ mod peer;
 mod phi;
 mod properties;
 mod timeline;
+mod verdict;
 
 use faultline_model::prelude::*;
 
@@ -130,6 +131,8 @@ impl Protocol for FailureDetector {
         default_servers: 4,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["distribution"];
 
     /// Returns a monitor, a LAN peer, a WAN peer, a flaky peer, and numbered peers after that.
     fn cast(_: &Knobs, nodes: usize) -> Cast {

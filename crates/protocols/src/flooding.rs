@@ -7,6 +7,8 @@
 use faultline_model::prelude::*;
 use faultline_model::{Network, Purpose, Rng};
 
+use crate::all_clear::all_clear;
+
 rules! {
     SEARCH = "search", "sends a query to all its neighbors", "Gnutella 0.4, Query";
     FORWARD = "forward", "forwards the query to its other neighbors", "Gnutella 0.4, Descriptor Routing";
@@ -212,6 +214,8 @@ impl Protocol for Peer {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["hop-limit", "copies", "deduplicate"];
+
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("P", servers, "peer")
     }
@@ -279,6 +283,33 @@ impl ProtocolDisplay for Peer {
         let Some(search) = &self.last_search else { return summary };
         let holder = search.holder.map(|holder| Cell::new(msg!("found at"), cast.name(holder)));
         summary.cell(msg!("wants file"), search.file).cells(holder)
+    }
+
+    fn verdict(state: &GlobalState<'_, Self>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        let Some((id, search)) = latest_search(state) else {
+            return Some(SystemVerdict::new(Tone::Neutral, tr!("No one has searched yet"), &[]));
+        };
+        let routes = || state.nodes().filter_map(|(_, peer, _)| peer.route(search.id));
+        let (peer, messages) = (state.name(id), routes().map(|route| route.sent).sum::<u32>());
+        let (count, total) =
+            (routes().filter(|route| route.upstream.is_some()).count(), state.cast.len() - 1);
+        Some(if routes().any(|route| route.floods > 1) {
+            SystemVerdict::new(
+                Tone::Bad,
+                tr!("Peers repeat the query: {messages} messages for one search"),
+                &[],
+            )
+        } else if search.holder.is_some() {
+            all_clear(state, tr!("{peer} found the file. Queries sent: {messages}"))
+        } else if (state.node)(id).0.pending.contains_key(&search.id) {
+            SystemVerdict::new(Tone::Neutral, tr!("{peer}’s query has reached {count} of {total} peers"), &[])
+        } else {
+            SystemVerdict::new(
+                Tone::Warn,
+                tr!("{peer} gave up after reaching {count} of {total} peers"),
+                &[id],
+            )
+        })
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

@@ -18,6 +18,7 @@ mod display;
 mod properties;
 mod rumor_mongering;
 mod site;
+mod verdict;
 
 use std::fmt::{self, Display};
 use std::rc::Rc;
@@ -242,6 +243,8 @@ impl Protocol for Gossip {
         default_servers: 16,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["fan-out", "stop"];
 
     fn environment() -> Environment {
         Environment { fifo: true, ..Environment::default() }

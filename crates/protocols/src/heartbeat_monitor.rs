@@ -15,6 +15,7 @@ mod display;
 mod monitor;
 mod properties;
 mod server;
+mod verdict;
 
 use std::rc::Rc;
 
@@ -124,6 +125,8 @@ impl Protocol for HeartbeatMonitor {
         default_servers: 3,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["timeout"];
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::default()

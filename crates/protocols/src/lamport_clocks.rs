@@ -16,6 +16,7 @@ mod display;
 mod mutual_exclusion;
 mod process;
 mod properties;
+mod verdict;
 
 use std::fmt;
 use std::rc::Rc;
@@ -204,6 +205,8 @@ impl Protocol for LamportClocks {
         default_servers: 3,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["receive-rule"];
 
     /// Names the processes P through Z, then P12, P13 and so on.
     fn cast(_: &Knobs, servers: usize) -> Cast {

@@ -11,6 +11,7 @@
 #![allow(missing_docs)]
 
 pub mod abd_register;
+mod all_clear;
 pub mod availability;
 pub mod ben_or;
 pub mod bittorrent;

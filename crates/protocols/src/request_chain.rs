@@ -17,6 +17,7 @@ mod field;
 mod gateway;
 mod properties;
 mod service;
+mod verdict;
 
 use faultline_model::{Member, Reply, prelude::*};
 
@@ -235,6 +236,8 @@ impl Protocol for RequestChain {
         default_servers: 6,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["batching"];
 
     fn cast(knobs: &Knobs, _: usize) -> Cast {
         let mut cast = Cast::default()

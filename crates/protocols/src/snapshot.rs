@@ -148,6 +148,8 @@ impl Protocol for Snapshot {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["markers"];
+
     fn cast(knobs: &Knobs, processes: usize) -> Cast {
         (0..processes).map(|index| Member::new(process_name(knobs.start, index), "process")).collect()
     }

@@ -13,6 +13,7 @@ mod detector;
 mod display;
 mod membership;
 mod properties;
+mod verdict;
 
 use faultline_model::prelude::*;
 
@@ -125,6 +126,9 @@ pub struct Swim {
     /// This member's ID, which identifies its own entry in the displayed membership list.
     #[serde(skip)]
     me: DisplayOnly<Option<NodeId>>,
+    /// The number of acks that other members have relayed to this one.
+    #[serde(skip)]
+    indirect_acks: DisplayOnly<u64>,
 }
 
 type Ctx<'a> = Cx<'a, Swim>;
@@ -148,6 +152,8 @@ impl Protocol for Swim {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["helpers", "suspicion"];
+
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Self {
         Swim::start(cx)
     }
@@ -157,6 +163,7 @@ impl Protocol for Swim {
             Msg::Ping { updates } => self.on_ping(from, &updates, cx),
             Msg::PingReq { target, updates } => self.on_ping_req(from, target, &updates, cx),
             Msg::Ack { target, updates } => {
+                self.indirect_acks.0 += u64::from(from != target);
                 self.on_ack(target, cx);
                 self.apply_updates(&updates, cx);
             }

@@ -22,6 +22,7 @@ mod properties;
 mod receiver;
 mod sender;
 mod stream;
+mod verdict;
 
 use std::fmt;
 use std::rc::Rc;
@@ -100,8 +101,8 @@ params! {
         /// Whether A streams messages to B or the two act as generals.
         "mode" mode: Mode = Mode::Stream, KnobKind::Choice { options: Mode::OPTIONS };
         /// Number of messages that A sends automatically.
-        "messages" messages: u64 = 3, KnobKind::count(0, 100);
-        /// Payloads of those messages, in order, defaulting to m1, m2, m3 and so on.
+        "messages" messages: u64 = 3, KnobKind::count(0, 10_000);
+        /// Payloads of those messages, in order and repeated as needed, defaulting to m1, m2, m3 and so on.
         "texts" texts: TextList = TextList::default(), KnobKind::StringList;
         /// Time between consecutive messages.
         "interval" interval: Duration = Duration::millis(10),
@@ -201,6 +202,8 @@ impl Protocol for UnreliableLink {
         default_servers: 2,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["sequence-numbers", "retries"];
 
     fn cast(knobs: &Knobs, _: usize) -> Cast {
         let (a, b) = match knobs.mode {

@@ -43,6 +43,10 @@ impl ProtocolDisplay for Availability {
         }
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Status(true) => MessageLabel::new("works", "", Hue::Green),
@@ -65,11 +69,16 @@ impl ProtocolDisplay for Availability {
             return vec![];
         };
         let percent = 100.0 * (1.0 - site.annual_downtime.0 as f64 / YEAR.0 as f64);
+        let mut unplugged = figures::services(global);
+        unplugged.retain(|(_, service, _)| service.is_unplugged.0);
+        let failed = unplugged.iter().find(|(_, service, _)| !service.is_up());
         vec![
             Observable::new("site.downtime", format::downtime(site.downtime.0)),
             Observable::new("site.availability", format!("{percent:.2}%")),
             Observable::new("site.weeks", site.weeks),
             Observable::new("site.spares", site.spares),
+            Observable::new("plugs.pulled", unplugged.len()),
+            Observable::new("plugs.outage", failed.map_or("none", |&(id, ..)| global.name(id))),
         ]
     }
 }

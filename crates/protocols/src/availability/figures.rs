@@ -35,7 +35,7 @@ fn site<'a>(global: &GlobalState<'a, Availability>) -> Option<(NodeId, &'a Site)
 }
 
 /// Returns each service with its color.
-fn services<'a>(global: &GlobalState<'a, Availability>) -> Vec<(NodeId, &'a Service, Hue)> {
+pub(super) fn services<'a>(global: &GlobalState<'a, Availability>) -> Vec<(NodeId, &'a Service, Hue)> {
     let mut services = vec![];
     for (id, hue) in global.cast.of_role("service").zip(SERVICE_HUES.into_iter().cycle()) {
         if let Availability::Service(service) = (global.node)(id).0 {

@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 
 use super::{CausalBroadcast, Knobs, Msg, VectorClock};
 
-/// The number of delivered messages shown on the stage.
+/// The number of delivered or held-back messages shown on the stage.
 const MAX_DISPLAYED: usize = 3;
 
 impl ProtocolDisplay for CausalBroadcast {
@@ -21,7 +21,15 @@ impl ProtocolDisplay for CausalBroadcast {
             .mood(mood)
             .cell("vector", self.vector.format(cast))
             .cells(row("heard", recent.iter().map(|entry| &*entry.text).collect(), true))
-            .cells(row("held back", self.held_back.iter().map(|post| &*post.text).collect(), false))
+            .cells(row(
+                "held back",
+                self.held_back.iter().take(MAX_DISPLAYED).map(|post| &*post.text).collect(),
+                false,
+            ))
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

@@ -51,7 +51,7 @@ impl CausalBroadcast {
 }
 
 /// Checks causal order. A message's dependencies are the entries that precede it in its author's log.
-fn causal_order(global: &Global<'_>) -> Verdict {
+pub(super) fn causal_order(global: &Global<'_>) -> Verdict {
     for (node, receiver) in global.live_nodes() {
         for (index, message) in receiver.delivered.iter().enumerate() {
             let author = (global.node)(message.id.author).0;
@@ -79,7 +79,7 @@ fn causal_order(global: &Global<'_>) -> Verdict {
 }
 
 /// Finds two processes that delivered a pair of messages in opposite orders, and describes the mismatch.
-fn find_order_mismatch(global: &Global<'_>) -> Option<(NodeId, NodeId, String)> {
+pub(super) fn find_order_mismatch(global: &Global<'_>) -> Option<(NodeId, NodeId, String)> {
     let processes: Vec<(NodeId, &CausalBroadcast)> = global.live_nodes().collect();
     for (index, &(a, first)) in processes.iter().enumerate() {
         for &(b, second) in &processes[index + 1..] {

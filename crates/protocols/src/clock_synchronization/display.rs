@@ -42,6 +42,10 @@ impl ProtocolDisplay for ClockSynchronization {
         if self.is_server { summary } else { summary.timer_arc("poll") }
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Request { t1 } => {
@@ -151,7 +155,7 @@ impl std::fmt::Display for HybridTimestamp {
 }
 
 /// Formats a difference between clock readings, in seconds from half a second up.
-fn format_offset(micros: i64) -> String {
+pub(super) fn format_offset(micros: i64) -> String {
     format::signed(
         micros,
         if micros.unsigned_abs() < 500_000 { format::short_millis } else { format::short_seconds },

@@ -4,6 +4,9 @@ use faultline_model::{format, prelude::*};
 
 use super::{ClockSynchronization, Event, Timestamps};
 
+/// The error that one-way delays of 10 ms and 50 ms produce.
+pub(super) const LARGE_ERROR_US: i64 = 20_000;
+
 /// A pair of causally ordered events whose timestamps are out of order, and the node of the second event.
 type Inversion = Option<(Timestamps, Timestamps, NodeId)>;
 
@@ -145,8 +148,7 @@ fn within_error_bound(global: &GlobalState<'_, ClockSynchronization>) -> Verdict
 }
 
 fn large_error(global: &GlobalState<'_, ClockSynchronization>) -> Verdict {
-    // One-way delays of 10 ms and 50 ms produce exactly this error.
-    if synchronized_machines(global).any(|(_, _, offset_us)| offset_us.unsigned_abs() >= 20_000) {
+    if synchronized_machines(global).any(|(_, _, offset_us)| offset_us.abs() >= LARGE_ERROR_US) {
         return Ok(());
     }
     match synchronized_machines(global).max_by_key(|(_, _, offset_us)| offset_us.unsigned_abs()) {

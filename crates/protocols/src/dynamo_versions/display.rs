@@ -40,6 +40,10 @@ impl ProtocolDisplay for DynamoVersions {
     }
 
     /// Shows the items of a single version, or just the count if there are several versions.
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let summarize = |versions: &[Version]| match versions {
             [only] => only.format_items(),
@@ -86,7 +90,7 @@ impl Version {
 }
 
 /// Returns the writes whose versions are still stored on some replica.
-fn stored_writes(global: GlobalRef<'_, '_>) -> SortedSet<OpId> {
+pub(super) fn stored_writes(global: GlobalRef<'_, '_>) -> SortedSet<OpId> {
     replicas(global).flat_map(|(_, replica)| &replica.versions).map(|version| version.write).collect()
 }
 

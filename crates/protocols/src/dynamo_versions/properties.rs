@@ -84,7 +84,7 @@ fn causal_history(ghost: &Ghost, write: OpId) -> SortedSet<OpId> {
     visited
 }
 
-fn no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
     let mut surviving = SortedSet::new();
     for (_, replica) in replicas(global) {
         replica
@@ -107,7 +107,7 @@ fn no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
     })
 }
 
-fn siblings_are_concurrent(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn siblings_are_concurrent(global: GlobalRef<'_, '_>) -> Verdict {
     for (id, replica) in replicas(global).filter(|(_, replica)| replica.versions.len() > 1) {
         for version in &replica.versions {
             let ancestors = causal_history(global.ghost, version.write);

@@ -38,6 +38,10 @@ impl ProtocolDisplay for FailureDetector {
             .cells([Cell::row("φ", peers().map(phi))])
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(Msg::Heartbeat(number): &Msg, _: &Cast) -> MessageLabel {
         MessageLabel::new("heartbeat", format!("#{number}"), Hue::Teal)
     }
@@ -51,16 +55,29 @@ impl ProtocolDisplay for FailureDetector {
     }
 
     /// Returns each peer's effective timeout, as `peer1.timeout` and so on, the number of suspected peers, and
-    /// the number of times that a heartbeat has proved the fixed timeout wrong.
+    /// the number of times that a heartbeat has proved the fixed timeout wrong. Also returns the longest timeout that
+    /// φ has set, and the longest silence of a crashed peer that isn't suspected.
     fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
-        let Some((_, monitor)) = find_monitor(global) else {
+        let Some((id, monitor)) = find_monitor(global) else {
             return vec![];
         };
         let suspected = monitor.peers.values().filter(|peer| current_silence(peer).suspected.is_some());
         let false_alarms: u64 = monitor.peers.values().map(|peer| peer.timeout.mistakes).sum();
+        let learned =
+            monitor.peers.values().filter(|peer| peer.accrual.suspect_after < peer.timeout.suspect_after);
+        let learned_us = learned.map(|peer| peer.accrual.suspect_after.0).max().unwrap_or(0);
+        let unnoticed = monitor
+            .peers
+            .iter()
+            .filter(|&(&id, peer)| !(global.node)(id).1 && current_silence(peer).suspected.is_none());
+        let unnoticed_us = unnoticed
+            .map(|(_, peer)| global.now.0.saturating_sub(global.true_time(id, peer.last_heartbeat)))
+            .max();
         let mut observables = vec![
             Observable::new("monitor.suspected", suspected.count()),
             Observable::new("timeout.false-alarms", false_alarms),
+            Observable::new("timeout.learned-ms", learned_us / 1_000),
+            Observable::new("crash.unnoticed-ms", unnoticed_us.unwrap_or(0) / 1_000),
         ];
         for (number, peer) in (1..).zip(monitor.peers.values()) {
             let timeout = format::short_seconds(effective_timeout(peer).0);

@@ -3,6 +3,7 @@
 use faultline_model::{Curve, prelude::*};
 
 use super::properties::GlobalRef;
+use super::verdict::Spread;
 use super::{Entry, Gossip, Knobs, Msg, Update};
 
 impl ProtocolDisplay for Gossip {
@@ -17,10 +18,21 @@ impl ProtocolDisplay for Gossip {
         let summary = if self.store.len() > 2 {
             summary.cell("keys", self.store.len())
         } else {
-            let card = |entry: &Entry| Card::new(display_value(&entry.value)).solid(entry.value.is_some());
+            let card = |entry: &Entry| {
+                let card = Card::new(display_value(&entry.value)).solid(entry.value.is_some());
+                // Numbered updates get a color each, which shows how far they have spread.
+                match card.text.parse() {
+                    Ok(number) => card.epoch(number),
+                    Err(_) => card,
+                }
+            };
             summary.cells(self.store.iter().map(|(key, entry)| Cell::row(&key.to_string(), [card(entry)])))
         };
         if self.compared > 0 { summary.cell("compared", self.compared) } else { summary }
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
@@ -59,12 +71,19 @@ impl ProtocolDisplay for Gossip {
         let live = global.live_nodes().count();
         let informed = global.live_nodes().filter(|(_, site)| !site.store.is_empty()).count();
         let compared: u64 = global.nodes().map(|(_, site, _)| site.compared).sum();
+        let spread = Spread::latest(global);
+        let versions: SortedSet<_> = global
+            .live_nodes()
+            .map(|(_, site)| spread.as_ref().and_then(|it| site.store.get(&it.key)).map(|it| it.timestamp))
+            .collect();
         vec![
             Observable::new("sites.live", live),
             Observable::new("sites.informed", informed),
             Observable::new("sites.uninformed", live - informed),
             Observable::new("gossip.round", global.now.0 / global.params.round.0),
             Observable::new("repair.comparisons", compared),
+            Observable::new("update.versions", versions.len()),
+            Observable::new("update.rounds", spread.and_then(|it| it.rounds(global)).unwrap_or(0)),
         ]
     }
 }

@@ -67,7 +67,7 @@ fn check_full_dissemination(global: GlobalRef<'_, '_>) -> Verdict {
 }
 
 /// Checks that all replicas agree, once nothing remains that could reconcile them.
-fn check_convergence(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn check_convergence(global: GlobalRef<'_, '_>) -> Verdict {
     let any_hot = || global.live_nodes().any(|(_, site)| !site.hot.is_empty());
     if !global.is_quiescent || global.params.anti_entropy > Duration::ZERO || any_hot() {
         return Ok(());
@@ -94,7 +94,7 @@ fn agree(a: &Gossip, b: &Gossip) -> bool {
     a.map(|(key, entry)| (key, &entry.value)).eq(b.map(|(key, entry)| (key, &entry.value)))
 }
 
-fn check_no_resurrection(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn check_no_resurrection(global: GlobalRef<'_, '_>) -> Verdict {
     for (&(id, key), deleted) in &global.ghost.0 {
         let (site, up) = (global.node)(id);
         if let Some(Entry { value: Some(value), timestamp, .. }) = site.store.get(&key).filter(|_| up)

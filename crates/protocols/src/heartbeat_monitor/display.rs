@@ -1,7 +1,8 @@
-//! Node summaries and message labels.
+//! Node summaries, message labels and observables.
 
 use faultline_model::prelude::*;
 
+use super::properties::view_of;
 use super::{Belief, HeartbeatMonitor, Knobs, Msg, Server, View, Watchers};
 
 impl ProtocolDisplay for HeartbeatMonitor {
@@ -22,6 +23,26 @@ impl ProtocolDisplay for HeartbeatMonitor {
             }
             HeartbeatMonitor::Client { pending } => pending.summary().timer_arc("timeout"),
         }
+    }
+
+    fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
+        let dead = view_of(global, global.cast.node_with_role("monitor")).map(View::dead).unwrap_or_default();
+        let status = match global.history.iter().next_back().map(|record| &record.returned) {
+            None => "none",
+            Some(None) => "waiting",
+            Some(Some((Response::Done(_), _))) => "done",
+            Some(Some(_)) => "failed",
+        };
+        vec![
+            Observable::new("monitor.alarms", dead.len()),
+            Observable::new("monitor.false-alarms", dead.iter().filter(|&&id| (global.node)(id).1).count()),
+            Observable::new("monitor.timeout-ms", global.params.timeout.0 / 1_000),
+            Observable::new("request.status", status),
+        ]
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

@@ -83,7 +83,7 @@ pub(super) fn all() -> Vec<Property<HeartbeatMonitor>> {
 }
 
 /// Returns the view of `node`, or `None` if it is down or is a client.
-fn view_of<'w>(global: &GlobalState<'w, HeartbeatMonitor>, node: NodeId) -> Option<&'w View> {
+pub(super) fn view_of<'w>(global: &GlobalState<'w, HeartbeatMonitor>, node: NodeId) -> Option<&'w View> {
     match (global.node)(node) {
         (HeartbeatMonitor::Monitor { view } | HeartbeatMonitor::Server(Server { view, .. }), true) => {
             Some(view)

@@ -10,7 +10,7 @@ const MAX_EVENTS: usize = 7;
 
 /// The most recent events of all processes, in the order that they really occurred.
 #[derive(Clone, Debug, Default)]
-pub(super) struct RecentEvents(Vec<RecentEvent>);
+pub(super) struct RecentEvents(pub Vec<RecentEvent>);
 
 #[derive(Clone, Copy, Debug)]
 pub(super) struct RecentEvent {
@@ -57,6 +57,10 @@ impl ProtocolDisplay for LamportClocks {
         summary.epoch("clock", self.clock).cells(row).cell_if(held_back > 0, "held back", held_back)
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let text = format!("at {}", msg.header().time);
         match msg {
@@ -85,6 +89,10 @@ impl ProtocolDisplay for LamportClocks {
             Observable::new("receive.own", receive.map_or(0, |event| event.previous_clock)),
             Observable::new("receive.sent", receive.and_then(|event| event.send).map_or(0, |send| send.time)),
             Observable::new("receive.timestamp", receive.map_or(0, |event| event.timestamp.time)),
+            Observable::new(
+                "receive.jump",
+                receive.map_or(0, |event| event.timestamp.time - event.previous_clock),
+            ),
             Observable::new("lock.holders", holders.count()),
         ]
     }

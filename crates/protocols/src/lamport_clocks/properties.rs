@@ -125,7 +125,7 @@ fn concurrent_events(global: &Global<'_>) -> Verdict {
     }
 }
 
-fn mutual_exclusion(global: &Global<'_>) -> Verdict {
+pub(super) fn mutual_exclusion(global: &Global<'_>) -> Verdict {
     let holders: Vec<NodeId> =
         global.live_nodes().filter(|(_, process)| process.in_critical_section()).map(|(id, _)| id).collect();
     if holders.len() <= 1 {

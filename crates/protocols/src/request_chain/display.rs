@@ -84,6 +84,10 @@ impl ProtocolDisplay for RequestChain {
         }
     }
 
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
+    }
+
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         match msg {
             Msg::Get { token, .. } => MessageLabel::new("get page", format!("token {token}"), Hue::Amber),
@@ -129,12 +133,17 @@ impl ProtocolDisplay for RequestChain {
         }
         let tenths = (elapsed_us + 50_000) / 100_000;
         let bytes = progress(global).map_or(0, |progress| progress.fetched * global.params.photo_size);
+        let requests = progress(global).map_or(&[][..], |progress| &progress.requests);
+        let round_trip_us =
+            requests.first().and_then(|&(sent, replied)| Some(replied?.since(sent).0)).unwrap_or(0);
         vec![
             Observable::new("page.status", status),
             Observable::new("page.seconds", format!("{}.{}", tenths / 10, tenths % 10)),
             Observable::new("page.milliseconds", elapsed_us / 1_000),
             Observable::new("page.megabytes", bytes / 1_000_000),
             Observable::new("page.likes", likes),
+            Observable::new("photos.requests", requests.len()),
+            Observable::new("photos.round-trip-ms", round_trip_us / 1_000),
             Observable::new("pages.pending", pending),
             Observable::new("pages.failed", failed),
         ]

@@ -72,7 +72,7 @@ pub(super) fn all() -> Vec<Property<RequestChain>> {
 
 pub(super) fn page_loads<'l>(
     global: &GlobalState<'l, RequestChain>,
-) -> impl Iterator<Item = &'l OpRecord<RequestChain>> {
+) -> impl DoubleEndedIterator<Item = &'l OpRecord<RequestChain>> {
     global.history.iter().filter(|record| record.op == Op::Load)
 }
 

@@ -4,6 +4,7 @@ use faultline_model::{Graph, prelude::*};
 
 use super::properties::{Global, initial_total, processes};
 use super::{Knobs, Msg, Recording, Snapshot};
+use crate::all_clear::all_clear;
 
 impl ProtocolDisplay for Snapshot {
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
@@ -29,6 +30,42 @@ impl ProtocolDisplay for Snapshot {
         let held_back = held_back.map(|count| Cell::new("held back", count));
         let balance = Cell::row("balance", [Card::new(self.local.balance).hue(Hue::Amber).solid(true)]);
         summary.cells([balance]).cells(recorded).cells(held_back)
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        let running = RunningTotal::new(global);
+        let (total, expected) = (running.total(), initial_total(global));
+        let ids: Vec<NodeId> = running.parts.iter().map(|&(id, _)| id).collect();
+        let blocked = processes(global).find(|(_, process)| process.channels.buffered_count() > 0);
+        let unfinished = running.parts.iter().find(|(_, part)| !part.is_some_and(Recording::is_complete));
+        Some(match (unfinished, blocked) {
+            (None, _) if total < expected => SystemVerdict::new(
+                Tone::Bad,
+                tr!("The snapshot shows {total} of {expected}: money has vanished"),
+                &ids,
+            ),
+            (None, _) if total > expected => SystemVerdict::new(
+                Tone::Bad,
+                tr!("The snapshot shows {total}, not {expected}: money counted twice"),
+                &ids,
+            ),
+            (_, Some((id, _))) => SystemVerdict::new(
+                Tone::Warn,
+                tr!("{node} is waiting for an earlier message", node = global.name(id)),
+                &[id],
+            ),
+            (None, _) => all_clear(global, tr!("The snapshot adds up to {total}, as it should")),
+            _ if running.recorded().next().is_none() => SystemVerdict::new(
+                Tone::Neutral,
+                tr!("No snapshot yet, but it should add up to {expected}"),
+                &[],
+            ),
+            (Some(&(id, _)), _) => SystemVerdict::new(
+                Tone::Neutral,
+                tr!("{node} hasn’t finished its part of the snapshot", node = global.name(id)),
+                &[id],
+            ),
+        })
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {

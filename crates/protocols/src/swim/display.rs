@@ -1,4 +1,4 @@
-//! Node summaries and message labels.
+//! Node summaries, message labels and observables.
 
 use faultline_model::prelude::*;
 
@@ -45,6 +45,24 @@ impl ProtocolDisplay for Swim {
             .timer_arc(if suspects.is_empty() { "period" } else { "expire" });
         let show_incarnation = knobs.detector == Detector::Swim && self.incarnation > 0;
         if show_incarnation { summary.epoch("incarnation", self.incarnation) } else { summary }
+    }
+
+    fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
+        let is_declared =
+            |id| global.live_nodes().any(|(_, it)| it.member_state(id).health == Health::Faulty);
+        let sum = |count: fn(&Swim) -> u64| global.nodes().map(|(_, member, _)| count(member)).sum::<u64>();
+        vec![
+            Observable::new(
+                "members.wrongly-faulty",
+                global.live_nodes().filter(|&(id, _)| is_declared(id)).count(),
+            ),
+            Observable::new("members.incarnations", sum(|member| member.incarnation)),
+            Observable::new("acks.indirect", sum(|member| member.indirect_acks.0)),
+        ]
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global)
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {

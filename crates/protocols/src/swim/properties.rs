@@ -41,7 +41,10 @@ pub(super) fn all() -> Vec<Property<Swim>> {
 }
 
 /// Returns the first `(observer, member)` pair of live nodes in which `observer` sees `member` as `health`.
-fn find_live_member_marked(global: &GlobalState<'_, Swim>, health: Health) -> Option<(NodeId, NodeId)> {
+pub(super) fn find_live_member_marked(
+    global: &GlobalState<'_, Swim>,
+    health: Health,
+) -> Option<(NodeId, NodeId)> {
     global.live_nodes().find_map(|(observer, member)| {
         let marked =
             member.members.iter().find(|&(&id, state)| state.health == health && (global.node)(id).1);

@@ -4,7 +4,11 @@ use faultline_model::prelude::*;
 
 use super::properties::{stream_states, undelivered};
 use super::stream::OutstandingMap;
+use super::verdict::{abandoned, repeated};
 use super::{Decision, General, Knobs, Label, Msg, Receiver, Sender, UnreliableLink};
+
+/// The most messages in a row of cards.
+const MAX_CARDS: usize = 3;
 
 impl ProtocolDisplay for UnreliableLink {
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
@@ -13,6 +17,10 @@ impl ProtocolDisplay for UnreliableLink {
             UnreliableLink::Receiver(receiver) => receiver.summary(),
             UnreliableLink::General(general) => general.summary(),
         }
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        super::verdict::judge(global, conditions)
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
@@ -38,10 +46,22 @@ impl ProtocolDisplay for UnreliableLink {
                 Observable::new("exchange.length", global.params.ack_depth + 1),
             ];
         };
+        let is_reordered =
+            receiver.received.last().and_then(|it| it.number).is_some_and(|it| it < receiver.highest);
         vec![
             Observable::new("sender.sent", sender.sent.len()),
             Observable::new("sender.unacknowledged", sender.unacknowledged.len()),
             Observable::new("sender.timeouts", sender.timeouts.0),
+            Observable::new(
+                "sender.abandoned",
+                match abandoned(sender, receiver) {
+                    None => "none",
+                    Some((_, true)) => "delivered",
+                    Some((_, false)) => "lost",
+                },
+            ),
+            Observable::new("receiver.repeated", u8::from(repeated(sender, receiver).is_some())),
+            Observable::new("receiver.reordered", u8::from(is_reordered)),
             Observable::new("receiver.received", receiver.received.len()),
             Observable::new("receiver.gaps", receiver.missing.len()),
             Observable::new("receiver.discarded", receiver.discarded.0),
@@ -64,18 +84,21 @@ impl Label {
 impl Sender {
     fn summary(&self) -> NodeSummary {
         let card = |label: &Label| label.card().solid(!self.unacknowledged.contains_key(label));
-        let mood = match (self.unacknowledged.is_empty(), self.timeouts.0) {
+        let is_settled = latest(&self.sent).iter().all(|label| !self.unacknowledged.contains_key(label));
+        let is_overdue =
+            self.abandoned.0.is_some() || self.unacknowledged.values().any(|entry| entry.copies > 1);
+        let mood = match (is_settled, is_overdue) {
             (true, _) => Mood::Fine,
-            (false, 0) => Mood::Busy,
-            (false, _) => Mood::Worried,
+            (false, false) => Mood::Busy,
+            (false, true) => Mood::Worried,
         };
-        let role = if self.unacknowledged.is_empty() { "sender" } else { "awaiting ack" };
+        let role = if is_settled { "sender" } else { "awaiting ack" };
         NodeSummary::new(role, Body::Laptop, Hue::Amber)
             .mood(mood)
             .cells([Cell::cards(
                 "sent",
                 format_labels(self.sent.iter()),
-                self.sent.iter().map(card).collect(),
+                latest(&self.sent).iter().map(card).collect(),
             )])
             .cells(unacked_cell(&self.unacknowledged))
             .timer_arc("retry")
@@ -83,17 +106,26 @@ impl Sender {
 }
 
 impl Receiver {
+    /// Returns the gaps among the latest sequence numbers.
+    pub(super) fn recent_gaps(&self) -> impl Iterator<Item = &u32> {
+        self.missing.iter().filter(|&&number| number + MAX_CARDS as u32 > self.highest)
+    }
+
     fn summary(&self) -> NodeSummary {
         // Each gap gets a placeholder before the first message with a higher number.
         let gap = |&number: &u32| (Some(number), Card::new("?").tag(format!("#{number}")).hue(Hue::Gray));
-        let mut cards: Vec<_> = self.received.iter().map(|label| (label.number, label.card())).collect();
-        for (number, card) in self.missing.iter().map(gap) {
+        let mut cards: Vec<_> =
+            latest(&self.received).iter().map(|label| (label.number, label.card())).collect();
+        for (number, card) in self.recent_gaps().map(gap) {
             let index = cards.iter().position(|(other, _)| *other > number).unwrap_or(cards.len());
             cards.insert(index, (number, card));
         }
-        let cards = cards.into_iter().map(|(_, card)| card).collect();
-        let (role, mood) =
-            if self.missing.is_empty() { ("receiver", Mood::Fine) } else { ("sees a gap", Mood::Worried) };
+        let cards = latest(&cards).iter().map(|(_, card)| card.clone()).collect();
+        let (role, mood) = if self.recent_gaps().next().is_none() {
+            ("receiver", Mood::Fine)
+        } else {
+            ("sees a gap", Mood::Worried)
+        };
         NodeSummary::new(role, Body::Laptop, Hue::Blue)
             .mood(mood)
             .cells([Cell::cards("inbox", format_labels(self.received.iter()), cards)])
@@ -121,6 +153,11 @@ impl General {
             .cells([row("received", self.last_received, &|_| true)])
             .timer_arc("deadline")
     }
+}
+
+/// Returns the items that fit in a row of cards.
+fn latest<T>(items: &[T]) -> &[T] {
+    &items[items.len().saturating_sub(MAX_CARDS)..]
 }
 
 /// Returns a cell that lists the unacknowledged transmissions, if there are any.

@@ -43,7 +43,7 @@ pub(super) fn all() -> Vec<Property<UnreliableLink>> {
     ]
 }
 
-fn agreement(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
+pub(super) fn agreement(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
     let decided = |decision| global.ghost.iter().filter(move |(_, history)| history.contains(&decision));
     let conflict = decided(Decision::Attack).find_map(|(&attacker, _)| {
         Some((attacker, *decided(Decision::Wait).find(|&(&node, _)| node != attacker)?.0))
@@ -72,7 +72,7 @@ fn decided_once(global: &GlobalState<'_, UnreliableLink>) -> Verdict {
 }
 
 /// Returns the IDs of A and B.
-fn endpoints(cast: &Cast) -> [NodeId; 2] {
+pub(super) fn endpoints(cast: &Cast) -> [NodeId; 2] {
     let mut nodes = cast.of_kind(Kind::Server);
     [(); 2].map(|()| nodes.next().expect("a link has two ends"))
 }
@@ -88,8 +88,11 @@ pub(super) fn stream_states<'a>(
 
 /// Returns the messages that A sent more often than B received them, ignoring retransmissions.
 pub(super) fn undelivered<'a>(sender: &'a Sender, receiver: &'a Receiver) -> impl Iterator<Item = &'a Label> {
-    let count = |labels: &[Label], label: &Label| labels.iter().filter(|&other| other == label).count();
-    sender.sent.iter().filter(move |label| count(&sender.sent, label) > count(&receiver.received, label))
+    let mut surplus: SortedMap<&Label, i32> = SortedMap::new();
+    for (labels, sign) in [(&sender.sent, 1), (&receiver.received, -1)] {
+        labels.iter().for_each(|label| *surplus.entry(label).or_default() += sign);
+    }
+    sender.sent.iter().filter(move |label| surplus.get(label) > Some(&0))
 }
 
 fn losses_detected(global: &GlobalState<'_, UnreliableLink>) -> Verdict {

@@ -22,6 +22,9 @@ pub struct Sender {
     /// The number of times that an acknowledgment was overdue.
     #[serde(skip)]
     pub timeouts: DisplayOnly<u64>,
+    /// The message that was given up on, until another is acknowledged.
+    #[serde(skip)]
+    pub abandoned: DisplayOnly<Option<Label>>,
 }
 
 impl Sender {
@@ -36,7 +39,8 @@ impl Sender {
     /// Sends the next scheduled message.
     pub(super) fn send_next(&mut self, cx: &mut Ctx<'_>) {
         cx.because(SEND);
-        let text = cx.params().texts.0.get(self.scheduled_sent as usize).cloned();
+        let texts = &cx.params().texts.0;
+        let text = texts.get(self.scheduled_sent as usize % texts.len().max(1)).cloned();
         self.scheduled_sent += 1;
         self.send(text.unwrap_or_else(|| format!("m{}", self.scheduled_sent).into()), cx);
         if self.scheduled_sent < cx.params().messages {
@@ -45,7 +49,8 @@ impl Sender {
     }
 
     fn send(&mut self, text: Symbol, cx: &mut Ctx<'_>) -> Label {
-        let number = cx.params().sequence_numbers.then_some(self.sent.len() as u32 + 1);
+        let next_number = || self.sent.iter().rev().find_map(|label| label.number).unwrap_or(0) + 1;
+        let number = cx.params().sequence_numbers.then(next_number);
         let label = Label { number, text };
         self.sent.push(label.clone());
         transmit(&mut self.unacknowledged, 0, label.clone(), cx);
@@ -74,6 +79,7 @@ impl Sender {
         }
         if handle_ack(&mut self.unacknowledged, depth, &label, cx) {
             self.complete_requests(&label, &Response::Done("acknowledged".into()), cx);
+            self.abandoned.0 = None;
         }
     }
 
@@ -82,6 +88,7 @@ impl Sender {
             self.timeouts.0 += 1;
             if !retransmit(&mut self.unacknowledged, label.clone(), cx) {
                 self.complete_requests(&label, &Response::Unknown, cx);
+                self.abandoned.0 = Some(label);
             }
             return;
         }

@@ -8,6 +8,7 @@ mod clock_synchronization;
 mod consensus_figures;
 mod digests;
 mod failure_detector;
+mod foundation_verdicts;
 mod golden;
 mod gossip;
 mod heartbeat_monitor;
