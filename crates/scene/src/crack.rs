@@ -90,7 +90,7 @@ impl Crack {
         let settle = |at: Point| {
             let (excess, gradient) = field(at);
             let (origin, slope) = (Point::default(), Point::default().distance(gradient).max(0.1));
-            at.moved(origin.direction(gradient), (-excess / slope).clamp(-step / 2.0, step / 2.0))
+            at.moved(origin.direction(gradient), (-excess / slope).max(-step / 2.0).min(step / 2.0))
         };
         let mut samples = wire.points(48);
         let Some(start) = samples.find(|at| field(*at).0 >= 0.0).map(settle) else { return };

@@ -316,7 +316,7 @@ fn value(cell: &Cell, casting: &Casting) -> Option<Value> {
 }
 
 /// Returns the card translated and in the color that the lesson gives its value.
-fn colored(card: &Card, casting: &Casting) -> Card {
+pub(crate) fn colored(card: &Card, casting: &Casting) -> Card {
     let texts = [card.text.as_str()];
     let mut hues = casting.colors_of(&texts);
     // A card that mixes values of different colors has none of them.
@@ -327,36 +327,6 @@ fn colored(card: &Card, casting: &Casting) -> Card {
         tint,
         ..card.clone()
     }
-}
-
-pub(crate) fn describe_figure(mut figure: Figure, scene: &Scene, casting: &Casting) -> Figure {
-    let recolor = |card: &mut Card| *card = colored(card, casting);
-    match &mut figure {
-        Figure::Table(table) => {
-            table.rows.retain(|row| scene.node_or_row_head(row.node).is_some());
-            table.rows.iter_mut().flat_map(|row| &mut row.cells).flatten().for_each(recolor);
-        }
-        Figure::Tally(tally) => tally.rows.iter_mut().filter_map(|row| row.value.as_mut()).for_each(recolor),
-        Figure::Lanes(lanes) => {
-            for lane in &mut lanes.lanes {
-                lane.bars.iter_mut().for_each(|bar| recolor(&mut bar.card));
-                lane.pins.iter_mut().for_each(|pin| recolor(&mut pin.1));
-                if let Some(node) =
-                    lane.node.and_then(|id| scene.node_or_row_head(id)).filter(|_| lane.label.is_empty())
-                {
-                    lane.label.clone_from(&node.name);
-                }
-            }
-            let bars = || lanes.lanes.iter().flat_map(|lane| &lane.bars);
-            lanes.key.retain(|entry| bars().any(|bar| has_same_style(entry, &bar.card)));
-        }
-        Figure::Graph(graph) => {
-            graph.vertices.iter_mut().for_each(|vertex| recolor(&mut vertex.card));
-            graph.key.retain(|entry| graph.vertices.iter().any(|vertex| has_same_style(entry, &vertex.card)));
-        }
-        _ => {}
-    }
-    figure
 }
 
 pub(crate) fn has_same_style(a: &Card, b: &Card) -> bool {

@@ -28,7 +28,6 @@ use faultline_model::{Card, Figure, FigureKind};
 
 pub(crate) use self::hosting::Seating;
 use crate::card::draw_chip_box;
-use crate::describe::describe_figure;
 use crate::geometry::Rect;
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
@@ -53,19 +52,13 @@ pub(crate) struct Renderer {
     pub draw_plot: fn(Style, &Figure, &FigureNeeds, Rect, f64) -> Option<Pen>,
 }
 
-chunk! {
-    stage_figures: fn load() -> &'static Renderer {
-        &Renderer {
-            describe: |figure, scene, casting, _| scene.figure = Some(describe_figure(figure, scene, casting)),
-            include: |needs, figure, scene| {
-                needs.figure.get_or_insert_with(|| FigureNeeds::new(figure.kind())).include(figure, scene)
-            },
-            measure: Style::measure,
-            draw,
-            draw_plot: Style::draw_plot,
-        }
-    }
-}
+chunk! { stage_tables: fn load_table() -> &'static Renderer { &table::RENDERER } }
+
+chunk! { stage_tallies: fn load_tally() -> &'static Renderer { &tally::RENDERER } }
+
+chunk! { stage_lanes: fn load_lanes() -> &'static Renderer { &lanes::RENDERER } }
+
+chunk! { stage_graphs: fn load_graph() -> &'static Renderer { &graph::RENDERER } }
 
 chunk! { stage_charts: fn load_charts() -> &'static Renderer { &chart::RENDERER } }
 
@@ -79,14 +72,16 @@ chunk! { stage_backdrops: fn load_backdrops() -> &'static Renderer { &backdrop::
 static RENDERERS: [OnceLock<&'static Renderer>; Family::REPRESENTATIVES.len()] =
     [const { OnceLock::new() }; _];
 
-/// The kinds of figure that relate to the nodes' cards in the same way, and share a chunk.
+/// The kinds of figure that share a chunk. Unless noted, they are drawn on a panel beside the cards.
 #[derive(Clone, Copy, PartialEq)]
 enum Family {
-    /// Drawn on a panel beside the cards.
-    Panel,
-    /// Drawn on a panel too, with numeric axes.
+    Table,
+    Tally,
+    Lanes,
+    Graph,
+    /// Plots with numeric axes.
     Chart,
-    /// Drawn on a panel of a fixed size, about the calls between nodes.
+    /// Diagrams of a fixed size, about the calls between nodes.
     Calls,
     /// Drawn with nodes in it, in place of their cards. These figures scale to fill any room.
     Hosting,
@@ -96,12 +91,23 @@ enum Family {
 
 impl Family {
     /// One kind from each family.
-    const REPRESENTATIVES: [FigureKind; 5] =
-        [FigureKind::Table, FigureKind::Curve, FigureKind::Tree, FigureKind::Ring, FigureKind::Sets];
+    const REPRESENTATIVES: [FigureKind; 8] = [
+        FigureKind::Table,
+        FigureKind::Tally,
+        FigureKind::Lanes,
+        FigureKind::Graph,
+        FigureKind::Curve,
+        FigureKind::Tree,
+        FigureKind::Ring,
+        FigureKind::Sets,
+    ];
 
     fn of(kind: FigureKind) -> Family {
         match kind {
-            FigureKind::Table | FigureKind::Tally | FigureKind::Lanes | FigureKind::Graph => Family::Panel,
+            FigureKind::Table => Family::Table,
+            FigureKind::Tally => Family::Tally,
+            FigureKind::Lanes => Family::Lanes,
+            FigureKind::Graph => Family::Graph,
             FigureKind::Histogram | FigureKind::Curve | FigureKind::Suspicion => Family::Chart,
             FigureKind::Tree | FigureKind::Breaker => Family::Calls,
             FigureKind::Ring | FigureKind::Network => Family::Hosting,
@@ -113,7 +119,10 @@ impl Family {
 /// Returns the name of the chunk that draws figures of this kind.
 pub fn figure_chunk(kind: FigureKind) -> &'static str {
     match Family::of(kind) {
-        Family::Panel => "stage-figures",
+        Family::Table => "stage-tables",
+        Family::Tally => "stage-tallies",
+        Family::Lanes => "stage-lanes",
+        Family::Graph => "stage-graphs",
         Family::Chart => "stage-charts",
         Family::Calls => "stage-calls",
         Family::Hosting => "stage-rings",
@@ -128,7 +137,10 @@ pub fn figure_chunk(kind: FigureKind) -> &'static str {
 /// Fails if the chunk can't be downloaded.
 pub async fn fetch_figure(kind: FigureKind) -> Result<(), FetchError> {
     let renderer = match Family::of(kind) {
-        Family::Panel => load().await?,
+        Family::Table => load_table().await?,
+        Family::Tally => load_tally().await?,
+        Family::Lanes => load_lanes().await?,
+        Family::Graph => load_graph().await?,
         Family::Chart => load_charts().await?,
         Family::Calls => load_calls().await?,
         Family::Hosting => load_hosting().await?,
@@ -233,20 +245,12 @@ impl FigureNeeds {
         Family::of(self.kind) == Family::Hosting
     }
 
-    /// Makes room for `figure`. Returns `true` if that took more room.
-    fn include(&mut self, figure: &Figure, scene: &Scene) -> bool {
-        let before = self.clone();
-        match figure {
-            Figure::Table(table) => self.include_table(table, scene),
-            Figure::Tally(tally) => self.include_tally(tally),
-            Figure::Lanes(lanes) => self.include_lanes(lanes, scene),
-            Figure::Graph(graph) => self.include_graph(graph),
-            _ => {}
-        }
-        if matches!(figure, Figure::Table(_) | Figure::Lanes(_)) {
-            raise(&mut self.knobs, knob::handles(scene).count());
-        }
-        *self != before
+    /// Lets `include` make room for `figure`. Returns `true` if that took more room.
+    fn grow(needs: &mut Requirements, figure: &Figure, include: impl FnOnce(&mut FigureNeeds)) -> bool {
+        let needs = needs.figure.get_or_insert_with(|| FigureNeeds::new(figure.kind()));
+        let before = needs.clone();
+        include(needs);
+        *needs != before
     }
 
     fn include_row(&mut self, label: &str, remark: &str) {
@@ -322,30 +326,10 @@ fn key_entry_width(text: &str) -> f64 {
     SWATCH_WIDTH + HEADING.width(text)
 }
 
-/// Draws the scene's figure on a card.
-fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
-    let (bounds, style, needs) = layout.figure.as_ref()?;
-    let (mut pen, mut inner) = style.draw_panel(*bounds);
-    let (mut items, tracks) = (vec![], inner.take_top(needs.knobs_height()));
-    let label = match scene.figure.as_ref()? {
-        Figure::Table(table) => {
-            items = style.table_knobs(scene, table, needs, tracks, inner);
-            style.draw_table(&mut pen, scene, table, needs, inner)
-        }
-        Figure::Tally(tally) => style.draw_tally(&mut pen, tally, needs, inner),
-        Figure::Lanes(lanes) => {
-            items = style.lane_knobs(scene, lanes, needs, tracks, inner);
-            style.draw_row_heads(&mut pen, scene, lanes, needs, inner)
-        }
-        Figure::Graph(graph) => {
-            let (label, boxes) = style.draw_graph(&mut pen, graph, needs, inner);
-            items = graph::proxies(graph, &boxes, scene);
-            label
-        }
-        _ => return None,
-    };
-    items.insert(0, Item::fixed(Key::Figure, "figure", *bounds, pen, label));
-    Some((items, None))
+/// Returns the item for a panel, followed by the items on top of it.
+fn panel_items(bounds: Rect, pen: Pen, label: String, mut on_top: Vec<Item>) -> Option<Drawn> {
+    on_top.insert(0, Item::fixed(Key::Figure, "figure", bounds, pen, label));
+    Some((on_top, None))
 }
 
 impl Style {
@@ -374,24 +358,5 @@ impl Style {
             let square = Rect::around(Rect { width: size, ..room }.center(), size, size);
             *pen.add("art", Shape::Art(square, node.body, node.face)) = Some(node.hue);
         }
-    }
-
-    /// Returns the figure's width and height within `max_width`, and the number of columns that don't fit.
-    fn measure(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
-        match needs.kind {
-            FigureKind::Table => self.measure_table(needs, max_width),
-            FigureKind::Tally => self.measure_tally(needs, max_width),
-            FigureKind::Lanes => self.measure_lanes(needs, max_width),
-            FigureKind::Graph => self.measure_graph(needs, max_width),
-            _ => (max_width, 0.0, 0),
-        }
-    }
-
-    /// Draws the part of a figure that changes between events, if it has one.
-    fn draw_plot(self, figure: &Figure, needs: &FigureNeeds, bounds: Rect, time_us: f64) -> Option<Pen> {
-        let Figure::Lanes(lanes) = figure else { return None };
-        let mut inner = bounds.inflated(-self.padding);
-        inner.take_top(needs.knobs_height());
-        Some(self.draw_bars(lanes, needs, inner, time_us))
     }
 }

@@ -90,7 +90,7 @@ impl PropNeeds {
     /// Returns the room for a drawing whose side is `art`, and for these props. Bubbles wrap at about `wrap`.
     pub fn measure(&self, art: f64, wrap: f64) -> Props {
         let (is_roomy, has_buttons) = (art >= ROOMY_ART, self.buttons.contains(&true));
-        let radius = (art * 0.17).clamp(if has_buttons { 15.0 } else { 8.0 }, 20.0);
+        let radius = (art * 0.17).max(if has_buttons { 15.0 } else { 8.0 }).min(20.0);
         let mut props = Props { art, radius, buttons: self.buttons, ..Props::default() };
         props.buttons[Button::Timer as usize] |= self.has_timer;
         let mut half_width = art * if art < MIN_ART { 0.5 } else { 0.58 };

@@ -2,8 +2,8 @@
 
 use faultline_model::{Figure, FigureKind};
 
-use super::{Drawn, FigureNeeds, Renderer, Style, breaker};
-use crate::{Item, Key, Layout, Scene};
+use super::{Drawn, FigureNeeds, Renderer, Style, breaker, panel_items};
+use crate::{Layout, Scene};
 
 pub(super) static RENDERER: Renderer = Renderer {
     describe: |figure, scene, _, _| scene.figure = Some(figure),
@@ -32,7 +32,5 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
         Figure::Breaker(it) => (style.draw_breaker(&mut pen, it, inner), breaker::switch(layout, it)),
         _ => return None,
     };
-    let mut items = vec![Item::fixed(Key::Figure, "figure", *bounds, pen, label)];
-    items.extend(switch);
-    Some((items, None))
+    panel_items(*bounds, pen, label, Vec::from_iter(switch))
 }

@@ -3,8 +3,8 @@
 use faultline_model::{Figure, FigureKind};
 
 use super::lanes::MAX_WIDTH;
-use super::{CAPTION_HEIGHT, Drawn, FigureNeeds, Renderer, Style};
-use crate::{Item, Key, Layout, Requirements, Scene};
+use super::{CAPTION_HEIGHT, Drawn, FigureNeeds, Renderer, Style, panel_items};
+use crate::{Layout, Requirements, Scene};
 
 pub(super) static RENDERER: Renderer = Renderer {
     describe: |mut figure, scene, _, _| {
@@ -23,15 +23,12 @@ pub(super) static RENDERER: Renderer = Renderer {
 };
 
 fn include(needs: &mut Requirements, figure: &Figure, _: &Scene) -> bool {
-    let needs = needs.figure.get_or_insert_with(|| FigureNeeds::new(figure.kind()));
-    let before = needs.clone();
-    match figure {
+    FigureNeeds::grow(needs, figure, |needs| match figure {
         Figure::Histogram(histogram) => needs.include_histogram(histogram),
         Figure::Curve(curve) => needs.include_curve(curve),
         Figure::Suspicion(suspicion) => needs.include_suspicion(suspicion),
         _ => {}
-    }
-    *needs != before
+    })
 }
 
 fn measure(style: Style, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
@@ -53,5 +50,5 @@ fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
         Figure::Suspicion(suspicion) => style.draw_suspicion(&mut pen, suspicion, needs, inner),
         _ => return None,
     };
-    Some((vec![Item::fixed(Key::Figure, "figure", *bounds, pen, label)], None))
+    panel_items(*bounds, pen, label, vec![])
 }

@@ -1,20 +1,50 @@
 //! The graph: cards on a grid, joined by edges.
 
 use faultline_i18n::tr;
-use faultline_model::{Card, Graph, GraphEdge, Hue};
+use faultline_model::{Card, Figure, Graph, GraphEdge, Hue};
 
-use super::{CAPTION_HEIGHT, EM, FigureNeeds, HEADING, Style};
+use super::{CAPTION_HEIGHT, Drawn, EM, FigureNeeds, HEADING, Renderer, Style, panel_items};
 use crate::card::{draw_chip_box, tint};
-use crate::describe::join;
+use crate::describe::{colored, has_same_style, join};
 use crate::geometry::{Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
-use crate::{Font, Item, Key, Scene};
+use crate::{Casting, Drag, Font, Item, Key, Layout, Scene};
 
 /// The narrowest and widest room for edges between two columns, in pixels.
 const CORRIDOR: (f64, f64) = (16.0, 110.0);
 /// The vertical distance of a labeled edge from the middle of its vertices, in pixels.
 const LABELED_OFFSET: f64 = 7.0;
+
+pub(super) static RENDERER: Renderer = Renderer {
+    describe,
+    include: |needs, figure, _| {
+        let Figure::Graph(graph) = figure else { return false };
+        FigureNeeds::grow(needs, figure, |needs| needs.include_graph(graph))
+    },
+    measure: Style::measure_graph,
+    draw,
+    draw_plot: |_, _, _, _, _| None,
+};
+
+fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag>) {
+    let Figure::Graph(mut graph) = figure else { return };
+    for vertex in &mut graph.vertices {
+        vertex.card = colored(&vertex.card, casting);
+    }
+    graph.key.retain(|entry| graph.vertices.iter().any(|vertex| has_same_style(entry, &vertex.card)));
+    scene.figure = Some(Figure::Graph(graph));
+}
+
+fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
+    let ((bounds, style, needs), Figure::Graph(graph)) = (layout.figure.as_ref()?, scene.figure.as_ref()?)
+    else {
+        return None;
+    };
+    let (mut pen, inner) = style.draw_panel(*bounds);
+    let (label, boxes) = style.draw_graph(&mut pen, graph, needs, inner);
+    panel_items(*bounds, pen, label, proxies(graph, &boxes, scene))
+}
 
 /// The largest extent of a graph during a run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -42,7 +72,7 @@ impl Needs {
 }
 
 impl FigureNeeds {
-    pub(super) fn include_graph(&mut self, graph: &Graph) {
+    fn include_graph(&mut self, graph: &Graph) {
         raise(&mut self.title, EM.width(&graph.title));
         self.include_key(&graph.key);
         let needs = &mut self.graph;
@@ -102,7 +132,7 @@ impl Style {
         f64::from(u8::from(needs.title > 0.0) + u8::from(needs.graph.has_headings)) * self.header()
     }
 
-    pub(super) fn measure_graph(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_graph(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
         let (graph, frame) = (&needs.graph, 2.0 * self.padding);
         let columns: f64 = graph.columns.iter().map(|&column| self.column_width(column)).sum();
         let corridors = graph.columns.len().saturating_sub(1) as f64;
@@ -116,7 +146,7 @@ impl Style {
     }
 
     /// Draws the graph, and returns its text alternative and the bounds of its vertices.
-    pub(super) fn draw_graph(
+    fn draw_graph(
         self,
         pen: &mut Pen,
         graph: &Graph,
@@ -173,7 +203,7 @@ impl Style {
         for (vertex, bounds) in graph.vertices.iter().zip(&boxes) {
             self.draw_vertex(pen, *bounds, &vertex.card);
             let heading = graph.columns.get(usize::from(vertex.column)).map_or("", String::as_str);
-            let state = graph.key.iter().find(|entry| crate::describe::has_same_style(entry, &vertex.card));
+            let state = graph.key.iter().find(|entry| has_same_style(entry, &vertex.card));
             let text = vertex.card.text.replace('\n', ", ");
             spoken
                 .push(join(", ", &[heading, &text, &vertex.card.tag, state.map_or("", |entry| &entry.text)]));
@@ -216,7 +246,7 @@ impl Style {
 }
 
 /// Returns a halo for each of the graph's proxies whose node can be tapped. `boxes` are the vertices' bounds.
-pub(super) fn proxies(graph: &Graph, boxes: &[Rect], scene: &Scene) -> Vec<Item> {
+fn proxies(graph: &Graph, boxes: &[Rect], scene: &Scene) -> Vec<Item> {
     let mut items = vec![];
     for &(vertex, id) in &graph.proxies {
         if let Some(bounds) = boxes.get(usize::from(vertex))

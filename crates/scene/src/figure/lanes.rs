@@ -1,15 +1,17 @@
 //! Lanes: bars along a shared axis.
 
 use faultline_i18n::tr;
-use faultline_model::{Axis, Bar, Card, Hue, Lanes, NodeId, SortedSet, format};
+use faultline_model::{Axis, Bar, Card, Figure, Hue, Lanes, NodeId, SortedSet, format};
 
-use super::{CAPTION_HEIGHT, EM, FigureNeeds, HEADING, Style, knob, name_class};
+use super::{
+    CAPTION_HEIGHT, Drawn, EM, FigureNeeds, HEADING, Renderer, Style, knob, name_class, panel_items,
+};
 use crate::card::tint;
-use crate::describe::join;
+use crate::describe::{colored, has_same_style, join};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::mark::{Align, Pen, Shape};
 use crate::requirements::raise;
-use crate::{Font, Item, Node, Scale, Scene};
+use crate::{Casting, Drag, Font, Item, Layout, Node, Scale, Scene};
 
 pub(super) const MAX_WIDTH: f64 = 1_000.0;
 /// The largest share of the width that the lanes' heads may take, except in the smallest style.
@@ -19,6 +21,51 @@ const LABEL: Font = Font::bold(14.0);
 const LABEL_SPACING: f64 = 8.0;
 /// The number of bars from which a lane can be a row of tiles.
 const MIN_TILES: usize = 20;
+
+pub(super) static RENDERER: Renderer = Renderer {
+    describe,
+    include: |needs, figure, scene| {
+        let Figure::Lanes(lanes) = figure else { return false };
+        FigureNeeds::grow(needs, figure, |needs| needs.include_lanes(lanes, scene))
+    },
+    measure: Style::measure_lanes,
+    draw,
+    draw_plot: |style, figure, needs, bounds, time_us| {
+        let Figure::Lanes(lanes) = figure else { return None };
+        let mut inner = bounds.inflated(-style.padding);
+        inner.take_top(needs.knobs_height());
+        Some(style.draw_bars(lanes, needs, inner, time_us))
+    },
+};
+
+fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag>) {
+    let Figure::Lanes(mut lanes) = figure else { return };
+    let recolor = |card: &mut Card| *card = colored(card, casting);
+    for lane in &mut lanes.lanes {
+        lane.bars.iter_mut().for_each(|bar| recolor(&mut bar.card));
+        lane.pins.iter_mut().for_each(|pin| recolor(&mut pin.1));
+        if let Some(node) =
+            lane.node.and_then(|id| scene.node_or_row_head(id)).filter(|_| lane.label.is_empty())
+        {
+            lane.label.clone_from(&node.name);
+        }
+    }
+    let bars = || lanes.lanes.iter().flat_map(|lane| &lane.bars);
+    lanes.key.retain(|entry| bars().any(|bar| has_same_style(entry, &bar.card)));
+    scene.figure = Some(Figure::Lanes(lanes));
+}
+
+fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
+    let ((bounds, style, needs), Figure::Lanes(lanes)) = (layout.figure.as_ref()?, scene.figure.as_ref()?)
+    else {
+        return None;
+    };
+    let (mut pen, mut inner) = style.draw_panel(*bounds);
+    let tracks = inner.take_top(needs.knobs_height());
+    let knobs = style.lane_knobs(scene, lanes, needs, tracks, inner);
+    let label = style.draw_row_heads(&mut pen, scene, lanes, needs, inner);
+    panel_items(*bounds, pen, label, knobs)
+}
 
 /// The largest extent of lanes during a run.
 #[derive(Clone, Debug, Default, PartialEq)]
@@ -50,7 +97,8 @@ impl Needs {
 }
 
 impl FigureNeeds {
-    pub(super) fn include_lanes(&mut self, lanes: &Lanes, scene: &Scene) {
+    fn include_lanes(&mut self, lanes: &Lanes, scene: &Scene) {
+        raise(&mut self.knobs, knob::handles(scene).count());
         raise(&mut self.rows, lanes.lanes.len());
         let last = last_position(lanes, scene.time.0).max(knob::last_stop(scene).unwrap_or(0));
         raise(&mut self.lanes.span, last.saturating_sub(lanes.start));
@@ -138,7 +186,7 @@ impl Style {
         self.drawing_width(needs) + (needs.row_label * self.tag.size).max(status) + self.gap + 4.0
     }
 
-    pub(super) fn measure_lanes(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_lanes(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
         let (width, frame) = (max_width.min(MAX_WIDTH), 2.0 * self.padding);
         let captions = u8::from(needs.lanes.has_ticks) + u8::from(needs.lanes.has_markers);
         let lanes = needs.rows as f64 * self.row.max(27.0) + needs.lanes.total_pin_height();
@@ -164,7 +212,7 @@ impl Style {
     }
 
     /// Draws everything except the plot, and returns the text alternative of the whole figure.
-    pub(super) fn draw_row_heads(
+    fn draw_row_heads(
         self,
         pen: &mut Pen,
         scene: &Scene,
@@ -222,7 +270,7 @@ impl Style {
     }
 
     /// Returns the knobs in `tracks`, which stop along the axis of the lanes in `bounds`.
-    pub(super) fn lane_knobs(
+    fn lane_knobs(
         self,
         scene: &Scene,
         lanes: &Lanes,
@@ -235,7 +283,7 @@ impl Style {
         knob::items(scene, tracks, plot.bottom(), 6.0, &x)
     }
 
-    pub(super) fn draw_bars(self, lanes: &Lanes, needs: &FigureNeeds, bounds: Rect, time_us: f64) -> Pen {
+    fn draw_bars(self, lanes: &Lanes, needs: &FigureNeeds, bounds: Rect, time_us: f64) -> Pen {
         let (mut pen, Grid { plot, pitch, .. }) = (Pen::default(), self.grid(needs, bounds));
         let (length, scale) = (needs.lanes.span.max(1) as f64, needs.lanes.scale(plot));
         let x = |position: u64| scale.position(position.saturating_sub(lanes.start) as f64).round();

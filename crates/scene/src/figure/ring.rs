@@ -244,7 +244,7 @@ impl Circle {
     /// Draws the keys in rows inside the ring. Returns the inset of the free space within them.
     fn draw_keys(self, pen: &mut Pen, keys: &[RingKey]) -> f64 {
         let perimeter = TAU * self.radius;
-        let diameter = (perimeter / keys.len() as f64 * 0.72).clamp(3.5, self.stroke.max(9.0));
+        let diameter = (perimeter / keys.len() as f64 * 0.72).max(3.5).min(self.stroke.max(9.0));
         // A handful of keys sit on the ring itself, where it's easiest to see which members they're between.
         let is_few = keys.len() <= MAX_KEYS_ON_RING;
         let first_inset = if is_few { 0.0 } else { self.stroke * 0.8 + diameter * 0.7 + 2.0 };

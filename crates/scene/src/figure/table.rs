@@ -1,17 +1,49 @@
 //! The table: a grid of cards with one row per node.
 
-use faultline_model::{Card, Table};
+use faultline_model::{Card, Figure, Table};
 
-use super::{EM, FigureNeeds, HEADING, Style, knob, name_class};
+use super::{Drawn, EM, FigureNeeds, HEADING, Renderer, Style, knob, name_class, panel_items};
 use crate::card::{draw_chip_box, tint};
-use crate::describe::join;
+use crate::describe::{colored, join};
 use crate::geometry::Rect;
 use crate::mark::{Align, Pen};
 use crate::requirements::raise;
-use crate::{Face, Font, Item, Scene};
+use crate::{Casting, Drag, Face, Font, Item, Layout, Scene};
 
 /// The most columns that room is reserved for.
 const MAX_COLUMNS: usize = 8;
+
+pub(super) static RENDERER: Renderer = Renderer {
+    describe,
+    include: |needs, figure, scene| {
+        let Figure::Table(table) = figure else { return false };
+        FigureNeeds::grow(needs, figure, |needs| needs.include_table(table, scene))
+    },
+    measure: Style::measure_table,
+    draw,
+    draw_plot: |_, _, _, _, _| None,
+};
+
+fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag>) {
+    let Figure::Table(mut table) = figure else { return };
+    table.rows.retain(|row| scene.node_or_row_head(row.node).is_some());
+    for card in table.rows.iter_mut().flat_map(|row| &mut row.cells).flatten() {
+        *card = colored(card, casting);
+    }
+    scene.figure = Some(Figure::Table(table));
+}
+
+fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
+    let ((bounds, style, needs), Figure::Table(table)) = (layout.figure.as_ref()?, scene.figure.as_ref()?)
+    else {
+        return None;
+    };
+    let (mut pen, mut inner) = style.draw_panel(*bounds);
+    let tracks = inner.take_top(needs.knobs_height());
+    let knobs = style.table_knobs(scene, table, needs, tracks, inner);
+    let label = style.draw_table(&mut pen, scene, table, needs, inner);
+    panel_items(*bounds, pen, label, knobs)
+}
 
 /// Returns the number of columns, including an empty one that a knob can reach.
 fn column_count(table: &Table, scene: &Scene) -> usize {
@@ -19,7 +51,8 @@ fn column_count(table: &Table, scene: &Scene) -> usize {
 }
 
 impl FigureNeeds {
-    pub(super) fn include_table(&mut self, table: &Table, scene: &Scene) {
+    fn include_table(&mut self, table: &Table, scene: &Scene) {
+        raise(&mut self.knobs, knob::handles(scene).count());
         raise(&mut self.rows, table.rows.len());
         raise(&mut self.columns, column_count(table, scene).clamp(1, MAX_COLUMNS));
         raise(&mut self.title, EM.width(&table.title));
@@ -54,7 +87,7 @@ impl Style {
         contents.max(needs.heading * HEADING.size) + self.gap
     }
 
-    pub(super) fn measure_table(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_table(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
         let (size, frame) = (self.tag.size, 2.0 * self.padding);
         let (label, cell) = (self.label_width(needs), self.cell_width(needs));
         let fitting = ((max_width - frame - label + self.gap) / cell) as usize;
@@ -77,7 +110,7 @@ impl Style {
     }
 
     /// Returns the knobs in `tracks`, which stop above the columns of the table in `bounds`.
-    pub(super) fn table_knobs(
+    fn table_knobs(
         self,
         scene: &Scene,
         table: &Table,
@@ -94,7 +127,7 @@ impl Style {
         })
     }
 
-    pub(super) fn draw_table(
+    fn draw_table(
         self,
         pen: &mut Pen,
         scene: &Scene,

@@ -1,18 +1,47 @@
 //! The tally: votes counted toward a quorum.
 
 use faultline_i18n::tr;
-use faultline_model::Tally;
+use faultline_model::{Figure, Tally};
 
-use super::{EM, FigureNeeds, HEADING, Style};
-use crate::Font;
+use super::{Drawn, EM, FigureNeeds, HEADING, Renderer, Style, panel_items};
 use crate::card::{chip_width, draw_chip, tint};
-use crate::describe::join;
+use crate::describe::{colored, join};
 use crate::geometry::{Rect, point, rect};
 use crate::mark::{Align, Pen};
 use crate::requirements::raise;
+use crate::{Casting, Drag, Font, Layout, Scene};
+
+pub(super) static RENDERER: Renderer = Renderer {
+    describe,
+    include: |needs, figure, _| {
+        let Figure::Tally(tally) = figure else { return false };
+        FigureNeeds::grow(needs, figure, |needs| needs.include_tally(tally))
+    },
+    measure: Style::measure_tally,
+    draw,
+    draw_plot: |_, _, _, _, _| None,
+};
+
+fn describe(figure: Figure, scene: &mut Scene, casting: &Casting, _: Option<Drag>) {
+    let Figure::Tally(mut tally) = figure else { return };
+    for card in tally.rows.iter_mut().filter_map(|row| row.value.as_mut()) {
+        *card = colored(card, casting);
+    }
+    scene.figure = Some(Figure::Tally(tally));
+}
+
+fn draw(layout: &Layout, scene: &Scene) -> Option<Drawn> {
+    let ((bounds, style, needs), Figure::Tally(tally)) = (layout.figure.as_ref()?, scene.figure.as_ref()?)
+    else {
+        return None;
+    };
+    let (mut pen, inner) = style.draw_panel(*bounds);
+    let label = style.draw_tally(&mut pen, tally, needs, inner);
+    panel_items(*bounds, pen, label, vec![])
+}
 
 impl FigureNeeds {
-    pub(super) fn include_tally(&mut self, tally: &Tally) {
+    fn include_tally(&mut self, tally: &Tally) {
         raise(&mut self.rows, tally.rows.len().max(1));
         raise(&mut self.columns, tally.voters.into());
         raise(&mut self.title, EM.width(&tally_title(tally)));
@@ -37,7 +66,7 @@ impl Style {
         self.tag.size * 1.6 - 3.0
     }
 
-    pub(super) fn measure_tally(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
+    fn measure_tally(self, needs: &FigureNeeds, max_width: f64) -> (f64, f64, usize) {
         let (size, frame) = (self.tag.size, 2.0 * self.padding);
         let name = needs.row_label * HEADING.size + self.gap * 2.0 + needs.text * size;
         let votes = needs.columns as f64 * self.vote_pitch() + self.gap * 2.0 + needs.remark * HEADING.size;
@@ -52,13 +81,7 @@ impl Style {
         ((width + frame).min(max_width), height + frame, usize::from(width + frame > max_width) * 9)
     }
 
-    pub(super) fn draw_tally(
-        self,
-        pen: &mut Pen,
-        tally: &Tally,
-        needs: &FigureNeeds,
-        mut rest: Rect,
-    ) -> String {
+    fn draw_tally(self, pen: &mut Pen, tally: &Tally, needs: &FigureNeeds, mut rest: Rect) -> String {
         let (title, font) = (tally_title(tally), Font::bold(self.tag.size));
         let (line_height, max_rows) = if self.is_stacked() {
             pen.text(
