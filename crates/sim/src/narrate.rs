@@ -52,9 +52,14 @@ pub(crate) enum Upcoming<'a> {
     Operation(&'a str),
 }
 
+/// Capitalizes the first letter, if it's in Latin-1. `char::to_uppercase` would add 14 KB of tables to the web app.
 fn capitalize(text: &str) -> String {
-    let mut chars = text.chars();
-    chars.next().map_or_else(String::new, |first| first.to_uppercase().chain(chars).collect())
+    match text.chars().next() {
+        Some(first @ ('a'..='z' | 'à'..='ö' | 'ø'..='þ')) => {
+            format!("{}{}", char::from(first as u8 - 0x20), &text[first.len_utf8()..])
+        }
+        _ => text.to_owned(),
+    }
 }
 
 /// Returns one sentence without a final period.
@@ -255,4 +260,9 @@ mod tests {
         let action = Action::Partition((0..3).map(|node| vec![NodeId(node)]).collect());
         assert_eq!(describe(EventKind::Partitioned, &action), "The network splits into {S1}, {S2} and {S3}");
     }
+}
+
+#[test]
+fn capitalizes_latin_letters() {
+    assert_eq!(["the", "él", "S1", "÷", ""].map(capitalize), ["The", "Él", "S1", "÷", ""]);
 }

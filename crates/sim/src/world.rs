@@ -90,8 +90,6 @@ pub trait AnyWorld: Any {
     fn step(&mut self) -> Option<Event>;
     /// Advances true time to `time`. No event may be due earlier.
     fn wait(&mut self, time: Time);
-    /// Hashes all state that can affect future behavior, omitting ids and times.
-    fn fingerprint(&self) -> u64;
     /// Returns the id of the first violated safety property, checking just `only` if it is given.
     ///
     /// This is cheaper than [`AnyWorld::verdicts`] because it builds no views.
@@ -126,6 +124,15 @@ pub trait AnyWorld: Any {
 
     /// Describes an event. `action` is the intervention that caused it, if any.
     fn narrate(&self, event: &Event, action: Option<&Action>) -> Narration;
+}
+
+impl dyn AnyWorld {
+    /// Hashes all state that can affect future behavior, omitting ids and times.
+    ///
+    /// Only searches call this. As a trait method, it would be part of every lesson's first download.
+    pub fn fingerprint(&self) -> u64 {
+        self.as_system().map_or_else(|| self.event_count().into(), System::fingerprint)
+    }
 }
 
 /// Runs every event due at or before `time`, then advances true time to `time`.
@@ -171,6 +178,11 @@ impl<P: ProtocolDisplay> World<P> {
     /// Returns the underlying system.
     pub fn system(&self) -> &System {
         &self.system
+    }
+
+    /// See [`System::fingerprint`].
+    pub fn fingerprint(&self) -> u64 {
+        self.system.fingerprint()
     }
 
     #[inline(always)]
@@ -361,9 +373,6 @@ impl<P: ProtocolDisplay> AnyWorld for World<P> {
     }
     fn wait(&mut self, time: Time) {
         self.system.wait(time);
-    }
-    fn fingerprint(&self) -> u64 {
-        self.system.fingerprint()
     }
     fn violation(&self, only: Option<&str>) -> Option<&'static str> {
         self.observe(|state| {

@@ -177,9 +177,6 @@ impl AnyWorld for Playback {
     fn enabled(&self) -> Vec<Action> {
         vec![]
     }
-    fn fingerprint(&self) -> u64 {
-        u64::from(self.cursor)
-    }
     fn violation(&self, _: Option<&str>) -> Option<&'static str> {
         None
     }

@@ -42,7 +42,8 @@ impl fmt::Display for ScriptError {
     }
 }
 
-type ParseResult<T> = Result<T, ScriptError>;
+/// The error is boxed because every `?` in the parser copies it.
+type ParseResult<T> = Result<T, Box<ScriptError>>;
 
 impl Script {
     /// Returns the keywords that can start a statement, sorted alphabetically.
@@ -74,7 +75,7 @@ impl Script {
                 return Err(line_error(i + 1, start..start, message));
             }
             let content = raw.strip_suffix('\n').unwrap_or(raw);
-            let line = parse_line(content, i + 1, start)?;
+            let line = parse_line(content, i + 1, start).map_err(|error| *error)?;
             match &line.statement {
                 Some(Statement::Header(header)) => {
                     check_header(&script, header, seen_command).map_err(|message| {
@@ -107,7 +108,7 @@ impl Script {
         let line = format!("{verb}{text}");
         let mut reader = Reader::new(&line, 1, 0);
         let result = command(&mut reader).and_then(|command| reader.expect_end().map(|()| command));
-        result.map_err(relative_to_text)
+        result.map_err(|error| relative_to_text(*error))
     }
 }
 

@@ -12,26 +12,35 @@ impl Tree {
     ///
     /// Newtypes named `NodeId` become [`Tree::Node`], `Time` and `Duration` become [`Tree::Time`], and
     /// `Offset` becomes [`Tree::Offset`]. Other newtypes are transparent. Floats and integers that don't fit
-    /// in an `i64` become text. If the value fails to serialize, the result is the error message as text.
+    /// in an `i64` become text.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the value's `Serialize` implementation reports an error, which derived ones don't.
     pub fn from_value<T: Serialize + ?Sized>(value: &T) -> Tree {
-        value.serialize(TreeBuilder).unwrap_or_else(|BuildError(message)| Tree::Text(message))
+        let Ok(tree) = value.serialize(TreeBuilder);
+        tree
     }
 }
 
-/// An error raised by a value's `Serialize` implementation. The builder itself never fails.
+/// The builder never fails. Saying so in the type removes an error path from every field of every protocol.
 #[derive(Debug)]
-struct BuildError(String);
+enum BuildError {}
 
 impl Display for BuildError {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+    fn fmt(&self, _: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match *self {}
     }
 }
 impl std::error::Error for BuildError {}
 impl ser::Error for BuildError {
     fn custom<T: Display>(message: T) -> BuildError {
-        BuildError(message.to_string())
+        panic!("failed to serialize a value: {message}")
     }
+}
+
+fn from_u64(number: u64) -> Tree {
+    i64::try_from(number).map_or_else(|_| Tree::Text(number.to_string()), Tree::Int)
 }
 
 fn from_i128(number: i128) -> Tree {
@@ -98,6 +107,13 @@ struct RecordBuilder {
     fields: Vec<(&'static str, Tree)>,
 }
 
+impl RecordBuilder {
+    #[inline(never)]
+    fn push(&mut self, key: &'static str, value: Tree) {
+        self.fields.push((key, value));
+    }
+}
+
 macro_rules! serialize_primitives {
     ($($method:ident: $type:ty => $make:expr,)+) => {
         $(fn $method(self, value: $type) -> BuildResult {
@@ -127,7 +143,7 @@ impl Serializer for TreeBuilder {
         serialize_u8: u8 => |n| Tree::Int(i64::from(n)),
         serialize_u16: u16 => |n| Tree::Int(i64::from(n)),
         serialize_u32: u32 => |n| Tree::Int(i64::from(n)),
-        serialize_u64: u64 => |n| from_u128(u128::from(n)),
+        serialize_u64: u64 => from_u64,
         serialize_u128: u128 => from_u128,
         serialize_f32: f32 => |n: f32| Tree::Text(n.to_string()),
         serialize_f64: f64 => |n: f64| Tree::Text(n.to_string()),
@@ -248,7 +264,7 @@ macro_rules! impl_serialize_struct {
                 key: &'static str,
                 value: &T,
             ) -> Result<(), BuildError> {
-                self.fields.push((key, value.serialize(TreeBuilder)?));
+                self.push(key, value.serialize(TreeBuilder)?);
                 Ok(())
             }
             fn end(self) -> BuildResult {

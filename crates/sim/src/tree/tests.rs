@@ -243,14 +243,15 @@ fn converts_every_serde_shape() {
 }
 
 #[test]
-fn serialization_error_becomes_text() {
+#[should_panic = "unsupported"]
+fn serialization_error_panics() {
     struct Unserializable;
     impl Serialize for Unserializable {
         fn serialize<S: serde::Serializer>(&self, _: S) -> Result<S::Ok, S::Error> {
             Err(serde::ser::Error::custom("unsupported"))
         }
     }
-    assert_eq!(Tree::from_value(&vec![Unserializable]), Tree::Text("unsupported".to_owned()));
+    Tree::from_value(&vec![Unserializable]);
 }
 
 #[test]

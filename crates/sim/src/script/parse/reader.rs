@@ -41,9 +41,13 @@ impl<'t> Reader<'t> {
 
     /// Returns an error for a byte range of the line.
     pub fn error_at<T>(&self, offset: usize, length: usize, message: String, help: &str) -> ParseResult<T> {
+        Err(self.locate(offset, length, message, help))
+    }
+
+    fn locate(&self, offset: usize, length: usize, message: String, help: &str) -> Box<ScriptError> {
         let column = self.code[..offset].chars().count() + 1;
         let span = self.line_offset + offset..self.line_offset + offset + length;
-        Err(ScriptError { line: self.line, column, span, message, help: help.to_owned() })
+        Box::new(ScriptError { line: self.line, column, span, message, help: help.to_owned() })
     }
 
     /// Returns an error that points at `word`.
