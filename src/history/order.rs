@@ -27,6 +27,13 @@ const POINT_MARGIN: f64 = 0.06;
 const PORTRAIT_PX: u32 = 56;
 
 chunk! { present: fn load_solver() -> fn(&History) -> Option<Vec<f64>> { linearization_points } }
+chunk! { conflicts: fn load_checker() -> fn(&History, Model) -> Option<Vec<usize>> { find_conflict } }
+
+/// Returns the fewest operations that contradict each other, or `None` if the history is linearizable.
+fn find_conflict(history: &History, model: Model) -> Option<Vec<usize>> {
+    let minimal = minimal_conflict(history, model)?;
+    Some(conflicting_pair(history, &minimal).map_or(minimal, Vec::from))
+}
 
 /// The learner's progress on the exercise.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -86,6 +93,8 @@ struct Exercise {
 
 impl Exercise {
     fn new(session: Session, history: History, on_solved: Callback<()>) -> Exercise {
+        // Prefetch the checker, so that a claim is answered at once.
+        when_fetched(load_checker, drop);
         let model = history.model();
         let points = RwSignal::new(default_points(&history));
         Exercise {
@@ -194,10 +203,12 @@ impl Exercise {
 
     /// Checks the learner's claim that no valid order exists.
     fn claim_impossible(self) {
-        let conflict = self.history.with_value(|history| {
-            let minimal = minimal_conflict(history, self.model)?;
-            Some(conflicting_pair(history, &minimal).map_or(minimal, Vec::from))
+        when_fetched(load_checker, move |find| {
+            self.judge_claim(self.history.with_value(|history| find(history, self.model)));
         });
+    }
+
+    fn judge_claim(self, conflict: Option<Vec<usize>>) {
         self.progress.set(if conflict.is_some() { Progress::Impossible } else { Progress::WrongClaim });
         self.conflicting.set(conflict.unwrap_or_default());
         self.session.announce(untrack(|| self.feedback()));

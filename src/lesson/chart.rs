@@ -127,13 +127,14 @@ fn dial_position(index: usize, count: usize) -> f64 {
 
 /// Formats a value of the chart's statistic with its unit.
 fn format_value(chart: &Chart, value: f64) -> String {
+    let round = |value: f64| value.round_ties_even() as i64;
     match chart.statistic {
-        Statistic::Share => format!("{:.0} %", value * 100.0),
-        Statistic::Count | Statistic::Rate => format!("{value:.0}"),
-        Statistic::Little => format!("{value:.1}"),
+        Statistic::Share => format!("{} %", round(value * 100.0)),
+        Statistic::Count | Statistic::Rate => round(value).to_string(),
+        Statistic::Little => format!("{}.{}", round(value * 10.0) / 10, round(value * 10.0) % 10),
         // Lessons state annual downtime in hours, so this doesn't switch to days.
-        _ if value >= 7_200e6 => tr!("{count:.0} hours", count = value / 3_600e6),
-        _ if value >= 120e6 => tr!("{count:.0} minutes", count = value / 60e6),
+        _ if value >= 7_200e6 => tr!("{count} hours", count = round(value / 3_600e6)),
+        _ if value >= 120e6 => tr!("{count} minutes", count = round(value / 60e6)),
         _ => format::brief_duration(value.max(0.0) as u64),
     }
 }

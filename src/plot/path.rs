@@ -1,36 +1,33 @@
 //! SVG path data for lines and point markers. Paths can be combined by concatenating them.
 
+use faultline_scene::Px;
+
 /// An `(x, y)` position in SVG user units.
 pub type Point = (f64, f64);
 
-/// Rounds a coordinate to one decimal, which keeps paths short.
-fn round(coordinate: f64) -> f64 {
-    (coordinate * 10.0).round() / 10.0
-}
-
 fn move_to((x, y): Point) -> String {
-    format!("M{} {}", round(x), round(y))
+    format!("M{} {}", Px(x), Px(y))
 }
 
 /// Returns a horizontal line from `start` to `x`.
 pub fn horizontal(start: Point, x: f64) -> String {
-    format!("{}H{}", move_to(start), round(x))
+    format!("{}H{}", move_to(start), Px(x))
 }
 
 /// Returns a vertical line from `start` to `y`.
 pub fn vertical(start: Point, y: f64) -> String {
-    format!("{}V{}", move_to(start), round(y))
+    format!("{}V{}", move_to(start), Px(y))
 }
 
 /// Returns a rectangle with the given opposite corners.
 pub fn rectangle(corner: Point, (x, y): Point) -> String {
-    format!("{}H{}V{}Z", vertical(corner, y), round(x), round(corner.1))
+    format!("{}H{}V{}Z", vertical(corner, y), Px(x), Px(corner.1))
 }
 
 /// Returns straight lines between consecutive points.
 pub fn polyline(points: &[Point]) -> String {
     let Some((&first, rest)) = points.split_first() else { return String::new() };
-    rest.iter().fold(move_to(first), |path, &(x, y)| path + &format!("L{} {}", round(x), round(y)))
+    rest.iter().fold(move_to(first), |path, &(x, y)| path + &format!("L{} {}", Px(x), Px(y)))
 }
 
 /// Returns a step line that holds each y until the next point, and the last one until `end_x`.
@@ -41,13 +38,13 @@ pub fn steps(points: &[Point], end_x: f64) -> String {
     for column in points.chunk_by(|a, b| a.0 == b.0) {
         let (x, y) = column[column.len() - 1];
         let (top, bottom) = column.iter().fold((y, y), |(top, bottom), (_, y)| (y.min(top), y.max(bottom)));
-        path += &if path.is_empty() { move_to((x, y)) } else { format!("H{}", round(x)) };
+        path += &if path.is_empty() { move_to((x, y)) } else { format!("H{}", Px(x)) };
         if top < bottom {
-            path += &format!("V{}V{}", round(bottom), round(top));
+            path += &format!("V{}V{}", Px(bottom), Px(top));
         }
-        path += &format!("V{}", round(y));
+        path += &format!("V{}", Px(y));
     }
-    if path.is_empty() { path } else { format!("{path}H{}", round(end_x)) }
+    if path.is_empty() { path } else { format!("{path}H{}", Px(end_x)) }
 }
 
 /// Returns a zero-length line at each point, which `stroke-linecap: round` turns into a dot. Unlike a circle,

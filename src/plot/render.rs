@@ -1,5 +1,7 @@
 //! Draws a chart's axes, series, annotations and legend.
 
+use faultline_scene::Px;
+
 use super::path::{self, Point};
 use super::{Layout, Mark};
 use crate::ui::*;
@@ -109,9 +111,9 @@ impl<'a> Plot<'a> {
             if let Some((name, value)) = heading {
                 let (x, y) = (layout.margins.left, layout.top(lane) - 5.0);
                 shapes.push(view! {
-                    <rect class="chart-swatch" data-hue=style.hue x=x y=y - 9.0 width="8" height="8" rx="2"/>
+                    <rect class="chart-swatch" data-hue=style.hue x=Px(x) y=Px(y - 9.0) width="8" height="8" rx="2"/>
                     {text("chart-name", x + 14.0, y, name)}
-                    <text class="end chart-value" x=layout.right() y=y>{value}</text>
+                    <text class="end chart-value" x=Px(layout.right()) y=Px(y)>{value}</text>
                 });
                 lane += 1;
             }
@@ -131,7 +133,7 @@ impl<'a> Plot<'a> {
         for (class, x) in self.cursors {
             shapes.push(view! { <path class=class d=move || x.get().map(|x| layout.vertical(x))/> });
         }
-        let (width, height) = (layout.width, layout.bottom() + layout.margins.bottom);
+        let (width, height) = (Px(layout.width), Px(layout.bottom() + layout.margins.bottom));
         let (role, hidden) =
             if self.description.is_some() { (Some("img"), None) } else { (None, Some("true")) };
         view! {
@@ -208,7 +210,7 @@ fn line(class: &'static str, path: String) -> View {
 }
 
 fn text(class: &'static str, x: f64, y: f64, text: String) -> View {
-    view! { <text class=class x=x y=y>{text}</text> }
+    view! { <text class=class x=Px(x) y=Px(y)>{text}</text> }
 }
 
 /// Renders a legend with a sample of each style next to its label.

@@ -1,5 +1,7 @@
 //! Placement of horizontal bars with CSS lengths.
 
+use faultline_model::format_decimal;
+
 use super::Scale;
 
 /// The horizontal axis of a bar chart or timeline that is drawn with HTML elements.
@@ -41,7 +43,7 @@ impl Track {
     }
 
     fn css_length(&self, length: f64) -> String {
-        format!("{length:.3}{}", self.unit)
+        format_decimal((length * 1e3).round() as u64, 3) + self.unit
     }
 }
 
@@ -57,14 +59,14 @@ mod tests {
     fn relative_bars_are_clipped_percentages() {
         let track = Track::relative(100.0, 400.0);
         assert_eq!(css(track.extent(200.0, 250.0)), ["33.333%", "16.667%"]);
-        assert_eq!(css(track.extent(250.0, 999.0)), ["50.000%", "50.000%"]);
-        assert_eq!(css(track.extent(250.0, 200.0)), ["50.000%", "0.000%"]);
+        assert_eq!(css(track.extent(250.0, 999.0)), ["50%", "50%"]);
+        assert_eq!(css(track.extent(250.0, 200.0)), ["50%", "0%"]);
     }
 
     #[test]
     fn fixed_bars_are_in_pixels() {
         let track = Track::fixed(4.0, 58.0);
-        assert_eq!(css(track.extent(1.0, 3.0)), ["58.000px", "116.000px"]);
-        assert_eq!(track.offset(4.0), "232.000px");
+        assert_eq!(css(track.extent(1.0, 3.0)), ["58px", "116px"]);
+        assert_eq!(track.offset(4.0), "232px");
     }
 }

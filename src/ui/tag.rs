@@ -256,7 +256,7 @@ macro_rules! impl_attribute_via_to_string {
         }
     )+};
 }
-impl_attribute_via_to_string!(&str, f64, i32, u8, u16, u32, u64, usize);
+impl_attribute_via_to_string!(&str, faultline_scene::Px, f64, i32, u8, u16, u32, u64, usize);
 
 macro_rules! impl_for_signals {
     ($($handle:ident),+) => {$(
