@@ -170,6 +170,8 @@ impl Protocol for AbdRegister {
     const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<AbdRegister>] =
         &[register::old_value("replica"), register::forged_value("replica")];
 
+    const LIVE_KNOBS: &'static [&'static str] = &["write-back"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let replicas = Cast::default().with_nodes("S", servers, "replica");
         replicas.with_clients("W", knobs.writers as usize).with_clients("R", knobs.readers as usize)
@@ -268,6 +270,37 @@ impl ProtocolDisplay for AbdRegister {
             Msg::Update(_, version) => MessageLabel::new("update", version.display_value(), Hue::Teal),
             Msg::Ack(_) => MessageLabel::new("ack", "", Hue::Green).reply(),
         }
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let (tone, text) = if global.params.write_back {
+            (Tone::Good, tr!("The replicas behave like a single copy"))
+        } else {
+            (Tone::Warn, tr!("Without the write-back, reads can go back in time"))
+        };
+        register::judge(global, conditions, &["replica"], SystemVerdict::new(tone, text, &[]))
+    }
+
+    /// Publishes `reads.early`, the number of clients whose last read returned a write that is still unfinished.
+    fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
+        let clients = || {
+            global.nodes().filter_map(|(_, node, _)| match node {
+                AbdRegister::Client(client) => Some(client),
+                AbdRegister::Replica(_) => None,
+            })
+        };
+        let is_early = |reader: &&Client| {
+            let Some(Ret::Value(Some(value))) = reader.last_op.as_ref().map(|it| &it.ret) else {
+                return false;
+            };
+            clients().any(|writer| {
+                writer
+                    .pending
+                    .front()
+                    .is_some_and(|it| matches!(&it.op, Op::Write(written) if written == value))
+            })
+        };
+        vec![Observable::new("reads.early", clients().filter(is_early).count())]
     }
 
     fn figure(global: &GlobalState<'_, Self>, kind: FigureKind) -> Option<Figure> {

@@ -221,6 +221,8 @@ impl Protocol for Process {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["coin"];
+
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "process")
     }
@@ -322,6 +324,33 @@ impl ProtocolDisplay for Process {
             }
             Msg::Decided { value } => MessageLabel::new("decided", bit_char(value), Hue::Green),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Err(evidence) = agreement(global).and(validity(global)) {
+            return Some(SystemVerdict::new(Tone::Bad, evidence.reason, &evidence.nodes));
+        }
+        let running =
+            || global.nodes().filter(|&(id, ..)| conditions.is_running(id)).map(|(_, process, _)| process);
+        let round = running().map(|process| process.round).max().unwrap_or_default();
+        let (tone, text) = match global.nodes().find_map(|(_, process, _)| process.decided).map(bit_char) {
+            Some(value) if running().all(|process| process.decided.is_some()) => {
+                (Tone::Good, tr!("The decision is {value}"))
+            }
+            Some(value) => (Tone::Neutral, tr!("The decision is {value}, but not everyone knows")),
+            None if running().count() < global.cast.majority() => {
+                (Tone::Bad, tr!("No majority, so no round can finish").to_owned())
+            }
+            None => (
+                if round > 2 { Tone::Warn } else { Tone::Neutral },
+                tr!("Round {round}, and no decision yet"),
+            ),
+        };
+        Some(SystemVerdict::new(tone, text, &[]))
+    }
+
+    fn observables(global: &Global<'_>) -> Vec<Observable> {
+        vec![Observable::new("coin.enabled", global.params.coin == Coin::Random)]
     }
 }
 

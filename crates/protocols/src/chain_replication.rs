@@ -184,6 +184,8 @@ impl Protocol for Node {
     const SEARCH_HINTS: SearchHints<Node> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["reads"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let cast = Cast::default();
         let cast =

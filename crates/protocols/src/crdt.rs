@@ -133,6 +133,8 @@ impl Protocol for Crdt {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["replication"];
+
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "replica")
     }

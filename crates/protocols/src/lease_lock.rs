@@ -216,6 +216,8 @@ impl Protocol for LeaseLock {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["fencing"];
+
     fn cast(knobs: &Knobs, _: usize) -> Cast {
         Cast::default()
             .with_node("Lock", "service")

@@ -46,6 +46,7 @@ pub mod pbft;
 pub mod primary_backup;
 pub mod quorum_register;
 pub mod raft;
+mod recent_history;
 pub mod register;
 pub mod remote_procedure_call;
 pub mod replica_lag;

@@ -184,6 +184,8 @@ impl Protocol for MultiPaxos {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["stable-leader", "adopt-highest", "fill-gaps"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::servers_and_clients(servers, knobs.clients as usize)
     }

@@ -218,6 +218,8 @@ impl Protocol for Paxos {
 
     const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = byzantine::BEHAVIORS;
 
+    const LIVE_KNOBS: &'static [&'static str] = &["adopt-highest", "keep-promise", "persist-acceptor"];
+
     fn cast(knobs: &Knobs, acceptors: usize) -> Cast {
         Cast::default()
             .with_nodes("A", acceptors, "acceptor")

@@ -147,6 +147,9 @@ impl Protocol for PrimaryBackup {
     const SEARCH_HINTS: SearchHints<PrimaryBackup> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
+    /// A run that starts without `test-and-set` has no disk, so turning it on later has no effect.
+    const LIVE_KNOBS: &'static [&'static str] = &["output-rule", "test-and-set"];
+
     fn cast(knobs: &Knobs, _: usize) -> Cast {
         let cast = Cast::default().with_nodes("S", 2, "server").with_clients("C", knobs.clients as usize);
         if knobs.test_and_set { cast.with_node("D", "disk") } else { cast }

@@ -159,6 +159,8 @@ impl Protocol for QuorumRegister {
         register::forged_value("standby"),
     ];
 
+    const LIVE_KNOBS: &'static [&'static str] = &["r", "w"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let replicas = Cast::default().with_nodes("S", servers, "replica");
         let cast = if knobs.standby { replicas.with_node("H", "standby") } else { replicas };

@@ -13,6 +13,7 @@ use faultline_model::prelude::*;
 use faultline_model::{ByzantineBehavior, NodeSet, Reply, RuleId, renamed};
 
 use crate::display_only::DisplayOnly;
+use crate::recent_history::stale_earlier;
 
 pub use checker::{LinearizabilityViolation, RegisterChecker, StaleRead};
 pub(crate) use checker::{linearizable, no_new_old_inversion, no_stale_read};
@@ -406,6 +407,49 @@ pub(crate) fn quorums<'a, P: QuorumProtocol>(
         NodeSet { owner, label, members }
     };
     Figure::Sets(clients.map(set).collect())
+}
+
+/// Reports a stale read or a client without a quorum, and otherwise `design`, the verdict on the knobs. Nodes with
+/// one of the `roles` count toward a quorum.
+pub(crate) fn judge<P: QuorumProtocol<Ghost = RegisterChecker>>(
+    global: &GlobalState<'_, P>,
+    conditions: &dyn Conditions,
+    roles: &[&str],
+    design: SystemVerdict,
+) -> Option<SystemVerdict> {
+    let (cast, checker) = (global.cast, global.ghost);
+    if let Some(StaleRead { reader, value, newer }) = checker.recent_stale_read() {
+        let (client, value, newer) =
+            (cast.name(*reader), display_value(value.as_ref()), display_value(newer.as_ref()));
+        return Some(SystemVerdict::new(
+            Tone::Bad,
+            tr!("Stale read: {client} got {value}, and missed {newer}"),
+            &[*reader],
+        ));
+    }
+    let (r, w) = P::quorum_sizes(cast.of_role("replica").count(), global.params);
+    let writers = P::client_config(global.params).0 as usize;
+    for id in cast.of_kind(Kind::Client).filter(|&id| conditions.is_running(id)) {
+        let needed = match (cast.rank(id) < writers, writers) {
+            (false, _) => r,
+            (true, 1) => w,
+            (true, _) => r.max(w),
+        };
+        let count = cast
+            .iter()
+            .filter(|&(to, _)| roles.contains(&cast.role(to)) && conditions.are_connected(id, to))
+            .count();
+        if count < needed {
+            let text =
+                tr!("{client} has no quorum: {count} of {needed} replicas in reach", client = cast.name(id));
+            return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
+        }
+    }
+    match design.tone {
+        Tone::Good if checker.stale.is_some() || checker.inverted.is_some() => Some(stale_earlier()),
+        _ if checker.stale.is_none() && checker.inverted.is_none() && checker.violation.is_some() => None,
+        _ => Some(design),
+    }
 }
 
 /// A replica, which stores the newest version it has seen.

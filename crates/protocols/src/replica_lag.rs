@@ -219,6 +219,8 @@ impl Protocol for ReplicaLag {
     const SEARCH_HINTS: SearchHints<ReplicaLag> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["behind", "synchronous"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "replica").with_clients("C", knobs.clients as usize)
     }

@@ -170,6 +170,8 @@ impl Protocol for Replica {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["order"];
+
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "replica")
     }
@@ -179,6 +181,7 @@ impl Protocol for Replica {
     }
 
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
+        self.update_role(cx);
         match msg {
             Msg::Apply(command) => self.receive(0, command, cx),
             Msg::Submit(command) => self.assign_sequence(from, command, cx),
@@ -192,6 +195,7 @@ impl Protocol for Replica {
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
+        self.update_role(cx);
         if op == Op::Read { self.read(id, cx) } else { self.issue(id, op, cx) }
     }
 

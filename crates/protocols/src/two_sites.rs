@@ -132,6 +132,8 @@ impl Protocol for TwoSites {
     const SEARCH_HINTS: SearchHints<TwoSites> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["coordinate", "first-site", "other-sites"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "site").with_clients("C", knobs.clients as usize)
     }

@@ -185,6 +185,8 @@ impl Protocol for ViewstampedReplication {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["recover", "compare-logs"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::servers_and_clients(servers, knobs.clients as usize)
     }

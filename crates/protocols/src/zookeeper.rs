@@ -240,6 +240,8 @@ impl Protocol for ZooKeeper {
     const SEARCH_HINTS: SearchHints<ZooKeeper> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["ephemeral-lock"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::servers_and_clients(servers, knobs.clients as usize)
     }

@@ -1,10 +1,10 @@
-//! Node summaries, message labels, observables and the graph of the latest merge.
+//! Node summaries, message labels, the verdict, observables and the graph of the latest merge.
 
 use faultline_model::prelude::*;
 use faultline_model::{Graph, GraphEdge, Vertex};
 
 use super::data::SHARED;
-use super::properties::completed_ops;
+use super::properties::{check_no_lost_adds, check_no_lost_updates, completed_ops};
 use super::{Counter, Crdt, Data, Knobs, Msg, Op, Replication, WordId};
 
 impl ProtocolDisplay for Crdt {
@@ -29,6 +29,34 @@ impl ProtocolDisplay for Crdt {
         }
     }
 
+    fn verdict(global: &GlobalState<'_, Crdt>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let all: Vec<NodeId> = global.cast.of_role("replica").collect();
+        let is_negative = |replica: &Crdt| replica.data.counters.values().any(|counter| counter.value() < 0);
+        if let Some((id, _)) = global.live_nodes().find(|(_, replica)| is_negative(replica)) {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("More was taken than there was: a count is below zero"),
+                &[id],
+            ));
+        }
+        let versions: SortedSet<Vec<String>> =
+            global.nodes().map(|(_, node, _)| node.data.visible_contents()).collect();
+        let is_apart = all.iter().any(|&a| all.iter().any(|&b| a != b && !conditions.are_connected(a, b)));
+        let is_settled =
+            global.is_quiescent && global.nodes().all(|(_, replica, _)| replica.unacked.is_empty());
+        let (tone, text) = match (versions.len() == 1, is_apart, is_settled) {
+            (true, true, _) => (Tone::Neutral, tr!("The replicas can’t sync, but they still agree")),
+            (false, true, _) => (Tone::Warn, tr!("The replicas can’t sync, so their copies differ")),
+            (false, false, false) => (Tone::Neutral, tr!("The copies differ until the next sync")),
+            (false, false, true) => (Tone::Bad, tr!("The copies differ, and nothing is left to send")),
+            (true, false, true) if check_no_lost_updates(global).and(check_no_lost_adds(global)).is_err() => {
+                (Tone::Bad, tr!("The replicas agree, but on the wrong result"))
+            }
+            (true, false, _) => (Tone::Good, tr!("The replicas agree")),
+        };
+        Some(SystemVerdict::new(tone, text, if tone == Tone::Bad { &all } else { &[] }))
+    }
+
     fn figure(global: &GlobalState<'_, Crdt>, kind: FigureKind) -> Option<Figure> {
         (kind == FigureKind::Graph).then(|| Figure::Graph(merge_graph(global)))
     }
@@ -37,7 +65,9 @@ impl ProtocolDisplay for Crdt {
         let count = |matches: fn(&Op) -> bool| completed_ops(global).filter(|op| matches(op)).count();
         let versions: SortedSet<Vec<String>> =
             global.nodes().map(|(_, node, _)| node.data.visible_contents()).collect();
+        let last_set_edit = completed_ops(global).rfind(|op| matches!(op, Op::Add(_) | Op::Remove(_)));
         let mut observables = vec![
+            Observable::new("set.removed-last", matches!(last_set_edit, Some(Op::Remove(_)))),
             Observable::new("updates.increments", count(|op| matches!(op, Op::Increment(_)))),
             Observable::new("updates.decrements", count(|op| matches!(op, Op::Decrement(_)))),
             Observable::new("replicas.versions", versions.len()),

@@ -72,7 +72,7 @@ pub(super) fn completed_ops<'a>(global: GlobalRef<'_, 'a>) -> impl DoubleEndedIt
     successful.map(|record| &record.op)
 }
 
-fn check_no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn check_no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
     if has_incomplete_update(global) {
         return Ok(());
     }
@@ -96,7 +96,7 @@ fn check_no_lost_updates(global: GlobalRef<'_, '_>) -> Verdict {
     Ok(())
 }
 
-fn check_no_lost_adds(global: GlobalRef<'_, '_>) -> Verdict {
+pub(super) fn check_no_lost_adds(global: GlobalRef<'_, '_>) -> Verdict {
     if has_incomplete_update(global) {
         return Ok(());
     }

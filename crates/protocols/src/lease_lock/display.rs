@@ -1,7 +1,8 @@
-//! Node summaries and message labels.
+//! Node summaries, message labels, the verdict and observables.
 
 use faultline_model::prelude::*;
 
+use super::properties::clients;
 use super::{Knobs, LeaseLock, Msg};
 
 impl ProtocolDisplay for LeaseLock {
@@ -63,6 +64,60 @@ impl ProtocolDisplay for LeaseLock {
         let token = Self::epoch(msg).map_or_else(String::new, |token| format!("token {token}"));
         let label = MessageLabel::new(verb, token, hue);
         if matches!(msg, Msg::Renew { .. } | Msg::Release { .. }) { label } else { label.reply() }
+    }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let [lock, disk] = ["service", "storage"].map(|role| global.cast.node_with_role(role));
+        let (Self::Service(service), Self::Storage(storage)) = ((global.node)(lock).0, (global.node)(disk).0)
+        else {
+            return None;
+        };
+        let believers: Vec<NodeId> =
+            clients(global).filter(|(_, it)| it.lease.is_some()).map(|(id, _)| id).collect();
+        let holder = service.grant.map(|grant| grant.holder.client);
+        Some(if let Some(write) = storage.write.as_ref().filter(|it| it.token < storage.highest_token) {
+            let text = tr!("{client}’s late write overwrote a newer one", client = global.name(write.client));
+            SystemVerdict::new(Tone::Bad, text, &[disk])
+        } else if believers.len() > 1 {
+            SystemVerdict::new(
+                Tone::Warn,
+                tr!("{count} clients think that they hold the lock", count = believers.len()),
+                &believers,
+            )
+        } else if !conditions.is_running(lock) {
+            SystemVerdict::new(
+                Tone::Bad,
+                tr!("The lock service has stopped, so no one can get the lock"),
+                &[lock],
+            )
+        } else if !conditions.is_running(disk) {
+            SystemVerdict::new(Tone::Bad, tr!("Storage has stopped, so writes must wait"), &[disk])
+        } else if let Some(id) = holder.filter(|&id| !conditions.is_running(id)) {
+            let text = tr!("{client} has stopped, but its lease is still running", client = global.name(id));
+            SystemVerdict::new(Tone::Warn, text, &[id])
+        } else {
+            let text = match (storage.rejected.0, service.grant) {
+                (Some(token), _) => tr!("Storage rejected a late write with token {token}"),
+                (None, Some(grant)) => tr!(
+                    "{client} holds the lock, with token {token}",
+                    client = global.name(grant.holder.client),
+                    token = grant.token
+                ),
+                (None, None) => tr!("No one holds the lock").to_owned(),
+            };
+            SystemVerdict::new(
+                if global.ghost.overwritten.is_some() { Tone::Neutral } else { Tone::Good },
+                text,
+                &[],
+            )
+        })
+    }
+
+    /// Publishes `storage.rejected`, whether storage has rejected a write since the newest token first reached it.
+    fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
+        let has_rejected =
+            global.nodes().any(|(_, node, _)| matches!(node, Self::Storage(it) if it.rejected.0.is_some()));
+        vec![Observable::new("storage.rejected", has_rejected)]
     }
 }
 

@@ -62,7 +62,7 @@ pub(super) fn all() -> Vec<Property<LeaseLock>> {
 }
 
 /// Returns the clients that haven't crashed, including paused ones.
-fn clients<'l, 'w>(global: &'l Global<'w>) -> impl Iterator<Item = (NodeId, &'w Client)> + 'l {
+pub(super) fn clients<'l, 'w>(global: &'l Global<'w>) -> impl Iterator<Item = (NodeId, &'w Client)> + 'l {
     global.live_nodes().filter_map(|(id, node)| match node {
         LeaseLock::Client(client) => Some((id, client)),
         LeaseLock::Service(_) | LeaseLock::Storage(_) => None,

@@ -1,4 +1,4 @@
-//! Multi-Paxos on the stage: cards, message labels, the table of logs, and observables.
+//! Multi-Paxos on the stage: cards, message labels, the verdict, the table of logs, and observables.
 
 use faultline_model::prelude::*;
 
@@ -38,7 +38,7 @@ impl ProtocolDisplay for MultiPaxos {
             }
             Msg::Accepted { slot, .. } => MessageLabel::new("Accepted", slot_label(*slot), Hue::Teal).reply(),
             Msg::Rejected { .. } => MessageLabel::new("Reject", "", Hue::Red).reply(),
-            Msg::Heartbeat { .. } => MessageLabel::new("heartbeat", "", Hue::Gray),
+            Msg::Heartbeat { .. } => MessageLabel::new("heartbeat", "", Hue::Gray).pulse(),
             Msg::CatchUp { executed } => {
                 MessageLabel::new("CatchUp", slot_label(executed + 1) + "+", Hue::Blue)
             }
@@ -46,6 +46,22 @@ impl ProtocolDisplay for MultiPaxos {
                 MessageLabel::new("Chosen", slot_label(after + 1) + "+", Hue::Green).reply()
             }
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let is_stuck = |server: &Server| {
+            matches!(&server.role, Role::Leader { next, proposals, .. }
+    if *next > server.executed.len() as u64 + 1 && !proposals.contains_key(&(server.executed.len() as u64 + 1)))
+        };
+        let verdict = shared::verdict(global, conditions, |node| {
+            node.server().map(|server| (server.promised, matches!(server.role, Role::Leader { .. })))
+        });
+        Some(match global.live_nodes().find(|(_, node)| node.server().is_some_and(is_stuck)) {
+            Some((id, _)) if verdict.tone == Tone::Good => {
+                SystemVerdict::new(Tone::Bad, tr!("Commands are stuck behind a gap in the log"), &[id])
+            }
+            _ => verdict,
+        })
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

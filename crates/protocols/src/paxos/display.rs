@@ -1,9 +1,9 @@
-//! Paxos on the stage: cards, message labels, the tally of votes, the timeline of ballots, and observables.
+//! Paxos on the stage: cards, message labels, the verdict, the tally of votes, the timeline of ballots, and observables.
 
 use faultline_model::prelude::*;
 use faultline_model::{Bar, Lane, Lanes, Tally, TallyRow};
 
-use super::properties::chosen_votes;
+use super::properties::{chosen_votes, is_safe};
 use super::{Acceptor, Global, Knobs, Learner, Msg, Paxos, Phase, Proposer, Vote};
 use crate::display_only::DisplayOnly;
 
@@ -37,6 +37,37 @@ impl ProtocolDisplay for Paxos {
             Msg::Rejected { ballot, .. } => MessageLabel::new("Reject", ballot, Hue::Red).reply(),
             Msg::Chosen { value } => MessageLabel::new("Chosen", value, Hue::Green),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let mut chosen = chosen_votes(global);
+        if let Some((Vote { value, .. }, voters)) = chosen.next() {
+            return Some(match chosen.find(|(other, _)| other.value != *value) {
+                Some((other, voters)) => SystemVerdict::new(
+                    Tone::Bad,
+                    tr!("Two values were chosen: {value} and {other}", other = other.value),
+                    &voters,
+                ),
+                None if is_safe(global) => {
+                    SystemVerdict::new(Tone::Good, tr!("Only {value} has been chosen"), &[])
+                }
+                None => SystemVerdict::new(
+                    Tone::Warn,
+                    tr!("Only {value} is chosen, but a rule has been broken"),
+                    &voters,
+                ),
+            });
+        }
+        let running = global.cast.of_role("acceptor").filter(|&id| conditions.is_running(id)).count();
+        let (tone, text) = match global.ghost.ballots.len() {
+            _ if running < global.cast.majority() => {
+                (Tone::Bad, tr!("No majority, so nothing can be chosen").to_owned())
+            }
+            0 => (Tone::Neutral, tr!("Nothing has been proposed yet").to_owned()),
+            1 | 2 => (Tone::Neutral, tr!("Nothing is chosen yet").to_owned()),
+            count => (Tone::Warn, tr!("{count} ballots, and still nothing is chosen")),
+        };
+        Some(SystemVerdict::new(tone, text, &[]))
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_model::prelude::*;
-use faultline_model::sort;
+use faultline_model::{Scope, sort};
 
 use super::{Acceptor, Global, Learner, Paxos, Phase, Proposer, Vote};
 
@@ -115,6 +115,11 @@ pub(super) fn all() -> Vec<Property<Paxos>> {
             duel,
         ),
     ]
+}
+
+/// Returns `true` if every safety property holds.
+pub(super) fn is_safe(global: &Global<'_>) -> bool {
+    all().iter().all(|property| property.scope != Scope::Always || (property.check)(global).is_ok())
 }
 
 /// Returns the votes cast by a majority of acceptors, with their voters, in ballot order.

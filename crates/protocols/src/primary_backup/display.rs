@@ -1,9 +1,11 @@
-//! Node summaries and message labels.
+//! Node summaries, message labels and the verdict.
 
 use faultline_model::prelude::*;
 
+use super::properties::live_servers;
 use super::server::latest_write;
 use super::{Client, Disk, Entry, Knobs, Mode, Msg, Op, PrimaryBackup, Server};
+use crate::recent_history;
 use crate::register::last_result_cell;
 
 impl ProtocolDisplay for PrimaryBackup {
@@ -30,13 +32,81 @@ impl ProtocolDisplay for PrimaryBackup {
             Msg::Reply(_, version) => version.label(),
             Msg::Log(_, logged) => op_label("log write", &logged.op),
             Msg::Ack(seq) => MessageLabel::new("has", seq, Hue::Green).reply(),
-            Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Gray),
+            Msg::Heartbeat => MessageLabel::new("heartbeat", "", Hue::Gray).pulse(),
             Msg::TestAndSet => MessageLabel::new("may I go on?", "", Hue::Violet),
             Msg::Granted => MessageLabel::new("yes", "", Hue::Green).reply(),
             Msg::Denied => MessageLabel::new("no", "", Hue::Red).reply(),
             Msg::Redirect => MessageLabel::new("ask me", "", Hue::Amber),
         }
     }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let servers = || {
+            global.live_nodes().filter_map(|(id, node)| match node {
+                PrimaryBackup::Server(server) => Some((id, server)),
+                _ => None,
+            })
+        };
+        if let Some(harm) = harm(global) {
+            return Some(harm);
+        }
+        let running =
+            |mode| servers().find(|&(id, it)| it.mode == mode && conditions.is_running(id)).map(|(id, _)| id);
+        let Some(id) = running(Mode::Live).or(running(Mode::Primary)) else {
+            let can_win = |id| {
+                global.nodes().all(|(disk, node, _)| match node {
+                    PrimaryBackup::Disk(Disk { flag }) if global.params.test_and_set => {
+                        conditions.are_connected(id, disk) && flag.is_none_or(|owner| owner == id)
+                    }
+                    _ => true,
+                })
+            };
+            let is_heir = |&(id, it): &(NodeId, &Server)| {
+                it.mode != Mode::Halted && conditions.is_running(id) && can_win(id)
+            };
+            return Some(match servers().find(is_heir) {
+                Some(_) => {
+                    SystemVerdict::new(Tone::Warn, tr!("No primary, so requests wait for the failover"), &[])
+                }
+                None => SystemVerdict::new(Tone::Bad, tr!("No server can take over, so requests fail"), &[]),
+            });
+        };
+        let server = global.name(id);
+        let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);
+        let text = match running(Mode::Backup).filter(|&backup| conditions.are_connected(id, backup)) {
+            _ if global.cast.of_role("client").any(is_cut_off) => {
+                tr!("{server} is the primary, but a client can’t reach it")
+            }
+            _ if running(Mode::Live).is_some() => tr!("{server} carries on alone, with no backup"),
+            None if global.params.output_rule => tr!("{server} can’t reach a backup, so replies must wait"),
+            None => tr!("{server} can’t reach a backup, but still confirms writes"),
+            Some(backup) => {
+                let text = tr!("{server} answers, and {backup} keeps a copy", backup = global.name(backup));
+                return Some(SystemVerdict::new(Tone::Good, text, &[]));
+            }
+        };
+        Some(SystemVerdict::new(Tone::Warn, text, &[id]))
+    }
+}
+
+/// Reports a split brain, or the recent writes that a failover has lost.
+fn harm(global: &GlobalState<'_, PrimaryBackup>) -> Option<SystemVerdict> {
+    let (id, server) = match live_servers(global)[..] {
+        [] => return None,
+        [only] => only,
+        [(a, _), (b, _), ..] => {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("Split brain: both servers act as the primary"),
+                &[a, b],
+            ));
+        }
+    };
+    let writes = recent_history::successes(global).filter(|(record, _)| matches!(record.op, Op::Write(..)));
+    let lost =
+        writes.filter(|(record, _)| server.log.iter().rev().all(|entry| entry.id != record.id)).count();
+    let text = trn!("The failover lost {n} saved write", "The failover lost {n} saved writes", lost);
+    (lost > 0).then(|| SystemVerdict::new(Tone::Bad, text, &[id]))
 }
 
 impl Server {

@@ -33,7 +33,7 @@ pub(super) fn all() -> Vec<Property<PrimaryBackup>> {
 }
 
 /// Returns the running servers that have gone live.
-fn live_servers<'a>(global: &GlobalState<'a, PrimaryBackup>) -> Vec<(NodeId, &'a Server)> {
+pub(super) fn live_servers<'a>(global: &GlobalState<'a, PrimaryBackup>) -> Vec<(NodeId, &'a Server)> {
     let as_live = |(id, node): (NodeId, &'a PrimaryBackup)| match node {
         PrimaryBackup::Server(server) if server.mode == Mode::Live => Some((id, server)),
         _ => None,

@@ -118,12 +118,12 @@ impl Server {
     }
 
     pub(super) fn on_failure_timeout(&mut self, cx: &mut Ctx<'_>) {
-        if !cx.params().test_and_set {
+        let Some(disk) = cx.cast().of_role("disk").next().filter(|_| cx.params().test_and_set) else {
             self.go_live(cx);
             return cx.because(GO_LIVE_UNCHECKED);
-        }
+        };
         self.mode = Mode::Claiming;
-        cx.send_because(TEST_AND_SET, cx.cast().node_with_role("disk"), Msg::TestAndSet);
+        cx.send_because(TEST_AND_SET, disk, Msg::TestAndSet);
         cx.set_timer(Timer::Suspicion, cx.params().failure_timeout);
     }
 

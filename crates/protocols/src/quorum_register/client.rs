@@ -59,8 +59,27 @@ pub(super) fn on_late_reply(client: &Client, from: NodeId, op: OpId, version: &V
     }
 }
 
+/// Ends the current phase if R or W has been lowered to the replies that it already has, by counting one of them
+/// again. Returns `None` if it needs more.
+fn finish_lowered_quorum(client: &mut Client, cx: &mut Ctx<'_>) -> Option<()> {
+    let (r, w) = QuorumRegister::quorum_sizes(cx.cast().of_role("replica").count(), cx.params());
+    let op = client.pending.front()?.id;
+    match client.phase.clone()? {
+        Phase::Query { replies, newest } if replies.len() >= r => {
+            let (&from, _) = replies.iter().find(|(_, timestamp)| **timestamp == newest.timestamp)?;
+            client.on_reply(from, op, newest, cx);
+        }
+        Phase::Update { replies, .. } if replies.len() >= w => client.on_ack(*replies.iter().next()?, op, cx),
+        _ => return None,
+    }
+    Some(())
+}
+
 /// Retries the unresponsive replicas and, with a sloppy quorum, also contacts the standby.
-pub(super) fn on_retry(client: &Client, cx: &mut Ctx<'_>) {
+pub(super) fn on_retry(client: &mut Client, cx: &mut Ctx<'_>) {
+    if finish_lowered_quorum(client, cx).is_some() {
+        return;
+    }
     let strict = cx.params().strict;
     let unresponsive = client.on_retry(if strict { STRICT_QUORUM } else { SLOPPY_QUORUM }, cx);
     let (Some(request), Some(phase)) = (client.pending.front(), &client.phase) else { return };

@@ -1,4 +1,4 @@
-//! Node summaries, message labels, and the figure and observables that show how quorums overlap.
+//! Node summaries, message labels, the verdict, and the figure and observables that show how quorums overlap.
 
 use faultline_model::prelude::*;
 
@@ -43,6 +43,20 @@ impl ProtocolDisplay for QuorumRegister {
                 MessageLabel::new("taken", format!("#{}", timestamp.sequence), Hue::Green).reply()
             }
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let ((r, w), strict) = (sizes(global), global.params.strict);
+        let (sum, replicas) = (r + w, global.cast.of_role("replica").count());
+        let (tone, text) = if sum <= replicas {
+            (Tone::Warn, tr!("R + W = {sum}, so a read can miss a finished write"))
+        } else if strict {
+            (Tone::Good, tr!("R + W = {sum}, so read and write quorums overlap"))
+        } else {
+            (Tone::Warn, tr!("Quorums are sloppy, so a read can miss a finished write").to_owned())
+        };
+        let roles: &[&str] = if strict { &["replica"] } else { &["replica", "standby"] };
+        register::judge(global, conditions, roles, SystemVerdict::new(tone, text, &[]))
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

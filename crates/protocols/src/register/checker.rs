@@ -6,6 +6,7 @@ use std::rc::Rc;
 use faultline_model::prelude::*;
 
 use super::{Client, Op, Ret, display_value};
+use crate::display_only::DisplayOnly;
 
 /// Checks a register's history incrementally, as operations are invoked and return.
 ///
@@ -63,6 +64,9 @@ pub struct RegisterChecker {
     pub inverted: Option<StaleRead>,
     /// The first linearizability violation.
     pub violation: Option<LinearizabilityViolation>,
+    /// The latest read and the epoch in which it returned, if it was stale or inverted.
+    #[serde(skip)]
+    last_read: DisplayOnly<Option<(StaleRead, u32)>>,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -85,6 +89,7 @@ impl Default for RegisterChecker {
             stale: None,
             inverted: None,
             violation: None,
+            last_read: DisplayOnly(None),
         }
     }
 }
@@ -195,6 +200,16 @@ impl RegisterChecker {
         }
     }
 
+    /// Returns the latest read if it missed a newer value, unless several operations have followed it.
+    pub(super) fn recent_stale_read(&self) -> Option<&StaleRead> {
+        const LIFETIME_EPOCHS: u32 = 3;
+        self.last_read
+            .0
+            .as_ref()
+            .filter(|(_, epoch)| self.epoch < epoch + LIFETIME_EPOCHS)
+            .map(|(read, _)| read)
+    }
+
     /// Returns the cluster of the write at `index`, or of the initial value for `None`.
     fn cluster(&self, index: Option<usize>) -> &Cluster {
         index.map_or(&self.initial, |index| &self.writes[index])
@@ -221,6 +236,8 @@ impl RegisterChecker {
         let stale = self.find_newer(index, |other| other.returned.is_some_and(|end| end < invoked));
         let inverted = self.find_newer(index, |other| other.first_read.is_some_and(|end| end < invoked));
         let stale_read = |newer: Option<Symbol>| StaleRead { reader: client, value: value.cloned(), newer };
+        self.last_read.0 =
+            stale.as_ref().or(inverted.as_ref()).map(|newer| (stale_read(newer.clone()), self.epoch));
         if self.stale.is_none() {
             self.stale = stale.map(stale_read);
         }

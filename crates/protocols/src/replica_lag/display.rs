@@ -1,11 +1,12 @@
-//! Node summaries, message labels, observables and the table of logs.
+//! Node summaries, message labels, the verdict, observables and the table of logs.
 
 use faultline_model::prelude::*;
 use faultline_model::{Table, TableRow};
 
-use super::properties::{lost_writes, primary};
+use super::properties::{key, lost_writes, primary, running_servers};
 use super::server::Role;
 use super::{Client, Entry, Global, Knobs, Msg, Op, ReplicaLag, Server, Write};
+use crate::recent_history;
 
 impl ProtocolDisplay for ReplicaLag {
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
@@ -35,6 +36,14 @@ impl ProtocolDisplay for ReplicaLag {
         }
     }
 
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        Some(recent_history::judge(
+            global,
+            |a, b| key(a).is_some() && key(a) == key(b),
+            health(global, conditions),
+        ))
+    }
+
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {
         (kind == FigureKind::Table).then(|| Figure::Table(log_table(global)))
     }
@@ -55,6 +64,42 @@ impl ProtocolDisplay for ReplicaLag {
             Observable::new("write.latency", latency_ms(|op| matches!(op, Op::Write(..)))),
             Observable::new("read.latency", latency_ms(|op| matches!(op, Op::Read(..)))),
         ]
+    }
+}
+
+/// Judges the primary, and how far its replicas lag.
+fn health(global: &Global<'_>, conditions: &dyn Conditions) -> SystemVerdict {
+    let Some((id, primary)) = primary(global).filter(|&(id, _)| conditions.is_running(id)) else {
+        return SystemVerdict::new(Tone::Bad, tr!("No primary is running, so writes have stopped"), &[]);
+    };
+    let writes = recent_history::successes(global).filter(|(record, _)| matches!(record.op, Op::Write(..)));
+    let lost =
+        writes.filter(|(record, _)| primary.writes.iter().rev().all(|it| it.write.op != record.id)).count();
+    let others = || running_servers(global).filter(|&(other, _)| other != id);
+    let needed = (global.params.synchronous as usize).min(global.cast.of_role("replica").count() - 1);
+    let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);
+    let server = global.name(id);
+    if lost > 0 {
+        let text = trn!("The failover lost {n} saved write", "The failover lost {n} saved writes", lost);
+        SystemVerdict::new(Tone::Bad, text, &[id])
+    } else if let Some((rival, _)) = others().find(|(_, other)| other.is_primary()) {
+        SystemVerdict::new(Tone::Warn, tr!("Split brain: both servers act as the primary"), &[id, rival])
+    } else if others().filter(|&(other, _)| conditions.are_connected(id, other)).count() < needed {
+        SystemVerdict::new(Tone::Bad, tr!("{server} can’t reach enough replicas to confirm a write"), &[id])
+    } else if global.cast.of_role("client").any(is_cut_off) {
+        SystemVerdict::new(Tone::Warn, tr!("{server} is the primary, but a client can’t reach it"), &[id])
+    } else if let Some((slowest, state)) =
+        others().min_by_key(|(_, other)| other.len()).filter(|(_, it)| it.len() < primary.len())
+    {
+        let (replica, lag) = (global.name(slowest), (primary.len() - state.len()) as usize);
+        let text = trn!("{replica} is {n} write behind", "{replica} is {n} writes behind", lag);
+        if lag > 1 {
+            SystemVerdict::new(Tone::Warn, text, &[slowest])
+        } else {
+            SystemVerdict::new(Tone::Neutral, text, &[])
+        }
+    } else {
+        SystemVerdict::new(Tone::Good, tr!("No running replica is behind"), &[])
     }
 }
 

@@ -39,7 +39,7 @@ pub(super) fn all() -> Vec<Property<ReplicaLag>> {
     ]
 }
 
-fn running_servers<'a>(global: &'a Global<'_>) -> impl Iterator<Item = (NodeId, &'a Server)> {
+pub(super) fn running_servers<'a>(global: &'a Global<'_>) -> impl Iterator<Item = (NodeId, &'a Server)> {
     global.live_nodes().filter_map(|(id, node)| match node {
         ReplicaLag::Server(server) => Some((id, server)),
         ReplicaLag::Client(_) => None,
@@ -61,7 +61,7 @@ fn version(record: &Record) -> Option<u64> {
     }
 }
 
-fn key(op: &Op) -> Option<&Symbol> {
+pub(super) fn key(op: &Op) -> Option<&Symbol> {
     if let Op::Write(key, _) | Op::Read(key, _) = op { Some(key) } else { None }
 }
 

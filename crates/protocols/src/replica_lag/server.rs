@@ -305,6 +305,8 @@ impl Server {
             let index = self.writes.len() as u64;
             primary.pending.insert(index);
             if lag == Duration::ZERO || cx.peers().count() <= synchronous as usize {
+                // Earlier writes can still be scheduled if `synchronous` has just been raised.
+                (primary.shipped + 1..index).for_each(|earlier| cx.cancel_timer(Timer::Ship(earlier)));
                 primary.shipped = index;
             } else {
                 cx.set_timer(Timer::Ship(index), lag);

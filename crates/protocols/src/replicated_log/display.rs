@@ -1,4 +1,4 @@
-//! Replicated logs on the stage: the table of slots, cards and observables.
+//! Replicated logs on the stage: the table of slots, cards, the verdict and observables.
 
 use faultline_model::{Table, TableRow};
 
@@ -56,6 +56,46 @@ pub(crate) fn table<P: LogProtocol>(
         rows: logs.iter().map(row).collect(),
         key: Some([tr!("chosen").to_owned(), tr!("not chosen").to_owned()]),
     })
+}
+
+/// Judges whether commands can be chosen. `standing` returns a server's epoch and whether it leads, or `None` for a
+/// node that takes no part.
+pub(crate) fn verdict<P: LogProtocol>(
+    global: &GlobalState<'_, P>,
+    conditions: &dyn Conditions,
+    standing: fn(&P) -> Option<(u64, bool)>,
+) -> SystemVerdict {
+    if let Some((slot, _)) = &global.ghost.conflict {
+        return SystemVerdict::new(Tone::Bad, tr!("The command chosen for slot {slot} was overwritten"), &[]);
+    }
+    let running = global.nodes().filter(|&(id, ..)| conditions.is_running(id));
+    let servers: Vec<_> = running.filter_map(|(id, node, _)| Some((id, standing(node)?))).collect();
+    // A server rejects a leader whose epoch is older than its own.
+    let has_majority = |id, epoch| {
+        let peers = servers.iter().filter(|&&(peer, _)| peer == id || conditions.are_connected(id, peer));
+        peers.filter(|(_, (own, _))| *own <= epoch).count() >= global.cast.majority()
+    };
+    let leaders = || servers.iter().filter(|(_, (_, leads))| *leads);
+    let Some(&(id, _)) = leaders().rfind(|&&(id, (epoch, _))| has_majority(id, epoch)) else {
+        return if servers.iter().any(|&(id, _)| has_majority(id, u64::MAX)) {
+            SystemVerdict::new(Tone::Warn, tr!("No leader has a majority, so writes must wait"), &[])
+        } else {
+            SystemVerdict::new(Tone::Bad, tr!("No majority: writes have stopped"), &[])
+        };
+    };
+    let (leader, rivals) = (global.name(id), leaders().map(|&(id, _)| id).collect::<Vec<_>>());
+    let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);
+    if rivals.len() > 1 {
+        SystemVerdict::new(
+            Tone::Warn,
+            tr!("{count} leaders, but only {leader} can commit", count = rivals.len()),
+            &rivals,
+        )
+    } else if global.cast.of_kind(Kind::Client).any(is_cut_off) {
+        SystemVerdict::new(Tone::Warn, tr!("{leader} leads, but a client can’t reach it"), &[])
+    } else {
+        SystemVerdict::new(Tone::Good, tr!("{leader} leads, and can commit writes"), &[])
+    }
 }
 
 /// Returns these observables:

@@ -1,9 +1,10 @@
-//! Node summaries, message labels and the table of applied commands.
+//! Node summaries, message labels, the verdict and the table of applied commands.
 
 use faultline_model::prelude::*;
 use faultline_model::{Table, TableRow};
 
-use super::{Balance, Command, Global, Knobs, Msg, Op, Replica};
+use super::properties::{causal_order, fifo_order, state_machine_safety};
+use super::{Balance, Command, Global, Knobs, Msg, Op, Order, Replica};
 
 impl ProtocolDisplay for Replica {
     fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
@@ -41,6 +42,47 @@ impl ProtocolDisplay for Replica {
         }
     }
 
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let (first, reference, _) = global.nodes().next()?;
+        let (last, slowest, _) = global.nodes().min_by_key(|(_, replica, _)| replica.log.len())?;
+        let lag = global.nodes().map(|(_, replica, _)| replica.log.len() - slowest.log.len()).max()?;
+        let is_cut_off =
+            |&id: &NodeId| id != first && conditions.is_running(id) && !conditions.are_connected(id, first);
+        let stranded = global
+            .cast
+            .of_role("replica")
+            .find(is_cut_off)
+            .filter(|_| global.params.order == Order::Sequencer);
+        Some(if let Err(evidence) = state_machine_safety(global) {
+            let text = if global.nodes().all(|(_, replica, _)| replica.balance == reference.balance) {
+                tr!("The balances match, but the histories differ")
+            } else {
+                tr!("Different histories, different balances")
+            };
+            SystemVerdict::new(Tone::Bad, text, &evidence.nodes)
+        } else if let Some(id) = stranded {
+            let text =
+                tr!("{replica} can’t reach the sequencer, so its commands wait", replica = global.name(id));
+            SystemVerdict::new(Tone::Bad, text, &[id])
+        } else if lag > 0 {
+            let replica = global.name(last);
+            let text = trn!("{replica} is {n} command behind", "{replica} is {n} commands behind", lag);
+            if lag > 2 || !slowest.held_back.is_empty() {
+                SystemVerdict::new(Tone::Warn, text, &[last])
+            } else {
+                SystemVerdict::new(Tone::Neutral, text, &[])
+            }
+        } else if let Err(evidence) = fifo_order(global).and(causal_order(global)) {
+            SystemVerdict::new(
+                Tone::Warn,
+                tr!("The replicas agree, but a command overtook an earlier one"),
+                &evidence.nodes,
+            )
+        } else {
+            SystemVerdict::new(Tone::Good, tr!("Same commands, same order, same balance"), &[])
+        })
+    }
+
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {
         (kind == FigureKind::Table).then(|| Figure::Table(command_table(global)))
     }
@@ -66,19 +108,21 @@ fn format_commands<'c>(commands: impl Iterator<Item = &'c Command>) -> String {
     commands.map(|command| format_op(&command.op)).collect::<Vec<_>>().join(" ")
 }
 
-/// Tabulates the commands that each replica has applied, in order.
+/// Tabulates the latest commands that each replica has applied, in order.
 fn command_table(global: &Global<'_>) -> Table {
+    const MAX_COLUMNS: usize = 5;
+    let width = global.nodes().map(|(_, replica, _)| replica.log.len()).fold(2, usize::max);
+    let skipped = width.saturating_sub(MAX_COLUMNS);
     let card = |command: &Command| {
         let hue = if matches!(command.op, Op::Interest(_)) { Hue::Violet } else { Hue::Teal };
         Some(Card::new(format_op(&command.op)).hue(hue).solid(true))
     };
     let row = |(node, replica, _): (NodeId, &Replica, bool)| TableRow {
         node,
-        cells: replica.log.iter().map(card).collect(),
+        cells: replica.log.iter().skip(skipped).map(card).collect(),
         remark: String::new(),
     };
     let rows: Vec<TableRow> = global.nodes().map(row).collect();
-    let width = rows.iter().map(|row| row.cells.len()).fold(2, usize::max);
-    let columns = (1..=width).map(|position| format!("#{position}")).collect();
+    let columns = (skipped + 1..=width).map(|position| format!("#{position}")).collect();
     Table { title: tr!("Applied").into(), columns, rows, key: None }
 }

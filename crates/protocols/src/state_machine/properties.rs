@@ -61,7 +61,7 @@ fn convergence(global: &Global<'_>) -> Verdict {
     )
 }
 
-fn state_machine_safety(global: &Global<'_>) -> Verdict {
+pub(super) fn state_machine_safety(global: &Global<'_>) -> Verdict {
     let replicas: Vec<_> = global.nodes().collect();
     for (i, &(id_a, a, _)) in replicas.iter().enumerate() {
         for &(id_b, b, _) in &replicas[i + 1..] {
@@ -105,13 +105,13 @@ fn check_order(global: &Global<'_>, is_ready: fn(&Command, &SortedMap<NodeId, u6
     Ok(())
 }
 
-fn fifo_order(global: &Global<'_>) -> Verdict {
+pub(super) fn fifo_order(global: &Global<'_>) -> Verdict {
     check_order(global, |command, applied| {
         command.number == applied.get(&command.issuer).copied().unwrap_or(0) + 1
     })
 }
 
-fn causal_order(global: &Global<'_>) -> Verdict {
+pub(super) fn causal_order(global: &Global<'_>) -> Verdict {
     check_order(global, |command, applied| {
         command.dependencies.iter().all(|(node, &count)| count <= applied.get(node).copied().unwrap_or(0))
     })

@@ -27,13 +27,19 @@ impl Replica {
             applied: SortedMap::new(),
             held_back: vec![],
             submitted: vec![],
-            is_sequencer: cx.params().order == Order::Sequencer && cx.me() == sequencer(cx),
+            is_sequencer: false,
         };
+        replica.update_role(cx);
         for command in log {
             replica.execute(command);
         }
         replica.catch_up(cx);
         replica
+    }
+
+    /// Takes up or gives up the sequencer's role, since `order` can change during a run.
+    pub(super) fn update_role(&mut self, cx: &Ctx<'_>) {
+        self.is_sequencer = cx.params().order == Order::Sequencer && cx.me() == sequencer(cx);
     }
 
     /// Applies a command to the state machine. This must be deterministic.
@@ -88,7 +94,8 @@ impl Replica {
 
     /// Assigns the next sequence number to a command, or resends its existing one.
     pub(super) fn assign_sequence(&mut self, from: NodeId, command: Command, cx: &mut Ctx<'_>) {
-        if !self.is_sequencer {
+        // A command that was submitted before `order` changed still needs its number.
+        if cx.me() != sequencer(cx) {
             return cx.because(NOT_SEQUENCER);
         }
         if let Some(index) = self.log.iter().position(|logged| logged.has_same_id(&command)) {

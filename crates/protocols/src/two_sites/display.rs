@@ -1,8 +1,9 @@
-//! Node summaries and message labels.
+//! Node summaries, message labels, the verdict and observables.
 
 use faultline_model::prelude::*;
 
-use super::{Client, Knobs, Msg, Op, Site, TwoSites};
+use super::{Client, Knobs, Msg, Op, PartitionPolicy, Site, TwoSites};
+use crate::recent_history;
 use crate::register::last_result_cell;
 
 impl ProtocolDisplay for TwoSites {
@@ -44,4 +45,41 @@ impl ProtocolDisplay for TwoSites {
             Msg::Current(_, stored) => MessageLabel::new("holds", &stored.value, Hue::Green).reply(),
         }
     }
+
+    fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        Some(recent_history::judge(global, |_, _| true, health(global, conditions)))
+    }
+
+    /// Publishes `stale.age-ms`, the time since the latest stale result, or "none".
+    fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
+        let returned =
+            recent_history::last_stale(global, |_, _| true).and_then(|(record, _)| record.returned.as_ref());
+        let age = returned.map(|(_, at)| (global.now.since(*at).0 / 1_000).to_string());
+        vec![Observable::new("stale.age-ms", age.as_deref().unwrap_or("none"))]
+    }
+}
+
+/// Judges which of consistency and availability the sites are giving up.
+fn health(global: &GlobalState<'_, TwoSites>, conditions: &dyn Conditions) -> SystemVerdict {
+    let (knobs, sites) = (global.params, || global.cast.of_role("site"));
+    if let Some(id) = sites().find(|&id| !conditions.is_running(id)) {
+        let text = tr!("{site} has stopped, so its clients get no answer", site = global.name(id));
+        return SystemVerdict::new(Tone::Bad, text, &[id]);
+    }
+    let cut_off: Vec<NodeId> =
+        sites().filter(|&a| sites().any(|b| a != b && !conditions.are_connected(a, b))).collect();
+    let policy = |id| if global.cast.rank(id) == 0 { knobs.first_site } else { knobs.other_sites };
+    let waiting: Vec<NodeId> = cut_off
+        .iter()
+        .copied()
+        .filter(|&id| knobs.coordinate && policy(id) == PartitionPolicy::Wait)
+        .collect();
+    let (tone, text) = match waiting[..] {
+        [id] => (Tone::Warn, tr!("Not available: requests to {site} must wait", site = global.name(id))),
+        [_, _, ..] => (Tone::Warn, tr!("Not available: requests must wait for the link").to_owned()),
+        [] if !cut_off.is_empty() => (Tone::Warn, tr!("Available, but answers may be stale").to_owned()),
+        [] if !knobs.coordinate => (Tone::Warn, tr!("Fast, but answers may be stale").to_owned()),
+        [] => (Tone::Good, tr!("Consistent and available while the link works").to_owned()),
+    };
+    SystemVerdict::new(tone, text, &waiting)
 }

@@ -159,6 +159,11 @@ impl Site {
             self.contact_peers(index, cx);
             return cx.because(if self.active[index].replied { RESEND } else { KEEP_WAITING });
         }
+        // The write was still querying the other sites when this one's policy changed.
+        if let Some(value) = self.active[index].unversioned.take() {
+            self.active[index].write = Some(self.store_next_version(value, cx));
+            self.active[index].responded = SortedSet::new();
+        }
         self.reply(index, cx);
         cx.because(REPLY_LOCALLY);
     }

@@ -1,9 +1,9 @@
-//! Viewstamped Replication on the stage: cards, message labels and the table of logs.
+//! Viewstamped Replication on the stage: cards, message labels, the verdict and the table of logs.
 
 use faultline_model::prelude::*;
 
 use super::properties::lost_command;
-use super::{Global, Knobs, Msg, Status, ViewstampedReplication};
+use super::{Global, Knobs, Msg, Replica, Status, ViewstampedReplication};
 use crate::replicated_log::display::{self as shared, slot_label};
 
 impl ProtocolDisplay for ViewstampedReplication {
@@ -31,7 +31,7 @@ impl ProtocolDisplay for ViewstampedReplication {
                 MessageLabel::new("Prepare", format!("{op_number}: {}", command.value), Hue::Amber)
             }
             Msg::PrepareOk { op_number, .. } => MessageLabel::new("PrepareOk", op_number, Hue::Teal).reply(),
-            Msg::Commit { committed, .. } => MessageLabel::new("Commit", committed, Hue::Gray),
+            Msg::Commit { committed, .. } => MessageLabel::new("Commit", committed, Hue::Gray).pulse(),
             Msg::StartViewChange { view } => MessageLabel::new("StartViewChange", view, Hue::Violet),
             Msg::DoViewChange { view, .. } => MessageLabel::new("DoViewChange", view, Hue::Violet).reply(),
             Msg::StartView(log) => MessageLabel::new("StartView", log.view, Hue::Amber),
@@ -45,6 +45,28 @@ impl ProtocolDisplay for ViewstampedReplication {
             Msg::RecoveryResponse { log: Some(_), .. } => MessageLabel::new("Log", "", Hue::Green).reply(),
             Msg::RecoveryResponse { view, .. } => MessageLabel::new("View", view, Hue::Pink).reply(),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Some((id, ..)) = global.nodes().find(|&(id, ..)| lost_command(global, id).is_some()) {
+            let text =
+                tr!("{server} is the primary, but has lost a chosen command", server = global.name(id));
+            return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
+        }
+        let is_recovering = |replica: &Replica| matches!(replica.status, Status::Recovering { .. });
+        let recovering = global.nodes().filter(|(_, node, _)| node.replica().is_some_and(is_recovering));
+        let recovering: Vec<NodeId> = recovering.map(|(id, ..)| id).collect();
+        if recovering.len() + global.cast.majority() > global.cast.of_kind(Kind::Server).count() {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("Too many logs were erased, so writes have stopped"),
+                &recovering,
+            ));
+        }
+        Some(shared::verdict(global, conditions, |node| {
+            let replica = node.replica().filter(|it| !matches!(it.status, Status::Recovering { .. }))?;
+            Some((replica.view, replica.is_primary()))
+        }))
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

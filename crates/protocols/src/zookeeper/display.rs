@@ -1,10 +1,10 @@
-//! Cards, message labels and the values that lessons can observe.
+//! Cards, message labels, the verdict and the values that lessons can observe.
 
 use faultline_model::prelude::*;
 
 use super::client::Connection;
 use super::figures::{self, copies, silence};
-use super::properties::{live_clients, newest_tree, servers};
+use super::properties::{check_no_orphaned_lock, live_clients, newest_tree, servers};
 use super::zab::State;
 use super::{Call, Client, Knobs, Lock, Msg, Op, Outcome, Path, Server, Tree, Znode, ZooKeeper};
 
@@ -34,8 +34,8 @@ impl ProtocolDisplay for ZooKeeper {
             },
             Msg::Ack(zxid) => MessageLabel::new("ACK", zxid, Hue::Teal).reply(),
             Msg::Commit(zxid) => MessageLabel::new("COMMIT", zxid, Hue::Green),
-            Msg::Ping { .. } | Msg::Heartbeat(..) => MessageLabel::new("ping", "", Hue::Gray),
-            Msg::Pong { .. } | Msg::Alive(_) => MessageLabel::new("pong", "", Hue::Gray).reply(),
+            Msg::Ping { .. } | Msg::Heartbeat(..) => MessageLabel::new("ping", "", Hue::Gray).pulse(),
+            Msg::Pong { .. } | Msg::Alive(_) => MessageLabel::new("pong", "", Hue::Gray).reply().pulse(),
             Msg::Request(request, _) | Msg::Forward(request) => {
                 let (name, argument) = describe(&request.call);
                 MessageLabel::new(name, argument, Hue::Blue)
@@ -48,6 +48,53 @@ impl ProtocolDisplay for ZooKeeper {
                 MessageLabel::new(msg!("changed"), short_path(&watch.path), Hue::Violet)
             }
         }
+    }
+
+    fn verdict(global: &GlobalState<'_, ZooKeeper>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let holders: Vec<NodeId> =
+            live_clients(global).filter(|(_, it)| it.lock.is_held()).map(|(id, _)| id).collect();
+        if holders.len() > 1 {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("{count} clients think that they hold the lock", count = holders.len()),
+                &holders,
+            ));
+        }
+        if let Err(orphan) = check_no_orphaned_lock(global) {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("An abandoned znode blocks everyone behind it"),
+                &orphan.nodes,
+            ));
+        }
+        let has_majority = |id| {
+            servers(global).filter(|&(peer, ..)| conditions.are_connected(id, peer)).count()
+                >= global.cast.majority()
+        };
+        let Some((_, leader, _)) =
+            servers(global).find(|&(id, it, _)| it.peer.is_leading() && has_majority(id))
+        else {
+            return Some(SystemVerdict::new(
+                Tone::Warn,
+                tr!("No leader has a majority, so writes must wait"),
+                &[],
+            ));
+        };
+        // The properties cover reads, writes and lost transactions.
+        if !global.history.is_empty() || leader.peer.stable.history.len() < global.ghost.committed.len() {
+            return None;
+        }
+        let first =
+            leader.tree.children(&Path::lock()).first().and_then(|(_, znode)| Some(znode.creator?.client));
+        let Some(id) = first else {
+            return Some(SystemVerdict::new(Tone::Good, tr!("No one holds the lock"), &[]));
+        };
+        let client = global.name(id);
+        Some(if !conditions.is_running(id) {
+            SystemVerdict::new(Tone::Warn, tr!("{client} has stopped, but is still first in line"), &[id])
+        } else {
+            SystemVerdict::new(Tone::Good, tr!("{client} has the lowest number, and so the lock"), &[])
+        })
     }
 
     fn figure(global: &GlobalState<'_, ZooKeeper>, kind: FigureKind) -> Option<Figure> {

@@ -161,7 +161,7 @@ fn check_mutual_exclusion(global: &Global<'_>) -> Verdict {
     violation(tr!("multiple clients believe they hold the lock: {clients}", clients = clients), &holders)
 }
 
-fn check_no_orphaned_lock(global: &Global<'_>) -> Verdict {
+pub(super) fn check_no_orphaned_lock(global: &Global<'_>) -> Verdict {
     let Some(tree) = newest_tree(global) else { return Ok(()) };
     let mut owners = SortedSet::new();
     for owner in tree.children(&Path::lock()).into_iter().filter_map(|(_, znode)| znode.creator) {

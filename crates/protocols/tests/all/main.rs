@@ -30,6 +30,7 @@ mod raft_votes;
 mod registers;
 mod remote_procedure_call;
 mod replication_figures;
+mod replication_verdicts;
 mod snapshot;
 mod swim;
 mod unreliable_link;
