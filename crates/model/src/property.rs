@@ -100,6 +100,11 @@ impl<'a, P: Protocol> GlobalState<'a, P> {
     pub fn name(&self, id: NodeId) -> &'a str {
         self.cast.name(id)
     }
+
+    /// Returns `true` if every safety property of the protocol holds.
+    pub fn is_safe(&self) -> bool {
+        P::properties().iter().all(|it| it.scope != Scope::Always || (it.check)(self).is_ok())
+    }
 }
 
 /// Returns a failing verdict with an explanation and the nodes involved.

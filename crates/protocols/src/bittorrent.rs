@@ -143,6 +143,8 @@ operations! {
         Start = "start", "start", "Download the file";
         Fetch(piece: u64[1..=64]) = "fetch {piece}", "fetch 1", "Download one piece";
         Favor(peer: u64[1..=100]) = "favor {peer}", "favor 2", "Offer to upload to a peer";
+        /// Deletes the file and starts over. Only lessons offer it, so no peer lists it.
+        Delete = "delete", "delete" for "lesson";
     }
 }
 
@@ -215,6 +217,8 @@ impl Protocol for BitTorrent {
         default_servers: 4,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["verify-hashes"];
 
     const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = &[ByzantineBehavior {
         id: "forge-pieces",

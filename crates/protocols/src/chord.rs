@@ -266,6 +266,8 @@ impl Protocol for Chord {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["fingers", "successors"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         identifiers::cast(knobs, servers)
     }

@@ -209,6 +209,8 @@ impl Protocol for Frangipani {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["log", "flush"];
+
     fn cast(_: &Knobs, servers: usize) -> Cast {
         let workstations = Cast::default().with_nodes("W", servers, WORKSTATION);
         workstations.with_node("Lock", LOCK_SERVER).with_node("Petal", DISK)

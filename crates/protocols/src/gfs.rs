@@ -268,6 +268,8 @@ impl Protocol for Gfs {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["version-numbers"];
+
     const SEARCH_HINTS: SearchHints<Gfs> =
         SearchHints { needs_real_time_order: |_| true, ..SearchHints::NONE };
 

@@ -251,6 +251,8 @@ impl Protocol for MapReduce {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["backup-tasks", "atomic-rename"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let cast = Cast::default().with_node("Coordinator", "coordinator").with_node("GFS", "storage");
         cast.with_nodes("W", servers * knobs.workers_per_server as usize, "worker")

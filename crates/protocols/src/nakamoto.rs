@@ -187,6 +187,8 @@ impl Protocol for Nakamoto {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["confirmations", "attacker-share"];
+
     fn cast(_: &Knobs, miners: usize) -> Cast {
         let cast = Cast::from_iter([Member::new("Shop", "shop"), Member::new("Attacker", "attacker")]);
         cast.with_nodes("M", miners, "miner")

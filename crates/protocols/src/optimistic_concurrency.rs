@@ -348,6 +348,8 @@ impl Protocol for OptimisticConcurrency {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["check-writes"];
+
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         Cast::default()
             .with_nodes("P", servers, "primary")

@@ -15,6 +15,7 @@ mod replica;
 mod traitor;
 mod view_change;
 
+use faultline_model::ByzantineBehavior;
 use faultline_model::prelude::*;
 
 pub use self::client::Client;
@@ -187,6 +188,23 @@ impl Protocol for Pbft {
         default_servers: 4,
         rules: RULES,
     };
+
+    const LIVE_KNOBS: &'static [&'static str] = &["quorum", "matching-replies"];
+
+    const BYZANTINE_BEHAVIORS: &'static [ByzantineBehavior<Self>] = &[ByzantineBehavior {
+        id: "two-faced",
+        sentence: "gives clients wrong results, and as the primary proposes a no-op to every second replica",
+        role: "replica",
+        rewrite: |msg, to, cast| match *msg {
+            Msg::PrePrepare(Proposal { view, sequence, .. }) if to.0 % 2 != primary(view, cast).0 % 2 => {
+                Some(Msg::PrePrepare(Proposal { view, sequence, request: Request::null() }))
+            }
+            Msg::Reply { view, timestamp, result } => {
+                Some(Msg::Reply { view, timestamp, result: result + 1 })
+            }
+            _ => None,
+        },
+    }];
 
     const SEARCH_HINTS: SearchHints<Pbft> = SearchHints {
         is_obsolete: Some(|msg, _, to, node| match node(to) {

@@ -225,6 +225,8 @@ impl Protocol for Sagas {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["idempotent-compensations", "record-cancellation"];
+
     fn cast(_: &Knobs, _: usize) -> Cast {
         let mut cast = Cast::default().with_node("Orchestrator", "orchestrator");
         for name in ["Stock", "Payment", "Shipping"] {

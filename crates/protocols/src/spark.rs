@@ -227,6 +227,8 @@ impl Protocol for Spark {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["checkpoint"];
+
     fn cast(_: &Knobs, workers: usize) -> Cast {
         let cast = Cast::from_iter([Member::client("Driver", "driver"), Member::new("HDFS", "storage")]);
         cast.with_nodes("W", workers, "worker")

@@ -324,6 +324,8 @@ impl Protocol for TwoPhaseCommit {
         rules: RULES,
     };
 
+    const LIVE_KNOBS: &'static [&'static str] = &["wait-for-decision", "commit-when-told", "cooperative"];
+
     /// Participants are symmetric, to the extent that the transfers treat them the same.
     const SEARCH_HINTS: SearchHints<Self> = SearchHints {
         interchangeable: Some(|cast, _| cast.of_role("participant").collect()),

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use faultline_i18n::{msg, tr, translate};
+use faultline_i18n::{tr, translate};
 use faultline_model::NodeId;
 
 use crate::erased::Message;
@@ -33,18 +33,12 @@ impl System {
                 behaviors = ids.join(", ")
             ));
         };
-        if self.slots[node.index()].byzantine == Some(behavior.id) {
-            return self.node_error(node, msg!("{node} already has that Byzantine behavior"));
-        }
         self.slots[node.index()].make_mut().byzantine = Some(behavior.id);
         Ok(self.record_at(EventKind::BecameByzantine, node))
     }
 
-    /// Disables the node's Byzantine behavior. Messages it has already forged stay in flight.
+    /// Disables the node's Byzantine behavior, if it has one. Messages it has already forged stay in flight.
     pub(crate) fn make_honest(&mut self, node: NodeId) -> Result<Event, ActionError> {
-        if self.slots[node.index()].byzantine.is_none() {
-            return self.node_error(node, msg!("{node} is not Byzantine"));
-        }
         self.slots[node.index()].make_mut().byzantine = None;
         Ok(self.record_at(EventKind::BecameHonest, node))
     }

@@ -42,6 +42,40 @@ impl ProtocolDisplay for BitTorrent {
         }
     }
 
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if !global.is_safe() {
+            return None;
+        }
+        let peers = || swarm(global).filter(|&(id, ..)| id != SEED && conditions.is_running(id));
+        let wanted = peers().fold(Bitfield::default(), |all, (_, peer, _)| all.union(peer.missing()));
+        let rare = peers().fold(wanted, |rest, (_, peer, _)| rest.difference(peer.file.pieces)).len();
+        let mut nodes = vec![];
+        let (tone, text) = if wanted.is_empty() {
+            (Tone::Good, tr!("No running peer is waiting for a piece").to_owned())
+        } else if rare > 0 && !conditions.is_running(SEED) {
+            nodes.push(SEED);
+            (
+                Tone::Bad,
+                trn!(
+                    "{n} piece is offline, so nobody can finish",
+                    "{n} pieces are offline, so nobody can finish",
+                    rare
+                ),
+            )
+        } else if let Some(&id) = peers().find_map(|(_, peer, _)| peer.banned.first()) {
+            nodes.push(id);
+            (Tone::Warn, tr!("{peer} sent a fake piece, and was banned", peer = global.name(id)))
+        } else if rare > 0 {
+            (
+                Tone::Neutral,
+                trn!("{n} piece is still only on the seed", "{n} pieces are still only on the seed", rare),
+            )
+        } else {
+            (Tone::Good, tr!("Between them, the peers have every piece they need").to_owned())
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Announce { .. } => MessageLabel::new("Announce", "", Hue::Violet),
@@ -98,6 +132,10 @@ impl ProtocolDisplay for BitTorrent {
             Observable::new("peers.done", done),
             Observable::new("peers.waiting", online - done),
             Observable::new("peers.fooled", fooled),
+            Observable::new(
+                "free-riders.done",
+                swarm(global).filter(|(_, peer, _)| peer.is_free_rider && peer.missing().is_empty()).count(),
+            ),
             Observable::new("swarm.ms", longest_time / 1_000),
             Observable::new("swarm.seconds", longest_time / 1_000_000),
             Observable::new("swarm.minutes", (longest_time + 30_000_000) / 60_000_000),

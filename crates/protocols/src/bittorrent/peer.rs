@@ -189,11 +189,21 @@ impl Peer {
         self.rechoke(is_long_round, cx);
     }
 
+    /// Deletes the file and reopens every connection, so that the neighbors learn that the pieces are gone.
+    fn start_over(&mut self, cx: &mut Ctx<'_>) {
+        let neighbors: Vec<NodeId> = self.neighbors.keys().copied().collect();
+        cx.cancel_timer(Timer::Upload);
+        cx.persist(File::default());
+        *self = Peer { is_free_rider: self.is_free_rider, ..Peer::boot(File::default(), cx) };
+        self.connect(&neighbors, cx);
+    }
+
     pub(super) fn on_request(&mut self, op: &Op, cx: &mut Ctx<'_>) -> Response<Symbol> {
         cx.because(CONFIGURE);
         match *op {
             Op::FreeRide => self.is_free_rider = true,
             Op::Share => self.is_free_rider = false,
+            Op::Delete => self.start_over(cx),
             Op::Start => self.wanted = cx.params().all_pieces(),
             Op::Fetch(piece) if piece > cx.params().pieces => return Response::Refused,
             Op::Fetch(piece) => self.wanted.insert(piece as Piece),

@@ -4,7 +4,7 @@ use faultline_model::prelude::*;
 use faultline_model::{Ring, RingArrow, RingKey, RingMember};
 
 use super::identifiers::Space;
-use super::properties::{is_live, misdirected, stranded};
+use super::properties::{check_correct_owner, is_live, misdirected, stranded};
 use super::{Chord, Knobs, Msg, NEWCOMER, Reason, Trace};
 
 type State<'a> = GlobalState<'a, Chord>;
@@ -32,30 +32,70 @@ impl ProtocolDisplay for Chord {
             .cells(predecessor)
     }
 
+    fn verdict(state: &State<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let warn = |text: &str, nodes: &[NodeId]| Some(SystemVerdict::new(Tone::Warn, text, nodes));
+        if let Some(id) = stranded(state) {
+            let text = tr!("The ring is broken: {node} has no successor left", node = state.name(id));
+            return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
+        }
+        let has_misled = check_correct_owner(state).is_err();
+        if let Some(id) = misdirected(state).next() {
+            return warn(&tr!("{node} points to the wrong successor", node = state.name(id)), &[id])
+                .filter(|_| !has_misled);
+        }
+        if !state.nodes().any(|(id, node, _)| node.is_member() && conditions.is_running(id)) {
+            return Some(SystemVerdict::new(Tone::Bad, tr!("No running node is on the ring"), &[]));
+        }
+        if has_misled {
+            return warn(tr!("The ring is repaired, but a lookup got the wrong owner"), &[]);
+        }
+        let (tone, text) = match latest(state) {
+            None => (Tone::Good, tr!("Every node knows its successor").to_owned()),
+            Some(Trace { lookup, is_answered: false, .. }) => {
+                (Tone::Neutral, tr!("Looking up key {key}", key = lookup.key))
+            }
+            Some(Trace { lookup, .. }) => (
+                Tone::Good,
+                trn!(
+                    "Key {key} was found in {n} hop",
+                    "Key {key} was found in {n} hops",
+                    lookup.hops(),
+                    key = lookup.key
+                ),
+            ),
+        };
+        Some(SystemVerdict::new(tone, text, &[]))
+    }
+
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
         match msg {
             Msg::Lookup { lookup, .. } => match lookup.reason {
                 Reason::Join => MessageLabel::new(msg!("join"), cast.name(lookup.origin()), Hue::Gray),
-                Reason::Finger(_) => MessageLabel::new(msg!("fix finger"), lookup.key, Hue::Gray),
+                Reason::Finger(_) => MessageLabel::new(msg!("fix finger"), lookup.key, Hue::Gray).hidden(),
                 _ => MessageLabel::new(msg!("find"), lookup.key, Hue::Amber),
             },
-            Msg::Ack(_) => MessageLabel::new(msg!("ack"), "", Hue::Gray).reply(),
+            Msg::Ack(_) => MessageLabel::new(msg!("ack"), "", Hue::Gray).reply().hidden(),
             Msg::Found(reason, owner) => {
-                let hue = if matches!(reason, Reason::Finger(_)) { Hue::Gray } else { Hue::Amber };
-                MessageLabel::new(msg!("owner"), cast.name(*owner), hue).reply()
+                let label = |hue| MessageLabel::new(msg!("owner"), cast.name(*owner), hue).reply();
+                if matches!(reason, Reason::Finger(_)) {
+                    label(Hue::Gray).hidden()
+                } else {
+                    label(Hue::Amber)
+                }
             }
             Msg::Successors(successors) => {
                 let first = successors.first().map_or("", |&node| cast.name(node));
                 MessageLabel::new(msg!("successor"), first, Hue::Gray).reply()
             }
-            Msg::GetPredecessor => MessageLabel::new(msg!("predecessor?"), "", Hue::Gray),
+            Msg::GetPredecessor => MessageLabel::new(msg!("predecessor?"), "", Hue::Gray).pulse(),
             Msg::Predecessor { predecessor, .. } => {
                 MessageLabel::new(msg!("predecessor"), cast.format_names(predecessor.as_slice()), Hue::Gray)
+                    .pulse()
                     .reply()
             }
-            Msg::Notify => MessageLabel::new(msg!("notify"), "", Hue::Gray),
-            Msg::Ping => MessageLabel::new(msg!("ping"), "", Hue::Gray),
-            Msg::Pong => MessageLabel::new(msg!("pong"), "", Hue::Gray).reply(),
+            Msg::Notify => MessageLabel::new(msg!("notify"), "", Hue::Gray).pulse(),
+            Msg::Ping => MessageLabel::new(msg!("ping"), "", Hue::Gray).hidden(),
+            Msg::Pong => MessageLabel::new(msg!("pong"), "", Hue::Gray).reply().hidden(),
         }
     }
 

@@ -112,7 +112,7 @@ pub(super) fn stranded(state: &State<'_>) -> Option<NodeId> {
     state.live_nodes().find(|(_, node)| is_stranded(node)).map(|(id, _)| id)
 }
 
-fn check_correct_owner(state: &State<'_>) -> Verdict {
+pub(super) fn check_correct_owner(state: &State<'_>) -> Verdict {
     let Some((&skipped, &(key, answered))) = state.ghost.skipped.iter().find(|(id, _)| is_live(state, **id))
     else {
         return Ok(());

@@ -37,6 +37,36 @@ impl ProtocolDisplay for ConsistentHashing {
         }
     }
 
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let Rebalancing { current, moved, .. } = Rebalancing::new(global);
+        let running = || servers(global).filter(|&(id, ..)| conditions.is_running(id));
+        let missing = global.params.keys - KeySet::union(running().map(|(_, server, _)| &server.keys)).len();
+        let holders = servers(global).filter(|(_, server, _)| !server.keys.is_empty()).map(|(id, ..)| id);
+        let mut nodes: Vec<NodeId> = holders.filter(|&id| !conditions.is_running(id)).collect();
+        if missing == 0 {
+            nodes.retain(|id| current.members.contains(id));
+        }
+        let (tone, text) = if missing > 0 {
+            (Tone::Bad, trn!("{n} key is on no running server", "{n} keys are on no running server", missing))
+        } else if !nodes.is_empty() {
+            (Tone::Warn, tr!("Every key is available, but some have lost a copy").to_owned())
+        } else if running().any(|(id, server, _)| server.keys != *current.keys_of(id)) {
+            (Tone::Neutral, tr!("Keys are moving to their new servers").to_owned())
+        } else if moved.is_empty() {
+            (Tone::Good, tr!("Every key is where it belongs").to_owned())
+        } else {
+            (
+                Tone::Good,
+                tr!(
+                    "The last change moved {moved} of {keys} keys",
+                    moved = moved.len(),
+                    keys = global.params.keys
+                ),
+            )
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Ring(_) => MessageLabel::new("Ring", "", Hue::Gray),
@@ -86,6 +116,7 @@ impl ProtocolDisplay for ConsistentHashing {
             servers(global).any(|(id, server, is_up)| is_up && server.keys != *current.keys_of(id));
         vec![
             Observable::new("ring.servers", current.members.len()),
+            Observable::new("servers.down", servers(global).filter(|(.., is_up)| !is_up).count()),
             Observable::new("handoff.state", if is_handing_off { "running" } else { "done" }),
             Observable::new("handoff.from", names_where(&|id| exceeds(previous, current, id))),
             Observable::new("handoff.to", names_where(&|id| exceeds(current, previous, id))),

@@ -4,6 +4,7 @@ use faultline_model::prelude::*;
 use faultline_model::{Graph, GraphEdge};
 
 use super::file_system::listing;
+use super::properties::check_atomic_rename;
 use super::{
     Block, Directory, Frangipani, Global, Hold, Knobs, LockServer, Mode, Msg, Op, Petal, Record, Update,
     WORKSTATION, Workstation,
@@ -19,6 +20,48 @@ impl ProtocolDisplay for Frangipani {
             Self::LockServer(server) => lock_server_summary(server, knobs, cast),
             Self::Petal(petal) => petal_summary(petal, knobs, cast),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Err(torn) = check_atomic_rename(global) {
+            return Some(SystemVerdict::new(Tone::Bad, torn.reason, &torn.nodes));
+        }
+        if !global.is_safe() {
+            return None;
+        }
+        let mut verdict = SystemVerdict::new(Tone::Good, tr!("Nobody has read a stale copy"), &[]);
+        for (id, node, _) in global.nodes() {
+            let warn = |text: &str, id| Some(SystemVerdict::new(Tone::Warn, text, &[id]));
+            match node {
+                Self::Workstation(workstation) => {
+                    if conditions.is_running(id)
+                        && Directory::ALL.iter().any(|&it| workstation.cache[it].dirty)
+                    {
+                        let text =
+                            tr!("{name} has a change that is only in the cache", name = global.name(id));
+                        verdict = SystemVerdict::new(Tone::Neutral, text, &[]);
+                    }
+                }
+                _ if !conditions.is_running(id) => {
+                    return warn(tr!("A server is down, so file operations will stall"), id);
+                }
+                Self::LockServer(server) => {
+                    for entry in &server.table.leases {
+                        let (holder, name) = (entry.lease.holder, global.name(entry.lease.holder));
+                        if entry.expired {
+                            return warn(&tr!("{name}’s lease has expired, so recovery is due"), holder);
+                        } else if !conditions.are_connected(holder, id) {
+                            return warn(
+                                &tr!("{name} is silent, but keeps any locks until the lease ends"),
+                                holder,
+                            );
+                        }
+                    }
+                }
+                Self::Petal(_) => {}
+            }
+        }
+        Some(verdict)
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
@@ -61,7 +104,8 @@ impl ProtocolDisplay for Frangipani {
                 | Msg::Block(..)
                 | Msg::Log(..)
         );
-        MessageLabel { reply, ..MessageLabel::new(verb, text, hue) }
+        let label = MessageLabel { reply, ..MessageLabel::new(verb, text, hue) };
+        if matches!(msg, Msg::Renew(..) | Msg::Renewed(..)) { label.pulse() } else { label }
     }
 
     fn figure(global: &Global<'_>, kind: FigureKind) -> Option<Figure> {

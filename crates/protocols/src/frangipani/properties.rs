@@ -145,7 +145,7 @@ fn check_cache_coherent(global: &Global<'_>) -> Verdict {
     violation(tr!("{name} used a stale copy of {directory}/", name = global.name(node)), &[node])
 }
 
-fn check_atomic_rename(global: &Global<'_>) -> Verdict {
+pub(super) fn check_atomic_rename(global: &Global<'_>) -> Verdict {
     let Some((Rename { lease, file, .. }, is_removed)) = &global.ghost.torn else { return Ok(()) };
     let name = global.name(lease.holder);
     let reason = if *is_removed {

@@ -4,9 +4,12 @@ use faultline_model::prelude::*;
 
 use super::chunk::{INITIAL_VERSION, describe};
 use super::master::ServerStatus;
-use super::properties::{chunkservers, is_up_to_date, live_replica_counts, master, region_state};
+use super::properties::{
+    check_reads, chunkservers, is_up_to_date, live_replica_counts, master, region_state,
+};
 use super::{
-    Block, CHUNKSERVER, Chunkserver, Client, Gfs, Handle, Knobs, Master, Msg, Replica, WriteId, figures,
+    Block, CHUNKSERVER, Chunkserver, Client, Gfs, Handle, Knobs, MASTER, Master, Msg, Replica, WriteId,
+    figures,
 };
 use crate::register::last_result_cell;
 
@@ -41,6 +44,40 @@ impl ProtocolDisplay for Gfs {
                 .cells(last_result_cell(client.last_result.as_ref()))
                 .cells(cached_locations_cell(client, cast)),
         }
+    }
+
+    fn verdict(global: &GlobalState<'_, Gfs>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let counts = live_replica_counts(global);
+        if let Some((chunk, _)) = counts.iter().find(|(_, count)| *count == 0) {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("No running server has an up-to-date chunk {chunk}"),
+                &[],
+            ));
+        }
+        if !global.is_safe() {
+            let nodes = check_reads(global).err()?.nodes;
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("A read returned old data from a stale replica"),
+                &nodes,
+            ));
+        }
+        let goal = global.params.goal(chunkservers(global).count());
+        let (tone, text, nodes) = match counts.iter().filter(|(_, count)| *count < goal).count() {
+            _ if !conditions.is_running(MASTER) => (
+                Tone::Warn,
+                tr!("No master: clients have only the locations they cached").to_owned(),
+                vec![MASTER],
+            ),
+            0 => (Tone::Good, tr!("Every chunk has all its replicas").to_owned(), vec![]),
+            short => (
+                Tone::Warn,
+                trn!("{n} chunk is short of replicas", "{n} chunks are short of replicas", short),
+                vec![],
+            ),
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
     }
 
     fn label(msg: &Msg, cast: &Cast) -> MessageLabel {
@@ -80,8 +117,8 @@ impl ProtocolDisplay for Gfs {
             Msg::Written(..) => new("OK", String::new(), Hue::Green).reply(),
             Msg::ReadFailed { .. } | Msg::Failed(_) => new("Error", String::new(), Hue::Red).reply(),
             Msg::Full(id) => new("Full", numbered(&id.chunk), Hue::Red).reply(),
-            Msg::HeartBeat { .. } => new("HeartBeat", String::new(), Hue::Gray),
-            Msg::Report { .. } => new("Report", String::new(), Hue::Gray).reply(),
+            Msg::HeartBeat { .. } => new("HeartBeat", String::new(), Hue::Gray).pulse(),
+            Msg::Report { .. } => new("Report", String::new(), Hue::Gray).reply().pulse(),
             Msg::Clone { chunk, .. } => new("Clone", numbered(chunk), Hue::Pink),
             Msg::Fetch { chunk, .. } => new("Fetch", numbered(chunk), Hue::Pink),
             Msg::Copy(chunk, _) => new("Copy", chunk.to_string(), chunk_hue(*chunk)).reply(),

@@ -153,7 +153,7 @@ fn check_listed_replicas(global: &Global<'_>) -> Verdict {
     Ok(())
 }
 
-fn check_reads(global: &Global<'_>) -> Verdict {
+pub(super) fn check_reads(global: &Global<'_>) -> Verdict {
     let mut completed: Vec<_> =
         global.history.iter().filter_map(|record| Some((record.returned_event?, outcome(record)?))).collect();
     sort_by_key(&mut completed, |&(event, _)| event);

@@ -4,11 +4,11 @@ use std::fmt;
 
 use faultline_model::prelude::*;
 
-use super::properties::{coordinator_and_files, sequential_counts};
+use super::properties::{check_matches_sequential, coordinator_and_files, sequential_counts};
 use super::worker::Activity;
 use super::{
-    COORDINATOR, Coordinator, FileSystem, Global, Knobs, MapReduce, Msg, Pair, Partition, Split, Task,
-    Worker, commits, dataflow, schedule, word_count,
+    COORDINATOR, Coordinator, FILE_SYSTEM, FileSystem, Global, Knobs, MapReduce, Msg, Pair, Partition, Split,
+    Task, Worker, commits, dataflow, schedule, word_count,
 };
 use crate::task_failures::JobFailure;
 
@@ -22,6 +22,42 @@ impl ProtocolDisplay for MapReduce {
             MapReduce::Worker(worker) => worker_summary(worker, knobs),
             MapReduce::FileSystem(file_system) => file_system_summary(file_system, knobs),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Err(wrong) = check_matches_sequential(global) {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("Wrong result: {reason}", reason = wrong.reason),
+                &wrong.nodes,
+            ));
+        }
+        let (coordinator, knobs) = (coordinator_and_files(global).0, global.params);
+        let (maps, reduces) = coordinator.completed_counts();
+        let is_stopped = |id| !conditions.is_running(id);
+        let holds_up = |id, worker: &Worker| {
+            coordinator.in_progress.values().any(|it| it.workers.contains(&id))
+                && (is_stopped(id) || is_slow(worker, knobs))
+        };
+        let mut nodes = vec![];
+        let (tone, text) = if let Some(failure) = &coordinator.failure {
+            (Tone::Bad, failure.describe())
+        } else if coordinator.is_finished() {
+            (Tone::Good, tr!("The job is done, and every count is right").to_owned())
+        } else if is_stopped(COORDINATOR)
+            || is_stopped(FILE_SYSTEM)
+            || workers(global).all(|it| is_stopped(it.0))
+        {
+            (Tone::Bad, tr!("The job can’t finish until a machine comes back").to_owned())
+        } else if let Some((id, ..)) = workers(global).find(|&(id, worker, _)| holds_up(id, worker)) {
+            nodes.push(id);
+            (Tone::Warn, tr!("{worker} is holding up a task", worker = global.name(id)))
+        } else if coordinator.has_unfinished_maps() {
+            (Tone::Neutral, tr!("Map tasks done: {maps} of {total}", total = knobs.split_count()))
+        } else {
+            (Tone::Neutral, tr!("Reduce tasks done: {reduces} of {total}", total = knobs.reduce_tasks))
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
@@ -39,8 +75,8 @@ impl ProtocolDisplay for MapReduce {
             Msg::Rename(partition) => MessageLabel::new("Rename", reduce(partition), Hue::Amber),
             Msg::Append(_, counts) => MessageLabel::new("Append", format_pairs(counts), Hue::Amber),
             Msg::Written(_) | Msg::Committed(_) => MessageLabel::new("OK", "", Hue::Amber).reply(),
-            Msg::Ping(_) => MessageLabel::new("ping", "", Hue::Gray),
-            Msg::Pong { .. } => MessageLabel::new("pong", "", Hue::Gray).reply(),
+            Msg::Ping(_) => MessageLabel::new("ping", "", Hue::Gray).pulse(),
+            Msg::Pong { .. } => MessageLabel::new("pong", "", Hue::Gray).reply().pulse(),
             Msg::Register => MessageLabel::new("Register", "", Hue::Gray),
         }
     }
@@ -192,6 +228,10 @@ fn sums_cell(worker: &Worker, knobs: &Knobs) -> Option<Cell> {
     (!cards.is_empty()).then(|| short_row(msg!("sums"), cards.into_iter()))
 }
 
+fn is_slow(worker: &Worker, knobs: &Knobs) -> bool {
+    worker.task().is_some_and(|task| worker.history.0.running_time() > knobs.slow_time(task))
+}
+
 fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {
     let (role, mood) = match &worker.activity {
         Activity::Idle => (msg!("idle"), Mood::Fine),
@@ -202,8 +242,7 @@ fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {
         Activity::Reducing { .. } => (msg!("reducing"), Mood::Busy),
         Activity::Committing { .. } => (msg!("committing"), Mood::Busy),
     };
-    let is_slow = worker.task().is_some_and(|task| worker.history.0.running_time() > knobs.slow_time(task));
-    let mood = if is_slow { Mood::Overloaded } else { mood };
+    let mood = if is_slow(worker, knobs) { Mood::Overloaded } else { mood };
     let stored = worker.intermediate.keys().map(|&split| Task::Map(split).card().solid(true));
     NodeSummary::new(role, Body::Worker, worker.task().map_or(Hue::Gray, Task::hue))
         .mood(mood)

@@ -61,7 +61,7 @@ fn check_output_once(global: &Global<'_>) -> Verdict {
 }
 
 /// Checks each output file as soon as it exists, and requires all of them once the job has finished.
-fn check_matches_sequential(global: &Global<'_>) -> Verdict {
+pub(super) fn check_matches_sequential(global: &Global<'_>) -> Verdict {
     let (coordinator, file_system) = coordinator_and_files(global);
     if file_system.files.is_empty() && !coordinator.is_finished() {
         return Ok(());

@@ -6,7 +6,7 @@ use super::attacker::PAYEE;
 use super::chain::{Block, Chain, Payment};
 use super::miner::power;
 use super::properties::{attacker, honest_chains, shop};
-use super::{ATTACKER, Attacker, FIRST_MINER, Knobs, Miner, Msg, Nakamoto, Shop, figures};
+use super::{ATTACKER, Attacker, FIRST_MINER, Knobs, Miner, Msg, Nakamoto, SHOP, Shop, figures};
 
 /// The colors of honest miners and their blocks, which repeat in larger networks.
 const MINER_HUES: [Hue; 4] = [Hue::Teal, Hue::Amber, Hue::Blue, Hue::Pink];
@@ -20,6 +20,40 @@ impl ProtocolDisplay for Nakamoto {
             Nakamoto::Attacker(attacker) => attacker_summary(attacker, knobs),
             Nakamoto::Miner(miner) => miner_summary(miner, knobs, cast),
         }
+    }
+
+    fn verdict(global: &GlobalState<'_, Nakamoto>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        let is_robbed = !shop(global).reversed.is_empty();
+        if !is_robbed && !global.is_safe() {
+            return None;
+        }
+        let (tone, text, nodes) = match attacker(global).lead() {
+            Some(lead) => {
+                let gap = lead.unsigned_abs();
+                let text = match lead {
+                    0 => tr!("The secret chain is level with the public one").to_owned(),
+                    1.. => trn!(
+                        "The secret chain is {n} block ahead",
+                        "The secret chain is {n} blocks ahead",
+                        gap
+                    ),
+                    _ => trn!(
+                        "The secret chain is {n} block behind",
+                        "The secret chain is {n} blocks behind",
+                        gap
+                    ),
+                };
+                (Tone::Warn, text, vec![ATTACKER])
+            }
+            None if is_robbed => {
+                (Tone::Bad, tr!("The shop shipped, and its payment is gone").to_owned(), vec![SHOP])
+            }
+            None if is_forked(global) => {
+                (Tone::Warn, tr!("The chain has forked, and only one branch can last").to_owned(), vec![])
+            }
+            None => (Tone::Good, tr!("The honest nodes agree on one history").to_owned(), vec![]),
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
@@ -50,14 +84,12 @@ impl ProtocolDisplay for Nakamoto {
     fn observables(global: &GlobalState<'_, Nakamoto>) -> Vec<Observable> {
         let (shop, attacker) = (shop(global), attacker(global));
         let tip = shop.node.chain.tip();
-        let is_forked = honest_chains(global)
-            .any(|(_, chain)| !chain.starts_with(&shop.node.chain) && !shop.node.chain.starts_with(chain));
         let deepest = global.nodes().map(|(_, state, _)| state.node().deepest_reorganization.0).max();
         vec![
             Observable::new("chain.height", tip.height),
             Observable::new("chain.last-miner", tip.miner.map_or("none", |miner| global.name(miner))),
             Observable::new("chain.attacker-blocks", shop.node.chain.attacker_blocks()),
-            Observable::new("chain.forked", u8::from(is_forked)),
+            Observable::new("chain.forked", u8::from(is_forked(global))),
             Observable::new("chain.deepest-reorganization", deepest.unwrap_or(0)),
             Observable::new("shop.confirmations", awaited_confirmations(shop).unwrap_or(0)),
             Observable::new("shop.required", global.params.confirmations),
@@ -74,6 +106,12 @@ impl ProtocolDisplay for Nakamoto {
             ),
         ]
     }
+}
+
+/// Returns `true` if an honest node is on a different branch from the shop.
+fn is_forked(global: &GlobalState<'_, Nakamoto>) -> bool {
+    let shop = &shop(global).node.chain;
+    honest_chains(global).any(|(_, chain)| !chain.starts_with(shop) && !shop.starts_with(chain))
 }
 
 /// Returns the color of a miner and its blocks.

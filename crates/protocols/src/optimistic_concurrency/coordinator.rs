@@ -169,6 +169,11 @@ impl Coordinator {
         coordinator
     }
 
+    /// Returns the number of times that the running transaction has had to start over.
+    pub(super) fn retries(&self) -> u64 {
+        self.request.as_ref().map_or(0, |request| request.retries)
+    }
+
     pub(super) fn on_request(&mut self, id: OpId, op: &Op, cx: &mut Ctx<'_>) {
         self.milestones.0.clear();
         let request = Request::from_op(id, op);

@@ -19,6 +19,42 @@ impl ProtocolDisplay for OptimisticConcurrency {
         }
     }
 
+    fn verdict(global: &Global<'_>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        if let [first, second, ..] = &global.ghost.cycle[..] {
+            let text = if global.ghost.cycle.iter().all(|edge| edge.key == first.key) {
+                tr!("An update was lost: one write overwrote another")
+            } else {
+                tr!("No serial order explains what has committed")
+            };
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                text,
+                &[first.from.coordinator, second.from.coordinator],
+            ));
+        }
+        if !global.is_safe() {
+            return None;
+        }
+        let troubled = coordinators(global).filter(|(_, it)| it.retries() > 0 || it.is_stalled.0);
+        let Some((id, coordinator)) = troubled.max_by_key(|(_, it)| it.retries()) else {
+            return Some(SystemVerdict::new(
+                Tone::Good,
+                tr!("It’s as if the transactions ran one at a time"),
+                &[],
+            ));
+        };
+        let name = global.name(id);
+        let text = match coordinator.retries() {
+            0 => tr!("{name}’s transaction is stuck waiting for a reply"),
+            count => trn!(
+                "{name} hit a conflict, and starts over",
+                "{name} has had to start over {n} times",
+                count
+            ),
+        };
+        Some(SystemVerdict::new(Tone::Warn, text, &[id]))
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let label = |verb, text: &str, hue| MessageLabel::new(verb, text, hue);
         let first = |writes: &Objects| {
@@ -46,7 +82,7 @@ impl ProtocolDisplay for OptimisticConcurrency {
             Msg::CommitPrimary(_) => label("COMMIT-PRIMARY", "", Hue::Green),
             Msg::Abort(_) => label("ABORT", "", Hue::Red),
             Msg::Ack(_) => label("Ack", "", Hue::Gray).reply(),
-            Msg::Truncate(_) => label("TRUNCATE", "", Hue::Gray),
+            Msg::Truncate(_) => label("TRUNCATE", "", Hue::Gray).hidden(),
             Msg::RequestVote(_) => label("REQUEST-VOTE", "", Hue::Pink),
             Msg::Vote(_, true, _) => label("VOTE", "commit", Hue::Green).reply(),
             Msg::Vote(_, false, writes) => {
@@ -68,10 +104,8 @@ impl ProtocolDisplay for OptimisticConcurrency {
             Self::Primary(primary) => primary.get(key, global.params).value,
             _ => unreachable!("primaries come first in the cast"),
         });
-        let aborts = global.nodes().map(|(_, node, _)| match node {
-            Self::Coordinator(coordinator) => coordinator.aborts,
-            _ => 0,
-        });
+        let aborts = coordinators(global).map(|(_, it)| it.aborts);
+        let retries = coordinators(global).map(|(_, it)| it.retries());
         let [optimistic, locking] =
             [Mode::Optimistic, Mode::Locking].map(|it| total(global, it, Stage::Committed));
         vec![
@@ -84,9 +118,17 @@ impl ProtocolDisplay for OptimisticConcurrency {
             Observable::new("doctors.on-call", x.min(1) + y.min(1)),
             Observable::new("transactions.committed", global.ghost.commit_count()),
             Observable::new("transactions.aborted", aborts.sum::<u64>()),
+            Observable::new("transactions.retries", retries.max().unwrap_or(0)),
             Observable::new("transactions.cycle", global.ghost.format_cycle(global.cast)),
         ]
     }
+}
+
+fn coordinators<'a>(global: &Global<'a>) -> impl Iterator<Item = (NodeId, &'a Coordinator)> {
+    global.nodes().filter_map(|(id, node, _)| match node {
+        OptimisticConcurrency::Coordinator(coordinator) => Some((id, coordinator)),
+        _ => None,
+    })
 }
 
 /// Returns the number of transactions that have reached `stage` at the coordinators that use `method`.

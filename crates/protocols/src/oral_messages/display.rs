@@ -47,6 +47,28 @@ impl ProtocolDisplay for General {
             .cells([row(msg!("attack"), Order::Attack), row(msg!("retreat"), Order::Retreat)])
     }
 
+    fn verdict(global: &Global<'_>, _: &dyn Conditions) -> Option<SystemVerdict> {
+        if !global.is_safe() {
+            return None;
+        }
+        let undecided = deciders(global, None).len();
+        let (tone, text) = if undecided > 0 {
+            (
+                Tone::Neutral,
+                trn!(
+                    "{n} loyal general has yet to decide",
+                    "{n} loyal generals have yet to decide",
+                    undecided
+                ),
+            )
+        } else if deciders(global, Some(Order::Attack)).is_empty() {
+            (Tone::Good, tr!("The loyal generals retreat together").to_owned())
+        } else {
+            (Tone::Good, tr!("The loyal generals attack together").to_owned())
+        };
+        Some(SystemVerdict::new(tone, text, &[]))
+    }
+
     fn label(Msg::Order { path, value }: &Msg, _: &Cast) -> MessageLabel {
         MessageLabel::new(if path.len() == 1 { "Order" } else { "Relay" }, value.text(), value.hue())
     }

@@ -18,12 +18,38 @@ impl ProtocolDisplay for Pbft {
         }
     }
 
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if !global.is_safe() {
+            return None;
+        }
+        let running = || honest(global).filter(|it| conditions.is_running(it.id));
+        let quorum = quorum(global.params, global.cast);
+        let has_quorum =
+            |id| running().filter(|it| it.id == id || conditions.are_connected(id, it.id)).count() >= quorum;
+        let view = current_view(global);
+        let id = primary(view, global.cast);
+        let primary = global.name(id);
+        let proposals = || running().filter(|it| it.view == view).filter_map(|it| it.accepted().next_back());
+        let (tone, text, nodes) = if !running().any(|it| has_quorum(it.id)) {
+            (Tone::Bad, tr!("Too few servers for a quorum: requests have stopped").to_owned(), vec![])
+        } else if running().filter(|it| !it.is_changing_view).count() < quorum {
+            (Tone::Warn, tr!("Requests wait while the servers replace the primary").to_owned(), vec![id])
+        } else if proposals().any(|a| proposals().any(|b| a.0 == b.0 && a.1 != b.1)) {
+            (Tone::Warn, tr!("{primary} has told the backups different things"), vec![id])
+        } else if !running().any(|it| it.id == id) || !has_quorum(id) {
+            (Tone::Warn, tr!("Requests can’t count on the primary, {primary}"), vec![id])
+        } else {
+            (Tone::Good, tr!("{primary} orders the requests, and a quorum checks it"), vec![])
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Request(request) => MessageLabel::new("Request", request.text(), Hue::Gray),
             Msg::PrePrepare(it) => MessageLabel::new("Pre-prepare", it.request.text(), Hue::Amber),
-            Msg::Prepare(it) => MessageLabel::new("Prepare", it.request.text(), Hue::Violet),
-            Msg::Commit(it) => MessageLabel::new("Commit", it.request.text(), Hue::Teal),
+            Msg::Prepare(it) => MessageLabel::new("Prepare", it.request.text(), Hue::Violet).pulse(),
+            Msg::Commit(it) => MessageLabel::new("Commit", it.request.text(), Hue::Teal).pulse(),
             Msg::Reply { result, .. } => MessageLabel::new("Reply", format!("#{result}"), Hue::Green).reply(),
             Msg::ViewChange { view, .. } => MessageLabel::new("View-change", view, Hue::Pink),
             Msg::NewView { view, .. } => MessageLabel::new("New-view", view, Hue::Blue),
@@ -39,7 +65,7 @@ impl ProtocolDisplay for Pbft {
         let count = |name, test: fn(&Replica) -> bool| {
             Observable::new(name, honest(global).filter(|it| test(it)).count())
         };
-        let view = honest(global).map(|it| it.view - u64::from(it.is_changing_view)).max().unwrap_or(0);
+        let view = current_view(global);
         vec![
             count("first.accepted", |it| it.accepted().next().is_some_and(|first| first.0 == 1)),
             count("first.prepared", |it| it.prepared.contains_key(&1)),
@@ -49,6 +75,11 @@ impl ProtocolDisplay for Pbft {
             Observable::new("view.primary", global.name(primary(view, global.cast))),
         ]
     }
+}
+
+/// Returns the latest view that an honest replica is working in.
+fn current_view(global: &Global<'_>) -> u64 {
+    honest(global).map(|it| it.view - u64::from(it.is_changing_view)).max().unwrap_or(0)
 }
 
 impl Request {

@@ -5,7 +5,7 @@ use faultline_model::prelude::*;
 use super::customer::LastReply;
 use super::orchestrator::Phase;
 use super::properties::{orchestrator, service};
-use super::{Customer, Global, Knobs, Msg, Orchestrator, Outcome, PRICE, Sagas, Service, Step};
+use super::{Customer, Global, Knobs, Msg, ORCHESTRATOR, Orchestrator, Outcome, PRICE, Sagas, Service, Step};
 
 const STEP: Hue = Hue::Blue;
 const COMPENSATION: Hue = Hue::Amber;
@@ -32,6 +32,44 @@ impl ProtocolDisplay for Sagas {
             Sagas::Service(service) => service_summary(service, knobs, cast),
             Sagas::Customer(customer) => customer_summary(customer),
         }
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        let orchestrator = orchestrator(global);
+        if !global.is_safe() {
+            let is_canceled = |order| {
+                orchestrator.log.get(order).is_some_and(|saga| saga.phase == Phase::Ended(Outcome::Canceled))
+            };
+            return service(global, Step::Charge).records.iter().find_map(|(order, record)| {
+                let name = global.name(order.customer);
+                let text = if record.compensations > record.commits {
+                    tr!("{name} got back more than was charged")
+                } else if record.commits > record.compensations && is_canceled(order) {
+                    tr!("{name} paid for an order that was canceled")
+                } else {
+                    return None;
+                };
+                Some(SystemVerdict::new(Tone::Bad, text, &[Step::Charge.service()]))
+            });
+        }
+        let (tone, text, nodes) = match current_phase(orchestrator) {
+            _ if !conditions.is_running(ORCHESTRATOR) => {
+                (Tone::Warn, tr!("The orchestrator is down, so orders must wait"), vec![ORCHESTRATOR])
+            }
+            Some(Phase::Running(step) | Phase::Compensating(step))
+                if !conditions.are_connected(ORCHESTRATOR, step.service()) =>
+            {
+                (Tone::Warn, tr!("An order is waiting for a service that can’t answer"), vec![step.service()])
+            }
+            Some(Phase::Running(_)) => {
+                (Tone::Neutral, tr!("An order is committing, one step at a time"), vec![])
+            }
+            Some(Phase::Compensating(_)) => {
+                (Tone::Warn, tr!("An order has failed, so its steps are being undone"), vec![])
+            }
+            Some(Phase::Ended(_)) | None => (Tone::Good, tr!("No order has been left half done"), vec![]),
+        };
+        Some(SystemVerdict::new(tone, text, &nodes))
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {

@@ -2,9 +2,9 @@
 
 use faultline_model::prelude::*;
 
-use super::properties::driver;
+use super::properties::{check_correct_result, driver};
 use super::rdd::{self, Action, Checkpoint, Lineage, Output, Partition, Rdd, Row};
-use super::{Driver, Knobs, Msg, STORAGE, Spark, Storage, Worker, figures};
+use super::{DRIVER, Driver, Knobs, Msg, STORAGE, Source, Spark, Storage, Worker, figures};
 use crate::task_failures::JobFailure;
 
 /// The number of rows or partitions that are listed before the rest are abbreviated.
@@ -19,6 +19,43 @@ impl ProtocolDisplay for Spark {
         }
     }
 
+    fn verdict(global: &GlobalState<'_, Spark>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Err(wrong) = check_correct_result(global) {
+            return Some(SystemVerdict::new(
+                Tone::Bad,
+                tr!("Wrong result: {reason}", reason = wrong.reason),
+                &wrong.nodes,
+            ));
+        }
+        let driver = driver(global);
+        let is_cached = |partition| workers(global).any(|worker| worker.cache.contains_key(partition));
+        let computed = driver.stats.0.computed.iter();
+        let lost = computed
+            .filter(|&(partition, it)| partition.rdd == Rdd::FINAL && it.is_kept && !is_cached(partition))
+            .count();
+        let (tone, text) = if !conditions.is_running(DRIVER)
+            || !global.cast.of_role("worker").any(|id| conditions.is_running(id))
+        {
+            (Tone::Bad, tr!("The job can’t finish until a machine comes back").to_owned())
+        } else if let Some(failure) = &driver.failure {
+            (Tone::Bad, failure.describe())
+        } else if lost > 0 {
+            (
+                Tone::Warn,
+                trn!(
+                    "{n} partition is lost, and must be rebuilt",
+                    "{n} partitions are lost, and must be rebuilt",
+                    lost
+                ),
+            )
+        } else if driver.last_pass.is_none() {
+            (Tone::Neutral, tr!("No pass over the data has finished yet").to_owned())
+        } else {
+            (Tone::Good, tr!("The latest pass returned the right result").to_owned())
+        };
+        Some(SystemVerdict::new(tone, text, &[]))
+    }
+
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         match msg {
             Msg::Launch(task) => MessageLabel::new("Task", task.partition, hue(task.partition.rdd)),
@@ -29,8 +66,8 @@ impl ProtocolDisplay for Spark {
             Msg::FetchFailed(task, _) => MessageLabel::new("Failed", task.partition, Hue::Red).reply(),
             Msg::Checkpoint(partition, _) => MessageLabel::new("Checkpoint", partition, Hue::Pink),
             Msg::Checkpointed(partition) => MessageLabel::new("Stored", partition, Hue::Pink).reply(),
-            Msg::Ping => MessageLabel::new("Ping", "", Hue::Gray),
-            Msg::Pong { .. } => MessageLabel::new("Pong", "", Hue::Gray).reply(),
+            Msg::Ping => MessageLabel::new("Ping", "", Hue::Gray).pulse(),
+            Msg::Pong { .. } => MessageLabel::new("Pong", "", Hue::Gray).reply().pulse(),
         }
     }
 
@@ -56,6 +93,9 @@ impl ProtocolDisplay for Spark {
             computed.map(|(_, computed)| computed.times - 1)
         };
         let (duplicated, missing) = (rdd::difference(rows, &expected), rdd::difference(&expected, rows));
+        let attempts = workers(global).filter_map(|worker| worker.attempt.as_ref());
+        let restoring =
+            attempts.filter(|it| matches!(it.task.source, Source::Storage(rdd) if rdd != Rdd::INPUT));
         let status = match (&driver.job, driver.failure) {
             (Some(_), _) => "running",
             (None, Some(_)) => "failed",
@@ -72,6 +112,7 @@ impl ProtocolDisplay for Spark {
             Observable::new("recovery.partitions", repeats().filter(|&repeats| repeats > 0).count()),
             Observable::new("recovery.most-repeats", repeats().max().unwrap_or(0)),
             Observable::new("recovery.shuffle-reads", stats.recovery_shuffle_reads),
+            Observable::new("recovery.from-checkpoint", restoring.count()),
             Observable::new("shuffle.reads", stats.shuffle_reads),
             Observable::new("workers.lost", lost_workers(driver).len()),
             Observable::new("storage.reads", reads),
@@ -83,6 +124,13 @@ impl ProtocolDisplay for Spark {
             Observable::new("result.missing-rows", format_rows(&missing)),
         ]
     }
+}
+
+/// Returns the workers that are up.
+fn workers<'a>(global: &GlobalState<'a, Spark>) -> impl Iterator<Item = &'a Worker> {
+    global
+        .live_nodes()
+        .filter_map(|(_, node)| if let Spark::Worker(worker) = node { Some(worker) } else { None })
 }
 
 /// Returns the color of a cached partition or a shuffle file.

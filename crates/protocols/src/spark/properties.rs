@@ -38,7 +38,7 @@ fn check_job_ends(global: &GlobalState<'_, Spark>) -> Verdict {
 }
 
 /// Compares the latest pass with the same action run on one machine, with no partitions or shuffles.
-fn check_correct_result(global: &GlobalState<'_, Spark>) -> Verdict {
+pub(super) fn check_correct_result(global: &GlobalState<'_, Spark>) -> Verdict {
     let Some((action, output)) = &driver(global).last_pass else { return Ok(()) };
     let expected = rdd::run_sequentially(global.params);
     if *output == action.run(&expected) {

@@ -2,9 +2,10 @@
 
 use faultline_model::prelude::*;
 
-use super::properties::participants;
+use super::properties::{conservation, find_split_outcome, participants};
 use super::{
-    Coordinator, Global, Knobs, Msg, Outcome, Participant, Phase, ReplicatedCoordinator, TwoPhaseCommit, TxId,
+    Coordinator, Global, Knobs, Msg, Outcome, Participant, Phase, ReplicatedCoordinator, TwoPhaseCommit,
+    TxId, coordinators,
 };
 
 impl ProtocolDisplay for TwoPhaseCommit {
@@ -22,6 +23,47 @@ impl ProtocolDisplay for TwoPhaseCommit {
             Self::Standby(standby) => return standby.summary(),
         };
         summary.cell("last record", last_record.unwrap_or("empty"))
+    }
+
+    fn verdict(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if let Some((_, committed, aborted)) = find_split_outcome(global.ghost) {
+            let text =
+                tr!("Only half a transfer happened: the total is now {total}", total = total_balance(global));
+            return Some(SystemVerdict::new(Tone::Bad, text, &[committed, aborted]));
+        }
+        conservation(global).ok()?;
+        let locked: Vec<NodeId> =
+            participants(global).filter(|(_, it, _)| !it.prepared.is_empty()).map(|(id, ..)| id).collect();
+        let has_coordinator = |id| coordinators(global.cast).any(|it| conditions.are_connected(id, it));
+        let (tone, text) = if locked.iter().any(|&id| conditions.is_running(id) && !has_coordinator(id)) {
+            (
+                Tone::Bad,
+                trn!(
+                    "{n} account is locked, with no coordinator to ask",
+                    "{n} accounts are locked, with no coordinator to ask",
+                    locked.len()
+                ),
+            )
+        } else if !locked.is_empty() {
+            (
+                Tone::Neutral,
+                trn!(
+                    "{n} account is locked until the decision arrives",
+                    "{n} accounts are locked until the decision arrives",
+                    locked.len()
+                ),
+            )
+        } else if !conditions.is_running(NodeId(0)) {
+            (Tone::Warn, tr!("The coordinator is down, so no transfer can start").to_owned())
+        } else if participants(global).any(|(id, ..)| !has_coordinator(id)) {
+            (Tone::Warn, tr!("A bank can’t vote, so its transfers will abort").to_owned())
+        } else {
+            (
+                Tone::Good,
+                tr!("Nothing is locked, and the total is still {total}", total = total_balance(global)),
+            )
+        };
+        Some(SystemVerdict::new(tone, text, if tone == Tone::Bad { &locked } else { &[] }))
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
@@ -53,9 +95,12 @@ impl ProtocolDisplay for TwoPhaseCommit {
     }
 
     fn observables(global: &Global<'_>) -> Vec<Observable> {
-        let total: i64 = participants(global).map(|(_, participant, _)| participant.balance).sum();
-        vec![Observable::new("accounts.total", total)]
+        vec![Observable::new("accounts.total", total_balance(global))]
     }
+}
+
+fn total_balance(global: &Global<'_>) -> i64 {
+    participants(global).map(|(_, participant, _)| participant.balance).sum()
 }
 
 impl Outcome {

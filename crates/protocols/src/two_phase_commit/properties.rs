@@ -75,7 +75,7 @@ pub(super) fn all() -> Vec<Property<TwoPhaseCommit>> {
 
 /// Finds a transaction that committed at one node and aborted at another. This uses the whole run's history,
 /// so a participant can't hide a violation by changing its outcome.
-fn find_split_outcome(ghost: &Ghost) -> Option<(TxId, NodeId, NodeId)> {
+pub(super) fn find_split_outcome(ghost: &Ghost) -> Option<(TxId, NodeId, NodeId)> {
     ghost.committed.iter().find_map(|(&tx, &node)| Some((tx, node, *ghost.aborted.get(&tx)?)))
 }
 
@@ -90,7 +90,7 @@ pub(super) fn participants<'l, 'w>(
 }
 
 /// Checks the total balance. Once a transfer has committed anywhere, the deltas still in doubt count too.
-fn conservation(global: &Global<'_>) -> Verdict {
+pub(super) fn conservation(global: &Global<'_>) -> Verdict {
     let committed: SortedSet<TxId> = participants(global)
         .flat_map(|(_, participant, _)| &participant.outcomes)
         .filter(|(_, outcome)| **outcome == Outcome::Committed)

@@ -98,12 +98,10 @@ fn accepts_only_declared_byzantine_behaviors() {
         rejection(&mut paxos, &byzantine(acceptor, "steal")),
         "unknown Byzantine behavior for A1; expected one of: forget-promises, invent-vote, two-faced"
     );
-    assert_eq!(rejection(&mut paxos, &Action::MakeHonest(acceptor)), "A1 is not Byzantine");
+    // Both actions are idempotent, so a playground's control needn't know the previous setting.
+    paxos.apply(&Action::MakeHonest(acceptor)).unwrap();
     paxos.apply(&byzantine(acceptor, "invent-vote")).unwrap();
-    assert_eq!(
-        rejection(&mut paxos, &byzantine(acceptor, "invent-vote")),
-        "A1 already has that Byzantine behavior"
-    );
+    paxos.apply(&byzantine(acceptor, "invent-vote")).unwrap();
     assert_eq!(paxos.view().nodes[0].active_behavior, Some("invent-vote"));
     paxos.apply(&Action::Invoke(proposer, "propose A".to_owned())).unwrap();
     let mut promises = vec![];
