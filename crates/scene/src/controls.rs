@@ -8,7 +8,7 @@ use crate::geometry::{Point, Rect, arc, point};
 use crate::layout::CardSlot;
 use crate::mark::{Align, Pen, Shape};
 use crate::props::{Button, CAPTION_FONT};
-use crate::{Gesture, Handle, Item, Key, Node, Scene, buttons};
+use crate::{Font, Gesture, Handle, Item, Key, Node, Scene, buttons};
 
 const ORIGIN: Point = point(0.0, 0.0);
 
@@ -44,23 +44,16 @@ pub(crate) fn stops(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene
 /// Draws a handle on a node's card, or returns `None` if the card has no room for it.
 pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene) -> Option<Item> {
     let (props, base) = (slot.size.props, slot.base());
-    let mut pen = Pen::default();
     match handle.gesture {
         Gesture::Request(..) => {
             let index = scene.requests_of(node.id).position(|other| other == handle)?;
             let bounds = props.bubble(base, index, scene.requests_of(node.id).count(), &handle.text)?;
-            let body = Rect::around(ORIGIN, bounds.width, bounds.height);
-            draw_hint(&mut pen, handle, body);
-            pen.rect("request", body, 14.0);
-            pen.arrowhead("request", point(0.0, body.bottom() + 7.0), point(0.0, 1.0), 8.0);
-            let font = props.bubble_font();
-            let text = Rect::around(ORIGIN, body.width - font.size * 1.5, body.height);
-            pen.paragraph("inverse", text, Align::Center, font, &handle.text);
-            Some(item(handle, node, "handle-button", bounds, pen))
+            Some(bubble(handle, node, bounds, props.bubble_font()))
         }
         Gesture::Skew(_) => {
             let center = *stops(handle, node, slot, scene)?.get(handle.stop)?;
             let body = Rect::around(ORIGIN, 2.0 * KNOB_RADIUS, 2.0 * KNOB_RADIUS);
+            let mut pen = Pen::default();
             draw_hint(&mut pen, handle, body);
             pen.ellipse("dial-knob", body);
             Some(item(handle, node, "handle-knob", body.shifted(center), pen))
@@ -71,6 +64,18 @@ pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene)
             Some(round_button(handle, node, center, props.radius, caption))
         }
     }
+}
+
+/// Draws a request's speech bubble.
+pub(crate) fn bubble(handle: &Handle, node: &Node, bounds: Rect, font: Font) -> Item {
+    let body = Rect::around(ORIGIN, bounds.width, bounds.height);
+    let mut pen = Pen::default();
+    draw_hint(&mut pen, handle, body);
+    pen.rect("request", body, 14.0);
+    pen.arrowhead("request", point(0.0, body.bottom() + 7.0), point(0.0, 1.0), 8.0);
+    let text = Rect::around(ORIGIN, body.width - font.size * 1.5, body.height);
+    pen.paragraph("inverse", text, Align::Center, font, &handle.text);
+    item(handle, node, "handle-button", bounds, pen)
 }
 
 /// Draws a round button, which is red if it causes a fault.

@@ -504,17 +504,23 @@ impl Frame {
         }
     }
 
-    /// Returns a round button on a free side of a node that the figure draws, since no room is reserved for it.
+    /// Returns a button or a bubble on a free side of a node that the figure draws, since no room is reserved for it.
     fn button_beside(&self, handle: &Handle, node: &Node) -> Option<Item> {
         const RADIUS: f64 = 15.0;
-        Button::of(handle.gesture)?;
-        let seat =
-            self.items.iter().find(|item| item.key == Key::Node(node.id))?.bounds.inflated(RADIUS + 1.0);
+        let font = Font::bold(15.0);
+        let is_request = matches!(handle.gesture, Gesture::Request(..));
+        let width = if is_request {
+            (font.width(&handle.text) + font.size * 1.6).max(MIN_HANDLE_DISTANCE)
+        } else {
+            Button::of(handle.gesture).map(|_| 2.0 * RADIUS)?
+        };
+        let seat = self.items.iter().find(|item| item.key == Key::Node(node.id))?.bounds;
+        let seat = Rect::around(seat.center(), seat.width + width + 2.0, seat.height + 2.0 * RADIUS + 2.0);
         let screen = Rect { width: self.width, height: self.height, ..Rect::default() };
         let is_free = |center: &Point| {
-            let bounds = Rect::around(*center, 2.0 * RADIUS, 2.0 * RADIUS);
+            let bounds = Rect::around(*center, width, 2.0 * RADIUS);
             let is_in_the_way = |item: &Item| match item.key {
-                Key::Handle(_) => item.at.distance(*center) < MIN_HANDLE_DISTANCE,
+                Key::Handle(_) if item.at.distance(*center) < MIN_HANDLE_DISTANCE => true,
                 _ => item.is_solid && item.bounds.overlaps(bounds),
             };
             screen.contains(bounds) && !self.items.iter().any(is_in_the_way)
@@ -524,7 +530,15 @@ impl Frame {
         let [outer, inner] =
             if x < self.width / 2.0 { [seat.x, seat.right()] } else { [seat.right(), seat.x] };
         let sides = [point(outer, y), point(x, seat.y), point(x, seat.bottom()), point(inner, y)];
-        Some(controls::round_button(handle, node, sides.into_iter().find(is_free)?, RADIUS, None))
+        let corners = [seat.y, seat.bottom()].into_iter().flat_map(|y| [point(outer, y), point(inner, y)]);
+        // A bubble's tail points down, so it goes above the node if it can.
+        let above = is_request.then_some(sides[1]);
+        let center = above.into_iter().chain(sides).chain(corners).find(is_free)?;
+        Some(if is_request {
+            controls::bubble(handle, node, Rect::around(center, width, 2.0 * RADIUS), font)
+        } else {
+            controls::round_button(handle, node, center, RADIUS, None)
+        })
     }
 }
 
