@@ -161,7 +161,8 @@ operations! {
     /// A transaction. Lists of keys are separated by commas.
     pub enum Op for "coordinator" {
         /// Adds an amount to an object.
-        Deposit(amount: u64[1..=1_000], key: Symbol) = "deposit {amount} {key}", "deposit 10 x";
+        Deposit(amount: u64[1..=1_000], key: Symbol) = "deposit {amount} {key}", "deposit 10 x"
+            workload "deposit 10 x";
         /// Sets `key` to 0 if `other` isn't 0, like a doctor who leaves only if a colleague is on call.
         Leave(key: Symbol, other: Symbol) = "leave {key} if {other}", "leave x if y", "Go off call"
             workload "leave {key} if {key}";

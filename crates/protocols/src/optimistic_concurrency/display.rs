@@ -181,7 +181,7 @@ fn primary_summary(primary: &Primary, cast: &Cast, units: Units) -> NodeSummary 
     let card = |lock: &Lock| {
         let hue = if lock.mode == LockMode::Exclusive { Hue::Amber } else { Hue::Blue };
         let owner = cast.name(lock.owner);
-        let card = if units == Units::Shifts { Card::new(owner) } else { Card::new(&lock.key).tag(owner) };
+        let card = if units == Units::Numbers { Card::new(&lock.key).tag(owner) } else { Card::new(owner) };
         card.hue(hue).solid(lock.granted)
     };
     let locks = match primary.locks.as_slice() {
