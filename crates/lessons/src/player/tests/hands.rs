@@ -210,7 +210,7 @@ fn every_clock_dial_in_the_course_has_its_knob() {
 
 #[test]
 fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
-    let mut driver = Driver::new(find("spanner"), 3).unwrap();
+    let mut driver = Driver::new(find("spanner"), 7).unwrap();
     ["skew Privacy +5ms", "block", "rant"].into_iter().for_each(|key| driver.make(key));
     driver.send(Input::Next).unwrap();
     driver.act(Input::Choose(1));
