@@ -186,6 +186,8 @@ const focus = (page: Page) =>
     return { name, id: active.id, visible, onStage: active.closest('.picture') !== null };
   });
 
+const NEXT = /^(Next|Finish|Now fix it)$/;
+
 class KeyboardUser {
   constructor(readonly page: Page, readonly player: Player) {}
 
@@ -223,10 +225,30 @@ class KeyboardUser {
     while ((await this.player.status()).phase === 'watch') await this.press('Enter');
   }
 
+  /** Presses Enter on each handle in turn, and fast-forwards its move. */
+  async use(...handles: (RegExp | string)[]) {
+    for (const name of handles) {
+      await this.player.handle(name).first().press('Enter');
+      await this.player.finishRun();
+    }
+  }
+
+  /** Chooses the repair that works, and continues to the next step. */
+  async repair(name: RegExp) {
+    await this.moveTo(name);
+    await this.press('Enter');
+    await expect(async () => {
+      await this.player.finishRun();
+      expect((await this.player.status()).phase).toBe('told');
+    }).toPass();
+    await this.next();
+  }
+
   /** Continues to the next step. */
   async next() {
-    await expect(this.player.primaryButton).toHaveText(/^(Next|Finish)$/);
-    if ((await focus(this.page)).id !== 'go') await this.moveTo(/^(Next|Finish)$/);
+    await expect(this.player.primaryButton).toHaveText(NEXT);
+    if ((await focus(this.page)).onStage) await this.press('Escape');
+    if ((await focus(this.page)).id !== 'go') await this.moveTo(NEXT);
     await this.press('Enter');
   }
 
@@ -277,9 +299,27 @@ test('message-loss can be completed by keyboard, including its tasks and its cho
   await keys.expectEnd();
 });
 
-test('a choice keeps the focus on the option that was tried', async ({ page, player }) => {
-  await player.openLesson('last-writer-wins', '?step=6');
+test('last-writer-wins can be completed by keyboard, including its clocks', async ({ page, player }) => {
+  await player.openLesson('last-writer-wins');
   const keys = new KeyboardUser(page, player);
+  const setClock = async (node: string, ...presses: string[]) => {
+    await player.stage.getByRole('slider', { name: `Clock of ${node}` }).focus();
+    for (const key of presses) await keys.press(key);
+    await player.finishRun();
+  };
+  await keys.use('Bo: blue', 'Ana: pink', / from Rome to Oslo/, / from Oslo to Rome/);
+  await keys.next();
+  await setClock('Oslo', 'End', 'Enter');
+  await keys.next();
+  await setClock('Rome', 'Home', 'Enter');
+  await keys.use('Ana: pink', 'Bo: blue');
+  await keys.next();
+  await keys.repair(/^Later than any stamp/);
+  await setClock('Rome', 'Home', 'Enter');
+  await keys.use('Ana: pink', 'Bo: blue', / from Oslo to Rome/);
+  await keys.next();
+
+  // A choice keeps the focus on the option that was tried.
   for (const [rule, key] of [[/^Each keeps its own/, 'Tab'], [/^Rome’s write always wins/, 'Shift+Tab']] as const) {
     await keys.moveTo(rule, key);
     await keys.press('Enter');
@@ -287,9 +327,12 @@ test('a choice keeps the focus on the option that was tried', async ({ page, pla
     await expect(player.lesson.getByRole('button', { name: /, (right|wrong)$/, pressed: true })).toBeFocused();
   }
   await keys.next();
+  // The playground's dares are optional.
+  await keys.next();
+  await keys.expectEnd();
 });
 
-test('raft-elections can be played by keyboard, and the stage is a single tab stop', async ({ page, player }) => {
+test('raft-elections can be completed by keyboard, and the stage is a single tab stop', async ({ page, player }) => {
   await player.openLesson('raft-elections');
   const keys = new KeyboardUser(page, player);
   // The stage is a single tab stop: arrow keys move within it, and Escape leaves it.
@@ -311,7 +354,6 @@ test('raft-elections can be played by keyboard, and the stage is a single tab st
   await player.handle('Crash S1').press('Enter');
   await player.finishRun();
   expect((await focus(page)).onStage, 'focus stays on the stage when the handle is gone').toBe(true);
-  await keys.press('Escape');
   await keys.next();
   await keys.moveTo(/^Random delay/);
   for (let i = 0; i < 4 && (await player.status()).phase === 'turn'; i++) {
@@ -319,8 +361,13 @@ test('raft-elections can be played by keyboard, and the stage is a single tab st
     await page.waitForFunction(() => !document.querySelector('[aria-label=Pause]'));
   }
   await keys.next();
-  await player.handle('Time out S1').press('Enter');
-  await expect(player.handle(/^Vote\? from S1/)).toHaveCount(2);
+  await keys.use('Time out S1', 'Time out S2', /^Vote\? from S1 to S3/, 'Reboot S3', /^Vote\? from S2 to S3/);
+  await keys.use(/^Yes from S3 to S1/, /^Yes from S3 to S2/);
+  await keys.next();
+  await keys.repair(/^Save the vote to disk/);
+  // The playground's dares are optional.
+  await keys.next();
+  await keys.expectEnd();
 
   // The challenge runs in real time, and its partition comes from a node's menu.
   await player.openLesson('raft-elections', '?step=7');

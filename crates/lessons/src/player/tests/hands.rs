@@ -5,7 +5,7 @@ use std::sync::{Arc, LazyLock};
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Target};
 
-use super::remote::{COURSE, find};
+use super::remote::COURSE;
 use crate::player::rehearsal::Driver;
 use crate::player::{Input, PrimaryAction};
 use crate::runner::Phase;
@@ -210,10 +210,11 @@ fn every_clock_dial_in_the_course_has_its_knob() {
 
 #[test]
 fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
-    let mut driver = Driver::new(find("spanner"), 7).unwrap();
-    ["skew Privacy +5ms", "block", "rant"].into_iter().for_each(|key| driver.make(key));
+    let lesson = Arc::new(compile("partial_repair.md", include_str!("partial_repair.md")).unwrap());
+    let mut driver = Driver::new(&lesson, 0).unwrap();
+    ["skew X1 +5ms", "first", "second"].into_iter().for_each(|key| driver.make(key));
     driver.send(Input::Next).unwrap();
-    driver.act(Input::Choose(1));
-    assert_eq!(driver.player.repair_outcome(1), Some(RepairOutcome::AnotherAttack));
-    assert!(driver.banner().0.starts_with("Still backward"));
+    driver.act(Input::Choose(0));
+    assert_eq!(driver.player.repair_outcome(0), Some(RepairOutcome::AnotherAttack));
+    assert!(driver.banner().0.starts_with("Out of order"));
 }
