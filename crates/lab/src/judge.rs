@@ -30,7 +30,7 @@ use std::fmt;
 use faultline_check::{Counterexample, Search, SearchOutcome};
 use faultline_i18n::{tr, trn};
 use faultline_model::{Purpose, Rng, StableHasher};
-use faultline_sim::{AnyWorld, Run, Scenario, World};
+use faultline_sim::{Run, Scenario, World};
 
 pub use self::example::{Example, example};
 pub(crate) use self::execution::LATENCY;
