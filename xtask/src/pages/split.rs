@@ -8,6 +8,7 @@
 mod glue;
 mod link;
 pub mod module;
+mod order;
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::fs;
@@ -145,10 +146,12 @@ fn count_users(chunks: &Chunks) -> BTreeMap<String, usize> {
 /// Optimizes one module for size. The input keeps its symbol names for `cargo xtask size`.
 fn optimize(input: &Path, output: &Path) -> Result<()> {
     let wasm_opt = which("wasm-opt").context("run `cargo xtask setup` first")?;
+    fs::write(output, order::with_ranks_as_names(&fs::read(input)?)?)?;
     let mut command = command(wasm_opt);
     // `--low-memory-unused` is safe because the lowest kilobyte is the far end of the stack.
     // A second round of `-Oz` saves almost 1%.
     // Inlining large functions and the skipped passes save a few bytes, but the result compresses worse.
+    // Alignment is only a hint, and loads and stores compress better if they all give the same one.
     command
         .args(FEATURES)
         .args([
@@ -160,12 +163,13 @@ fn optimize(input: &Path, output: &Path) -> Result<()> {
             "--skip-pass=merge-similar-functions",
             "--skip-pass=dae-optimizing",
             "--low-memory-unused",
+            "--dealign",
+            "--reorder-functions-by-name",
             "--strip-debug",
             "--strip-producers",
             "-o",
         ])
-        .arg(output)
-        .arg(input);
+        .args([output, output]);
     shell::run(&mut command)
 }
 

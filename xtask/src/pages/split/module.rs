@@ -186,7 +186,8 @@ pub fn without_null_elements(wasm: &[u8]) -> Result<Vec<u8>> {
     })
 }
 
-fn imported_functions(wasm: &[u8]) -> Result<u32> {
+/// Returns the number of imported functions, which is the index of the first one that the module defines.
+pub fn imported_functions(wasm: &[u8]) -> Result<u32> {
     let mut count = 0;
     for payload in Parser::new(0).parse_all(wasm) {
         if let Payload::ImportSection(section) = payload? {
