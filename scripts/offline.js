@@ -38,6 +38,8 @@ const fromNetwork = (url) => fetch(url, { cache: 'no-cache', redirect: 'manual' 
 
 /** Returns the URL of the lesson data that a page loads, if any. */
 function lessonUrlFor(pageUrl) {
+  const [, protocol] = /\/(?:sandbox|embed\/free)\/(?!lab\/)([^/]+)\/$/.exec(pageUrl) ?? [];
+  if (protocol) return resolve(`sandbox/${protocol}/lesson.json`);
   const [, slug] = /\/(?:lesson|embed)\/([^/]+)\/$/.exec(pageUrl) ?? [];
   return slug && resolve(`lesson/${slug}/lesson.json`);
 }

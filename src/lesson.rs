@@ -44,11 +44,11 @@ use crate::prerender;
 use crate::progress::ProgressStore;
 use crate::session::{SessionError, Severity, StepDirection, use_session};
 use crate::ui::*;
-use crate::widgets::lazy_from;
+use crate::widgets::{LazyPane, lazy_from};
 pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 pub use incidents::IncidentsPane;
-use player::LessonPlayer;
+pub use player::LessonPlayer;
 
 /// The pane for a built-in lesson.
 #[component]
@@ -158,7 +158,7 @@ fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
 
 /// Downloads a lesson and its steps' protocols. While downloads are deferred, only the first step's are needed.
 pub async fn fetch(slug: &str) -> Result<Lesson, String> {
-    let lesson = read(slug).await?;
+    let lesson = read("lesson", slug).await?;
     fetch_code(
         &lesson,
         if prerender::is_deferring_downloads() { LessonPart::FirstStep } else { LessonPart::Steps },
@@ -183,14 +183,14 @@ pub async fn fetch_code(lesson: &Lesson, scope: LessonPart) -> Result<(), String
     Ok(())
 }
 
-/// Downloads a lesson in the active language, or else in English.
-async fn read(slug: &str) -> Result<Lesson, String> {
+/// Downloads the lesson of the page `<directory>/<slug>/` in the active language, or else in English.
+pub async fn read(directory: &str, slug: &str) -> Result<Lesson, String> {
     // A slug may come from another site's page; so it must not allow path traversal.
     let known = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if slug.is_empty() || !slug.chars().all(known) {
         return Err(tr!("there is no lesson of that name").to_owned());
     }
-    let file = |name: &str| format!("lesson/{slug}/{name}");
+    let file = |name: &str| format!("{directory}/{slug}/{name}");
     let translated = match language::active() {
         Some(language) => request(&file(&format!("lesson.{language}.json"))).await.ok(),
         None => None,
@@ -246,19 +246,27 @@ fn missing(why: &str, attempts: RwSignal<u32>) -> View {
     }
 }
 
+/// The text of a lesson that has been loaded, or its slides.
 #[component]
-fn Pane(player: LessonPlayer) -> impl IntoView {
+pub fn Pane(
+    player: LessonPlayer,
+    /// Content to show below the step.
+    #[prop(default = None)]
+    more: Option<LazyPane>,
+) -> impl IntoView {
     provide_context(player);
     worksheet::listen(player);
     move || match player.session().presenting.get() {
         true => lazy_from(tr!("The lesson"), move || slides::fetch(player)),
-        false => untrack(|| reading_pane(player)),
+        false => untrack(|| reading_pane(player, more.as_ref())),
     }
 }
 
 /// Renders the lesson for a learner who works through it alone.
-fn reading_pane(player: LessonPlayer) -> View {
+fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
     let screen = Memo::new(move |_| player.with(LessonRunner::screen));
+    // A sandbox replaces its lesson when the settings change.
+    let slug = Memo::new(move |_| player.with(|runner| runner.lesson().slug.clone()));
     let is_end = Memo::new(move |_| screen.get() == Screen::End);
     let phase =
         move || if screen.get() == Screen::End { "end" } else { player.with(LessonRunner::phase).as_str() };
@@ -276,10 +284,14 @@ fn reading_pane(player: LessonPlayer) -> View {
             <div class="lesson-page">
                 {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
                 {move || match screen.get() {
-                    Screen::Step(step) => view! { <step::StepScreen player step/> },
+                    Screen::Step(step) => {
+                        slug.track();
+                        view! { <step::StepScreen player step/> }
+                    }
                     Screen::End => lazy_from(tr!("The end"), move || end::fetch(player)),
                 }}
                 {experiment::view(player)}
+                {below.map(|render| render())}
                 <StorageProblem/>
             </div>
             {move || (!is_end.get()).then(|| view! { <footer::Footer player/> })}

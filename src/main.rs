@@ -35,7 +35,7 @@ mod visit;
 mod widgets;
 mod worker;
 
-use crate::page_url::{PageKind, PageUrl};
+use crate::page_url::PageUrl;
 use crate::ui::*;
 
 /// Smaller and faster than the default allocator.
@@ -56,7 +56,7 @@ async fn mount_page() {
     any_spawner::Executor::init_wasm_bindgen().expect("the executor should only be initialized once");
     language::init().await;
     let url = PageUrl::current().await;
-    if matches!(url.page, PageKind::Sandbox(_)) || shell::details_were_open() {
+    if url.workbench || shell::details_were_open() {
         shell::fetch_workbench().await;
     }
     // Match on the tag as well, because the home page has a section with the same ID.

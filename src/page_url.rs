@@ -114,6 +114,8 @@ pub struct PageUrl {
     pub controls: Controls,
     /// `present`: whether the page opens in presentation mode.
     pub present: bool,
+    /// `workbench`: whether a sandbox opens with Details and the protocol's default run, instead of its playground.
+    pub workbench: bool,
     pub layout: Option<Arrangement>,
     /// `lang`: the language tag, either `en` or `es`.
     pub language: Option<String>,
@@ -186,6 +188,7 @@ impl PageUrl {
             view: None,
             controls: Controls::Full,
             present: false,
+            workbench: false,
             layout: None,
             language: None,
             restrictions: Restrictions::default(),
@@ -246,7 +249,8 @@ impl PageUrl {
             "show" if value == "stage" => self.view = Some(EmbedView::Stage),
             "show" => return Err(tr!("expected stage")),
             "present" if value == "0" || value == "1" => self.present = value == "1",
-            "present" => return Err(tr!("expected 1 or 0")),
+            "workbench" if value == "0" || value == "1" => self.workbench = value == "1",
+            "present" | "workbench" => return Err(tr!("expected 1 or 0")),
             "controls" => {
                 self.controls = match value {
                     "full" => Controls::Full,

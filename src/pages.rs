@@ -27,7 +27,7 @@ chunk! {
 }
 chunk! {
     sandbox: fn load_sandbox(url: PageUrl) -> LazyPane {
-        Rc::new(move || view! { <sandbox::Sandbox url=url.clone()/> })
+        Rc::new(move || view! { <sandbox::SandboxPage url=url.clone()/> })
     }
 }
 chunk! {

@@ -163,18 +163,13 @@ fn write_url(session: Session, is_presenting: bool) -> Option<()> {
     window().history().ok()?.replace_state_with_url(&JsValue::NULL, "", Some(&url)).ok()
 }
 
-/// Leaves presentation mode. A lesson is reloaded at the same step, which brings back the learner's own answers.
+/// Leaves presentation mode. The page is reloaded at the same step, which brings back the learner's own answers.
 fn stop(session: Session) {
     if document().fullscreen_element().is_some() {
         document().exit_fullscreen();
     }
     untrack(|| write_url(session, false));
-    if session.lesson.with_untracked(Option::is_none) {
-        session.presenting.set(false);
-        session.set_details(true);
-    } else {
-        let _ = window().location().reload();
-    }
+    let _ = window().location().reload();
 }
 
 fn toggle_full_screen() {

@@ -19,7 +19,6 @@ use crate::exchange::{Exchange, ExchangeStatusBar};
 use crate::history::{History, StageOrHistory};
 use crate::inspector::Inspector;
 use crate::keys;
-use crate::language::translate_in_context;
 use crate::page_url::PageUrl;
 use crate::playback;
 use crate::present;
@@ -32,13 +31,11 @@ pub use crate::shell::transport::CompactTransport;
 use crate::spacetime::load_diagram;
 use crate::transport::Transport;
 use crate::ui::*;
-use crate::widgets::{Icon, LazyPane, LiveRegion, deferred, focus_on, lazy, use_theme};
+use crate::widgets::{LazyPane, LiveRegion, deferred, focus_on, lazy};
 
 /// The titles and links in a player's header.
 #[derive(Clone, Debug, PartialEq)]
 pub struct Heading {
-    /// The breadcrumb before the title, such as the chapter name.
-    pub breadcrumb: String,
     /// The page title.
     pub title: String,
     /// The page's path under `embed/`, such as `message-loss` or `free/raft`, if it can be embedded.
@@ -90,11 +87,6 @@ chunk! {
     }
 }
 chunk! {
-    panes: fn load_header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> LazyPane {
-        Rc::new(move || view! { <Header heading sheet/> })
-    }
-}
-chunk! {
     extras: fn load_status(sheet: RwSignal<Option<Sheet>>) -> LazyPane {
         Rc::new(move || {
             keys::listen(move || {
@@ -108,7 +100,7 @@ chunk! {
 }
 chunk! { extras: fn load_tabs(heading: Signal<Heading>) -> LazyPane { Rc::new(move || view! { <PaneTabs heading/> }) } }
 
-/// The player layout, with `left` in the left pane. A lesson hides the workbench until Details is opened.
+/// The player layout, with `left` in the left pane. It hides the workbench until Details is opened.
 #[component]
 pub fn Player(
     #[prop(into)] heading: Signal<Heading>,
@@ -124,9 +116,6 @@ pub fn Player(
     /// Renders the page's own header, given the signal that opens a sheet.
     #[prop(default = None)]
     header: Option<Callback<RwSignal<Option<Sheet>>, View>>,
-    /// Whether to use the lesson header instead of the sandbox header.
-    #[prop(optional)]
-    lesson: bool,
 ) -> impl IntoView {
     let session = use_session();
     session.pane.set(first);
@@ -136,8 +125,7 @@ pub fn Player(
     let header = move || match header {
         _ if session.presenting.get() => present::bar(Signal::derive(move || heading.get().title)),
         Some(header) => untrack(|| header.run(sheet)),
-        None if lesson => untrack(|| view! { <LessonHeader heading sheet/> }),
-        None => lazy(tr!("The header"), move || load_header(heading, sheet)),
+        None => untrack(|| view! { <LessonHeader heading sheet/> }),
     };
     view! {
         <div class="app" class:plain=move || !details.get() class:presenting=session.presenting>
@@ -195,71 +183,6 @@ fn keep_control_in_place(event: &web_sys::Event, selector: &str) {
             page.set_scroll_top(page.scroll_top() + shift.round() as i32);
         }
     });
-}
-
-#[component]
-fn Header(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) -> impl IntoView {
-    let (theme, session) = (use_theme(), use_session());
-    let sheet_button = move |target: Sheet, icon: Icon, label: &'static str| {
-        let expanded = move || {
-            if sheet.get() == Some(target) { "true" } else { "false" }
-        };
-        view! {
-            <button
-                class="btn"
-                aria-label=label
-                aria-expanded=expanded
-                on:click=move |_| sheet.update(|sheet| {
-                    *sheet = if *sheet == Some(target) { None } else { Some(target) };
-                })
-            >
-                {icon.view()}
-                <span class="word">{label}</span>
-            </button>
-        }
-    };
-    view! {
-        <header class="top">
-            <a class="brand" href="./"><img src="assets/favicon.svg" alt="" width="28" height="28"/>"Faultline"</a>
-            <div class="crumbs">
-                <a href="sandbox/">{move || heading.with(|heading| heading.breadcrumb.clone())}</a>
-                <i aria-hidden="true">"/"</i>
-                <span>{move || heading.with(|heading| heading.title.clone())}</span>
-            </div>
-            <span class="grow"></span>
-            <button
-                class="btn square quiet"
-                aria-label=move || theme.label()
-                title=move || theme.label()
-                on:click=move |_| theme.cycle()
-            >
-                {move || theme.icon().view()}
-            </button>
-            <button
-                class="btn square quiet help"
-                aria-label=translate_in_context(msg!("keyboard|Keys"))
-                title=tr!("Keyboard shortcuts (?)")
-                aria-expanded=move || if sheet.get() == Some(Sheet::Keys) { "true" } else { "false" }
-                on:click=move |_| sheet.update(|sheet| {
-                    *sheet = if *sheet == Some(Sheet::Keys) { None } else { Some(Sheet::Keys) };
-                })
-            >
-                {Icon::Help.view()}
-            </button>
-            {sheet_button(Sheet::Share, Icon::Share, tr!("Share"))}
-            {move || heading.with(|heading| heading.embed.is_some()).then(|| sheet_button(Sheet::Embed, Icon::Embed, tr!("Embed")))}
-            {heading.with_untracked(|heading| heading.embed.is_some()).then(|| view! {
-                <button class="btn present-button" aria-label=tr!("Present") on:click=move |_| session.presenting.set(true)>
-                    {Icon::Present.view()}
-                    <span class="word">{tr!("Present")}</span>
-                </button>
-            })}
-            <a class="btn" aria-label=tr!("All protocols") href="sandbox/">
-                {Icon::Flask.view()}
-                <span class="word">{tr!("All protocols")}</span>
-            </a>
-        </header>
-    }
 }
 
 /// The tabs that select the visible pane on small screens.

@@ -93,7 +93,7 @@ for (const protocol of [
 ]) {
   test(`frame times in the ${protocol} sandbox`, async ({ page, player }) => {
     // Unlike `openSandbox`, this lets the sandbox start its opening scenario.
-    await page.goto(`sandbox/${protocol}/`);
+    await page.goto(`sandbox/${protocol}/?workbench=1`);
     await player.ready();
     await expect.poll(async () => (await player.view()).event).toBeGreaterThan(0);
     const before = (await player.view()).event;

@@ -13,8 +13,9 @@ export class Exchange {
 
   /** Opens the Share sheet if it is closed. */
   async openShareSheet() {
-    const button = this.page.getByRole('button', { name: 'Share', exact: true });
-    if ((await button.getAttribute('aria-expanded')) !== 'true') await button.click();
+    if (await this.page.getByRole('region', { name: 'Share', exact: true }).isVisible()) return;
+    await this.page.getByRole('button', { name: 'More', exact: true }).click();
+    await this.page.getByRole('menuitem', { name: 'Share', exact: true }).click();
   }
 
   async chooseFile(name: string, content: Buffer | string) {

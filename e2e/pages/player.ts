@@ -75,7 +75,7 @@ export class Player {
   /** Opens a sandbox paused, at event 0 unless `query` has an `at` parameter or a shared run. */
   async openSandbox(protocol: string, query = '') {
     const paused = /[?&]at=|#/.test(query) ? query : `${query}${query ? '&' : '?'}at=0`;
-    await this.page.goto(`sandbox/${protocol}/${paused}`);
+    await this.page.goto(`sandbox/${protocol}/?workbench=1${paused.replace(/^\?/, '&')}`);
     await this.ready();
   }
 

@@ -55,7 +55,8 @@ test('the sandbox, its sheets and its menus are accessible', { tag: '@everywhere
   await player.act({ crash: 'S2' });
   await player.act({ cut: ['S1', 'S3'] });
   await expectAccessible(page, 'sandbox');
-  await page.getByRole('button', { name: 'Share', exact: true }).click();
+  await page.getByRole('button', { name: 'More', exact: true }).click();
+  await player.menuItem('Share').click();
   await player.node('S1').press('Enter');
   await player.menuItem('Set clock…').click();
   await expectAccessible(page, 'an open form');

@@ -225,8 +225,8 @@ test('every format can be saved by keyboard', async ({ page, player }) => {
   const exchange = new Exchange(page);
   await setUpFaultyRun(player);
   const digest = await player.digest();
-  await page.getByRole('button', { name: 'Share', exact: true }).focus();
-  await page.keyboard.press('Enter');
+  await page.getByRole('button', { name: 'More', exact: true }).press('Enter');
+  await player.menuItem('Share').press('Enter');
   const sheet = page.getByRole('region', { name: 'Share', exact: true });
   for (const [label, suffix, prefix] of [
     ['Run (JSON)', '.json', '{'],

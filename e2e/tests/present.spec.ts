@@ -74,21 +74,16 @@ for (const [width, height, slug, step, size] of [[1024, 768, 'raft-elections', 1
   });
 }
 
-test('a remote goes through the scenarios of a sandbox', async ({ page, player }) => {
+test('a remote goes through the dares of a sandbox', async ({ page, player }) => {
   await page.goto('sandbox/raft/?present=1');
   await player.ready();
-  const [heading, go] = [page.locator('.slide h1'), page.locator('#go')];
-  await expect(go).toHaveText('Watch');
-  const [first, start] = [await heading.innerText(), await player.digest()];
-  await pressUntil(page, 'PageDown', 2, async () => (await go.innerText()) === 'Next scenario');
-  expect(await player.digest()).not.toBe(start);
-  await page.keyboard.press('PageDown');
-  await expect(heading).not.toHaveText(first);
+  const met = page.locator('.slide .met');
+  await expect(page.locator('#go')).toHaveText('Reveal');
+  await pressUntil(page, 'PageDown', 6, async () => (await met.count()) === 3);
   await page.keyboard.press('PageUp');
-  expect([await heading.innerText(), await player.digest()]).toEqual([first, start]);
+  await expect(met).toHaveCount(2);
   await page.getByRole('button', { name: 'Stop presenting' }).click();
-  await expect(page.getByRole('button', { name: 'Present', exact: true })).toBeVisible();
-  expect(await player.digest(), 'the run stays').toBe(start);
+  await expect(page.getByRole('button', { name: 'Details', exact: true })).toBeVisible();
 });
 
 test('the stage-only embed of an ordering exercise plays its run and then solves it', async ({ page, player }) => {

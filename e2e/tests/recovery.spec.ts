@@ -94,12 +94,7 @@ test.describe('a sandbox', () => {
   test('keeps its scenario, changes to a shared run, and a reset', async ({ page, player }) => {
     await player.openSandbox('raft');
     const initial = await snapshot(player);
-    const scenario = page.getByRole('group', { name: 'Scenarios' }).getByRole('button').nth(1);
-    await scenario.click();
-    await page.reload();
-    await expect(scenario).toHaveAttribute('aria-current', 'true');
-
-    await player.ready();
+    await player.call('step', 30);
     await page.goto(await player.call<string>('export', 'link'));
     await player.ready();
     await player.act({ script: 'pause S3' });
@@ -107,7 +102,7 @@ test.describe('a sandbox', () => {
     await page.reload();
     expect(await snapshot(player)).toEqual(changed);
 
-    await page.getByRole('button', { name: 'Reset', exact: true }).click();
+    await page.getByRole('button', { name: 'Restore defaults', exact: true }).click();
     await expect(page.getByRole('button', { name: 'Back to the previous run' })).toBeVisible();
     await page.reload();
     expect(await snapshot(player)).toEqual(initial);
@@ -150,7 +145,7 @@ test.describe('a sandbox', () => {
       },
       'a panic': () => {
         failOnce(document, 'createElement', () => JSON.parse(''));
-        document.querySelector<HTMLElement>('[aria-label=Share]')!.click();
+        document.querySelector<HTMLElement>('[aria-label=More]')!.click();
       },
     };
     for (const [name, fault] of Object.entries(faults)) {

@@ -260,9 +260,13 @@ test('the theme button cycles themes and persists the choice', async ({ page, pl
   await player.openSandbox('raft');
   const background = () => page.evaluate(() => getComputedStyle(document.body).backgroundColor);
   await page.emulateMedia({ colorScheme: 'light' });
-  await page.getByRole('button', { name: 'Theme: auto', exact: true }).click();
+  const cycle = async () => {
+    if (!(await player.menuItem('Theme').isVisible())) await page.getByRole('button', { name: 'More', exact: true }).click();
+    await player.menuItem('Theme').click();
+  };
+  await cycle();
   const light = await background();
-  await page.getByRole('button', { name: 'Theme: light', exact: true }).click();
+  await cycle();
   await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
   const dark = await background();
   expect(dark).not.toBe(light);

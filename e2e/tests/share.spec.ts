@@ -183,7 +183,8 @@ async function startCopying(player: Player, sheet: 'Share' | 'Embed') {
     navigator.clipboard.writeText = () => new Promise((_, reject) => (write.reject = reject));
     return write;
   });
-  await page.getByRole('button', { name: sheet, exact: true }).click();
+  await page.getByRole('button', { name: 'More', exact: true }).click();
+  await player.menuItem(sheet).click();
   if (sheet === 'Embed') await page.locator('#embed-copy').click();
   await page.waitForFunction((write) => write.reject, write);
   return async () => {

@@ -15,7 +15,7 @@ pub fn Rules() -> impl IntoView {
         session.events_revision();
         session.scenario().map(|scenario| scenario.protocol).unwrap_or_default()
     });
-    let in_lesson = Memo::new(move |_| session.lesson.with(Option::is_some));
+    let in_lesson = Memo::new(move |_| session.lesson_screen().is_some());
     let disabled = Memo::new(move |_| {
         session.events_revision();
         disabled_rules(session)

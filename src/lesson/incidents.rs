@@ -96,7 +96,7 @@ impl Incidents {
     fn select(self, index: usize) {
         self.open.set(index);
         if let Some(incident) = self.all.with_value(|all| all.get(index).cloned()) {
-            self.player.set_incident(Arc::new(incident));
+            self.player.set_lesson(incident);
         }
     }
 

@@ -7,7 +7,7 @@ use faultline_chunk::chunk;
 use faultline_i18n::tr;
 use faultline_lessons::player::{Command, Input, Player, PlottedRun, PrimaryAction, RunId, Transport};
 use faultline_lessons::runner::{LessonRunner, Pairing, Screen, TrialId, prepare_setup};
-use faultline_lessons::{Lesson, LessonPart, LessonProgress, Settings};
+use faultline_lessons::{Lesson, LessonPart, Settings};
 use faultline_scene as scene;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
@@ -122,13 +122,7 @@ impl LessonPlayer {
         let this = LessonPlayer::attach(session, Some(store), Player::new(runner, seed));
         match is_linked {
             Ok(true) => this.adopt(screen),
-            Ok(false) => {
-                this.send(Input::Enter);
-                if cursor > 0 {
-                    session.fast_forward(cursor, None);
-                    session.seek(cursor);
-                }
-            }
+            Ok(false) => this.enter_at(cursor),
             Err(error) => session.notify(Severity::Warning, error.0),
         }
         this.update_workbench();
@@ -142,12 +136,26 @@ impl LessonPlayer {
 
     /// Creates a player for incident replays, starting with `incident`.
     pub fn for_incidents(session: Session, incident: Arc<Lesson>) -> LessonPlayer {
-        LessonPlayer::attach(session, None, incident_player(incident))
+        LessonPlayer::attach(session, None, new_player(None, incident))
     }
 
-    /// Switches to another incident, without loading a run.
-    pub fn set_incident(self, incident: Arc<Lesson>) {
-        self.player.set_value(incident_player(incident));
+    /// Creates a player that has yet to enter its step or adopt a run.
+    pub fn attached(session: Session, store: ProgressStore, lesson: Lesson) -> LessonPlayer {
+        LessonPlayer::attach(session, Some(store), new_player(Some(store), Arc::new(lesson)))
+    }
+
+    /// Switches to another lesson, without loading a run.
+    pub fn set_lesson(self, lesson: Lesson) {
+        self.player.set_value(new_player(self.store, Arc::new(lesson)));
+    }
+
+    /// Opens the current step and, unless `cursor` is 0, moves to that event of its run.
+    pub fn enter_at(self, cursor: u32) {
+        self.send(Input::Enter);
+        if cursor > 0 {
+            self.session.fast_forward(cursor, None);
+            self.session.seek(cursor);
+        }
     }
 
     /// Puts `player` in charge of the session's run.
@@ -161,7 +169,7 @@ impl LessonPlayer {
             pairing: RwSignal::new(Pairing::default()),
         });
         session.on_input(move |input| match input {
-            Input::Next | Input::Back if store.is_none() => Flow::Continue,
+            Input::Next | Input::Back if store.is_none() || this.lesson().is_playground() => Flow::Continue,
             Input::Next => {
                 this.next();
                 Flow::Continue
@@ -171,6 +179,10 @@ impl LessonPlayer {
         session.on_tap(move |target| this.tap(target));
         let lesson = this.lesson();
         session.chapter.set(lesson.chapter);
+        // Don't override a speed that the URL or the learner chose.
+        if session.speed.get_untracked() == Speed::default() {
+            session.speed.set(Speed::Guided);
+        }
         if lesson.steps.iter().any(|step| step.task().is_some()) {
             when_fetched(load_adviser, move |advise| advise(this));
         }
@@ -421,7 +433,7 @@ impl LessonPlayer {
     }
 
     /// Takes over a linked or imported run, and lets the transport replay what followed the step's setup.
-    fn adopt(self, screen: Option<Screen>) {
+    pub fn adopt(self, screen: Option<Screen>) {
         self.send(Input::Adopt(screen));
         // The run's snapshot was taken before the step's labels were known.
         self.session.publish();
@@ -515,10 +527,6 @@ impl LessonPlayer {
             session.config.set(config);
         }
         session.end_cursor.set_value(player.end());
-        // Don't override a speed that the learner chose.
-        if player.load_count() <= 1 && session.speed.get_untracked() == Speed::default() {
-            session.speed.set(Speed::Guided);
-        }
         let Some(store) = self.store else { return };
         let settled = player.settled_runner();
         // A SCORM package reads the score when the progress is saved.
@@ -554,8 +562,9 @@ impl LessonPlayer {
     }
 }
 
-fn incident_player(incident: Arc<Lesson>) -> Player {
-    Player::new(LessonRunner::new(incident, LessonProgress::default()), None)
+fn new_player(store: Option<ProgressStore>, lesson: Arc<Lesson>) -> Player {
+    let progress = untrack(|| store.map(|store| store.lesson(&lesson.slug)));
+    Player::new(LessonRunner::new(lesson, progress.unwrap_or_default()), None)
 }
 
 /// Returns `screen` if the lesson has it, and warns if it doesn't.

@@ -47,7 +47,7 @@ fn card(player: LessonPlayer, store: ProgressStore, review: Review) -> View {
     let ask = move || {
         let review = review.get_value();
         leptos::task::spawn_local(async move {
-            match super::read(&review.lesson).await.map(|lesson| review.question(&lesson)) {
+            match super::read("lesson", &review.lesson).await.map(|lesson| review.question(&lesson)) {
                 Ok(Some(question)) => state.set(State::Asked(question)),
                 // The lesson no longer has this question.
                 Ok(None) => close(),

@@ -12,7 +12,10 @@ pub fn stage_config(player: &Player) -> StageConfig {
     let (lesson, index) = (player.staged_lesson(), runner.step_index());
     let step = lesson.steps.get(index);
     StageConfig {
-        palette: Some(if player.is_task() { vec![] } else { lesson.palette_at(index).to_vec() }),
+        palette: match player.is_task() {
+            true => Some(vec![]),
+            false => player.playground().is_none().then(|| lesson.palette_at(index).to_vec()),
+        },
         refusal: player.refusal(),
         labels: lesson.labels_at(index),
         draggable: player.draggable_nodes(),
@@ -69,6 +72,6 @@ pub fn status(runner: &LessonRunner) -> LessonStatus {
         hints: progress.hints.values().sum(),
         score: runner.score(),
         completed: progress.completed,
-        screen: Some(runner.screen()),
+        screen: (!lesson.is_playground()).then(|| runner.screen()),
     }
 }

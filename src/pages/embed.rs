@@ -12,11 +12,13 @@ use faultline_lessons::runner::Screen;
 use leptos::ev::WheelEvent;
 use leptos::html::Div;
 
-use super::{lab, sandbox};
+use super::lab;
+use super::sandbox::{self, Sandbox};
 use crate::history::StageOrHistory;
 use crate::lab::EMBED_SLUG;
 use crate::lesson::{EmbeddedLessonPane, LessonStage};
 use crate::page_url::{Controls, EmbedView, PageUrl};
+use crate::progress::ProgressStore;
 use crate::session::{Feature, Session, Severity};
 use crate::shell::CompactTransport;
 use crate::spacetime::load_diagram;
@@ -76,7 +78,7 @@ pub fn Embed(url: PageUrl) -> impl IntoView {
         }
     };
     api::install_embed(session, height::preferred_height(content, embed));
-    session.set_details(sandbox_protocol.is_some());
+    session.set_details(slug == EMBED_SLUG || sandbox_protocol.is_some() && url.workbench);
     let hide_footer = session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Share));
     let href = move || match session.lesson_screen() {
         None | Some(Screen::Step(0)) => path.clone(),
@@ -132,11 +134,11 @@ fn lesson_player(session: Session, url: &PageUrl, slug: String, title: String) -
 fn sandbox_player(session: Session, protocol: String, url: PageUrl) -> View {
     let (view, controls) = (Some(url.view.unwrap_or_default()), url.controls);
     let fetch = move || -> PaneFuture {
-        let protocol = protocol.clone();
+        let (protocol, url) = (protocol.clone(), url.clone());
         Box::pin(async move {
             let prepared = sandbox::prepare(session, &protocol).await?;
             let pane: LazyPane = Rc::new(move || {
-                sandbox::start(session, &prepared);
+                untrack(|| Sandbox::start(session, ProgressStore::provide_separate(None), &prepared, &url));
                 view! {
                     <main class="player" data-view=view_attribute(view)>
                         <h1 class="sr">{translate(prepared.info.name)}</h1>

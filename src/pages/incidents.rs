@@ -18,7 +18,6 @@ pub fn Incidents(url: PageUrl) -> impl IntoView {
     session.set_details(shell::details_were_open());
     api::install(session);
     let heading = Signal::derive(move || Heading {
-        breadcrumb: tr!("Incidents").to_owned(),
         title: tr!("Incident replays").to_owned(),
         embed: None,
         sandbox: session
@@ -28,5 +27,5 @@ pub fn Incidents(url: PageUrl) -> impl IntoView {
         left_tab_label: tr!("Incidents"),
     });
     let left = Rc::new(|| view! { <IncidentsPane/> });
-    view! { <Player heading first=Pane::Lesson left lesson=true/> }
+    view! { <Player heading first=Pane::Lesson left/> }
 }

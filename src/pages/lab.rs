@@ -75,7 +75,6 @@ fn exercise_page(url: &PageUrl, page: String, exercise: Exercise, linked: Option
     session.set_details(false);
     api::install(session);
     let heading = Signal::stored(Heading {
-        breadcrumb: tr!("Code lab").to_owned(),
         title: translate(&exercise.title).to_owned(),
         embed: Some(EMBED_SLUG.to_owned()),
         sandbox: None,

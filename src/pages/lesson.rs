@@ -27,7 +27,6 @@ pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
         let outline_title = entry.map(|(_, lesson)| translate(lesson.title).to_owned());
         let loaded_title = session.lesson.with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()));
         Heading {
-            breadcrumb: entry.map_or(tr!("Lesson"), |(chapter, _)| translate(chapter.title)).to_owned(),
             title: loaded_title.or(outline_title).unwrap_or_else(|| lesson_slug.clone()),
             embed: entry.map(|_| lesson_slug.clone()),
             sandbox: session
@@ -39,5 +38,5 @@ pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
     });
     let step = url.step;
     let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
-    view! { <Player heading first=Pane::Lesson left lesson=true/> }
+    view! { <Player heading first=Pane::Lesson left/> }
 }

@@ -1,49 +1,49 @@
-//! The sandbox, where a protocol runs with all of its knobs and every fault available.
+//! A protocol's sandbox: its playground, with the workbench and every knob behind Details.
 
 mod knobs;
 mod saved_run;
-mod scenarios;
-mod slides;
 
-use std::cell::Cell;
+use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
-use faultline_lessons::Arrangement;
-use faultline_lessons::pacing::Pacing;
-use faultline_lessons::scenarios::{SANDBOX_SEED, is_idle};
-use faultline_model::{Kind, NodeId};
+use faultline_lessons::player::Input;
+use faultline_lessons::runner::prepare_setup;
+use faultline_lessons::{Lesson, LessonPart, Settings, Step, sandbox};
 use faultline_sim::Scenario;
 
 use crate::api;
-use crate::exchange::use_exchange;
+use crate::exchange::{Exchange, use_exchange};
+use crate::lesson::{self, LessonPlayer};
 use crate::page_url::PageUrl;
-use crate::session::{Feature, Pane, Session, SessionError, Severity, Speed};
+use crate::progress::ProgressStore;
+use crate::session::{Pane, Session, SessionError, Severity};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 use crate::visit::{self, Start};
-use crate::widgets::{LazyPane, PaneFuture, lazy, lazy_from};
+use crate::widgets::{LazyPane, PaneFuture, lazy_from};
 use knobs::Knobs;
 use saved_run::SavedRun;
-use scenarios::Scenarios;
 
-/// The time scale of guided playback outside of scenarios, at which a message takes about a second.
-const FREE_PLAY_TIME_SCALE: f64 = 0.6;
+/// The key under which the state of the Details button survives a reload.
+const DETAILS_KEY: &str = "details";
 
 /// Renders the sandbox for the protocol named in the URL.
 #[component]
-pub fn Sandbox(url: PageUrl) -> impl IntoView {
+pub fn SandboxPage(url: PageUrl) -> impl IntoView {
     let slug = url.page.slug();
     if let Err(error) = catalog::find(&slug) {
         return view! { <UnknownProtocol message=error.to_string()/> };
     }
     let session = shell::start_session(&url);
+    session.set_details(visit::take(DETAILS_KEY).unwrap_or(url.workbench));
+    effect(move |_| visit::save(DETAILS_KEY, &session.details.get()));
     api::install(session);
     let fetch = move || -> PaneFuture {
         let (slug, url) = (slug.clone(), url.clone());
         Box::pin(async move {
             let prepared = prepare(session, &slug).await?;
-            let pane: LazyPane = Rc::new(move || render_player(session, &prepared, &url));
+            let pane: LazyPane = Rc::new(move || untrack(|| render(session, &prepared, &url)));
             Ok(pane)
         })
     };
@@ -53,100 +53,143 @@ pub fn Sandbox(url: PageUrl) -> impl IntoView {
 /// A sandbox that is ready to start.
 pub struct Prepared {
     pub info: ProtocolInfo,
-    /// The run from before a reload, if the session has opened it. [`start`] takes it.
-    restored: Cell<Option<SavedRun>>,
+    playground: Lesson,
+    /// The run from before a reload, if the session has opened it. [`Sandbox::start`] takes it.
+    restored: RefCell<Option<SavedRun>>,
 }
 
-/// Downloads a protocol and the code that draws its figure and, after a reload, replays the previous run. Fails with
-/// a message for the user.
+/// Downloads a protocol, its playground and the code that draws its figures and, after a reload, replays the previous
+/// run. Fails with a message for the user.
 pub async fn prepare(session: Session, slug: &str) -> Result<Prepared, String> {
     session.fetch_protocols(slug).await.map_err(|SessionError(message)| message)?;
     let info = catalog::describe(slug).map_err(|error| error.to_string())?;
+    let playground = lesson::read("sandbox", slug).await?;
+    lesson::fetch_code(&playground, LessonPart::Steps).await?;
     if let Some(kind) = info.figure {
         faultline_scene::fetch_figure(kind).await.map_err(|error| error.to_string())?;
     }
-    Ok(Prepared { info, restored: Cell::new(saved_run::restore(session).await) })
+    Ok(Prepared { info, playground, restored: RefCell::new(saved_run::restore(session).await) })
 }
 
-fn default_scenario(info: &ProtocolInfo) -> Scenario {
-    let (protocol, nodes) = (info.slug.to_owned(), info.nodes as u16);
-    Scenario { protocol, lesson: None, nodes, seed: SANDBOX_SEED, overrides: vec![] }
+/// A copyable handle to a running sandbox. It keeps the player's lesson fitted to the run on the stage.
+#[derive(Clone, Copy)]
+pub struct Sandbox {
+    player: LessonPlayer,
+    exchange: Exchange,
+    authored: StoredValue<Lesson>,
+    /// The settings that the page opens with, unless a link or a reload brings others.
+    defaults: StoredValue<Scenario>,
 }
 
-/// Continues with the run from before a reload, and returns `true`. Without one, starts the run given in the URL, or
-/// the protocol's default scenario.
-pub fn start(session: Session, Prepared { info, restored }: &Prepared) -> bool {
-    let restored = restored.take();
-    let is_restored = restored.is_some();
-    if visit::start() == Start::Fresh {
-        session.ignore_linked_run();
+impl Sandbox {
+    /// Continues with the run from before a reload, or opens the one in the URL, or else starts the playground. The
+    /// run is paused.
+    pub fn start(session: Session, store: ProgressStore, prepared: &Prepared, url: &PageUrl) -> Sandbox {
+        let (authored, restored) = (&prepared.playground, prepared.restored.take());
+        let defaults = match url.workbench {
+            true => sandbox::default_scenario(&prepared.info),
+            false => authored.scenario(&Settings::default()),
+        };
+        if visit::start() == Start::Fresh {
+            session.ignore_linked_run();
+        }
+        let is_own = restored.is_some()
+            || session.load_initial(defaults.clone()).unwrap_or_else(|SessionError(message)| {
+                session.notify(Severity::Warning, message);
+                false
+            });
+        let (scenario, cursor) = (session.scenario().unwrap_or_else(|| defaults.clone()), session.cursor());
+        let player = LessonPlayer::attached(session, store, sandbox::adapt(authored, &scenario));
+        let this = Sandbox {
+            player,
+            exchange: use_exchange(),
+            authored: StoredValue::new(authored.clone()),
+            defaults: StoredValue::new(defaults),
+        };
+        if is_own || url.workbench {
+            player.adopt(None);
+        } else {
+            player.enter_at(cursor);
+            session.pause();
+        }
+        saved_run::keep(session, restored);
+        this.exchange.ready(move || this.adopt());
+        // The API and the Checks pane replace the run without going through the exchange.
+        effect(move |_| {
+            session.events_revision();
+            untrack(|| match session.scenario().filter(|scenario| !player.lesson().is_run_of(0, scenario)) {
+                Some(scenario) if session.len() == 0 => _ = this.restart(&scenario),
+                Some(_) => this.adopt(),
+                None => {}
+            });
+        });
+        this
     }
-    if !is_restored && let Err(SessionError(message)) = session.load_initial(default_scenario(info)) {
-        session.notify(Severity::Warning, message);
+
+    /// Takes over the run on the stage.
+    fn adopt(self) {
+        let Some(scenario) = untrack(|| self.player.session().scenario()) else { return };
+        self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), &scenario));
+        self.player.adopt(None);
     }
-    saved_run::keep(session, restored);
-    if session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Faults)) {
-        session.config.update(|config| *config = config.clone().read_only());
+
+    /// Starts a new run of `scenario`, which keeps playing if the old one was. Fails if the scenario is invalid.
+    fn restart(self, scenario: &Scenario) -> Result<(), SessionError> {
+        catalog::build(scenario)?;
+        let session = self.player.session();
+        let was_playing = session.playing.get_untracked();
+        self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), scenario));
+        self.player.send(Input::Enter);
+        if !was_playing {
+            session.pause();
+        }
+        Ok(())
     }
-    session.staging.update(|staging| staging.casting.figure = info.figure);
-    choose_layout(session);
-    use_exchange().ready(move || choose_layout(session));
-    is_restored
+
+    /// Replaces the run with a new one of `scenario`, and offers to go back to it.
+    fn replace(self, scenario: &Scenario) {
+        let lesson = sandbox::adapt(&self.authored.read_value(), scenario);
+        if let Ok(run) = prepare_setup(&lesson, 0, &Settings::default()) {
+            self.exchange.replace_run_with_undo(run.timeline, tr!("The sandbox has been reset."));
+        }
+    }
 }
 
-/// Starts playback, unless the URL names a run or a position, or the user prefers reduced motion.
-///
-/// A protocol that does nothing without a request plays its first scenario, unless the URL sets a seed. A
-/// presentation only loads that scenario.
-fn autoplay(session: Session, scenarios: Scenarios, url: &PageUrl) {
+/// Starts the sandbox and renders the page.
+fn render(session: Session, prepared: &Prepared, url: &PageUrl) -> View {
+    let is_new = prepared.restored.borrow().is_none();
+    let sandbox = Sandbox::start(session, ProgressStore::provide_separate(Some("sandbox")), prepared, url);
+    let names_moment = url.startup.run.is_some() || url.startup.position.is_some();
     let prefers_reduced_motion = use_media_query("(prefers-reduced-motion: reduce)").get_untracked();
-    if url.startup.run.is_some() || url.startup.position.is_some() || prefers_reduced_motion && !url.present {
-        return;
-    }
-    if url.present {
-        scenarios.cue(0);
-    } else if untrack(|| session.with_timeline(is_idle)) == Some(false) {
-        // Protocols' timers range from milliseconds to days, so no constant speed suits them all.
-        session.set_pacing(free_play_pacing());
-        session.speed.set(Speed::Guided);
+    if is_new && !names_moment && !prefers_reduced_motion && !url.present {
         session.play();
-    } else if url.startup.seed.is_none() {
-        scenarios.play(0);
     }
-    if let Some(speed) = url.speed {
-        session.speed.set(speed);
-    }
-}
-
-fn free_play_pacing() -> Pacing {
-    Pacing { time_scale: FREE_PLAY_TIME_SCALE, ..Pacing::default() }
-}
-
-/// Starts the run and renders the player.
-fn render_player(session: Session, prepared: &Prepared, url: &PageUrl) -> View {
-    let (is_restored, info) = (start(session, prepared), prepared.info.clone());
-    let scenarios = Scenarios::new(session, &info, is_restored || url.startup.run.is_some());
-    if is_restored {
-        session.set_pacing(free_play_pacing());
-        scenarios.recognize();
-    } else {
-        autoplay(session, scenarios, url);
-    }
+    let info = StoredValue::new(prepared.info.clone());
     let heading = Heading {
-        breadcrumb: tr!("Sandbox").to_owned(),
-        title: translate(info.name).to_owned(),
-        embed: Some(format!("free/{}", info.slug)),
+        title: translate(prepared.info.name).to_owned(),
+        embed: Some(format!("free/{}", prepared.info.slug)),
         sandbox: None,
         left_tab_label: tr!("Knobs"),
     };
-    let info = StoredValue::new(info);
-    let left = move || match session.presenting.get() {
-        true => lazy(tr!("The page"), move || slides::load_slides(scenarios)),
-        false => untrack(|| view! { <Knobs info=info.get_value()/> }),
+    let has_dares =
+        Memo::new(move |_| sandbox.player.with(|it| it.current_step().is_some_and(Step::has_dares)));
+    let back = move |_| {
+        sandbox.replace(&sandbox.authored.read_value().scenario(&Settings::default()));
+        session.play();
     };
-    let left = Rc::new(move || left.into_view());
-    let above_stage: Option<LazyPane> = Some(Rc::new(move || scenarios.view()));
-    view! { <Player heading=Signal::stored(heading) first=Pane::Stage left above_stage/> }
+    let more: LazyPane = Rc::new(move || {
+        view! {
+            <p class="sandbox-links">
+                {move || (!has_dares.get()).then(|| view! {
+                    <button type="button" class="btn" on:click=back>{tr!("Back to the playground")}</button>
+                })}
+                <a href="sandbox/">{tr!("All protocols")}</a>
+            </p>
+            <Show when=move || session.details.get()><Knobs sandbox info=info.get_value()/></Show>
+        }
+    });
+    let left = Rc::new(move || view! { <lesson::Pane player=sandbox.player more=Some(more.clone())/> });
+    view! { <Player heading=Signal::stored(heading) first=Pane::Stage left/> }
 }
 
 #[component]
@@ -165,28 +208,4 @@ fn UnknownProtocol(message: String) -> impl IntoView {
             </ul>
         </main>
     }
-}
-
-/// Picks a layout: side by side for up to two servers, tiers if no two servers with the same role are
-/// linked, and a ring otherwise.
-fn choose_layout(session: Session) {
-    let (server_count, is_tiered) = untrack(|| {
-        let servers: Vec<NodeId> = session.cast().of_kind(Kind::Server).collect();
-        let is_tiered = session.with_timeline(|timeline| {
-            let world = timeline.world();
-            let role = |node: &NodeId| world.cast().role(*node);
-            let pairs = servers.iter().flat_map(|a| servers.iter().map(move |b| (a, b)));
-            let (same_role, different_roles): (Vec<_>, Vec<_>) =
-                pairs.filter(|(a, b)| a != b).partition(|(a, b)| role(a) == role(b));
-            (!different_roles.is_empty() || world.cast().len() > servers.len())
-                && !same_role.iter().any(|(a, b)| world.has_link(**a, **b))
-        });
-        (servers.len(), is_tiered.unwrap_or_default())
-    });
-    let layout = match server_count {
-        0..=2 => Arrangement::Pair,
-        _ if is_tiered => Arrangement::Tiers(vec![]),
-        _ => Arrangement::Ring,
-    };
-    session.staging.update(|staging| staging.arrangement = layout);
 }

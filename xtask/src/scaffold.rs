@@ -10,7 +10,7 @@ use crate::shell::root;
 
 const PROTOCOL: &str = include_str!("../templates/protocol.rs");
 const PROTOCOL_SCRIPT: &str = include_str!("../templates/protocol_script.txt");
-const PROTOCOL_SCENARIOS: &str = include_str!("../templates/protocol_scenarios.txt");
+const PLAYGROUND: &str = include_str!("../templates/playground.md");
 const LESSON: &str = include_str!("../templates/lesson.md");
 const CONTENT_DIR: &str = "crates/lessons/content";
 
@@ -20,7 +20,7 @@ const CONTENT_DIR: &str = "crates/lessons/content";
 #[allow(non_camel_case_types, dead_code)]
 mod template;
 
-/// Generates a protocol's source file, golden script and sandbox scenarios, and registers the protocol.
+/// Generates a protocol's source file, golden script and playground, and registers the protocol.
 pub fn protocol(slug: &str) -> Result<()> {
     let name = Name::parse(slug)?;
     let module = &name.module;
@@ -29,8 +29,8 @@ pub fn protocol(slug: &str) -> Result<()> {
     create(&source, &name.substitute(PROTOCOL))?;
     create(&format!("{scripts}/no-faults.txt"), &name.substitute(PROTOCOL_SCRIPT))?;
     create(&format!("{scripts}/DIGEST"), "unpinned: run the `digests` test to get the value\n")?;
-    let scenarios = format!("crates/protocols/scenarios/{slug}.txt");
-    create(&scenarios, PROTOCOL_SCENARIOS)?;
+    let playground = format!("{CONTENT_DIR}/playgrounds/{slug}-playground.md");
+    create(&playground, &name.substitute(PLAYGROUND))?;
     let lib = root().join("crates/protocols/src/lib.rs");
     let updated = with_protocol(&fs::read_to_string(&lib)?, &name);
     fs::write(&lib, updated.context("no protocol list found in crates/protocols/src/lib.rs")?)?;
@@ -39,7 +39,7 @@ pub fn protocol(slug: &str) -> Result<()> {
         1. Run `cargo test -p faultline-protocols {module}`. It fails because the server doesn't store writes yet.\n\
         2. Write the roles, messages and rules in {source}, citing the paper's sections.\n\
         3. Add a property for each guarantee, a knob that disables each key rule, and scripts in {scripts}/.\n\
-        4. Write two or three sandbox scenarios in {scenarios}.\n\
+        4. Give it a verdict, and write three dares in {playground}.\n\
         5. Describe its assumptions and omissions in docs/model.md.\n\
         6. Run `cargo xtask generate` and translate the new messages in locales/."
     );

@@ -49,7 +49,7 @@ const UNASSIGNABLE_GOALS: [(&str, &str); 1] = [("failure-detectors", "tuned")];
 /// A compiled lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Lesson {
-    /// The name used in URLs, such as "raft-elections".
+    /// The name used in URLs, such as "raft-elections". Empty for a sandbox that no author wrote.
     pub slug: String,
     /// The language code, such as "es". Empty for English.
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -351,11 +351,16 @@ impl Lesson {
         let set = inherited.iter().chain(&settings.set).map(|s| (s.knob.clone(), s.value.clone()));
         Scenario {
             protocol: settings.protocol.clone().unwrap_or_else(|| self.protocol.clone()),
-            lesson: Some(self.slug.clone()),
+            lesson: (!self.slug.is_empty()).then(|| self.slug.clone()),
             nodes: settings.nodes.unwrap_or(self.nodes),
             seed: settings.seed.unwrap_or(self.seed),
             overrides: set.collect(),
         }
+    }
+
+    /// Returns `true` if `scenario` has the settings of `step`, whichever lesson it names.
+    pub fn is_run_of(&self, step: usize, scenario: &Scenario) -> bool {
+        Scenario { lesson: scenario.lesson.clone(), ..self.scenario(&self.settings_at(step)) } == *scenario
     }
 
     /// Returns the stage in effect at `step`, and the index of the step that defines it.

@@ -46,7 +46,7 @@ pub mod runner;
 #[cfg(feature = "author")]
 #[cfg_attr(not(feature = "play"), allow(dead_code, reason = "only the lesson checks execute the runs"))]
 mod runs;
-pub mod scenarios;
+pub mod sandbox;
 #[cfg(feature = "play")]
 pub mod task;
 #[cfg(all(feature = "author", feature = "play"))]

@@ -24,7 +24,7 @@ pub use self::teach::teach_messages;
 use self::translated::{Messages, with_translations};
 use crate::lesson::{Lesson, Step};
 use crate::prose::{Block, Inline};
-use crate::{SITE_LINKS, content};
+use crate::{SITE_LINKS, content, sandbox};
 
 /// The content of one static page.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -48,13 +48,9 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
     let translations = content::translations()?;
     let (mut pages, mut translated) = (vec![], vec![]);
     for lesson in &lessons {
-        let mut data = vec![("lesson.json".to_owned(), to_json(lesson))];
-        for file in translations.iter().filter(|file| file.slug() == lesson.slug) {
-            // Outdated entries fall back to English here; `faultline verify` and the tests report them.
-            let (lesson, _) = file.parse_translation()?.apply(lesson);
-            data.push((format!("lesson.{}.json", lesson.lang), to_json(&lesson)));
-            translated.push(lesson);
-        }
+        let versions = translate(lesson, &translations)?;
+        let data: Vec<_> = std::iter::once(lesson).chain(&versions).map(data_file).collect();
+        translated.extend(versions);
         pages.push(lesson_page(
             format!("lesson/{}/", lesson.slug),
             lesson,
@@ -64,18 +60,28 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
         let html = embed_html(&lesson.title, &lesson.summary, &format!("lesson/{}/", lesson.slug));
         pages.push(lesson_page(format!("embed/{}/", lesson.slug), lesson, html, data));
     }
+    let playgrounds = content::playgrounds()?;
     for entry in catalog::protocols() {
         let info = catalog::describe(entry.slug).expect("the slug comes from the catalog");
+        let mut data = vec![];
+        let has_playground = |lesson: &&Lesson| sandbox::playground_index(info.slug, lesson).is_some();
+        if let Some(lesson) = lessons.iter().chain(&playgrounds).find(has_playground) {
+            let versions = [vec![lesson.clone()], translate(lesson, &translations)?].concat();
+            data.extend(
+                versions.iter().filter_map(|it| sandbox::find(info.slug, [it])).map(|it| data_file(&it)),
+            );
+        }
         let sandbox = PageSource {
             path: format!("sandbox/{}/", info.slug),
             title: format!("{} sandbox · Faultline", info.name),
             description: info.claim.to_owned(),
             html: sandbox_html(&info),
             protocol: Some(info.slug.to_owned()),
-            data: vec![],
+            data,
         };
-        let html = embed_html(info.name, info.claim, &sandbox.path);
-        pages.push(PageSource { path: format!("embed/free/{}/", info.slug), html, ..sandbox.clone() });
+        let (path, html) =
+            (format!("embed/free/{}/", info.slug), embed_html(info.name, info.claim, &sandbox.path));
+        pages.push(PageSource { path, html, data: vec![], ..sandbox.clone() });
         pages.push(sandbox);
     }
     pages.push(incidents::page()?);
@@ -141,6 +147,22 @@ fn filter_html(text: &Messages, label: &str) -> String {
         text.html(msg!("{count} matches")),
         label = text.html(label),
     )
+}
+
+/// Returns the translations of a lesson. Outdated entries fall back to English; `faultline verify` reports them.
+fn translate(lesson: &Lesson, files: &[content::LessonFile]) -> Result<Vec<Lesson>, crate::CompileError> {
+    let own = files.iter().filter(|file| file.slug() == lesson.slug);
+    own.map(|file| Ok(file.parse_translation()?.apply(lesson).0)).collect()
+}
+
+/// Returns the name and the content of the file from which the app reads a lesson.
+fn data_file(lesson: &Lesson) -> (String, Vec<u8>) {
+    let name = if lesson.lang.is_empty() {
+        "lesson.json".to_owned()
+    } else {
+        format!("lesson.{}.json", lesson.lang)
+    };
+    (name, to_json(lesson))
 }
 
 fn to_json(lesson: &Lesson) -> Vec<u8> {

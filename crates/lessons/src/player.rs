@@ -435,6 +435,8 @@ impl Player {
             }
             (Phase::Adjust, _) => None,
             (_, RunId::Demonstration) if !self.is_demonstrating => Some(PrimaryAction::Try),
+            // A sandbox has no next screen.
+            (_, RunId::Attempt) if self.lesson.is_playground() => None,
             (Phase::Solve, RunId::Attempt) if self.playground().is_some() => {
                 self.step()?.has_dares().then_some(PrimaryAction::Next)
             }

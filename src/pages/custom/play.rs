@@ -38,7 +38,6 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
         ]),
     }
     let heading = Signal::derive(move || Heading {
-        breadcrumb: tr!("Custom lesson").to_owned(),
         title: session
             .lesson
             .with(|lesson| lesson.as_ref().map(|lesson| lesson.title.clone()))
@@ -62,7 +61,7 @@ pub fn CustomLesson(url: PageUrl) -> impl IntoView {
                 {source_url.clone().map(render_attribution)}
             }
         });
-        view! { <Player heading first=Pane::Lesson left lesson=true/> }
+        view! { <Player heading first=Pane::Lesson left/> }
     }
 }
 

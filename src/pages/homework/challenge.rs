@@ -46,7 +46,6 @@ pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: Stude
 fn player(challenge: Rc<Challenge>) -> View {
     let lesson = challenge.variant.lesson();
     let heading = Signal::stored(Heading {
-        breadcrumb: challenge.assignment.title().to_owned(),
         title: lesson.title.clone(),
         embed: None,
         sandbox: None,
@@ -75,7 +74,7 @@ fn player(challenge: Rc<Challenge>) -> View {
         let lesson = challenge.variant.lesson().clone();
         view! { <AssignedPane lesson on_solved on_leave=move || navigate(&back) notice/> }
     });
-    view! { <Player heading first=Pane::Lesson header left lesson=true/> }
+    view! { <Player heading first=Pane::Lesson header left/> }
 }
 
 impl Challenge {

@@ -53,7 +53,6 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
 
 fn player(replayed: Rc<Replayed>) -> View {
     let heading = Signal::stored(Heading {
-        breadcrumb: replayed.student.to_string(),
         title: replayed.variant.lesson().title.clone(),
         embed: None,
         sandbox: None,
@@ -65,7 +64,7 @@ fn player(replayed: Rc<Replayed>) -> View {
         let (lesson, result) = (replayed.variant.lesson().clone(), result(&replayed));
         view! { <ReviewPane lesson result/> }
     });
-    view! { <Player heading first=Pane::Lesson header left lesson=true/> }
+    view! { <Player heading first=Pane::Lesson header left/> }
 }
 
 fn header(Replayed { student, variant, mark, .. }: &Replayed) -> View {

@@ -1,19 +1,17 @@
-//! The sandbox's left pane, which configures the scenario.
+//! The sandbox's settings, which restart the run.
 
-use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
+use faultline_catalog::{KnobInfo, ProtocolInfo};
 use faultline_model::{Kind, KnobKind};
-use faultline_sim::{Scenario, Timeline};
+use faultline_sim::Scenario;
 
-use super::{choose_layout, default_scenario};
-use crate::exchange::use_exchange;
-use crate::session::{Session, SessionError, use_session};
+use super::Sandbox;
+use crate::session::{SessionError, use_session};
 use crate::ui::*;
 use crate::widgets::Icon;
 
-/// Renders the protocol's description and the controls for its seed, cluster size and knobs.
+/// Renders the controls for the run's seed, cluster size and knobs.
 #[component]
-pub fn Knobs(info: ProtocolInfo) -> impl IntoView {
-    let default = default_scenario(&info);
+pub fn Knobs(sandbox: Sandbox, info: ProtocolInfo) -> impl IntoView {
     let (protocol_knobs, environment_knobs): (Vec<KnobInfo>, Vec<KnobInfo>) =
         info.knobs.into_iter().partition(|knob| !knob.environment);
     let (rules, parameters): (Vec<KnobInfo>, Vec<KnobInfo>) =
@@ -27,7 +25,7 @@ pub fn Knobs(info: ProtocolInfo) -> impl IntoView {
             view! {
                 <details class="knobs" open=open>
                     <summary>{translate(name)}</summary>
-                    {knobs.into_iter().map(|knob| view! { <KnobField knob/> }).collect_view()}
+                    {knobs.into_iter().map(|knob| view! { <KnobField sandbox knob/> }).collect_view()}
                 </details>
             }
         })
@@ -39,12 +37,10 @@ pub fn Knobs(info: ProtocolInfo) -> impl IntoView {
         .map(|(index, (name, knobs))| group(name, index == 0, knobs));
     view! {
         <section class="sandbox" aria-label=tr!("Knobs")>
-            <div class="eyebrow">{tr!("Sandbox")}</div>
-            <h1>{translate(info.name)}</h1>
-            <p>{translate(info.claim)}</p>
-            <SeedField/>
-            <NodesField/>
-            <RestartNotice default/>
+            <h2>{tr!("Knobs")}</h2>
+            <SeedField sandbox/>
+            <NodesField sandbox/>
+            <RestartNotice sandbox/>
             {group(msg!("Protocol rules"), true, rules)}
             {groups.collect_view()}
             {group(msg!("Network and disks"), true, environment_knobs)}
@@ -67,7 +63,8 @@ fn group_knobs(knobs: Vec<KnobInfo>) -> Vec<(&'static str, Vec<KnobInfo>)> {
 }
 
 /// Applies `change` to the scenario and, if anything changed, restarts the run and announces `description`.
-fn restart(session: Session, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
+fn restart(sandbox: Sandbox, description: &str, change: impl FnOnce(&mut Scenario)) -> Result<(), String> {
+    let session = sandbox.player.session();
     let Some(mut scenario) = untrack(|| session.scenario()) else {
         return Ok(());
     };
@@ -76,9 +73,7 @@ fn restart(session: Session, description: &str, change: impl FnOnce(&mut Scenari
     if scenario == original {
         return Ok(());
     }
-    scenario.lesson = None;
-    session.load(scenario).map_err(|SessionError(message)| message)?;
-    choose_layout(session);
+    sandbox.restart(&scenario).map_err(|SessionError(message)| message)?;
     session.announce(tr!("{change}. The run has restarted.", change = description));
     Ok(())
 }
@@ -88,8 +83,8 @@ fn knob_override(scenario: Option<Scenario>, knob: &str) -> Option<String> {
     scenario?.overrides.into_iter().rev().find(|(name, _)| name == knob).map(|(_, value)| value)
 }
 
-fn set_knob(session: Session, knob: &'static str, default: &str, value: String) -> Result<(), String> {
-    restart(session, &tr!("{knob} is {value}"), |scenario| {
+fn set_knob(sandbox: Sandbox, knob: &'static str, default: &str, value: String) -> Result<(), String> {
+    restart(sandbox, &tr!("{knob} is {value}"), |scenario| {
         scenario.overrides.retain(|(name, _)| name != knob);
         if value != default {
             scenario.overrides.push((knob.to_owned(), value));
@@ -99,7 +94,7 @@ fn set_knob(session: Session, knob: &'static str, default: &str, value: String) 
 
 /// Renders the control that suits the knob's type.
 #[component]
-fn KnobField(knob: KnobInfo) -> impl IntoView {
+fn KnobField(sandbox: Sandbox, knob: KnobInfo) -> impl IntoView {
     let session = use_session();
     let (name, description, default) = (knob.knob.name, knob.knob.description, knob.default.clone());
     let fallback = default.clone();
@@ -110,7 +105,7 @@ fn KnobField(knob: KnobInfo) -> impl IntoView {
     let error = RwSignal::new(String::new());
     let default_value = default.clone();
     let on_change = move |value: String| {
-        error.set(set_knob(session, name, &default_value, value).err().unwrap_or_default());
+        error.set(set_knob(sandbox, name, &default_value, value).err().unwrap_or_default());
     };
     let is_changed = {
         let default = default.clone();
@@ -227,13 +222,13 @@ fn describe_range(kind: &KnobKind) -> String {
 }
 
 #[component]
-fn SeedField() -> impl IntoView {
+fn SeedField(sandbox: Sandbox) -> impl IntoView {
     let session = use_session();
     let error = RwSignal::new(String::new());
     let seed = move || session.scenario().map(|scenario| scenario.seed.to_string()).unwrap_or_default();
     let set_seed = move |seed: u64| {
         error.set(
-            restart(session, &tr!("Seed {seed}"), |scenario| {
+            restart(sandbox, &tr!("Seed {seed}"), |scenario| {
                 scenario.seed = seed;
             })
             .err()
@@ -269,7 +264,7 @@ fn SeedField() -> impl IntoView {
 }
 
 #[component]
-fn NodesField() -> impl IntoView {
+fn NodesField(sandbox: Sandbox) -> impl IntoView {
     let session = use_session();
     let error = RwSignal::new(String::new());
     // A scenario with zero nodes uses the protocol's default cluster size.
@@ -281,7 +276,7 @@ fn NodesField() -> impl IntoView {
     let on_change = move |text: String| {
         let outcome = match text.trim().parse::<u16>() {
             Ok(nodes) if (1..=200).contains(&nodes) => {
-                restart(session, &trn!("{n} server", "{n} servers", nodes), |scenario| {
+                restart(sandbox, &trn!("{n} server", "{n} servers", nodes), |scenario| {
                     scenario.nodes = nodes;
                 })
             }
@@ -308,34 +303,30 @@ fn NodesField() -> impl IntoView {
 
 /// Explains that changing a knob restarts the run, and offers to restore the defaults.
 #[component]
-fn RestartNotice(default: Scenario) -> impl IntoView {
-    let (session, exchange) = (use_session(), use_exchange());
-    let reset = move |_| {
-        // The defaults are always valid.
-        if let Ok(world) = catalog::build(&default) {
-            exchange.replace_run_with_undo(
-                Timeline::new(default.clone(), world),
-                tr!("The sandbox has been reset."),
-            );
-        }
-    };
-    let override_count = Memo::new(move |_| {
+fn RestartNotice(sandbox: Sandbox) -> impl IntoView {
+    let (session, defaults) = (use_session(), sandbox.defaults);
+    let change_count = Memo::new(move |_| {
         session.events_revision();
-        session.scenario().map_or(0, |scenario| scenario.overrides.len())
+        let (own, default) =
+            (session.scenario().unwrap_or_default().overrides, defaults.get_value().overrides);
+        let removed = default.iter().filter(|(knob, _)| own.iter().all(|(other, _)| other != knob));
+        removed.count() + own.iter().filter(|setting| !default.contains(setting)).count()
     });
+    let undo = move |_| {
+        let reset = |scenario: &mut Scenario| scenario.overrides = defaults.get_value().overrides;
+        // The defaults are always valid.
+        let _ = restart(sandbox, tr!("All knobs are at their defaults"), reset);
+    };
     view! {
         <p class="restarts">
             {tr!("Changing a knob restarts the run with the same seed.")}
             <br/>
-            <button class="btn" title=tr!("Start a new run with the default settings") on:click=reset>{tr!("Reset")}</button>
-            <Show when=move || { override_count.get() > 0 }>
+            <button class="btn" title=tr!("Start a new run with the default settings") on:click=move |_| sandbox.replace(&defaults.get_value())>
+                {tr!("Restore defaults")}
+            </button>
+            <Show when=move || { change_count.get() > 0 }>
                 " "
-                <button class="btn" on:click=move |_| {
-                    // The defaults are always valid.
-                    let _ = restart(session, tr!("All knobs are at their defaults"), |scenario| scenario.overrides.clear());
-                }>
-                    {move || trn!("Undo {n} change", "Undo {n} changes", override_count.get())}
-                </button>
+                <button class="btn" on:click=undo>{move || trn!("Undo {n} change", "Undo {n} changes", change_count.get())}</button>
             </Show>
         </p>
     }

@@ -74,11 +74,6 @@ impl Messages {
             {
                 messages.add(&file, text);
             }
-            let scenario_file = format!("crates/protocols/scenarios/{}.txt", protocol.slug);
-            for scenario in faultline_lessons::scenarios::parse(&read(&scenario_file)?) {
-                messages.add(&scenario_file, scenario.title);
-                messages.add(&scenario_file, scenario.description);
-            }
             for info in &protocol.knobs {
                 let file = if info.environment { "crates/model/src/environment.rs" } else { &file };
                 // The sandbox labels a knob such as `election-min` as "Election min".

@@ -91,7 +91,7 @@ impl Page {
         let mut names = vec![kind];
         names.extend(self.protocol.as_deref());
         if kind == "sandbox" {
-            names.extend(["panes", "extras", "figures"]);
+            names.push("extras");
         }
         if let Some(lesson) = &lesson {
             names.extend(lesson.protocols(LessonPart::FirstStep));

@@ -15,12 +15,12 @@ pub const PROTOCOL_VAR: &str = "FAULTLINE_PROTOCOL";
 
 /// The tests that loop over every lesson or every sandbox.
 const COURSE_TESTS: [&str; 2] =
-    ["lessons::all_lessons_pass_all_checks", "scenarios::every_protocol_has_working_scenarios"];
+    ["lessons::all_lessons_pass_all_checks", "sandbox::standalone_playgrounds_pass_all_checks"];
 
 /// The directories of handwritten tests and searches, with one module per file or subdirectory.
 const TEST_DIRS: [&str; 2] = ["crates/protocols/tests/all", "crates/check/tests/all"];
 
-/// Runs a protocol's golden scripts, digest, fault injection, scenarios and lessons, and every module of
+/// Runs a protocol's golden scripts, digest, fault injection, playground and lessons, and every module of
 /// [`TEST_DIRS`] that imports it. Fails if there is no such protocol or a test fails.
 pub fn run(slug: &str) -> Result<()> {
     let start = Instant::now();

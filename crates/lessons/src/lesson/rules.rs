@@ -197,7 +197,7 @@ impl Lesson {
 
     /// Returns `true` if the lesson is nothing but a playground, as in a protocol's sandbox.
     pub fn is_playground(&self) -> bool {
-        matches!(&self.steps[..], [only] if only.has_dares())
+        matches!(&self.steps[..], [only] if only.playground.is_some())
     }
 
     /// Returns a copy of the lesson in which the repair step at `index` is the task before it, on the system with the

@@ -6,7 +6,7 @@ use faultline_scene::{Face, Gesture, Handle, Target};
 use faultline_sim::{AnyWorld, Timeline, WorldView};
 
 use super::{Command, Move, Player, RunId};
-use crate::runner::{Phase, PrepareError};
+use crate::runner::{Phase, PrepareError, run_script};
 use crate::task::{OpenMove, Spent};
 use crate::{Choice, Dial, Playground, Rules, Setting};
 
@@ -19,6 +19,35 @@ pub(super) fn clock_handle(dial: &Dial, world: &dyn AnyWorld, stop: usize) -> Op
         stop,
         ..Handle::new(Gesture::Skew(node))
     })
+}
+
+/// Finds the changes that `run` has made to a playground's controls since `setup`, by the interventions that each value
+/// makes. Returns them as [`Visit::controls`](super::Visit::controls) has them.
+pub(super) fn control_changes(
+    playground: &Playground,
+    mut setup: Timeline,
+    run: &Timeline,
+) -> Vec<(u32, usize, usize)> {
+    let (start, known, mut changes) = (setup.len(), setup.interventions().len(), vec![]);
+    let made = run.interventions().get(known..).unwrap_or_default();
+    for (index, control) in playground.controls.iter().enumerate().filter(|_| !made.is_empty()) {
+        for (value, setting) in control.values.iter().enumerate() {
+            setup.seek(start);
+            setup.fork();
+            _ = run_script(&mut setup, &control.run.replace('$', &setting.value));
+            let wanted = &setup.interventions()[known..];
+            for window in made.windows(wanted.len().max(1)).filter(|_| !wanted.is_empty()) {
+                if window.iter().zip(wanted).all(|(a, b)| a.action == b.action) {
+                    let cursor = window[0].after + 1;
+                    changes.insert(
+                        changes.partition_point(|it: &(u32, _, _)| it.0 < cursor),
+                        (cursor, index, value),
+                    );
+                }
+            }
+        }
+    }
+    changes
 }
 
 impl Player {

@@ -202,6 +202,8 @@ impl Player {
                     Advance { time_us: last.0 as f64, limit: Some(limit), is_last: true, skipped: None };
                 self.commands.push(Command::Advance(advance));
             }
+            // A playground waits for the learner's next request.
+            None if self.playground().is_some() && self.end().is_none() => {}
             None if self.run_id() == Some(RunId::Attempt) && !is_task => self.run_out(timeline),
             None => return self.finish(timeline),
         }

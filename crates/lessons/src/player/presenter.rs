@@ -38,7 +38,7 @@ impl Slide {
     /// Returns a lesson's slides in order. Challenges are left out, because they're meant to be solved alone.
     pub fn all(lesson: &Lesson) -> Vec<Slide> {
         let mut slides: Vec<Slide> = (0..lesson.main_steps().len()).map(Slide::Step).collect();
-        slides.push(Slide::Takeaway);
+        slides.extend((!lesson.is_playground()).then_some(Slide::Takeaway));
         slides.extend((!lesson.recap.code.is_empty()).then_some(Slide::Code));
         slides.extend((!lesson.recap.systems.is_empty()).then_some(Slide::Systems));
         slides.extend((0..lesson.experiments.len()).map(Slide::Experiment));
@@ -92,15 +92,17 @@ pub struct SlideState {
     pub slide: Slide,
     /// The index of the answer that the class voted for. Voting reveals nothing.
     pub vote: Option<usize>,
-    /// Whether the quiz answer is marked, the experiment has started, or the goal's solution has been played.
+    /// Whether the quiz answer is marked, or the experiment has started.
     pub is_revealed: bool,
+    /// The number of goals in running time whose solutions have been played.
+    solutions: usize,
     /// The labels of the moves that the presenter made in this attempt.
     pub moves: Vec<String>,
 }
 
 impl SlideState {
     fn new(slide: Slide) -> SlideState {
-        SlideState { slide, vote: None, is_revealed: false, moves: vec![] }
+        SlideState { slide, vote: None, is_revealed: false, solutions: 0, moves: vec![] }
     }
 }
 
@@ -187,7 +189,7 @@ impl Presenter {
     /// Returns the next beat of a goal's solution, or `None` if the solution fails, as it may in a draft.
     fn goal_beat(&self, player: &Player, goal: &Goal) -> Option<Beat> {
         if player.step()?.moves.is_none() {
-            return (!self.state.is_revealed).then_some(Beat::Solve);
+            return (self.state.solutions < player.step()?.goals.len()).then_some(Beat::Solve);
         }
         let (solution, made) = (move_keys(&goal.solution), &player.visit.moves_made);
         let is_on_track = player.is_task()
@@ -310,7 +312,7 @@ impl Presenter {
         let (start, end) = (run.timeline.cursor(), run.timeline.len());
         run.outcome = Some(find_outcome(&mut run.timeline, &goal.predicate, end));
         run.timeline.seek(start);
-        self.state.is_revealed = true;
+        self.state.solutions += 1;
         player.load(RunId::Attempt, run);
         player.commands.push(Command::Play);
         Ok(())

@@ -4,8 +4,9 @@ use std::sync::Arc;
 
 use faultline_catalog as catalog;
 use faultline_i18n::tr;
-use faultline_sim::Timeline;
+use faultline_sim::{Scenario, Timeline};
 
+use super::hands::control_changes;
 use super::moves::replay_moves;
 use super::playback::{Playback, add_reading_time};
 use super::verdict::describe_trial;
@@ -79,6 +80,9 @@ impl Player {
         if self.runner.screen() != previous {
             self.overrides.set.clear();
         }
+        if self.resume_playground(timeline).is_some() {
+            return;
+        }
         let is_slider = self.step().is_some_and(|step| step.dial.is_some()) && !self.is_choice();
         let own = prepare_step(&self.lesson, self.runner.step_index(), &Settings::default());
         let is_foreign = !own.is_ok_and(|PreparedRun { timeline: own, .. }| {
@@ -88,6 +92,27 @@ impl Player {
         self.visit.value = is_slider.then_some(0);
         self.visit.is_foreign = is_foreign;
         self.follow(RunId::Linked, timeline);
+    }
+
+    /// Makes `timeline` the learner's attempt, if it's a run of the step's playground.
+    fn resume_playground(&mut self, timeline: &Timeline) -> Option<()> {
+        let (lesson, index) = (self.lesson.clone(), self.runner.step_index());
+        let playground = lesson.steps.get(index)?.playground.as_ref()?;
+        let seed = Settings { seed: Some(timeline.scenario().seed), ..Settings::default() };
+        let setup = prepare_setup(&lesson, index, &seed).ok()?;
+        let own = Scenario {
+            seed: lesson.scenario(&lesson.settings_at(index)).seed,
+            ..timeline.scenario().clone()
+        };
+        if !lesson.is_run_of(index, &own) {
+            return None;
+        }
+        self.end_visit();
+        // The player follows the setup, and catches up at the next event. The driver keeps its own timeline.
+        self.load(RunId::Attempt, setup);
+        let Some(Command::Load(setup)) = self.commands.pop() else { return None };
+        self.visit.controls = control_changes(playground, *setup, timeline);
+        Some(())
     }
 
     /// Follows a run that has no outcome or notes.

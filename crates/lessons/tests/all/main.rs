@@ -6,7 +6,7 @@ mod compiler;
 mod editor;
 mod incidents;
 mod lessons;
-mod scenarios;
+mod sandbox;
 mod schema;
 mod translation;
 mod untrusted;

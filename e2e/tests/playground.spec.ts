@@ -1,0 +1,71 @@
+// Covers a protocol's sandbox: its playground, and the workbench around the same run.
+import type { Page } from '@playwright/test';
+import { expect, test } from '../pages/fixtures';
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const dares = (page: Page) => page.getByRole('list', { name: 'Dares' }).getByRole('listitem');
+
+test('a sandbox opens as a running playground', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+  await page.goto('sandbox/raft/');
+  await player.ready();
+  await expect(button(page, 'Details')).toHaveAttribute('aria-pressed', 'false');
+  await expect(dares(page)).toHaveCount(3);
+  const { event } = await player.view();
+  await expect.poll(async () => (await player.view()).event).toBeGreaterThan(event);
+  await button(page, 'Crash S1').click();
+  await expect(dares(page).first()).toHaveClass(/met/, { timeout: 30_000 });
+});
+
+for (const [reason, query, reducedMotion] of [
+  ['a position in the URL', '?at=0', 'no-preference'],
+  ['reduced motion', '', 'reduce'],
+] as const) {
+  test(`a sandbox opens paused with ${reason}`, async ({ page, player }) => {
+    await page.emulateMedia({ reducedMotion });
+    await page.goto(`sandbox/raft/${query}`);
+    await player.ready();
+    await expect(button(page, 'Play')).toBeVisible();
+  });
+}
+
+test('Details opens the workbench around the same run, and a reload restores both', async ({ page, player }) => {
+  await page.goto('sandbox/raft/?at=0');
+  await player.ready();
+  await button(page, 'All the same').click();
+  await button(page, 'Crash S2').click();
+  await player.call('pause');
+  const digest = await player.digest();
+  await button(page, 'Details').click();
+  await page.reload();
+  await player.ready();
+  await expect(page.getByRole('region', { name: 'Inspector' })).toBeVisible();
+  expect(await player.digest()).toBe(digest);
+  await button(page, 'Details').click();
+  await expect(button(page, 'All the same')).toHaveAttribute('aria-pressed', 'true');
+  await button(page, 'Restart S2').click();
+  expect((await player.view()).nodes[1].status).toBe('up');
+});
+
+test('a run with other settings keeps the handles, and leads back to the dares', async ({ page, player }) => {
+  await page.goto('sandbox/raft/?at=0');
+  await player.ready();
+  await button(page, 'Details').click();
+  await page.getByLabel('Servers', { exact: true }).fill('3');
+  await page.keyboard.press('Enter');
+  await button(page, 'Details').click();
+  await expect(dares(page)).toHaveCount(0);
+  await button(page, 'Crash S3').click();
+  await player.call('pause');
+  const digest = await player.digest();
+  await button(page, 'Back to the playground').click();
+  await expect(dares(page)).toHaveCount(3);
+  await button(page, 'Back to the previous run').click();
+  await expect(button(page, 'Restart S3')).toBeVisible();
+  expect(await player.digest()).toBe(digest);
+});
+
+test('a sandbox links to the list of protocols', async ({ page, player, baseURL }) => {
+  await player.openSandbox('raft');
+  await page.getByRole('link', { name: 'All protocols', exact: true }).click();
+  await expect(page).toHaveURL(`${baseURL}sandbox/`);
+});
