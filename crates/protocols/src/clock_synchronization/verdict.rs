@@ -29,7 +29,7 @@ pub(super) fn judge(
         _ if offset(id) <= -LARGE_ERROR_US => (Tone::Warn, tr!("{node} is {error} behind, and can’t tell")),
         Some(bound) => {
             let bound = format_offset(bound.0 as i64);
-            return Some(all_clear(global, tr!("{node} is on time, but only knows that to within {bound}")));
+            return Some(all_clear(global, tr!("{node} is on time, and sure to within {bound}")));
         }
     };
     Some(SystemVerdict::new(tone, text, &[id]))

@@ -22,7 +22,7 @@ pub(super) fn judge(
     } else if let Err(evidence) = siblings_are_concurrent(global) {
         SystemVerdict::new(
             Tone::Bad,
-            tr!("A false conflict: one sibling already includes the other"),
+            tr!("A false conflict: one sibling includes the other"),
             &evidence.nodes,
         )
     } else if ids.iter().any(|&id| id != ids[0] && !conditions.are_connected(ids[0], id)) {

@@ -6,6 +6,9 @@ use super::properties::{agreement, endpoints, stream_states};
 use super::{Decision, Label, Receiver, Sender, UnreliableLink};
 use crate::all_clear::all_clear;
 
+/// The number of messages that the verdict looks back.
+const RECENT: usize = 8;
+
 pub(super) fn judge(
     global: &GlobalState<'_, UnreliableLink>,
     conditions: &dyn Conditions,
@@ -38,17 +41,17 @@ pub(super) fn judge(
         SystemVerdict::new(Tone::Warn, tr!("{b} can tell that #{number} is missing"), &ends[1..])
     } else if sender.sent.is_empty() {
         SystemVerdict::new(Tone::Neutral, tr!("{a} hasn’t sent anything"), &[])
-    } else if sender.sent.last() == receiver.received.last() {
+    } else if receiver.received.iter().rev().take(RECENT).any(|label| Some(label) == sender.sent.last()) {
         all_clear(global, tr!("{b} has {a}’s latest message"))
     } else {
-        SystemVerdict::new(Tone::Neutral, tr!("{b}’s inbox doesn’t match what {a} sent yet"), &[])
+        SystemVerdict::new(Tone::Neutral, tr!("{a}’s latest message hasn’t reached {b}"), &[])
     })
 }
 
 /// Returns B's latest message if it arrived twice in a row, although A didn't send it that way.
 pub(super) fn repeated<'a>(sender: &Sender, receiver: &'a Receiver) -> Option<&'a Label> {
     let [.., previous, last] = &receiver.received[..] else { return None };
-    let is_intended = sender.sent.iter().rev().take(8).filter(|&label| label == last).count() > 1;
+    let is_intended = sender.sent.iter().rev().take(RECENT).filter(|&label| label == last).count() > 1;
     (previous == last && !is_intended).then_some(last)
 }
 
