@@ -10,7 +10,8 @@ const NOTE_PADDING: Point = point(14.0, 9.0);
 /// The distance between a note and its speaker, which the bubble's tail spans.
 const NOTE_GAP: f64 = 13.0;
 
-fn bubble_size(text: &str, max_width: f64) -> Point {
+/// Returns the size of a bubble whose text wraps at `max_width`.
+pub(crate) fn bubble_size(text: &str, max_width: f64) -> Point {
     let mut lines = NOTE_FONT.wrap(text, max_width - 2.0 * NOTE_PADDING.x);
     // Narrow the bubble as far as its number of lines allows, so that no word is left alone on the last one.
     while let narrower = NOTE_FONT.wrap(text, NOTE_FONT.widest(&lines) - 1.0)

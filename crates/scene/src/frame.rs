@@ -44,7 +44,7 @@ pub struct Frame {
     obstacles: Vec<Rect>,
     /// The legend's entries for `items`.
     legend: Vec<Entry>,
-    /// The layout with the positions of the nodes in the figure, if there are any.
+    /// The layout for this scene, if it differs: with nodes seated in the figure, or with two sides slid apart.
     seated: Option<Box<Layout>>,
 }
 
@@ -185,6 +185,9 @@ impl Item {
 /// Draws `scene` at the true time `time_us`, which is at or after the scene's event.
 pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     let mut frame = Frame { width: layout.screen.width, height: layout.screen.height, ..Frame::default() };
+    frame.crack = Crack::new(layout, scene);
+    let parted = frame.crack.part(layout, scene);
+    let layout = parted.as_deref().unwrap_or(layout);
     frame.draw_background(layout);
     let annotations = annotations::items(layout, scene);
     let mut seated = None;
@@ -203,7 +206,6 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
         if layout.figure.is_none() {
             frame.items.append(&mut figure_items);
         }
-        frame.crack = Crack::new(layout, scene);
         frame.items.extend(frame.crack.item(layout));
         frame.draw_links(seated.as_deref().unwrap_or(layout), scene, obstacles);
         frame.draw_nodes(layout, scene);
@@ -215,6 +217,7 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
     frame.items.extend(annotations);
     frame.draw_network_handles(layout, scene);
     frame.advance(layout, scene, time_us);
+    frame.seated = frame.seated.or(parted);
     frame
 }
 
@@ -397,7 +400,7 @@ impl Frame {
                 obstacles.push(bounds);
             }
             for (side, (from, to)) in [(a, b), (b, a)].into_iter().enumerate() {
-                if link.exists[side] && (is_workbench || link.tappable) {
+                if link.exists[side] && (is_workbench || scene.has_menus || link.tappable) {
                     buttons.extend(link_button(layout, scene, from, to));
                 }
             }
@@ -600,24 +603,21 @@ fn link_button(layout: &Layout, scene: &Scene, from: NodeId, to: NodeId) -> Opti
 }
 
 fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
-    let mut pen = Pen::default();
+    let (mut pen, bounds) = (Pen::default(), Rect { x: 0.0, y: 0.0, ..gauge.bounds });
     let left = |since: Time, until: Time| {
         ((until.0 as f64 - time_us) / (until.since(since).0 as f64).max(1.0)).clamp(0.0, 1.0)
     };
     match gauge.reading {
         Reading::Countdown(since, until) => {
-            let width = (gauge.bounds.width * left(since, until)).round();
-            pen.rect("countdown", Rect { width, ..gauge.bounds }, 4.0);
+            let width = (bounds.width * left(since, until)).round();
+            pen.rect("countdown", Rect { width, ..bounds }, 4.0);
         }
         Reading::Timer(since, until) => {
             // Rounding spares the page from redrawing a slow ring in every frame.
             let turns = (left(since, until) * 120.0).ceil() / 120.0;
-            pen.add(
-                "timer-ring",
-                Shape::Polyline(arc(gauge.bounds.center(), gauge.bounds.width / 2.0, 0.0, turns)),
-            );
+            pen.add("timer-ring", Shape::Polyline(arc(bounds.center(), bounds.width / 2.0, 0.0, turns)));
         }
-        Reading::Dial(dial) => clock_face::draw(&mut pen, gauge.bounds, dial, time_us),
+        Reading::Dial(dial) => clock_face::draw(&mut pen, bounds, dial, time_us),
         Reading::Clock(format, offset, drift, font) => {
             let local = time_us + offset as f64 + (time_us - scene.time.0 as f64) * f64::from(drift) / 1e6;
             let text = match format {
@@ -627,8 +627,8 @@ fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
                     format!("{sign}{}", format::seconds(millis * 1_000, 3))
                 }
             };
-            pen.text(if offset == 0 { "name" } else { "warn" }, gauge.bounds, Align::Center, font, &text);
+            pen.text(if offset == 0 { "name" } else { "warn" }, bounds, Align::Center, font, &text);
         }
     }
-    Item::decoration(key, "gauge", gauge.bounds, pen)
+    Item { at: point(gauge.bounds.x, gauge.bounds.y), ..Item::decoration(key, "gauge", gauge.bounds, pen) }
 }

@@ -2,6 +2,8 @@
 
 use faultline_model::{MsgId, NodeId};
 
+use crate::Target;
+
 /// The least distance between the centers of two handles, in pixels. It's the size of a touch target.
 pub const MIN_HANDLE_DISTANCE: f64 = 44.0;
 
@@ -78,6 +80,18 @@ impl Gesture {
             | Gesture::Resume(node)
             | Gesture::Skew(node) => Some(node),
             _ => None,
+        }
+    }
+
+    /// Returns `true` if tapping `target` could mean this gesture.
+    pub fn is_on(self, target: Target) -> bool {
+        match (self, target) {
+            (Gesture::Deliver(id) | Gesture::Catch(id), Target::Message(tapped)) => id == tapped,
+            (Gesture::Cut(a, b) | Gesture::Reconnect(a, b), Target::Link(from, to)) => {
+                (a, b) == (from.min(to), from.max(to))
+            }
+            (_, Target::Node(node)) => self.node() == Some(node),
+            _ => false,
         }
     }
 }

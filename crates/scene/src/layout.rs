@@ -27,6 +27,8 @@ const MAX_STRETCH: f64 = 1.2;
 const MAX_STRETCH_ALONE: f64 = 1.3;
 /// The smallest height to which a comparison shrinks a ring or a network.
 const MIN_COMPARED_HEIGHT: f64 = 400.0;
+/// The width of a stage from which the cards keep a margin if they can.
+const WIDE_STAGE: f64 = 900.0;
 const BAND_HEIGHT: f64 = 46.0;
 /// The room for a region's name, below its cards.
 const REGION_CAPTION_HEIGHT: f64 = 18.0;
@@ -387,6 +389,7 @@ impl<'n> Search<'n> {
             .iter()
             .zip(&self.in_crowd)
             .any(|(node, &in_crowd)| in_crowd && node.props.has_handles());
+        let has_handles = self.needs.nodes.iter().any(|node| node.props.has_handles());
         let has_values = self
             .needs
             .nodes
@@ -416,6 +419,10 @@ impl<'n> Search<'n> {
             if self.needs.has_map && (style.form == card::Form::Tall || style.art > self.screen.width / 10.0)
             {
                 style_cost += 8.0;
+            }
+            // A machine with handles is a touch target, and mustn't be dwarfed by its own buttons.
+            if has_handles && style.art < card::COMFORTABLE_ART {
+                style_cost += 1.6;
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;
@@ -529,6 +536,15 @@ impl<'n> Search<'n> {
             let rest = Rect::around(area.center(), area.width - 14.0, area.height);
             divisions.push(Division { cost, figure: None, rest });
             cost += 1.0;
+        }
+        if self.screen.width >= WIDE_STAGE
+            && self.screen.density == Density::Lesson
+            && self.needs.figure.is_none()
+        {
+            // On a wide stage, cards at the edges would look scattered, and have no room to slide apart.
+            let rest = Rect::around(area.center(), area.width * 0.88, area.height * 0.94);
+            divisions.push(Division { cost, figure: None, rest });
+            cost += 0.2;
         }
         divisions.push(Division { cost, figure: None, rest: area });
         // Leave room above the cards for notes, or on a phone for wires that arc over them.

@@ -35,6 +35,7 @@ mod messages;
 mod placement;
 mod props;
 mod queue_line;
+mod remark;
 mod requirements;
 mod scale;
 mod scene;

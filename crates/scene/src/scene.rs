@@ -133,6 +133,8 @@ pub struct Scene {
     pub notes: Vec<Note>,
     /// The gestures that are allowed.
     pub handles: Vec<Handle>,
+    /// Whether every link that is drawn has a menu, and so needs a button.
+    pub has_menus: bool,
     /// Whether messages are always drawn as dots.
     pub dots: bool,
     /// Whether time is paused for a decision.

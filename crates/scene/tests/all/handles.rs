@@ -2,7 +2,8 @@
 
 use faultline_model::{NodeId, Time};
 use faultline_scene::{
-    Defect, Dial, Frame, Gesture, Handle, Key, Scene, Screen, Shape, Staging, Timer, WINDOWS, check,
+    Defect, Dial, Frame, Gesture, Handle, Key, Mark, Rect, Scene, Screen, Shape, Staging, Timer, WINDOWS,
+    check,
 };
 
 use crate::fixtures::{self, text};
@@ -92,6 +93,21 @@ fn a_knob_is_on_the_rim_of_its_dial_at_the_current_stop() {
         assert!(left.x < top.x && top.x < right.x && top.y < right.y);
         let knob = item(&mut frame, Key::Handle(Gesture::Skew(S1)));
         assert!(knob.at.distance(right) < 0.01 && knob.label == "Clock of S1");
+    }
+}
+
+#[test]
+fn a_remark_covers_no_text_and_no_handle() {
+    let (staging, scene) = cluster(3);
+    let mut frame = staging.still(&scene, desktop());
+    let anchor = item(&mut frame, Key::Handle(Gesture::TimeOut(S1))).bounds;
+    let remark = frame.place_remark("Tap the ring to let the timer run out", Some(anchor)).unwrap();
+    for item in &frame.items {
+        assert!(!matches!(item.key, Key::Handle(_)) || !item.bounds.overlaps(remark), "{}", item.label);
+        for (text, _, bounds) in item.marks.iter().filter_map(Mark::text) {
+            let bounds = Rect { x: bounds.x + item.at.x, y: bounds.y + item.at.y, ..bounds };
+            assert!(!bounds.overlaps(remark), "{text}");
+        }
     }
 }
 

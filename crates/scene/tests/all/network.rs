@@ -89,6 +89,20 @@ fn a_partition_is_a_crack_with_a_heal_button() {
 }
 
 #[test]
+fn the_sides_of_a_crack_slide_apart() {
+    let (staging, mut scene) = partitioned();
+    let distances = |scene: &Scene| {
+        let mut frame = staging.still(scene, desktop());
+        let [a, b, c] = [0, 1, 2].map(|node| item(&mut frame, Key::Node(NodeId(node))).at);
+        (a.distance(b), b.distance(c).round())
+    };
+    let (across, within) = distances(&scene);
+    scene.links.iter_mut().for_each(|link| link.cut = [false; 2]);
+    assert!(across > distances(&scene).0);
+    assert_eq!(within, distances(&scene).1);
+}
+
+#[test]
 fn a_cut_that_leaves_a_detour_is_not_a_crack() {
     let (staging, mut scene) = partitioned();
     scene.links[1].cut = [false; 2];

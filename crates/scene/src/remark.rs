@@ -1,0 +1,49 @@
+//! Room for a passing remark. The layout reserves none, so a remark goes wherever the frame has free ground.
+
+use crate::annotations::bubble_size;
+use crate::buttons::nearest_free;
+use crate::geometry::{Point, Rect, point, rect};
+use crate::{Frame, Item, Key, Mark, Shape};
+
+/// The widths at which a remark's text may wrap, from best to worst.
+const WIDTHS: [f64; 3] = [330.0, 210.0, 140.0];
+/// The distance between a remark and the thing that it points at, which its tail spans.
+const GAP: f64 = 10.0;
+
+impl Frame {
+    /// Returns the bounds of a bubble for `text` that covers nothing, as near to `anchor` as possible. Without an
+    /// anchor, it's near the bottom. Returns `None` if the frame is too crowded.
+    pub fn place_remark(&self, text: &str, anchor: Option<Rect>) -> Option<Rect> {
+        let area = rect(0.0, 0.0, self.width, self.height).inflated(-4.0);
+        let mut obstacles = Vec::from_iter(anchor.map(|anchor| anchor.inflated(GAP)));
+        self.items.iter().chain(&self.moving).for_each(|item| add_obstacles(item, &mut obstacles));
+        let home = anchor.map_or(point(self.width / 2.0, self.height - 40.0), Rect::center);
+        let mut best = (f64::INFINITY, None);
+        for (rank, width) in WIDTHS.into_iter().enumerate() {
+            let size = bubble_size(text, width);
+            let shape = Rect::around(Point::default(), size.x, size.y);
+            // A tail can only point up or down, and a hand would hide a bubble that is below its anchor.
+            let penalty = |at: Point| (at.x - home.x).abs() + if at.y > home.y { 12.0 } else { 0.0 };
+            let Some(at) = nearest_free(home, shape, area, &obstacles, &penalty) else { continue };
+            let cost = home.distance(at) + penalty(at) + rank as f64 * 30.0;
+            if cost < best.0 {
+                best = (cost, Some(shape.shifted(at)));
+            }
+        }
+        best.1
+    }
+}
+
+/// Adds the parts of `item` that must stay visible. A card has room to spare, so only its contents count.
+fn add_obstacles(item: &Item, obstacles: &mut Vec<Rect>) {
+    let bounds = |mark: &Mark| match mark.shape {
+        Shape::Rect(bounds, _) | Shape::Art(bounds, ..) => Some(bounds),
+        _ => mark.text().map(|(.., bounds)| bounds),
+    };
+    let is_obstacle = item.is_solid || matches!(item.key, Key::Gauge(..) | Key::Handle(_));
+    if matches!(item.key, Key::Node(_) | Key::Legend) {
+        obstacles.extend(item.marks.iter().filter_map(bounds).map(|it| it.shifted(item.at).inflated(3.0)));
+    } else if is_obstacle {
+        obstacles.push(item.bounds.inflated(3.0));
+    }
+}
