@@ -10,7 +10,7 @@ use crate::ui::*;
 use crate::widgets::focus_on;
 
 /// The shortcuts and their untranslated descriptions, for the help dialog.
-pub const SHORTCUTS: [(&[&str], &str); 17] = [
+pub const SHORTCUTS: [(&[&str], &str); 18] = [
     (&[msg!("Enter")], msg!("Press the lesson’s main button")),
     (&[msg!("Space")], msg!("Play or pause")),
     (&["←", "→"], msg!("Previous or next event")),
@@ -19,6 +19,7 @@ pub const SHORTCUTS: [(&[&str], &str); 17] = [
     (&["F"], msg!("Fork here")),
     (&["B"], msg!("Show branches")),
     (&["W"], msg!("Show or hide details in a lesson")),
+    (&[msg!("Shift Enter")], msg!("All faults of the node, message or link")),
     (&["D"], msg!("Drop the message")),
     (&["C"], msg!("Crash or restart the node")),
     (&[msg!("Enter")], msg!("Open the focused item’s menu")),

@@ -5,6 +5,7 @@
 
 mod context;
 mod focus;
+mod free_play;
 mod gestures;
 mod handles;
 mod particles;
@@ -26,6 +27,7 @@ use leptos::ev::{FocusEvent, KeyboardEvent, MouseEvent};
 
 use self::context::StageContext;
 use self::focus::event_target_of;
+pub use self::free_play::FreePlay;
 use self::particles::ParticleCanvas;
 use self::partition::PartitionTool;
 use self::picture::Picture;
@@ -88,6 +90,7 @@ fn Field(stage: StageContext) -> impl IntoView {
     let session = stage.session;
     let last_catch = StoredValue::new(None);
     // A lesson's first step may ask for a tap, so only the menu waits for a chunk.
+    let open_menu = move |target: Target| when_fetched(load_menu_opener, move |open| open(stage, target));
     let activate = move |target: Target| {
         if let Target::Msg(id) = target {
             // The second half of a double tap would release the message that the first half caught.
@@ -99,7 +102,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             }
         }
         if !session.tap(&target) {
-            when_fetched(load_menu_opener, move |open| open(stage, target));
+            open_menu(target);
         }
     };
     let on_click = move |event: MouseEvent| {
@@ -123,7 +126,7 @@ fn Field(stage: StageContext) -> impl IntoView {
             event.key() == "Enter" && !event.default_prevented() && session.drag.get_untracked().is_none();
         if let Some(target) = event_target_of(&event).filter(|_| is_activation) {
             event.prevent_default();
-            activate(target);
+            if event.shift_key() && stage.has_menus() { open_menu(target) } else { activate(target) }
         } else if let Some(handle) = handles::handle_of(stage, &event).filter(|_| is_activation) {
             event.prevent_default();
             handles::activate(stage, &handle);

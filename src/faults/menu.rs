@@ -156,9 +156,14 @@ pub fn has_actions(session: Session, target: &Target) -> bool {
     untrack(|| menu_contents(session, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
+/// Returns `true` if menus have only the basic faults. Reactive.
+fn is_short(session: Session) -> bool {
+    session.is_simplified() && !session.config.with(|config| config.has_menus)
+}
+
 /// Returns the current menu title and entries for `target`.
 fn menu_contents(session: Session, target: &Target) -> Option<(String, Vec<Entry>)> {
-    let is_simplified = session.is_simplified();
+    let is_simplified = is_short(session);
     session.snapshot().with(|moment| {
         session.config.with(|config| {
             let build = |timeline: &Timeline| {
@@ -194,8 +199,9 @@ fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
         }
     });
     let style = Signal::derive(move || {
-        // Estimated height in pixels: 350 for a form, or 34 per entry plus the title and padding.
-        let height = if state.form.with(Option::is_some) { 350 } else { state.items().len() * 34 + 74 };
+        // Estimated height in pixels: 350 for a form, or else the entries plus the title and padding.
+        let row = if session.is_simplified() { 44 } else { 34 };
+        let height = if state.form.with(Option::is_some) { 350 } else { state.items().len() * row + 74 };
         open.with(|open| open.as_ref().map_or_else(String::new, |open| open.style(height)))
     });
     let dialog = Signal::derive(move || state.form.with(Option::is_some) || is_empty.get());
@@ -216,7 +222,7 @@ fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
     };
     view! {
         <MenuBox label=untrack(move || state.title()) style dialog close=move |restore_focus| state.close(restore_focus)>
-            <Show when=move || !session.is_simplified()>
+            <Show when=move || !is_short(session)>
                 <div class="menu-title" role="presentation">{move || state.title()}</div>
             </Show>
             <div role="presentation" on:keydown=on_keydown>{content}</div>

@@ -50,7 +50,7 @@ fn next_lesson(slug: &str) -> Option<(&'static str, &'static str)> {
 /// The summary, or the quiz while it's open.
 #[component]
 fn EndScreen(player: LessonPlayer) -> impl IntoView {
-    let quiz_open = RwSignal::new(false);
+    let quiz_open = player.quiz_open;
     crate::visit::keep("quiz", quiz_open);
     let lesson = player.lesson();
     let takeaway = if lesson.takeaway.is_empty() { &lesson.summary } else { &lesson.takeaway };
@@ -70,11 +70,11 @@ fn EndScreen(player: LessonPlayer) -> impl IntoView {
         <div class="summary" hidden=quiz_open>
             {move || (!quiz_open.get()).then(&header)}
             <div class="recaps">{picture(&lesson)}{panels(&lesson)}{super::map::view(player)}</div>
-            {tiles::tiles(player, quiz_open)}
+            {tiles::tiles(player)}
             <ReviewCard player/>
             {references(&lesson)}
         </div>
-        <Show when=move || quiz_open.get()><quiz::Quiz player open=quiz_open/></Show>
+        <Show when=move || quiz_open.get()><quiz::Quiz player/></Show>
     }
 }
 

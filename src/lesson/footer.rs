@@ -86,6 +86,7 @@ pub fn label(action: PrimaryAction, runner: &LessonRunner) -> String {
         PrimaryAction::Try => tr!("Your turn"),
         PrimaryAction::Start => tr!("Let it run"),
         PrimaryAction::Reset => tr!("Reset"),
+        PrimaryAction::Next if runner.is_before_quiz() => tr!("Take the quiz"),
         PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().main_steps().len() => tr!("Finish"),
         PrimaryAction::Next if runner.lesson().steps[runner.step_index() + 1].repairs().is_some() => {
             tr!("Now fix it")

@@ -58,6 +58,8 @@ pub struct PlayerSignals {
     opened_workbench: StoredValue<bool>,
     /// The pairs made in the step's matching exercise, before they're submitted.
     pub pairing: RwSignal<Pairing>,
+    /// Whether the final screen shows the quiz instead of the summary.
+    pub quiz_open: RwSignal<bool>,
 }
 
 impl LessonPlayer {
@@ -167,6 +169,7 @@ impl LessonPlayer {
             changed: RwSignal::new(()),
             opened_workbench: StoredValue::new(false),
             pairing: RwSignal::new(Pairing::default()),
+            quiz_open: RwSignal::new(false),
         });
         session.on_input(move |input| match input {
             Input::Next | Input::Back if store.is_none() || this.lesson().is_playground() => Flow::Continue,
@@ -255,7 +258,10 @@ impl LessonPlayer {
     /// Presses the main button.
     pub fn press_primary(self) {
         match untrack(|| self.primary_action()) {
-            Some(PrimaryAction::Next) => self.next(),
+            Some(PrimaryAction::Next) => {
+                self.quiz_open.set(untrack(|| self.with(LessonRunner::is_before_quiz)));
+                self.next();
+            }
             _ => self.send(Input::Primary),
         }
     }
@@ -313,7 +319,10 @@ impl LessonPlayer {
         }
         let takes_all = self.player.with_value(Player::takes_all_taps);
         let mut commands = self.update(Input::Tap(target));
-        if commands.is_empty() && takes_all {
+        if self.session.config.with_untracked(|config| config.has_menus) {
+            // A tap that makes no move opens a menu, instead of only getting a remark.
+            commands.retain(|command| !matches!(command, Command::Remark(..)));
+        } else if commands.is_empty() && takes_all {
             commands = self.update(Input::Explain(Some(target)));
         }
         let is_handled = !commands.is_empty();
@@ -488,6 +497,9 @@ impl LessonPlayer {
     fn show_screen(self, screen: Screen) {
         self.update_workbench();
         self.session.wins.set(0);
+        if screen != Screen::End {
+            self.quiz_open.set(false);
+        }
         let end = (screen == Screen::End).then(|| end::fetch(self));
         leptos::task::spawn_local(async move {
             if let Some(end) = end {

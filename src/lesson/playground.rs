@@ -7,6 +7,7 @@ use super::player::LessonPlayer;
 use super::prose::line;
 use crate::session::Feature;
 use crate::ui::*;
+use crate::widgets::{hand_off_focus, reveal};
 
 /// The most values that a control shows side by side. With more, it's a slider.
 const MAX_SEGMENTS: usize = 3;
@@ -29,6 +30,13 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
     let is_met = Memo::new(move |_| player.with(|runner| runner.goal_cost(&id.read_value()).is_some()));
     let hint_count = Memo::new(move |_| player.with(|runner| runner.revealed_hints(&id.read_value())));
     let has_help = !player.session().restrictions.with_value(|limits| limits.disables(Feature::Hints));
+    // On a phone, the dare that was just met may be out of view.
+    effect(move |was_met: Option<bool>| {
+        if is_met.get() && was_met == Some(false) {
+            request_animation_frame(move || reveal(&format!(".dares > :nth-child({})", index + 1)));
+        }
+        is_met.get()
+    });
     let rest = move || {
         if is_met.get() {
             return view! { <span class="sr">{tr!("{goal}: done", goal = name)}</span><p>{line(&explanation)}</p> };
@@ -40,7 +48,7 @@ fn dare(player: LessonPlayer, index: usize, goal: Goal) -> View {
         let (spoken, hint) =
             (format!("{label}: {name}"), hint_count.get().checked_sub(1).and_then(|it| hints.get(it)));
         let press = move |event| {
-            crate::widgets::hand_off_focus(&event, "li", ".btn");
+            hand_off_focus(&event, "li", ".btn");
             player.send(input.clone());
         };
         view! {

@@ -11,11 +11,11 @@ pub fn stage_config(player: &Player) -> StageConfig {
     let runner = player.runner();
     let (lesson, index) = (player.staged_lesson(), runner.step_index());
     let step = lesson.steps.get(index);
+    let has_menus = player.playground().is_some();
     StageConfig {
-        palette: match player.is_task() {
-            true => Some(vec![]),
-            false => player.playground().is_none().then(|| lesson.palette_at(index).to_vec()),
-        },
+        palette: (!has_menus)
+            .then(|| if player.is_task() { vec![] } else { lesson.palette_at(index).to_vec() }),
+        has_menus,
         refusal: player.refusal(),
         labels: lesson.labels_at(index),
         draggable: player.draggable_nodes(),

@@ -11,6 +11,8 @@ use serde::Serialize;
 pub struct StageConfig {
     /// The available faults. `None` allows all of them.
     pub palette: Option<Vec<Verb>>,
+    /// Whether nodes, messages and links have their full menus even while the workbench is closed.
+    pub has_menus: bool,
     /// The reason why the run can't be changed at the moment, if it can't.
     pub refusal: Option<&'static str>,
     /// The labels that replace the protocol's own terms while the workbench is closed.
@@ -37,7 +39,7 @@ impl StageConfig {
 
     /// Returns this configuration with all faults disabled and no tap target.
     pub fn read_only(self) -> StageConfig {
-        StageConfig { palette: Some(vec![]), tap_target: None, draggable: vec![], ..self }
+        StageConfig { palette: Some(vec![]), has_menus: false, tap_target: None, draggable: vec![], ..self }
     }
 }
 

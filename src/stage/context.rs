@@ -157,6 +157,11 @@ impl StageContext {
         has_handle() || self.partition_tool_open.get() || (self.session.is_simplified() && is_task())
     }
 
+    /// Returns `true` if every node, message and link has a menu of all its faults.
+    pub fn has_menus(self) -> bool {
+        self.session.details.get_untracked() || self.session.config.with_untracked(|config| config.has_menus)
+    }
+
     /// Highlights `target` in every pane.
     pub fn highlight(self, target: Option<Target>) {
         if self.session.highlighted.with_untracked(|current| *current != target) {
@@ -250,6 +255,7 @@ fn scene(session: Session, casting: &Casting, evidence: Evidence) -> Scene {
     }
     let figure = session.with_timeline(|timeline| casting.figure_in(timeline.world())).flatten();
     let mut scene = describe(&snapshot.view, figure, casting, &overlay);
+    scene.has_menus = config.has_menus;
     for node in scene.nodes.iter_mut().filter(|node| !is_lesson && evidence.has_node(node.id)) {
         node.outline = Tone::Bad;
         node.description = tr!("{name}, in a violation", name = node.description);

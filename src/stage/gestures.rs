@@ -1,5 +1,5 @@
 //! Pointer gestures and their keyboard equivalents: catching a message, drawing a partition, dragging a node,
-//! panning and zooming.
+//! opening a menu, panning and zooming.
 
 use std::time::Duration;
 
@@ -29,6 +29,8 @@ const TOUCH_REACH_PX: f64 = 44.0;
 const MOUSE_REACH_PX: f64 = 20.0;
 /// The longest expected delay between releasing a pointer and the resulting click.
 const CLICK_TIMEOUT: Duration = Duration::from_millis(400);
+/// The time after which a finger that rests on a target opens its menu.
+const LONG_PRESS: Duration = Duration::from_millis(500);
 /// The wheel movement that zooms by a factor of e.
 const WHEEL_ZOOM_PX: f64 = 240.0;
 /// The zoom factor of one key press.
@@ -73,6 +75,11 @@ pub fn listen(stage: StageContext) {
     on_element(&field, ev::pointermove, move |event| gestures.track(&event));
     on_window(ev::pointerup, move |event| gestures.release(&event, true));
     on_window(ev::pointercancel, move |event| gestures.release(&event, false));
+    on_element(&field, ev::contextmenu, move |event| {
+        if !is_in_menu(&event) && gestures.open_menu(gestures.menu_target(&event)) {
+            event.prevent_default();
+        }
+    });
     on_element(&field, ev::wheel, move |event| gestures.wheel(&event));
     on_element(&field, ev::keydown, move |event| {
         let is_free =
@@ -113,14 +120,14 @@ impl Gestures {
     }
 
     /// Returns the target that a pointer is aimed at. Messages are small and move, so a near miss counts.
-    fn aim(self, event: &PointerEvent) -> Option<Target> {
+    fn aim(self, event: &MouseEvent) -> Option<Target> {
         let stage = self.stage;
         let hit = event_target_of(event);
         let wants_link = stage.session.config.with(|config| config.tap_target == Some(TapTarget::Link));
         if wants_link || matches!(hit, Some(Target::Node(_) | Target::Msg(_))) {
             return hit;
         }
-        let reach = if event.pointer_type() == "touch" { TOUCH_REACH_PX } else { MOUSE_REACH_PX };
+        let reach = if is_touch(event) { TOUCH_REACH_PX } else { MOUSE_REACH_PX };
         let point = stage.viewport.get().to_picture(self.position(event));
         if let Some(handle) = handles::handle_of(stage, event) {
             // The target of an ✕ overlaps its envelope, and the nearer of the two wins.
@@ -134,6 +141,23 @@ impl Gestures {
             let proxy = renderer.frame().and_then(|frame| frame.proxy_at(point)).map(Target::Node);
             proxy.or(renderer.message_near(point, reach).map(Target::Msg)).or(hit)
         })
+    }
+
+    /// Returns the target whose menu a pointer asks for. A handle stands for the machine that it's on.
+    fn menu_target(self, event: &MouseEvent) -> Option<Target> {
+        let owner = || handles::handle_of(self.stage, event)?.gesture.node().map(Target::Node);
+        self.aim(event).or_else(owner)
+    }
+
+    /// Opens the menu of `target` instead of finishing the press. Returns `false` if there is no such menu.
+    fn open_menu(self, target: Option<Target>) -> bool {
+        let Some(target) = target.filter(|_| self.stage.has_menus()) else { return false };
+        self.gesture.set_value(Gesture::None);
+        self.stage.has_dragged.set_value(true);
+        self.stage.pressed.set_value(None);
+        self.stage.end_hold();
+        self.stage.open_menu(target);
+        true
     }
 
     fn press(self, event: &PointerEvent) {
@@ -170,6 +194,12 @@ impl Gestures {
         }
         stage.pressed.set_value(target);
         self.gesture.set_value(Gesture::Press(position));
+        // Safari on iOS sends no `contextmenu` event for a long press.
+        if is_touch(event) {
+            let target = self.menu_target(event);
+            let is_held = move || self.gesture.try_get_value() == Some(Gesture::Press(position));
+            set_timeout(move || _ = is_held() && self.open_menu(target), LONG_PRESS);
+        }
     }
 
     /// Turns a press into another gesture, which suppresses the click that follows.
@@ -338,6 +368,10 @@ fn zoom(stage: StageContext, event: &KeyboardEvent) -> bool {
     };
     stage.viewport.update(change);
     true
+}
+
+fn is_touch(event: &MouseEvent) -> bool {
+    event.dyn_ref::<PointerEvent>().is_some_and(|event| event.pointer_type() == "touch")
 }
 
 fn is_in_menu(event: &web_sys::Event) -> bool {

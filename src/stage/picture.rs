@@ -40,7 +40,7 @@ pub fn Picture(stage: StageContext) -> impl IntoView {
     view! {
         <svg class="picture scene" viewBox=view_box role="group" aria-label=tr!("The system")>
             <g node_ref=fixed></g>
-            <g node_ref=moving></g>
+            <g class="moving" node_ref=moving></g>
             <Show when=move || stage.has_had_particles.get()>{deferred(move || load_buttons(stage))}</Show>
             {deferred(move || load_overlays(stage))}
         </svg>

@@ -4,7 +4,8 @@ use std::rc::Rc;
 use std::time::Duration;
 
 use faultline_lessons::task::gesture_tip;
-use faultline_scene::{Gesture, Key, Point, Px, Rect, Scene};
+use faultline_model::Prominence;
+use faultline_scene::{Gesture, Key, Px, Rect, Scene};
 use faultline_sim::EventKind;
 
 use super::context::StageContext;
@@ -17,8 +18,8 @@ const REMARK_DURATION: Duration = Duration::from_millis(3_500);
 const TIP_DELAY: Duration = Duration::from_millis(500);
 /// The key in local storage of the names of the tips that have been shown.
 const TIPS_KEY: &str = "faultline.tips";
-/// The room that a remark needs on each side of its center, and above the thing that it points at.
-const REMARK_ROOM: Point = Point { x: 130.0, y: 64.0 };
+/// The longest distance that a remark's tail spans.
+const TAIL_REACH_PX: f64 = 20.0;
 /// The longest animation of a machine in `style/stage.css`.
 const ANIMATION_DURATION: Duration = Duration::from_millis(600);
 /// The most events in one update that machines react to. More than that is a jump, or a blur.
@@ -32,11 +33,11 @@ pub fn view(stage: StageContext) -> View {
     animate_machines(stage);
     let remark = move || {
         let remark = session.remark.get()?;
-        let (text, (class, style)) = (remark.text.clone(), untrack(|| place(stage, remark.anchor)));
+        let bubble = untrack(|| bubble(stage, &remark));
         let expire =
             move || session.remark.maybe_update(|current| current.take_if(|it| *it == remark).is_some());
         set_timeout(expire, REMARK_DURATION);
-        Some(view! { <p class=class style=style role="note" aria-label=text.clone()>{text}</p> })
+        Some(bubble)
     };
     let confetti = move || {
         let piece =
@@ -47,37 +48,56 @@ pub fn view(stage: StageContext) -> View {
     view! { {remark} {confetti} }
 }
 
-/// Returns the class and style of a remark about `anchor`. Without one, the remark goes to the bottom of the stage.
-fn place(stage: StageContext, anchor: Option<Key>) -> (&'static str, String) {
-    let bounds = stage.renderer.with(|renderer| renderer.bounds(anchor?));
-    let (viewport, Some(bounds)) = (stage.viewport.get(), bounds) else { return ("remark", String::new()) };
-    let Point { x, y } = Rect::center(bounds);
-    let left = x.min(viewport.width - REMARK_ROOM.x).max(REMARK_ROOM.x);
-    // A message's label is below it, and so are a machine's values.
-    let (class, top) = match bounds.y < REMARK_ROOM.y {
-        true => ("remark below", y + bounds.height / 2.0),
-        false => ("remark above", bounds.y),
+/// Renders a remark on free ground. If there is none, the style sheet puts it at the bottom of the stage.
+fn bubble(stage: StageContext, remark: &Remark) -> View {
+    let (anchor, bounds) = stage.renderer.with(|renderer| {
+        let anchor = remark.anchor.and_then(|key| renderer.bounds(key));
+        (anchor, renderer.frame().and_then(|frame| frame.place_remark(&remark.text, anchor)))
+    });
+    let origin = stage.viewport.get().origin;
+    let position = |Rect { x, y, width, height }| {
+        let [x, y, width, height] = [x - origin.x, y - origin.y, width, height].map(Px);
+        format!("inset:{y}px auto auto {x}px;width:{width}px;min-height:{height}px")
     };
-    (class, format!("left:{}px;top:{}px;--tail:{}px", Px(left), Px(top), Px(x - left)))
+    let tail = bounds.zip(anchor).and_then(|(bounds, anchor)| {
+        let offset = anchor.center().x - bounds.x;
+        let is_near =
+            (0.0..bounds.width).contains(&offset) && bounds.inflated(TAIL_REACH_PX).overlaps(anchor);
+        is_near.then_some((if bounds.y < anchor.y { "remark above" } else { "remark below" }, Px(offset)))
+    });
+    let (class, offset) = tail.unwrap_or(("remark", Px(0.0)));
+    let style = bounds.map(|bounds| format!("{};--tail:{offset}px", position(bounds))).unwrap_or_default();
+    // A ring marks an anchor that the tail can't reach.
+    let ring = anchor.filter(|_| tail.is_none()).map(|anchor| {
+        view! { <i class="remark-ring" style=position(anchor.inflated(4.0))></i> }
+    });
+    let text = remark.text.clone();
+    view! { <p class=class style=style role="note" aria-label=text.clone()>{text}</p> {ring} }
 }
 
-/// Explains each kind of gesture the first time that its handle is on the stage.
+/// In a lesson, explains each kind of gesture the first time that its handle is on the stage, and then the menus.
 fn show_tips(stage: StageContext) {
     let session = stage.session;
     let storage = || window().local_storage().ok().flatten();
     let shown = RwSignal::new(storage().and_then(|it| it.get_item(TIPS_KEY).ok()?).unwrap_or_default());
+    let menu_tip = match use_media_query("(pointer: coarse)").get_untracked() {
+        true => tr!("Touch and hold a machine for more faults"),
+        false => tr!("Right-click a machine for more faults"),
+    };
     let next = Memo::new(move |_| {
         let (scene, shown) = (stage.scene.get(), shown.get());
-        let tips =
-            scene.handles.iter().filter_map(|handle| Some((handle.gesture, gesture_tip(handle.gesture)?)));
-        let (gesture, tip) =
-            tips.into_iter().find(|(_, (name, _))| !shown.split(' ').any(|it| it == *name))?;
-        let anchor = match gesture {
+        let anchor = |gesture| match gesture {
             Gesture::Deliver(id) => Some(Key::Message(id)),
             Gesture::Catch(_) | Gesture::Cut(..) | Gesture::Split => None,
             _ => Some(Key::Handle(gesture)),
         };
-        (session.remark.with(Option::is_none) && !session.presenting.get()).then_some((anchor, tip))
+        let tips = scene.handles.iter().filter_map(|it| Some((anchor(it.gesture), gesture_tip(it.gesture)?)));
+        let mut tips =
+            tips.chain((scene.has_menus && session.is_simplified()).then_some((None, ("menu", menu_tip))));
+        let is_due = session.remark.with(Option::is_none)
+            && !session.presenting.get()
+            && session.lesson.with(Option::is_some);
+        tips.find(|(_, (name, _))| is_due && !shown.split(' ').any(|it| it == *name))
     });
     effect(move |_| {
         let due @ (anchor, (name, text)) = next.get()?;
@@ -94,18 +114,18 @@ fn show_tips(stage: StageContext) {
     });
 }
 
-/// Makes a machine bounce when a message reaches it, and reel when it restarts.
+/// Makes a machine bounce when an envelope reaches it, and reel when it restarts.
 fn animate_machines(stage: StageContext) {
     let session = stage.session;
     effect(move |last: Option<(u32, Rc<Scene>)>| {
         let (scene, cursor) = (stage.scene.get(), untrack(|| session.cursor()));
         let last = last.filter(|(from, _)| (1..=MAX_ANIMATED_EVENTS).contains(&cursor.saturating_sub(*from)));
         if let Some((from, earlier)) = last.filter(|_| !scene.dots && untrack(|| session.is_simplified())) {
+            // Bouncing at every heartbeat would keep the whole picture repainting.
+            let envelopes = || earlier.messages.iter().filter(|it| it.prominence == Prominence::Envelope);
             for event in untrack(|| session.events(from + 1, cursor)) {
                 let class = match event.kind {
-                    EventKind::Delivered if earlier.messages.iter().any(|it| Some(it.id) == event.msg_id) => {
-                        "bounce"
-                    }
+                    EventKind::Delivered if envelopes().any(|it| Some(it.id) == event.msg_id) => "bounce",
                     EventKind::Restarted => "rebooting",
                     _ => continue,
                 };

@@ -33,6 +33,8 @@ pub enum Motion {
     Playing,
     /// Time is stopped, so every change is eased.
     Paused,
+    /// A crack has opened or closed, so the machines slide too.
+    Parting,
 }
 
 /// The elements of the current frame.
@@ -64,7 +66,11 @@ struct Sprite {
 
 impl Renderer {
     /// Replaces the frame. `layers` are the parents of the fixed and the moving items.
-    pub fn show(&mut self, frame: Frame, layers: &[Element; 2], motion: Motion) {
+    pub fn show(&mut self, frame: Frame, layers: &[Element; 2], mut motion: Motion) {
+        let crack = frame.items.iter().find(|item| item.key == Key::Crack);
+        if motion != Motion::None && crack != self.fixed.0.get(&Key::Crack).map(|sprite| &sprite.item) {
+            motion = Motion::Parting;
+        }
         self.fixed.apply(&layers[0], &frame.items, motion);
         self.moving.apply(&layers[1], &frame.moving, motion);
         self.frame = Some(frame);
@@ -211,7 +217,7 @@ impl Sprite {
         let is_jump = motion == Motion::Paused || old.at.distance(item.at) > MAX_STEP_PX;
         if motion == Motion::None {
             self.lag = Point::default();
-        } else if item.origin.is_some() && is_jump {
+        } else if motion == Motion::Parting || item.origin.is_some() && is_jump {
             self.lag = Point { x: self.lag.x + old.at.x - item.at.x, y: self.lag.y + old.at.y - item.at.y };
         }
         if old.marks != item.marks || old.class != item.class || old.label != item.label {

@@ -134,13 +134,14 @@ impl LessonRunner {
         if step.has_prediction() && !self.is_answered() && !self.skips_predictions {
             return Phase::Predict;
         }
-        // A revisited step is complete, unless its prediction was only just answered.
+        let solved = step.goals.iter().all(|goal| self.progress.goals.contains_key(&goal.id));
+        // A revisited step is complete, unless its task was skipped or its prediction was only just answered.
         let is_revisit = self.progress.completed || self.progress.reached > self.progress.step;
-        if is_revisit && !step.challenge && !(step.has_prediction() && self.completed_phase.is_none()) {
+        let is_open = step.challenge || step.moves.is_some() && !solved;
+        if is_revisit && !is_open && !(step.has_prediction() && self.completed_phase.is_none()) {
             return Phase::Done;
         }
         let is_pending = |phase: Phase| self.completed_phase.is_none_or(|done| done < phase);
-        let solved = step.goals.iter().all(|goal| self.progress.goals.contains_key(&goal.id));
         if step.has_script() && is_pending(Phase::Watch) {
             Phase::Watch
         } else if (step.dial.is_some() || step.order.is_some()) && is_pending(Phase::Adjust) {
@@ -251,6 +252,12 @@ impl LessonRunner {
     pub fn quiz_answer(&self, question: usize) -> Option<QuizAnswer> {
         let answers = self.progress.quiz_retry.as_ref().unwrap_or(&self.progress.quiz);
         answers.iter().copied().find(|answer| answer.question as usize == question)
+    }
+
+    /// Returns `true` on the last main step if the quiz has yet to be finished.
+    pub fn is_before_quiz(&self) -> bool {
+        self.screen == Screen::Step(self.lesson.main_steps().len().saturating_sub(1))
+            && self.progress.quiz.len() < self.lesson.quiz.len()
     }
 
     /// Starts another try at the quiz, unless the first is incomplete. The first answers stay on record.

@@ -10,9 +10,9 @@ use super::super::scroll::begin_reading;
 use crate::ui::*;
 use crate::widgets::{Icon, focus_on, reveal};
 
-/// The quiz, starting at the first unanswered question. Clears `open` to return to the summary.
+/// The quiz, starting at the first unanswered question.
 #[component]
-pub fn Quiz(player: LessonPlayer, open: RwSignal<bool>) -> impl IntoView {
+pub fn Quiz(player: LessonPlayer) -> impl IntoView {
     let lesson = player.lesson();
     let count = lesson.quiz.len();
     let is_correct =
@@ -35,8 +35,8 @@ pub fn Quiz(player: LessonPlayer, open: RwSignal<bool>) -> impl IntoView {
     });
     let close = move || {
         player.send(Input::CloseTrial);
-        open.set(false);
-        request_animation_frame(|| _ = focus_on("#quiz-tile"));
+        player.quiz_open.set(false);
+        begin_reading();
     };
     let marks = (0..count).map(|index| {
         view! {
@@ -61,7 +61,7 @@ pub fn Quiz(player: LessonPlayer, open: RwSignal<bool>) -> impl IntoView {
             return view! {
                 <h1 class="lesson-step-title" tabindex="-1">{tr!("You got {score} of {count} right")}</h1>
                 {at_first}
-                <button type="button" id="go" class="go" on:click=move |_| close()>{tr!("Back to the summary")}</button>
+                <button type="button" id="go" class="go" on:click=move |_| close()>{tr!("See the summary")}</button>
                 <button type="button" class="btn" on:click=retry>{tr!("Try again")}</button>
                 <button type="button" class="btn quiet" on:click=move |_| current.set(0)>{tr!("Review your answers")}</button>
             };

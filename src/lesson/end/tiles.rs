@@ -36,7 +36,7 @@ const FLASK: TileIcon = [
 ];
 
 /// Renders a tile for each activity that the lesson has and the page allows.
-pub fn tiles(player: LessonPlayer, quiz_open: RwSignal<bool>) -> View {
+pub fn tiles(player: LessonPlayer) -> View {
     let lesson = player.lesson();
     let restrictions = player.session().restrictions.get_value();
     let mut tiles = vec![];
@@ -48,7 +48,7 @@ pub fn tiles(player: LessonPlayer, quiz_open: RwSignal<bool>) -> View {
             (None, _) => trn!("{n} question", "{n} questions", count),
         };
         tiles.push(view! {
-            <button type="button" class="tile" id="quiz-tile" on:click=move |_| quiz_open.set(true)>
+            <button type="button" class="tile" on:click=move |_| player.quiz_open.set(true)>
                 {content(EXAM, tr!("Check yourself"), status.into_view())}
             </button>
         });

@@ -209,7 +209,7 @@ fn status(workspace: Workspace) -> View {
     let Some(operation) = workspace.session.history().pop() else {
         return workspace
             .allows(Feature::Faults)
-            .then_some(tr!("Tap a message to drop it, or a node to crash it."))
+            .then_some(tr!("Tap a message to catch it, crash a node, or swipe to split the network."))
             .into_view();
     };
     let reply =

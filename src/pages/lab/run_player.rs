@@ -12,7 +12,8 @@ use faultline_scene::{Arrangement, Banner, Casting, Overlay, Requirements, Targe
 use faultline_sim::{EventKind, InFlightMessage, Loss, Run, Timeline, VerdictView};
 
 use crate::exchange::use_exchange;
-use crate::session::{Flow, Session, SessionError, Severity, Speed, progress};
+use crate::session::{Feature, Flow, Session, SessionError, Severity, Speed, progress};
+use crate::stage::FreePlay;
 use crate::ui::*;
 use crate::widgets::editor::{Highlight, HighlightStyle};
 use crate::worker::{LabError, LabWorker, empty_run, interpreter};
@@ -76,6 +77,8 @@ pub struct RunPlayer {
     last_judged: RwSignal<Option<JudgedRun>>,
     /// The position of guided playback, with the cursor that it belongs to.
     playhead: StoredValue<(Playhead, u32)>,
+    /// The learner's own moves, unless the URL disables faults.
+    free_play: Option<FreePlay>,
     worker: LabWorker,
 }
 
@@ -87,6 +90,7 @@ impl RunPlayer {
             untrack(|| session.scenario())
         });
         let last_judged = RwSignal::new(None::<JudgedRun>);
+        let has_faults = !session.restrictions.with_value(|limits| limits.disables(Feature::Faults));
         let player = RunPlayer {
             session,
             source: Memo::new(move |_| {
@@ -108,10 +112,16 @@ impl RunPlayer {
             }),
             last_judged,
             playhead: StoredValue::new((Playhead::default(), 0)),
+            free_play: has_faults.then(|| FreePlay::new(session, |_| true)),
             worker: LabWorker::new(),
         };
         session.speed.set(Speed::Guided);
         session.on_input(move |input| player.handle(&input));
+        session.on_tap(move |target| {
+            untrack(|| player.free_play())
+                .zip(target.on_stage())
+                .is_some_and(|(play, target)| play.tap(target))
+        });
         effect(move |_| {
             session.end_cursor.set_value(player.judged.get().as_ref().map(JudgedRun::last_event))
         });
@@ -132,6 +142,11 @@ impl RunPlayer {
         });
         use_exchange().ready(move || player.arrange());
         player
+    }
+
+    /// Returns the learner's moves while the stage has handles. They would distract from the judge's run. Reactive.
+    fn free_play(self) -> Option<FreePlay> {
+        self.free_play.filter(|_| self.session.is_simplified() && self.judged.with(Option::is_none))
     }
 
     /// Tries `run` in the worker. If `on_done` receives `Ok`, it is safe to [open](RunPlayer::open).
@@ -230,7 +245,7 @@ impl RunPlayer {
         session.staging.update(|staging| (staging.arrangement, staging.requirements) = plan);
     }
 
-    /// Drives guided playback, which stops at the end of the judge's run.
+    /// Drives guided playback, which stops at the end of the judge's run, and makes the learner's moves.
     fn handle(self, input: &Input) -> Flow {
         let session = self.session;
         let cursor = || untrack(|| session.with_timeline(Timeline::cursor)).unwrap_or_default();
@@ -252,7 +267,11 @@ impl RunPlayer {
                 session.pause();
                 return Flow::Stop;
             }
-            _ => {}
+            _ => {
+                if let Some(play) = untrack(|| self.free_play()) {
+                    play.handle(input);
+                }
+            }
         }
         Flow::Continue
     }
@@ -267,7 +286,7 @@ impl RunPlayer {
         }
     }
 
-    /// Returns the banner and the outlines at the cursor. Reactive.
+    /// Returns the banner, the outlines and the handles at the cursor. Reactive.
     fn overlay(self) -> Overlay {
         let (session, view) = (self.session, self.session.view());
         let judged = self.judged.get();
@@ -298,7 +317,7 @@ impl RunPlayer {
             paused: session.is_simplified()
                 && !(is_following && playhead.is_past(view.time))
                 && self.is_scripted_now(),
-            ..Overlay::default()
+            ..self.free_play().map(FreePlay::overlay).unwrap_or_default()
         }
     }
 

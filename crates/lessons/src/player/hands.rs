@@ -66,11 +66,9 @@ impl Player {
         self.step()?.rules().filter(|_| self.run_id() == Some(RunId::Attempt))
     }
 
-    /// Returns `true` if every tap on the stage goes to the player, instead of opening a menu of faults.
+    /// Returns `true` if a tap that makes no move gets a remark, instead of opening a short menu of faults.
     pub fn takes_all_taps(&self) -> bool {
-        self.is_task()
-            || self.playground().is_some()
-            || self.lesson.is_hands_on() && self.step().is_some_and(|step| !step.challenge)
+        self.is_task() || self.lesson.is_hands_on() && self.step().is_some_and(|step| !step.challenge)
     }
 
     /// Returns the faults and requests that this attempt has used.
@@ -218,14 +216,7 @@ impl Player {
             self.commands.push(Command::Announce(text));
             return Ok(());
         }
-        let is_on_target = |it: &OpenMove| match (it.gesture, target) {
-            (Gesture::Deliver(id) | Gesture::Catch(id), Target::Message(tapped)) => id == tapped,
-            (Gesture::Cut(a, b) | Gesture::Reconnect(a, b), Target::Link(from, to)) => {
-                (a, b) == (from.min(to), from.max(to))
-            }
-            (gesture, Target::Node(node)) => gesture.node() == Some(node),
-            _ => false,
-        };
+        let is_on_target = |it: &OpenMove| it.gesture.is_on(target);
         match self.open_moves(timeline).into_iter().filter(is_on_target).collect::<Vec<_>>()[..] {
             [only] if !matches!(only.gesture, Gesture::Skew(_)) => return self.use_handle(only, timeline),
             _ => self.explain(Some(target), timeline),

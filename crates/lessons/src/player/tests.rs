@@ -316,11 +316,11 @@ fn spent_move_cannot_be_queued() {
 }
 
 #[test]
-fn revisited_task_is_demonstrated() {
+fn skipped_task_stays_open_and_is_demonstrated() {
     let mut driver = Driver::open(task_step());
     assert!(driver.player.runner.open_screen(Screen::Step(1)));
     assert!(driver.player.runner.open_screen(Screen::Step(0)));
-    assert_eq!(driver.player.runner.phase(), Phase::Done);
+    assert_eq!((driver.player.runner.phase(), driver.player.shows_explanation()), (Phase::Solve, false));
     driver.act(Input::Demonstrate);
     assert_eq!(driver.player.run_id(), Some(RunId::Demonstration));
 }
