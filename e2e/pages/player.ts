@@ -158,7 +158,7 @@ export class Player {
 
   /** Plays the follow-up runs that remain in a completed step, until the primary button leads on. */
   async playFollowUps() {
-    while (!/^(Next|Finish|Now fix it)$/.test((await this.primaryButton.textContent())!)) {
+    while (!/^(Next|Finish|Take the quiz|Now fix it)$/.test((await this.primaryButton.textContent())!)) {
       await this.primaryButton.click();
       await this.finishRun();
     }
@@ -270,6 +270,9 @@ export class Player {
       if (await this.playStep(step)) await this.primaryButton.click();
       else await this.lessonButton('Skip').click();
     }
+    // The last step's main button leads to the quiz, and Skip leads past it.
+    await expect(this.lesson.locator('.summary')).toBeAttached();
+    if (await this.lesson.locator('.quiz').isVisible()) await this.lessonButton('Summary').click();
     await expect(this.lesson.getByText('Lesson complete', { exact: true })).toBeVisible();
   }
 

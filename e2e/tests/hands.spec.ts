@@ -141,3 +141,24 @@ test('a caught message waits until it is tapped again, and a control leaves the 
   await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before + 1);
   await expect(player.handle(/^Drop /)).toHaveCount(1);
 });
+
+test('in a playground, a menu has the other faults, and they count toward dares', BOTH, async ({ page, player }) => {
+  await player.openLesson('raft-elections', '?step=6');
+  const closeMenu = async () => {
+    await page.keyboard.press('Escape');
+    await expect(page.getByRole('menu')).toHaveCount(0);
+  };
+  // A follower has two handles, so a tap can't choose between them.
+  await player.tap(player.node('S2'));
+  await expect(player.menuItem('Set clock…')).toBeVisible();
+  await closeMenu();
+  await player.handle('link S1 to S2').press('Shift+Enter');
+  await expect(player.menuItem('Lose packets…')).toBeVisible();
+  await closeMenu();
+
+  // A tap would crash the leader.
+  await player.node('S1').click({ button: 'right' });
+  await player.menuItem('Pause').click();
+  await player.call('step', 100);
+  await expect(player.lesson.locator('.dares .met').first()).toContainText('Replace the leader');
+});

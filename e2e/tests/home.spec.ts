@@ -5,7 +5,6 @@ import { expect, test } from '../pages/fixtures';
 
 const stage = (page: Page) => page.getByRole('region', { name: 'Stage', exact: true });
 const server = (page: Page, name: RegExp) => stage(page).getByRole('button', { name });
-const note = (page: Page, name: RegExp) => stage(page).getByRole('note', { name });
 const cards = (page: Page) => page.locator('#lessons').getByRole('link');
 const searchBox = (page: Page) => page.getByRole('searchbox');
 const summary = (page: Page) => page.locator('.search-summary').getByRole('status');
@@ -19,17 +18,22 @@ test('the headline counts the lessons, and every card draws its cast', async ({ 
   await expect(page).toHaveURL(/lesson\/message-loss\/$/);
 });
 
-test('one tap crashes or restarts a server, and the cluster reacts @desktop @phone', async ({ page, player }) => {
+test('the live cluster has handles and a verdict @desktop @phone', async ({ page, player }) => {
   await player.openHome();
-  await expect(note(page, /Tap me to crash me/)).toBeVisible();
+  await expect(player.outcome).toContainText('Crash the leader');
   await server(page, /^S1, leader/).click();
-  await expect(page.getByRole('menu')).toHaveCount(0);
-  await expect(note(page, /I’m the new leader/)).toBeVisible();
-  await expect(player.liveRegion).toHaveText(/^S[23]: I’m the new leader/);
-  await server(page, /^S[23], leader/).click();
-  await expect(note(page, /No majority/)).toBeVisible();
-  await server(page, /^S1,/).press('Enter');
-  await expect(note(page, /I’m the new leader/)).toBeVisible();
+  await expect(page.getByRole('menu'), 'a leader has only one action').toHaveCount(0);
+  await expect(player.outcome).toContainText(/S[23] leads/);
+  await expect(player.liveRegion).toHaveText(/^S[23] leads/);
+
+  await player.handle('Split').click();
+  await player.node('S2').press('Enter');
+  await player.handle('Split').click();
+  await expect(player.outcome).toContainText('No majority');
+  await player.handle('Heal').click();
+  await player.handle('Restart S1').click();
+  await expect(player.handle('Time out S1')).toBeVisible();
+  await expect(player.outcome).toContainText(/S\d leads/);
   await page.getByRole('button', { name: 'Pause', exact: true }).click();
   await expect(page.getByRole('button', { name: 'Play', exact: true })).toBeVisible();
 });
@@ -39,8 +43,8 @@ test('with reduced motion, the cluster only runs until it has reacted to a tap',
   await player.openHome();
   const play = page.getByRole('button', { name: 'Play', exact: true });
   await expect(play).toBeVisible();
-  await server(page, /^S1, leader/).click();
-  await expect(note(page, /I’m the new leader/)).toBeVisible();
+  await player.handle('Crash S1').click();
+  await expect(player.outcome).toContainText(/S[23] leads/);
   await expect(play).toBeVisible();
 });
 
@@ -61,7 +65,7 @@ test('search finds titles, terms and systems from the keyboard', async ({ page, 
   await page.keyboard.press('Escape');
   await expect(cards(page)).toHaveCount(count);
   await expect(page).toHaveURL(baseURL!);
-  await expect(note(page, /Tap me to crash me/)).toBeVisible();
+  await expect(player.outcome).toContainText('Crash the leader');
 });
 
 test('a search with no results suggests others', async ({ page, player }) => {

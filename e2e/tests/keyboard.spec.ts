@@ -186,7 +186,7 @@ const focus = (page: Page) =>
     return { name, id: active.id, visible, onStage: active.closest('.picture') !== null };
   });
 
-const NEXT = /^(Next|Finish|Now fix it)$/;
+const NEXT = /^(Next|Take the quiz|Now fix it)$/;
 
 class KeyboardUser {
   constructor(readonly page: Page, readonly player: Player) {}
@@ -254,6 +254,12 @@ class KeyboardUser {
 
   async expectEnd() {
     expect((await this.player.status()).phase).toBe('end');
+    const heading = this.player.lesson.getByRole('heading', { level: 1 });
+    await expect(heading, 'the quiz comes before the summary').toHaveText(/^Question 1 /);
+    await expect(heading).toBeFocused();
+    await this.press('Shift+Tab');
+    await this.press('Enter');
+    await expect(this.page.locator('.summary h1')).toBeFocused();
     expect(await this.moveTo(/^Next: |^All lessons$/), 'the next lesson follows the heading').toBe(1);
   }
 }

@@ -117,6 +117,20 @@ test('an exercise can be explored, reset and solved @desktop', async ({ page, pl
   await expect(page.getByRole('link', { name: /^1 Echo/ })).toContainText('Solved');
 });
 
+test('a run by hand has the same handles as a playground @desktop', async ({ page, player }) => {
+  await page.goto('lab/broadcast/');
+  await write(page, FORGETFUL_BROADCAST);
+  await page.locator('.lab-run').click();
+  await player.handle('Crash n1').click();
+  await player.handle('Restart n1').click();
+  await player.handle('Split').click();
+  await player.node('n1').press('Enter');
+  await player.handle('Split').click();
+  await player.handle('Heal').click();
+  await player.node('n1').click({ button: 'right' });
+  await expect(player.menuItem('Pause')).toBeVisible();
+});
+
 test('bad code gets a message at its line, and harms neither the page nor the draft @desktop', async ({ page }) => {
   await page.goto('lab/echo/');
   const cases: [string, RegExp][] = [

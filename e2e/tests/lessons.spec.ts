@@ -186,7 +186,8 @@ test('the summary defines the terms, and its quiz keeps score', { tag: ['@deskto
   }
   await expect(heading).toHaveText(`You got ${quiz.length - 1} of ${quiz.length} right`);
   await player.primaryButton.click();
-  await expect(tile).toBeFocused();
+  await expect(heading).toHaveText(takeaway);
+  await expect(heading).toBeFocused();
   await expect(tile).toContainText(`${quiz.length - 1} of ${quiz.length} right`);
   await expect(player.stage).toBeHidden();
 });
