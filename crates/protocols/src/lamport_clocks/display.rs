@@ -116,7 +116,11 @@ fn diagram(global: &Global<'_>) -> Figure {
         .nodes()
         .map(|(id, ..)| graph.add_vertex(0, half_row(id), Card::new(global.name(id)).hue(Hue::Gray)))
         .collect();
-    let (events, first_event) = (&global.ghost.recent.0.0, last.len() as u16);
+    // Each further digit of the timestamps leaves room for one event fewer.
+    let events = &global.ghost.recent.0.0;
+    let extra_digits = events.iter().filter_map(|event| event.timestamp.time.checked_ilog10()).max();
+    let count = MAX_EVENTS - extra_digits.unwrap_or(0).min(3) as usize;
+    let (events, first_event) = (&events[events.len().saturating_sub(count)..], last.len() as u16);
     for (column, event) in (1..).zip(events) {
         let Timestamp { time, process } = event.timestamp;
         let hue = match (event.send, event.is_send) {
