@@ -12,7 +12,6 @@ use std::rc::Rc;
 use std::sync::Arc;
 
 use faultline_chunk::chunk;
-use faultline_model::Time;
 use faultline_sim::Timeline;
 use gloo_timers::callback::Timeout;
 use leptos::html::Div;
@@ -140,12 +139,15 @@ fn set_charts(panel: Panel, charts: Vec<Chart>) {
 
 fn build_charts(recorder: &Recorder, timeline: &Timeline, model: Memo<DiagramModel>) -> Vec<Chart> {
     let events = timeline.events();
-    let last = events.last().map_or(Time::ZERO, |event| event.at);
+    let from = timeline.start_time();
+    let mut history = recorder.history();
+    history.retain(|operation| operation.invoked_event > events.start());
     let run = RunData {
         events,
         recorder,
-        history: &recorder.history(),
-        until: last,
+        history: &history,
+        from,
+        until: events.last().map_or(from, |event| event.at),
         name: &|node| timeline.world().cast().name(node).to_owned(),
         hue: &|kind| model.with_untracked(|model| hue_attr(model.style(kind).hue)),
     };

@@ -296,9 +296,9 @@ impl PageUrl {
     }
 }
 
-/// Returns this page's URL with the whole run in its fragment.
+/// Returns this page's URL with the whole run in its fragment, unless the run is too long for that.
 pub fn share_link(session: Session) -> String {
-    let (page, run) = (page_link(session), session.run().map(|run| link::encode(&run)));
+    let (page, run) = (page_link(session), session.shareable_run().map(|run| link::encode(&run)));
     run.map_or_else(|| page.clone(), |run| format!("{page}#s={run}"))
 }
 

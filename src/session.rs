@@ -201,6 +201,11 @@ impl Session {
         self.tracked_snapshot.with(|snapshot| snapshot.events_revision)
     }
 
+    /// Returns the earliest position that the cursor can move to. A playground forgets its oldest events.
+    pub fn start(self) -> u32 {
+        self.tracked_snapshot.with(|snapshot| snapshot.start)
+    }
+
     /// Returns the number of events before the cursor.
     pub fn cursor(self) -> u32 {
         self.tracked_snapshot.with(|snapshot| snapshot.cursor)
@@ -246,15 +251,15 @@ impl Session {
         self.with_timeline(Timeline::to_run)
     }
 
-    /// Returns the events numbered `from..=to`. Event numbers start at 1.
-    pub fn events(self, from: u32, to: u32) -> Vec<Event> {
-        self.with_timeline(|timeline| {
-            let events = timeline.events();
-            let first = (from.max(1) - 1) as usize;
-            let last = (to as usize).min(events.len());
-            events.get(first..last).map(<[Event]>::to_vec).unwrap_or_default()
-        })
-        .unwrap_or_default()
+    /// Like [`Session::run`], but returns `None` if the run is too long to be opened from a link or a file.
+    pub fn shareable_run(self) -> Option<Run> {
+        self.run()
+            .filter(|run| run.length <= Run::MAX_EVENTS && run.interventions.len() <= Run::MAX_INTERVENTIONS)
+    }
+
+    /// Returns the event with the given 1-based number, unless it has been forgotten.
+    pub fn event(self, number: u32) -> Option<Event> {
+        self.with_timeline(|timeline| timeline.event(number).copied()).flatten()
     }
 
     /// Describes the event with the given 1-based number.
@@ -288,10 +293,11 @@ impl Session {
         self.with_timeline(|timeline| timeline.world().history()).unwrap_or_default()
     }
 
-    /// Returns this branch's interventions, each with the number of events that precede it.
-    pub fn interventions(self) -> Vec<(u32, Action)> {
+    /// Returns the event numbers of this branch's interventions, except for forgotten ones.
+    pub fn intervention_events(self) -> Vec<u32> {
         self.with_timeline(|timeline| {
-            timeline.interventions().iter().map(|i| (i.after, i.action.clone())).collect()
+            let remembered = timeline.interventions().iter().filter(|it| it.after >= timeline.start());
+            remembered.map(|it| it.after + 1).collect()
         })
         .unwrap_or_default()
     }
@@ -490,7 +496,7 @@ impl Session {
 
     /// Exports the run up to the cursor as a script.
     pub fn script(self) -> Option<String> {
-        self.with_engine(|engine| engine.timeline.as_mut().map(|timeline| export(timeline).to_string()))
+        untrack(|| self.with_timeline(|timeline| export(timeline).to_string()))
     }
 
     /// Applies an intervention and shows a warning if it is rejected.

@@ -65,7 +65,7 @@ pub fn Rail() -> impl IntoView {
     let session = use_session();
     let marks = Memo::new(move |_| {
         session.events_revision();
-        untrack(|| session.interventions().into_iter().map(|(after, _)| after + 1).collect::<Vec<_>>())
+        untrack(|| session.intervention_events())
     });
     // The events at which this branch forked from another, or another forked from it.
     let forks = Memo::new(move |_| {
@@ -77,13 +77,16 @@ pub fn Rail() -> impl IntoView {
         });
         related.map(|branch| branch.base).collect::<SortedSet<_>>()
     });
+    // In a lesson, the slider skips the setup events that ran before the step started.
+    let first = move || {
+        let setup =
+            if session.is_simplified() { session.start_cursor.get().min(session.cursor()) } else { 0 };
+        setup.max(session.start())
+    };
     let position_style = move |event: u32| {
-        let len = session.len().max(1);
+        let (event, len) = (event.saturating_sub(first()), (session.len() - first()).max(1));
         format!("left: calc(8px + (100% - 16px) * {event} / {len})")
     };
-    // In a lesson, the slider skips the setup events that ran before the step started.
-    let first =
-        move || if session.is_simplified() { session.start_cursor.get().min(session.cursor()) } else { 0 };
     let progress =
         move || format!("calc({} / {})", session.cursor() - first(), (session.len() - first()).max(1));
     let text = move || {

@@ -122,18 +122,16 @@ struct NarratedEvent {
 }
 
 /// Returns the narration of the events in `{from, to}`, which defaults to all events up to the cursor.
+/// Forgotten events are left out.
 fn events(session: Session, argument: &JsValue) -> ApiResult {
     let bound = |name| get_property(argument, name).as_ref().and_then(as_u32);
     let (from, to) = (bound("from").unwrap_or(1).max(1), bound("to").unwrap_or_else(|| session.cursor()));
-    let records = session.events(from, to);
-    let narrated: Vec<NarratedEvent> = records
-        .iter()
-        .zip(from..)
-        .filter_map(|(record, event)| {
+    let narrated: Vec<NarratedEvent> = (from.max(session.start() + 1)..=to.min(session.len()))
+        .filter_map(|event| {
             let narration = session.narrate(event)?;
             Some(NarratedEvent {
                 event,
-                at: record.at,
+                at: session.event(event)?.at,
                 text: narration.text,
                 source: narration.source,
                 rule: narration.rule,

@@ -3,7 +3,7 @@
 use faultline_i18n::{msg, tr, translate};
 use faultline_model::{NodeId, SortedMap, SortedSet, Time, format, sort, sort_by_key};
 use faultline_sim::stats::{Histogram, Windows, percentile};
-use faultline_sim::{Event, EventKind, Load, Operation};
+use faultline_sim::{EventKind, Events, Load, Operation};
 
 use super::chart::{Axis, Chart, Lane, Point, Unit};
 use super::recorder::{Measurement, Recorder};
@@ -23,11 +23,13 @@ const MAX_LANES: usize = 24;
 /// The input data for all charts.
 pub struct RunData<'a> {
     /// The events of the branch.
-    pub events: &'a [Event],
+    pub events: Events<'a>,
     /// Queue lengths and protocol metrics.
     pub recorder: &'a Recorder,
     /// Client operations.
     pub history: &'a [Operation],
+    /// The start of the time axis.
+    pub from: Time,
     /// The end of the time axis.
     pub until: Time,
     /// Returns a node's name.
@@ -55,7 +57,7 @@ impl RunData<'_> {
             metrics.map(|(series, values)| self.metric(series, values)).collect();
         sort_by_key(&mut metric_charts, |chart| chart.unit != Unit::Micros);
         charts.append(&mut metric_charts);
-        if !self.events.is_empty() {
+        if self.events.last().is_some() {
             charts.push(self.availability());
             charts.push(self.queues());
         }
@@ -64,7 +66,7 @@ impl RunData<'_> {
     }
 
     fn windows(&self) -> Windows {
-        Windows::covering(self.until, MAX_WINDOWS)
+        Windows::covering(self.from, self.until, MAX_WINDOWS)
     }
 
     fn bars(&self) -> Mark {
@@ -76,7 +78,7 @@ impl RunData<'_> {
             id: id.to_owned(),
             title: title.to_owned(),
             subtitle: String::new(),
-            axis: Axis::Time(self.until.0),
+            axis: Axis::Time(self.from.0, self.until.0),
             unit,
             mark,
             height: LANE_PX,
@@ -226,7 +228,7 @@ impl RunData<'_> {
         let mut kinds = vec![];
         let mut times_by_kind: SortedMap<(&'static str, bool), Vec<Time>> = SortedMap::new();
         let mut queued = SortedSet::new();
-        for event in self.events {
+        for event in self.events.iter() {
             let lost = match event.kind {
                 // Count a queued message when it arrives, and not again when it is handled.
                 EventKind::Queued => {

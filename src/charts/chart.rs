@@ -48,23 +48,28 @@ impl Unit {
 /// A chart's x-axis.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Axis {
-    /// Simulated time, from 0 to the given number of microseconds.
-    Time(u64),
+    /// Simulated time, between the given numbers of microseconds.
+    Time(u64, u64),
     /// A duration, from 0 to the given number of microseconds.
     Duration(u64),
 }
 
 impl Axis {
-    /// Returns the upper bound, which is at least 1.
+    /// Returns the lower bound.
+    pub fn start(self) -> u64 {
+        if let Axis::Time(start, _) = self { start } else { 0 }
+    }
+
+    /// Returns the upper bound, which is above the lower one.
     pub fn end(self) -> u64 {
-        let (Axis::Time(end) | Axis::Duration(end)) = self;
-        end.max(1)
+        let (Axis::Time(_, end) | Axis::Duration(end)) = self;
+        end.max(self.start() + 1)
     }
 
     /// Formats an axis value for display.
     pub fn format(self, x: u64) -> String {
         match self {
-            Axis::Time(_) => format::timestamp(Time(x)),
+            Axis::Time(..) => format::timestamp(Time(x)),
             Axis::Duration(_) => format::duration(x),
         }
     }
@@ -164,7 +169,7 @@ impl Chart {
         let candidate =
             |lane: &Lane| lane.point_at(x, self.mark).map(|point| (point.x.abs_diff(x), point.seek_time));
         match (self.axis, self.mark) {
-            (Axis::Time(end), Mark::Steps | Mark::Bars(_)) => Some(Time(x.min(end))),
+            (Axis::Time(_, end), Mark::Steps | Mark::Bars(_)) => Some(Time(x.min(end))),
             _ => self.lanes.iter().filter_map(candidate).min().map(|(_, at)| at),
         }
     }
@@ -221,7 +226,7 @@ mod tests {
 
     #[test]
     fn step_value_holds_until_next_point() {
-        let chart = chart(Mark::Steps, Axis::Time(20));
+        let chart = chart(Mark::Steps, Axis::Time(0, 20));
         assert_eq!(chart.describe_at(3), "at 0.000 s; a 1; b no data");
         assert_eq!(chart.lanes[0].point_at(9, chart.mark).unwrap().y, 1);
         assert_eq!(chart.lanes[0].point_at(10, chart.mark).unwrap().y, 4);
@@ -232,7 +237,7 @@ mod tests {
 
     #[test]
     fn dot_lookup_finds_nearest_point() {
-        let chart = chart(Mark::Dots, Axis::Time(20));
+        let chart = chart(Mark::Dots, Axis::Time(0, 20));
         let near = [0, 5, 6, 99].map(|x| chart.lanes[0].point_at(x, chart.mark).unwrap().x);
         assert_eq!(near, [0, 0, 10, 10]);
         assert_eq!(chart.lanes[1].point_at(0, chart.mark).unwrap().x, 4);
@@ -241,7 +246,7 @@ mod tests {
 
     #[test]
     fn table_has_row_per_x_value() {
-        let table = chart(Mark::Steps, Axis::Time(20)).to_table();
+        let table = chart(Mark::Steps, Axis::Time(0, 20)).to_table();
         assert_eq!(table.headers, ["time (us)", "a", "b"]);
         assert_eq!(table.rows[0], ["0", "1", ""]);
         assert_eq!(table.rows[2], ["10", "4", "-2"]);

@@ -35,8 +35,8 @@ pub fn figure(panel: Panel, id: String) -> View {
     let chart = Memo::new(move |_| {
         panel.charts.with(|charts| charts.iter().find(|chart| chart.id == chart_id).cloned())
     });
-    let is_time_series =
-        chart.with_untracked(|chart| chart.as_ref().is_some_and(|chart| matches!(chart.axis, Axis::Time(_))));
+    let is_time_series = chart
+        .with_untracked(|chart| chart.as_ref().is_some_and(|chart| matches!(chart.axis, Axis::Time(..))));
     let figure = Figure {
         session: panel.session,
         chart,
@@ -69,7 +69,7 @@ fn layout(chart: &Chart, panel_width: f64) -> Layout {
         margins: MARGINS,
         lanes: chart.lanes.len(),
         lane_height: f64::from(chart.height),
-        x: Domain::Linear(0.0, chart.axis.end() as f64),
+        x: Domain::Linear(chart.axis.start() as f64, chart.axis.end() as f64),
         y: Domain::Linear(low as f64, high as f64),
         snap: true,
     }
@@ -86,7 +86,7 @@ impl Figure {
 
     /// Returns the x value to read out: the hovered one, or else the current time.
     fn readout_x(self) -> Option<u64> {
-        let is_time_series = self.read(|chart| matches!(chart.axis, Axis::Time(_)))?;
+        let is_time_series = self.read(|chart| matches!(chart.axis, Axis::Time(..)))?;
         self.hover.get().or_else(|| is_time_series.then(|| self.session.view().time.0))
     }
 
@@ -132,8 +132,12 @@ impl Figure {
             0 => tr!("y-axis: 0 to {max}", max = chart.unit.format(high)),
             low => tr!("y-axis: {min} to {max}", min = chart.unit.format(low), max = chart.unit.format(high)),
         };
-        let (axis, end) = (chart.axis, chart.axis.end());
-        let labels = vec![(0.0, axis.format(0)), (end as f64 / 2.0, scale), (end as f64, axis.format(end))];
+        let (axis, start, end) = (chart.axis, chart.axis.start(), chart.axis.end());
+        let labels = vec![
+            (start as f64, axis.format(start)),
+            ((start + end) as f64 / 2.0, scale),
+            (end as f64, axis.format(end)),
+        ];
         let series = |(index, lane): (usize, &Lane)| Series {
             style: Style::solid(chart.mark, lane.hue),
             points: lane.points.iter().map(|point| (point.x as f64, point.y as f64)).collect(),
@@ -143,7 +147,7 @@ impl Figure {
             )),
         };
         let now =
-            Signal::derive(move || matches!(axis, Axis::Time(_)).then(|| self.session.view().time.0 as f64));
+            Signal::derive(move || matches!(axis, Axis::Time(..)).then(|| self.session.view().time.0 as f64));
         let hover = Signal::derive(move || self.hover.get().map(|x| x as f64));
         let plot = Plot {
             markers: chart.markers.iter().map(|(name, x)| (*x as f64, name.clone())).collect(),

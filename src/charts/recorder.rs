@@ -23,11 +23,15 @@ impl Recorder {
     /// Replays up to `max_events` more events, starting over if the branch has changed.
     /// Returns `true` if the end of the branch was reached.
     pub fn advance(&mut self, timeline: &Timeline, max_events: u32) -> bool {
-        if self.replayer.as_ref().is_none_or(|replayer| !replayer.is_prefix_of(timeline)) {
-            let replayer = Replayer::new(timeline);
-            *self = Recorder { loads: vec![(Time::ZERO, replayer.world().load())], ..Recorder::default() };
-            self.replayer = Some(replayer);
+        let is_usable = |replayer: &Replayer| {
+            replayer.is_prefix_of(timeline) && replayer.world().event_count() >= timeline.start()
+        };
+        if !self.replayer.as_ref().is_some_and(is_usable) {
+            let replayer = Replayer::skipping_forgotten(timeline);
+            let loads = vec![(timeline.start_time(), replayer.world().load())];
+            *self = Recorder { replayer: Some(replayer), loads, ..Recorder::default() };
         }
+        self.forget_before(timeline.start_time());
         let Some(mut replayer) = self.replayer.take() else {
             return true;
         };
@@ -56,6 +60,15 @@ impl Recorder {
     /// Returns the client operations replayed so far.
     pub fn history(&self) -> Vec<Operation> {
         self.replayer.as_ref().map(|replayer| replayer.world().history()).unwrap_or_default()
+    }
+
+    /// Discards the samples before `time`. The load at that time stays.
+    fn forget_before(&mut self, time: Time) {
+        self.loads.drain(..self.loads.partition_point(|(at, _)| *at <= time).saturating_sub(1));
+        self.loads[0].0 = time;
+        for series in self.metrics.values_mut() {
+            series.drain(..series.partition_point(|(_, at, _)| *at < time));
+        }
     }
 
     fn record_load(&mut self, at: Time, load: Load) {
@@ -117,6 +130,11 @@ mod tests {
         timeline.act(Action::Crash(NodeId(0))).unwrap();
         assert!(recorder.advance(&timeline, 1_000));
         assert_eq!((recorder.event_count(), recorder.loads.last().unwrap().1.running_servers), (51, 4));
+
+        timeline.forget_before(40);
+        assert!(recorder.advance(&timeline, 1));
+        assert_eq!(recorder.loads[0].0, timeline.start_time());
+        assert!(recorder.metrics["term"].iter().all(|(_, at, _)| *at >= timeline.start_time()));
     }
 
     #[test]

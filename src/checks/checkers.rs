@@ -66,17 +66,18 @@ pub fn CheckerResults() -> impl IntoView {
 fn check_run(timeline: &Timeline) -> CheckedHistory {
     let operations = timeline.world().history();
     let annotations: Vec<AnnotationRecord> = timeline.annotations().cloned().collect();
-    let record = RunRecord {
+    // These checks would take forgotten annotations for missing ones.
+    let record = timeline.events().until(timeline.cursor()).whole().map(|events| RunRecord {
         cast: timeline.world().cast(),
         operations: &operations,
-        events: &timeline.events()[..timeline.cursor() as usize],
+        events,
         annotations: &annotations,
         now: timeline.world().now(),
-    };
+    });
     let is_checkable = (1..=MAX_OPERATIONS).contains(&operations.len());
     let history = is_checkable.then(|| History::from_run(&operations).ok()).flatten();
     let mut verdicts = history.as_ref().map(check_client_history).unwrap_or_default();
-    verdicts.extend(record.check());
+    verdicts.extend(record.map(|record| record.check()).unwrap_or_default());
     CheckedHistory { operations, history, verdicts }
 }
 

@@ -31,7 +31,7 @@ impl Highlights {
         self.nodes.extend(&violation.nodes);
         for &event in &violation.events {
             self.events.push(event);
-            self.messages.extend(find_event(timeline, event).and_then(|event| event.msg_id));
+            self.messages.extend(timeline.event(event).and_then(|event| event.msg_id));
         }
     }
 }
@@ -66,7 +66,7 @@ impl Violation {
             match steps.iter_mut().find(|step| step.event == event) {
                 Some(step) => step.relation = tr!("{fact}: this causes the violation", fact = step.relation),
                 None => {
-                    let delivery = find_event(timeline, event).filter(|event| event.msg_id.is_some());
+                    let delivery = timeline.event(event).filter(|event| event.msg_id.is_some());
                     let send_event = delivery.map(|event| event.cause).filter(|cause| *cause > 0);
                     steps.extend(send_event.map(|cause| ChainItem::new(timeline, cause, tr!("earlier"))));
                     steps.push(ChainItem::new(timeline, event, tr!("this causes the violation")));
@@ -121,10 +121,6 @@ impl Violation {
     }
 }
 
-fn find_event(timeline: &Timeline, event: u32) -> Option<&Event> {
-    timeline.events().get((event as usize).checked_sub(1)?)
-}
-
 /// Returns the step for the event that `mark` refers to, noting whether the node has crashed since.
 ///
 /// The crash matters for properties over the whole history. In the shortest run with two leaders in one
@@ -136,15 +132,15 @@ fn step_for_mark(timeline: &Timeline, mark: MilestoneRef) -> Option<ChainItem> {
     let annotation =
         timeline.annotations().find(|record| record.node == mark.node && matches_mark(&record.annotation))?;
     let name = timeline.world().cast().name(mark.node);
-    let events = timeline.events()[..timeline.cursor() as usize].iter().zip(1..);
-    let is_crash = |(event, _): &(&Event, u32)| {
+    let events = timeline.events().after(annotation.event).until(timeline.cursor());
+    let is_crash = |(_, event): &(u32, &Event)| {
         event.node == mark.node
             && matches!(event.kind, EventKind::Crashed | EventKind::Killed | EventKind::Left)
     };
-    let crash = events.skip(annotation.event as usize).find(is_crash);
+    let crash = events.numbered().find(is_crash);
     let fact = format!("{name} {}", translate(mark.label));
     let label = match crash {
-        Some((_, event)) => tr!("{fact} until it crashes in event {event}"),
+        Some((event, _)) => tr!("{fact} until it crashes in event {event}"),
         None => fact,
     };
     Some(ChainItem::new(timeline, annotation.event, label))

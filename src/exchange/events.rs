@@ -15,11 +15,11 @@ const HEADER: [&str; 10] =
 /// The number of rows to write before yielding to the browser.
 const BATCH_ROWS: u32 = 2_000;
 
-/// Returns a CSV table with one row for each event on the current branch.
+/// Returns a CSV table with one row for each event on the current branch that hasn't been forgotten.
 pub async fn csv(session: Session, report: ProgressFn<'_>) -> Result<String, String> {
     let mut out = String::new();
     write_csv_row(&mut out, &HEADER);
-    let mut done = 0;
+    let mut done = untrack(|| session.start());
     loop {
         let write_batch = |timeline: &Timeline| {
             let until = timeline.len().min(done + BATCH_ROWS);
@@ -39,9 +39,7 @@ pub async fn csv(session: Session, report: ProgressFn<'_>) -> Result<String, Str
 }
 
 fn write_event(out: &mut String, timeline: &Timeline, number: u32) {
-    let (Some(event), Some(narration)) =
-        (timeline.events().get(number as usize - 1), timeline.narrate(number))
-    else {
+    let (Some(event), Some(narration)) = (timeline.event(number), timeline.narrate(number)) else {
         return;
     };
     let name = |node: NodeId| timeline.world().cast().name(node).to_owned();
@@ -89,7 +87,7 @@ mod tests {
             timeline.step();
         }
         let number = timeline.len();
-        let event = timeline.events()[number as usize - 1];
+        let event = *timeline.event(number).unwrap();
         timeline.act(Action::Crash(NodeId(2))).unwrap();
         let mut out = String::new();
         write_event(&mut out, &timeline, number);

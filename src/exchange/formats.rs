@@ -116,19 +116,24 @@ pub async fn export_text(
     report: ProgressFn<'_>,
 ) -> Result<String, String> {
     let no_run = || tr!("no run is loaded yet").to_owned();
+    let is_too_long = untrack(|| session.is_loaded() && session.shareable_run().is_none());
     match format {
+        ExportFormat::File | ExportFormat::Script | ExportFormat::Link if is_too_long => {
+            Err(tr!("this run is too long to replay").to_owned())
+        }
         ExportFormat::File => run_file::to_json(session, report).await,
         ExportFormat::Script => session.script().ok_or_else(no_run),
         ExportFormat::Link => Ok(untrack(|| share_link(session))),
         ExportFormat::Csv => events::csv(session, report).await,
         ExportFormat::Svg | ExportFormat::Png | ExportFormat::DiagramSvg | ExportFormat::DiagramPng => {
             let element = find_target(format.target().unwrap_or_default())?;
-            let run = run_file::to_json(session, report).await?;
+            let run = if is_too_long { None } else { Some(run_file::to_json(session, report).await?) };
             let font = font_style().await;
             if !format.is_png() {
-                return Ok(capture_image(&element, Some(&run))?.with_font(&font).svg);
+                return Ok(capture_image(&element, run.as_deref())?.with_font(&font).svg);
             }
             let url = capture_image(&element, None)?.with_font(&font).to_png_url().await?;
+            let Some(run) = run else { return Ok(url) };
             let bytes = embedded::embed_in_png(&decode_png_url(&url)?, &run);
             Ok(format!("{PNG_URL_PREFIX}{}", encode_base64(&bytes)?))
         }

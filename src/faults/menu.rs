@@ -138,13 +138,8 @@ pub fn keep_focus_on_stage(session: Session) {
         if !is_focus_lost() {
             return;
         }
-        let last_node = untrack(|| {
-            session.with_timeline(|timeline| {
-                let index = (timeline.cursor() as usize).checked_sub(1)?;
-                timeline.events().get(index).map(|event| event.node)
-            })
-        });
-        let node = last_node.flatten().map(|node| target_id(&Target::Node(node)));
+        let last = untrack(|| session.event(session.cursor()));
+        let node = last.map(|event| target_id(&Target::Node(event.node)));
         if !node.is_some_and(|id| focus_on(&format!("#{id}"))) {
             focus_on(".picture [id^=node-]");
         }

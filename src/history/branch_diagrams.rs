@@ -76,15 +76,14 @@ fn build_side(
     first_difference: Option<u32>,
 ) -> Side {
     let mut model = template.clone();
-    model.trace = Default::default();
-    let events = timeline.events_of(index);
-    let interventions = timeline.interventions_of(index);
-    let cast = timeline.world().cast();
-    for (event_index, event) in (0u32..).zip(events.iter()) {
-        let position =
-            interventions.binary_search_by_key(&event_index, |intervention| intervention.after).ok();
-        model.trace.push(event, position.map(|i| &interventions[i].action), |node| cast.name(node));
-    }
+    model.trace = model.empty_trace(timeline);
+    let (interventions, cast) = (timeline.interventions_of(index), timeline.world().cast());
+    timeline.with_events_of(index, |events| {
+        for (number, event) in events.numbered() {
+            let position = interventions.binary_search_by_key(&(number - 1), |it| it.after).ok();
+            model.trace.push(event, position.map(|i| &interventions[i].action), |node| cast.name(node));
+        }
+    });
     let first_difference =
         first_difference.and_then(|event| model.trace.dot(event)).map(|dot| (dot.node, dot.at));
     Side { model, first_difference }

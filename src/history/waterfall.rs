@@ -46,7 +46,11 @@ pub fn Waterfall() -> impl IntoView {
     let session = use_session();
     let requests = Memo::new(move |_| {
         session.events_revision();
-        let list_requests = |timeline: &Timeline| request_options(&timeline.world().history());
+        let list_requests = |timeline: &Timeline| {
+            let mut requests = request_options(&timeline.world().history());
+            requests.retain(|request| request.root.event > timeline.start());
+            requests
+        };
         session.with_timeline(list_requests).unwrap_or_default()
     });
     let selected = RwSignal::new(None::<u32>);
@@ -114,7 +118,7 @@ fn request_menu(
 /// Returns the bars for a request up to the cursor, and a summary of the spans missing from the logs.
 fn bars(timeline: &Timeline, root: TraceRoot) -> (Vec<Bar>, String) {
     let world = timeline.world();
-    let events = &timeline.events()[..timeline.cursor() as usize];
+    let events = timeline.events().until(timeline.cursor());
     let view = world.view();
     let spans = trace(events, &view.in_flight, root, MAX_SPANS);
     let now = world.now();

@@ -1,9 +1,7 @@
 //! The Events tab, a virtualized list of every event on the current branch.
 
-use std::ops::Range;
-
 use faultline_model::{Annotation, format};
-use faultline_sim::{Event, Narration};
+use faultline_sim::Narration;
 use leptos::ev;
 use leptos::html::Div;
 
@@ -23,11 +21,11 @@ pub fn EventList() -> impl IntoView {
     let container = NodeRef::<Div>::new();
     let ElementSize { height, .. } = use_element_size(container);
     let top = RwSignal::new(0.0);
-    let count = Memo::new(move |_| session.len() as usize);
+    let count = Memo::new(move |_| (session.len() - session.start()) as usize);
     let rows = Memo::new(move |_| visible_rows(count.get(), ROW_PX, top.get(), height.get()));
     // Keep the event at the cursor in view.
     effect(move |_| {
-        let (cursor, viewport_px) = (session.cursor() as usize, height.get());
+        let (cursor, viewport_px) = ((session.cursor() - session.start()) as usize, height.get());
         let Some(list) = container.get() else { return };
         let scroll_top = f64::from(list.scroll_top());
         if let Some(to) =
@@ -44,11 +42,12 @@ pub fn EventList() -> impl IntoView {
     // Event numbers are reused across branches and runs, so the key includes the event's identity.
     let row_keys = Memo::new(move |_| {
         let branch = session.branches().iter().position(|branch| branch.current);
-        let Range { start, end } = rows.get();
-        let events = session.events(start as u32 + 1, end as u32);
-        let key =
-            |(row, event): (usize, Event)| (row, branch, event.at, event.node, event.kind, event.msg_id);
-        (start..end).zip(events).map(key).collect::<Vec<_>>()
+        let key = |row: usize| {
+            let number = session.start() + row as u32 + 1;
+            let event = session.event(number)?;
+            Some((row, number, branch, event.at, event.node, event.kind, event.msg_id))
+        };
+        rows.get().filter_map(key).collect::<Vec<_>>()
     });
     view! {
         <Show when=move || count.get() == 0>
@@ -62,7 +61,7 @@ pub fn EventList() -> impl IntoView {
                         row_keys.get()
                     }
                     key=|event| *event
-                    children=move |(row, ..)| view! { <EventRow session row count/> }
+                    children=move |(row, number, ..)| view! { <EventRow session row number count/> }
                 />
             </ol>
         </div>
@@ -70,10 +69,9 @@ pub fn EventList() -> impl IntoView {
 }
 
 #[component]
-fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
-    let number = row as u32 + 1;
+fn EventRow(session: Session, row: usize, number: u32, count: Memo<usize>) -> impl IntoView {
     let Narration { text, source, .. } = untrack(|| session.narrate(number)).unwrap_or_default();
-    let event = untrack(|| session.events(number, number)).first().copied();
+    let event = untrack(|| session.event(number));
     let time = event.map(|event| format::timestamp(event.at)).unwrap_or_default();
     let intervention = event.is_some_and(|event| event.kind.is_intervention());
     let is_current = Memo::new(move |_| session.cursor() == number);
@@ -82,7 +80,7 @@ fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
     let output =
         Memo::new(move |_| (!is_future.get()).then(|| untrack(|| logged_output(session, number))).flatten());
     // The tab stop is at the cursor, or on the first row at the start of the run.
-    let is_tab_stop = Memo::new(move |_| session.cursor().max(1) == number);
+    let is_tab_stop = Memo::new(move |_| session.cursor().max(session.start() + 1) == number);
     let seek = move |_| {
         session.pause();
         session.seek(number);
@@ -91,7 +89,7 @@ fn EventRow(session: Session, row: usize, count: Memo<usize>) -> impl IntoView {
         <li
             style:top=format!("{}px", row as f64 * ROW_PX)
             aria-setsize=move || count.get()
-            aria-posinset=number
+            aria-posinset=row + 1
             class:here=is_current
             class:ahead=is_future
             class:highlighted=is_highlighted
@@ -149,7 +147,7 @@ fn on_key_down(session: Session, event: &ev::KeyboardEvent) {
     let (next, len) = (cursor + 1, untrack(|| session.len()));
     let to = match event.key().as_str() {
         "ArrowDown" if next <= len => next,
-        "ArrowUp" if cursor > 1 => cursor - 1,
+        "ArrowUp" if cursor > untrack(|| session.start()) + 1 => cursor - 1,
         _ => return,
     };
     event.prevent_default();

@@ -39,17 +39,12 @@ pub fn describe(timeline: &Timeline, msg: MsgId) -> Option<MessageDetails> {
         Some(source) => tr!("duplicated from m{id}", id = source.0),
         None => tr!("sent by").to_owned(),
     };
-    let event_at = |event: u32| events[event as usize - 1];
     let mut steps = vec![ChainItem::new(timeline, lifecycle.sent, origin)];
-    steps.extend(
-        lifecycle
-            .steps
-            .iter()
-            .map(|&event| ChainItem::new(timeline, event, step_label(event_at(event).kind))),
-    );
+    let step = |&event: &u32| Some(ChainItem::new(timeline, event, step_label(events.get(event)?.kind)));
+    steps.extend(lifecycle.steps.iter().filter_map(step));
     let end = lifecycle.end();
-    let sent_at = (lifecycle.sent as usize).checked_sub(1).map_or(0, |sent| events[sent].at.0);
-    let elapsed = end.map(|end| format::duration(event_at(end).at.0.saturating_sub(sent_at)));
+    let time_of = |event: u32| events.get(event).map_or(timeline.start_time(), |event| event.at);
+    let elapsed = end.map(|end| format::duration(time_of(end).since(time_of(lifecycle.sent)).0));
     let caused = end
         .filter(|_| lifecycle.status == MessageStatus::Handled)
         .map(|end| effects(events, end, MAX_EFFECTS));

@@ -30,8 +30,9 @@ fn displayed_node(session: Session) -> Option<NodeId> {
         return Some(node);
     }
     let last = session.with_timeline(|timeline| {
-        let events = timeline.events();
-        events[..timeline.cursor() as usize]
+        timeline
+            .events()
+            .until(timeline.cursor())
             .iter()
             .rev()
             .take(64)

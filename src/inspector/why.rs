@@ -1,9 +1,9 @@
 //! The Why tab, which explains an event: its rule, its chain of causes, its state changes and its effects.
 //! Browsing the chain doesn't move the cursor.
 
-use faultline_model::{MsgId, format};
+use faultline_model::{MsgId, NodeId, format};
 use faultline_sim::{
-    Cause, CauseKind, Event, EventKind, TextRun, Timeline, cause, cause_chain, effects, rows,
+    Cause, CauseKind, EventKind, Events, TextRun, Timeline, cause, cause_chain, effects, rows,
 };
 
 use crate::session::{Session, Target, use_session};
@@ -60,7 +60,7 @@ pub fn Why() -> impl IntoView {
 
 fn explain(timeline: &Timeline, event: u32) -> Option<EventDetails> {
     let events = timeline.events();
-    let record = *events.get((event as usize).checked_sub(1)?)?;
+    let record = *events.get(event)?;
     let narration = timeline.narrate(event)?;
     let causes = cause_chain(events, event);
     let steps = causes.iter().map(|cause| ChainItem::new(timeline, cause.event, cause_label(*cause)));
@@ -74,7 +74,7 @@ fn explain(timeline: &Timeline, event: u32) -> Option<EventDetails> {
         msg: record.msg_id,
         causes: steps.collect(),
         root: describe_root(events, event, &causes),
-        changes: changes(timeline, event),
+        changes: changes(timeline, event, record.node),
         effects: effects(events, event, MAX_EFFECTS)
             .into_iter()
             .map(|effect| ChainItem::new(timeline, effect, ""))
@@ -94,27 +94,25 @@ fn cause_label(cause: Cause) -> &'static str {
 }
 
 /// Describes the root of a chain of causes.
-fn describe_root(events: &[Event], event: u32, causes: &[Cause]) -> &'static str {
-    let kind_of = |event: u32| events.get((event as usize).wrapping_sub(1)).map(|event| event.kind);
+fn describe_root(events: Events<'_>, event: u32, causes: &[Cause]) -> &'static str {
     let last = match causes {
         [.., timer, Cause { kind: CauseKind::Armed, .. }] => timer.event,
         [Cause { kind: CauseKind::Armed, .. }] => event,
         [.., last] => last.event,
         [] => event,
     };
-    match kind_of(last) {
-        None => tr!("the start of the run"),
+    match events.get(last).map(|event| event.kind) {
+        None if last == 0 => tr!("the start of the run"),
         Some(EventKind::Fired | EventKind::FireQueued) => tr!("a timer"),
         Some(EventKind::Invoked | EventKind::InvokeQueued) => tr!("a client request"),
         Some(kind) if kind.is_intervention() => tr!("an intervention"),
         Some(_) if cause(events, last).is_none() => tr!("the network"),
-        Some(_) => tr!("an earlier event"),
+        _ => tr!("an earlier event"),
     }
 }
 
-/// Returns the fields of its node's state that `event` changed.
-fn changes(timeline: &Timeline, event: u32) -> Vec<Change> {
-    let node = timeline.events()[event as usize - 1].node;
+/// Returns the fields of `node`'s state that `event` changed.
+fn changes(timeline: &Timeline, event: u32, node: NodeId) -> Vec<Change> {
     let [before, after] = [event - 1, event].map(|event| timeline.world_after(event));
     let (Some(old_state), Some(new_state)) = (before.node_state(node), after.node_state(node)) else {
         return vec![];

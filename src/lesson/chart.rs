@@ -178,7 +178,9 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
             let summary = result.map(|(_, value)| value);
             return vec![Series { name: String::new(), points: points.unwrap_or_default(), summary }];
         }
-        let (from, now) = (session.start_time.get_untracked(), session.display_time.get_untracked());
+        let remembered = untrack(|| session.with_timeline(Timeline::start_time)).unwrap_or_default();
+        let from = session.start_time.get_untracked().max(remembered.0 as f64);
+        let now = session.display_time.get_untracked();
         let axis = if spec.statistic == Statistic::Rate {
             let length = SCROLLING_AXIS_S * us_per_screen_second;
             [from.max(now - length), now, now.max(from + length)]

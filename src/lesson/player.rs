@@ -417,6 +417,7 @@ impl LessonPlayer {
                         session.notify(Severity::Warning, error.0);
                     }
                 }
+                Command::Forget(position) => session.forget_before(position),
                 Command::Remark(target, text) => {
                     session.announce(text.clone());
                     session.remark.set(Some(Remark::new(target.map(scene::Key::from), text)));

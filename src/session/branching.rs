@@ -10,7 +10,9 @@ use crate::ui::tr;
 pub(super) fn shares_prefix(timeline: &Timeline, run: &Run, base: u32) -> bool {
     let ours = timeline.interventions().iter().take_while(|intervention| intervention.after < base);
     let theirs = run.interventions.iter().take_while(|intervention| intervention.after < base);
-    *timeline.scenario() == run.scenario && timeline.len() >= base && ours.eq(theirs)
+    *timeline.scenario() == run.scenario
+        && (timeline.start()..=timeline.len()).contains(&base)
+        && ours.eq(theirs)
 }
 
 /// Forks after `base` events and replays the remaining interventions of `run` on the new branch.

@@ -76,9 +76,9 @@ impl Engine {
         let Some(timeline) = &mut self.timeline else {
             return;
         };
-        let event = event.min(timeline.len());
+        let event = event.clamp(timeline.start(), timeline.len());
         self.previous_world = None;
-        if event > 0 {
+        if event > timeline.start() {
             timeline.seek(event - 1);
             self.previous_world = Some(timeline.world().fork());
         }
@@ -128,8 +128,7 @@ impl Engine {
             labels.apply(&mut view);
             return view;
         }
-        let event =
-            (timeline.cursor() as usize).checked_sub(1).and_then(|index| timeline.events().get(index));
+        let event = timeline.event(timeline.cursor());
         let action = timeline.action_at(timeline.cursor());
         let narration = event
             .zip(self.previous_world.as_ref())
@@ -149,7 +148,7 @@ impl Engine {
         };
         let cursor = timeline.cursor();
         self.lost_messages.retain(|lost| lost.event < cursor && lost.event + LOSS_RETENTION_EVENTS > cursor);
-        let Some(event) = (cursor as usize).checked_sub(1).and_then(|i| timeline.events().get(i)) else {
+        let Some(event) = timeline.event(cursor) else {
             return;
         };
         let EventKind::Lost(loss) = event.kind else { return };

@@ -18,6 +18,8 @@ pub struct Snapshot {
     pub revision: u64,
     /// A counter that increases when the event list may have changed.
     pub events_revision: u64,
+    /// The earliest position that the cursor can move to.
+    pub start: u32,
     /// The number of events before the cursor.
     pub cursor: u32,
     /// The number of events on the current branch.
@@ -37,6 +39,7 @@ impl Snapshot {
             view: Arc::new(WorldView::default()),
             revision: 0,
             events_revision: 0,
+            start: 0,
             cursor: 0,
             len: 0,
             loaded: false,

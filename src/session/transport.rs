@@ -73,14 +73,14 @@ impl Session {
     /// Steps back one event. Returns `false` at the start of the run.
     pub fn step_back(self) -> bool {
         let cursor = self.engine_cursor();
-        if cursor == 0 {
+        if cursor <= untrack(|| self.start()) {
             return false;
         }
         self.seek(cursor - 1);
         true
     }
 
-    /// Moves the cursor to just after `event`, clamped to the end of the branch.
+    /// Moves the cursor to just after `event`, clamped to the events that the branch has.
     pub fn seek(self, event: u32) {
         self.with_engine(|engine| engine.seek(event));
         self.publish_and_sync_time();
@@ -89,13 +89,22 @@ impl Session {
 
     /// Moves the cursor to the last event at or before `time`.
     pub fn seek_time(self, time: Time) {
-        let event = untrack(|| {
-            self.with_timeline(|timeline| timeline.events().partition_point(|event| event.at <= time))
-        });
-        self.seek(event.unwrap_or(0) as u32);
+        let event = untrack(|| self.with_timeline(|timeline| timeline.events().position_at(time)));
+        self.seek(event.unwrap_or(0));
     }
 
-    /// Moves the cursor before the first event.
+    /// Forgets the events before `position`, and the branches that diverge there.
+    pub fn forget_before(self, position: u32) {
+        self.with_engine(|engine| {
+            engine.events_changed = true;
+            engine.timeline.iter_mut().for_each(|timeline| timeline.forget_before(position));
+        });
+        // The remaining branches may have been renumbered.
+        self.compared.set(None);
+        self.publish();
+    }
+
+    /// Moves the cursor before the first event that hasn't been forgotten.
     pub fn seek_to_start(self) {
         self.seek(0);
     }
@@ -299,6 +308,7 @@ impl Session {
             let mut timeline = engine.timeline.take()?;
             let mut snapshot = old.clone();
             snapshot.revision += 1;
+            snapshot.start = timeline.start();
             snapshot.cursor = timeline.cursor();
             snapshot.len = timeline.len();
             snapshot.loaded = true;

@@ -39,9 +39,9 @@ pub fn Embedding(heading: Heading) -> impl IntoView {
     session.pause();
     let slug = heading.embed.unwrap_or_default();
     let is_sandbox = slug.starts_with("free/");
-    let run = untrack(|| session.run()).map(|run| link::encode(&run));
+    let run = untrack(|| session.shareable_run()).map(|run| link::encode(&run));
     let step = session.lesson.with_untracked(|lesson| lesson.as_ref().map_or(1, |lesson| lesson.step));
-    let has_progress = untrack(|| session.cursor() > 0 || !session.interventions().is_empty());
+    let has_progress = untrack(|| session.cursor() > 0 || !session.intervention_events().is_empty());
     // In a sandbox, the user most likely wants to embed the run they just made.
     // Only the run contains the code of a code lab embed.
     let needs_run = slug == lab::EMBED_SLUG;

@@ -84,9 +84,13 @@ fn Link() -> impl IntoView {
         Some(true) => tr!("Copied"),
         Some(false) => tr!("Select"),
     };
-    let contents = match untrack(|| session.scenario()).is_some_and(|scenario| needs_consent(&scenario)) {
-        true => tr!("The link contains your code and this run. Anyone who has it can read your code."),
-        false => tr!("The link contains the whole run: seed, faults, branch and cursor."),
+    let has_code = untrack(|| session.scenario()).is_some_and(|scenario| needs_consent(&scenario));
+    let contents = move || match link.with(|link| link.contains("#s=")) {
+        false => tr!("This run is too long to replay, so the link starts a new one."),
+        true if has_code => {
+            tr!("The link contains your code and this run. Anyone who has it can read your code.")
+        }
+        true => tr!("The link contains the whole run: seed, faults, branch and cursor."),
     };
     let select = |event: FocusEvent| event_target::<web_sys::HtmlInputElement>(&event).select();
     view! {

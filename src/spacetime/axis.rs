@@ -39,13 +39,17 @@ impl Axis {
 
     /// Returns `event` with its time mapped to this axis. For logical time, `causality` must cover it.
     pub fn project(self, number: u32, event: &Event, causality: Option<&Causality>) -> Event {
+        Event { at: self.position(number, event.at, causality), ..*event }
+    }
+
+    /// Returns the position on this axis of event `number`, which happened at time `at`.
+    pub fn position(self, number: u32, at: Time, causality: Option<&Causality>) -> Time {
         let step = |position: u32| Time(u64::from(position) * STEP_US);
-        let at = match self {
-            Axis::Time => event.at,
+        match self {
+            Axis::Time => at,
             Axis::EventNumber => step(number),
             Axis::Logical => step(causality.map_or(0, |causality| causality.lamport_timestamp(number))),
-        };
-        Event { at, ..*event }
+        }
     }
 
     /// Formats a tick label such as "1.871 s" or "41". `resolution` is in microseconds.

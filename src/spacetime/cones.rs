@@ -2,7 +2,7 @@
 
 use faultline_i18n::{tr, trn};
 use faultline_model::NodeId;
-use faultline_sim::{Causality, Event, EventKind};
+use faultline_sim::{Causality, EventKind, Events};
 
 use super::drawing::{push_line, push_point};
 use super::geometry::Frame;
@@ -156,13 +156,18 @@ pub fn describe_cone(causality: &Causality, event: u32) -> String {
 }
 
 /// Describes the causal `path` from event `a` to event `b`. A path of `None` means they are concurrent.
-pub fn describe_path(events: &[Event], names: &[String], (a, b): (u32, u32), path: Option<&[u32]>) -> String {
+pub fn describe_path(
+    events: Events<'_>,
+    names: &[String],
+    (a, b): (u32, u32),
+    path: Option<&[u32]>,
+) -> String {
     let Some(path) = path else {
         return tr!("Events {a} and {b} are concurrent: neither happened before the other.");
     };
     let name = |node: NodeId| names.get(node.index()).map_or("?", String::as_str);
     let describe_hop = |&number: &u32| {
-        let event = events.get((number as usize).checked_sub(1)?)?;
+        let event = events.get(number)?;
         let peer = event.peer.filter(|_| matches!(event.kind, EventKind::Delivered | EventKind::Queued))?;
         let (kind, from, to) = (event.variant, name(peer), name(event.node));
         (number != a).then(|| tr!("{kind} {from}→{to} (event {number})"))
@@ -172,7 +177,7 @@ pub fn describe_path(events: &[Event], names: &[String], (a, b): (u32, u32), pat
     let join = |hops: &[String]| hops.join(tr!(", then "));
     let messages = match hops.len() {
         0 => {
-            let node = events.get(b as usize - 1).map_or("?", |event| name(event.node));
+            let node = events.get(b).map_or("?", |event| name(event.node));
             return tr!("Event {a} happened before event {b}: both occurred on {node}, in that order.");
         }
         1..=MAX_LISTED_HOPS => join(&hops),
@@ -188,9 +193,8 @@ pub fn describe_path(events: &[Event], names: &[String], (a, b): (u32, u32), pat
 }
 
 /// Returns `true` if a step of a path follows a message rather than a node's local order.
-fn is_message_hop(events: &[Event], step: &[u32]) -> bool {
-    let event = |number: u32| events.get(number as usize - 1);
-    match (event(step[0]), event(step[1])) {
+fn is_message_hop(events: Events<'_>, step: &[u32]) -> bool {
+    match (events.get(step[0]), events.get(step[1])) {
         (Some(a), Some(b)) => b.msg_id.is_some() && (a.msg_id != b.msg_id || a.node != b.node),
         _ => false,
     }

@@ -165,8 +165,8 @@ fn ScrollingLayers(diagram: DiagramState, height: Signal<f64>, clip: Memo<(f64, 
     });
     let canvas_height = Signal::derive(move || height.get().min(clip.get().1));
     let stop = Memo::new(move |_| {
-        let last = model.with(|model| model.trace.len());
-        focused_event.get().unwrap_or_else(|| session.cursor()).clamp(1, last.max(1))
+        let event = focused_event.get().unwrap_or_else(|| session.cursor());
+        model.with(|model| model.trace.nearest_event(event))
     });
     let events = button_events(diagram, stop);
     let shift = Signal::derive(move || format!("translateX({:.2}px)", diagram.shift()));
@@ -352,10 +352,9 @@ fn InFlight(diagram: DiagramState) -> impl IntoView {
 fn logical_send_position(session: Session, model: &DiagramModel, message: &InFlightMessage) -> Time {
     let sender = session.with_timeline(|timeline| {
         let events = timeline.events();
-        let until = events.partition_point(|event| event.at <= message.sent_at);
-        let earlier = events[..until].iter().enumerate().rev();
+        let earlier = events.until(events.position_at(message.sent_at)).numbered().rev();
         let mut simultaneous = earlier.take_while(|(_, event)| event.at == message.sent_at);
-        simultaneous.find(|(_, event)| event.node == message.from.node).map(|(index, _)| index as u32 + 1)
+        simultaneous.find(|(_, event)| event.node == message.from.node).map(|(number, _)| number)
     });
     let dot = sender.flatten().and_then(|event| model.trace.dot(event));
     dot.map_or(Time::ZERO, |dot| dot.at)

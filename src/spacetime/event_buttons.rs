@@ -31,7 +31,7 @@ pub fn focusable_events(trace: &Trace, frame: &Frame, window: (Time, Time), anch
     // Take the events nearest the anchor on every lane, so that each arrow key has a target.
     let lanes: Vec<NodeId> = (0..trace.lane_count()).map(|lane| NodeId(lane as u16)).collect();
     let anchor = (anchor as usize / ANCHOR_STRIDE * ANCHOR_STRIDE + ANCHOR_STRIDE / 2) as u32;
-    let anchor_time = trace.dot(anchor.clamp(1, trace.len().max(1))).map_or(Time::ZERO, |dot| dot.at);
+    let anchor_time = trace.dot(trace.nearest_event(anchor)).map_or(Time::ZERO, |dot| dot.at);
     let per_lane = (MAX_BUTTONS / lanes.len().max(1)).max(2);
     let mut events: Vec<u32> = vec![];
     for node in lanes {
@@ -53,7 +53,6 @@ fn is_visible(frame: &Frame, dot: &Dot) -> bool {
 /// Left and Right move along a lane, Up and Down move between lanes in display order, and Page Up and Page
 /// Down follow event numbers.
 pub fn navigate(trace: &Trace, lanes: &LaneLayout, event: u32, key: &str) -> Option<u32> {
-    let last = trace.len().max(1);
     let next = match key {
         "ArrowRight" => move_along_lane(trace, event, 1),
         "ArrowLeft" => move_along_lane(trace, event, -1),
@@ -62,10 +61,10 @@ pub fn navigate(trace: &Trace, lanes: &LaneLayout, event: u32, key: &str) -> Opt
         "PageDown" => event + 1,
         "PageUp" => event.saturating_sub(1),
         "Home" => 1,
-        "End" => last,
+        "End" => trace.len(),
         _ => return None,
     };
-    Some(next.clamp(1, last))
+    Some(trace.nearest_event(next))
 }
 
 /// Returns the event `offset` positions along the same lane, or `event` itself if there is none.

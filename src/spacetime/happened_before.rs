@@ -73,9 +73,8 @@ impl DiagramState {
                 return Some(describe_cone(causality, highlight.event));
             }
             let ends = path_endpoints(highlight);
-            let events = self.session.events(1, ends.1);
             let path = causality.path(ends.0, ends.1);
-            Some(describe_path(&events, &model.names, ends, path.as_deref()))
+            self.session.with_timeline(|it| describe_path(it.events(), &model.names, ends, path.as_deref()))
         })
     }
 

@@ -96,7 +96,6 @@ impl DiagramModel {
         let branch = timeline.branches().iter().position(|branch| branch.current).unwrap_or(0);
         let events = timeline.events();
         let world = timeline.world();
-        let synced_len = self.trace.len() as usize;
         let scenario = timeline.scenario();
         // Nodes that join after the cursor need their lanes too.
         let end = (timeline.cursor() < timeline.len()).then(|| timeline.world_after(timeline.len()));
@@ -105,8 +104,8 @@ impl DiagramModel {
             && self.scenario == *scenario
             && timeline.interventions().starts_with(&self.interventions)
             && self.names.len() == cast.len()
-            && synced_len <= events.len()
-            && synced_len.checked_sub(1).map(|last| events[last]) == self.last_event;
+            && self.trace.start() == events.start()
+            && events.get(self.trace.len()) == self.last_event.as_ref();
         if !is_prefix {
             let (version, generation) = (self.version + 1, self.generation + 1);
             let palette =
@@ -121,15 +120,19 @@ impl DiagramModel {
             self.scenario = scenario.clone();
             self.branch = branch;
             self.names = names(cast);
+            self.trace = self.empty_trace(timeline);
+            if events.start() > 0 {
+                self.clocks
+                    .record(timeline.start_time(), &timeline.world_after(events.start()).stage_view().nodes);
+            }
         }
         self.interventions.extend_from_slice(&timeline.interventions()[self.interventions.len()..]);
         if self.options.causality {
-            let causality = self.causality.get_or_insert_default();
-            self.version += u64::from(causality.len() as usize != events.len());
+            let causality = self.causality.get_or_insert_with(|| Causality::new(events.until(0)));
+            self.version += u64::from(causality.len() != events.end());
             causality.extend(events);
         }
-        for event in &events[self.trace.len() as usize..] {
-            let number = self.trace.len() + 1;
+        for (number, event) in events.after(self.trace.len()).numbered() {
             self.push_event(event, timeline.action_at(number), cast);
             if event.clock_changed || number <= EPOCH_SCAN_EVENTS && self.names.len() <= EPOCH_SCAN_NODES {
                 let world = timeline.world_after(number);
@@ -146,6 +149,15 @@ impl DiagramModel {
         self.last_event = events.last().copied();
         self.palette.resolve(&self.trace, timeline);
         self
+    }
+
+    /// Returns a trace with no events that begins where the timeline does.
+    pub fn empty_trace(&self, timeline: &Timeline) -> Trace {
+        if timeline.start() == 0 {
+            return Trace::default();
+        }
+        let start_time = self.options.axis.position(timeline.start(), timeline.start_time(), None);
+        Trace::after(&timeline.world_after(timeline.start()).stage_view(), start_time)
     }
 
     fn push_event(&mut self, event: &Event, action: Option<&Action>, cast: &Cast) {
@@ -203,6 +215,20 @@ mod tests {
         assert_eq!(a.trace.bands(), b.trace.bands());
         assert_eq!(a.styles(), b.styles());
         assert_eq!(a.names, b.names);
+    }
+
+    #[test]
+    fn starts_where_the_timeline_does() {
+        let mut timeline = timeline();
+        timeline.act(Action::Crash(NodeId(1))).unwrap();
+        (0..200).for_each(|_| _ = timeline.step());
+        let full = DiagramModel::default().sync(&timeline);
+        timeline.forget_before(100);
+        let trace = full.clone().sync(&timeline).trace;
+        assert_eq!((trace.len(), trace.dot(100), trace.nearest_event(1)), (201, None, 101));
+        assert_eq!(trace.dot(150).map(|dot| dot.at), full.trace.dot(150).map(|dot| dot.at));
+        assert!(trace.arrows().iter().all(|arrow| arrow.sent >= timeline.start_time()));
+        assert_eq!(trace.bands()[0].from, timeline.start_time(), "S2 is still down");
     }
 
     #[test]

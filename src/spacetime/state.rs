@@ -240,7 +240,7 @@ impl DiagramState {
 fn current_position(session: Session, model: Memo<DiagramModel>) -> f64 {
     model.with(|model| match model.axis() {
         Axis::Time => session.throttled_time(),
-        _ => model.trace.dot(session.cursor()).map_or(0.0, |dot| dot.at.0 as f64),
+        _ => model.trace.dot(session.cursor()).map_or(model.trace.start_time(), |dot| dot.at).0 as f64,
     })
 }
 

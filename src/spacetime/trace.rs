@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use faultline_model::{MsgId, NodeId, Time};
-use faultline_sim::{Action, Event, EventKind, Loss};
+use faultline_sim::{Action, Event, EventKind, Loss, Status, WorldView};
 
 use super::conditions::Conditions;
 pub use super::conditions::{Band, Condition};
@@ -131,6 +131,10 @@ pub struct Flow {
 /// The drawable contents of a run, indexed by time.
 #[derive(Clone, Debug, Default)]
 pub struct Trace {
+    /// The position before the first dot, which isn't 0 if the run has forgotten its oldest events.
+    start: u32,
+    /// The time at that position.
+    start_time: Time,
     dots: Vec<Dot>,
     arrows: Vec<Arrow>,
     /// The time range of each chunk of `dots`.
@@ -157,19 +161,57 @@ pub struct Trace {
 const INITIAL_SAMPLE_LEN: u64 = 8;
 
 impl Trace {
-    /// Returns the number of events.
-    pub fn len(&self) -> u32 {
-        self.dots.len() as u32
+    /// Creates an empty trace that begins with the faults in `view`, at `start_time` on the diagram's axis.
+    pub fn after(view: &WorldView, start_time: Time) -> Trace {
+        let mut conditions = Conditions::default();
+        let mut begin = |kind, node, peer| {
+            conditions.push(&Event { peer, ..Event::new(start_time, kind, node) }, None, |_| "");
+        };
+        for node in &view.nodes {
+            match node.status {
+                Status::Down | Status::Left => begin(EventKind::Crashed, node.node, None),
+                Status::Paused => begin(EventKind::Paused, node.node, None),
+                Status::Up | Status::Busy => {}
+            }
+        }
+        for link in view.links.iter().filter(|link| link.cut || link.held) {
+            begin(
+                if link.cut { EventKind::Cut } else { EventKind::Held },
+                link.from.node,
+                Some(link.to.node),
+            );
+        }
+        Trace { start: view.event, start_time, end: start_time, conditions, ..Trace::default() }
     }
 
-    /// Returns all dots. Event `n` is at index `n - 1`.
+    /// Returns the position before the first event.
+    pub fn start(&self) -> u32 {
+        self.start
+    }
+
+    /// Returns the time at which the trace begins.
+    pub fn start_time(&self) -> Time {
+        self.start_time
+    }
+
+    /// Returns the number of the last event.
+    pub fn len(&self) -> u32 {
+        self.start + self.dots.len() as u32
+    }
+
+    /// Returns the number of the trace's event that is closest to `event`.
+    pub fn nearest_event(&self, event: u32) -> u32 {
+        event.min(self.len()).max(self.start + 1)
+    }
+
+    /// Returns all dots, in event order.
     pub fn dots(&self) -> &[Dot] {
         &self.dots
     }
 
     /// Returns the dot for a 1-based event number.
     pub fn dot(&self, event: u32) -> Option<&Dot> {
-        self.dots.get((event as usize).checked_sub(1)?)
+        self.dots.get(event.checked_sub(self.start + 1)? as usize)
     }
 
     /// Returns all arrows, in the order in which their messages arrived or were lost.
@@ -213,7 +255,8 @@ impl Trace {
     pub fn events_in(&self, from: Time, to: Time) -> impl Iterator<Item = u32> {
         let indices = chunks_in(&self.dot_ranges, from, to).flatten();
         let dots = indices.map_while(|index| Some((index, self.dots.get(index)?)));
-        dots.filter(move |(_, dot)| (from..=to).contains(&dot.at)).map(|(index, _)| index as u32 + 1)
+        dots.filter(move |(_, dot)| (from..=to).contains(&dot.at))
+            .map(|(index, _)| self.start + index as u32 + 1)
     }
 
     /// Returns the number of events in `from..=to`.
@@ -291,7 +334,7 @@ impl Trace {
         if self.lanes.len() <= lane {
             self.lanes.resize(lane + 1, vec![]);
         }
-        let time = |event: u32| self.dots[event as usize - 1].at;
+        let time = |event: u32| self.dots[(event - self.start - 1) as usize].at;
         insert_sorted(&mut self.lanes[lane], number, dot.at, time);
     }
 
@@ -311,7 +354,8 @@ impl Trace {
             EventKind::Lost(_) => (event.node, peer),
             _ => return None,
         };
-        if self.has_ended(msg) {
+        // An arrow can't start at a forgotten event.
+        if self.has_ended(msg) || self.start > 0 && event.cause <= self.start {
             return None;
         }
         // Messages sent at startup have no causing event on the sender.

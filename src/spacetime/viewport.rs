@@ -101,7 +101,7 @@ impl Viewport {
     }
 
     fn left_when_following(self, now: f64) -> f64 {
-        (now - CURSOR_FRACTION * self.span()).max(-PAD_PX * self.scale())
+        (now - CURSOR_FRACTION * self.span()).max(self.start() - PAD_PX * self.scale())
     }
 
     /// Resets zoom and pan to their defaults.
@@ -131,7 +131,7 @@ impl Viewport {
 
     /// Pans so that the left edge is at `left` microseconds, clamped to the run.
     pub fn pan_to(self, left: f64) {
-        let min = -PAD_PX * untrack(|| self.scale());
+        let min = untrack(|| self.start() - PAD_PX * self.scale());
         let max = untrack(|| self.end()).max(min);
         let cursor = untrack(|| self.session.cursor());
         self.pan.set(Some(PanPosition { left: left.clamp(min, max), cursor }));
@@ -141,6 +141,11 @@ impl Viewport {
     pub fn pan_by(self, pixels: f64) {
         let (left, scale) = untrack(|| (self.left(), self.scale()));
         self.pan_to(left + pixels * scale);
+    }
+
+    /// Returns the time at which the diagram begins, in microseconds.
+    fn start(self) -> f64 {
+        self.model.with(|model| model.trace.start_time()).0 as f64
     }
 
     /// Returns the later of the last event and the current time, in microseconds.
@@ -163,11 +168,11 @@ impl Viewport {
 
     /// Zooms to fit the whole run.
     pub fn fit(self) {
-        let (width, end) = untrack(|| (self.width(), self.end()));
+        let (width, start, end) = untrack(|| (self.width(), self.start(), self.end()));
         let available = (width - 2.0 * PAD_PX).max(50.0);
-        let scale = (end / available).clamp(MIN_SCALE, MAX_SCALE);
+        let scale = ((end - start) / available).clamp(MIN_SCALE, MAX_SCALE);
         self.zoom.set(Some(scale));
-        self.pan_to(-PAD_PX * scale);
+        self.pan_to(start - PAD_PX * scale);
     }
 
     /// Centers the view on `at` unless it is already visible and clear of the edges.

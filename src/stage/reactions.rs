@@ -123,7 +123,7 @@ fn animate_machines(stage: StageContext) {
         if let Some((from, earlier)) = last.filter(|_| !scene.dots && untrack(|| session.is_simplified())) {
             // Bouncing at every heartbeat would keep the whole picture repainting.
             let envelopes = || earlier.messages.iter().filter(|it| it.prominence == Prominence::Envelope);
-            for event in untrack(|| session.events(from + 1, cursor)) {
+            for event in (from + 1..=cursor).filter_map(|number| untrack(|| session.event(number))) {
                 let class = match event.kind {
                     EventKind::Delivered if envelopes().any(|it| Some(it.id) == event.msg_id) => "bounce",
                     EventKind::Restarted => "rebooting",

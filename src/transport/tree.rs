@@ -19,10 +19,16 @@ pub fn fork_origin(branches: &[BranchView], index: usize) -> Option<usize> {
     Some(parent)
 }
 
-/// Returns the SVG path of a branch. x is in thousandths of the longest branch and y is in rows.
+/// Returns the x coordinate of a cursor position, from 0 at the root's start to 1,000 at the longest branch's end.
+fn x_at(branches: &[BranchView], position: u32) -> f64 {
+    let start = branches.first().map_or(0, |root| root.base);
+    let longest = branches.iter().map(|branch| branch.length - start).max().unwrap_or(1).max(1);
+    1_000.0 * f64::from(position.saturating_sub(start)) / f64::from(longest)
+}
+
+/// Returns the SVG path of a branch. y is in rows.
 fn branch_path(branches: &[BranchView], index: usize) -> String {
-    let longest = branches.iter().map(|branch| branch.length).max().unwrap_or(1).max(1);
-    let x = |events: u32| 1_000.0 * f64::from(events) / f64::from(longest);
+    let x = |position| x_at(branches, position);
     let (from, to) = (x(branches[index].base), x(branches[index].length));
     let y = index as f64 + 0.5;
     match fork_origin(branches, index) {
@@ -97,10 +103,7 @@ fn drawing(session: Session, branches: Memo<Vec<BranchView>>) -> View {
             others.chain(lineage.iter().copied()).map(line).collect_view()
         })
     };
-    let cursor = move || {
-        let longest = branches.with(|branches| branches.iter().map(|branch| branch.length).max());
-        1_000.0 * f64::from(session.cursor()) / f64::from(longest.unwrap_or(1).max(1))
-    };
+    let cursor = move || branches.with(|branches| x_at(branches, session.cursor()));
     let rows = move || branches.with(Vec::len);
     view! {
         <svg

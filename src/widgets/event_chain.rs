@@ -20,9 +20,9 @@ pub struct ChainItem {
 impl ChainItem {
     /// Creates the item for an event.
     pub fn new(timeline: &Timeline, event: u32, relation: impl Into<String>) -> ChainItem {
-        let record = (event as usize).checked_sub(1).and_then(|index| timeline.events().get(index));
-        let (text, time) = match record {
+        let (text, time) = match timeline.event(event) {
             Some(record) => (headline(timeline, event, record), format::timestamp(record.at)),
+            None if event > 0 => (tr!("an earlier event").to_owned(), String::new()),
             None => (tr!("the start of the run").to_owned(), format::timestamp(faultline_model::Time::ZERO)),
         };
         ChainItem { event, relation: relation.into(), text, time }

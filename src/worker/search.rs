@@ -116,7 +116,7 @@ impl SearchJob {
         let new_events = base + 1..=timeline.len();
         let narration =
             new_events.filter_map(|event| timeline.narrate(event)).map(|narration| narration.text).collect();
-        let script = script::export(&mut timeline).to_string();
+        let script = script::export(&timeline).to_string();
         timeline.seek(timeline.len().saturating_sub(1).max(base));
         Ok(Finding {
             property: counterexample.property.clone(),

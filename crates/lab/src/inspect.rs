@@ -6,7 +6,7 @@
 use std::any::Any;
 
 use faultline_model::{MsgId, NodeId};
-use faultline_sim::{AnyWorld, Event, EventKind, Loss, Status, Timeline, World, WorldView};
+use faultline_sim::{AnyWorld, Event, EventKind, Events, Loss, Status, Timeline, World, WorldView};
 
 use crate::outcome::Effect;
 use crate::{CodeError, Handler, Message, Node, Value, display, properties};
@@ -104,13 +104,13 @@ pub fn is_at_rest(world: &dyn AnyWorld) -> bool {
 
 /// Changes the cards of the crashed nodes in `view` to show what each has lost and what is on its disk. A node's
 /// summary can't do that, because a node doesn't know that it's down. `events` must include those that led to `world`.
-pub fn show_crashes(world: &dyn AnyWorld, events: &[Event], view: &mut WorldView) {
+pub fn show_crashes(world: &dyn AnyWorld, events: Events<'_>, view: &mut WorldView) {
     let Some(world) = lab_world(world) else { return };
     for card in view.nodes.iter_mut().filter(|card| card.status == Status::Down) {
         let is_crash = |event: &&Event| {
             event.node == card.node && matches!(event.kind, EventKind::Crashed | EventKind::Killed)
         };
-        let crash = events.iter().take(world.event_count() as usize).rfind(is_crash);
+        let crash = events.until(world.event_count()).iter().rfind(is_crash);
         let node = world.state(card.node);
         // When only the process dies, its pending writes still reach the disk.
         let disk =
@@ -123,7 +123,7 @@ pub fn show_crashes(world: &dyn AnyWorld, events: &[Event], view: &mut WorldView
 /// That's the latest drop on each link, unless a message of the same type has arrived since.
 pub fn outstanding_drops(timeline: &Timeline) -> Vec<u32> {
     let mut drops: Vec<(u32, &Event)> = vec![];
-    for (number, event) in (1..=timeline.cursor()).zip(timeline.events()) {
+    for (number, event) in timeline.events().until(timeline.cursor()).numbered() {
         match event.kind {
             // The cut link or the crashed receiver is already on the stage.
             EventKind::Lost(Loss::Cut | Loss::Down) => {}

@@ -209,7 +209,7 @@ impl Pacing {
     pub fn duration_ms(&self, timeline: &Timeline, outcome: u32) -> f64 {
         let (from, mut lookahead, mut ms) = (timeline.cursor(), Lookahead::new(timeline), 0.0);
         if let Some(per_second) = self.labels.per_second {
-            let end = outcome.checked_sub(1).and_then(|last| timeline.events().get(last as usize));
+            let end = timeline.event(outcome);
             let virtual_us = end.map_or(0, |event| event.at.since(lookahead.world().now()).0);
             return virtual_us as f64 * 1e3 / per_second.0.max(1) as f64;
         }
@@ -300,7 +300,7 @@ impl Pacing {
         };
         let upcoming = upcoming(timeline, cursor);
         let next = upcoming.first().filter(|next| next.after == cursor && next.at <= now);
-        let kind_at = |index: u32| timeline.events().get(index as usize).map(|event| event.kind);
+        let kind_at = |index: u32| timeline.event(index + 1).map(|event| event.kind);
         let last_kind = cursor.checked_sub(1).and_then(kind_at);
         // Faults of one kind in a row, such as cutting a link in both directions, share a beat.
         let needs_showing = seen < cursor && (next.is_none() || kind_at(cursor) != last_kind);
@@ -374,10 +374,7 @@ fn upcoming(timeline: &Timeline, cursor: u32) -> &[Intervention] {
 
 fn needs_beat(timeline: &Timeline, intervention: &Intervention) -> bool {
     matches!(intervention.action, Action::Deliver(_))
-        || timeline
-            .events()
-            .get(intervention.after as usize)
-            .is_some_and(|event| is_visible_fault(event.kind))
+        || timeline.event(intervention.after + 1).is_some_and(|event| is_visible_fault(event.kind))
 }
 
 /// Returns `true` for the faults and repairs that change the picture.

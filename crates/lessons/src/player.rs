@@ -130,7 +130,7 @@ pub enum Input {
     CloseTrial,
     /// Reports this many milliseconds of guided playback.
     Tick(f64),
-    /// Reports that the run advanced by one event. The commands in response never modify the timeline.
+    /// Reports that the run advanced by one event. The commands in response never move the cursor.
     Event,
     /// Reports that playback is paused, and that the cursor may have moved.
     Seek,
@@ -164,6 +164,8 @@ pub enum Command {
     Act(Action),
     /// Like [`Command::Act`], for a line of a script.
     Perform(String),
+    /// Forgets the events before this position, with [`Timeline::forget_before`].
+    Forget(u32),
     /// Shows a short note for a moment, at a target if there is one, and speaks it.
     Remark(Option<Target>, String),
     /// Marks a win.

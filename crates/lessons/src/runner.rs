@@ -20,7 +20,7 @@ pub use prepare::{
     PrepareError, PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, prepare_dial, prepare_scene,
     prepare_search, prepare_setup, prepare_step, run_trial,
 };
-pub(crate) use prepare::{copy_until, find_outcome, new_timeline, run_script};
+pub(crate) use prepare::{find_outcome, new_timeline, run_script};
 pub use watch::{WatchReport, Watcher};
 
 /// A screen of a lesson.

@@ -13,7 +13,7 @@ use std::collections::{BTreeMap, VecDeque};
 
 use faultline_model::NodeId;
 
-use crate::{Event, EventKind};
+use crate::{Event, EventKind, Events};
 
 /// An event's vertex in the causal graph.
 #[derive(Clone, Copy, Debug, Default)]
@@ -36,8 +36,12 @@ impl Vertex {
 }
 
 /// The happened-before relation of a run. It can be extended incrementally as the run grows.
+///
+/// If the run has forgotten its oldest events, timestamps and counts are relative to the first that it remembers.
 #[derive(Clone, Debug, Default)]
 pub struct Causality {
+    /// The position before the first vertex.
+    start: u32,
     vertices: Vec<Vertex>,
     /// The first event of each process.
     first_events: Vec<u32>,
@@ -55,16 +59,16 @@ pub struct Causality {
 const BATCH_SIZE: usize = 64;
 
 impl Causality {
-    /// Builds the relation from all of a run's events.
-    pub fn new(events: &[Event]) -> Causality {
-        let mut causality = Causality::default();
+    /// Builds the relation from a run's events.
+    pub fn new(events: Events<'_>) -> Causality {
+        let mut causality = Causality { start: events.start(), ..Causality::default() };
         causality.extend(events);
         causality
     }
 
-    /// Returns the number of events covered.
+    /// Returns the number of the last event covered.
     pub fn len(&self) -> u32 {
-        self.vertices.len() as u32
+        self.start + self.vertices.len() as u32
     }
 
     /// Returns `true` if no events are covered.
@@ -72,16 +76,14 @@ impl Causality {
         self.vertices.is_empty()
     }
 
-    /// Adds the events that are not covered yet. `events` must be the same run, from its first event.
-    pub fn extend(&mut self, events: &[Event]) {
-        let added = events.get(self.vertices.len()..).unwrap_or_default();
-        self.vertices.reserve(added.len());
-        for event in added {
+    /// Adds the events that are not covered yet. `events` must be the same run, with the same start.
+    pub fn extend(&mut self, events: Events<'_>) {
+        for event in events.after(self.len()).iter() {
             self.push(event, events);
         }
     }
 
-    fn push(&mut self, event: &Event, events: &[Event]) {
+    fn push(&mut self, event: &Event, events: Events<'_>) {
         let number = self.len() + 1;
         let node = event.node.index();
         if self.last_events.len() <= node {
@@ -110,14 +112,18 @@ impl Causality {
     }
 
     fn vertex(&self, event: u32) -> Option<&Vertex> {
-        self.vertices.get((event as usize).checked_sub(1)?)
+        self.vertices.get(event.checked_sub(self.start + 1)? as usize)
+    }
+
+    /// Returns the vertex of an event that is known to be covered.
+    fn covered(&self, event: u32) -> Vertex {
+        *self.vertex(event).expect("the event is covered")
     }
 
     /// Returns the event's parent other than its predecessor in process order.
-    fn cause_of(&mut self, number: u32, event: &Event, events: &[Event]) -> u32 {
+    fn cause_of(&mut self, number: u32, event: &Event, events: Events<'_>) -> u32 {
         let cause_on = |node: NodeId| {
-            let index = (event.cause as usize).checked_sub(1)?;
-            let cause = events.get(index).filter(|_| event.cause < number)?;
+            let cause = events.get(event.cause).filter(|_| event.cause < number)?;
             (cause.node == node).then_some(event.cause)
         };
         if let Some(msg_id) = event.msg_id {
@@ -182,7 +188,7 @@ impl Causality {
     /// Returns a shortest causal path from `first` to `second`, inclusive, or `None` if there is none. The
     /// path minimizes the number of messages, then the number of events.
     pub fn path(&self, first: u32, second: u32) -> Option<Vec<u32>> {
-        if first == 0 || first > second || second > self.len() {
+        if first <= self.start || first > second || second > self.len() {
             return None;
         }
         let index = |event: u32| (event - first) as usize;
@@ -192,9 +198,9 @@ impl Causality {
         best[index(second)].0 = 0;
         for event in (first..=second).rev() {
             let (cost, _) = best[index(event)];
-            let vertex = self.vertices[event as usize - 1];
+            let vertex = self.covered(event);
             for parent in vertex.parents().filter(|&parent| cost != u64::MAX && parent >= first) {
-                let crosses_nodes = self.vertices[parent as usize - 1].node != vertex.node;
+                let crosses_nodes = self.covered(parent).node != vertex.node;
                 let total_cost = cost + 1 + (u64::from(crosses_nodes) << 32);
                 if total_cost < best[index(parent)].0 {
                     best[index(parent)] = (total_cost, event);
@@ -223,7 +229,7 @@ impl Causality {
     /// after or equals `event`, or 0 if there is none.
     pub fn future(&self, event: u32) -> Vec<u32> {
         let mut frontier = vec![0; self.last_events.len()];
-        if event == 0 || event > self.len() {
+        if event <= self.start || event > self.len() {
             return frontier;
         }
         let mut reachable = vec![false; (self.len() - event) as usize + 1];
@@ -232,7 +238,7 @@ impl Causality {
             if unresolved == 0 {
                 break;
             }
-            let vertex = self.vertices[number as usize - 1];
+            let vertex = self.covered(number);
             let is_reachable = |parent: u32| parent >= event && reachable[(parent - event) as usize];
             let in_future = number == event || vertex.parents().any(is_reachable);
             reachable[(number - event) as usize] = in_future;
@@ -283,9 +289,10 @@ impl Causality {
         let node_count = self.last_events.len();
         let mut frontiers = vec![vec![0; node_count]; events.len()];
         let latest = events.iter().copied().filter(|&event| event <= self.len()).max().unwrap_or(0);
-        let mut masks = vec![0u64; latest as usize + 1];
+        let index = |event: u32| event.saturating_sub(self.start) as usize;
+        let mut masks = vec![0u64; index(latest) + 1];
         for (bit, &event) in events.iter().enumerate() {
-            if let Some(mask) = masks.get_mut(event as usize) {
+            if let Some(mask) = masks.get_mut(index(event)) {
                 *mask |= 1 << bit;
             }
         }
@@ -295,15 +302,15 @@ impl Causality {
             |event: &u32| self.first_events.iter().filter(|&first| (1..=*event).contains(first)).count();
         let mut unresolved: usize =
             events.iter().filter(|&&event| event <= latest).map(started_processes).sum();
-        for event in (1..=latest).rev() {
+        for event in (self.start + 1..=latest).rev() {
             if unresolved == 0 {
                 break;
             }
-            let (mask, vertex) = (masks[event as usize], self.vertices[event as usize - 1]);
+            let (mask, vertex) = (masks[index(event)], self.covered(event));
             if mask == 0 {
                 continue;
             }
-            vertex.parents().for_each(|parent| masks[parent as usize] |= mask);
+            vertex.parents().for_each(|parent| masks[index(parent)] |= mask);
             let newly_resolved =
                 if vertex.ordinal == 0 { 0 } else { mask & !resolved[usize::from(vertex.node)] };
             resolved[usize::from(vertex.node)] |= newly_resolved;

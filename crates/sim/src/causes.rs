@@ -5,7 +5,7 @@
 
 use faultline_model::NodeId;
 
-use crate::{Event, EventKind};
+use crate::{Event, EventKind, Events};
 
 /// The relationship between an event and its direct cause.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -31,15 +31,10 @@ pub struct Cause {
     pub kind: CauseKind,
 }
 
-/// Returns the event with the given 1-based number.
-pub(crate) fn event_at(events: &[Event], event: u32) -> Option<&Event> {
-    events.get((event as usize).checked_sub(1)?)
-}
-
 /// Returns the direct cause of an event. Returns `None` if the event does not exist or came from outside
 /// the system, like a client request or a fault.
-pub fn cause(events: &[Event], event: u32) -> Option<Cause> {
-    let record = event_at(events, event)?;
+pub fn cause(events: Events<'_>, event: u32) -> Option<Cause> {
+    let record = events.get(event)?;
     let sent = Cause { event: record.cause, kind: CauseKind::Sent };
     let cause = match record.kind {
         EventKind::Delivered => queued_input(events, event, record).unwrap_or(sent),
@@ -58,23 +53,22 @@ pub fn cause(events: &[Event], event: u32) -> Option<Cause> {
 }
 
 /// Returns the event that queued this message or timer in the inbox, if any.
-fn queued_input(events: &[Event], event: u32, record: &Event) -> Option<Cause> {
+fn queued_input(events: Events<'_>, event: u32, record: &Event) -> Option<Cause> {
     let queued = if record.kind == EventKind::Fired { EventKind::FireQueued } else { EventKind::Queued };
     let is_same_input = |earlier: &Event| {
         (earlier.kind, earlier.node, earlier.msg_id, earlier.variant, earlier.cause)
             == (queued, record.node, record.msg_id, record.variant, record.cause)
     };
-    let start = (record.cause as usize).min(event as usize - 1);
-    let offset = events[start..event as usize - 1].iter().rposition(is_same_input)?;
-    Some(Cause { event: (start + offset) as u32 + 1, kind: CauseKind::Queued })
+    let mut between = events.after(record.cause).until(event - 1).numbered();
+    let (event, _) = between.rfind(|(_, earlier)| is_same_input(earlier))?;
+    Some(Cause { event, kind: CauseKind::Queued })
 }
 
 /// Returns the event that queued this operation in the inbox, assuming FIFO order, or `None` if the node
 /// handled it immediately.
-fn queued_request(events: &[Event], event: u32, node: NodeId) -> Option<Cause> {
-    let before = &events[..event as usize - 1];
+fn queued_request(events: Events<'_>, event: u32, node: NodeId) -> Option<Cause> {
     let mut waiting = std::collections::VecDeque::new();
-    for (number, earlier) in (1..).zip(before).filter(|(_, earlier)| earlier.node == node) {
+    for (number, earlier) in events.until(event - 1).numbered().filter(|(_, earlier)| earlier.node == node) {
         match earlier.kind {
             EventKind::InvokeQueued => waiting.push_back(number),
             EventKind::Invoked => {
@@ -91,8 +85,8 @@ fn queued_request(events: &[Event], event: u32, node: NodeId) -> Option<Cause> {
 }
 
 /// Returns the chain of direct causes, nearest first. It ends at a client request, an intervention, the
-/// start of the run, or the first event that armed a timer.
-pub fn cause_chain(events: &[Event], event: u32) -> Vec<Cause> {
+/// start of the run, a forgotten event, or the first event that armed a timer.
+pub fn cause_chain(events: Events<'_>, event: u32) -> Vec<Cause> {
     let mut chain = vec![];
     let mut current = event;
     while let Some(next) = cause(events, current) {
@@ -107,8 +101,8 @@ pub fn cause_chain(events: &[Event], event: u32) -> Vec<Cause> {
 
 /// Returns up to `limit` events that `event` directly caused. A message counts once, for its arrival or
 /// loss. Delays and duplications are interventions, not effects.
-pub fn effects(events: &[Event], event: u32, limit: usize) -> Vec<u32> {
-    let Some(record) = event_at(events, event) else {
+pub fn effects(events: Events<'_>, event: u32, limit: usize) -> Vec<u32> {
+    let Some(record) = events.get(event) else {
         return vec![];
     };
     let is_candidate = |later: &Event| match (record.kind, later.kind) {
@@ -119,7 +113,7 @@ pub fn effects(events: &[Event], event: u32, limit: usize) -> Vec<u32> {
         _ => later.cause == event,
     };
     let is_effect = |number: u32| cause(events, number).is_some_and(|cause| cause.event == event);
-    let later = (event + 1..).zip(&events[event as usize..]);
+    let later = events.after(event).numbered();
     later
         .filter(|(number, later)| is_candidate(later) && is_effect(*number))
         .map(|(number, _)| number)

@@ -4,7 +4,7 @@ use faultline_i18n::tr;
 use faultline_model::{Time, format};
 
 use crate::run::Intervention;
-use crate::{Action, Event, Narration, Timeline};
+use crate::{Action, Events, Narration, Timeline};
 
 /// The result of comparing two branches, A and B.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -24,14 +24,24 @@ pub struct Comparison {
 impl Timeline {
     /// Compares two branches, which the summary calls A and B.
     pub fn compare(&self, a: usize, b: usize) -> Comparison {
-        let sides = [a, b].map(|index| (self.events_of(index), self.interventions_of(index)));
-        let [(a_events, a_interventions), (b_events, b_interventions)] = &sides;
-        let prefix_len = common_prefix_len((a_events, a_interventions), (b_events, b_interventions));
-        let diverged_at = (prefix_len as usize).checked_sub(1).map_or(Time::ZERO, |last| a_events[last].at);
-        let continues = sides.each_ref().map(|(events, _)| events.len() > prefix_len as usize);
+        self.with_events_of(a, |a_events| {
+            self.with_events_of(b, |b_events| {
+                self.compare_sides([
+                    (a_events, self.interventions_of(a)),
+                    (b_events, self.interventions_of(b)),
+                ])
+            })
+        })
+    }
+
+    fn compare_sides(&self, sides: [(Events<'_>, &[Intervention]); 2]) -> Comparison {
+        let [a, b] = sides;
+        let prefix_len = common_prefix_len(a, b);
+        let diverged_at = a.0.get(prefix_len).map_or_else(|| self.start_time(), |last| last.at);
+        let continues = sides.map(|(events, _)| events.end() > prefix_len);
         let first_difference = (continues[0] || continues[1]).then_some(prefix_len + 1);
-        let next = sides.each_ref().map(|(events, interventions)| {
-            let event = events.get(prefix_len as usize)?;
+        let next = sides.map(|(events, interventions)| {
+            let event = events.get(prefix_len + 1)?;
             Some((self.world().narrate(event, action_at(interventions, prefix_len)), event.at))
         });
         let summary = summarize(prefix_len, diverged_at, next);
@@ -39,19 +49,19 @@ impl Timeline {
     }
 }
 
-/// Returns the length of the longest prefix on which two runs agree in both events and interventions.
-pub fn common_prefix_len(a: (&[Event], &[Intervention]), b: (&[Event], &[Intervention])) -> u32 {
-    let shorter = a.0.len().min(b.0.len());
-    let same_events = a.0.iter().zip(b.0).take_while(|(a, b)| a == b).count();
+/// Returns the length of the longest prefix on which two runs agree in both events and interventions. Their events
+/// must have the same start.
+pub fn common_prefix_len(a: (Events<'_>, &[Intervention]), b: (Events<'_>, &[Intervention])) -> u32 {
+    let same_events = a.0.start() + a.0.iter().zip(b.0.iter()).take_while(|(a, b)| a == b).count() as u32;
     let pairs = a.1.iter().map(Some).chain(std::iter::repeat(None));
     let mut pairs = pairs.zip(b.1.iter().map(Some).chain(std::iter::repeat(None)));
     let mismatch = pairs.find(|(a, b)| a != b || a.is_none());
     let same_interventions = match mismatch {
-        Some((Some(a), Some(b))) => a.after.min(b.after) as usize,
-        Some((Some(extra), None) | (None, Some(extra))) => extra.after as usize,
-        _ => shorter,
+        Some((Some(a), Some(b))) => a.after.min(b.after),
+        Some((Some(extra), None) | (None, Some(extra))) => extra.after,
+        _ => same_events,
     };
-    same_events.min(same_interventions).min(shorter) as u32
+    same_events.min(same_interventions)
 }
 
 fn action_at(interventions: &[Intervention], after: u32) -> Option<&Action> {

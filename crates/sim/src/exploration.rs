@@ -54,6 +54,7 @@ impl Clone for System {
             event_count: self.event_count,
             current_event: self.current_event,
             sent_count: self.sent_count,
+            returned_count: self.returned_count,
             digest: self.digest,
             last_event: self.last_event,
             clock_changed: self.clock_changed,
@@ -79,6 +80,7 @@ impl Clone for System {
             event_count,
             current_event,
             sent_count,
+            returned_count,
             digest,
             last_event,
             clock_changed,
@@ -105,6 +107,7 @@ impl Clone for System {
         self.event_count = *event_count;
         self.current_event = *current_event;
         self.sent_count = *sent_count;
+        self.returned_count = *returned_count;
         self.digest = *digest;
         self.last_event = *last_event;
         self.clock_changed = *clock_changed;

@@ -417,6 +417,7 @@ impl System {
     fn reply(&mut self, node: NodeId, op: OpId, ret: &dyn Value) {
         let stamp = self.stamp();
         if self.protocol.record_reply(node, op, ret, stamp) {
+            self.returned_count += 1;
             self.add_value_to_digest(ret);
             self.after_reply(op);
         }

@@ -2,8 +2,7 @@
 
 use faultline_model::{MsgId, NodeId};
 
-use crate::causes::event_at;
-use crate::{Event, EventKind, Loss};
+use crate::{Event, EventKind, Events, Loss};
 
 /// The status of a message as of the last recorded event.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -52,8 +51,8 @@ impl Lifecycle {
 }
 
 /// Returns the lifecycle of a message, or `None` if no event involves it yet.
-pub fn lifecycle(events: &[Event], msg_id: MsgId) -> Option<Lifecycle> {
-    let mut related = (1..).zip(events).filter(|(_, event)| event.msg_id == Some(msg_id));
+pub fn lifecycle(events: Events<'_>, msg_id: MsgId) -> Option<Lifecycle> {
+    let mut related = events.numbered().filter(|(_, event)| event.msg_id == Some(msg_id));
     let (number, first) = related.next()?;
     let (from, to) = endpoints(first)?;
     let mut lifecycle = Lifecycle {
@@ -93,8 +92,8 @@ pub(crate) fn endpoints(event: &Event) -> Option<(NodeId, NodeId)> {
 }
 
 /// Returns the first event after `since` that cleared the node's inbox.
-fn next_memory_loss(events: &[Event], node: NodeId, since: u32) -> Option<u32> {
-    let later = (since + 1..).zip(&events[since as usize..]);
+fn next_memory_loss(events: Events<'_>, node: NodeId, since: u32) -> Option<u32> {
+    let later = events.after(since).numbered();
     let loses_memory =
         |kind: EventKind| matches!(kind, EventKind::Crashed | EventKind::Killed | EventKind::Left);
     let mut losses = later.filter(|(_, event)| event.node == node && loses_memory(event.kind));
@@ -102,6 +101,6 @@ fn next_memory_loss(events: &[Event], node: NodeId, since: u32) -> Option<u32> {
 }
 
 /// Returns the original message if this one was created by a duplicate action.
-pub fn copied_from(events: &[Event], lifecycle: &Lifecycle) -> Option<MsgId> {
-    event_at(events, lifecycle.sent).filter(|event| event.kind == EventKind::Duplicated)?.msg_id
+pub fn copied_from(events: Events<'_>, lifecycle: &Lifecycle) -> Option<MsgId> {
+    events.get(lifecycle.sent).filter(|event| event.kind == EventKind::Duplicated)?.msg_id
 }

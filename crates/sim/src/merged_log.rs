@@ -4,7 +4,7 @@
 use faultline_model::{Clock, NodeId, SortedMap, Time, sort_by_key};
 
 use crate::causes::cause;
-use crate::{Event, EventKind, Timeline};
+use crate::{Event, EventKind, Events, Timeline};
 
 /// One line of a node's log.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -54,14 +54,14 @@ impl Timeline {
     /// Returns the merged log of the last `max_events` events up to event number `event` on the current
     /// branch.
     pub fn merged_log(&self, event: u32, max_events: u32) -> MergedLog {
-        let events = &self.events()[..event.min(self.len()) as usize];
-        let first = (events.len() as u32).saturating_sub(max_events);
-        let start = self.world_after(0);
+        let events = self.events().until(event);
+        let first = events.end().saturating_sub(max_events).max(events.start());
+        let start = self.world_after(events.start());
         let initial_clock = |(node, _)| Some((node, vec![(0, start.clock(node)?)]));
         let mut clocks: SortedMap<NodeId, Vec<(u32, Clock)>> =
             start.cast().iter().filter_map(initial_clock).collect();
         let changes_clock = |(_, event): &(u32, &Event)| event.clock_changed;
-        for (number, event) in (1..).zip(events).filter(changes_clock) {
+        for (number, event) in events.numbered().filter(changes_clock) {
             let clock = self.world_after(number).clock(event.node).unwrap_or_default();
             clocks.entry(event.node).or_default().push((number, clock));
         }
@@ -79,8 +79,8 @@ impl Timeline {
 ///
 /// `local_time` returns the node's clock reading for an event, in microseconds. Lines with equal timestamps
 /// stay in their true order.
-pub fn merge_logs(events: &[Event], first: u32, local_time: impl Fn(u32, &Event) -> i64) -> MergedLog {
-    let numbered = (first + 1..).zip(events.iter().skip(first as usize));
+pub fn merge_logs(events: Events<'_>, first: u32, local_time: impl Fn(u32, &Event) -> i64) -> MergedLog {
+    let numbered = events.after(first).numbered();
     let mut lines: Vec<LogLine> = numbered
         .filter(|(_, event)| is_logged(event.kind))
         .map(|(number, event)| LogLine {
@@ -93,7 +93,7 @@ pub fn merge_logs(events: &[Event], first: u32, local_time: impl Fn(u32, &Event)
         })
         .collect();
     sort_by_key(&mut lines, |line| (line.local_micros, line.event));
-    let mut line_index = vec![None; events.len() - (first as usize).min(events.len()) + 1];
+    let mut line_index = vec![None; events.end().saturating_sub(first) as usize + 1];
     for (index, line) in lines.iter().enumerate() {
         line_index[(line.event - first) as usize] = Some(index);
     }
@@ -133,12 +133,12 @@ fn longest_increasing_subsequence(lines: &[LogLine]) -> Vec<usize> {
 }
 
 /// Returns the nearest ancestor in the event's causal chain that has a log line.
-fn logged_cause(events: &[Event], event: u32) -> Option<u32> {
+fn logged_cause(events: Events<'_>, event: u32) -> Option<u32> {
     let mut current = event;
     loop {
         // This usually ends after one step, at the sender's handler.
         current = cause(events, current)?.event;
-        let kind = events.get((current as usize).checked_sub(1)?)?.kind;
+        let kind = events.get(current)?.kind;
         if is_logged(kind) {
             return Some(current);
         }

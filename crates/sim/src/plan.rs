@@ -54,6 +54,9 @@ pub enum PlanError {
     /// The time exceeds [`Run::MAX_MICROS`].
     #[error("{}", tr!("{time} is more than ten years after the start", time = .0))]
     TooLate(Time),
+    /// The change affects events before this time, which the timeline has forgotten.
+    #[error("{}", tr!("this run can’t be rewound to before {time}", time = .0))]
+    Forgotten(Time),
     /// No entry has this id.
     #[error("{}", tr!("the plan has no entry number {id}", id = .0))]
     UnknownEntry(u32),

@@ -200,7 +200,11 @@ impl Predicate {
             }),
         };
         match self {
-            Predicate::Field { node, path, .. } if eval::observable(world, node, path).is_some() => Ok(()),
+            Predicate::Field { node, path, .. }
+                if Moment::new(world, &crate::ActionCounts::default()).observable(node, path).is_some() =>
+            {
+                Ok(())
+            }
             Predicate::Field { node, path, .. } if eval::is_observable_subject(node) => {
                 let names: Vec<String> = world.observables().into_iter().map(|it| it.name).collect();
                 let prefix = format!("{node}.");

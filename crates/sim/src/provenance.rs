@@ -69,7 +69,7 @@ impl Timeline {
         let mut changes: Vec<Option<(u32, String)>> = vec![None; origins.len()];
         for number in start + 1..=end {
             self.replay_next_on(world.as_mut());
-            if self.events()[number as usize - 1].node != node {
+            if self.event(number).is_none_or(|event| event.node != node) {
                 continue;
             }
             let after = state_parts(world.as_ref(), node);

@@ -5,9 +5,9 @@
 
 use faultline_model::{MsgId, NodeId, SortedMap, SortedSet, Time, sort_by_key};
 
-use crate::causes::{CauseKind, cause, cause_chain, event_at};
+use crate::causes::{CauseKind, cause, cause_chain};
 use crate::lifecycle::endpoints;
-use crate::{Event, EventKind, InFlightMessage, Loss};
+use crate::{Event, EventKind, Events, InFlightMessage, Loss};
 
 /// The activity that a span represents.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -73,12 +73,12 @@ const MAX_SCAN_EVENTS: u32 = 100_000;
 /// batched it into a heartbeat, the response's causal chain follows as a second tree. `in_flight` lists the
 /// messages still in flight after the last event.
 pub fn trace(
-    events: &[Event],
+    events: Events<'_>,
     in_flight: &[InFlightMessage],
     root: TraceRoot,
     max_spans: usize,
 ) -> Vec<TraceSpan> {
-    let Some(request) = event_at(events, root.event) else {
+    let Some(request) = events.get(root.event) else {
         return vec![];
     };
     let mut builder = TraceBuilder {
@@ -91,8 +91,7 @@ pub fn trace(
         span_by_event: SortedMap::new(),
         span_by_message: SortedMap::new(),
     };
-    let response_time =
-        root.response_event.and_then(|response| event_at(events, response)).map(|event| event.at);
+    let response_time = root.response_event.and_then(|response| events.get(response)).map(|event| event.at);
     builder.open(None, TraceSpan { end: response_time, ..new_span(SpanKind::Request, request, root.event) });
     builder.follow(root.event, None);
     builder.add_in_flight_messages(in_flight);
@@ -121,7 +120,7 @@ fn new_span(kind: SpanKind, event: &Event, start_event: u32) -> TraceSpan {
 }
 
 struct TraceBuilder<'e> {
-    events: &'e [Event],
+    events: Events<'e>,
     max_spans: usize,
     client: NodeId,
     response_event: Option<u32>,
@@ -147,13 +146,11 @@ impl TraceBuilder<'_> {
             cause_chain(self.events, response).into_iter().filter(|cause| cause.kind != CauseKind::Armed);
         let is_relevant = |event: &u32| {
             // A queued timer is already represented by its firing.
-            event_at(self.events, *event).is_some_and(|event| event.kind != EventKind::FireQueued)
+            self.events.get(*event).is_some_and(|event| event.kind != EventKind::FireQueued)
         };
         let path: SortedSet<u32> =
             causes.map(|cause| cause.event).chain([response]).filter(is_relevant).collect();
-        if let Some((start, event)) =
-            path.first().and_then(|&start| Some((start, event_at(self.events, start)?)))
-        {
+        if let Some((start, event)) = path.first().and_then(|&start| Some((start, self.events.get(start)?))) {
             let kind = if event.kind == EventKind::Fired { SpanKind::Timer } else { SpanKind::Other };
             self.open(None, TraceSpan { end: Some(event.at), ..new_span(kind, event, start) });
             self.follow(start, Some(&path));
@@ -165,11 +162,10 @@ impl TraceBuilder<'_> {
         let root = self.spans.len() - 1;
         self.span_by_event.insert(start, root);
         let last = self.response_event.unwrap_or(start).saturating_add(MAX_SCAN_EVENTS);
-        let end = (self.events.len() as u32).min(last);
-        for number in (start + 1..=end).filter(|number| only.is_none_or(|only| only.contains(number))) {
-            let event = self.events[number as usize - 1];
+        let later = self.events.after(start).until(last).numbered();
+        for (number, event) in later.filter(|(number, _)| only.is_none_or(|only| only.contains(number))) {
             if let Some(msg_id) = event.msg_id {
-                self.add_message_event(msg_id, number, &event);
+                self.add_message_event(msg_id, number, event);
                 continue;
             }
             let start_event = match event.kind {
@@ -178,7 +174,7 @@ impl TraceBuilder<'_> {
             };
             let parent = self.span_by_event.get(&start_event).copied();
             if let Some(parent) = parent.filter(|_| self.spans.len() < self.max_spans) {
-                self.add_local_event(parent, start_event, number, &event);
+                self.add_local_event(parent, start_event, number, event);
             }
         }
     }
@@ -196,7 +192,7 @@ impl TraceBuilder<'_> {
             (Some(span), _) => span,
             (None, Some(parent)) if self.spans.len() < self.max_spans => {
                 let Some((from, to)) = endpoints(event) else { return };
-                let start = event_at(self.events, event.cause).map_or(Time::ZERO, |send_event| send_event.at);
+                let start = self.events.get(event.cause).map_or(Time::ZERO, |send_event| send_event.at);
                 let span = TraceSpan {
                     start,
                     to: Some(to),
@@ -246,7 +242,7 @@ impl TraceBuilder<'_> {
         {
             return;
         }
-        let start = event_at(self.events, start_event).map_or(Time::ZERO, |cause| cause.at);
+        let start = self.events.get(start_event).map_or(Time::ZERO, |cause| cause.at);
         let span = TraceSpan {
             start,
             end: Some(event.at),

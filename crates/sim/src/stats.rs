@@ -50,9 +50,11 @@ pub fn round_up(value: u64) -> u64 {
     }
 }
 
-/// A division of time into equal windows starting at 0.
+/// A division of time into equal windows.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub struct Windows {
+    /// The start of the first window.
+    pub from: Time,
     /// The length of each window, in microseconds.
     pub width: u64,
     /// The number of windows.
@@ -60,26 +62,27 @@ pub struct Windows {
 }
 
 impl Windows {
-    /// Covers the time through `until` with at most `max_windows` windows whose length is a round number.
-    pub fn covering(until: Time, max_windows: usize) -> Windows {
-        let width = round_up((until.0 / max_windows.max(1) as u64).saturating_add(1));
-        Windows { width, count: (until.0 / width) as usize + 1 }
+    /// Covers `from..=until` with at most `max_windows` windows whose length is a round number.
+    pub fn covering(from: Time, until: Time, max_windows: usize) -> Windows {
+        let length = until.since(from).0;
+        let width = round_up((length / max_windows.max(1) as u64).saturating_add(1));
+        Windows { from, width, count: (length / width) as usize + 1 }
     }
 
     /// Returns the index of the window that contains `at`, clamped to the last window.
     pub fn index(self, at: Time) -> usize {
-        ((at.0 / self.width) as usize).min(self.count - 1)
+        ((at.since(self.from).0 / self.width) as usize).min(self.count - 1)
     }
 
     /// Returns the start time of a window.
     pub fn start(self, index: usize) -> Time {
-        Time(self.width * index as u64)
+        Time(self.from.0 + self.width * index as u64)
     }
 
-    /// Counts the `times` that fall in each window.
+    /// Counts the `times` that fall in each window, ignoring those before the first.
     pub fn counts(self, times: impl IntoIterator<Item = Time>) -> Vec<u32> {
         let mut counts = vec![0; self.count];
-        for at in times {
+        for at in times.into_iter().filter(|at| *at >= self.from) {
             counts[self.index(at)] += 1;
         }
         counts
@@ -139,18 +142,23 @@ mod tests {
 
     #[test]
     fn windows_cover_range_with_round_width() {
-        let windows = Windows::covering(Time(1_871_000), 40);
-        assert_eq!(windows, Windows { width: 50_000, count: 38 });
+        let windows = Windows::covering(Time::ZERO, Time(1_871_000), 40);
+        assert_eq!(windows, Windows { from: Time::ZERO, width: 50_000, count: 38 });
         let counts = windows.counts([0, 49_999, 50_000, 1_871_000, 9_999_999].map(Time));
         assert_eq!((counts[0], counts[1], counts[37]), (2, 1, 2));
         assert_eq!(windows.start(2), Time(100_000));
-        assert_eq!(Windows::covering(Time::ZERO, 40), Windows { width: 1, count: 1 });
+        let later = Windows { from: Time(50_000), ..windows };
+        assert_eq!((later.counts([49_999, 50_000].map(Time))[0], later.start(1)), (1, Time(100_000)));
+        assert_eq!(
+            Windows::covering(Time::ZERO, Time::ZERO, 40),
+            Windows { from: Time::ZERO, width: 1, count: 1 }
+        );
     }
 
     #[test]
     fn rate_is_in_thousandths_per_second() {
-        let windows = Windows { width: 50_000, count: 4 };
+        let windows = Windows { from: Time::ZERO, width: 50_000, count: 4 };
         assert_eq!([0, 1, 3].map(|count| windows.rate(count)), [0, 20_000, 60_000]);
-        assert_eq!(Windows { width: 3_000_000, count: 1 }.rate(1), 333);
+        assert_eq!(Windows { from: Time::ZERO, width: 3_000_000, count: 1 }.rate(1), 333);
     }
 }

@@ -48,6 +48,8 @@ pub struct System {
     pub(crate) current_event: u32,
     /// The number of messages sent so far.
     pub(crate) sent_count: u32,
+    /// The number of client operations that have returned.
+    pub(crate) returned_count: u32,
     pub(crate) digest: StableHasher,
     pub(crate) last_event: Option<Event>,
     /// Whether the event in progress has changed its node's clock.
@@ -74,6 +76,7 @@ impl System {
             event_count: 0,
             current_event: 0,
             sent_count: 0,
+            returned_count: 0,
             digest: StableHasher::new(),
             last_event: None,
             clock_changed: false,

@@ -2,14 +2,14 @@
 //!
 //! The scenario, seed and interventions determine the entire run, so any moment can be restored by
 //! replaying from the preceding checkpoint. Each event costs one [`Event`] of at most 64 bytes, and
-//! checkpoints become sparser with age.
+//! checkpoints become sparser with age. A run that never ends can forget its oldest events.
 
 use std::rc::Rc;
 
 use faultline_model::{StableHasher, Time};
 
 use crate::run::{Intervention, Scenario};
-use crate::{Action, ActionError, AnnotationRecord, AnyWorld, Event, Measurement, Narration};
+use crate::{Action, ActionError, AnnotationRecord, AnyWorld, Event, Events, Measurement, Narration};
 
 mod branches;
 mod cursors;
@@ -17,6 +17,7 @@ mod inspect;
 mod metrics;
 mod planning;
 mod restore;
+mod window;
 
 pub use cursors::{Lookahead, Replayer};
 pub use inspect::MAX_NAME_LENGTH;
@@ -37,12 +38,15 @@ const SEEK_MARGIN_EVENTS: u32 = 128;
 pub const MAX_EVENTS: u32 = 2_000_000;
 
 /// One alternative history of the run.
+#[derive(Default)]
 struct Branch {
     /// The index of the branch that this one forked from.
     parent: Option<usize>,
-    /// The number of events shared with the parent.
+    /// The number of events shared with the parent. For the root, the number that have been forgotten.
     base: u32,
+    /// All interventions since the start of the run, even if their events have been forgotten.
     interventions: Vec<Intervention>,
+    /// Worlds in order of their event count. The first is at [`Timeline::start`].
     checkpoints: Vec<Rc<dyn AnyWorld>>,
     /// The events after `base`. Empty for the current branch, whose events are in the timeline's log.
     tail: Vec<Event>,
@@ -56,6 +60,21 @@ struct Branch {
     progress: planning::PlanProgress,
 }
 
+impl Branch {
+    /// Returns a branch without a parent that shares this one's first `base` events, and has none of its own.
+    fn prefix(&self, base: u32) -> Branch {
+        let interventions = self.interventions.partition_point(|intervention| intervention.after < base);
+        let checkpoints = self.checkpoints.partition_point(|world| world.event_count() <= base);
+        Branch {
+            base,
+            interventions: self.interventions[..interventions].to_vec(),
+            checkpoints: self.checkpoints[..checkpoints].to_vec(),
+            progress: self.progress.as_of(base),
+            ..Branch::default()
+        }
+    }
+}
+
 /// A summary of a branch, for display.
 #[derive(Clone, Debug, PartialEq, Eq, serde::Serialize)]
 #[serde(rename_all = "camelCase")]
@@ -64,7 +83,7 @@ pub struct BranchView {
     pub index: usize,
     /// The index of the branch that this one forked from.
     pub parent: Option<usize>,
-    /// The number of events shared with the parent.
+    /// The number of events shared with the parent. For the root, this is [`Timeline::start`].
     pub base: u32,
     /// The total number of events, including shared ones.
     pub length: u32,
@@ -79,15 +98,17 @@ pub struct BranchView {
 /// A recorded run with branches and a cursor.
 pub struct Timeline {
     scenario: Scenario,
+    /// The world before the first event.
+    origin: Rc<dyn AnyWorld>,
     branches: Vec<Branch>,
     current: usize,
-    /// All events of the current branch, from the start of the run.
+    /// The events of the current branch after [`Timeline::start`].
     log: Vec<Event>,
     /// The world at the cursor.
     world: Box<dyn AnyWorld>,
     /// The extra checkpoint left by the last seek.
     seek_checkpoint: Option<Rc<dyn AnyWorld>>,
-    /// The maximum number of events that a script may run to.
+    /// The maximum number of events after [`Timeline::start`] that a script may run to.
     event_limit: u32,
 }
 
@@ -95,19 +116,16 @@ impl Timeline {
     /// Creates an empty timeline. `world` must not have run any events.
     pub fn new(scenario: Scenario, world: Box<dyn AnyWorld>) -> Timeline {
         debug_assert_eq!(world.event_count(), 0, "a timeline must start from a fresh world");
+        let origin: Rc<dyn AnyWorld> = Rc::from(world.fork());
         let root = Branch {
-            parent: None,
-            base: 0,
-            interventions: vec![],
-            checkpoints: vec![Rc::from(world.fork())],
-            tail: vec![],
+            checkpoints: vec![Rc::clone(&origin)],
             measurements: world.measurements().to_vec(),
             annotations: world.annotations().to_vec(),
-            name: None,
-            progress: planning::PlanProgress::default(),
+            ..Branch::default()
         };
         Timeline {
             scenario,
+            origin,
             branches: vec![root],
             current: 0,
             log: vec![],
@@ -125,7 +143,7 @@ impl Timeline {
 
     /// Returns the maximum number of events that a script may run to.
     pub(crate) fn event_limit(&self) -> u32 {
-        self.event_limit
+        self.start().saturating_add(self.event_limit)
     }
 
     /// Returns the run's initial configuration.
@@ -143,19 +161,24 @@ impl Timeline {
         self.world.event_count()
     }
 
-    /// Returns the number of events on the current branch.
+    /// Returns the number of events on the current branch, including forgotten ones.
     pub fn len(&self) -> u32 {
-        self.log.len() as u32
+        self.events().end()
     }
 
     /// Returns `true` if the current branch has no events.
     pub fn is_empty(&self) -> bool {
-        self.log.is_empty()
+        self.len() == 0
     }
 
-    /// Returns all events on the current branch. Event number `n` is at index `n - 1`.
-    pub fn events(&self) -> &[Event] {
-        &self.log
+    /// Returns the events on the current branch that haven't been forgotten.
+    pub fn events(&self) -> Events<'_> {
+        Events::starting_at(self.start(), &self.log)
+    }
+
+    /// Returns event number `event` on the current branch, unless it has been forgotten.
+    pub fn event(&self, event: u32) -> Option<&Event> {
+        self.events().get(event)
     }
 
     /// Returns the current branch's interventions in order, including those after the cursor.
@@ -173,8 +196,7 @@ impl Timeline {
 
     /// Describes event number `event`.
     pub fn narrate(&self, event: u32) -> Option<Narration> {
-        let record = self.log.get((event as usize).checked_sub(1)?)?;
-        Some(self.world.narrate(record, self.action_at(event)))
+        Some(self.world.narrate(self.event(event)?, self.action_at(event)))
     }
 
     /// Returns the digest of the trace up to the cursor. See [`StableHasher::NAME`].
@@ -193,7 +215,7 @@ impl Timeline {
     /// Returns the time of the next event: the recorded one if the cursor is in the past, and otherwise
     /// the next scheduled or planned one.
     pub fn next_due(&mut self) -> Option<Time> {
-        match self.log.get(self.cursor() as usize) {
+        match self.event(self.cursor() + 1) {
             Some(event) => Some(event.at),
             None => self.next_planned_time().or_else(|| self.world.next_due()),
         }
@@ -214,19 +236,20 @@ impl Timeline {
         Some(event)
     }
 
-    /// Moves back by one event. Returns `false` if the cursor is already at the start.
+    /// Moves back by one event. Returns `false` if the cursor is already at [`Timeline::start`].
     pub fn step_back(&mut self) -> bool {
         let cursor = self.cursor();
-        if cursor == 0 {
+        if cursor == self.start() {
             return false;
         }
         self.seek(cursor - 1);
         true
     }
 
-    /// Moves the cursor to just after event number `event`, clamped to the end of the branch.
+    /// Moves the cursor to just after event number `event`, clamped to [`Timeline::start`] and the end of the
+    /// branch.
     pub fn seek(&mut self, event: u32) {
-        let target = event.min(self.len());
+        let target = event.clamp(self.start(), self.len());
         let branch = &self.branches[self.current];
         let near_enough = self.cursor() <= target && target - self.cursor() <= DENSE_SPACING;
         if !near_enough || self.world.now() > self.time_of(self.cursor()) {
@@ -248,7 +271,7 @@ impl Timeline {
     /// Moves the cursor past the last recorded event at or before `time`. If later events are recorded,
     /// also advances true time to `time`.
     pub fn seek_time(&mut self, time: Time) {
-        let events = self.log.partition_point(|event| event.at <= time) as u32;
+        let events = self.events().position_at(time);
         self.seek(events);
         let next = self.next_due();
         let until = next.map_or(time, |next| next.min(time));
@@ -302,37 +325,14 @@ impl Timeline {
 
     /// Switches to a new child branch that shares the first `base` events of the current one.
     fn start_branch(&mut self, base: u32) {
-        let parent = &mut self.branches[self.current];
-        parent.tail = self.log[parent.base as usize..].to_vec();
-        let shared = parent.interventions.partition_point(|intervention| intervention.after < base);
-        let interventions = parent.interventions[..shared].to_vec();
-        let shared_checkpoints = parent.checkpoints.partition_point(|world| world.event_count() <= base);
-        let checkpoints = parent.checkpoints[..shared_checkpoints].to_vec();
-        let progress = parent.progress.as_of(base);
-        self.log.truncate(base as usize);
-        self.discard_seek_checkpoint_after(base);
-        let parent = Some(self.current);
-        let (tail, measurements, annotations, name) = (vec![], vec![], vec![], None);
-        let branch = Branch {
-            parent,
-            base,
-            interventions,
-            checkpoints,
-            tail,
-            measurements,
-            annotations,
-            name,
-            progress,
-        };
+        let (start, parent) = (self.start(), &mut self.branches[self.current]);
+        parent.tail = self.log[(parent.base - start) as usize..].to_vec();
+        let branch = Branch { parent: Some(self.current), ..parent.prefix(base) };
+        self.log.truncate((base - start) as usize);
+        // A later seek checkpoint belongs to the old branch.
+        self.seek_checkpoint.take_if(|world| world.event_count() > base);
         self.branches.push(branch);
         self.current = self.branches.len() - 1;
-    }
-
-    /// Discards the seek checkpoint if it comes after `event`, since it belongs to the old branch.
-    fn discard_seek_checkpoint_after(&mut self, event: u32) {
-        if self.seek_checkpoint.as_ref().is_some_and(|world| world.event_count() > event) {
-            self.seek_checkpoint = None;
-        }
     }
 
     /// Appends a new event to the log and takes a checkpoint if one is due.
@@ -355,12 +355,13 @@ impl Timeline {
     }
 
     fn time_of(&self, event: u32) -> Time {
-        (event as usize).checked_sub(1).and_then(|i| self.log.get(i)).map_or(Time::ZERO, |event| event.at)
+        self.event(event).map_or_else(|| self.start_time(), |event| event.at)
     }
 }
 
-/// Removes checkpoints so that their spacing grows with age.
+/// Removes checkpoints so that their spacing grows with age. The first always stays.
 fn thin_checkpoints(checkpoints: &mut Vec<Rc<dyn AnyWorld>>, event_count: u32) {
+    let first = checkpoints[0].event_count();
     checkpoints.retain(|world| {
         let event = world.event_count();
         let age = event_count - event;
@@ -371,7 +372,7 @@ fn thin_checkpoints(checkpoints: &mut Vec<Rc<dyn AnyWorld>>, event_count: u32) {
         } else {
             SPARSE_SPACING
         };
-        event.is_multiple_of(spacing)
+        event == first || event.is_multiple_of(spacing)
     });
 }
 

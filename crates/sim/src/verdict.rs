@@ -16,8 +16,10 @@ pub fn system_verdict(world: &dyn AnyWorld) -> SystemVerdict {
         let text = if violated.reason.is_empty() { translate(&violated.sentence) } else { &violated.reason };
         return SystemVerdict::new(Tone::Bad, text, &nodes);
     }
-    let history = world.history();
-    let (tone, text) = match (history.iter().filter(|it| it.result.is_none()).count(), history.last()) {
+    let counts = |system: &System| (system.protocol.next_op_id().0 - 1, system.returned_count);
+    let (invoked, returned) = world.as_system().map(counts).unwrap_or_default();
+    let last = world.history_from(invoked.saturating_sub(1) as usize).pop();
+    let (tone, text) = match ((invoked - returned) as usize, last) {
         (_, None) => (Tone::Neutral, tr!("No guarantee has been broken").to_owned()),
         (0, Some(last)) if last.failed => {
             (Tone::Warn, tr!("{client}’s last request failed", client = last.process))

@@ -54,7 +54,11 @@ pub trait AnyWorld: Any {
     /// Returns the payload of an in-flight message.
     fn payload(&self, msg_id: MsgId) -> Option<Tree>;
     /// Returns the history of client operations.
-    fn history(&self) -> Vec<Operation>;
+    fn history(&self) -> Vec<Operation> {
+        self.history_from(0)
+    }
+    /// Returns [`AnyWorld::history`] without its first `skipped` operations, which saves formatting them.
+    fn history_from(&self, skipped: usize) -> Vec<Operation>;
     /// Checks every property against the current state.
     fn verdicts(&self) -> Vec<VerdictView>;
     /// Returns the protocol's own verdict on the current state, if it has one. See [`crate::system_verdict`].
@@ -276,9 +280,9 @@ impl<P: ProtocolDisplay> AnyWorld for World<P> {
         Some(in_flight.get(in_flight.find(msg_id)?).1.tree())
     }
 
-    fn history(&self) -> Vec<Operation> {
+    fn history_from(&self, skipped: usize) -> Vec<Operation> {
         let mut operations = vec![];
-        for record in self.operations().iter() {
+        while let Some(record) = self.operations().get(skipped + operations.len()) {
             let returned = record.returned.as_ref();
             operations.push(Operation {
                 process: self.system.name(record.client).to_owned(),

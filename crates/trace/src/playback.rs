@@ -156,7 +156,7 @@ impl AnyWorld for Playback {
     fn payload(&self, _: MsgId) -> Option<Tree> {
         None
     }
-    fn history(&self) -> Vec<Operation> {
+    fn history_from(&self, _: usize) -> Vec<Operation> {
         vec![]
     }
     fn verdicts(&self) -> Vec<VerdictView> {

@@ -1,5 +1,5 @@
 use faultline_catalog as catalog;
-use faultline_sim::{Loss, Scenario, Timeline};
+use faultline_sim::{Event, Loss, Scenario, Timeline};
 
 use super::*;
 
@@ -9,7 +9,7 @@ fn event(at: u64, event_kind: EventKind, variant: &'static str) -> Event {
     let world = catalog::build(&scenario).unwrap();
     let mut timeline = Timeline::new(scenario, world);
     timeline.step();
-    Event { at: Time(at), kind: event_kind, variant, msg_id: None, ..timeline.events()[0] }
+    Event { at: Time(at), kind: event_kind, variant, msg_id: None, ..*timeline.event(1).unwrap() }
 }
 
 fn operation(invoked: u64, returned: Option<u64>, failed: bool) -> Operation {
@@ -28,9 +28,10 @@ fn operation(invoked: u64, returned: Option<u64>, failed: bool) -> Operation {
 fn charts(events: &[Event], history: &[Operation], until: u64) -> SortedMap<String, Chart> {
     let recorder = Recorder::default();
     let run = RunData {
-        events,
+        events: Events::new(events),
         recorder: &recorder,
         history,
+        from: Time::ZERO,
         until: Time(until),
         name: &|node| format!("n{}", node.0),
         hue: &|_| "violet",
@@ -119,6 +120,7 @@ fn final_values_match_world_state() {
         events: timeline.events(),
         recorder: &recorder,
         history: &recorder.history(),
+        from: Time::ZERO,
         until: timeline.world().now(),
         name: &|node| timeline.world().cast().name(node).to_owned(),
         hue: &|_| "violet",
@@ -156,6 +158,7 @@ fn duration_metrics_come_first_with_percentiles() {
         events: timeline.events(),
         recorder: &recorder,
         history: &[],
+        from: Time::ZERO,
         until: timeline.world().now(),
         name: &|node| timeline.world().cast().name(node).to_owned(),
         hue: &|_| "violet",

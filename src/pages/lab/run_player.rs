@@ -366,7 +366,7 @@ type EventLines = (Option<(u32, u32)>, Option<u32>);
 
 fn lines_at_cursor(timeline: &Timeline) -> Option<EventLines> {
     let previous = timeline.cursor().checked_sub(1)?;
-    let event = timeline.events().get(previous as usize)?;
+    let event = timeline.event(timeline.cursor())?;
     Some(match event.kind {
         EventKind::Lost(_) | EventKind::Duplicated | EventKind::Delayed => {
             (None, inspect::message(&*timeline.world_after(previous), event.msg_id?)?.line)
@@ -377,7 +377,7 @@ fn lines_at_cursor(timeline: &Timeline) -> Option<EventLines> {
 
 /// Returns the marker for the message that the event with this number lost.
 fn drop_marker(timeline: &Timeline, number: u32) -> Option<DropMarker> {
-    let event = timeline.events().get(number as usize - 1)?;
+    let event = timeline.event(number)?;
     let EventKind::Lost(loss) = event.kind else { return None };
     let in_flight = timeline.world_after(number - 1).stage_view().in_flight;
     let message = in_flight.into_iter().find(|message| Some(message.msg_id) == event.msg_id)?;

@@ -1,5 +1,5 @@
 use faultline_model::{MsgId, Time};
-use faultline_sim::Loss;
+use faultline_sim::{Event, Loss};
 
 use super::*;
 
@@ -37,8 +37,8 @@ fn names() -> Vec<String> {
 
 fn describe(a: u32, b: u32) -> String {
     let events = sample();
-    let path = Causality::new(&events).path(a, b);
-    describe_path(&events, &names(), (a, b), path.as_deref())
+    let path = Causality::new(Events::new(&events)).path(a, b);
+    describe_path(Events::new(&events), &names(), (a, b), path.as_deref())
 }
 
 #[test]
@@ -61,7 +61,7 @@ fn elides_middle_of_long_path() {
     }
     // Both endpoints are on S1, so `Causality::path` would return a path with no messages.
     let path: Vec<u32> = (1..=21).collect();
-    let text = describe_path(&events, &names(), (1, 21), Some(&path));
+    let text = describe_path(Events::new(&events), &names(), (1, 21), Some(&path));
     assert!(
         text.starts_with("Event 1 happened before event 21 via 20 messages: Ping S1→S2 (event 2)"),
         "{text}"
@@ -71,7 +71,7 @@ fn elides_middle_of_long_path() {
 
 #[test]
 fn describes_cone_sizes() {
-    let causality = Causality::new(&sample());
+    let causality = Causality::new(Events::new(&sample()));
     let text = describe_cone(&causality, 2);
     assert_eq!(text, "Event 2: 1 event happened before it, 1 after it; 2 concurrent with it.");
 }
@@ -79,7 +79,7 @@ fn describes_cone_sizes() {
 #[test]
 fn outline_follows_cone_boundary() {
     let (events, frame) = (sample(), Frame::evenly_spaced(3, 40.0, 30.0));
-    let (trace, causality) = (trace(&events), Causality::new(&events));
+    let (trace, causality) = (trace(&events), Causality::new(Events::new(&events)));
     let lanes: Vec<NodeId> = (0..3).map(NodeId).collect();
     let past = Cone::new(&causality, 4, false);
     assert_eq!(past.bounds, [1, 2, 4]);
@@ -94,7 +94,7 @@ fn outline_follows_cone_boundary() {
 #[test]
 fn cone_membership_matches_happened_before() {
     let (events, frame) = (sample(), Frame::evenly_spaced(3, 40.0, 30.0));
-    let (trace, causality) = (trace(&events), Causality::new(&events));
+    let (trace, causality) = (trace(&events), Causality::new(Events::new(&events)));
     for event in 1..=6 {
         for future in [false, true] {
             let cone = Cone::new(&causality, event, future);

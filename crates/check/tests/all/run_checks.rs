@@ -159,7 +159,7 @@ fn check_timeline(timeline: &Timeline) -> Vec<CheckResult> {
     let record = RunRecord {
         cast: world.cast(),
         operations: &operations,
-        events: &timeline.events()[..timeline.cursor() as usize],
+        events: timeline.events().until(timeline.cursor()).whole().unwrap(),
         annotations: &annotations,
         now: world.now(),
     };

@@ -135,7 +135,7 @@ fn playback_branches_at_cursor() {
             .windows(2)
             .any(|pair| { matches!(pair, [Action::Crash(a), Action::Restart(b, Disk::Kept)] if a == b) })
     );
-    assert!(timeline.world().now() > timeline.events()[2].at, "time should advance between actions");
+    assert!(timeline.world().now() > timeline.event(3).unwrap().at, "time should advance between actions");
     timeline.seek(2 + found.actions.len() as u32);
     assert_eq!(timeline.world().violation(None), None, "the violation should occur at the last event");
 }

@@ -196,8 +196,7 @@ pub fn parse_script(file: &str, text: &str) -> Result<Script> {
 }
 
 fn trace_lines(timeline: &Timeline) -> impl Iterator<Item = TraceLine> + '_ {
-    (1..=timeline.len()).filter_map(|event| {
-        let record = timeline.events()[event as usize - 1];
+    timeline.events().numbered().filter_map(|(event, record)| {
         let narration = timeline.narrate(event)?;
         Some(TraceLine {
             event,

@@ -190,7 +190,7 @@ impl SearchReport {
             Limits::PROPERTY => String::new(),
             property => format!("expect violated {property}\n"),
         };
-        self.script = Some(script::export(&mut timeline).to_string() + &expected);
+        self.script = Some(script::export(&timeline).to_string() + &expected);
         self.steps = Some(counterexample.steps);
         self.property = Some(counterexample.property);
         Ok(())

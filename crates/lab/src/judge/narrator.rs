@@ -30,7 +30,8 @@ pub(super) struct Scene {
 pub(super) fn scenes(timeline: &mut Timeline) -> Vec<Scene> {
     timeline.seek(0);
     let mut scenes: Vec<Scene> = vec![];
-    for (number, event) in (1..).zip(timeline.events().to_vec()) {
+    while let Some(&event) = timeline.event(timeline.cursor() + 1) {
+        let number = timeline.cursor() + 1;
         let world = timeline.world();
         // A message that waited in an inbox is no longer in flight.
         let queued = || scenes.iter().rfind(|scene| scene.event.msg_id == event.msg_id)?.message.clone();
@@ -138,7 +139,7 @@ impl Scene {
     fn describe_receipt(&self, timeline: &Timeline, message: &str) -> String {
         let cast = timeline.world().cast();
         let (node, peer) = (cast.name(self.event.node), self.event.peer.map_or("", |peer| cast.name(peer)));
-        let cause = (self.event.cause as usize).checked_sub(1).map(|index| timeline.events()[index]);
+        let cause = timeline.event(self.event.cause);
         match cause {
             _ if self.event.peer == Some(self.event.node) => tr!("{node} receives its own {message}"),
             Some(cause) if cause.kind == EventKind::Duplicated => {

@@ -65,7 +65,7 @@ pub(super) fn cost(timeline: &Timeline, par: Par, from: u32, to: u32) -> u32 {
         || timeline.interventions().iter().filter(|intervention| (from..to).contains(&intervention.after));
     let count = match par {
         Par::Steps(_) => {
-            timeline.events()[from as usize..to as usize].iter().filter(|event| is_step(event.kind)).count()
+            timeline.events().after(from).until(to).iter().filter(|event| is_step(event.kind)).count()
         }
         Par::Drops(_) => interventions()
             .filter(|intervention| matches!(intervention.action, Action::Drop(_) | Action::DropAll(..)))

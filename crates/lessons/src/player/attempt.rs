@@ -11,7 +11,7 @@ use super::moves::{Move, add_labels, available};
 use super::runs::move_keys;
 use super::{Command, Player, PrimaryAction, RunId, TapTarget};
 use crate::pacing::Advance;
-use crate::runner::{Phase, PrepareError, copy_until, prepare_setup};
+use crate::runner::{Phase, PrepareError, prepare_setup};
 use crate::{Goal, Inline, plain_text};
 
 /// The limit for the screen time of one move and its consequences, not counting notes.
@@ -57,7 +57,7 @@ impl Player {
 
     /// Returns a copy of that run, with the cursor at its end.
     pub fn winning_run(&self, timeline: &Timeline) -> Option<Timeline> {
-        copy_until(timeline, self.winning_length()?).ok()
+        Some(timeline.copy_until(self.winning_length()?))
     }
 
     /// Returns `true` if the task is paused for the learner's next move.
@@ -169,7 +169,7 @@ impl Player {
     pub(super) fn begin_attempt(&mut self) -> Result<(), PrepareError> {
         let run = prepare_setup(&self.lesson, self.runner.step_index(), &self.overrides)?;
         let has_moves = self.step().is_some_and(|step| step.moves.is_some());
-        let decision = has_moves.then(|| copy_until(&run.timeline, run.timeline.cursor())).transpose()?;
+        let decision = has_moves.then(|| run.timeline.copy_until(run.timeline.cursor()));
         self.visit.moves_made.clear();
         self.visit.queued_moves.clear();
         (self.visit.slid, self.visit.controls, self.visit.picked) = (vec![], vec![], None);
@@ -196,7 +196,7 @@ impl Player {
         let chosen = Move::find(self.offered_moves(), key).filter(|chosen| !self.is_spent(chosen));
         let Some(chosen) = chosen else { return Ok(()) };
         if self.has_failed_at_first_move() {
-            let start = copy_until(timeline, self.visit.moves_made[0].1)?;
+            let start = timeline.copy_until(self.visit.moves_made[0].1);
             self.begin_attempt()?;
             return self.make_move(key, &start);
         }
@@ -292,12 +292,17 @@ impl Player {
         }
     }
 
-    /// Returns the learner's last intervention before the cursor in this attempt.
+    /// Returns the learner's last intervention before the cursor in this attempt, unless it's too old to undo.
     fn last_intervention<'t>(&self, timeline: &'t Timeline) -> Option<&'t Intervention> {
         let (start, _) = self.start().filter(|_| self.run_id() == Some(RunId::Attempt))?;
         let is_by_hand =
             |it: &&Intervention| it.after < timeline.cursor() && !timeline.is_planned(it.after + 1);
-        timeline.interventions().iter().rev().find(is_by_hand).filter(|last| last.after >= start)
+        timeline
+            .interventions()
+            .iter()
+            .rev()
+            .find(is_by_hand)
+            .filter(|last| last.after >= start.max(timeline.start()))
     }
 
     pub(super) fn undo(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
@@ -320,7 +325,7 @@ impl Player {
             }
             (None, None) => return Ok(()),
         };
-        let earlier = copy_until(timeline, length)?;
+        let earlier = timeline.copy_until(length);
         self.visit.slid.retain(|(cursor, _)| *cursor <= length);
         self.visit.result = None;
         if let Some(playback) = &mut self.playback {

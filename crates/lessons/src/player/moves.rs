@@ -5,7 +5,7 @@ use faultline_model::{Cast, MsgId, NodeId};
 use faultline_scene::{Gesture, Overlay, Scene, Target, describe};
 use faultline_sim::{Action, ActionCounts, InFlightMessage, Moment, Progress, Timeline};
 
-use crate::runner::{PrepareError, copy_until, run_script};
+use crate::runner::{PrepareError, run_script};
 use crate::task::OpenMove;
 use crate::{Lesson, Moves, NoteAnchor, Rules};
 
@@ -92,7 +92,7 @@ impl Move {
 
     /// Applies the move and the automatic deliveries that follow it to a copy of the run up to the cursor.
     pub(super) fn apply(&self, timeline: &Timeline, moves: &Moves) -> Result<Timeline, PrepareError> {
-        let mut next = copy_until(timeline, timeline.cursor())?;
+        let mut next = timeline.copy_until(timeline.cursor());
         let mut act = |action| next.act(action).map(drop).map_err(|error| PrepareError::Script(error.0));
         match self.effect {
             Effect::Deliver(id) => act(Action::Deliver(id))?,
@@ -156,9 +156,7 @@ pub(super) fn available(timeline: &Timeline, moves: &Moves, made: &[&str]) -> Ve
         let uses = made.iter().filter(|key| key.split(' ').next() == Some(&action.id)).count();
         let is_offered = action.times.is_none_or(|times| uses < usize::from(times))
             && action.when.as_ref().is_none_or(|when| when.is_met(&moment, &Progress::new(when)))
-            && copy_until(timeline, timeline.cursor())
-                .and_then(|mut copy| run_script(&mut copy, &action.script_at(0)))
-                .is_ok();
+            && run_script(&mut timeline.copy_until(timeline.cursor()), &action.script_at(0)).is_ok();
         if is_offered {
             let target = action.tap.as_ref().and_then(|anchor| resolve(anchor, timeline.world().cast()));
             let (key, label) = (action.id.clone(), action.label.clone());

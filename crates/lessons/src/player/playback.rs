@@ -10,10 +10,16 @@ use faultline_sim::{ActionCounts, Lookahead, Moment, Timeline};
 use super::{Command, Player, PlottedRun, RunId};
 use crate::pacing::{Advance, Pacing, Playhead, reading_ms};
 use crate::runner::{Phase, PrepareError, Watcher};
-use crate::{GoalCost, Lesson, Note, Step, plain_text};
+use crate::{GoalCost, Note, Step, plain_text};
 
 /// The maximum number of events to replay after a seek in order to work out which notes are visible.
 const MAX_REPLAYED_EVENTS: u32 = 2_000;
+/// The maximum number of events that a playground replays after a seek in order to follow its dares.
+const MAX_REPLAYED_DARE_EVENTS: u32 = 500;
+/// The number of events that a playground can always rewind: a few minutes of the busiest one.
+pub(super) const REWIND_EVENTS: u32 = 32_768;
+/// The number of events that a playground forgets at once. The workbench has to start over each time.
+pub(super) const FORGOTTEN_EVENTS: u32 = 8_192;
 /// The maximum number of events to run for hidden messages before an attempt is considered over.
 const MAX_HIDDEN_EVENTS: u32 = 200;
 /// Long enough to see the last change of a run before the stage is divided.
@@ -70,6 +76,9 @@ impl Playback {
     ) -> Playback {
         let goals = step.map_or(&[][..], |step| &step.goals);
         let mut watcher = Watcher::new(None, &notes, goals, timeline);
+        if step.is_some_and(|step| step.playground.is_some()) {
+            watcher.limit_replay(MAX_REPLAYED_DARE_EVENTS);
+        }
         let counts = ActionCounts::at_cursor(timeline);
         let moment = Moment::new(timeline.world(), &counts);
         for condition in step.iter().flat_map(|step| &step.outcome).filter_map(|rule| rule.when.as_ref()) {
@@ -119,8 +128,7 @@ impl Playback {
         if std::mem::replace(&mut self.cursor, cursor) != cursor {
             self.restart_clock();
         }
-        // Catching up replays the run from its first event, including the setup. A move must be judged however
-        // long it is.
+        // A move must be judged however long it is.
         let is_cheap = cursor <= MAX_REPLAYED_EVENTS.max(self.watcher.start());
         if (is_cheap || keeps_verdicts) && !self.watcher.is_current(timeline) {
             let report = self.watcher.observe(timeline);
@@ -162,11 +170,6 @@ impl Player {
 
     pub(super) fn tick(&mut self, delta_ms: f64, timeline: &Timeline) -> Result<(), PrepareError> {
         let is_task = self.is_task();
-        if self.playground().is_some() && timeline.cursor() >= Lesson::MAX_EVENTS {
-            self.commands
-                .push(Command::Notify(tr!("This run had grown too long to rewind, so it has started over.")));
-            return self.restart();
-        }
         let Some(playback) = &mut self.playback else {
             self.commands.push(Command::Pause);
             return Ok(());
@@ -197,7 +200,7 @@ impl Player {
         };
         match Lookahead::new(timeline).next_due().filter(|_| limit > timeline.cursor()) {
             Some(due) => {
-                let last = timeline.events().get(limit as usize - 1).map_or(due, |event| event.at);
+                let last = timeline.event(limit).map_or(due, |event| event.at);
                 let advance =
                     Advance { time_us: last.0 as f64, limit: Some(limit), is_last: true, skipped: None };
                 self.commands.push(Command::Advance(advance));
@@ -218,6 +221,9 @@ impl Player {
         let Some(playback) = &mut self.playback else { return Ok(()) };
         let cursor = timeline.cursor();
         playback.cursor = cursor;
+        if has_playground && cursor - timeline.start() >= REWIND_EVENTS + FORGOTTEN_EVENTS {
+            self.commands.push(Command::Forget(cursor - REWIND_EVENTS));
+        }
         let is_new = cursor == timeline.len();
         let report = playback.watcher.observe(timeline);
         let is_by_hand = is_new && timeline.action_at(cursor).is_some() && !timeline.is_planned(cursor);

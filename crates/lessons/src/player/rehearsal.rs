@@ -301,6 +301,7 @@ impl Driver {
                     run_script(&mut self.timeline, &line)?;
                     self.update(Input::Event)?;
                 }
+                Command::Forget(position) => self.timeline.forget_before(position),
                 Command::Remark(_, text) => self.remarks.push(text),
                 Command::Conclude(text) => self.conclusions.push(text),
                 Command::Fail(error) => return Err(error),

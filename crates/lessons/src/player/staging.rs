@@ -77,8 +77,7 @@ impl Player {
             at_once.any(|it| matches!(it.action, Action::Deliver(_) | Action::Drop(_)))
         };
         let is_scripted = !matches!(playback.id, RunId::Attempt | RunId::Linked);
-        let is_time_needed =
-            timeline.events().get(timeline.cursor() as usize).is_some_and(|next| next.at > now);
+        let is_time_needed = timeline.event(timeline.cursor() + 1).is_some_and(|next| next.at > now);
         overlay.paused = !playback.playhead.is_past(now)
             && (self.is_task() && !is_time_needed || is_scripted && is_scripted_now());
         overlay.arriving = playback.playhead.arriving().to_vec();

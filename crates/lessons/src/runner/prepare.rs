@@ -249,20 +249,7 @@ fn run_scripts(scenario: Scenario, scripts: &[&str]) -> Result<TrialResult, Prep
 
 /// Returns the number of events that two runs share before they diverge.
 pub fn common_prefix_len(left: &Timeline, right: &Timeline) -> u32 {
-    left.events().iter().zip(right.events()).take_while(|(a, b)| a == b).count() as u32
-}
-
-/// Copies the first `length` events of the current branch into a new timeline, with the cursor at the end.
-pub(crate) fn copy_until(timeline: &Timeline, length: u32) -> Result<Timeline, PrepareError> {
-    let mut run = timeline.to_run();
-    run.length = length.min(run.length);
-    run.cursor = run.length;
-    run.interventions.retain(|intervention| intervention.after < run.length);
-    for line in &mut run.plan {
-        line.performed_after = line.performed_after.filter(|after| *after < run.length);
-    }
-    let copy = Timeline::restore(&run, catalog::build(&run.scenario)?);
-    Ok(copy.map_err(|error| PrepareError::Script(error.to_string()))?.with_event_limit(Lesson::MAX_EVENTS))
+    left.events().iter().zip(right.events().iter()).take_while(|(a, b)| a == b).count() as u32
 }
 
 pub(crate) fn new_timeline(scenario: Scenario) -> Result<Timeline, PrepareError> {

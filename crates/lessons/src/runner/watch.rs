@@ -1,11 +1,11 @@
 //! Monitors a run for its outcome, notes, goals and common mistakes.
 //!
 //! Predicates can describe sequences of events, so they have to see every event in order. After a seek or a
-//! switch to another branch, the watcher replays the run from the start of the attempt.
+//! switch to another branch, the watcher replays the run from the start of the attempt, or as much as
+//! [`Watcher::limit_replay`] allows.
 
 use faultline_sim::{ActionCounts, AnyWorld, Event, Moment, Predicate, Progress, Timeline};
 
-use super::copy_until;
 use crate::{Goal, GoalCost, Note, NoteAnchor};
 
 /// A predicate that fires when it changes from false to true.
@@ -62,6 +62,8 @@ pub struct Watcher {
     mistakes: Vec<(usize, usize, Trigger)>,
     /// The cursor position at which the attempt started.
     start: u32,
+    /// The maximum number of events to replay in order to catch up.
+    max_replayed: u32,
     /// The cursor position of the last observation.
     last_cursor: u32,
     /// The event at `last_cursor`, used to detect a switch to another branch.
@@ -83,11 +85,17 @@ impl Watcher {
             goals: goals.iter().map(|goal| (goal.id.clone(), Trigger::new(&goal.predicate))).collect(),
             mistakes: mistakes.collect(),
             start: timeline.cursor(),
+            max_replayed: u32::MAX,
             last_cursor: timeline.cursor(),
             last_event: None,
         };
         watcher.restart(timeline);
         watcher
+    }
+
+    /// Bounds the time to catch up with a run that never ends. Sequences then forget their earlier progress.
+    pub fn limit_replay(&mut self, max_events: u32) {
+        self.max_replayed = max_events;
     }
 
     /// Starts tracking `predicate` for [`Watcher::holds`]. Call this before the first observation.
@@ -110,9 +118,7 @@ impl Watcher {
 
     /// Returns `true` if the last observation was of the event at the cursor.
     pub fn is_current(&self, timeline: &Timeline) -> bool {
-        let index = self.last_cursor.checked_sub(1);
-        self.last_cursor == timeline.cursor()
-            && index.and_then(|index| timeline.events().get(index as usize)) == self.last_event.as_ref()
+        self.last_cursor == timeline.cursor() && timeline.event(self.last_cursor) == self.last_event.as_ref()
     }
 
     /// Observes the first moment of the attempt. Conditions that already hold there must not fire.
@@ -139,19 +145,11 @@ impl Watcher {
             self.restart(timeline);
             return WatchReport::default();
         }
-        let previous_event =
-            cursor.checked_sub(2).and_then(|index| timeline.events().get(index as usize)).copied();
-        let is_next_event = cursor == self.last_cursor + 1
-            && (self.last_cursor == self.start || previous_event == self.last_event);
+        let moved_forward = cursor > self.last_cursor
+            && (self.last_cursor == self.start
+                || timeline.event(self.last_cursor) == self.last_event.as_ref());
         let mut skipped = WatchReport::default();
-        if !is_next_event {
-            let last = self
-                .last_cursor
-                .checked_sub(1)
-                .and_then(|index| timeline.events().get(index as usize))
-                .copied();
-            let moved_forward =
-                cursor > self.last_cursor && (self.last_cursor == self.start || last == self.last_event);
+        if !moved_forward || cursor > self.last_cursor + 1 {
             skipped = self.catch_up(timeline, if moved_forward { self.last_cursor } else { u32::MAX });
         }
         self.save_position(timeline);
@@ -164,8 +162,7 @@ impl Watcher {
 
     fn save_position(&mut self, timeline: &Timeline) {
         self.last_cursor = timeline.cursor();
-        let index = self.last_cursor.checked_sub(1);
-        self.last_event = index.and_then(|index| timeline.events().get(index as usize)).copied();
+        self.last_event = timeline.event(self.last_cursor).copied();
     }
 
     fn evaluate(&mut self, world: &dyn AnyWorld, timeline: &Timeline) -> WatchReport {
@@ -211,8 +208,8 @@ impl Watcher {
         self.reset();
         let end = timeline.cursor().saturating_sub(1);
         let mut skipped = WatchReport::default();
-        let Ok(mut replayed) = copy_until(timeline, timeline.cursor()) else { return skipped };
-        replayed.seek(self.start);
+        let mut replayed = timeline.copy_until(end);
+        replayed.seek(self.start.max(end.saturating_sub(self.max_replayed)));
         loop {
             let report = self.evaluate(replayed.world(), &replayed);
             if replayed.cursor() > reported {
@@ -228,8 +225,7 @@ impl Watcher {
 
     /// Returns the cost of the attempt up to the cursor.
     pub fn cost(&self, timeline: &Timeline) -> GoalCost {
-        let (from, to) = (self.start as usize, timeline.cursor() as usize);
-        let events = timeline.events().get(from..to).unwrap_or_default();
+        let events = timeline.events().after(self.start).until(timeline.cursor());
         let interventions = timeline.interventions().iter();
         let in_attempt =
             interventions.filter(|entry| entry.after >= self.start && entry.after < timeline.cursor());

@@ -22,7 +22,7 @@ fn three_process_example_has_expected_vectors() {
     script.run(&mut timeline).unwrap();
     let causality = Causality::new(timeline.events());
     let event_number = |process: u16, index: usize| {
-        let events = (1..).zip(timeline.events());
+        let events = timeline.events().numbered();
         let mut local_events = events.filter(|(_, event)| {
             event.node == NodeId(process) && matches!(event.kind, EventKind::Invoked | EventKind::Delivered)
         });

@@ -37,7 +37,7 @@ fn join_and_leave_script_replays_identically() {
     let decoded = faultline_sim::link::decode(&faultline_sim::link::encode(&timeline.to_run())).unwrap();
     let restored = Timeline::restore(&decoded, Box::new(world::<LastWriterWins>(&[]))).unwrap();
     assert_eq!(restored.digest(), end.0);
-    let exported = faultline_sim::export(&mut timeline);
+    let exported = faultline_sim::export(&timeline);
     let mut replayed = Timeline::new(timeline.scenario().clone(), Box::new(world::<LastWriterWins>(&[])));
     exported.run(&mut replayed).unwrap();
     assert_eq!(replayed.digest(), end.0);

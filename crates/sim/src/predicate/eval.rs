@@ -3,7 +3,7 @@
 use std::cell::OnceCell;
 use std::cmp::Ordering;
 
-use faultline_model::{Duration, Offset};
+use faultline_model::{Duration, Observable, Offset};
 use serde::Serialize;
 
 use super::{CompareOp, Predicate};
@@ -18,6 +18,7 @@ pub struct Moment<'a> {
     view: OnceCell<WorldView>,
     verdicts: OnceCell<Vec<VerdictView>>,
     history: OnceCell<Vec<Operation>>,
+    observables: OnceCell<Vec<Observable>>,
 }
 
 /// The progress of a predicate's [`Predicate::Then`] sequences.
@@ -48,7 +49,14 @@ pub struct Evaluation {
 impl<'a> Moment<'a> {
     /// Creates a context for the current state of `world`.
     pub fn new(world: &'a dyn AnyWorld, counts: &'a ActionCounts) -> Moment<'a> {
-        Moment { world, counts, view: OnceCell::new(), verdicts: OnceCell::new(), history: OnceCell::new() }
+        Moment {
+            world,
+            counts,
+            view: OnceCell::new(),
+            verdicts: OnceCell::new(),
+            history: OnceCell::new(),
+            observables: OnceCell::new(),
+        }
     }
 
     /// Returns the world.
@@ -73,6 +81,17 @@ impl<'a> Moment<'a> {
 
     fn history(&self) -> &[Operation] {
         self.history.get_or_init(|| self.world.history())
+    }
+
+    /// Returns the value of the observable named `subject.quantity`, if the protocol publishes one.
+    pub(super) fn observable(&self, subject: &str, quantity: &str) -> Option<&str> {
+        if !is_observable_subject(subject) {
+            return None;
+        }
+        let mut observables = self.observables.get_or_init(|| self.world.observables()).iter();
+        observables
+            .find(|it| it.name.split_once('.') == Some((subject, quantity)))
+            .map(|it| it.value.as_str())
     }
 
     /// Returns the nodes that have `role` and aren't down.
@@ -128,8 +147,8 @@ impl<'a> Moment<'a> {
     ///
     /// Returns a message if the node or the path doesn't exist.
     pub fn value(&self, node: &str, path: &str) -> Result<Tree, String> {
-        if let Some(value) = observable(self.world, node, path) {
-            return Ok(value.parse().map_or(Tree::Text(value), Tree::Int));
+        if let Some(value) = self.observable(node, path) {
+            return Ok(value.parse().map_or_else(|_| Tree::Text(value.to_owned()), Tree::Int));
         }
         let id = self.world.cast().find(node).ok_or_else(|| format!("unknown node `{node}`"))?;
         let node_view = || self.view().nodes.iter().find(|view| view.node == id);
@@ -176,15 +195,6 @@ impl<'a> Moment<'a> {
             || compare_numeric(actual, value) == Some(Ordering::Equal)
             || actual.text(self.world.cast()).eq_ignore_ascii_case(value)
     }
-}
-
-/// Returns the value of the observable named `subject.quantity`, if the protocol publishes one.
-pub(super) fn observable(world: &dyn AnyWorld, subject: &str, quantity: &str) -> Option<String> {
-    if !is_observable_subject(subject) {
-        return None;
-    }
-    let mut observables = world.observables().into_iter();
-    observables.find(|it| it.name.split_once('.') == Some((subject, quantity))).map(|it| it.value)
 }
 
 /// Returns `true` if `name` could start an observable's name. Unlike node names, those are in lowercase.

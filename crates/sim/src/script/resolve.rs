@@ -4,10 +4,10 @@
 use std::cell::Cell;
 use std::convert::Infallible;
 
-use faultline_model::{MsgId, NodeId, Time, sort_by_key};
+use faultline_model::{MsgId, NodeId, sort_by_key};
 
 use super::{Command, Header, Line, MessageRef, Peer, Script, Statement, Step, TimerRef};
-use crate::{Act, Action, AnyWorld, InFlightMessage, Moment, Timeline, TimerView, WorldView};
+use crate::{Act, Action, AnyWorld, InFlightMessage, Moment, Replayer, Timeline, TimerView, WorldView};
 
 /// The maximum number of items listed in an error message.
 const MAX_LISTED: usize = 12;
@@ -21,8 +21,8 @@ pub fn describe_action(action: &Action, world: &dyn AnyWorld) -> Option<String> 
 
 /// Exports the run up to the timeline's cursor as a script that replays to the same digest.
 ///
-/// Seeks to each intervention in turn, then restores the cursor.
-pub fn export(timeline: &mut Timeline) -> Script {
+/// Replays the run from its first event to its last intervention, in order to name messages and timers.
+pub fn export(timeline: &Timeline) -> Script {
     let scenario = timeline.scenario();
     let mut header = vec![Header::Protocol(scenario.protocol.clone())];
     header.extend(scenario.lesson.clone().map(Header::Lesson));
@@ -32,15 +32,12 @@ pub fn export(timeline: &mut Timeline) -> Script {
     let mut statements: Vec<Statement> = header.into_iter().map(Statement::Header).collect();
 
     let cursor = timeline.cursor();
-    let interventions: Vec<_> =
-        timeline.interventions().iter().filter(|intervention| intervention.after < cursor).cloned().collect();
-    let mut events_covered = 0;
-    for intervention in interventions {
-        timeline.seek(intervention.after);
-        let act = Act::from_action(&intervention.action, timeline.world())
+    let (mut replayer, mut events_covered) = (Replayer::new(timeline), 0);
+    for intervention in timeline.interventions().iter().filter(|intervention| intervention.after < cursor) {
+        while replayer.world().event_count() < intervention.after && replayer.step(timeline).is_some() {}
+        let act = Act::from_action(&intervention.action, replayer.world())
             .expect("a recorded intervention refers to an existing message or timer");
-        let last_event_at = intervention.after.checked_sub(1).map(|i| timeline.events()[i as usize].at);
-        let time_advanced = last_event_at.unwrap_or(Time::ZERO) != intervention.at;
+        let time_advanced = replayer.world().now() != intervention.at;
         statements.push(Statement::Step(Step {
             after: Some(intervention.after),
             at: time_advanced.then_some(intervention.at),
@@ -48,7 +45,6 @@ pub fn export(timeline: &mut Timeline) -> Script {
         }));
         events_covered = intervention.after + 1;
     }
-    timeline.seek(cursor);
     if cursor > events_covered {
         let command = Command::RunEvents(cursor - events_covered);
         statements.push(Statement::Step(Step { after: None, at: None, command }));

@@ -32,7 +32,7 @@ impl Timeline {
             return if plan_changed { tr!("Plan changed") } else { tr!("No interventions yet") }.to_owned();
         };
         let index = (first.after - branch.base) as usize;
-        let event = branch.tail.get(index).or_else(|| self.log.get(first.after as usize));
+        let event = branch.tail.get(index).or_else(|| self.event(first.after + 1));
         event.map_or_else(String::new, |event| self.world.narrate(event, Some(&first.action)).text)
     }
 
@@ -46,8 +46,8 @@ impl Timeline {
             return true;
         }
         let cursor = self.cursor();
-        let base = self.branches[self.current].base as usize;
-        let log = self.events_of(index).into_owned();
+        let base = (self.branches[self.current].base - self.start()) as usize;
+        let log = self.log_of(index).into_owned();
         self.branches[self.current].tail = self.log.split_off(base);
         self.log = log;
         self.branches[index].tail = vec![];

@@ -30,7 +30,7 @@ impl<'t> Lookahead<'t> {
 
     /// Returns the time of the next event, if any.
     pub fn next_due(&mut self) -> Option<Time> {
-        let recorded = self.timeline.log.get(self.world.event_count() as usize);
+        let recorded = self.timeline.event(self.world.event_count() + 1);
         recorded
             .map(|event| event.at)
             .or_else(|| self.next_planned().map(|entry| entry.at))
@@ -72,23 +72,34 @@ pub struct Replayer {
 }
 
 impl Replayer {
-    /// Creates a replayer at the start of the current branch.
+    /// Creates a replayer before the first event of the run, even if that has been forgotten.
     pub fn new(timeline: &Timeline) -> Replayer {
+        Replayer::at(timeline, timeline.origin.fork())
+    }
+
+    /// Creates a replayer at [`Timeline::start`].
+    pub fn skipping_forgotten(timeline: &Timeline) -> Replayer {
+        Replayer::at(timeline, timeline.world_after(timeline.start()))
+    }
+
+    fn at(timeline: &Timeline, world: Box<dyn AnyWorld>) -> Replayer {
+        let (position, interventions) = (world.event_count(), timeline.interventions());
         Replayer {
             scenario: timeline.scenario.clone(),
             branch: timeline.current,
-            replayed: vec![],
+            replayed: interventions[..interventions.partition_point(|it| it.after < position)].to_vec(),
             last_event: None,
-            world: timeline.branches[timeline.current].checkpoints[0].fork(),
+            world,
         }
     }
 
     /// Returns `true` if the events replayed so far are still a prefix of the current branch.
     pub fn is_prefix_of(&self, timeline: &Timeline) -> bool {
-        let position = self.world.event_count() as usize;
-        let last = position.checked_sub(1).and_then(|last| timeline.log.get(last));
+        let position = self.world.event_count();
+        let next = timeline.interventions().get(self.replayed.len());
         self.branch == timeline.current
-            && last == self.last_event.as_ref()
+            && next.is_none_or(|next| next.after >= position)
+            && (position <= timeline.start() || timeline.event(position) == self.last_event.as_ref())
             && timeline.interventions().get(..self.replayed.len()) == Some(&self.replayed)
             && self.scenario == timeline.scenario
     }

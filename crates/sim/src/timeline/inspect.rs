@@ -4,23 +4,23 @@ use std::borrow::Cow;
 
 use super::{Branch, Timeline, replay};
 use crate::run::Intervention;
-use crate::{AnyWorld, Event, Narration};
+use crate::{AnyWorld, Event, Events};
 
 /// The maximum length of a branch's name, in characters.
 pub const MAX_NAME_LENGTH: usize = 60;
 
 impl Timeline {
-    /// Returns the world after event number `event` on the current branch, clamped to the branch's end.
+    /// Returns the world after event number `event` on the current branch, clamped as by [`Timeline::seek`].
     pub fn world_after(&self, event: u32) -> Box<dyn AnyWorld> {
         self.world_on(self.current, event)
     }
 
-    /// Returns the world after event number `event` on branch `index`, clamped to the branch's end. An
+    /// Returns the world after event number `event` on branch `index`, clamped as by [`Timeline::seek`]. An
     /// invalid index selects the current branch.
     pub fn world_on(&self, index: usize, event: u32) -> Box<dyn AnyWorld> {
         let index = if index < self.branches.len() { index } else { self.current };
         let branch = &self.branches[index];
-        let target = event.min(self.length_of(index));
+        let target = event.clamp(self.start(), self.length_of(index));
         let count = branch.checkpoints.partition_point(|world| world.event_count() <= target);
         let mut start = branch.checkpoints[count - 1].as_ref();
         if let Some(world) = self.seek_checkpoint.as_deref().filter(|_| index == self.current)
@@ -33,7 +33,7 @@ impl Timeline {
         world
     }
 
-    /// Returns the event numbers of the current branch's checkpoints up to `event`. The first is always 0.
+    /// Returns the event numbers of the current branch's checkpoints up to `event`. The first is [`Timeline::start`].
     pub(crate) fn checkpoints_before(&self, event: u32) -> impl DoubleEndedIterator<Item = u32> {
         let checkpoints = &self.branches[self.current].checkpoints;
         let count = checkpoints.partition_point(|world| world.event_count() <= event);
@@ -46,8 +46,13 @@ impl Timeline {
         replay(world, self.interventions(), next);
     }
 
-    /// Returns all events on a branch, including shared ones, or none if the branch does not exist.
-    pub fn events_of(&self, index: usize) -> Cow<'_, [Event]> {
+    /// Calls `read` with the [`Timeline::events`] of a branch, or with none if the branch does not exist.
+    pub fn with_events_of<T>(&self, index: usize, read: impl FnOnce(Events<'_>) -> T) -> T {
+        read(Events::starting_at(self.start(), &self.log_of(index)))
+    }
+
+    /// Returns a branch's events after [`Timeline::start`], including shared ones.
+    pub(super) fn log_of(&self, index: usize) -> Cow<'_, [Event]> {
         if index == self.current {
             return Cow::Borrowed(&self.log);
         }
@@ -61,7 +66,7 @@ impl Timeline {
         }
         let mut events = vec![];
         for &ancestor in ancestors.iter().rev() {
-            events.truncate(self.branches[ancestor].base as usize);
+            events.truncate((self.branches[ancestor].base - self.start()) as usize);
             events.extend_from_slice(self.own_events(ancestor));
         }
         Cow::Owned(events)
@@ -70,15 +75,6 @@ impl Timeline {
     /// Returns a branch's interventions in order, or none if the branch does not exist.
     pub fn interventions_of(&self, index: usize) -> &[Intervention] {
         self.branches.get(index).map_or(&[], |branch| &branch.interventions)
-    }
-
-    /// Describes event number `event` on branch `index`, whose events are `events`.
-    pub fn narrate_on(&self, index: usize, events: &[Event], event: u32) -> Option<Narration> {
-        let after = event.checked_sub(1)?;
-        let record = events.get(after as usize)?;
-        let interventions = self.interventions_of(index);
-        let position = interventions.binary_search_by_key(&after, |intervention| intervention.after).ok();
-        Some(self.world.narrate(record, position.map(|position| &interventions[position].action)))
     }
 
     /// Names a branch, or clears its name if `name` is blank. Returns `false` if the branch does not exist.
@@ -102,6 +98,6 @@ impl Timeline {
     /// Returns the events that a branch does not share with its parent.
     pub(super) fn own_events(&self, index: usize) -> &[Event] {
         let Branch { base, tail, .. } = &self.branches[index];
-        if index == self.current { &self.log[*base as usize..] } else { tail }
+        if index == self.current { &self.log[(base - self.start()) as usize..] } else { tail }
     }
 }

@@ -75,8 +75,9 @@ impl Timeline {
     /// the timeline branches just before the first affected event and moves the cursor back if necessary.
     ///
     /// To undo the change, either [`Timeline::switch`] to [`PlanChange::previous_branch`] or restore
-    /// [`PlanChange::previous_plan`].
+    /// [`PlanChange::previous_plan`]. A change that would affect forgotten events is ignored.
     pub fn set_plan(&mut self, plan: Plan) -> PlanChange {
+        let plan = if self.changes_forgotten(&plan) { self.plan().clone() } else { plan };
         let progress = &self.branches[self.current].progress;
         let previous_plan = progress.plan.clone();
         let is_unchanged = |entry: &&PlanEntry| previous_plan.entries().contains(entry);
@@ -86,7 +87,7 @@ impl Timeline {
             .zip(&progress.performed)
             .filter(|(entry, _)| !plan.entries().contains(entry))
             .map(|(_, &events_before)| events_before);
-        let events_until = |at: Time| self.log.partition_point(|event| event.at <= at) as u32;
+        let events_until = |at: Time| self.events().position_at(at);
         let changed: Vec<&PlanEntry> = plan.entries().iter().filter(|entry| !is_unchanged(entry)).collect();
         let entries = changed.iter().map(|entry| entry.id).collect();
         let base =
@@ -162,7 +163,17 @@ impl Timeline {
     ) -> Result<PlanChange, PlanError> {
         let mut plan = self.plan().clone();
         edit(&mut plan)?;
+        if self.changes_forgotten(&plan) {
+            return Err(PlanError::Forgotten(self.start_time()));
+        }
         Ok(self.set_plan(plan))
+    }
+
+    /// Returns `true` if `plan` differs from the current one during the time that has been forgotten.
+    fn changes_forgotten(&self, plan: &Plan) -> bool {
+        let [old, new] = [self.plan().entries(), plan.entries()]
+            .map(|entries| &entries[..entries.partition_point(|entry| entry.at <= self.start_time())]);
+        self.start() > 0 && old != new
     }
 
     /// Returns the time of the next plan entry if it precedes every scheduled event. The cursor must be at

@@ -43,7 +43,7 @@ proptest! {
     fn causes_match_replay(seed: u64, plan in plans()) {
         let run = run(seed, &plan);
         let (events, worlds) = (run.events(), worlds(&run));
-        for (number, event) in (1u32..).zip(events) {
+        for (number, event) in events.numbered() {
             let Some(cause) = cause(events, number) else {
                 prop_assert!(event.msg_id.is_none(), "every message event must have a cause: {event:?}");
                 continue;
@@ -52,7 +52,7 @@ proptest! {
             prop_assert!(effects(events, cause.event, usize::MAX).contains(&number)
                 || cause.event == 0 || matches!(event.kind, EventKind::Delayed | EventKind::Duplicated));
             let Some(cause_index) = (cause.event as usize).checked_sub(1) else { continue };
-            let cause_event = events[cause_index];
+            let cause_event = events.get(cause.event).unwrap();
             match cause.kind {
                 CauseKind::Wrote => {
                     let pending_writes = |world: usize| worlds[world].node(event.node).unwrap().pending_writes;
@@ -85,7 +85,7 @@ proptest! {
         let run = run(seed, &plan);
         let events = run.events();
         let mut events_by_msg: BTreeMap<MsgId, Vec<u32>> = BTreeMap::new();
-        for (number, event) in (1..).zip(events) {
+        for (number, event) in events.numbered() {
             if let Some(msg_id) = event.msg_id {
                 events_by_msg.entry(msg_id).or_default().push(number);
             }
@@ -147,7 +147,7 @@ proptest! {
         let snapshots: Vec<_> = (0..count)
             .map(|index| {
                 let half = run.branches()[index].length / 2;
-                (run.events_of(index).into_owned(), run.interventions_of(index).to_vec(),
+                (run.with_events_of(index, |events| events.whole().unwrap().to_vec()), run.interventions_of(index).to_vec(),
                  observable_state(run.world_on(index, half).as_ref()))
             })
             .collect();
@@ -155,7 +155,7 @@ proptest! {
         prop_assert_eq!(observable_state(run.world()), before, "inspecting must not move the cursor");
         for (index, (events, interventions, half)) in snapshots.iter().enumerate() {
             run.switch(index);
-            prop_assert_eq!(run.events(), &events[..]);
+            prop_assert_eq!(run.events().whole(), Some(&events[..]));
             prop_assert_eq!(run.interventions(), &interventions[..]);
             run.seek(run.len() / 2);
             prop_assert_eq!(&observable_state(run.world()).0, &half.0);
@@ -193,7 +193,7 @@ proptest! {
         let run = run(seed, &plan);
         let events = run.events();
         let in_flight = run.world().view().in_flight;
-        let requests = (1u32..).zip(events).filter(|(_, e)| matches!(e.kind, EventKind::Invoked | EventKind::InvokeQueued));
+        let requests = events.numbered().filter(|(_, e)| matches!(e.kind, EventKind::Invoked | EventKind::InvokeQueued));
         for (number, _) in requests {
             let response_event = Some(number + 30).filter(|&last| has_response && last <= run.len());
             let spans = trace(events, &in_flight, TraceRoot { event: number, response_event }, 300);
@@ -209,7 +209,7 @@ proptest! {
             if let Some(response) = response_event.filter(|&response| !cause_chain(events, response).is_empty()) {
                 let caused_by_start = cause_chain(events, response).into_iter().any(|cause| cause.event == 0);
                 prop_assert!(caused_by_start || spans.iter().any(|span| span.event == Some(response))
-                    || !matches!(events[response as usize - 1].kind, EventKind::Delivered));
+                    || !matches!(events.get(response).unwrap().kind, EventKind::Delivered));
             }
         }
     }
@@ -292,7 +292,7 @@ fn comparison_describes_divergence() {
         (comparison.prefix_len, comparison.first_difference, comparison.continues),
         (position, Some(position + 1), [true, true])
     );
-    assert_eq!(comparison.diverged_at, run.events()[position as usize - 1].at);
+    assert_eq!(comparison.diverged_at, run.event(position).unwrap().at);
     let (head, tail) = comparison.summary.split_once(". Next in A: ").unwrap();
     assert!(head.starts_with(&format!("The runs are the same up to event {position} at ")), "{head}");
     let dropped = format!("{} from {} to {}", message.kind, message.from.name, message.to.name);

@@ -6,7 +6,7 @@ use crate::common;
 
 use common::{any_action, play, timeline};
 use faultline_model::{MsgId, NodeId, Time};
-use faultline_sim::{Action, Causality, Event, EventKind, Loss};
+use faultline_sim::{Action, Causality, Event, EventKind, Events, Loss};
 use proptest::prelude::*;
 
 /// A reference implementation of happened-before as a matrix: the transitive closure of process order and
@@ -67,7 +67,7 @@ fn directly_precedes(events: &[Event], is_process_event: &[bool], earlier: usize
 fn run(seed: u64, plan: &[(u8, Action)]) -> Vec<Event> {
     let mut timeline = timeline(seed);
     play(&mut timeline, plan, 60);
-    timeline.events().to_vec()
+    timeline.events().iter().copied().collect()
 }
 
 fn plans() -> impl Strategy<Value = Vec<(u8, Action)>> {
@@ -89,7 +89,7 @@ proptest! {
     #[test]
     fn happened_before_matches_definition(seed: u64, plan in plans()) {
         let events = run_without_queueing(seed, &plan);
-        let (causality, reference) = (Causality::new(&events), Reference::new(&events));
+        let (causality, reference) = (Causality::new(Events::new(&events)), Reference::new(&events));
         for first in 0..events.len() {
             for last in 0..events.len() {
                 let expected = reference.before[first][last];
@@ -102,7 +102,7 @@ proptest! {
     #[test]
     fn cones_and_vectors_match_definition(seed: u64, plan in plans()) {
         let events = run_without_queueing(seed, &plan);
-        let (causality, reference) = (Causality::new(&events), Reference::new(&events));
+        let (causality, reference) = (Causality::new(Events::new(&events)), Reference::new(&events));
         let numbers: Vec<u32> = (1..=events.len() as u32).collect();
         let vectors = causality.vector_timestamps(&numbers);
         let nodes = vectors.first().map_or(0, Vec::len);
@@ -134,7 +134,7 @@ proptest! {
     #[test]
     fn vector_order_matches_happened_before(seed: u64, plan in plans()) {
         let events = run(seed, &plan);
-        let causality = Causality::new(&events);
+        let causality = Causality::new(Events::new(&events));
         let numbers: Vec<u32> = (1..=causality.len()).filter(|&n| causality.process(n).is_some()).collect();
         let vectors = causality.vector_timestamps(&numbers);
         for (a, vector_a) in numbers.iter().zip(&vectors) {
@@ -148,7 +148,7 @@ proptest! {
     #[test]
     fn lamport_timestamp_increases_along_paths(seed: u64, plan in plans(), a: u32, b: u32) {
         let events = run(seed, &plan);
-        let causality = Causality::new(&events);
+        let causality = Causality::new(Events::new(&events));
         let to_event = |n: u32| n % causality.len() + 1;
         let (a, b) = (to_event(a).min(to_event(b)), to_event(a).max(to_event(b)));
         if let Some(path) = causality.path(a, b) {
@@ -165,9 +165,9 @@ proptest! {
     fn incremental_build_matches_batch_build(seed: u64, plan in plans(), split in 0usize..80) {
         let events = run(seed, &plan);
         let mut incremental = Causality::default();
-        incremental.extend(&events[..split.min(events.len())]);
-        incremental.extend(&events);
-        let batch = Causality::new(&events);
+        incremental.extend(Events::new(&events).until(split as u32));
+        incremental.extend(Events::new(&events));
+        let batch = Causality::new(Events::new(&events));
         let last = batch.len();
         prop_assert_eq!(incremental.len(), last);
         for event in 1..=last {
@@ -189,7 +189,7 @@ fn event(kind: EventKind, node: u16, message: Option<(u16, u32, u32)>) -> Event 
 
 /// S1 sends requests to S2 and S3. Both reply, but S3's reply is lost. Meanwhile, a timer fires on S3.
 fn sample() -> Causality {
-    Causality::new(&[
+    Causality::new(Events::new(&[
         event(EventKind::Fired, 0, None),
         event(EventKind::Delivered, 1, Some((0, 1, 1))),
         event(EventKind::Fired, 2, None),
@@ -197,7 +197,7 @@ fn sample() -> Causality {
         event(EventKind::Lost(Loss::Random), 2, Some((0, 4, 4))),
         event(EventKind::Delivered, 0, Some((1, 3, 2))),
         event(EventKind::Cut, 0, Some((1, 9, 0))),
-    ])
+    ]))
 }
 
 #[test]
@@ -239,12 +239,12 @@ fn message_loss_has_no_effects() {
 
 #[test]
 fn queued_timer_is_caused_by_its_queue_event() {
-    let causality = Causality::new(&[
+    let causality = Causality::new(Events::new(&[
         event(EventKind::Fired, 0, None),
         event(EventKind::FireQueued, 0, None),
         event(EventKind::Delivered, 0, Some((1, 1, 0))),
         event(EventKind::Fired, 0, None),
-    ]);
+    ]));
     assert_eq!(causality.cause(4), Some(2));
     assert_eq!(causality.cause(3), None, "the message was sent before the first event");
 }

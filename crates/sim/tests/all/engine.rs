@@ -57,13 +57,13 @@ proptest! {
     ) {
         let mut run = timeline(seed);
         play(&mut run, &plan, 100);
-        let (end, log) = (observable_state(run.world()), run.events().to_vec());
+        let (end, log) = (observable_state(run.world()), run.events().whole().unwrap().to_vec());
         let rewound = (0..steps).filter(|_| run.step_back()).count();
         for _ in 0..rewound {
             run.step();
         }
         prop_assert_eq!(observable_state(run.world()), end);
-        prop_assert_eq!(run.events(), &log[..]);
+        prop_assert_eq!(run.events().whole(), Some(&log[..]));
     }
 
     #[test]
@@ -146,21 +146,21 @@ proptest! {
     ) {
         let mut run = timeline(seed);
         play(&mut run, &[], 300);
-        let first = (observable_state(run.world()), run.events().to_vec());
+        let first = (observable_state(run.world()), run.events().whole().unwrap().to_vec());
         run.seek(fork_point);
         let shared = run.digest();
         play(&mut run, &plan, 200);
-        let second = (observable_state(run.world()), run.events().to_vec());
+        let second = (observable_state(run.world()), run.events().whole().unwrap().to_vec());
         if run.branches().len() > 1 {
             prop_assert_eq!(&second.1[..fork_point as usize], &first.1[..fork_point as usize]);
             run.switch(0);
             run.seek(u32::MAX);
-            prop_assert_eq!(&(observable_state(run.world()), run.events().to_vec()), &first);
+            prop_assert_eq!(&(observable_state(run.world()), run.events().whole().unwrap().to_vec()), &first);
             run.switch(1);
             run.seek(fork_point);
             prop_assert_eq!(run.digest(), shared);
             run.seek(u32::MAX);
-            prop_assert_eq!(&(observable_state(run.world()), run.events().to_vec()), &second);
+            prop_assert_eq!(&(observable_state(run.world()), run.events().whole().unwrap().to_vec()), &second);
         }
     }
 

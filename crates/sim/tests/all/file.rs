@@ -62,7 +62,7 @@ proptest! {
         let mut replayer = Replayer::new(&run);
         let mut digests = vec![replayer.world().digest()];
         while let Some(event) = replayer.step(&run) {
-            prop_assert_eq!(event, run.events()[digests.len() - 1]);
+            prop_assert_eq!(Some(&event), run.event(digests.len() as u32));
             prop_assert!(replayer.is_prefix_of(&run));
             digests.push(replayer.world().digest());
         }

@@ -12,3 +12,4 @@ mod persistent_faults;
 mod predicate;
 mod queues;
 mod script;
+mod window;

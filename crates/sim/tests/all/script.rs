@@ -123,7 +123,7 @@ proptest! {
         run_random(&mut run, &plan, tail);
         run.seek(run.len().saturating_sub(rewind));
         let before = observable_state(run.world());
-        let exported = export(&mut run);
+        let exported = export(&run);
         prop_assert_eq!(observable_state(run.world()), before, "exporting must restore the cursor");
 
         let text = exported.to_string();

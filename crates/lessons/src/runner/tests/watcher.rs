@@ -121,7 +121,7 @@ fn sequence_goal_requires_every_stage() {
     let met = goals_within(&mut watcher, &mut timeline, 5_000);
     assert_eq!(met.len(), 1);
     assert_eq!((met[0].0.as_str(), met[0].1.faults), ("lose", 1));
-    let events = timeline.events()[watcher.start() as usize..].len() as u32;
+    let events = timeline.len() - watcher.start();
     assert!(met[0].1.steps > 0 && met[0].1.steps <= events);
 }
 

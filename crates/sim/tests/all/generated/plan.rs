@@ -58,7 +58,7 @@ fn invalid_entry_is_skipped_with_reason() {
     let texts: Vec<String> = skipped.iter().map(|&event| run.narrate(event).unwrap().text).collect();
     assert_eq!(texts[0], "A planned action is skipped (crash S2: S2 is already down).");
     assert!(texts[1].starts_with("A planned action is skipped (crash S9: unknown node `S9`"), "{texts:?}");
-    assert!(skipped.iter().all(|&event| run.events()[event as usize - 1].kind == EventKind::Skipped));
+    assert!(skipped.iter().all(|&event| run.event(event).unwrap().kind == EventKind::Skipped));
 }
 
 #[test]
@@ -258,7 +258,7 @@ proptest! {
         prop_assert_eq!(entries(&restored), entries(&original));
         prop_assert_eq!(restored.digest(), original.digest());
         let mut scripted = timeline(seed);
-        let script = export(&mut original);
+        let script = export(&original);
         prop_assert_eq!(&Script::parse(&script.to_string()).unwrap(), &script);
         script.run(&mut scripted).unwrap();
         prop_assert_eq!(scripted.digest(), original.digest());

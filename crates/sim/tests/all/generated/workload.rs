@@ -248,7 +248,7 @@ proptest! {
         let restored = Timeline::restore(&linked, Box::new(world(seed))).unwrap();
         prop_assert_eq!(restored.digest(), original.digest());
         let mut scripted = timeline(seed);
-        faultline_sim::export(&mut original).run(&mut scripted).unwrap();
+        faultline_sim::export(&original).run(&mut scripted).unwrap();
         prop_assert_eq!(scripted.digest(), original.digest());
     }
 }
