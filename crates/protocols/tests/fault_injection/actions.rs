@@ -43,6 +43,8 @@ generators! { p;
     4 Drop(p.message()?);
     4 Delay(p.message()?, p.delay());
     4 Duplicate(p.message()?);
+    2 Catch(p.message()?);
+    6 Tune(knob, value) where (knob, value) = p.live_setting();
     3 Cut(from, to) where (from, to) = p.link();
     1 Heal(from, to) where (from, to) = p.link();
     5 Partition(p.groups());
@@ -78,10 +80,6 @@ generators! { p;
     2 MakeHonest(p.byzantine_node()?);
     // The engine's record of a planned action that was refused. No menu or script offers it.
     0 Skip(String::new());
-    // To a protocol, a caught message is a delayed or a dropped one.
-    0 Catch(p.message()?);
-    // A claim is about fixed knobs, which each case already picks at random.
-    0 Tune(String::new(), String::new());
 }
 
 pub fn current_nodes(cast: &Cast) -> Vec<NodeId> {
@@ -186,6 +184,16 @@ impl Picker<'_> {
         Some((node, self.rng.operation(&form, world.cast())))
     }
 
+    /// Picks a knob that can change during a run, and a value for it.
+    fn live_setting(&mut self) -> Option<(String, String)> {
+        let mut knobs = faultline_catalog::describe(self.world.metadata().slug).ok()?.knobs;
+        knobs.retain(|it| {
+            self.world.fork().apply(&Action::Tune(it.knob.name.into(), it.default.clone())).is_ok()
+        });
+        let knob = self.rng.pick(&knobs)?;
+        Some((knob.knob.name.to_owned(), self.rng.knob_value(&knob)))
+    }
+
     fn workload(&mut self) -> Workload {
         let pace = if self.rng.one_in(2) {
             Pace::Open(self.rng.log_uniform(1, 1_000) as u32 * 1_000)
@@ -236,7 +244,6 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
             forms.map(|form| operation(&form.example)).collect()
         }
         Action::Drop(_)
-        | Action::Catch(_)
         | Action::Cut(..)
         | Action::Partition(_)
         | Action::SetLoss(..)
@@ -245,7 +252,8 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
         }
         Action::Duplicate(_) | Action::SetDuplication(..) => vec![Fault::Duplication],
         Action::Deliver(_) | Action::SetFifo(..) => vec![Fault::Reordering],
-        Action::Delay(..) => vec![Fault::Delay, Fault::Reordering],
+        Action::Delay(..) | Action::Catch(_) => vec![Fault::Delay, Fault::Reordering],
+        Action::Tune(..) => vec![Fault::LiveChange],
         Action::Latency(..)
         | Action::Bandwidth(..)
         | Action::Hold(..)
@@ -282,7 +290,6 @@ pub fn faults(action: &Action, world: &dyn AnyWorld) -> Vec<Fault> {
         | Action::ProcessNext(_)
         | Action::IssueNextRequest(_)
         | Action::EndWorkload
-        | Action::Tune(..)
         | Action::Skip(_) => {
             vec![]
         }
@@ -305,6 +312,7 @@ pub fn repair(action: &Action) -> Option<Action> {
         Action::Latency(from, to, _) => Action::Latency(from, to, None),
         Action::Bandwidth(from, to, _) => Action::Bandwidth(from, to, None),
         Action::DropAll(from, to, ref kind) => Action::StopDropping(from, to, kind.clone()),
+        Action::Catch(message) => Action::Deliver(message),
         Action::Hold(from, to) => Action::Release(from, to),
         Action::Crash(node) | Action::Kill(node) => Action::Restart(node, Disk::Kept),
         Action::Pause(node) => Action::Resume(node),

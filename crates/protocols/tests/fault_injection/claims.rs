@@ -47,6 +47,8 @@ pub enum Fault {
     Operation(String),
     /// A knob that sets a duration, a rate or a probability differs from its default.
     Tuning,
+    /// A knob changes during the run.
+    LiveChange,
 }
 
 impl Fault {
@@ -114,11 +116,11 @@ pub struct Claim {
 }
 
 impl Claim {
-    /// Creates the default claim, which assumes that every rule is on and no node is Byzantine. Liveness and
-    /// progress also assume default timing.
+    /// Creates the default claim, which assumes that every rule is on, no knob changes and no node is Byzantine.
+    /// Liveness and progress also assume default timing.
     pub fn strict(goal: Goal, info: &ProtocolInfo) -> Claim {
         let rules = info.knobs.iter().filter(|entry| matches!(entry.knob.kind, KnobKind::Rule { .. }));
-        let mut excluded = BTreeSet::from([Fault::Byzantine]);
+        let mut excluded = BTreeSet::from([Fault::Byzantine, Fault::LiveChange]);
         if !matches!(goal, Goal::Safety(_)) {
             excluded.insert(Fault::Tuning);
         }
