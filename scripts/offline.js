@@ -28,6 +28,7 @@ addEventListener('fetch', (event) => {
   if (request.mode === 'navigate') event.respondWith(servePage(event, url));
   else if (appFiles.includes(url)) event.respondWith(fromCache(url).then((cached) => cached ?? fetch(request)));
   else if (modules.includes(url)) event.respondWith(serveModule(url));
+  else if (/\/solutions-\w+\.bin$/.test(url)) event.respondWith(serveModule(url));
   else if (url.endsWith('/lesson.json')) event.respondWith(serveLesson(url));
   else if (catalogs.includes(url) || /\/lesson\.[\w-]+\.json$/.test(url)) event.respondWith(serveTranslation(event, url));
 });
@@ -65,7 +66,7 @@ async function serveLesson(url) {
   return pending?.clone() ?? fromNetwork(url).catch(async () => (await fromCache(url)) ?? Response.error());
 }
 
-/** Serves a file from `modules/` or a chunk of the lab. Their names are hashed, so they are cache-first. */
+/** Serves a file from `modules/`, a chunk of the lab or a lesson's solutions. Their names are hashed, so they are cache-first. */
 async function serveModule(url) {
   const cached = await fromCache(url);
   if (cached) return cached;

@@ -1,12 +1,17 @@
-//! Answers the player's inquiries by searching between animation frames, so that a search never delays a tap.
+//! Answers the player's inquiries from the lesson's solutions. Without those, it searches between animation frames, so
+//! that a search never delays a tap.
 
 use std::time::Duration;
 
+use faultline_lessons::Lesson;
 use faultline_lessons::player::{Input, Player};
 use faultline_lessons::task::Adviser;
+use js_sys::Uint8Array;
+use wasm_bindgen_futures::JsFuture;
 
 use super::player::LessonPlayer;
 use crate::ui::*;
+use crate::widgets::spawn_eager;
 
 /// The time after which the search yields to the page.
 const SLICE_MS: f64 = 8.0;
@@ -15,10 +20,27 @@ const BATCH: usize = 4;
 /// The most batches in a slice, for browsers whose clock is coarse.
 const MAX_BATCHES: usize = 100;
 
+/// Downloads the solutions of a lesson's open tasks, if it has any.
+async fn fetch_solutions(Lesson { slug, solutions, .. }: &Lesson) -> Option<Vec<u8>> {
+    if solutions.is_empty() {
+        return None;
+    }
+    let response = super::request(&format!("lesson/{slug}/{solutions}")).await.ok().filter(|it| it.ok())?;
+    Some(Uint8Array::new(&JsFuture::from(response.array_buffer().ok()?).await.ok()?).to_vec())
+}
+
 /// Keeps answering `player` until the current owner is cleaned up.
 pub fn advise(player: LessonPlayer) {
     let (adviser, tick) = (StoredValue::new(Adviser::default()), RwSignal::new(()));
-    let is_scheduled = StoredValue::new(false);
+    // Whether the download or a slice is pending.
+    let (is_scheduled, lesson) = (StoredValue::new(true), player.lesson());
+    spawn_eager(Box::pin(async move {
+        let solutions = fetch_solutions(&lesson).await.unwrap_or_default();
+        if adviser.try_update_value(|it| *it = Adviser::with_solutions(solutions)).is_some() {
+            is_scheduled.set_value(false);
+            tick.set(());
+        }
+    }));
     let open = Memo::new(move |_| player.read(|it| Player::inquiry(it).filter(|_| it.advice().is_none())));
     let now_ms = || window().performance().map_or(0.0, |performance| performance.now());
     let search = move || {
@@ -35,7 +57,11 @@ pub fn advise(player: LessonPlayer) {
         tick.track();
         if open.with(Option::is_some) && !is_scheduled.get_value() {
             is_scheduled.set_value(true);
-            set_timeout(move || _ = search(), Duration::ZERO);
+            // A hidden tab gets timers but no animation frames.
+            match document().hidden() {
+                true => request_animation_frame(move || _ = search()),
+                false => set_timeout(move || _ = search(), Duration::ZERO),
+            }
         }
     });
 }

@@ -481,8 +481,9 @@ impl LessonPlayer {
         if self.store.is_none() {
             return;
         }
-        if self.player.with_value(|it| it.settles_prediction() || matches!(it.run_id(), Some(RunId::Dial(_))))
-        {
+        if self.player.with_value(|it| {
+            it.settles_prediction() || matches!(it.run_id(), Some(RunId::Dial(_) | RunId::Job(_)))
+        }) {
             show_verdict()
         } else {
             show_feedback()

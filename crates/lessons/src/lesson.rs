@@ -117,6 +117,9 @@ pub struct Lesson {
     pub quiz: Vec<Question>,
     /// The sources for the lesson's claims.
     pub sources: Vec<Source>,
+    /// The name of the file beside the lesson that has the solutions of its open tasks. Empty if there is none.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub solutions: String,
 }
 
 /// The description of an experiment that a page displays before the worker runs it.

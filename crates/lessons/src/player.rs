@@ -218,6 +218,8 @@ pub enum RunId {
     Preview,
     /// The run for the dial value with this index.
     Dial(usize),
+    /// The run in which the system with this repair, a dial value, fails to do its job. It follows that value's run.
+    Job(usize),
     /// The follow-up run with this index.
     FollowUp(usize),
     /// The learner's attempt at the goals.
@@ -258,8 +260,8 @@ struct Visit {
     is_foreign: bool,
     /// Whether the ordering exercise displays its solution.
     shows_order: bool,
-    /// The keys of the learner's moves, each with the cursor position before it.
-    moves_made: Vec<(String, u32)>,
+    /// The learner's moves, each with the cursor position before it.
+    moves_made: Vec<(Move, u32)>,
     /// The moves offered at the last decision.
     moves: Vec<Move>,
     /// The moves that will be offered at the next decision, while one plays out. `None` at a decision.
@@ -280,8 +282,6 @@ struct Visit {
     wants_hint: bool,
     /// The knob that is being dragged.
     dragged: Option<OpenMove>,
-    /// The moves made with knobs on the figure, each after the cursor position from which it applies.
-    slid: Vec<(u32, OpenMove)>,
     /// The machines that have been tapped to form one side of a partition, while the learner is picking them.
     picked: Option<Vec<NodeId>>,
     /// The changes to the playground's controls, as the cursor position from which each applies, the control and its value.
@@ -431,8 +431,10 @@ impl Player {
             (Phase::Predict, _) => None,
             (Phase::Watch, _) => Some(watch),
             (_, RunId::FollowUp(_)) if !playback.has_finished => Some(watch),
-            (Phase::Adjust, RunId::Dial(_)) if !is_playing && !playback.has_finished => Some(watch),
-            (Phase::Adjust, RunId::Dial(_)) if playback.has_finished && self.is_choice() => {
+            (Phase::Adjust, RunId::Dial(_) | RunId::Job(_)) if !is_playing && !playback.has_finished => {
+                Some(watch)
+            }
+            (Phase::Adjust, RunId::Dial(_) | RunId::Job(_)) if playback.has_finished && self.is_choice() => {
                 Some(PrimaryAction::TryAnother)
             }
             (Phase::Adjust, _) => None,
@@ -567,7 +569,8 @@ impl Player {
     pub fn refusal(&self) -> Option<&'static str> {
         let playback = self.playback.as_ref().filter(|_| !self.visit.is_foreign && !self.is_demonstrating)?;
         let phase = if self.runner.screen() == Screen::End { Phase::Done } else { self.runner.phase() };
-        let is_told = matches!(playback.id, RunId::Dial(_) | RunId::FollowUp(_) | RunId::Quiz);
+        let is_told =
+            matches!(playback.id, RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) | RunId::Quiz);
         let unfinished = tr!("This run has to play out as it is. You can change it once it’s over.");
         match phase {
             Phase::Predict => Some(tr!("Answer the question first. It’s about this run as it is.")),

@@ -3,6 +3,7 @@
 
 mod repair;
 mod search;
+mod solution;
 mod wording;
 
 use faultline_model::{Cast, Conditions, Duration, Kind, NodeId, Offset, Time};
@@ -13,17 +14,14 @@ use faultline_sim::{
 };
 
 pub(crate) use self::repair::{Replay, prepare_attack, prepare_job, replay_attack};
-pub use self::search::{Advice, Adviser, Inquiry, MAX_POSITIONS};
+pub use self::search::{Advice, Adviser, Inquiry, MAX_POSITIONS, solve};
 pub use self::wording::gesture_tip;
-use crate::{Fault, Rules};
+use crate::{ClientRequest, Fault, Rules};
 
 /// The maximum number of events in one stretch of a move. It ends an endless exchange of messages.
 const MAX_EVENTS: usize = 2_000;
 /// The most machines that a partition can divide, since every way to do so is a move.
 const MAX_SPLIT_NODES: usize = 8;
-/// The first word of the name of each fault's moves, in the order of [`Fault`].
-const FAULT_VERBS: [&str; 9] =
-    ["drop", "catch", "timeout", "crash", "reboot", "pause", "skew", "cut", "split"];
 
 /// A gesture and, if it's a drag or a swipe, where it ends.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -60,12 +58,18 @@ impl Board for Timeline {
 /// The faults and requests that an attempt has used.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash)]
 pub struct Spent {
-    faults: [u8; FAULT_VERBS.len()],
+    faults: [u8; Fault::COUNT],
     requests: [u8; Rules::MAX_REQUESTS],
 }
 
 fn messages(world: &dyn AnyWorld) -> Vec<PendingMessage> {
     world.as_system().map(faultline_sim::System::pending_messages).unwrap_or_default()
+}
+
+fn timers(world: &dyn AnyWorld) -> Vec<PendingTimer> {
+    let mut timers = vec![];
+    world.collect_timers(&mut timers);
+    timers
 }
 
 fn is_listed(names: &[String], name: &str) -> bool {
@@ -76,25 +80,53 @@ fn clock_offset(world: &dyn AnyWorld, node: NodeId) -> i64 {
     world.clock(node).map_or(0, |clock| clock.offset(world.now()))
 }
 
-impl Rules {
-    /// Returns what the moves with the given names have used.
-    pub fn spent(&self, keys: &[&str]) -> Spent {
-        let mut spent = Spent::default();
-        keys.iter().for_each(|key| self.spend(&mut spent, key));
-        spent
-    }
+/// Returns the stop of a request's knob that has the value of the observable that it follows, if there is one.
+fn observed_stop(request: &ClientRequest, world: &dyn AnyWorld) -> Option<usize> {
+    let name = request.follows.as_ref()?;
+    let observable = world.observables().into_iter().find(|it| it.name == *name)?;
+    request.stops.iter().position(|(value, _)| value.to_string() == observable.value)
+}
 
-    /// Counts a move. Whatever has no limit is left out, so that it doesn't make equal positions differ.
-    fn spend(&self, spent: &mut Spent, key: &str) {
-        let verb = key.split(' ').next().unwrap_or_default();
-        if let Some(index) = self.requests.iter().position(|request| request.id == verb) {
-            spent.requests[index] += u8::from(self.requests[index].times != Rules::UNLIMITED);
-        } else if let Some(&(fault, limit)) = self.budget.iter().find(|it| FAULT_VERBS[it.0 as usize] == verb)
-        {
-            // The name of a labeled timer's move ends with the timer's kind.
-            let is_free = fault == Fault::Timeout && key.split(' ').count() > 2;
-            spent.faults[fault as usize] += u8::from(limit != Rules::UNLIMITED && !is_free);
+impl Fault {
+    /// The number of kinds of fault.
+    const COUNT: usize = Fault::Split as usize + 1;
+
+    /// Returns the fault that a gesture injects, if any.
+    fn of(gesture: Gesture) -> Option<Fault> {
+        Some(match gesture {
+            Gesture::Drop(_) => Fault::Drop,
+            Gesture::Catch(_) => Fault::Catch,
+            Gesture::TimeOut(_) => Fault::Timeout,
+            Gesture::Crash(_) => Fault::Crash,
+            Gesture::Reboot(_) => Fault::Reboot,
+            Gesture::Pause(_) => Fault::Pause,
+            Gesture::Skew(_) => Fault::Skew,
+            Gesture::Cut(..) => Fault::Cut,
+            Gesture::Split => Fault::Split,
+            _ => return None,
+        })
+    }
+}
+
+impl Rules {
+    /// Adds a legal move in `world` to `spent`. Whatever has no limit is left out, so that it doesn't make equal
+    /// positions differ.
+    pub(crate) fn spend(&self, mut spent: Spent, world: &dyn AnyWorld, gesture: Gesture) -> Spent {
+        match gesture {
+            Gesture::Request(_, index) | Gesture::Slide(_, index) => {
+                let index = usize::from(index);
+                spent.requests[index] += u8::from(self.requests[index].times != Rules::UNLIMITED);
+            }
+            Gesture::TimeOut(node) if self.timer(world, node).is_some_and(|(_, label)| !label.is_empty()) => {
+            }
+            _ => {
+                if let Some(&(fault, limit)) = self.budget.iter().find(|it| Some(it.0) == Fault::of(gesture))
+                {
+                    spent.faults[fault as usize] += u8::from(limit != Rules::UNLIMITED);
+                }
+            }
         }
+        spent
     }
 
     /// Returns the number of uses that a fault has left, or `None` if it isn't in the budget.
@@ -117,13 +149,16 @@ impl Rules {
 
     /// Returns the node's first timer to run out among those that the learner may fire, and its label.
     fn timer(&self, world: &dyn AnyWorld, node: NodeId) -> Option<(PendingTimer, &str)> {
-        let mut timers = vec![];
-        world.collect_timers(&mut timers);
-        let labeled = |timer: PendingTimer| {
+        self.first_timer(&timers(world), node)
+    }
+
+    /// Like [`Rules::timer`], given all of the world's timers.
+    fn first_timer(&self, timers: &[PendingTimer], node: NodeId) -> Option<(PendingTimer, &str)> {
+        let labeled = |timer: &PendingTimer| {
             let entry = self.timers.iter().find(|entry| entry.knob.eq_ignore_ascii_case(timer.kind))?;
-            (timer.node == node).then_some((timer, entry.value.as_str()))
+            Some((*timer, entry.value.as_str()))
         };
-        timers.into_iter().filter_map(labeled).min()
+        timers.iter().filter(|timer| timer.node == node).filter_map(labeled).min()
     }
 
     /// Returns every legal move: first the system's normal progress (requests, deliveries, and timers that aren't
@@ -159,8 +194,10 @@ impl Rules {
         }
         let nodes = self.visible_nodes(cast);
         let running = nodes.iter().filter(|node| system.is_running(**node));
-        let mut timers: Vec<_> =
-            running.filter_map(|&node| Some((self.timer(world, node)?.1.is_empty(), node))).collect();
+        let pending = timers(world);
+        let mut timers: Vec<_> = running
+            .filter_map(|&node| Some((self.first_timer(&pending, node)?.1.is_empty(), node)))
+            .collect();
         timers.retain(|(is_timeout, _)| !is_timeout || self.left(Fault::Timeout, spent) != Some(0));
         faultline_model::sort_by(&mut timers, Ord::cmp);
         timers.into_iter().for_each(|(_, node)| add(Gesture::TimeOut(node), 0));
@@ -371,15 +408,6 @@ impl Rules {
         }
     }
 
-    /// Returns the stop of a knob that follows an observable, unless it has none for the observable's value.
-    pub fn observed_stop(&self, world: &dyn AnyWorld, gesture: Gesture) -> Option<usize> {
-        let Gesture::Slide(_, index) = gesture else { return None };
-        let request = &self.requests[usize::from(index)];
-        let name = request.follows.as_ref()?;
-        let observable = world.observables().into_iter().find(|it| it.name == *name)?;
-        request.stops.iter().position(|(value, _)| value.to_string() == observable.value)
-    }
-
     /// Returns one handle for each gesture among `moves`, with every knob at its current stop.
     pub fn handles(&self, world: &dyn AnyWorld, moves: &[OpenMove]) -> Vec<Handle> {
         let mut handles: Vec<Handle> = vec![];
@@ -392,6 +420,7 @@ impl Rules {
                 Gesture::Request(_, index) | Gesture::Slide(_, index) => {
                     let request = &self.requests[usize::from(index)];
                     (handle.text, handle.stops) = (request.label.clone(), request.stops.clone());
+                    handle.stop = observed_stop(request, world).unwrap_or_default();
                 }
                 Gesture::TimeOut(node) => {
                     handle.text = self.timer(world, node).map_or("", |it| it.1).to_owned()

@@ -108,6 +108,7 @@ impl SavedRun {
             while timeline.len() < branch.length {
                 replay_event(&mut timeline, run)?;
                 if timeline.len().is_multiple_of(BATCH_EVENTS) {
+                    timeline.forget_before(self.branches[0].base);
                     pause().await;
                 }
             }

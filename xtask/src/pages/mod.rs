@@ -2,7 +2,8 @@
 //!
 //! 1. Moves Trunk's inline start script to a file, so that the CSP can forbid inline scripts.
 //! 2. Concatenates `style/*.css`, so that pages are styled before the app loads.
-//! 3. In release builds, splits the WebAssembly module into chunks and optimizes them.
+//! 3. In release builds, splits the WebAssembly module into chunks and optimizes them, and solves the lessons'
+//!    open tasks.
 //! 4. Writes one HTML document per page of the catalog, with its title, content and link preview. Each is
 //!    readable without the app and can be served under any path prefix.
 //! 5. Compiles the message catalogs in `locales/`.
@@ -19,6 +20,8 @@ mod language;
 mod lesson_format;
 mod modules;
 mod offline;
+#[cfg(feature = "release")]
+mod solutions;
 #[cfg(feature = "release")]
 pub mod split;
 
@@ -132,12 +135,22 @@ pub fn run(dist: &Path, release: bool, site_url: Option<&str>) -> Result<()> {
     let (pages, modules, format) = thread::scope(|scope| {
         let (modules, format) = (scope.spawn(|| modules::bundle(dist)), scope.spawn(lesson_format::json));
         let panicked = "a generator panicked";
-        (catalog::all_pages(), modules.join().expect(panicked), format.join().expect(panicked))
+        (all_pages(release), modules.join().expect(panicked), format.join().expect(panicked))
     });
     let count = generate(dist, &pages?, &modules?, &chunks, site_url)?;
     fs::write(dist.join("author/format.json"), format?)?;
     println!("  {count} pages");
     Ok(())
+}
+
+/// Returns the site's pages. Searching takes too long to repeat on every save, so only a release build has solutions.
+fn all_pages(release: bool) -> Result<Vec<Page>> {
+    let pages = catalog::all_pages()?;
+    Ok(match release {
+        #[cfg(feature = "release")]
+        true => solutions::add(pages),
+        _ => pages,
+    })
 }
 
 /// Generates the site in `dist`, which holds Trunk's output, and returns the number of pages written.

@@ -106,6 +106,7 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
     Lesson {
         slug: context.identifier(front.slug),
         lang: front.lang,
+        solutions: String::new(),
         title: front.title,
         hook: front.hook,
         chapter: front.chapter,

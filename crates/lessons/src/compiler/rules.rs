@@ -57,6 +57,12 @@ impl BlockContext<'_> {
     fn request(&self, form: RequestForm) -> ClientRequest {
         let values = form.stops.0.iter().map(|stop| stop.value.parse().ok()).collect();
         let values = self.stops(values, "requests", "integers as `stops`");
+        if !values.is_empty() && form.follows.is_none() {
+            self.report(
+                self.span_of(&form.id),
+                "a knob needs `follows`, the observable that gives its value",
+            );
+        }
         ClientRequest {
             id: self.identifier(form.id),
             at: self.node_name(form.at.unwrap_or(form.by.clone())),

@@ -81,7 +81,7 @@ pub struct ClientRequest {
     pub run: String,
     /// The values of the knob in ascending order, each with its label. Empty for a bubble.
     pub stops: Vec<(i64, String)>,
-    /// The observable that gives the knob's value. Without one, the knob stays where the learner left it.
+    /// The observable that gives the knob's value. `None` for a bubble.
     pub follows: Option<String>,
     /// The maximum number of uses per attempt, or [`Rules::UNLIMITED`].
     pub times: u8,

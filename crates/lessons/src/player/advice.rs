@@ -137,16 +137,20 @@ impl Player {
             self.visit.repairs.push(TriedRepair { option, outcome, skipped });
         }
         self.visit.value = Some(option);
-        let playback = self.load(RunId::Dial(option), run);
-        (playback.meets_dial_goal, playback.has_job_next) = (is_accepted, outcome == RepairOutcome::Useless);
+        self.load(RunId::Dial(option), run).meets_dial_goal = is_accepted;
         Ok(())
+    }
+
+    /// Returns the repair on the stage if it's useless, in which case its job's run follows the attack.
+    pub(super) fn pending_job(&self) -> Option<usize> {
+        let RunId::Dial(option) = self.run_id()? else { return None };
+        (self.tried_repair(option)?.outcome == RepairOutcome::Useless).then_some(option)
     }
 
     /// Follows an attack that has failed with the run in which the repaired system doesn't do its job.
     pub(super) fn play_job(&mut self, option: usize) -> Result<(), PrepareError> {
         let Some(run) = prepare_job(&self.lesson, self.runner.step_index(), option)? else { return Ok(()) };
-        let playback = self.load(RunId::Dial(option), run);
-        (playback.is_job, playback.hold_ms) = (true, JOB_LEAD_IN_MS);
+        self.load(RunId::Job(option), run).hold_ms = JOB_LEAD_IN_MS;
         self.commands.extend(self.repair_report(option).map(|report| Command::Announce(plain_text(&report))));
         self.commands.push(Command::Play);
         Ok(())
@@ -165,8 +169,11 @@ impl Player {
     pub fn repair_report(&self, option: usize) -> Option<Vec<Inline>> {
         let (step, tried) = (self.runner.current_step()?, self.tried_repair(option)?);
         let Some(outcome) = self.repair_outcome(option) else {
-            let playback = self.playback.as_ref().filter(|it| it.id == RunId::Dial(option))?;
-            let text = match playback.is_job {
+            let playback = self
+                .playback
+                .as_ref()
+                .filter(|it| [RunId::Dial(option), RunId::Job(option)].contains(&it.id))?;
+            let text = match playback.id == RunId::Job(option) {
                 true => tr!("That stops your attack. {next}", next = step.repairs()?.job_caption),
                 false if tried.outcome == RepairOutcome::AnotherAttack && !playback.meets_dial_goal => {
                     tr!("That stops your attack. Here’s another…").to_owned()

@@ -12,7 +12,7 @@ use super::runs::move_keys;
 use super::{Command, Player, PrimaryAction, RunId, TapTarget};
 use crate::pacing::Advance;
 use crate::runner::{Phase, PrepareError, prepare_setup};
-use crate::{Goal, Inline, plain_text};
+use crate::{Goal, Inline, Moves, plain_text};
 
 /// The limit for the screen time of one move and its consequences, not counting notes.
 const MAX_MOVE_MS: f64 = 6_000.0;
@@ -47,7 +47,13 @@ impl Player {
 
     /// Returns the keys of the moves that the learner has made in this attempt, in order.
     pub fn moves_made(&self) -> impl Iterator<Item = &str> {
-        self.visit.moves_made.iter().map(|(key, _)| key.as_str())
+        self.visit.moves_made.iter().map(|(made, _)| made.key.as_str())
+    }
+
+    /// Returns the moves that are possible at the cursor, after those that the learner has made.
+    fn available(&self, timeline: &Timeline, moves: &Moves) -> Vec<Move> {
+        let made: Vec<Move> = self.visit.moves_made.iter().map(|(made, _)| made.clone()).collect();
+        available(timeline, moves, &made)
     }
 
     /// Returns the length of the run that earned a goal in this attempt, as soon as that is certain.
@@ -172,7 +178,7 @@ impl Player {
         let decision = has_moves.then(|| run.timeline.copy_until(run.timeline.cursor()));
         self.visit.moves_made.clear();
         self.visit.queued_moves.clear();
-        (self.visit.slid, self.visit.controls, self.visit.picked) = (vec![], vec![], None);
+        (self.visit.controls, self.visit.picked) = (vec![], None);
         self.visit.is_off_track = false;
         self.load(RunId::Attempt, run);
         if let Some(decision) = decision {
@@ -187,7 +193,7 @@ impl Player {
             (playback.end, playback.has_finished) = (Some(timeline.cursor()), true);
         }
         let Some(moves) = self.step().and_then(|step| step.moves.as_ref()) else { return };
-        let mut moves = available(timeline, moves, &self.moves_made().collect::<Vec<_>>());
+        let mut moves = self.available(timeline, moves);
         add_labels(&mut moves, self.rules(), &self.scene(timeline));
         (self.visit.moves, self.visit.next_moves, self.visit.wants_hint) = (moves, None, false);
     }
@@ -230,7 +236,7 @@ impl Player {
     /// has just failed.
     pub fn is_spent(&self, offered: &Move) -> bool {
         if self.has_failed_at_first_move() {
-            return self.visit.moves_made[0].0 == offered.key;
+            return self.visit.moves_made[0].0.key == offered.key;
         }
         self.visit.next_moves.as_ref().is_some_and(|next| offered.counterpart(next).is_none())
     }
@@ -250,13 +256,14 @@ impl Player {
             let queued = self.visit.queued_moves.remove(0);
             chosen = queued.counterpart(self.moves());
         }
-        let (Some(chosen), Some(moves)) = (chosen, self.step().and_then(|step| step.moves.as_ref())) else {
+        let lesson = self.lesson.clone();
+        let moves = lesson.steps.get(self.runner.step_index()).and_then(|step| step.moves.as_ref());
+        let (Some(chosen), Some(moves)) = (chosen, moves) else {
             return Ok(());
         };
         let mut next = chosen.apply(timeline, moves)?;
-        let made: Vec<&str> = self.moves_made().chain([chosen.key.as_str()]).collect();
-        self.visit.next_moves = Some(available(&next, moves, &made));
-        self.visit.moves_made.push((chosen.key, timeline.cursor()));
+        self.visit.moves_made.push((chosen, timeline.cursor()));
+        self.visit.next_moves = Some(self.available(&next, moves));
         let end = next.cursor();
         self.earn_goals_of_move(&mut next, timeline.cursor());
         next.seek(timeline.cursor());
@@ -326,7 +333,6 @@ impl Player {
             (None, None) => return Ok(()),
         };
         let earlier = timeline.copy_until(length);
-        self.visit.slid.retain(|(cursor, _)| *cursor <= length);
         self.visit.result = None;
         if let Some(playback) = &mut self.playback {
             playback.restart_clock();

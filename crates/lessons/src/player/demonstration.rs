@@ -64,7 +64,10 @@ impl Player {
         if step.order.is_some() && !self.visit.shows_order {
             return Some(Sequel::Order);
         }
-        let run = self.run_id()?;
+        let run = match self.run_id()? {
+            RunId::Job(option) => RunId::Dial(option),
+            run => run,
+        };
         if let Some(value) = self.dial_order().into_iter().skip_while(|it| RunId::Dial(*it) != run).nth(1) {
             return Some(Sequel::Dial(value));
         }

@@ -73,7 +73,7 @@ impl Player {
 
     /// Returns the faults and requests that this attempt has used.
     pub fn spent(&self) -> Spent {
-        self.rules().map(|rules| rules.spent(&self.moves_made().collect::<Vec<_>>())).unwrap_or_default()
+        self.visit.moves_made.last().map(|(made, _)| made.spent()).unwrap_or_default()
     }
 
     /// Returns the legal moves. While one move of a task plays out, those are the moves that will follow it.
@@ -116,13 +116,11 @@ impl Player {
             (rules.handles(timeline.world(), &moves), self.hinted_move().and_then(Move::open));
         for handle in &mut handles {
             handle.is_hinted = hinted.is_some_and(|it| it.gesture == handle.gesture);
-            let slid =
-                self.visit.slid.iter().filter(|(cursor, _)| *cursor <= timeline.cursor()).map(|it| &it.1);
-            let stop = |it: &OpenMove| (it.gesture == handle.gesture).then_some(it.stop);
-            handle.stop = (self.visit.dragged.as_ref().and_then(stop))
-                .or_else(|| rules.observed_stop(timeline.world(), handle.gesture))
-                .or_else(|| slid.rev().find_map(stop))
-                .unwrap_or(handle.stop);
+            handle.stop = self
+                .visit
+                .dragged
+                .filter(|it| it.gesture == handle.gesture)
+                .map_or(handle.stop, |it| it.stop);
         }
         handles
     }
@@ -164,9 +162,6 @@ impl Player {
             return Ok(());
         }
         self.visit.picked = None;
-        if matches!(chosen.gesture, Gesture::Slide(..)) {
-            self.visit.slid.push((timeline.cursor() + 1, chosen));
-        }
         if self.playground().is_some() {
             self.commands.extend(rules.actions(timeline.world(), chosen).into_iter().map(Command::Act));
             // Someone who has paused to handle a message may want to handle the next one too.

@@ -6,7 +6,7 @@ use faultline_scene::{Gesture, Overlay, Scene, Target, describe};
 use faultline_sim::{Action, ActionCounts, InFlightMessage, Moment, Progress, Timeline};
 
 use crate::runner::{PrepareError, run_script};
-use crate::task::OpenMove;
+use crate::task::{OpenMove, Spent};
 use crate::{Lesson, Moves, NoteAnchor, Rules};
 
 /// The maximum number of automatic events after a move. It ends an endless exchange of messages.
@@ -33,8 +33,8 @@ enum Effect {
     Script(usize),
     /// Runs the script of the action with this index for a position on a ring, once one is chosen.
     Place(usize, Option<u64>),
-    /// A move of an open task.
-    Open(OpenMove),
+    /// A move of an open task, and what the attempt has used once it's made.
+    Open(OpenMove, Spent),
 }
 
 impl Move {
@@ -60,7 +60,12 @@ impl Move {
 
     /// Returns the gesture and stop, if this is a move of an open task.
     pub fn open(&self) -> Option<OpenMove> {
-        if let Effect::Open(open) = self.effect { Some(open) } else { None }
+        if let Effect::Open(open, _) = self.effect { Some(open) } else { None }
+    }
+
+    /// Returns the faults and requests that an open task has used once this move is made.
+    pub(super) fn spent(&self) -> Spent {
+        if let Effect::Open(_, spent) = self.effect { spent } else { Spent::default() }
     }
 
     /// Returns the node to drag, if the move still needs a position.
@@ -76,6 +81,7 @@ impl Move {
     pub(super) fn counterpart(&self, moves: &[Move]) -> Option<Move> {
         let is_same = |other: &&Move| match (self.effect, other.effect) {
             (Effect::Script(_), Effect::Script(_)) => self.label == other.label,
+            (Effect::Open(open, _), Effect::Open(other, _)) => open == other,
             (effect, other) => effect == other,
         };
         match self.effect {
@@ -97,7 +103,7 @@ impl Move {
         match self.effect {
             Effect::Deliver(id) => act(Action::Deliver(id))?,
             Effect::Drop(id) => act(Action::Drop(id))?,
-            Effect::Open(open) => {
+            Effect::Open(open, _) => {
                 let mut rules = moves.rules.iter();
                 rules
                     .try_for_each(|rules| rules.perform(&mut next, open))
@@ -136,24 +142,24 @@ fn deliver_automatically(timeline: &mut Timeline, moves: &Moves) {
     }
 }
 
-/// Returns the moves that are possible at the cursor, after the moves with the keys in `made`. Deliveries
+/// Returns the moves that are possible at the cursor, after the moves in `made`. Deliveries
 /// come before drops, and have no labels yet (see [`add_labels`]).
-pub(super) fn available(timeline: &Timeline, moves: &Moves, made: &[&str]) -> Vec<Move> {
+pub(super) fn available(timeline: &Timeline, moves: &Moves, made: &[Move]) -> Vec<Move> {
     if let Some(rules) = &moves.rules {
-        let world = timeline.world();
-        let to_move = |open| Move {
+        let (world, spent) = (timeline.world(), made.last().map(Move::spent).unwrap_or_default());
+        let to_move = |open: OpenMove| Move {
             key: rules.key(world, open),
             label: String::new(),
             target: None,
-            effect: Effect::Open(open),
+            effect: Effect::Open(open, rules.spend(spent, world, open.gesture)),
         };
-        return rules.legal_moves(world, &rules.spent(made)).into_iter().map(to_move).collect();
+        return rules.legal_moves(world, &spent).into_iter().map(to_move).collect();
     }
     let counts = ActionCounts::at_cursor(timeline);
     let moment = Moment::new(timeline.world(), &counts);
     let mut available = vec![];
     for (index, action) in moves.actions.iter().enumerate() {
-        let uses = made.iter().filter(|key| key.split(' ').next() == Some(&action.id)).count();
+        let uses = made.iter().filter(|it| it.key.split(' ').next() == Some(&action.id)).count();
         let is_offered = action.times.is_none_or(|times| uses < usize::from(times))
             && action.when.as_ref().is_none_or(|when| when.is_met(&moment, &Progress::new(when)))
             && run_script(&mut timeline.copy_until(timeline.cursor()), &action.script_at(0)).is_ok();
@@ -256,11 +262,10 @@ pub fn replay_moves(timeline: &mut Timeline, moves: &Moves, keys: &[&str]) -> us
 }
 
 /// Makes a move at the cursor, after those in `made`, and adds it to them. Returns `false` if it isn't possible.
-pub(crate) fn replay_move(timeline: &mut Timeline, moves: &Moves, made: &mut Vec<String>, key: &str) -> bool {
-    let earlier: Vec<&str> = made.iter().map(String::as_str).collect();
-    let Some(chosen) = Move::find(&available(timeline, moves, &earlier), key) else { return false };
+pub(crate) fn replay_move(timeline: &mut Timeline, moves: &Moves, made: &mut Vec<Move>, key: &str) -> bool {
+    let Some(chosen) = Move::find(&available(timeline, moves, made), key) else { return false };
     let Ok(next) = chosen.apply(timeline, moves) else { return false };
     *timeline = next;
-    made.push(chosen.key);
+    made.push(chosen);
     true
 }

@@ -51,10 +51,6 @@ pub(super) struct Playback {
     pub notes: Vec<Note>,
     /// Whether the run meets the dial's goal.
     pub meets_dial_goal: bool,
-    /// Whether the run is an attack on a repair that the job's run has to follow.
-    pub has_job_next: bool,
-    /// Whether the run is that job.
-    pub is_job: bool,
     /// The goals that were met since the last verdict.
     pub goals_met: Vec<(String, GoalCost)>,
     /// The length of the run that last earned a goal. In a task, that includes the rest of the move.
@@ -99,8 +95,6 @@ impl Playback {
             watcher,
             notes,
             meets_dial_goal: false,
-            has_job_next: false,
-            is_job: false,
             goals_met: vec![],
             winning_length: None,
             mistake: None,
@@ -316,10 +310,10 @@ impl Player {
     /// Ends playback of the run, and moves the lesson on the first time.
     fn finish(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
         self.commands.push(Command::Pause);
-        let Some(playback) = &mut self.playback else { return Ok(()) };
-        if let (RunId::Dial(option), true) = (playback.id, playback.has_job_next) {
+        if let Some(option) = self.pending_job() {
             return self.play_job(option);
         }
+        let Some(playback) = &mut self.playback else { return Ok(()) };
         playback.restart_clock();
         let (id, meets_goal) = (playback.id, playback.meets_dial_goal);
         let is_first = !std::mem::replace(&mut playback.has_finished, true);
@@ -337,7 +331,7 @@ impl Player {
                     self.conclude();
                 }
             }
-            RunId::Dial(value) => self.finish_dial(value, meets_goal, timeline),
+            RunId::Dial(value) | RunId::Job(value) => self.finish_dial(value, meets_goal, timeline),
             _ => {}
         }
         Ok(())
@@ -349,7 +343,7 @@ impl Player {
         let index = match playback.id {
             RunId::Main => 0,
             RunId::FollowUp(index) => index + 1,
-            RunId::Dial(value) => value,
+            RunId::Dial(value) | RunId::Job(value) => value,
             RunId::Attempt => step.summary_labels.len().saturating_sub(1),
             _ => return,
         };

@@ -194,7 +194,7 @@ impl Presenter {
         let (solution, made) = (move_keys(&goal.solution), &player.visit.moves_made);
         let is_on_track = player.is_task()
             && made.len() <= solution.len()
-            && made.iter().zip(&solution).all(|((made, _), key)| Move::is_named(made, key));
+            && made.iter().zip(&solution).all(|((made, _), key)| Move::is_named(&made.key, key));
         if !is_on_track {
             return Some(Beat::StartOver);
         }

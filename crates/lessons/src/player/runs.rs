@@ -155,12 +155,12 @@ impl Player {
         let mut playback = Playback::new(id, &timeline, notes, step, pacing);
         let is_scripted = match id {
             RunId::Main => step.is_some_and(Step::has_script),
-            RunId::Dial(_) | RunId::FollowUp(_) | RunId::Demonstration | RunId::Quiz => true,
+            RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_) | RunId::Demonstration | RunId::Quiz => true,
             _ => false,
         };
         playback.end = outcome.or(is_scripted.then(|| timeline.cursor()));
         playback.has_finished = playback.end.is_none();
-        let is_answer = matches!(id, RunId::Dial(_) | RunId::FollowUp(_))
+        let is_answer = matches!(id, RunId::Dial(_) | RunId::Job(_) | RunId::FollowUp(_))
             || id == RunId::Main && step.is_some_and(Step::has_prediction);
         let is_limited = is_answer && !playback.pacing.labels.is_streaming();
         if let Some(end) = outcome.filter(|_| is_limited) {
@@ -262,7 +262,7 @@ impl Player {
         let Some(follow_up) = lesson.steps.get(step).and_then(|step| step.follow_ups.get(index)) else {
             return Ok(());
         };
-        let keys: Vec<&str> = self.visit.moves_made.iter().map(|(key, _)| key.as_str()).collect();
+        let keys: Vec<&str> = self.moves_made().collect();
         let run = prepare_follow_up(&lesson, step, index, &keys, self.visit.value)?;
         let has_same_cast = timeline.world().cast() == run.timeline.world().cast();
         let previous = (follow_up.beside && has_same_cast).then(|| {
@@ -286,7 +286,9 @@ impl Player {
         let caption = self.step().and_then(|step| match self.run_id()? {
             RunId::Main => Some(step.caption.clone()),
             RunId::FollowUp(index) => Some(plain_text(&step.follow_ups.get(index)?.caption)),
-            RunId::Dial(value) => Some(step.dial.as_ref()?.values.get(value)?.knob.clone()),
+            RunId::Dial(value) | RunId::Job(value) => {
+                Some(step.dial.as_ref()?.values.get(value)?.knob.clone())
+            }
             _ => None,
         });
         caption.unwrap_or_default()

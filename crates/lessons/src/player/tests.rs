@@ -459,7 +459,7 @@ fn tapping_a_message_makes_the_move_of_its_link_unless_it_has_its_own() {
         let message = driver.timeline.world().view().in_flight[0].msg_id;
         driver.act(Input::Tap(Target::Message(message)));
         let expected = if has_own_move { "deliver C1->Lock Acquire" } else { "ask" };
-        assert_eq!(driver.player.visit.moves_made[0].0, expected);
+        assert_eq!(driver.player.visit.moves_made[0].0.key, expected);
     }
 }
 

@@ -113,6 +113,7 @@ fn lesson() -> Lesson {
         steps: vec![first, second, step("Read")],
         quiz: vec![question.clone(), question],
         sources: vec![],
+        solutions: String::new(),
     }
 }
 

@@ -4,8 +4,8 @@ use faultline_scene::Gesture;
 use faultline_sim::Timeline;
 use faultline_sim::script::FailureReason;
 
-use super::OpenMove;
-use crate::player::{move_keys, move_label, replay_move};
+use super::{OpenMove, Spent};
+use crate::player::{Move, move_keys, move_label, replay_move};
 use crate::runner::{PrepareError, PreparedRun, Watcher, new_timeline, prepare_setup, run_script};
 use crate::{Lesson, Settings};
 
@@ -28,7 +28,7 @@ struct Attempt<'l> {
     timeline: Timeline,
     start: u32,
     watcher: Watcher,
-    made: Vec<String>,
+    made: Vec<Move>,
     is_won: bool,
 }
 
@@ -59,14 +59,14 @@ impl<'l> Attempt<'l> {
             let Gesture::TimeOut(node) = it.gesture else { return false };
             rules.timer(world, node).is_some_and(|(_, label)| !label.is_empty())
         };
-        let timer = rules.legal_moves(world, &rules.spent(&[])).into_iter().find(is_labeled_timer);
+        let timer = rules.legal_moves(world, &Spent::default()).into_iter().find(is_labeled_timer);
         timer.filter(|_| is_waiting).map(|it| rules.key(world, it)).is_some_and(|key| self.make(&key))
     }
 
     /// Returns the name of a move that undoes a fault or, failing that, delivers the oldest waiting message.
     fn closing_move(&self) -> Option<String> {
         let (rules, world) = (self.lesson.steps[self.step].task()?, self.timeline.world());
-        let moves = rules.legal_moves(world, &rules.spent(&[]));
+        let moves = rules.legal_moves(world, &Spent::default());
         let heals = |gesture| matches!(gesture, Gesture::Heal | Gesture::Restart(_) | Gesture::Resume(_));
         let chosen = moves.iter().find(|it| heals(it.gesture));
         Some(rules.key(

@@ -1,7 +1,8 @@
 //! The search over a learner's moves, which finds hints, dead ends, the fewest moves and attacks on a repair.
 //!
 //! It explores the whole task breadth first and then works backward from the wins, so that every later question is a
-//! lookup. The work comes in slices of any size, because a page has to answer taps in between.
+//! lookup. The site's own lessons are searched in advance by [`solve`]. For any other, the work comes in slices of any
+//! size, because a page has to answer taps in between.
 
 use std::collections::{BTreeMap, VecDeque};
 use std::hash::{Hash, Hasher};
@@ -10,7 +11,8 @@ use std::rc::Rc;
 use faultline_model::{Duration, StableHasher, Time};
 use faultline_sim::{Action, ActionCounts, ActionError, AnyWorld, Moment, Predicate, Progress};
 
-use super::{Board, OpenMove, Spent, clock_offset};
+use super::solution::Solution;
+use super::{Board, OpenMove, Spent, clock_offset, timers};
 use crate::runner::prepare_setup;
 use crate::{Lesson, RepairOutcome, Rules, Settings};
 
@@ -110,22 +112,22 @@ impl Board for Position {
     }
 }
 
-/// The search of one task.
-struct Search {
+/// The rules and the first position of a task.
+struct Task {
     rules: Rules,
     start: Position,
-    /// The number of each position, by its fingerprint.
-    numbers: BTreeMap<u64, usize>,
-    /// The positions that lead to each position in one move.
-    predecessors: Vec<Vec<usize>>,
-    frontier: VecDeque<(usize, Position)>,
-    wins: Vec<usize>,
-    /// The number of moves from each position to a win. Empty until the search is over.
-    distances: Vec<Option<usize>>,
+    /// Identifies the task's solution among a lesson's. It covers the first position, so a solution isn't used for a
+    /// system that behaves differently from the one that was searched.
+    id: u64,
 }
 
-impl Search {
-    fn new(lesson: &Lesson, step: usize) -> Option<Search> {
+impl Task {
+    fn new(lesson: &Lesson, step: usize, repair: Option<usize>) -> Option<Task> {
+        let repaired = match repair {
+            Some(option) => Some(lesson.with_repair(step, option)?),
+            None => None,
+        };
+        let lesson = repaired.as_ref().unwrap_or(lesson);
         let content = lesson.steps.get(step)?;
         let (rules, goal) = (content.task()?.clone(), Rc::new(content.goals.first()?.predicate.clone()));
         let timeline = prepare_setup(lesson, step, &Settings::default()).ok()?.timeline;
@@ -133,17 +135,9 @@ impl Search {
         progress.observe(&goal, &Moment::new(timeline.world(), &counts));
         let world = timeline.world().fork();
         let start = Position { world, spent: Spent::default(), counts, goal, progress, is_won: false };
-        let mut search = Search {
-            rules,
-            start: start.fork(),
-            numbers: BTreeMap::new(),
-            predecessors: vec![],
-            frontier: VecDeque::new(),
-            wins: vec![],
-            distances: vec![],
-        };
-        search.add(start);
-        Some(search)
+        let (task, mut hasher) = (Task { rules, start, id: 0 }, StableHasher::default());
+        (step, repair, task.fingerprint(&task.start)).hash(&mut hasher);
+        Some(Task { id: hasher.finish(), ..task })
     }
 
     /// Hashes everything that affects which moves follow. Times matter only if time can pass.
@@ -155,18 +149,70 @@ impl Search {
         }
         let Rules { timed, flow, requests, .. } = &self.rules;
         if *timed || *flow > Duration::ZERO || requests.iter().any(|request| request.after > Duration::ZERO) {
-            let mut timers = vec![];
-            world.collect_timers(&mut timers);
             world.now().hash(&mut hasher);
-            timers.iter().for_each(|timer| (timer.node, timer.due).hash(&mut hasher));
+            timers(world).iter().for_each(|timer| (timer.node, timer.due).hash(&mut hasher));
         }
         hasher.finish()
     }
 
+    fn moves(&self, from: &Position) -> Vec<OpenMove> {
+        self.rules.legal_moves(&*from.world, &from.spent)
+    }
+
+    /// Returns the position after a legal move.
+    fn after(&self, from: &Position, chosen: OpenMove) -> Option<Position> {
+        let spent = self.rules.spend(from.spent, &*from.world, chosen.gesture);
+        let mut position = Position { spent, ..from.fork() };
+        self.rules.perform(&mut position, chosen).ok()?;
+        Some(position)
+    }
+
+    fn advise(&self, solution: Solution<'_>, moves: &[String]) -> Advice {
+        let distance = |position: &Position| solution.distance(self.fingerprint(position));
+        let advice = Advice {
+            positions: solution.position_count(),
+            is_exhaustive: solution.is_exhaustive,
+            fewest: distance(&self.start).flatten(),
+            ..Advice::default()
+        };
+        let (mut position, mut last_winnable) = (self.start.fork(), advice.fewest.map(|_| 0));
+        for (index, key) in moves.iter().enumerate() {
+            let chosen =
+                self.moves(&position).into_iter().find(|it| self.rules.key(&*position.world, *it) == *key);
+            let Some(next) = chosen.and_then(|chosen| self.after(&position, chosen)) else { return advice };
+            last_winnable = distance(&next).flatten().map(|_| index + 1).or(last_winnable);
+            position = next;
+        }
+        if position.is_won {
+            return advice;
+        }
+        let rank = |chosen| Some((distance(&self.after(&position, chosen)?)??, chosen));
+        let best = self.moves(&position).into_iter().filter_map(rank).min_by_key(|(distance, _)| *distance);
+        let is_dead_end = solution.is_exhaustive && distance(&position) == Some(None);
+        Advice {
+            next: best.map(|(_, chosen)| self.rules.key(&*position.world, chosen)),
+            last_winnable: last_winnable.filter(|_| is_dead_end),
+            ..advice
+        }
+    }
+}
+
+/// An unfinished search of one task.
+#[derive(Default)]
+struct Search {
+    /// The number of each position, by its fingerprint.
+    numbers: BTreeMap<u64, usize>,
+    /// The positions that lead to each position in one move.
+    predecessors: Vec<Vec<usize>>,
+    frontier: VecDeque<(usize, Position)>,
+    wins: Vec<usize>,
+}
+
+impl Search {
     /// Returns the number of a position, and queues it if it's new.
-    fn add(&mut self, position: Position) -> usize {
+    fn add(&mut self, task: &Task, position: Position) -> usize {
         let next = self.numbers.len();
-        let number = *self.numbers.entry(self.fingerprint(&position)).or_insert(next);
+        let number = *self.numbers.entry(task.fingerprint(&position)).or_insert(next);
         if number == next {
             self.predecessors.push(vec![]);
             if position.is_won { self.wins.push(number) } else { self.frontier.push_back((number, position)) }
@@ -174,111 +220,84 @@ impl Search {
         number
     }
 
-    /// Returns the name of a legal move and the position after it.
-    fn after(&self, from: &Position, chosen: OpenMove) -> Option<(String, Position)> {
-        let key = self.rules.key(&*from.world, chosen);
-        let mut position = from.fork();
-        self.rules.spend(&mut position.spent, &key);
-        self.rules.perform(&mut position, chosen).ok()?;
-        Some((key, position))
-    }
-
-    fn successors(&self, from: &Position) -> Vec<(String, Position)> {
-        self.rules
-            .legal_moves(&*from.world, &from.spent)
-            .into_iter()
-            .filter_map(|it| self.after(from, it))
-            .collect()
-    }
-
     /// Expands up to `effort` positions. Returns `true` once the search is over.
-    fn advance(&mut self, effort: usize) -> bool {
+    fn advance(&mut self, task: &Task, effort: usize) -> bool {
+        if self.numbers.is_empty() {
+            self.add(task, task.start.fork());
+        }
         for _ in 0..effort {
-            if !self.distances.is_empty() {
-                break;
-            }
             let has_room = self.numbers.len() < MAX_POSITIONS;
             let Some((number, position)) = has_room.then(|| self.frontier.pop_front()).flatten() else {
-                self.measure_distances();
-                break;
+                return true;
             };
-            for (_, next) in self.successors(&position) {
-                let next = self.add(next);
+            for next in task.moves(&position).into_iter().filter_map(|it| task.after(&position, it)) {
+                let next = self.add(task, next);
                 self.predecessors[next].push(number);
             }
         }
-        !self.distances.is_empty()
+        false
     }
 
-    fn measure_distances(&mut self) {
-        self.distances = vec![None; self.numbers.len()];
-        let mut queue: VecDeque<(usize, usize)> = self.wins.iter().map(|&win| (win, 0)).collect();
+    /// Works backward from the wins, and appends the solution of the task `id` to `solutions`.
+    fn finish(self, id: u64, solutions: &mut Vec<u8>) {
+        let mut distances = vec![None; self.numbers.len()];
+        let mut queue: VecDeque<(usize, u8)> = self.wins.iter().map(|&win| (win, 0)).collect();
         while let Some((number, distance)) = queue.pop_front() {
-            if self.distances[number].is_none() {
-                self.distances[number] = Some(distance);
-                queue.extend(self.predecessors[number].iter().map(|&earlier| (earlier, distance + 1)));
+            if distances[number].is_none() {
+                distances[number] = Some(distance);
+                queue.extend(self.predecessors[number].iter().map(|&it| (it, distance.saturating_add(1))));
             }
         }
-    }
-
-    /// Returns the number of moves from a position to a win, if it has one, or `None` if the position is unknown.
-    fn distance(&self, position: &Position) -> Option<Option<usize>> {
-        Some(self.distances[*self.numbers.get(&self.fingerprint(position))?])
-    }
-
-    fn advise(&self, moves: &[String]) -> Advice {
-        let is_exhaustive = self.frontier.is_empty();
-        let advice = Advice {
-            positions: self.numbers.len(),
-            is_exhaustive,
-            fewest: self.distances[0],
-            ..Advice::default()
-        };
-        let (mut reached, mut last_winnable) = (None::<Position>, advice.fewest.map(|_| 0));
-        for (index, key) in moves.iter().enumerate() {
-            let mut successors = self.successors(reached.as_ref().unwrap_or(&self.start)).into_iter();
-            let Some((_, next)) = successors.find(|(other, _)| other == key) else { return advice };
-            last_winnable = self.distance(&next).flatten().map(|_| index + 1).or(last_winnable);
-            reached = Some(next);
-        }
-        let position = reached.as_ref().unwrap_or(&self.start);
-        if position.is_won {
-            return advice;
-        }
-        let ranked = self
-            .successors(position)
-            .into_iter()
-            .filter_map(|(key, next)| Some((self.distance(&next)??, key)));
-        let is_dead_end = is_exhaustive && self.distance(position) == Some(None);
-        Advice {
-            next: ranked.min_by_key(|(distance, _)| *distance).map(|(_, key)| key),
-            last_winnable: last_winnable.filter(|_| is_dead_end),
-            ..advice
-        }
+        let distances = self.numbers.iter().map(|(fingerprint, number)| (*fingerprint, distances[*number]));
+        Solution::write(solutions, id, self.frontier.is_empty(), distances);
     }
 }
 
-/// Answers inquiries about one lesson, keeping the search that the last one needed.
+/// Answers inquiries about one lesson, searching only the tasks that it has no solution for.
 #[derive(Default)]
 pub struct Adviser {
-    /// The step and the repair that `search` is about.
+    solutions: Vec<u8>,
+    /// The step and the repair that `task` and `search` are about.
     subject: Option<(usize, Option<usize>)>,
-    search: Option<Search>,
+    task: Option<Task>,
+    search: Search,
 }
 
 impl Adviser {
-    /// Expands up to `effort` more positions, and answers if the search is then over.
+    /// Creates an adviser that starts with the result of [`solve`].
+    pub fn with_solutions(solutions: Vec<u8>) -> Adviser {
+        // A damaged file would hide the solutions that are appended to it.
+        Adviser {
+            solutions: if Solution::is_intact(&solutions) { solutions } else { vec![] },
+            ..Adviser::default()
+        }
+    }
+
+    /// Answers if the task has been solved, or can be by expanding up to `effort` more positions.
     pub fn advise(&mut self, lesson: &Lesson, inquiry: &Inquiry, effort: usize) -> Option<Advice> {
         let Inquiry { step, repair, ref moves } = *inquiry;
         if self.subject.replace((step, repair)) != Some((step, repair)) {
-            self.search = match repair {
-                Some(option) => {
-                    lesson.with_repair(step, option).and_then(|lesson| Search::new(&lesson, step))
-                }
-                None => Search::new(lesson, step),
-            };
+            (self.task, self.search) = (Task::new(lesson, step, repair), Search::default());
         }
-        let Some(search) = &mut self.search else { return Some(Advice::default()) };
-        search.advance(effort).then(|| search.advise(moves))
+        let Some(task) = &self.task else { return Some(Advice::default()) };
+        if Solution::find(&self.solutions, task.id).is_none() && self.search.advance(task, effort) {
+            std::mem::take(&mut self.search).finish(task.id, &mut self.solutions);
+        }
+        Some(task.advise(Solution::find(&self.solutions, task.id)?, moves))
     }
+}
+
+/// Searches a lesson's open tasks, and the repairs whose outcome only a search can tell. Returns the solutions for
+/// [`Adviser::with_solutions`], which are empty if the lesson has no open task.
+pub fn solve(lesson: &Lesson) -> Vec<u8> {
+    let mut adviser = Adviser::default();
+    for (step, content) in lesson.steps.iter().enumerate() {
+        let repairs = content.repairs().into_iter().flat_map(|repairs| repairs.options.iter().enumerate());
+        let open =
+            repairs.filter(|(_, it)| !matches!(it.1, RepairOutcome::StillWorks | RepairOutcome::Useless));
+        for repair in [None].into_iter().chain(open.map(|(option, _)| Some(option))) {
+            adviser.advise(lesson, &Inquiry { step, repair, moves: vec![] }, usize::MAX);
+        }
+    }
+    adviser.solutions
 }

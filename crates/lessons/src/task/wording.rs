@@ -61,17 +61,8 @@ impl Rules {
 
     /// Says why `gesture` isn't among the legal moves.
     pub fn refusal(&self, gesture: Gesture, spent: &Spent) -> String {
-        let fault = match gesture {
-            Gesture::Drop(_) => Fault::Drop,
-            Gesture::Catch(_) => Fault::Catch,
-            Gesture::TimeOut(_) => Fault::Timeout,
-            Gesture::Crash(_) => Fault::Crash,
-            Gesture::Reboot(_) => Fault::Reboot,
-            Gesture::Pause(_) => Fault::Pause,
-            Gesture::Skew(_) => Fault::Skew,
-            Gesture::Cut(..) => Fault::Cut,
-            Gesture::Split => Fault::Split,
-            _ => return tr!("That isn’t possible right now").to_owned(),
+        let Some(fault) = Fault::of(gesture) else {
+            return tr!("That isn’t possible right now").to_owned();
         };
         match (self.left(fault, spent), fault) {
             (Some(0), _) => tr!("You have {faults} left", faults = fault.count(0)),

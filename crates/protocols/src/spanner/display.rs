@@ -108,6 +108,10 @@ impl ProtocolDisplay for Spanner {
             Observable::new("commit.previous-ms", rounded_millis(ghost.last_commits[0].0)),
             Observable::new("commit.timestamp-ms", rounded_millis(ghost.last_commits[1].0)),
             Observable::new("read.values", &ghost.last_read),
+            Observable::new(
+                "read.timestamp-us",
+                timeline::read_timestamps(global).last().map_or(0, |at| at.0),
+            ),
             Observable::new("clocks.skew-ms", max_skew_ms(global, replicas(global).map(|(id, ..)| id))),
         ];
         let sharding = Sharding::of(global.params, global.cast);

@@ -160,11 +160,15 @@ fn interval_bar(Interval { earliest, latest }: Interval, hue: Hue) -> Bar {
 
 /// Returns a marker for each client whose latest transaction reads at a timestamp.
 fn read_markers(global: &Global<'_>) -> Vec<(u64, String)> {
-    let timestamps = global.nodes().filter_map(|(_, node, _)| {
+    read_timestamps(global).map(|at| (at.0, tr!("snapshot {timestamp}", timestamp = stamp(at)))).collect()
+}
+
+/// Returns the timestamp of each client's current or last transaction, if that is a read.
+pub fn read_timestamps(global: &Global<'_>) -> impl Iterator<Item = Time> {
+    global.nodes().filter_map(|(_, node, _)| {
         let Spanner::Client(client) = node else { return None };
         client.open.values().next().or(client.last.as_ref().map(|last| &last.txn))?.read_timestamp
-    });
-    timestamps.map(|at| (at.0, tr!("snapshot {timestamp}", timestamp = stamp(at)))).collect()
+    })
 }
 
 #[cfg(test)]

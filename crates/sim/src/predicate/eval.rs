@@ -27,8 +27,9 @@ pub struct Moment<'a> {
 /// new `Progress` after switching branches or rewinding.
 #[derive(Clone, Debug, PartialEq, Eq, Hash)]
 pub struct Progress {
-    /// The number of completed steps in each sequence, with sequences numbered in pre-order.
-    reached: Vec<usize>,
+    /// The number of completed steps in each sequence, with sequences numbered in pre-order. A slice of `usize`
+    /// would hash differently in WebAssembly.
+    reached: Vec<u32>,
 }
 
 /// The result of evaluating a predicate and each of its operands.
@@ -245,7 +246,7 @@ impl Progress {
         let mut next = None;
         for (i, part) in goal.parts().iter().enumerate() {
             self.advance(part, moment, index);
-            if is_sequence && self.reached.get(first) == Some(&i) {
+            if is_sequence && self.reached.get(first) == Some(&(i as u32)) {
                 next = Some((part, index));
             }
             index += part.sequence_count();
@@ -302,7 +303,7 @@ impl Predicate {
             }
             Predicate::Not(part) => !part.is_met_from(moment, progress, first),
             Predicate::Then(parts) => {
-                progress.reached.get(first).is_some_and(|&reached| reached >= parts.len())
+                progress.reached.get(first).is_some_and(|&reached| reached as usize >= parts.len())
             }
         }
     }
@@ -323,7 +324,7 @@ impl Predicate {
             // A completed step counts as met even if its predicate no longer holds.
             let reached = progress.reached.get(first).copied().unwrap_or(0);
             for (i, part) in parts.iter_mut().enumerate() {
-                part.met = i < reached;
+                part.met = i < reached as usize;
             }
         }
         Evaluation { text, met, actual: self.describe_actual(moment), parts }

@@ -52,7 +52,7 @@ pub(in crate::compiler) struct RequestForm {
     /// The label and value of each stop of a knob on the figure: columns of a table, or positions on the lanes' axis.
     #[serde(default)]
     pub stops: OrderedMap,
-    /// The observable that gives the knob's value, if the system changes that value too.
+    /// The observable that gives the knob's value. Required with `stops`.
     pub follows: Option<SpannedText>,
     /// The maximum number of uses. Defaults to 1 in a task, and to no limit in a playground.
     pub times: Option<u8>,

@@ -6,10 +6,11 @@ use faultline_model::NodeId;
 use faultline_scene::{Gesture, Target};
 
 use super::remote::COURSE;
+use crate::player::playback::{FORGOTTEN_EVENTS, REWIND_EVENTS};
 use crate::player::rehearsal::Driver;
-use crate::player::{Input, PrimaryAction};
+use crate::player::{Command, Input, PrimaryAction};
 use crate::runner::Phase;
-use crate::task::{Adviser, OpenMove};
+use crate::task::{Adviser, Inquiry, OpenMove, solve};
 use crate::{Lesson, RepairOutcome, compile, plain_text};
 
 const S1: NodeId = NodeId(0);
@@ -125,6 +126,32 @@ fn hints_lead_to_the_goal_from_wherever_the_learner_is() {
         driver.act(handle(scene.handles.iter().find(|handle| handle.is_hinted).unwrap().gesture));
     }
     assert!(driver.has_met("two-leaders"));
+}
+
+#[test]
+fn solved_lesson_is_advised_without_searching() {
+    let (mut solved, mut live) = (Adviser::with_solutions(solve(&LESSON)), Adviser::default());
+    for moves in [&[][..], &DETOUR[..3], &["timeout S1", "reboot S3"]] {
+        let inquiry =
+            Inquiry { step: 0, repair: None, moves: moves.iter().map(|&key| key.to_owned()).collect() };
+        assert_eq!(solved.advise(&LESSON, &inquiry, 0), live.advise(&LESSON, &inquiry, usize::MAX));
+    }
+}
+
+#[test]
+fn playground_forgets_its_oldest_events() {
+    let mut driver = open(2);
+    while driver.timeline.cursor() < REWIND_EVENTS + FORGOTTEN_EVENTS - 1 {
+        driver.timeline.step().unwrap();
+    }
+    driver.execute(vec![Command::Step(2)]).unwrap();
+    assert_eq!(driver.timeline.start(), FORGOTTEN_EVENTS);
+    driver.send(Input::Control(0, 1)).unwrap();
+    driver.send(Input::Undo).unwrap();
+    assert_eq!(
+        (driver.timeline.start(), driver.timeline.len()),
+        (FORGOTTEN_EVENTS, REWIND_EVENTS + FORGOTTEN_EVENTS + 1)
+    );
 }
 
 #[test]
