@@ -1,8 +1,11 @@
 // Prints performance measurements. They check only that the work was done, never how fast, so they aren't part of
 // the test suite. Run them with `npx playwright test --config benchmarks`.
+import { readFileSync } from 'node:fs';
+import { setTimeout as sleep } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
-import type { Locator, Page } from '@playwright/test';
+import type { CDPSession, Locator, Page } from '@playwright/test';
 import { expect, test } from '../pages/fixtures';
+import type { Player } from '../pages/player';
 
 interface Measurement {
   milliseconds: number;
@@ -147,14 +150,92 @@ test('frame times with 5,000 events', async ({ page, player }) => {
   print(`5,000 events drawn within ${timings.drawMs.toFixed(0)} ms, two frames included`);
 });
 
-for (const slug of ['idempotency-keys', 'last-writer-wins', 'raft-elections', 'retries-and-backoff', 'kafka', 'spanner']) {
+const PLAYGROUNDS = ['idempotency-keys', 'last-writer-wins', 'raft-elections', 'retries-and-backoff', 'kafka', 'spanner'];
+
+/** Returns the query that opens a lesson at its playground. */
+async function playgroundQuery(player: Player, slug: string) {
+  const { steps } = await player.fetchLesson(slug);
+  return `?step=${steps.findLastIndex((step) => step.playground) + 1}`;
+}
+
+for (const slug of PLAYGROUNDS) {
   test(`frame times in the playground of ${slug}`, async ({ page, player }) => {
-    const { steps } = await player.fetchLesson(slug);
-    await player.openLesson(slug, `?step=${steps.findIndex((step) => step.playground) + 1}`);
+    await player.openLesson(slug, await playgroundQuery(player, slug));
     await page.waitForLoadState('networkidle');
     await printFrameTimes(page, `the playground of ${slug}`);
   });
 }
+
+/** Returns the ID and the CPU time, in seconds, of every renderer process. */
+async function renderers(browser: CDPSession) {
+  const { processInfo } = await browser.send('SystemInfo.getProcessInfo');
+  return processInfo.filter(({ type }) => type === 'renderer');
+}
+
+/** Returns the private memory of the largest renderer process in MB. This needs Linux. */
+async function rendererMegabytes(browser: CDPSession) {
+  const kibibytes = ({ id }: { id: number }) => Number(/RssAnon:\s*(\d+)/.exec(readFileSync(`/proc/${id}/status`, 'utf8'))![1]);
+  return Math.round(Math.max(...(await renderers(browser)).map(kibibytes)) * 1_024 / 1e6);
+}
+
+/** Plays for four seconds. Returns the events per second, and describes the main thread's work per frame. */
+async function samplePlayback(player: Player, cdp: CDPSession) {
+  const cpuSeconds = async () => (await cdp.send('Performance.getMetrics')).metrics.find(({ name }) => name === 'ThreadTime')!.value;
+  await player.call('play');
+  const [firstEvent, cpuBefore] = [(await player.view()).event, await cpuSeconds()];
+  const frames = await player.page.evaluate(async () => {
+    const times = [await new Promise<number>(requestAnimationFrame)];
+    while (times.at(-1)! < times[0] + 4_000) times.push(await new Promise<number>(requestAnimationFrame));
+    return times.slice(1).map((time, index) => time - times[index]);
+  });
+  const cpuMs = ((await cpuSeconds()) - cpuBefore) * 1_000;
+  // The app slows down instead of skipping ahead when a frame takes more than 100 ms.
+  const playedMs = frames.reduce((sum, ms) => sum + Math.min(ms, 100), 0);
+  const rate = (((await player.view()).event - firstEvent) * 1_000) / playedMs;
+  return { rate, cost: `${(cpuMs / frames.length).toFixed(1)} ms of CPU per frame (${frames.length} frames, longest ${Math.max(...frames).toFixed(0)} ms)` };
+}
+
+for (const slug of PLAYGROUNDS) {
+  test(`an hour in the playground of ${slug}`, async ({ browser, page, player }) => {
+    const [browserCdp, cdp] = [await browser.newBrowserCDPSession(), await page.context().newCDPSession(page)];
+    await cdp.send('Performance.enable');
+    await player.openLesson(slug, await playgroundQuery(player, slug));
+    await page.waitForLoadState('networkidle');
+    const early = await samplePlayback(player, cdp);
+    const earlyMegabytes = await rendererMegabytes(browserCdp);
+    // Stepping reports every event to the lesson, as playback does, but draws only once for each minute.
+    const eventsPerMinute = Math.ceil(Math.max(early.rate, 1) * 60);
+    for (let minute = 0; minute < 60; minute++) await player.call('step', eventsPerMinute);
+    const late = await samplePlayback(player, cdp);
+    const { event } = await player.view();
+    expect(event).toBeGreaterThan(60 * eventsPerMinute);
+    print(`${slug} at first: ${earlyMegabytes} MB, ${early.cost}`);
+    print(`${slug} after an hour, at event ${event}: ${await rendererMegabytes(browserCdp)} MB, ${late.cost}`);
+  });
+}
+
+test('CPU use of a hidden playground', async ({ baseURL, browser, player }) => {
+  const cdp = await browser.newBrowserCDPSession();
+  const url = `${baseURL}lesson/retries-and-backoff/${await playgroundQuery(player, 'retries-and-backoff')}`;
+  const idle = new Set((await renderers(cdp)).map(({ id }) => id));
+  // Playwright keeps its own pages visible, so this one is opened behind its back.
+  const { browserContextId } = await cdp.send('Target.createBrowserContext', { disposeOnDetach: true });
+  const { targetId } = await cdp.send('Target.createTarget', { url, browserContextId, width: 1_440, height: 900 });
+  const cpuSeconds = async () => (await renderers(cdp)).reduce((sum, { id, cpuTime }) => sum + (idle.has(id) ? 0 : cpuTime), 0);
+  /** Lets the page settle, and returns the milliseconds of CPU time that it then uses in five seconds. */
+  const sample = async () => {
+    await sleep(5_000);
+    const before = await cpuSeconds();
+    await sleep(5_000);
+    return Math.round(((await cpuSeconds()) - before) * 1_000);
+  };
+  const visible = await sample();
+  const { windowId } = await cdp.send('Browser.getWindowForTarget', { targetId });
+  await cdp.send('Browser.setWindowBounds', { windowId, bounds: { windowState: 'minimized' } });
+  print(`CPU time of a playground in 5 s: ${visible} ms while visible, ${await sample()} ms while hidden`);
+  expect(visible).toBeGreaterThan(0);
+  await cdp.detach();
+});
 
 test('response times in an open task, with the CPU throttled 4×', async ({ page, player }) => {
   const cdp = await page.context().newCDPSession(page);
