@@ -33,5 +33,6 @@ mod replication_figures;
 mod replication_verdicts;
 mod snapshot;
 mod swim;
+mod system_verdicts;
 mod unreliable_link;
 mod vector_clocks;
