@@ -13,16 +13,6 @@ const read = (name: string) => readFileSync(join(site, name));
 const BUDGET_KB = 550;
 
 /**
- * The lessons that miss the budget, each with its present size, so that it can't grow. The code for handles, open tasks
- * and repairs is in the main bundle, although most first steps don't use it. Remove each lesson as it gets back under.
- */
-const OVER_BUDGET_KB: Record<string, number> = {
-  'raft-logs': 575, 'raft-commit': 575, zookeeper: 573, linearizability: 569, queueing: 565, overload: 563,
-  'tail-latency': 562, 'load-balancing': 562, kafka: 561, 'optimistic-concurrency': 558, 'raft-elections': 558, gfs: 557,
-  spark: 556, chord: 552, 'retries-and-backoff': 551,
-};
-
-/**
  * Returns a lesson's HTML, the typeface, and the files that the HTML references, except the full stylesheet,
  * which loads later.
  */
@@ -32,14 +22,13 @@ function budgetedFiles(slug: string): string[] {
   return [...new Set([document, 'assets/fonts/figtree.woff2', ...[...references].map(([, name]) => name)])];
 }
 
-test('every lesson stays within the budget, or within its recorded excess', () => {
+test('every lesson stays within the budget', () => {
   const compress = (name: string) => (existsSync(join(site, `${name}.br`)) ? read(`${name}.br`) : brotliCompressSync(read(name)));
   const sizes: Record<string, number> = {};
   const compressedSize = (name: string) => (sizes[name] ??= compress(name).length);
   for (const slug of allLessons()) {
     const kilobytes = budgetedFiles(slug).reduce((sum, name) => sum + compressedSize(name), 0) / 1000;
-    if (kilobytes > BUDGET_KB) console.log(`${slug} is over the budget: ${kilobytes.toFixed(1)} KB`);
-    expect.soft(kilobytes, slug).toBeLessThanOrEqual(OVER_BUDGET_KB[slug] ?? BUDGET_KB);
+    expect.soft(kilobytes, slug).toBeLessThanOrEqual(BUDGET_KB);
   }
 });
 
