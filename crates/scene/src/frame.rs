@@ -211,7 +211,7 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
         frame.draw_nodes(layout, scene);
         frame.knobs.extend(figure_items.iter().filter_map(track_stops));
         frame.items.extend(figure_items);
-        frame.draw_node_handles(layout, scene);
+        frame.draw_node_handles(layout, scene, &annotations);
     }
     frame.seated = seated;
     frame.items.extend(annotations);
@@ -484,7 +484,7 @@ impl Frame {
         }
     }
 
-    fn draw_node_handles(&mut self, layout: &Layout, scene: &Scene) {
+    fn draw_node_handles(&mut self, layout: &Layout, scene: &Scene, annotations: &[Item]) {
         for handle in &scene.handles {
             let Some(id) = handle.gesture.node() else { continue };
             let Some(node) = scene.node_or_row_head(id) else {
@@ -494,7 +494,7 @@ impl Frame {
             let slot = layout.slot(id);
             let item = match slot {
                 Some(slot) => controls::draw(handle, node, slot, scene),
-                None => self.button_beside(handle, node),
+                None => self.button_beside(handle, node, annotations),
             };
             match item {
                 Some(item) => self.items.push(item),
@@ -508,7 +508,7 @@ impl Frame {
     }
 
     /// Returns a button or a bubble on a free side of a node that the figure draws, since no room is reserved for it.
-    fn button_beside(&self, handle: &Handle, node: &Node) -> Option<Item> {
+    fn button_beside(&self, handle: &Handle, node: &Node, annotations: &[Item]) -> Option<Item> {
         const RADIUS: f64 = 15.0;
         let font = Font::bold(15.0);
         let is_request = matches!(handle.gesture, Gesture::Request(..));
@@ -526,7 +526,7 @@ impl Frame {
                 Key::Handle(_) if item.at.distance(*center) < MIN_HANDLE_DISTANCE => true,
                 _ => item.is_solid && item.bounds.overlaps(bounds),
             };
-            screen.contains(bounds) && !self.items.iter().any(is_in_the_way)
+            screen.contains(bounds) && !self.items.iter().chain(annotations).any(is_in_the_way)
         };
         let Point { x, y } = seat.center();
         // The figure is in the middle, so the outer side comes first.
