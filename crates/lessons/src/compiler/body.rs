@@ -89,7 +89,8 @@ impl<'a> Body<'a> {
             }
             (Part::Prose(span, _), None) => self.misplaced(span),
             (Part::Fence { span, info, body }, step) => {
-                let context = BlockContext::new(self.text, body);
+                let mut context = BlockContext::new(self.text, body);
+                context.labels.clone_from(&self.lesson.labels);
                 let result = self.add_block(&Fence { info: &info, span }, &context);
                 let references = context.finish(&mut self.draft.errors);
                 self.references.push((step.map_or(Scope::Lesson, Scope::Step), references));

@@ -142,13 +142,13 @@ pub(super) struct LabelsForm {
     /// `{detail}` the part after its first comma and `{value}` its last word. An empty label hides the message.
     pub messages: OrderedMap,
     /// Labels for the cells under nodes, such as `{got: ""}`. If any are listed, all others are hidden.
-    pub cells: OrderedMap,
+    pub cells: Option<OrderedMap>,
     /// Narration for client requests by their first word, such as `{write: "saves {value}"}`.
     pub requests: OrderedMap,
     /// Whether timers are hidden.
-    pub no_timers: bool,
+    pub no_timers: Option<bool>,
     /// Whether the stage displays the elapsed time.
-    pub elapsed: bool,
+    pub elapsed: Option<bool>,
 }
 
 run_form! {
@@ -176,7 +176,7 @@ run_form! {
         pub colors: SpannedMap<HueName>,
         /// The kind of figure to draw in this step, instead of the lesson's.
         pub figure: Option<FigureName>,
-        /// Replaces the lesson's `words`.
+        /// Changes to the lesson's `words`.
         pub words: Option<LabelsForm>,
     }
 }
@@ -412,7 +412,7 @@ pub(super) struct QuizStageForm {
     pub cast: SpannedMap<PartForm>,
     /// The kind of figure to draw, instead of the lesson's.
     pub figure: Option<FigureName>,
-    /// Replaces the lesson's `words`.
+    /// Changes to the lesson's `words`.
     pub words: Option<LabelsForm>,
 }
 

@@ -122,7 +122,7 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         casting: context.casting(front.cast, front.colors, front.figure, front.clocks),
         keywords: front.keywords,
         recap: Recap::default(),
-        labels: lower::labels(front.words),
+        labels: lower::labels(front.words, &context.labels),
         takeaway: front.takeaway,
         panels: front.panels,
         palette: front.palette,

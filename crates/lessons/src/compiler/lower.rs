@@ -35,6 +35,8 @@ const MAX_SCRIPT_ERRORS: usize = 10;
 pub(super) struct BlockContext<'a> {
     pub text: &'a str,
     pub range: Range<usize>,
+    /// The labels of the front matter, which a `words` block adds to.
+    pub labels: Labels,
     /// The names in the block that can be checked only once the whole lesson is known.
     references: RefCell<Vec<Reference>>,
     /// The errors after which the rest of the block could still be checked.
@@ -43,7 +45,13 @@ pub(super) struct BlockContext<'a> {
 
 impl BlockContext<'_> {
     pub fn new(text: &str, range: Range<usize>) -> BlockContext<'_> {
-        BlockContext { text, range, references: RefCell::default(), errors: RefCell::default() }
+        BlockContext {
+            text,
+            range,
+            labels: Labels::default(),
+            references: RefCell::default(),
+            errors: RefCell::default(),
+        }
     }
 
     /// Records a name for [`super::resolve`] to check.
@@ -491,7 +499,7 @@ impl BlockContext<'_> {
         let staging = Step {
             layout: stage.layout,
             casting: (casting != Casting::default()).then_some(casting),
-            labels: stage.words.map(labels),
+            labels: stage.words.map(|words| labels(words, &self.labels)),
             per_second: stage.per_second.and_then(|text| self.recover(self.duration(&text))),
             outcome: form.outcome.into_iter().map(|rule| self.outcome_rule(rule)).collect(),
             ..Step::default()
@@ -515,15 +523,21 @@ impl BlockContext<'_> {
     }
 }
 
-pub(super) fn labels(form: LabelsForm) -> Labels {
-    let pairs = |map: OrderedMap| map.0.into_iter().map(|pair| (pair.knob, pair.value)).collect();
+/// Applies a `words` block to the labels that it inherits.
+pub(super) fn labels(form: LabelsForm, base: &Labels) -> Labels {
+    let pairs = |map: OrderedMap| map.0.into_iter().map(|pair| (pair.knob, pair.value)).collect::<Vec<_>>();
+    let merge = |base: &[(String, String)], own: OrderedMap| {
+        let own = pairs(own);
+        let inherited = base.iter().filter(|(key, _)| own.iter().all(|(other, _)| other != key));
+        inherited.chain(&own).filter(|(_, label)| label != "default").cloned().collect()
+    };
     Labels {
-        roles: pairs(form.roles),
-        messages: pairs(form.messages),
-        cells: pairs(form.cells),
-        requests: pairs(form.requests),
-        no_timers: form.no_timers,
-        elapsed: form.elapsed,
+        roles: merge(&base.roles, form.roles),
+        messages: merge(&base.messages, form.messages),
+        cells: form.cells.map_or_else(|| base.cells.clone(), pairs),
+        requests: merge(&base.requests, form.requests),
+        no_timers: form.no_timers.unwrap_or(base.no_timers),
+        elapsed: form.elapsed.unwrap_or(base.elapsed),
         ..Labels::default()
     }
 }

@@ -7,6 +7,7 @@ use super::form::{MapForm, NotesForm, OrderForm, OutcomeForm, StageForm, UntilFo
 use super::lower::{self, BlockContext};
 use super::markdown;
 use super::resolve::Name;
+use crate::Labels;
 use crate::lesson::{Casting, Moves, OrderingTask, Settings, Stage, Step};
 
 const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, moves, order, \
@@ -152,7 +153,9 @@ fn add_run_block(step: &mut Step, fence: &Fence<'_>, context: &BlockContext<'_>)
         step.layout = form.layout;
         let casting = context.casting(form.cast, form.colors, form.figure, None);
         step.casting = (casting != Casting::default()).then_some(casting);
-        step.labels = form.words.map(lower::labels);
+        // Another protocol has other terms.
+        let inherited = if stage.settings.protocol.is_some() { &Labels::default() } else { &context.labels };
+        step.labels = form.words.map(|words| lower::labels(words, inherited));
         step.palette = form.palette;
         step.show = form.show;
         step.tap = form.tap;

@@ -23,6 +23,17 @@ fn glossary_links_carry_definitions() {
     assert!(error("## One\n\nA [thing](word:thing).\n").contains("content/words.txt"));
 }
 
+#[test]
+fn words_of_a_step_add_to_those_of_the_lesson() {
+    let front = "words: { messages: { append: Copy, store: Stored, ask: Write }, cells: { log: list }, no-timers: true }";
+    let step = "## One\n\n```stage\nwords: { messages: { store: default, ask: Save } }\n```\n";
+    let lesson = compile("a.md", &file(step).replace("seed: 1", &format!("seed: 1\n{front}"))).unwrap();
+    let labels = lesson.labels_at(0);
+    let messages: Vec<(&str, &str)> = labels.messages.iter().map(|(key, label)| (&**key, &**label)).collect();
+    assert_eq!(messages, [("append", "Copy"), ("ask", "Save")]);
+    assert_eq!((labels.cells, labels.no_timers), (lesson.labels.cells, true));
+}
+
 /// A step that uses every kind of name. Its first line is line 13 of the file.
 const NAMES: &str = "## One
 
