@@ -46,7 +46,9 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
             || has_acted.get() && player.read(|it| it.playground().is_some())
     });
     let can_skip = Memo::new(move |_| {
-        matches!(phase.get(), Phase::Adjust | Phase::Solve) && action.get() != Some(PrimaryAction::Next)
+        matches!(phase.get(), Phase::Adjust | Phase::Solve)
+            && !player.lesson().is_playground()
+            && action.get() != Some(PrimaryAction::Next)
     });
     let can_attack = Memo::new(move |_| player.read(|it| it.attackable_repair().is_some()));
     view! {
