@@ -81,10 +81,12 @@ pub fn entries(context: MenuContext<'_>, target: &Target) -> Option<(String, Vec
     match target {
         Target::Node(node) => {
             let view = context.view.nodes.get(node.index())?;
-            Some((
-                format!("{}, {}", view.id, faultline_i18n::translate(&view.role)),
-                node::node_entries(view, context),
-            ))
+            // A lesson may hide the role.
+            let title = match faultline_i18n::translate(&view.role) {
+                "" => view.id.clone(),
+                role => format!("{}, {role}", view.id),
+            };
+            Some((title, node::node_entries(view, context)))
         }
         Target::Msg(msg) => {
             let message = context.view.in_flight.iter().find(|message| message.msg_id == *msg)?;

@@ -95,6 +95,7 @@ fn show_tips(stage: StageContext) {
         let mut tips =
             tips.chain((scene.has_menus && session.is_simplified()).then_some((None, ("menu", menu_tip))));
         let is_due = session.remark.with(Option::is_none)
+            && stage.menu.with(Option::is_none)
             && !session.presenting.get()
             && session.lesson.with(Option::is_some);
         tips.find(|(_, (name, _))| is_due && !shown.split(' ').any(|it| it == *name))

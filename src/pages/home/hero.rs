@@ -88,7 +88,7 @@ pub fn LiveDemo() -> impl IntoView {
 
 fn render_stage() -> View {
     let session = Session::provide();
-    let play = FreePlay::new(session, |timer| timer == "election");
+    let play = FreePlay::new(session, |timer| timer.eq_ignore_ascii_case("election"));
     let (timeline, staging) = match start().and_then(|timeline| Ok((timeline, staging(play)?))) {
         Ok(demo) => demo,
         Err(error) => return view! { <p class="lazy" role="alert">{error.to_string()}</p> },
