@@ -25,7 +25,8 @@ async fn fetch_solutions(Lesson { slug, solutions, .. }: &Lesson) -> Option<Vec<
     if solutions.is_empty() {
         return None;
     }
-    let response = super::request(&format!("lesson/{slug}/{solutions}")).await.ok().filter(|it| it.ok())?;
+    let response =
+        super::request(&format!("lesson/{slug}/{solutions}")).await.ok().filter(web_sys::Response::ok)?;
     Some(Uint8Array::new(&JsFuture::from(response.array_buffer().ok()?).await.ok()?).to_vec())
 }
 
