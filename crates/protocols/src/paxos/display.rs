@@ -61,7 +61,7 @@ impl ProtocolDisplay for Paxos {
         let running = global.cast.of_role("acceptor").filter(|&id| conditions.is_running(id)).count();
         let (tone, text) = match global.ghost.ballots.len() {
             _ if running < global.cast.majority() => {
-                (Tone::Bad, tr!("No majority, so nothing can be chosen").to_owned())
+                (Tone::Bad, tr!("No majority, so no new ballot can succeed").to_owned())
             }
             0 => (Tone::Neutral, tr!("Nothing has been proposed yet").to_owned()),
             1 | 2 => (Tone::Neutral, tr!("Nothing is chosen yet").to_owned()),

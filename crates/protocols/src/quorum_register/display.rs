@@ -51,7 +51,7 @@ impl ProtocolDisplay for QuorumRegister {
         let (tone, text) = if sum <= replicas {
             (Tone::Warn, tr!("R + W = {sum}, so a read can miss a finished write"))
         } else if strict {
-            (Tone::Good, tr!("R + W = {sum}, so read and write quorums overlap"))
+            (Tone::Good, tr!("R + W = {sum}, so reads overlap every new write"))
         } else {
             (Tone::Warn, tr!("Quorums are sloppy, so a read can miss a finished write").to_owned())
         };

@@ -6,8 +6,8 @@ use super::properties::{agreement, endpoints, stream_states};
 use super::{Decision, Label, Receiver, Sender, UnreliableLink};
 use crate::all_clear::all_clear;
 
-/// The number of messages that the verdict looks back.
-const RECENT: usize = 8;
+/// The number of messages that the verdict looks back. Without sequence numbers, an older one may have the same text.
+const RECENT: usize = 4;
 
 pub(super) fn judge(
     global: &GlobalState<'_, UnreliableLink>,
@@ -58,6 +58,6 @@ pub(super) fn repeated<'a>(sender: &Sender, receiver: &'a Receiver) -> Option<&'
 /// Returns the message that A has just given up on, and whether B has it.
 pub(super) fn abandoned<'a>(sender: &'a Sender, receiver: &Receiver) -> Option<(&'a Label, bool)> {
     let label = sender.abandoned.0.as_ref()?;
-    let count = |labels: &[Label]| labels.iter().filter(|&other| other == label).count();
-    Some((label, count(&receiver.received) >= count(&sender.sent)))
+    let count = |labels: &[Label]| labels.iter().rev().take(RECENT).filter(|&other| other == label).count();
+    Some((label, count(&receiver.received) >= count(&sender.sent).max(1)))
 }

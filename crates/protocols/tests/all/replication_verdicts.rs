@@ -72,7 +72,7 @@ fn lowering_a_quorum_finishes_a_blocked_write() {
         (
             "tune w to 2; run 300ms; expect write.result = ok",
             Good,
-            "R + W = 4, so read and write quorums overlap",
+            "R + W = 4, so reads overlap every new write",
         ),
         (
             "tune r to 1; restart S3; partition C2 S3 | C1 S1 S2; invoke C2 read x; run 30ms",
