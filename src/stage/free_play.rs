@@ -1,7 +1,7 @@
 //! Handles for a run that no lesson is in charge of, as on the home page and in the code lab.
 
 use faultline_lessons::player::Input;
-use faultline_lessons::task::{OpenMove, Spent};
+use faultline_lessons::task::{OpenMove, Spent, only_split};
 use faultline_lessons::{Fault, Rules, Setting};
 use faultline_model::NodeId;
 use faultline_scene::{Gesture, Handle, Key, Overlay, Target};
@@ -80,13 +80,18 @@ impl FreePlay {
     /// Carries out an input from the stage, and ignores any other.
     pub fn handle(self, input: &Input) {
         match input {
-            Input::Use(OpenMove { gesture: Gesture::Split, .. }) => match self.picked.get_untracked() {
-                Some(side) => self.split(&side),
-                None => {
-                    self.picked.set(Some(vec![]));
-                    self.remark(None, tr!("Tap the machines on one side, then Split again").to_owned());
+            Input::Use(OpenMove { gesture: Gesture::Split, .. }) => {
+                let only =
+                    untrack(|| self.session.with_timeline(|it| only_split(&self.moves(it).1))).flatten();
+                match (only, self.picked.get_untracked()) {
+                    (Some(only), _) => _ = self.make(only),
+                    (None, Some(side)) => self.split(&side),
+                    (None, None) => {
+                        self.picked.set(Some(vec![]));
+                        self.remark(None, tr!("Tap the machines on one side, then Split again").to_owned());
+                    }
                 }
-            },
+            }
             Input::Use(chosen) => _ = self.make(*chosen),
             Input::Split(side) => self.split(side),
             Input::Explain(_) => {

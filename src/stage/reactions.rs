@@ -91,7 +91,10 @@ fn show_tips(stage: StageContext) {
             Gesture::Catch(_) | Gesture::Cut(..) | Gesture::Split => None,
             _ => Some(Key::Handle(gesture)),
         };
-        let tips = scene.handles.iter().filter_map(|it| Some((anchor(it.gesture), gesture_tip(it.gesture)?)));
+        let tips = scene
+            .handles
+            .iter()
+            .filter_map(|it| Some((anchor(it.gesture), gesture_tip(it.gesture, &scene.handles)?)));
         let mut tips =
             tips.chain((scene.has_menus && session.is_simplified()).then_some((None, ("menu", menu_tip))));
         let is_due = session.remark.with(Option::is_none)

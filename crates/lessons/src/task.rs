@@ -31,6 +31,12 @@ pub struct OpenMove {
     pub stop: usize,
 }
 
+/// Returns the split among `moves` if there's just one, as with two machines, so that it needs no choice of sides.
+pub fn only_split(moves: &[OpenMove]) -> Option<OpenMove> {
+    let mut splits = moves.iter().filter(|it| it.gesture == Gesture::Split);
+    splits.next().copied().filter(|_| splits.next().is_none())
+}
+
 /// A system that moves are made on: a timeline for the learner, and a bare world for the search.
 pub(crate) trait Board {
     fn world(&self) -> &dyn AnyWorld;

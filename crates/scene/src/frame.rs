@@ -619,6 +619,10 @@ fn gauge(key: Key, gauge: &Gauge, scene: &Scene, time_us: f64) -> Item {
         }
         Reading::Dial(dial) => clock_face::draw(&mut pen, bounds, dial, time_us),
         Reading::Clock(format, offset, drift, font) => {
+            // The digits agree with a hand that can be dragged, which stands still between events.
+            let has_knob = |node| scene.handles.iter().any(|it| it.gesture == Gesture::Skew(node));
+            let is_still = matches!(key, Key::Gauge(node, _) if has_knob(node));
+            let time_us = if is_still { scene.time.0 as f64 } else { time_us };
             let local = time_us + offset as f64 + (time_us - scene.time.0 as f64) * f64::from(drift) / 1e6;
             let text = match format {
                 Clocks::TimeOfDay => format::time_of_day((local / 1e6).floor() as i64 * 1_000_000),

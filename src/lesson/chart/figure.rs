@@ -28,7 +28,10 @@ pub(super) fn figure(
     let (large, max_count) = (!labels.is_empty(), StoredValue::new(0.0));
     // Runs are compared by one number each, so they get bars instead of a plot.
     let bars = chart.names.len() > 1;
-    let counters = !bars && mark(&chart, &labels) == Mark::Bars(1) && !chart.extra_series.is_empty();
+    let counters = !bars
+        && labels.is_empty()
+        && matches!(chart.statistic, Statistic::Count | Statistic::Rate)
+        && !chart.extra_series.is_empty();
     // With two counters in one run, avoid blue and orange, which the request dots use.
     let hues = if counters { ["good", "violet", "violet"] } else { ["accent", "amber", "violet"] };
     let hue = move |index: usize| *hues.get(index).unwrap_or(&"accent");

@@ -148,9 +148,11 @@ impl Player {
     }
 
     /// Follows an attack that has failed with the run in which the repaired system doesn't do its job.
+    /// The verdict comes first, so that nobody takes the failed attack for a success and moves on.
     pub(super) fn play_job(&mut self, option: usize) -> Result<(), PrepareError> {
         let Some(run) = prepare_job(&self.lesson, self.runner.step_index(), option)? else { return Ok(()) };
         self.load(RunId::Job(option), run).hold_ms = JOB_LEAD_IN_MS;
+        self.record_dial_result(option, false);
         self.commands.extend(self.repair_report(option).map(|report| Command::Announce(plain_text(&report))));
         self.commands.push(Command::Play);
         Ok(())
@@ -160,7 +162,7 @@ impl Player {
         self.visit.repairs.iter().find(|tried| tried.option == option)
     }
 
-    /// Returns the outcome of a repair, once its runs have been seen.
+    /// Returns the outcome of a repair, once the attack on it has been seen.
     pub fn repair_outcome(&self, option: usize) -> Option<RepairOutcome> {
         self.dial_result(option).and(self.tried_repair(option)).map(|tried| tried.outcome)
     }
@@ -169,18 +171,12 @@ impl Player {
     pub fn repair_report(&self, option: usize) -> Option<Vec<Inline>> {
         let (step, tried) = (self.runner.current_step()?, self.tried_repair(option)?);
         let Some(outcome) = self.repair_outcome(option) else {
-            let playback = self
-                .playback
-                .as_ref()
-                .filter(|it| [RunId::Dial(option), RunId::Job(option)].contains(&it.id))?;
-            let text = match playback.id == RunId::Job(option) {
-                true => tr!("That stops your attack. {next}", next = step.repairs()?.job_caption),
-                false if tried.outcome == RepairOutcome::AnotherAttack && !playback.meets_dial_goal => {
-                    tr!("That stops your attack. Here’s another…").to_owned()
-                }
-                false => tr!("Replaying your attack…").to_owned(),
+            let playback = self.playback.as_ref().filter(|it| it.id == RunId::Dial(option))?;
+            let text = match tried.outcome == RepairOutcome::AnotherAttack && !playback.meets_dial_goal {
+                true => tr!("That stops your attack. Here’s another…"),
+                false => tr!("Replaying your attack…"),
             };
-            return Some(vec![Inline::Text(text)]);
+            return Some(vec![Inline::Text(text.to_owned())]);
         };
         let heading = match outcome {
             RepairOutcome::StillWorks => tr!("Your attack still works."),
@@ -190,6 +186,9 @@ impl Player {
             RepairOutcome::Unproven => tr!("That stops your attack."),
         };
         let mut sentences = vec![String::new()];
+        if outcome == RepairOutcome::Useless {
+            sentences.push(step.repairs()?.job_caption.clone());
+        }
         sentences.extend(step.dial.as_ref()?.feedback_for(option).map(str::to_owned));
         if outcome == RepairOutcome::Fixed {
             sentences

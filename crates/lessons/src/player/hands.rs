@@ -7,7 +7,7 @@ use faultline_sim::{AnyWorld, Timeline, WorldView};
 
 use super::{Command, Move, Player, RunId};
 use crate::runner::{Phase, PrepareError, run_script};
-use crate::task::{OpenMove, Spent};
+use crate::task::{OpenMove, Spent, only_split};
 use crate::{Choice, Dial, Playground, Rules, Setting};
 
 /// Returns the handle of a dial at the value with index `stop`, if that handle is a clock.
@@ -150,12 +150,15 @@ impl Player {
         let moves = self.open_moves(timeline);
         let has_gesture = moves.iter().any(|it| it.gesture == chosen.gesture);
         if chosen == (OpenMove { gesture: Gesture::Split, stop: 0 }) && has_gesture {
-            return self.pick_sides(timeline);
+            return match only_split(&moves) {
+                Some(only) => self.use_handle(only, timeline),
+                None => self.pick_sides(timeline),
+            };
         }
         if !moves.contains(&chosen) {
             let reason = match chosen.gesture {
                 _ if moves.is_empty() => self.idle_reason().to_owned(),
-                Gesture::Skew(_) if has_gesture => tr!("Drag the hand to set the clock").to_owned(),
+                Gesture::Skew(_) if has_gesture => tr!("Drag the knob farther around the clock").to_owned(),
                 gesture => rules.refusal(gesture, &self.spent()),
             };
             self.remark(chosen.gesture.node().map(Target::Node), reason);

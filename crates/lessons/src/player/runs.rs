@@ -219,13 +219,17 @@ impl Player {
         example.map_or(Ok(()), |value| self.choose(value))
     }
 
+    pub(super) fn record_dial_result(&mut self, value: usize, meets_goal: bool) {
+        self.visit.results.retain(|(tried, _)| *tried != value);
+        self.visit.results.push((value, meets_goal));
+    }
+
     pub(super) fn finish_dial(&mut self, value: usize, meets_goal: bool, timeline: &Timeline) {
         let is_open = self.runner.phase() == Phase::Adjust;
         if !is_open && !self.is_choice() {
             return;
         }
-        self.visit.results.retain(|(tried, _)| *tried != value);
-        self.visit.results.push((value, meets_goal));
+        self.record_dial_result(value, meets_goal);
         if meets_goal {
             self.runner.finish(Phase::Adjust);
             self.commands.extend((is_open && self.lesson.is_hands_on()).then_some(Command::Celebrate));

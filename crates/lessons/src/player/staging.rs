@@ -227,6 +227,13 @@ fn annotate(
         overlay.banner = Some(Banner { tone, text, is_final, ..Banner::default() });
         overlay.outlines = nodes.into_iter().map(|node| (node, tone)).collect();
     }
+    // A job's run is shown only because it fails, so no part of it may look like a success.
+    if let (RunId::Job(_), Some(banner @ Banner { tone: Tone::Good, .. })) =
+        (playback.id, &mut overlay.banner)
+    {
+        banner.tone = Tone::Neutral;
+        overlay.outlines.clear();
+    }
     overlay
 }
 

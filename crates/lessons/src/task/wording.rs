@@ -2,7 +2,7 @@
 
 use faultline_i18n::{tr, trn};
 use faultline_model::format;
-use faultline_scene::{Gesture, Scene};
+use faultline_scene::{Gesture, Handle, Scene};
 
 use super::{OpenMove, Spent};
 use crate::{Fault, Rules};
@@ -18,9 +18,17 @@ pub(super) fn clock_error(offset: i64) -> String {
 }
 
 /// Returns the note that explains a gesture the first time that a learner meets it, after a stable name for it.
-/// Buttons that carry a caption need none.
-pub fn gesture_tip(gesture: Gesture) -> Option<(&'static str, &'static str)> {
+/// Buttons that carry a caption need none, and neither do clocks once one of them has been turned.
+pub fn gesture_tip(gesture: Gesture, handles: &[Handle]) -> Option<(&'static str, &'static str)> {
+    let has = |gesture| handles.iter().any(|it| it.gesture == gesture);
+    let is_turned = |it: &Handle| {
+        matches!(it.gesture, Gesture::Skew(_)) && it.stops.get(it.stop).is_some_and(|stop| stop.0 != 0)
+    };
     Some(match gesture {
+        Gesture::Deliver(id) | Gesture::Drop(id) if has(Gesture::Deliver(id)) && has(Gesture::Drop(id)) => {
+            ("drop", tr!("Tap a message to deliver it, or its ✕ to drop it"))
+        }
+        Gesture::Skew(_) if handles.iter().any(is_turned) => return None,
         Gesture::Deliver(_) => ("deliver", tr!("Tap a message to deliver it")),
         Gesture::Drop(_) => ("drop", tr!("Tap the ✕ to drop it")),
         Gesture::TimeOut(_) => ("timeout", tr!("Tap the ring to let the timer run out")),

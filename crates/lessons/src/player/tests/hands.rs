@@ -8,9 +8,9 @@ use faultline_scene::{Gesture, Target};
 use super::remote::COURSE;
 use crate::player::playback::{FORGOTTEN_EVENTS, REWIND_EVENTS};
 use crate::player::rehearsal::Driver;
-use crate::player::{Command, Input, PrimaryAction};
+use crate::player::{Command, Input, PrimaryAction, RunId};
 use crate::runner::Phase;
-use crate::task::{Adviser, Inquiry, OpenMove, solve};
+use crate::task::{Adviser, Inquiry, OpenMove, only_split, solve};
 use crate::{Lesson, RepairOutcome, compile, plain_text};
 
 const S1: NodeId = NodeId(0);
@@ -176,6 +176,28 @@ fn repairs_face_the_learners_own_attack() {
     driver.act(Input::AttackRepair);
     DETOUR.into_iter().for_each(|key| driver.make(key));
     assert!(!driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
+}
+
+#[test]
+fn useless_repair_is_judged_before_its_job_plays() {
+    let mut driver = open(0);
+    DETOUR.into_iter().for_each(|key| driver.make(key));
+    driver.send(Input::Next).unwrap();
+    driver.send(Input::Choose(2)).unwrap();
+    for _ in 0..100 {
+        if driver.player.run_id() != Some(RunId::Job(2)) {
+            driver.wait(1);
+        }
+    }
+    assert_eq!(driver.player.repair_outcome(2), Some(RepairOutcome::Useless));
+    driver.act(Input::Choose(1));
+    assert_eq!(driver.player.dial_result(2), Some(false));
+}
+
+#[test]
+fn split_needs_no_sides_if_there_is_only_one() {
+    let splits = [2, 4, 6].map(|stop| OpenMove { gesture: Gesture::Split, stop });
+    assert_eq!((only_split(&splits[..1]), only_split(&splits)), (Some(splits[0]), None));
 }
 
 #[test]
