@@ -115,6 +115,7 @@ pub struct PageUrl {
     /// `present`: whether the page opens in presentation mode.
     pub present: bool,
     /// `workbench`: whether a sandbox opens with Details and the protocol's default run, instead of its playground.
+    /// A linked run that didn't start in a playground implies it.
     pub workbench: bool,
     pub layout: Option<Arrangement>,
     /// `lang`: the language tag, either `en` or `es`.
@@ -155,7 +156,10 @@ impl PageUrl {
     async fn with_fragment(mut self, fragment: &str) -> PageUrl {
         if let Some(text) = fragment.strip_prefix("#s=") {
             match linked_run(text.to_owned()).await.unwrap_or_else(|error| Err(error.to_string())) {
-                Ok(run) => self.startup.run = Some(run),
+                Ok(run) => {
+                    self.workbench |= run.scenario.lesson.is_none();
+                    self.startup.run = Some(run);
+                }
                 Err(reason) => self.warnings.push(tr!("The linked run cannot be opened: {reason}.")),
             }
         }

@@ -110,7 +110,7 @@ impl Sandbox {
             player.adopt(None);
         } else {
             player.enter_at(cursor);
-            session.pause();
+            session.playing.set(false);
         }
         saved_run::keep(session, restored);
         this.exchange.ready(move || this.adopt());
@@ -140,9 +140,7 @@ impl Sandbox {
         let was_playing = session.playing.get_untracked();
         self.player.set_lesson(sandbox::adapt(&self.authored.read_value(), scenario));
         self.player.send(Input::Enter);
-        if !was_playing {
-            session.pause();
-        }
+        session.playing.set(was_playing);
         Ok(())
     }
 

@@ -17,7 +17,9 @@ pub fn CompactTransport(
     let shown = Memo::new(move |previous: Option<&(_, bool)>| {
         let screen = session.lesson_screen();
         let has_run = session.playing.get() || session.cursor() > session.start_cursor.get();
-        (screen, always || has_run || previous == Some(&(screen, true)))
+        // A playground that opens paused needs its Play button.
+        let is_live = session.config.with(|config| config.has_menus);
+        (screen, always || is_live || has_run || previous == Some(&(screen, true)))
     });
     let is_idle = move || !shown.get().1 || !always && session.config.with(|config| config.show_ordering);
     let play_label = move || if session.playing.get() { tr!("Pause") } else { tr!("Play") };
