@@ -155,7 +155,7 @@ test('fork and switchTo preserve both branches', async ({ player }) => {
 
 test('history returns client operations and lesson returns progress', async ({ player }) => {
   await player.openSandbox('raft');
-  expect(await player.call('lesson')).toBeNull();
+  expect(await player.call('lesson')).toMatchObject({ kind: 'playground', goals: [] });
   await player.act({ script: 'run until leader' });
   await player.act({ invoke: 'C1', operation: 'write x=7' });
   await player.act({ script: 'run 500ms' });

@@ -20,7 +20,7 @@ test('each invalid parameter is reported and falls back to its default', async (
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const query = parameters.map(([name, value]) => `${name}=${value}`).join('&');
   for (const path of ['lesson/message-loss/', 'embed/message-loss/', 'sandbox/raft/']) {
-    await page.goto(`${path}?${query}`);
+    await page.goto(`${path}?workbench=1&${query}`);
     await player.ready();
     for (const [name, value] of parameters) await expect(player.notice(`Ignored ${name}=${value} in the URL`), path).toBeVisible();
   }

@@ -265,5 +265,5 @@ fn wrong_repair_that_stops_the_learners_attack_is_shown_failing_another() {
     driver.send(Input::Next).unwrap();
     driver.act(Input::Choose(0));
     assert_eq!(driver.player.repair_outcome(0), Some(RepairOutcome::AnotherAttack));
-    assert!(driver.banner().0.starts_with("Out of order"));
+    assert!(driver.timeline.world().verdicts().iter().any(faultline_sim::VerdictView::is_violated));
 }
