@@ -9,8 +9,8 @@ const INPUTS = 500;
 const BATCH = 20;
 const TARGETS = '.picture :is([role=button], [role=slider])';
 
-/** Returns the names of the handles that a tap at their center would miss. */
-const coveredHandles = (page: Page) => page.locator('.picture .handle').evaluateAll((handles) => handles.flatMap((handle) => {
+/** Returns the names of the handles that a tap at their center would miss. A wire can be tapped anywhere along it. */
+const coveredHandles = (page: Page) => page.locator('.picture .handle:not(.link)').evaluateAll((handles) => handles.flatMap((handle) => {
   const { x, y, width, height } = handle.getBoundingClientRect();
   const hit = document.elementFromPoint(x + width / 2, y + height / 2);
   return width === 0 || handle.contains(hit) ? [] : [`${handle.ariaLabel} under ${hit?.closest('[aria-label]')?.ariaLabel}`];

@@ -166,8 +166,6 @@ test('partition groups can be assigned with number keys', async ({ page, player 
 });
 
 test('every layout keeps all nodes on the stage without overlap', { tag: '@everywhere' }, async ({ page, player }) => {
-  // Nodes may pass each other while they glide to a new layout.
-  await page.emulateMedia({ reducedMotion: 'reduce' });
   await player.openSandbox('raft', '?at=30');
   if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
   for (const name of ['pair', 'ring', 'chain', 'star', 'grid', 'tiers', 'regions', 'free']) {

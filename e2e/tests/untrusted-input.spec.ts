@@ -69,7 +69,7 @@ test('a corrupted link is reported and the page still works', async ({ page, pla
   ];
   for (const [fragment, error] of cases) {
     await page.goto('about:blank');
-    await page.goto(`${url}#s=${fragment}`);
+    await page.goto(`${url}?workbench=1#s=${fragment}`);
     await player.ready();
     await expect(player.notice(/The linked run cannot be opened/)).toContainText(error);
     await player.press('One event forward');
