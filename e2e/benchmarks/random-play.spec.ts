@@ -7,10 +7,11 @@ const LESSONS = ['idempotency-keys', 'last-writer-wins', 'raft-elections', 'retr
 const INPUTS = 500;
 /** The number of inputs between two inspections of the stage. */
 const BATCH = 20;
+const HANDLES = '.picture [id^=handle-]';
 const TARGETS = '.picture :is([role=button], [role=slider])';
 
-/** Returns the names of the handles that a tap at their center would miss. A wire can be tapped anywhere along it. */
-const coveredHandles = (page: Page) => page.locator('.picture .handle:not(.link)').evaluateAll((handles) => handles.flatMap((handle) => {
+/** Returns the names of the buttons and knobs that a tap would miss. Moving messages may pass over wires and each other. */
+const coveredHandles = (page: Page) => page.locator(HANDLES).evaluateAll((handles) => handles.flatMap((handle) => {
   const { x, y, width, height } = handle.getBoundingClientRect();
   const hit = document.elementFromPoint(x + width / 2, y + height / 2);
   return width === 0 || handle.contains(hit) ? [] : [`${handle.ariaLabel} under ${hit?.closest('[aria-label]')?.ariaLabel}`];
@@ -47,7 +48,7 @@ for (const [index, slug] of LESSONS.entries()) {
       await (kind === 'task' ? player.finishRun() : player.call('pause'));
       await expect(page.locator('.animating')).toHaveCount(0);
       for (const name of await coveredHandles(page)) problems.add(`step ${step}: ${name}`);
-      if (kind === 'task' && !(await page.locator('.picture .handle, #go:visible').count())) problems.add(`step ${step} is stuck`);
+      if (kind === 'task' && !(await page.locator(`${HANDLES}, .picture [aria-label*=" from "], #go:visible`).count())) problems.add(`step ${step} is stuck`);
     }
     console.log(`${slug}: ${INPUTS} inputs, ${problems.size} problems`);
     expect([...problems]).toEqual([]);
