@@ -143,7 +143,7 @@ impl Gestures {
         })
     }
 
-    /// Returns the target whose menu a pointer asks for. A handle stands for the machine that it's on.
+    /// Returns the target whose menu a pointer asks for. On a handle, that's the handle's machine.
     fn menu_target(self, event: &MouseEvent) -> Option<Target> {
         let owner = || handles::handle_of(self.stage, event)?.gesture.node().map(Target::Node);
         self.aim(event).or_else(owner)

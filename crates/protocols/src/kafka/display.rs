@@ -168,7 +168,7 @@ fn value_card(value: &str) -> Card {
     }
 }
 
-/// Returns a carton for each of the latest outputs. With one partition, an outline stands for skipped records.
+/// Returns a carton for each of the latest outputs. With one partition, skipped records get an outline.
 fn cartons(outputs: &[Output], knobs: &Knobs) -> Vec<Card> {
     let mut cards = vec![];
     for Output { offset, record, .. } in tail(outputs) {
