@@ -305,8 +305,6 @@ pub struct Player {
     playback: Option<Playback>,
     /// Whether the page shows only the stage, so that the learner can't answer or press the main button.
     is_demonstrating: bool,
-    /// The number of runs loaded so far.
-    load_count: u32,
     /// The room that each rehearsed step needs, by step index and cast.
     requirements: Vec<(usize, Cast, Requirements)>,
     /// Whether to skip those rehearsals, which take most of the time of a check that never lays out the stage.
@@ -327,7 +325,6 @@ impl Player {
             visit: Visit::default(),
             playback: None,
             is_demonstrating: false,
-            load_count: 0,
             requirements: vec![],
             skips_layout: false,
             plotted: vec![],
@@ -512,11 +509,6 @@ impl Player {
     /// Returns the origin of the run on the stage.
     pub fn run_id(&self) -> Option<RunId> {
         self.playback.as_ref().map(|playback| playback.id)
-    }
-
-    /// Returns a counter that increases whenever a different run is put on the stage.
-    pub fn load_count(&self) -> u32 {
-        self.load_count
     }
 
     /// Returns the learner's overrides of the step's settings.

@@ -1,4 +1,4 @@
-//! What the search tells the learner: hints, dead ends, the fewest moves, and the outcome of a repair.
+//! The search's advice to the learner: hints, dead ends, the fewest moves, and the outcome of a repair.
 //!
 //! The player never searches. It publishes an [`Inquiry`], and the driver answers whenever it's ready.
 

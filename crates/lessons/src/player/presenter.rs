@@ -339,7 +339,6 @@ impl Presenter {
         };
         playback.restart_clock();
         player.playback = Some(playback);
-        player.load_count += 1;
         player.commands.push(Command::Load(Box::new(timeline)));
         Ok(())
     }

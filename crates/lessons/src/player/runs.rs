@@ -98,8 +98,6 @@ impl Player {
     fn resume_playground(&mut self, timeline: &Timeline) -> Option<()> {
         let (lesson, index) = (self.lesson.clone(), self.runner.step_index());
         let playground = lesson.steps.get(index)?.playground.as_ref()?;
-        let seed = Settings { seed: Some(timeline.scenario().seed), ..Settings::default() };
-        let setup = prepare_setup(&lesson, index, &seed).ok()?;
         let own = Scenario {
             seed: lesson.scenario(&lesson.settings_at(index)).seed,
             ..timeline.scenario().clone()
@@ -107,6 +105,8 @@ impl Player {
         if !lesson.is_run_of(index, &own) {
             return None;
         }
+        let seed = Settings { seed: Some(timeline.scenario().seed), ..Settings::default() };
+        let setup = prepare_setup(&lesson, index, &seed).ok()?;
         self.end_visit();
         // The player follows the setup, and catches up at the next event. The driver keeps its own timeline.
         self.load(RunId::Attempt, setup);
@@ -119,7 +119,6 @@ impl Player {
     fn follow(&mut self, id: RunId, timeline: &Timeline) {
         let pacing = Pacing { labels: self.lesson.labels_at(self.runner.step_index()), ..Pacing::default() };
         self.playback = Some(Playback::new(id, timeline, vec![], self.step(), pacing));
-        self.load_count += 1;
     }
 
     pub(super) fn load_main(&mut self) -> Result<(), PrepareError> {
@@ -167,7 +166,6 @@ impl Player {
             let reading_ms = total_reading_ms(&playback, &mut timeline, end);
             playback.pacing.limit_to(MAX_ANSWER_MS - reading_ms, &timeline, end);
         }
-        self.load_count += 1;
         (self.visit.stashed, self.visit.trial_failure, self.visit.result) = (None, None, None);
         self.visit.is_foreign = false;
         self.commands.push(Command::Load(Box::new(timeline)));
@@ -348,7 +346,6 @@ impl Player {
             return self.load_main();
         };
         (self.playback, self.visit.trial_failure) = (Some(playback), None);
-        self.load_count += 1;
         self.commands.push(Command::Load(Box::new(timeline)));
         Ok(())
     }
