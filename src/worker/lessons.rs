@@ -8,7 +8,7 @@ use faultline_catalog as catalog;
 use faultline_chunk::chunk;
 use faultline_lessons::authoring::{Analysis, Analyzer};
 use faultline_lessons::check::Checker;
-use faultline_lessons::{chapters, compile_all, glossary, init_outline, runner};
+use faultline_lessons::{chapters, compile_all, glossary, init_outline, init_presentations, runner};
 use js_sys::{Function, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -16,8 +16,8 @@ use wasm_bindgen_futures::JsFuture;
 use super::message::{LessonPurpose, LessonRequest, LessonResponse};
 use super::search::now_ms;
 
-/// The glossary source, cached after the first fetch.
-static GLOSSARY: OnceLock<String> = OnceLock::new();
+/// The sources of the glossary and of the presentations, cached after the first fetch.
+static REFERENCES: OnceLock<[String; 2]> = OnceLock::new();
 
 thread_local! {
     /// Remembers what succeeded in the previous version of the lesson being edited.
@@ -32,7 +32,7 @@ pub trait LessonJob {
     fn progress(&self) -> LessonResponse;
 }
 
-chunk! { compiler: fn load_compiler() -> fn(LessonRequest, String) -> Box<dyn LessonJob> { new_job } }
+chunk! { compiler: fn load_compiler() -> fn(LessonRequest, [String; 2]) -> Box<dyn LessonJob> { new_job } }
 
 /// Fetches the compiler and the protocols that the lesson mentions, then starts the job.
 pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String> {
@@ -42,15 +42,15 @@ pub async fn start(request: LessonRequest) -> Result<Box<dyn LessonJob>, String>
         let outline = fetch_text("author/course.txt").await?;
         init_outline(|| outline);
     }
-    if GLOSSARY.get().is_none() {
-        let text = fetch_text("author/words.txt").await?;
-        GLOSSARY.get_or_init(|| text);
+    if REFERENCES.get().is_none() {
+        let texts = [fetch_text("author/words.txt").await?, fetch_text("author/presentations.yaml").await?];
+        REFERENCES.get_or_init(|| texts);
     }
     for entry in catalog::protocols().iter().filter(|entry| request.text.contains(entry.slug)) {
         catalog::fetch(entry.slug).await.map_err(|error| error.to_string())?;
     }
     faultline_scene::fetch_all_figures().await.map_err(|error| error.to_string())?;
-    Ok(create_job(request, GLOSSARY.get().cloned().unwrap_or_default()))
+    Ok(create_job(request, REFERENCES.get().cloned().unwrap_or_default()))
 }
 
 /// Fetches a text file from this site. Works both on the main thread and in a worker.
@@ -76,8 +76,9 @@ enum Phase {
     Done,
 }
 
-fn new_job(request: LessonRequest, glossary_text: String) -> Box<dyn LessonJob> {
-    glossary::init(|| glossary_text);
+fn new_job(request: LessonRequest, [words, presentations]: [String; 2]) -> Box<dyn LessonJob> {
+    glossary::init(|| words);
+    init_presentations(|| presentations);
     Box::new(Phase::Ready(request))
 }
 

@@ -293,6 +293,18 @@ impl Checker {
         self
     }
 
+    /// Checks only the step with this index, apart from its text.
+    #[must_use]
+    pub fn only_step(mut self, index: usize) -> Checker {
+        let runs = runs::all(&self.lesson);
+        self.tasks.retain(|task| match *task {
+            Task::Run(run) => runs[run].step == Some(index),
+            Task::Step(step) | Task::Searches(step) => step == index,
+            Task::Quiz(_) | Task::Text => false,
+        });
+        self
+    }
+
     /// Returns the number of completed tasks and the total number of tasks.
     pub fn progress(&self) -> (usize, usize) {
         (self.completed_tasks, self.tasks.len())

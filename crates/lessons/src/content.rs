@@ -12,6 +12,7 @@ use faultline_i18n::Catalog;
 
 use crate::compiler::{CompileError, Translation, TranslationProblem, compile, outline_entry};
 use crate::lesson::Lesson;
+use crate::sandbox;
 
 /// A lesson's Markdown source, or the PO file of a translation.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -203,12 +204,21 @@ pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
     Ok(lessons)
 }
 
-/// Compiles the lesson, incident or playground with the given slug, or returns `None` if it doesn't exist.
+/// Compiles the lesson, incident or playground with the given slug, or returns `None` if it doesn't exist. The slug
+/// `<protocol>-playground` names a protocol's sandbox, even if that comes from a lesson's last step.
 pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
-    match originals(|_| true) {
-        Ok(files) => files.iter().find(|file| file.slug() == slug).map(LessonFile::compile),
-        Err(error) => Some(Err(error)),
+    let mut files = match originals(|_| true) {
+        Ok(files) => files,
+        Err(error) => return Some(Err(error)),
+    };
+    if let Some(file) = files.iter().find(|file| file.slug() == slug) {
+        return Some(file.compile());
     }
+    let protocol = slug.strip_suffix("-playground")?;
+    let (order, line) = (read_content_file("course.txt"), format!("protocol: {protocol}"));
+    files.retain(|file| file.text.contains(&line));
+    files.sort_by_key(|file| position(&order, file.slug()));
+    files.iter().find_map(|file| file.compile().map(|lesson| sandbox::find(protocol, [&lesson])).transpose())
 }
 
 /// Compiles a lesson in `language`, or in English if it has no such translation. Returns `None` if the lesson doesn't

@@ -53,7 +53,7 @@ pub mod task;
 pub mod transcript;
 
 #[cfg(feature = "author")]
-pub use compiler::{CompileError, MAX_FILE_BYTES, MAX_PARTS, compile, compile_all};
+pub use compiler::{CompileError, MAX_FILE_BYTES, MAX_PARTS, compile, compile_all, init_presentations};
 #[cfg(feature = "site")]
 pub use compiler::{Translation, TranslationProblem, schema};
 pub use course::{Chapter, LessonEntry, Query, SITE_LINKS, chapters, find_lesson, init_outline};

@@ -41,6 +41,10 @@ const ARRIVAL_MS: f64 = 900.0;
 const FAULT_MS: f64 = 800.0;
 /// The length of a segment during constant-speed playback.
 const STREAMING_SEGMENT_MS: f64 = 100.0;
+/// The most screen time for which a playground stands still. Longer quiet stretches are played faster.
+const MAX_QUIET_MS: f64 = 2_500.0;
+/// The maximum number of invisible events in one quiet stretch of a playground.
+const MAX_QUIET_EVENTS: u32 = 32;
 /// The number of messages in flight above which a segment spans several events. A segment takes at least one
 /// frame, so with one for each event, a large cluster would crawl.
 const MAX_FOLLOWED_MESSAGES: usize = 80;
@@ -237,8 +241,16 @@ impl Pacing {
         let due = lookahead.next_due();
         let from = due.map_or(position.time, |due| due.min(position.time)).max(current.world().now());
         if let Some(per_second) = self.labels.per_second {
+            let ms_per_us = 1e3 / per_second.0.max(1) as f64;
             let until = from + Duration((per_second.0 as f64 * STREAMING_SEGMENT_MS / 1e3) as u64);
-            return Some(Segment { from, until, screen_ms: STREAMING_SEGMENT_MS, ..Segment::default() });
+            let until = self.end_of_quiet(lookahead).map_or(until, |end| end.max(until));
+            let screen_ms = (until.since(from).0 as f64 * ms_per_us).min(MAX_QUIET_MS);
+            return Some(Segment {
+                from,
+                until,
+                screen_ms: screen_ms.max(STREAMING_SEGMENT_MS),
+                ..Segment::default()
+            });
         }
         let view = current.world().stage_view();
         if let Some(beat) = self.beat(timeline, &view, from, position.seen.unwrap_or(cursor)) {
@@ -285,6 +297,20 @@ impl Pacing {
             }
         }
         None
+    }
+
+    /// Returns the time at which a playground next changes visibly, if nothing is moving until then.
+    fn end_of_quiet(&self, mut lookahead: Lookahead<'_>) -> Option<Time> {
+        let view = self.labels.keeps_envelopes.then(|| lookahead.world().stage_view())?;
+        let initial = self.min_latency_us(&view).is_none().then(|| self.visible_state(view))?;
+        for _ in 0..MAX_QUIET_EVENTS {
+            lookahead.step()?;
+            let view = lookahead.world().stage_view();
+            if self.min_latency_us(&view).is_some() || self.visible_state(view) != initial {
+                break;
+            }
+        }
+        Some(lookahead.world().now())
     }
 
     /// Returns the beat before or after an intervention at time `now`, if one is due. The learner has seen

@@ -67,9 +67,13 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
         let has_playground = |lesson: &&Lesson| sandbox::playground_index(info.slug, lesson).is_some();
         if let Some(lesson) = lessons.iter().chain(&playgrounds).find(has_playground) {
             let versions = [vec![lesson.clone()], translate(lesson, &translations)?].concat();
-            data.extend(
-                versions.iter().filter_map(|it| sandbox::find(info.slug, [it])).map(|it| data_file(&it)),
-            );
+            let mut versions: Vec<_> =
+                versions.iter().filter_map(|it| sandbox::find(info.slug, [it])).collect();
+            // A playground can be translated without the lesson that it ends.
+            if versions[0].slug != lesson.slug {
+                versions.extend(translate(&versions[0], &translations)?);
+            }
+            data.extend(versions.iter().map(data_file));
         }
         let sandbox = PageSource {
             path: format!("sandbox/{}/", info.slug),

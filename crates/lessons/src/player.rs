@@ -6,6 +6,8 @@
 
 mod advice;
 mod attempt;
+#[cfg(feature = "author")]
+mod consequences;
 mod demonstration;
 mod hands;
 mod moves;
@@ -29,6 +31,8 @@ use faultline_model::{Cast, NodeId, Time};
 use faultline_scene::{Requirements, Scene, Target};
 use faultline_sim::{Action, Operation, Run, Timeline};
 
+#[cfg(feature = "author")]
+pub(crate) use self::consequences::{CONSEQUENCE_SECONDS, silent_faults};
 pub(crate) use self::moves::replay_move;
 pub use self::moves::{Move, move_label, replay_moves};
 pub use self::ordering::linearization_points;

@@ -18,6 +18,9 @@ pub struct Args {
     /// Skip the goals' searches, which take most of the time.
     #[arg(long)]
     no_search: bool,
+    /// Check only the runs and frames of this step, counting from 1, and no translations.
+    #[arg(long, requires = "lessons")]
+    step: Option<std::num::NonZeroUsize>,
 }
 
 /// Checks the lessons and their translations, and prints the findings.
@@ -29,11 +32,18 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     } else {
         args.lessons.iter().map(|slug| load_lesson(slug)).collect::<Result<_>>()?
     };
+    if let Some(lesson) = lessons.iter().find(|it| args.step.is_some_and(|step| step.get() > it.steps.len()))
+    {
+        return Err(miette!("{} has only {} steps", lesson.slug, lesson.steps.len()));
+    }
     let check_lesson = |lesson: &Lesson| {
         if incidents.iter().any(|incident| incident.slug == lesson.slug) {
             return check::check_frames(lesson);
         }
-        let checker = Checker::new(lesson.clone());
+        let mut checker = Checker::new(lesson.clone());
+        if let Some(step) = args.step {
+            checker = checker.only_step(step.get() - 1);
+        }
         if args.no_search { checker.without_searches() } else { checker }.finish()
     };
     let mut reports = vec![];
@@ -44,7 +54,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         }
         reports.push(report);
     }
-    let translations_passed = check_translations(&lessons, check_lesson)?;
+    let translations_passed = args.step.is_some() || check_translations(&lessons, check_lesson)?;
     let is_fair = !args.lessons.is_empty() || check_positions(&course, json);
     let passed_count = reports.iter().filter(|report| report.passed()).count();
     if json {

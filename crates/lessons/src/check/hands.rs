@@ -6,7 +6,7 @@ use faultline_scene::{Node, Tone};
 
 use super::staging::check_stills;
 use super::{LessonCheck, Report, step_subject};
-use crate::player::{attempt, play_randomly, still_staging};
+use crate::player::{CONSEQUENCE_SECONDS, attempt, play_randomly, silent_faults, still_staging};
 use crate::task::{Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, replay_attack};
 use crate::{Lesson, RepairOutcome, Step};
 
@@ -89,6 +89,13 @@ pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report
     if step.rules().is_some() {
         report.record(LessonCheck::AnyPlayWorks, &subject, check_random_play(lesson, index));
     }
+    if step.has_dares() {
+        report.record(
+            LessonCheck::RunsAreWatchable,
+            &format!("{subject}, faults"),
+            check_consequences(lesson, index),
+        );
+    }
     for (option, (_, claim)) in step.repairs().iter().flat_map(|repairs| repairs.options.iter().enumerate()) {
         let result =
             repair_outcome(lesson, index, option).and_then(|(outcome, detail)| match outcome == *claim {
@@ -136,6 +143,15 @@ fn repair_outcome(lesson: &Lesson, step: usize, option: usize) -> Result<(Repair
     }
     let (advice, moves) = follow_hints(lesson, step, Some(option));
     Ok((advice.repair_outcome(), format!(" ({} positions, attack [{}])", advice.positions, moves.join("; "))))
+}
+
+fn check_consequences(lesson: &Arc<Lesson>, index: usize) -> Result<String, String> {
+    match silent_faults(lesson, index).map_err(|error| error.to_string())?.first() {
+        Some(fault) => {
+            Err(format!("no fault like {fault:?} has a visible consequence within {CONSEQUENCE_SECONDS} s"))
+        }
+        None => Ok(format!("every kind of fault can show within {CONSEQUENCE_SECONDS} s")),
+    }
 }
 
 fn check_random_play(lesson: &Arc<Lesson>, index: usize) -> Result<String, String> {

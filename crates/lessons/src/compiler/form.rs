@@ -109,7 +109,7 @@ pub(super) struct FrontMatter {
     /// Display names for nodes, such as `{A: Ana, B: Bo}`. Scripts can use either name.
     #[serde(default)]
     pub names: OrderedMap,
-    /// Labels that replace the protocol's terms until the learner opens the details.
+    /// Changes to the labels of the protocol's presentation.
     #[serde(default)]
     pub words: LabelsForm,
     /// The one-sentence takeaway. It heads the summary page.
@@ -129,6 +129,16 @@ pub(super) struct FrontMatter {
     /// Notes for teachers on the lesson's design.
     #[serde(default)]
     pub notes: Vec<String>,
+}
+
+/// A protocol's entry in `presentations.yaml`. The keys are those of the front matter.
+#[derive(Debug, Default, Deserialize)]
+#[serde(deny_unknown_fields, default)]
+pub(super) struct PresentationForm {
+    pub cast: SpannedMap<PartForm>,
+    pub colors: SpannedMap<HueName>,
+    pub clocks: Option<ClocksName>,
+    pub words: LabelsForm,
 }
 
 /// Learner-friendly replacements for the protocol's terms.

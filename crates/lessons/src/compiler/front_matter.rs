@@ -9,7 +9,7 @@ use super::lower::{self, BlockContext};
 use super::resolve::Name;
 use super::yaml;
 use crate::find_lesson;
-use crate::lesson::{Lesson, Recap, Setting};
+use crate::lesson::{Casting, Lesson, Recap, Setting};
 
 /// The required keys, each with an example that is also the fallback for a missing or invalid value.
 const REQUIRED_KEYS: [(&str, &str); 10] = [
@@ -103,6 +103,9 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
     }
     context.refer(context.span_of_key("layout"), Name::Layout);
     context.refer(context.span_of_key("panels"), Name::Panels);
+    let presentation = context.presentation(&front.protocol);
+    let own = context.casting(front.cast, front.colors, front.figure);
+    let clocks = context.clocks(front.clocks).unwrap_or(presentation.casting.clocks);
     Lesson {
         slug: context.identifier(front.slug),
         lang: front.lang,
@@ -119,10 +122,10 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         seed: front.seed,
         set: name_settings(front.names).into_iter().chain(front.set.0).collect(),
         layout: front.layout,
-        casting: context.casting(front.cast, front.colors, front.figure, front.clocks),
+        casting: Casting { clocks, ..presentation.casting.with(&own) },
         keywords: front.keywords,
         recap: Recap::default(),
-        labels: lower::labels(front.words, &context.labels),
+        labels: lower::labels(front.words, &presentation.labels),
         takeaway: front.takeaway,
         panels: front.panels,
         palette: front.palette,

@@ -495,7 +495,7 @@ impl BlockContext<'_> {
 
     pub fn question(&self, form: QuizForm) -> Question {
         let stage = form.stage.unwrap_or_default();
-        let casting = self.casting(stage.cast, Default::default(), stage.figure, None);
+        let casting = self.casting(stage.cast, Default::default(), stage.figure);
         let staging = Step {
             layout: stage.layout,
             casting: (casting != Casting::default()).then_some(casting),

@@ -17,6 +17,7 @@ mod locate;
 mod lower;
 mod markdown;
 mod matching;
+mod presentation;
 mod resolve;
 mod rules;
 mod scenarios;
@@ -34,6 +35,7 @@ pub use error::CompileError;
 pub(crate) use execute::StepRuns;
 #[cfg(feature = "site")]
 pub use form::schema;
+pub use presentation::init_presentations;
 #[cfg(feature = "site")]
 pub use translation::{Translation, TranslationProblem};
 

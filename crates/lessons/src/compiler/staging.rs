@@ -1,6 +1,6 @@
 //! Compiles the parts of a lesson that control the stage: the cast, the outcome banner and a task's moves.
 
-use faultline_scene::{Casting, Part};
+use faultline_scene::{Casting, Clocks, Part};
 use serde::de::DeserializeOwned;
 
 use super::error::{CompileResult, Diagnostic};
@@ -18,7 +18,6 @@ impl BlockContext<'_> {
         parts: SpannedMap<PartForm>,
         colors: SpannedMap<HueName>,
         figure: Option<FigureName>,
-        clocks: Option<ClocksName>,
     ) -> Casting {
         let part = |(key, form): (SpannedText, PartForm)| {
             self.refer(self.span_of(&key), Name::CastKey(key.0.value.clone()));
@@ -46,9 +45,12 @@ impl BlockContext<'_> {
             parts: parts.0.into_iter().map(part).collect(),
             colors: colors.0.into_iter().filter_map(color).collect(),
             figure: figure.and_then(|name| self.variant("figure", &name.0)),
-            clocks: clocks.and_then(|name| self.variant("clock display", &name.0)).unwrap_or_default(),
             ..Casting::default()
         }
+    }
+
+    pub fn clocks(&self, name: Option<ClocksName>) -> Option<Clocks> {
+        self.variant("clock display", &name?.0)
     }
 
     /// Returns a node's name, which is checked once the cast is known.

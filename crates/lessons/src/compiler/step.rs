@@ -7,7 +7,6 @@ use super::form::{MapForm, NotesForm, OrderForm, OutcomeForm, StageForm, UntilFo
 use super::lower::{self, BlockContext};
 use super::markdown;
 use super::resolve::Name;
-use crate::Labels;
 use crate::lesson::{Casting, Moves, OrderingTask, Settings, Stage, Step};
 
 const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, moves, order, \
@@ -151,11 +150,15 @@ fn add_run_block(step: &mut Step, fence: &Fence<'_>, context: &BlockContext<'_>)
             context.refer(context.span_of_key("layout"), Name::Layout);
         }
         step.layout = form.layout;
-        let casting = context.casting(form.cast, form.colors, form.figure, None);
+        let mut casting = context.casting(form.cast, form.colors, form.figure);
+        step.labels = match stage.settings.protocol.as_deref().map(|slug| context.presentation(slug)) {
+            Some(presentation) => {
+                casting = presentation.casting.with(&casting);
+                Some(lower::labels(form.words.unwrap_or_default(), &presentation.labels))
+            }
+            None => form.words.map(|words| lower::labels(words, &context.labels)),
+        };
         step.casting = (casting != Casting::default()).then_some(casting);
-        // Another protocol has other terms.
-        let inherited = if stage.settings.protocol.is_some() { &Labels::default() } else { &context.labels };
-        step.labels = form.words.map(|words| lower::labels(words, inherited));
         step.palette = form.palette;
         step.show = form.show;
         step.tap = form.tap;

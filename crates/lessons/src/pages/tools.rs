@@ -33,6 +33,7 @@ pub(super) fn pages(outline: &str) -> Result<Vec<PageSource>, crate::CompileErro
     author.data = [
         ("course.txt", outline),
         ("words.txt", &content::read_content_file("words.txt")),
+        ("presentations.yaml", &content::read_content_file("presentations.yaml")),
         ("example.md", example(&guide)),
         ("new.md", &starter),
     ]
