@@ -5,7 +5,10 @@ unreliable-link:
   words: {}
 
 remote-procedure-call:
-  words: {}
+  words:
+    roles: { program: "", calling: waiting, stub: "" }
+    cells: { result: "", payment: "", account: "", charges: "", saved: "" }
+    requests: { credit: "pays ${value}" }
 
 heartbeat-monitor:
   words: {}
@@ -14,7 +17,14 @@ request-chain:
   words: {}
 
 last-writer-wins:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+  clocks: analog
+  words:
+    roles: { replica: "", client: "" }
+    messages: { Replicate: "{text}", Request: "", Response: "" }
+    cells: { x: "" }
+    no-timers: true
 
 clock-synchronization:
   words: {}
@@ -125,7 +135,15 @@ frangipani:
   words: {}
 
 spanner:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+    Master: { hidden: true }
+  clocks: analog
+  colors: { Outcome: gray, Read: gray, nothing: gray }
+  words:
+    roles: { leader: "", client: "", waiting: "" }
+    messages: { Commit: "{value}", Committed: OK, Read: read, Value: "{value}" }
+    cells: { result: gets, data: "", waited: waited, ε: "±" }
 
 sagas:
   words: {}
@@ -140,4 +158,15 @@ spark:
   words: {}
 
 kafka:
-  words: {}
+  cast:
+    producer: { color: slate }
+    broker: { name: "Broker {n}", color: slate }
+    consumer: { color: slate, shows: [] }
+    controller: { hidden: true, color: slate }
+    sink: { color: slate }
+  colors: { tea: teal, milk: blue, eggs: amber }
+  words:
+    roles: { producer: "", consumer: "", sink: "", controller: "", leader: "", follower: "" }
+    messages: { Produce: "{text}", Ack: Ack, Copy: "{value}", Record: "{value}", Write: "{value}", Commit: "Save offset {value}", Read: "", Empty: "", Heartbeat: "" }
+    cells: { acked: acked, waiting: no ack, log: "", read: has read, offset: offset, output: "", saved offset: offset }
+    requests: { produce: "sends {value}" }
