@@ -63,7 +63,9 @@ impl ProtocolDisplay for MapReduce {
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let reduce = |partition: &Partition| Task::Reduce(*partition);
         match msg {
-            Msg::Map(split, _) => MessageLabel::new("Map", Task::Map(*split), Hue::Blue),
+            Msg::Map(split, line) => {
+                MessageLabel::new("Map", format!("{}, {}", Task::Map(*split), abbreviate(line)), Hue::Blue)
+            }
             Msg::Reduce(partition, _) => MessageLabel::new("Reduce", reduce(partition), Hue::Violet),
             Msg::Done(task, _) => MessageLabel::new("Done", task, Hue::Green).reply(),
             Msg::Fetch(partition, _) => MessageLabel::new("Fetch", reduce(partition), Hue::Teal),
@@ -157,6 +159,11 @@ pub(super) fn word_hue(word: &str, knobs: &Knobs) -> Hue {
 /// Returns a card for a word and its values.
 fn word_card(word: &str, values: impl fmt::Display, knobs: &Knobs) -> Card {
     Card::new(format!("{word}: {values}")).hue(word_hue(word, knobs)).solid(true)
+}
+
+/// Abbreviates a line of the input for a message label, such as "It was…".
+fn abbreviate(line: &str) -> String {
+    line.match_indices(' ').nth(1).map_or_else(|| line.to_owned(), |(end, _)| format!("{}…", &line[..end]))
 }
 
 /// Abbreviates pairs for a message label, such as "cat: 1, the: 1…".

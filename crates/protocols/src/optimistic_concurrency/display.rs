@@ -13,9 +13,9 @@ use super::{
 impl ProtocolDisplay for OptimisticConcurrency {
     fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
-            Self::Coordinator(coordinator) => coordinator_summary(coordinator, knobs.units),
-            Self::Primary(primary) => primary_summary(primary, cast, knobs.units),
-            Self::Backup(backup) => backup_summary(backup, knobs.units),
+            Self::Coordinator(coordinator) => coordinator_summary(coordinator, knobs),
+            Self::Primary(primary) => primary_summary(primary, cast, knobs),
+            Self::Backup(backup) => backup_summary(backup, knobs),
         }
     }
 
@@ -59,14 +59,16 @@ impl ProtocolDisplay for OptimisticConcurrency {
         let label = |verb, text: &str, hue| MessageLabel::new(verb, text, hue);
         let first = |writes: &Objects| {
             let more = if writes.len() > 1 { "…" } else { "" };
-            writes.first_key_value().map_or(String::new(), |(key, new)| format!("{key}={}{more}", new.value))
+            writes
+                .first_key_value()
+                .map_or(String::new(), |(key, new)| format!("{key} = {}{more}", new.value))
         };
         match msg {
             Msg::Read(_, key) => label("Read", key, Hue::Blue),
             Msg::Acquire(_, key, LockMode::Shared) => label(msg!("Read lock"), key, Hue::Blue),
             Msg::Acquire(_, key, LockMode::Exclusive) => label(msg!("Write lock"), key, Hue::Amber),
             Msg::Value(_, key, Object { value, version }) => {
-                label(msg!("Value"), &format!("{key}={value} v{version}"), Hue::Blue).reply()
+                label(msg!("Value"), &format!("{key} v{version} = {value}"), Hue::Blue).reply()
             }
             Msg::Lock(_, writes) => label("LOCK", &first(writes), Hue::Amber),
             Msg::LockReply(_, true) => label(msg!("Locked"), "", Hue::Amber).reply(),
@@ -74,7 +76,9 @@ impl ProtocolDisplay for OptimisticConcurrency {
             Msg::Prepare(_, writes) => label("PREPARE", &first(writes), Hue::Amber),
             Msg::Prepared(_) => label(msg!("Prepared"), "", Hue::Amber).reply(),
             Msg::Validate(_, key) => label("VALIDATE", key, Hue::Violet),
-            Msg::Header(_, key, _, true) => label(msg!("Locked"), key, Hue::Red).reply(),
+            Msg::Header(_, key, version, true) => {
+                label(msg!("Locked"), &format!("{key} v{version}"), Hue::Red).reply()
+            }
             Msg::Header(_, key, version, false) => {
                 label(msg!("Version"), &format!("{key} v{version}"), Hue::Violet).reply()
             }
@@ -138,22 +142,35 @@ pub(super) fn total(global: &Global<'_>, method: Mode, stage: Stage) -> u64 {
     side.map(|coordinator| global.ghost.trace.0.total(coordinator, stage)).sum()
 }
 
-/// Returns a row with the last three objects in key order, which favors the named ones.
-fn object_cell(label: &str, objects: &Objects, is_committed: bool, units: Units) -> Cell {
-    let card = |(key, object): (&Symbol, &Object)| {
-        let card = match units {
-            Units::Numbers => Card::new(format!("{key}={}", object.value)).epoch(object.version),
-            _ => Card::new(units.format(object.value)).hue(Hue::Slate),
-        };
-        card.tag(format!("v{}", object.version)).solid(is_committed)
+/// Returns an object's value, tagged with its version if anything checks versions.
+fn object_card(key: &str, object: &Object, knobs: &Knobs) -> Card {
+    let card = match knobs.units {
+        Units::Numbers => Card::new(format!("{key}={}", object.value)).epoch(object.version),
+        units => Card::new(units.format(object.value)).hue(Hue::Slate),
     };
+    if knobs.check_writes || knobs.validate_reads { card.tag(format!("v{}", object.version)) } else { card }
+}
+
+/// Returns the read set. Values with units don't name their objects, so each of those gets a row.
+fn read_cells(reads: &Objects, knobs: &Knobs) -> Vec<Cell> {
+    if knobs.units == Units::Numbers {
+        return vec![object_cell(msg!("reads"), reads, true, knobs)];
+    }
+    let cell =
+        |(key, object): (&Symbol, &Object)| Cell::row(key, [object_card(key, object, knobs).solid(true)]);
+    reads.iter().map(cell).collect()
+}
+
+/// Returns a row with the last three objects in key order, which favors the named ones.
+fn object_cell(label: &str, objects: &Objects, is_committed: bool, knobs: &Knobs) -> Cell {
+    let card = |(key, object): (&Symbol, &Object)| object_card(key, object, knobs).solid(is_committed);
     if objects.is_empty() {
         return Cell::new(label, tr!("none"));
     }
     Cell::row(label, objects.iter().skip(objects.len().saturating_sub(3)).map(card))
 }
 
-fn coordinator_summary(coordinator: &Coordinator, units: Units) -> NodeSummary {
+fn coordinator_summary(coordinator: &Coordinator, knobs: &Knobs) -> NodeSummary {
     let has_committed = coordinator.committed == coordinator.stamp.number;
     let (role, hue) = match coordinator.phase {
         Phase::Idle if coordinator.reads.is_empty() => (msg!("idle"), Hue::Gray),
@@ -170,33 +187,36 @@ fn coordinator_summary(coordinator: &Coordinator, units: Units) -> NodeSummary {
         _ if coordinator.is_stalled.0 => Mood::Worried,
         _ => Mood::Busy,
     };
-    NodeSummary::new(role, Body::Laptop, hue).mood(mood).cells([
-        object_cell(msg!("reads"), &coordinator.reads, true, units),
-        object_cell(msg!("writes"), &coordinator.writes, has_committed, units),
+    NodeSummary::new(role, Body::Laptop, hue).mood(mood).cells(read_cells(&coordinator.reads, knobs)).cells([
+        object_cell(msg!("writes"), &coordinator.writes, has_committed, knobs),
         Cell::new(msg!("aborts"), coordinator.aborts),
     ])
 }
 
-fn primary_summary(primary: &Primary, cast: &Cast, units: Units) -> NodeSummary {
+fn primary_summary(primary: &Primary, cast: &Cast, knobs: &Knobs) -> NodeSummary {
     let card = |lock: &Lock| {
         let hue = if lock.mode == LockMode::Exclusive { Hue::Amber } else { Hue::Blue };
         let owner = cast.name(lock.owner);
-        let card = if units == Units::Numbers { Card::new(&lock.key).tag(owner) } else { Card::new(owner) };
+        let card =
+            if knobs.units == Units::Numbers { Card::new(&lock.key).tag(owner) } else { Card::new(owner) };
         card.hue(hue).solid(lock.granted)
     };
     let locks = match primary.locks.as_slice() {
         [] => Cell::new(msg!("locks"), tr!("none")),
         locks => Cell::row(msg!("locks"), locks.iter().map(card)),
     };
+    // As in the lanes, an optimistic commit's lock is drawn only if validation looks for it.
+    let shows_locks = knobs.mode != Mode::Optimistic || knobs.check_locks;
     NodeSummary::new(msg!("primary"), Body::Database, Hue::Teal)
-        .cells([object_cell(msg!("data"), &primary.objects, true, units), locks])
+        .cells([object_cell(msg!("data"), &primary.objects, true, knobs)])
+        .cells(shows_locks.then_some(locks))
 }
 
-fn backup_summary(backup: &Backup, units: Units) -> NodeSummary {
+fn backup_summary(backup: &Backup, knobs: &Knobs) -> NodeSummary {
     let logged = backup.logs.values().flat_map(|record| record.writes.iter());
     let logged: Objects = logged.map(|(key, object)| (key.clone(), *object)).collect();
     NodeSummary::new(msg!("backup"), Body::Database, Hue::Gray).cells([
-        object_cell(msg!("data"), &backup.objects, true, units),
-        object_cell(msg!("log"), &logged, false, units),
+        object_cell(msg!("data"), &backup.objects, true, knobs),
+        object_cell(msg!("log"), &logged, false, knobs),
     ])
 }
