@@ -37,6 +37,8 @@ rules! {
     SUPERSEDE = "supersede", "stores the version and discards its ancestors", "Dynamo §4.4";
     SIBLING = "dots", "keeps the versions as siblings because they are concurrent",
         "Dynamo §4.4; Dotted Version Vectors 2010";
+    PICK_WINNER = "pick-winner", "keeps only one of the versions, even if they are concurrent",
+        "contrary to Dynamo §4.4";
     OBSOLETE = "obsolete", "ignores the write because it already has that version or a descendant",
         "Dynamo §4.4";
     RETURN_VERSIONS = "return-versions", "replies with all of its versions", "Dynamo §4.4";
@@ -54,8 +56,24 @@ rules! {
     REFUSE = "refuse", "rejects the operation because it isn't valid in this state", "Dynamo §4.4";
 }
 
+choice! {
+    /// The versions that a replica keeps when they are concurrent.
+    pub enum Conflicts {
+        /// All of them.
+        Siblings = "siblings",
+        /// The one with the latest time of day.
+        Latest = "latest",
+        /// The one that includes the most writes.
+        MostWrites = "most-writes",
+    }
+}
+
 params! {
     pub struct Knobs {
+        /// Whether a replica keeps all concurrent versions, the latest one, or the one with the most writes.
+        "conflicts" conflicts: Conflicts = Conflicts::Siblings, KnobKind::Choice { options: Conflicts::OPTIONS };
+        /// Whether a client reads the cart each time before it adds an item.
+        "read-first" read_first: bool = false, KnobKind::Flag;
         /// Whether to compare versions as dotted version vectors rather than plain vector clocks.
         "dots" dots: bool = true, KnobKind::rule("dots");
         /// Maximum number of entries in a vector clock, beyond which the oldest is dropped.
@@ -170,7 +188,7 @@ impl Protocol for DynamoVersions {
         rules: RULES,
     };
 
-    const LIVE_KNOBS: &'static [&'static str] = &["max-clock-size"];
+    const LIVE_KNOBS: &'static [&'static str] = &["conflicts", "max-clock-size"];
 
     /// Names the replicas Sx, Sy and Sz, as in the paper's Fig. 3, then S4, S5 and so on.
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
@@ -194,7 +212,7 @@ impl Protocol for DynamoVersions {
     fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         match self {
             DynamoVersions::Replica(replica) => replica.on_message(from, msg, cx),
-            DynamoVersions::Client(client) => client.on_message(msg, cx),
+            DynamoVersions::Client(client) => client.on_message(from, msg, cx),
         }
     }
 

@@ -5,7 +5,7 @@ use faultline_model::{Bar, Lane, Lanes, format, prelude::*};
 use super::{ClockSynchronization, CorrectionMode, Event, HybridTimestamp, Knobs, Msg, Sample};
 
 impl ProtocolDisplay for ClockSynchronization {
-    fn summary(&self, _: &Knobs, _: &Cast) -> NodeSummary {
+    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
         let (role, body, hue) = match self.sample {
             _ if self.is_server => ("server", Body::Clock, Hue::Amber),
             Some(_) => ("synced", Body::Server, Hue::Green),
@@ -13,15 +13,14 @@ impl ProtocolDisplay for ClockSynchronization {
         };
         // The most relevant cell goes first, because it is the only one shown when space is tight.
         let mut cells: Vec<Cell> = vec![];
-        cells.extend(
-            self.started.map(|started| Cell::new(msg!("started"), format::time_of_day(started.0 as i64))),
-        );
+        let reading = if knobs.monotonic_stopwatch { format_offset } else { format::time_of_day };
+        cells.extend(self.started.map(|started| Cell::new(msg!("started"), reading(started.0 as i64))));
         if let Some(elapsed) = self.elapsed {
             let stopped = self.stopped.0.0 as i64;
             cells.extend([
                 Cell::new("elapsed", format_offset(elapsed.0)),
-                Cell::new(msg!("started"), format::time_of_day(stopped - elapsed.0)),
-                Cell::new(msg!("finished"), format::time_of_day(stopped)),
+                Cell::new(msg!("started"), reading(stopped - elapsed.0)),
+                Cell::new(msg!("finished"), reading(stopped)),
             ]);
         }
         if let Some(Event { time, .. }) = self.last_event {

@@ -78,18 +78,22 @@ impl ClockSynchronization {
             }
             Op::Start => {
                 cx.because(START);
-                self.started = Some(cx.time_of_day());
+                self.started = Some(stopwatch_time(cx));
                 self.elapsed = None;
             }
             Op::Stop => {
                 let started = self.started.take()?;
                 cx.because(STOP);
-                let elapsed = cx.time_of_day().0 as i64 - started.0 as i64;
+                let elapsed = stopwatch_time(cx).0 as i64 - started.0 as i64;
                 self.elapsed = Some(Offset(elapsed));
-                self.stopped = DisplayOnly(cx.time_of_day());
+                self.stopped = DisplayOnly(stopwatch_time(cx));
                 return Some(format!("elapsed {}", format::signed(elapsed, format::short_millis)).into());
             }
         }
         Some("ok".into())
     }
+}
+
+fn stopwatch_time(cx: &mut Ctx<'_>) -> Time {
+    if cx.params().monotonic_stopwatch { cx.monotonic_time() } else { cx.time_of_day() }
 }

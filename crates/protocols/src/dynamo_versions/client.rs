@@ -12,6 +12,8 @@ use super::{
 pub struct PendingOp {
     pub op: OpId,
     pub is_write: bool,
+    /// The item to add once this read returns.
+    pub item: Option<Symbol>,
 }
 
 /// The state of a client. All of it is volatile.
@@ -35,12 +37,9 @@ impl Client {
             cx.because(REFUSE);
             return cx.reply(id, Ret::Refused);
         };
-        self.pending = Some(PendingOp { op: id, is_write: !matches!(op, Op::Read(_)) });
         match op {
-            Op::Read(_) => {
-                cx.because(READ);
-                cx.send(to, Msg::Get(id));
-            }
+            Op::Read(_) => self.get(id, None, to, cx),
+            Op::Add(item, _) if cx.params().read_first => self.get(id, Some(item), to, cx),
             Op::Add(item, _) => {
                 cx.because(ADD);
                 self.put(id, item, to, cx);
@@ -54,7 +53,14 @@ impl Client {
         cx.set_timer(Timer::Timeout, cx.params().timeout);
     }
 
-    fn put(&self, id: OpId, item: Symbol, to: NodeId, cx: &mut Ctx<'_>) {
+    fn get(&mut self, id: OpId, item: Option<Symbol>, to: NodeId, cx: &mut Ctx<'_>) {
+        cx.because(READ);
+        self.pending = Some(PendingOp { op: id, is_write: false, item });
+        cx.send(to, Msg::Get(id));
+    }
+
+    fn put(&mut self, id: OpId, item: Symbol, to: NodeId, cx: &mut Ctx<'_>) {
+        self.pending = Some(PendingOp { op: id, is_write: true, item: None });
         let mut items = self.cart.clone();
         items.insert(item);
         cx.send(to, Msg::Put(id, items, self.context.clone()));
@@ -76,16 +82,21 @@ impl Client {
         }
     }
 
-    pub(super) fn on_message(&mut self, msg: Msg, cx: &mut Ctx<'_>) {
+    pub(super) fn on_message(&mut self, from: NodeId, msg: Msg, cx: &mut Ctx<'_>) {
         let (Msg::Versions(op, versions) | Msg::Stored(op, versions)) = &msg else {
             return cx.because(REFUSE);
         };
-        if self.pending.take_if(|pending| pending.op == *op).is_none() {
+        let is_write = matches!(msg, Msg::Stored(..));
+        let Some(pending) = self.pending.take_if(|it| it.op == *op && it.is_write == is_write) else {
             return cx.because(LATE_RESPONSE);
+        };
+        self.merge(versions);
+        if let Some(item) = pending.item {
+            cx.because(ADD);
+            return self.put(*op, item, from, cx);
         }
         cx.cancel_timer(Timer::Timeout);
-        self.merge(versions);
-        if matches!(msg, Msg::Stored(..)) {
+        if is_write {
             cx.because(WRITTEN);
             cx.reply(*op, Ret::Ok);
         } else {

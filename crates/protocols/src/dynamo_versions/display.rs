@@ -39,11 +39,11 @@ impl ProtocolDisplay for DynamoVersions {
         summary.cells([row("cart", carts), row("clocks", clocks)])
     }
 
-    /// Shows the items of a single version, or just the count if there are several versions.
     fn verdict(global: &GlobalState<'_, Self>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
         super::verdict::judge(global, conditions)
     }
 
+    /// Shows the items of a single version, or just the count if there are several versions.
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let summarize = |versions: &[Version]| match versions {
             [only] => only.format_items(),

@@ -24,7 +24,9 @@ const MAX_DISPLAYED: usize = 6;
 
 pub(super) fn update_ghost(node: &DynamoVersions, ghost: &mut Rc<Ghost>) {
     if let DynamoVersions::Client(Client {
-        pending: Some(PendingOp { op, is_write: true }), based_on, ..
+        pending: Some(PendingOp { op, is_write: true, .. }),
+        based_on,
+        ..
     }) = node
         && !ghost.parents.contains_key(op)
     {

@@ -3,8 +3,8 @@
 use faultline_model::{prelude::*, sort_by_key};
 
 use super::{
-    COORDINATE, Cart, ClockEntry, Ctx, Msg, OBSOLETE, REFUSE, RETURN_VERSIONS, SIBLING, SUPERSEDE, TRUNCATE,
-    VectorClock, Version,
+    COORDINATE, Cart, ClockEntry, Conflicts, Ctx, Msg, OBSOLETE, PICK_WINNER, REFUSE, RETURN_VERSIONS,
+    SIBLING, SUPERSEDE, TRUNCATE, VectorClock, Version,
 };
 
 /// The state of a replica. All of it is durable.
@@ -31,6 +31,7 @@ impl Replica {
                 let before = self.versions.clone();
                 versions.into_iter().for_each(|version| self.store(version, cx));
                 cx.because(match self.versions.len() {
+                    _ if cx.params().conflicts != Conflicts::Siblings => PICK_WINNER,
                     _ if self.versions == before => OBSOLETE,
                     0 | 1 => SUPERSEDE,
                     _ => SIBLING,
@@ -75,5 +76,13 @@ impl Replica {
         sort_by_key(&mut self.versions, |version| {
             (version.coordinator, version.clock.count(version.coordinator))
         });
+        let rank: fn(&&Version) -> u64 = match cx.params().conflicts {
+            Conflicts::Siblings => return,
+            Conflicts::Latest => |it| it.clock.0.get(&it.coordinator).map_or(0, |entry| entry.updated_at.0),
+            Conflicts::MostWrites => |it| it.clock.0.values().map(|entry| entry.count).sum(),
+        };
+        // The last version wins a tie, so every replica picks the same one.
+        let winner = self.versions.iter().max_by_key(rank).map(|version| version.write);
+        self.versions.retain(|version| Some(version.write) == winner);
     }
 }

@@ -93,6 +93,10 @@ impl ProtocolDisplay for LamportClocks {
                 "receive.jump",
                 receive.map_or(0, |event| event.timestamp.time - event.previous_clock),
             ),
+            Observable::new(
+                "receive.gain",
+                receive.and_then(|it| Some(it.timestamp.time as i64 - it.send?.time as i64)).unwrap_or(0),
+            ),
             Observable::new("lock.holders", holders.count()),
         ]
     }
