@@ -81,11 +81,13 @@ params! {
 }
 
 operations! {
-    /// A change to the monitor's settings at run time.
+    /// A change to the monitor's settings at run time, or a heartbeat sent by hand.
     pub enum Op for "monitor" | "peer" {
         Timeout(timeout: Duration[MIN_TIMEOUT..=MAX_TIMEOUT]) = "timeout {timeout}", "timeout 10s", "Set the timeout";
         Threshold(threshold: u64[1..=16]) = "threshold {threshold}", "threshold 8", "Set the threshold";
         Window(window: u64[2..=1_000]) = "window {window}", "window 100", "Set the window";
+        /// Makes a peer send a heartbeat now, and from then on only when it's told to. Only lessons offer it.
+        Beat = "beat", "beat" for "lesson";
     }
 }
 
@@ -172,11 +174,17 @@ impl Protocol for FailureDetector {
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {
-        let FailureDetector::Monitor(monitor) = self else {
-            cx.because(REFUSE);
-            return cx.reply(id, Response::Refused);
-        };
-        monitor.configure(&op, cx);
+        match (self, op) {
+            (FailureDetector::Peer(peer), Op::Beat) => {
+                peer.send_heartbeat(cx);
+                cx.cancel_timer(Timer::Heartbeat);
+            }
+            (FailureDetector::Peer(_), _) | (_, Op::Beat) => {
+                cx.because(REFUSE);
+                return cx.reply(id, Response::Refused);
+            }
+            (FailureDetector::Monitor(monitor), op) => monitor.configure(&op, cx),
+        }
         cx.reply(id, Response::Done("ok".into()));
     }
 

@@ -159,6 +159,8 @@ operations! {
         Write(key: Key, value: Symbol) = "write {key}={value}", "write k1=news";
         Delete(key: Key) = "delete {key}", "delete k1";
         Read(key: Key) = "read {key}", "read k1";
+        /// Pushes this site's hot rumors to the given site instead of a random one. Only lessons offer it.
+        Tell(site: Symbol) = "tell {site}", "tell S2" for "lesson";
     }
 }
 
@@ -181,6 +183,8 @@ pub enum Msg {
         /// Whether this is a reply to the partner's entries.
         is_reply: bool,
     },
+    /// A push that was sent by hand, and that counts as a round of its own at both ends.
+    Tell(Vec<Update>),
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -266,6 +270,10 @@ impl Protocol for Gossip {
         cx.flush();
         match msg {
             Msg::Push(updates) => self.on_push(from, updates, cx),
+            Msg::Tell(updates) => {
+                self.round += 1;
+                self.on_push(from, updates, cx);
+            }
             Msg::Pull(updates) => self.on_pull(from, updates, cx),
             Msg::Feedback(feedback) => self.on_feedback(&feedback, cx),
             Msg::Hashes(nodes) => self.on_hashes(from, nodes, cx),

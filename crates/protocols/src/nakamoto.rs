@@ -116,6 +116,8 @@ operations! {
         Redo(height: u32) = "redo {height}", "redo 1", "Redo a block";
         /// Relinks a block of the edited copy, and tries up to `count` more nonces for its proof of work.
         Guess(count: u32[1..=10000], height: u32) = "guess {count} for {height}", "guess 1 for 1", "Guess a nonce";
+        /// Changes nothing, which gives a lesson a move that only lets time pass.
+        KeepMining = "keep-mining", "keep-mining" for "lesson";
     }
 }
 

@@ -73,6 +73,8 @@ params! {
         "suspicion" suspicion: bool = true, KnobKind::rule("suspect");
         /// Whether a member increments its incarnation number when it refutes a suspicion.
         "new-incarnation" new_incarnation: bool = true, KnobKind::rule("refute");
+        /// Whether the latest of “alive” and “suspect” to arrive wins, whatever its incarnation number.
+        "arrival-order" arrival_order: bool = false, KnobKind::Flag;
         /// Time a suspect has to refute; with all-to-all heartbeats, the failure timeout.
         "suspicion-timeout" suspicion_timeout: Duration = Duration::secs(3), DURATION_RANGE;
         /// Whether ping targets are chosen in round-robin order rather than at random.
@@ -83,6 +85,13 @@ params! {
         "piggyback" piggyback: u64 = 6, KnobKind::count(0, 64);
         /// Interval between attempts to reach a faulty member; 0s disables them, as in the paper.
         "reconnect" reconnect: Duration = Duration::ZERO, KnobKind::duration(Duration::ZERO, Duration::secs(3_600));
+    }
+}
+
+operations! {
+    pub enum Op for "lesson" {
+        /// Pings the given member, and judges it after three ping timeouts. Only lessons offer it.
+        Probe(member: Symbol) = "probe {member}", "probe S2";
     }
 }
 
@@ -104,6 +113,8 @@ pub enum Timer {
     Expire(NodeId),
     /// The next attempt to reach a faulty member is due.
     Reconnect,
+    /// A probe that was started by hand has run out of time.
+    Deadline,
 }
 
 /// The state of a group member.
@@ -136,8 +147,8 @@ type Ctx<'a> = Cx<'a, Swim>;
 impl Protocol for Swim {
     type Msg = Msg;
     type Timer = Timer;
-    type Op = Never;
-    type Ret = Never;
+    type Op = Op;
+    type Ret = Response<Symbol>;
     type Durable = ();
     type Ghost = ();
     type Params = Knobs;
@@ -177,7 +188,18 @@ impl Protocol for Swim {
             Timer::Ping => self.on_ping_timeout(cx),
             Timer::Expire(member) => self.on_expire(member, cx),
             Timer::Reconnect => self.on_reconnect(cx),
+            Timer::Deadline => self.on_deadline(cx),
         }
+    }
+
+    fn on_request(&mut self, id: OpId, Op::Probe(member): Op, cx: &mut Ctx<'_>) {
+        cx.because(PING);
+        let Some(target) = cx.cast().find(&member).filter(|&target| target != cx.me()) else {
+            return cx.reply(id, Response::Refused);
+        };
+        self.start_probe(target, cx);
+        cx.set_timer(Timer::Deadline, cx.params().ping_timeout.times(3));
+        cx.reply(id, Response::Done("ok".into()));
     }
 
     /// Estimates the size in bytes: UDP/IP headers plus a few bytes per update, roughly as in the paper.

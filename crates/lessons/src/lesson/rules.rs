@@ -37,7 +37,7 @@ impl Rules {
     /// The budget of a fault that has no limit.
     pub const UNLIMITED: u8 = u8::MAX;
     /// The maximum number of different requests.
-    pub const MAX_REQUESTS: usize = 8;
+    pub const MAX_REQUESTS: usize = 20;
 }
 
 /// A kind of move that a budget limits. Undoing one, as by restarting or healing, is free.

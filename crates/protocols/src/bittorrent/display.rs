@@ -161,13 +161,17 @@ fn percent(part: u64, whole: u64) -> u64 {
     100 * part / whole.max(1)
 }
 
-/// Returns a peer's pieces as numbered cards, or as a gauge if the file has too many to list.
+/// Returns a card or an empty slot for each piece, or a gauge if the file has too many to list.
 fn pieces_cell(peer: &Peer, knobs: &Knobs) -> Cell {
     let pieces = peer.file.pieces;
     if knobs.pieces > MAX_CARDS {
         return Cell::level(msg!("pieces"), pieces.len(), knobs.pieces);
     }
-    let cards = pieces.iter().map(|piece| Card::new(piece).hue(source_hue(peer.is_origin.0)).solid(true));
+    let cards = knobs.all_pieces().iter().map(|piece| match pieces.contains(piece) {
+        true if peer.file.fakes().contains(piece) => Card::new("!").hue(Hue::Red).solid(true),
+        true => Card::new(piece).hue(source_hue(peer.is_origin.0)).solid(true),
+        false => Card::new("·").hue(Hue::Gray),
+    });
     let numbers: Vec<String> = pieces.iter().map(|piece| piece.to_string()).collect();
     Cell::cards(msg!("pieces"), numbers.join(", "), cards.collect())
 }

@@ -109,8 +109,11 @@ impl ProtocolDisplay for Chord {
         let lookup = trace.map(|trace| &trace.lookup);
         let status = trace.map_or("none", |trace| if trace.is_answered { "answered" } else { "open" });
         let tenths = (stats.hops * 10 + stats.answered / 2).checked_div(stats.answered).unwrap_or(0);
+        let space = Space::new(state.params, state.cast);
+        let distance = lookup.map(|it| (space.size() + it.key - space.id(it.position())) % space.size());
         vec![
             Observable::new("lookup.status", status),
+            Observable::new("lookup.distance", distance.unwrap_or(0)),
             Observable::new("lookup.key", lookup.map_or(0, |lookup| lookup.key)),
             Observable::new("lookup.at", name(lookup.map(super::Lookup::position))),
             Observable::new("lookup.hops", lookup.map_or(0, super::Lookup::hops)),

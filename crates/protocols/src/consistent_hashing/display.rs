@@ -114,7 +114,13 @@ impl ProtocolDisplay for ConsistentHashing {
         let reads = servers(global).map(|(_, server, _)| server.reads.0).sum();
         let is_handing_off =
             servers(global).any(|(id, server, is_up)| is_up && server.keys != *current.keys_of(id));
-        vec![
+        // A server that is off the ring reports the position where it would join.
+        let position = |(id, ..): (NodeId, &Server, bool)| {
+            let token = current.tokens[id.index()].first().copied();
+            let position = token.unwrap_or_else(|| global.params.tokens(id, Status::Joined)[0]);
+            Observable::new(format!("server{}.position", id.index() + 1), position)
+        };
+        let mut observables = vec![
             Observable::new("ring.servers", current.members.len()),
             Observable::new("servers.down", servers(global).filter(|(.., is_up)| !is_up).count()),
             Observable::new("handoff.state", if is_handing_off { "running" } else { "done" }),
@@ -128,7 +134,9 @@ impl ProtocolDisplay for ConsistentHashing {
             Observable::new("busiest.name", hottest),
             Observable::new("busiest.percent", percent(most_reads, reads)),
             Observable::new("reads.total", reads),
-        ]
+        ];
+        observables.extend(servers(global).take(HUES.len()).map(position));
+        observables
     }
 }
 

@@ -56,7 +56,7 @@ impl ProtocolDisplay for FailureDetector {
 
     /// Returns each peer's effective timeout, as `peer1.timeout` and so on, the number of suspected peers, and
     /// the number of times that a heartbeat has proved the fixed timeout wrong. Also returns the longest timeout that
-    /// φ has set, and the longest silence of a crashed peer that isn't suspected.
+    /// φ has set, the longest silence of a crashed peer that isn't suspected, and the longest gap in any window.
     fn observables(global: &GlobalState<'_, Self>) -> Vec<Observable> {
         let Some((id, monitor)) = find_monitor(global) else {
             return vec![];
@@ -73,11 +73,13 @@ impl ProtocolDisplay for FailureDetector {
         let unnoticed_us = unnoticed
             .map(|(_, peer)| global.now.0.saturating_sub(global.true_time(id, peer.last_heartbeat)))
             .max();
+        let longest_gap = monitor.peers.values().flat_map(|peer| &peer.window).map(|gap| gap.0).max();
         let mut observables = vec![
             Observable::new("monitor.suspected", suspected.count()),
             Observable::new("timeout.false-alarms", false_alarms),
             Observable::new("timeout.learned-ms", learned_us / 1_000),
             Observable::new("crash.unnoticed-ms", unnoticed_us.unwrap_or(0) / 1_000),
+            Observable::new("gap.longest-ms", longest_gap.unwrap_or(0) / 1_000),
         ];
         for (number, peer) in (1..).zip(monitor.peers.values()) {
             let timeout = format::short_seconds(effective_timeout(peer).0);

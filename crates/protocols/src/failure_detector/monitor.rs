@@ -163,6 +163,7 @@ impl Monitor {
             Op::Timeout(duration) => self.timeout = duration,
             Op::Threshold(phi) => self.threshold = phi,
             Op::Window(count) => self.window = count,
+            Op::Beat => unreachable!("only peers send heartbeats"),
         }
         let peers: Vec<NodeId> = self.peers.keys().copied().collect();
         for peer in peers {

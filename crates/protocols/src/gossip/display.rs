@@ -43,7 +43,9 @@ impl ProtocolDisplay for Gossip {
             many => format!("{} updates", many.len()),
         };
         match msg {
-            Msg::Push(updates) => MessageLabel::new("push", describe(updates), Hue::Amber),
+            Msg::Push(updates) | Msg::Tell(updates) => {
+                MessageLabel::new("push", describe(updates), Hue::Amber)
+            }
             Msg::Pull(updates) => MessageLabel::new("pull", describe(updates), Hue::Blue),
             Msg::Feedback(feedback) => {
                 let already_known = feedback.iter().all(|(_, already_known)| *already_known);

@@ -51,6 +51,17 @@ impl Gossip {
         self.schedule_round(cx);
     }
 
+    /// Plays a round in which the partner is the site with the given name.
+    pub(super) fn tell(&mut self, name: &str, cx: &mut Ctx<'_>) {
+        cx.because(IDLE);
+        let Some(partner) = cx.cast().find(name).filter(|&site| site != cx.me()) else { return };
+        self.round += 1;
+        let updates = self.take_rumors(&[], cx);
+        if !updates.is_empty() {
+            cx.send_because(PUSH, partner, Msg::Tell(updates));
+        }
+    }
+
     /// Returns the hot rumors that are ready to spread, other than those in `exclude`. Without feedback, each
     /// send counts toward losing interest.
     fn take_rumors(&mut self, exclude: &[Update], cx: &mut Ctx<'_>) -> Vec<Update> {

@@ -102,6 +102,10 @@ impl Gossip {
                 self.write_local(key, None, cx);
                 Ret::Ok
             }
+            Op::Tell(site) => {
+                self.tell(&site, cx);
+                Ret::Ok
+            }
         };
         cx.reply(id, ret);
     }

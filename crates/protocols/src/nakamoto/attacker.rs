@@ -53,6 +53,7 @@ impl Attacker {
         match op {
             Op::Pay(coin, payee) => return self.node.submit(Payment { coin, payee }, None, cx),
             Op::Mine => self.mine(cx),
+            Op::KeepMining => cx.because(GUESS),
             // The other operations would interfere with a strategy's secret chain.
             _ if cx.params().strategy != Strategy::Manual => return false,
             Op::Attack if self.secret.is_none() => self.attack(cx),

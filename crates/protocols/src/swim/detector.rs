@@ -78,11 +78,25 @@ impl Swim {
             self.on_probe_failed(target, cx);
         }
         self.ping_requesters.clear();
-        self.probe = self.next_target(cx).map(|target| Probe { target, acked: false });
-        if let Some(Probe { target, .. }) = self.probe {
-            let updates = self.take_updates(cx);
-            self.send(target, Msg::Ping { updates }, cx);
-            cx.set_timer(Timer::Ping, cx.params().ping_timeout);
+        self.probe = None;
+        if let Some(target) = self.next_target(cx) {
+            self.start_probe(target, cx);
+        }
+    }
+
+    pub(super) fn start_probe(&mut self, target: NodeId, cx: &mut Ctx<'_>) {
+        self.probe = Some(Probe { target, acked: false });
+        let updates = self.take_updates(cx);
+        self.send(target, Msg::Ping { updates }, cx);
+        cx.set_timer(Timer::Ping, cx.params().ping_timeout);
+    }
+
+    /// Judges the current probe without starting another.
+    pub(super) fn on_deadline(&mut self, cx: &mut Ctx<'_>) {
+        cx.because(PROBE_ACKED);
+        if let Some(Probe { target, .. }) = self.probe.take_if(|probe| !probe.acked) {
+            cx.because(SUSPECT);
+            self.on_probe_failed(target, cx);
         }
     }
 

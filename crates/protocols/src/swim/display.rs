@@ -30,7 +30,7 @@ impl ProtocolDisplay for Swim {
         let list_entry = |(id, _)| {
             let MemberState { health, incarnation } = self.member_state(id);
             let incarnation = if self.me.0 == Some(id) { self.incarnation } else { incarnation };
-            let text = match knobs.suspicion {
+            let text = match knobs.suspicion && !knobs.arrival_order {
                 true => format!("{} #{incarnation}", health.name()),
                 false => health.name().to_owned(),
             };
@@ -70,7 +70,7 @@ impl ProtocolDisplay for Swim {
             let [Update { member, state }, rest @ ..] = updates else { return String::new() };
             let status = match state.health {
                 Health::Faulty => state.health.name().to_owned(),
-                health => format!("{} #{}", health.name(), state.incarnation),
+                health => format!("#{} {}", state.incarnation, health.name()),
             };
             format!("{} {status}{}", cast.name(*member), if rest.is_empty() { "" } else { " …" })
         };

@@ -110,7 +110,9 @@ impl Swim {
     pub(super) fn apply_update(&mut self, update: Update, cx: &mut Ctx<'_>) {
         let Update { member, state } = update;
         let old = self.member_state(member);
-        if !state.overrides(old) {
+        let is_disputed = state.health != old.health && old.health != Health::Faulty;
+        let wins = state.overrides(old) || (cx.params().arrival_order && is_disputed);
+        if !wins {
             return;
         }
         self.members.insert(member, state);

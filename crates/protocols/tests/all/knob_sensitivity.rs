@@ -23,6 +23,7 @@ fn scripts_fail_without_their_key_knob() {
     assert_depends_on::<Gossip>("anti-entropy-repairs", "anti-entropy");
     assert_depends_on::<Swim>("no-indirect-pings", "helpers");
     assert_depends_on::<Swim>("paused-and-declared", "suspicion");
+    assert_depends_on::<Swim>("arrival-order", "arrival-order");
     assert_depends_on::<FailureDetector>("late-detection", "timeout");
     assert_depends_on::<Paxos>("thrifty", "thrifty");
 }
