@@ -28,10 +28,23 @@ rules! {
         "Nishtala et al. 2013, §4.1";
 }
 
+choice! {
+    /// What the database sends to the cache after a write.
+    pub enum Invalidation {
+        Delete = "delete",
+        /// The second Delete is meant to remove a stale set, but a Set can be later than both.
+        DeleteTwice = "delete-twice",
+        /// The new value itself, which an older one can overwrite.
+        Update = "update",
+    }
+}
+
 params! {
     pub struct Knobs {
         /// Whether the cache rejects a value whose miss predates the latest invalidation.
         "leases" leases: bool = true, KnobKind::rule("lease");
+        /// What the database sends to the cache after a write.
+        "invalidation" invalidation: Invalidation = Invalidation::Delete, KnobKind::Choice { options: Invalidation::OPTIONS };
     }
 }
 
@@ -53,6 +66,8 @@ pub enum Msg {
     /// A lease token and the value to cache. The flag tells whether leases are on.
     Set(u64, Symbol, #[serde(skip)] DisplayOnly<bool>),
     Delete,
+    /// An invalidation that carries the new value.
+    Update(Symbol),
 }
 
 /// The state of a reader, the cache or the database.
@@ -181,6 +196,11 @@ impl Protocol for CacheAside {
                 self.deletes += 1;
                 cx.because(INVALIDATE);
             }
+            Msg::Update(value) => {
+                self.value = Some(value);
+                self.deletes += 1;
+                cx.because(SET);
+            }
         }
     }
 
@@ -191,7 +211,14 @@ impl Protocol for CacheAside {
             Op::Write(value) => {
                 self.value = Some(value.clone());
                 cx.persist(value.clone());
-                cx.send_because(WRITE, cache, Msg::Delete);
+                match cx.params().invalidation {
+                    Invalidation::Delete => cx.send_because(WRITE, cache, Msg::Delete),
+                    Invalidation::DeleteTwice => {
+                        cx.send_because(WRITE, cache, Msg::Delete);
+                        cx.send(cache, Msg::Delete);
+                    }
+                    Invalidation::Update => cx.send_because(WRITE, cache, Msg::Update(value.clone())),
+                }
                 cx.reply(id, Response::Done(value));
             }
         }
@@ -262,6 +289,7 @@ impl ProtocolDisplay for CacheAside {
             }
             Msg::Set(_, value, _) => MessageLabel::new("Set", value, Hue::Amber),
             Msg::Delete => MessageLabel::new("Delete", "", Hue::Red),
+            Msg::Update(value) => MessageLabel::new("Update", value, Hue::Violet),
         }
     }
 

@@ -646,7 +646,7 @@ impl Service {
 
     /// Sends a hedged copy of a call to another backend.
     fn hedge(&mut self, id: u64, cx: &mut Ctx<'_>) {
-        let Some(call) = self.calls.get(&id).copied() else { return };
+        let Some(call) = self.calls.get(&id).copied() else { return cx.because(IGNORE) };
         cx.because(HEDGE);
         let max_index = self.backends.len() as u64 - 1;
         let backend = (call.backend + cx.random_between(CHOICE, 1, max_index)) % (max_index + 1);
@@ -858,6 +858,11 @@ impl Service {
         self.jobs.values().map(|job| 1 + job.coalesced.len() as u64).sum()
     }
 
+    /// Returns the age of the oldest pending request.
+    fn longest_wait(&self, now: Time) -> Duration {
+        self.jobs.values().next().map_or(Duration::ZERO, |job| now.since(job.started_at))
+    }
+
     /// Returns the number of requests that are waiting for another request's fetch.
     fn coalesced_count(&self) -> u32 {
         self.jobs.values().map(|job| job.coalesced.len() as u32).sum()
@@ -965,8 +970,19 @@ impl Protocol for Service {
         rules: RULES,
     };
 
-    const LIVE_KNOBS: &'static [&'static str] =
-        &["arrival-interval", "retries", "retry-budget", "backoff", "max-backoff", "jitter", "breaker"];
+    const LIVE_KNOBS: &'static [&'static str] = &[
+        "arrival-interval",
+        "balancing",
+        "load-refresh",
+        "work",
+        "retries",
+        "retry-budget",
+        "backoff",
+        "max-backoff",
+        "jitter",
+        "breaker",
+        "hedge-after",
+    ];
 
     fn cast(knobs: &Knobs, servers: usize) -> Cast {
         let order = match knobs.order {
@@ -1174,7 +1190,7 @@ impl Protocol for Service {
 }
 
 impl ProtocolDisplay for Service {
-    fn summary(&self, knobs: &Knobs, _: &Cast) -> NodeSummary {
+    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         let pending = Cell::new("waiting", self.pending_count());
         let (body, hue) = match self.role {
             "clients" => (Body::Crowd, Hue::Blue),
@@ -1225,6 +1241,7 @@ impl ProtocolDisplay for Service {
             .cell_if(knobs.sessions && self.role == "server", "sessions", self.sessions.len())
             .cell_if(self.session_misses > 0, "strangers", self.session_misses)
             .cells(load_display::session_cell(self, knobs))
+            .cells(load_display::capacity_cells(self, knobs, cast))
             .cells(call_display::result_cell(self, knobs))
             .cells(call_display::budget_cell(self, knobs))
             .cells(rate.map(|rate| Cell::new("rate", format!("{rate}/s"))))
@@ -1256,7 +1273,9 @@ impl ProtocolDisplay for Service {
         let lanes = || {
             goodput::rates(global)
                 .or_else(|| call_display::lanes(global))
+                .or_else(|| goodput::server_loads(global))
                 .or_else(|| worker_display::timeline(global))
+                .or_else(|| call_display::waits(global))
                 .or_else(|| load_display::backlogs(global))
         };
         match kind {

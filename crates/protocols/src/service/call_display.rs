@@ -59,6 +59,8 @@ pub struct CallLog {
     /// The response times of successful requests, in ascending order.
     response_times: Vec<Duration>,
     hedges: u64,
+    /// The number of hedged requests that were answered before their originals.
+    hedges_won: u64,
 }
 
 fn push_bounded<T>(list: &mut Vec<T>, entry: T) {
@@ -101,7 +103,13 @@ impl CallLog {
         record.replied = record.replied.or(success.map(|_| now));
         if record.end.is_none() {
             (record.end, record.success) = (Some(now), success);
+            self.hedges_won += u64::from(record.call.twin.is_some() && success == Some(true));
         }
+    }
+
+    pub(super) fn calls_in_last_second(&self, backend: u64, now: Time) -> u64 {
+        let recent = self.calls.iter().rev().take_while(|record| now.since(record.start) < Duration::secs(1));
+        recent.filter(|record| record.call.backend == backend).count() as u64
     }
 
     pub(super) fn block(&mut self, now: Time) {
@@ -188,6 +196,32 @@ fn completions(client: &Service) -> Lanes {
         Lane { node: Some(backend.node), bars, pins, ..Lane::default() }
     };
     Lanes { lanes: client.backends.iter().zip(0..).map(lane).collect(), ..Lanes::default() }
+}
+
+/// Returns a lane for each of the client's first requests, from its arrival to its reply, if it calls a single
+/// worker. A request counts as queued until the one before it has been answered.
+pub(super) fn waits(global: &GlobalState<'_, Service>) -> Option<Lanes> {
+    const LANES: usize = 6;
+    let (_, client) = first_of_role(global, "clients")?;
+    let [backend] = client.backends[..] else { return None };
+    if global.cast.role(backend.node) != "server" || global.params.workers > 1 {
+        return None;
+    }
+    let (queued, served) = (card(tr!("queued"), Hue::Amber), card(tr!("served"), Hue::Green));
+    let mut lanes: Vec<Lane> =
+        (1..=LANES).map(|n| Lane { label: format!("#{n}"), ..Lane::default() }).collect();
+    let (calls, mut free_at) = (&client.log.0.calls, Some(Time::ZERO));
+    for (lane, record) in lanes.iter_mut().zip(calls) {
+        let taken = free_at.map(|time| time.max(record.start));
+        let wait = taken.map_or(String::new(), |time| format::latency(time.since(record.start).0));
+        if taken != Some(record.start) {
+            lane.bars.push(bar(record.start, taken, card(wait, Hue::Amber)));
+        }
+        lane.bars.extend(taken.map(|time| bar(time, record.end, card("", Hue::Green))));
+        free_at = record.end;
+    }
+    let start = calls.first().map_or(global.now, |record| record.start).0;
+    Some(Lanes { start, lanes, key: vec![queued, served], ..Lanes::default() })
 }
 
 /// Returns the first client's circuit breaker.
@@ -494,7 +528,7 @@ fn attempts(global: &GlobalState<'_, Service>, database: NodeId, database_log: &
         lane.bars = in_lane(0);
         for (index, pair) in log.calls.windows(2).enumerate().rev().filter(|_| retry_lanes == 0) {
             if let Some(end) =
-                pair[0].end.filter(|&end| pair[0].call.job == pair[1].call.job && end < pair[1].start)
+                pair[0].end.filter(|&end| pair[0].result() == Some(false) && end < pair[1].start)
             {
                 // The first waits are narrow, so their labels have no room for a trailing zero.
                 let pause = pair[1].start.since(end);
@@ -542,8 +576,8 @@ fn attempts(global: &GlobalState<'_, Service>, database: NodeId, database_log: &
     Lanes { lanes, key, ..Lanes::default() }
 }
 
-/// Returns the first client's page load times, the extra load from its hedged requests, and its circuit
-/// breaker's state and count of blocked requests.
+/// Returns the first client's page load times, the failures among its last ten calls, the cost and effect of its
+/// hedged requests, and its circuit breaker's state and count of blocked requests.
 pub(super) fn observables(global: &GlobalState<'_, Service>) -> Vec<Observable> {
     let Some((_, client)) = first_of_role(global, "clients") else { return vec![] };
     let log = &client.log.0;
@@ -556,11 +590,19 @@ pub(super) fn observables(global: &GlobalState<'_, Service>) -> Vec<Observable> 
         Some(BreakerState::HalfOpen) => "half-open",
         Some(BreakerState::Closed) | None => "closed",
     };
+    let recent = log.calls.iter().rev().filter_map(CallRecord::result).take(10);
+    let hedged =
+        client.calls.values().find(|call| call.twin.is_some()).and_then(|call| client.jobs.get(&call.job));
     vec![
+        Observable::new("clients.recent-failures", recent.filter(|success| !success).count()),
         Observable::new("pages.slow", (log.response_times.len() - log.count_within(SLOW)) as u64),
         Observable::new("pages.p50", format::latency(log.percentile(50).0)),
         Observable::new("pages.p99", format::latency(log.percentile(99).0)),
         Observable::new("hedges.percent", hedge_percent(client)),
+        Observable::new("hedges.sent", log.hedges),
+        Observable::new("hedges.won", log.hedges_won),
+        Observable::new("hedges.delay-ms", global.params.hedge_after.0.div_ceil(1_000)),
+        Observable::new("hedges.wait-ms", hedged.map_or(0, |job| global.now.since(job.started_at).0 / 1_000)),
         Observable::new("breaker.state", state),
         Observable::new("breaker.blocked", log.blocked.len() as u64),
         Observable::new("breaker.blocked-while-up", log.blocked.iter().filter(is_up).count() as u64),

@@ -1,7 +1,8 @@
 //! Display data for overload: a client's traffic per second, and how much of it is useful.
 
-use faultline_model::{Axis, Bar, Lane, Lanes, prelude::*};
+use faultline_model::{Axis, Bar, Lane, Lanes, format, prelude::*};
 
+use super::load_display::utilization;
 use super::{LAYERS, Service, arrival_rate, tier_index};
 
 /// The kinds of message that a [`TrafficMeter`] counts.
@@ -53,19 +54,20 @@ fn client_meter(global: &GlobalState<'_, Service>) -> TrafficMeter {
     client.map(|id| (global.node)(id).0.traffic.0).unwrap_or_default()
 }
 
-/// Judges how the first client's users are faring, if they arrive steadily and have a timeout.
+/// Judges how the first client's users are faring, if they arrive steadily.
 pub(super) fn verdict(
     global: &GlobalState<'_, Service>,
     conditions: &dyn Conditions,
 ) -> Option<SystemVerdict> {
     let knobs = global.params;
-    arrival_rate(knobs).filter(|_| knobs.timeout > Duration::ZERO)?;
+    arrival_rate(knobs)?;
     let id = global.cast.of_role("clients").next().filter(|&id| conditions.is_running(id))?;
     let client = (global.node)(id).0;
     let [requests, retries, timely, late] = client.traffic.0.last_second(global.now);
     let backends: Vec<NodeId> = client.backends.iter().map(|backend| backend.node).collect();
     let backlog: usize = backends.iter().map(|&node| conditions.backlog(node)).sum();
     let is_all_late = client.traffic.0.late_streak > 0 && timely == 0;
+    let wait = client.longest_wait(global.now);
     Some(if !backends.iter().any(|&node| conditions.are_connected(id, node)) {
         SystemVerdict::new(Tone::Warn, tr!("No requests are being served"), &backends)
     } else if client.breaker_is_open(knobs) {
@@ -74,6 +76,14 @@ pub(super) fn verdict(
         SystemVerdict::new(Tone::Warn, tr!("The queue is draining: {count} to go", count = backlog), &[])
     } else if is_all_late {
         SystemVerdict::new(Tone::Bad, tr!("Working flat out, for users who have left"), &backends)
+    } else if utilization(knobs, global.cast) > Some(100) {
+        SystemVerdict::new(Tone::Bad, tr!("Requests arrive faster than they’re served"), &backends)
+    } else if knobs.timeout == Duration::ZERO && wait > knobs.slo {
+        SystemVerdict::new(
+            Tone::Warn,
+            tr!("A request has waited {time}", time = format::latency(wait.0)),
+            &[],
+        )
     } else if client.consecutive_failures + retries + late > 0 {
         SystemVerdict::new(Tone::Warn, tr!("Some users get no answer in time"), &[])
     } else {
@@ -119,6 +129,31 @@ pub(super) fn rates(global: &GlobalState<'_, Service>) -> Option<Lanes> {
         axis: Axis::Order,
         lanes: vec![sent, lane(tr!("Replies/s"), [(0, timely, Hue::Green), (timely, late, Hue::Gray)])],
         markers: capacity.map(|rate| (rate, tr!("capacity {rate}", rate = rate))).into_iter().collect(),
+        key: key.into_iter().map(|(text, hue)| Card::new(text).hue(hue).solid(true)).collect(),
+        ..Lanes::default()
+    })
+}
+
+/// Returns a bar for the calls that each server got in the last second, if servers can run out of memory.
+pub(super) fn server_loads(global: &GlobalState<'_, Service>) -> Option<Lanes> {
+    let knobs = global.params;
+    let Latency::Constant(work) = knobs.work else { return None };
+    let capacity = (1_000_000 * knobs.workers).checked_div(work.0).filter(|_| knobs.memory > 0)?;
+    let client = (global.node)(global.cast.of_role("clients").next()?).0;
+    let key =
+        [(tr!("requests a second"), Hue::Blue), (tr!("overloaded"), Hue::Red), (tr!("failed"), Hue::Gray)];
+    let lane = |(backend, index): (&super::Backend, u64)| {
+        let count = client.log.0.calls_in_last_second(index, global.now);
+        let style = if (global.node)(backend.node).0.failing { 2 } else { usize::from(count > capacity) };
+        // Longer bars would leave no room to see the capacity being crossed.
+        let end = Some(count.min(2 * capacity));
+        let bars = vec![Bar { start: 0, end, card: Card::new(count).hue(key[style].1).solid(true) }];
+        Lane { node: Some(backend.node), bars, ..Lane::default() }
+    };
+    Some(Lanes {
+        axis: Axis::Order,
+        lanes: client.backends.iter().zip(0..).map(lane).collect(),
+        markers: vec![(capacity, tr!("capacity {rate}", rate = capacity))],
         key: key.into_iter().map(|(text, hue)| Card::new(text).hue(hue).solid(true)).collect(),
         ..Lanes::default()
     })

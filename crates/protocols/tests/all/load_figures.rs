@@ -112,6 +112,21 @@ fn the_waits_between_attempts_are_labeled() {
 }
 
 #[test]
+fn a_request_is_queued_until_the_one_before_it_is_answered() {
+    let text = format!("protocol service\nset latency = constant 0ms\n{MANUAL}invoke C1 ask 3\nrun 1s");
+    assert_eq!(first_labels(&lanes::<Service>(&text)[..3]), ["", "100 ms", "200 ms"]);
+}
+
+#[test]
+fn a_failed_servers_load_pushes_the_others_over_their_capacity() {
+    let load =
+        "set arrival-interval = constant 62.5ms\nset work = constant 100ms\nset balancing = round-robin\n";
+    let text = format!("protocol service\nnodes 2\n{load}set memory = 50\nset retries = 1\nrun 2s");
+    assert!(red_tiles(&lanes::<Service>(&text)[0]).is_empty());
+    assert_eq!(red_tiles(&lanes::<Service>(&format!("{text}\ninvoke S2 fail\nrun 1s"))[0]), [0]);
+}
+
+#[test]
 fn percentiles_are_pinned_to_their_tiles() {
     let load = "set arrival-interval = constant 1s\nset work = constant 100ms\n";
     let text = format!("{FAN_OUT}{load}run 2500ms\nslow S1 600%\nrun 2s\nslow S1 100%\nrun 96s");
