@@ -143,7 +143,7 @@ spanner:
   words:
     roles: { leader: "", client: "", waiting: "" }
     messages: { Commit: "{value}", Committed: OK, Read: read, Value: "{value}" }
-    cells: { result: gets, data: "", waited: waited, ε: "±" }
+    cells: { result: gets, data: "", ε: "±" }
 
 sagas:
   words: {}

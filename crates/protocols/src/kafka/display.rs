@@ -14,6 +14,8 @@ use crate::display_only::DisplayOnly;
 
 /// The most cards in a row on a node.
 const MAX_CARDS: usize = 3;
+/// The most records of a log that a broker shows. It counts the earlier ones.
+const MAX_RECORDS: u64 = 5;
 /// The most offsets in the table.
 const MAX_COLUMNS: u64 = 8;
 
@@ -196,8 +198,11 @@ fn broker_summary(broker: &Broker, knobs: &Knobs) -> NodeSummary {
     let log = |partition| {
         let index = usize::from(partition);
         let end = broker.replicas[index].end_offset();
-        let cards = (end.saturating_sub(MAX_CARDS as u64)..end)
-            .filter_map(|offset| record_card(broker, index, offset));
+        let start =
+            end.saturating_sub(if knobs.partitions == 1 { MAX_RECORDS } else { MAX_CARDS as u64 - 1 });
+        let earlier = (start > 0).then(|| Card::new(format!("+{start}")).solid(true));
+        let cards =
+            earlier.into_iter().chain((start..end).filter_map(|offset| record_card(broker, index, offset)));
         let label = match knobs.partitions {
             1 => msg!("log").to_owned(),
             _ if broker.leads(partition) => tr!("leads P{n}", n = partition),
@@ -205,10 +210,18 @@ fn broker_summary(broker: &Broker, knobs: &Knobs) -> NodeSummary {
         };
         Cell::row(&label, cards)
     };
-    let (role, hue) = if is_leader { (msg!("leader"), Hue::Amber) } else { (msg!("follower"), Hue::Teal) };
+    let is_in_sync = partitions(knobs).all(|it| broker.metadata.partition(it).isr.contains(&broker.id));
+    let (role, hue, mood) = match (is_leader, is_in_sync) {
+        (true, _) => (msg!("leader"), Hue::Amber, Mood::Fine),
+        (false, true) => (msg!("follower"), Hue::Teal, Mood::Fine),
+        (false, false) => (msg!("out of sync"), Hue::Gray, Mood::Worried),
+    };
     // A lone broker has no one to lead.
     let has_peers = broker.metadata.version > 0 || broker.metadata.partition(0).isr.len() > 1;
-    NodeSummary::new(role, Body::Server, hue).leader(is_leader && has_peers).cells(partitions(knobs).map(log))
+    NodeSummary::new(role, Body::Server, hue)
+        .mood(mood)
+        .leader(is_leader && has_peers)
+        .cells(partitions(knobs).map(log))
 }
 
 fn consumer_summary(consumer: &Consumer, knobs: &Knobs) -> NodeSummary {

@@ -22,12 +22,27 @@ pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> SystemV
     if let Some(index) = harms.iter().rposition(is_recent) {
         return harms.swap_remove(index).verdict;
     }
-    let (tone, text) = match obstacle(global, conditions) {
+    let obstacle = obstacle(global, conditions);
+    if let Some(broker) = lagging_broker(global).filter(|_| obstacle.is_none()) {
+        return SystemVerdict::new(
+            Tone::Warn,
+            tr!("A broker is out of sync, so it can’t take over"),
+            &[broker],
+        );
+    }
+    let (tone, text) = match obstacle {
         Some(text) => (Tone::Warn, text),
         None if harms.is_empty() => (Tone::Good, tr!("No record has been lost or repeated")),
         None => (Tone::Neutral, tr!("Records are flowing again")),
     };
     SystemVerdict::new(tone, text, &[])
+}
+
+/// Returns a broker that a clean election would pass over, because it isn't in sync with some partition.
+fn lagging_broker(global: &Global<'_>) -> Option<NodeId> {
+    let states = &controller(global).metadata.partitions;
+    let lags = |broker: &NodeId| states.iter().any(|state| !state.isr.contains(broker));
+    global.cast.of_role(BROKER).find(lags).filter(|_| global.params.clean_election)
 }
 
 /// Returns the outputs whose record had already been processed, at the same offset or another.

@@ -84,7 +84,7 @@ impl Replica {
         let Some(version) = &self.x else { return summary };
         let stored = self.versions().map(|version| version.card().solid(true));
         let cards =
-            stored.chain(self.discarded.0.iter().map(|version| version.card().struck_out(true))).collect();
+            stored.chain(self.discarded.0.iter().map(|loser| loser.card_beaten_by(version))).collect();
         let texts = self.value().unwrap_or_else(|| version.text().into());
         summary.cells([
             Cell::cards(msg!("x"), texts, cards),
@@ -107,6 +107,12 @@ impl Client {
 }
 
 impl Version {
+    /// Returns the card of a discarded write. It's struck out only if it's lost, because `winner` isn't really newer.
+    fn card_beaten_by(&self, winner: &Version) -> Card {
+        let is_lost = self.real_order.0 > winner.real_order.0 || self.timestamp == winner.timestamp;
+        if is_lost { self.card().struck_out(true) } else { self.card().tag(msg!("older")) }
+    }
+
     /// Returns a card tagged with the timestamp, and colored if the value names a color.
     fn card(&self) -> Card {
         let card = Card::new(self.text()).tag(format::time_of_day(self.timestamp.0 as i64));
@@ -116,5 +122,23 @@ impl Version {
             "green" => card.hue(Hue::Green),
             _ => card,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::display_only::DisplayOnly;
+
+    #[test]
+    fn only_a_write_that_an_older_one_beat_is_struck_out() {
+        let version = |timestamp, order| Version {
+            value: None,
+            timestamp: Time(timestamp),
+            writer: NodeId(0),
+            real_order: DisplayOnly(order),
+        };
+        let winner = version(9, 2);
+        assert_eq!([1, 3].map(|order| version(5, order).card_beaten_by(&winner).struck_out), [false, true]);
     }
 }

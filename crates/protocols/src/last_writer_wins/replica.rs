@@ -86,7 +86,8 @@ impl Replica {
             return respond(client, id, Ret::Ok, cx);
         }
         let (writer, reading) = timestamp.map_or((cx.me(), self.clock(cx)), |reading| (client, reading));
-        let version = Version { value, timestamp: round_down(reading, cx.params().resolution), writer };
+        let timestamp = round_down(reading, cx.params().resolution);
+        let version = Version { value, timestamp, writer, real_order: DisplayOnly(id.0) };
         self.last_write.insert(client, id);
         let accepted = self.merge(&version, Source::Client, cx);
         cx.persist(self.durable_state());

@@ -8,6 +8,7 @@ use super::{
     ADOPT, DUPLICATE, REJECT, TIE_BOTH, TIE_HIGHER, TIE_INCOMING, TIE_KEEP, TIE_LOWER, TIE_UNDETECTED,
     TieBreak,
 };
+use crate::display_only::DisplayOnly;
 
 /// A write and its immutable timestamp.
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
@@ -18,6 +19,9 @@ pub struct Version {
     pub timestamp: Time,
     /// The node that assigned the timestamp.
     pub writer: NodeId,
+    /// The write's place in the real order, which no replica knows.
+    #[serde(skip)]
+    pub real_order: DisplayOnly<u32>,
 }
 
 impl Version {
@@ -65,7 +69,12 @@ mod tests {
     use super::*;
 
     fn version(value: &str, timestamp: u64, writer: u16) -> Version {
-        Version { value: Some(value.into()), timestamp: Time(timestamp), writer: NodeId(writer) }
+        Version {
+            value: Some(value.into()),
+            timestamp: Time(timestamp),
+            writer: NodeId(writer),
+            real_order: DisplayOnly(0),
+        }
     }
 
     fn resolve(current: &Version, incoming: &Version, tie: TieBreak) -> (bool, RuleId) {

@@ -171,7 +171,9 @@ fn replica_summary(replica: &Replica) -> NodeSummary {
         let row = tablet.read_latest(key);
         row_card(&row).tag(stamp(row.timestamp.unwrap_or_default()))
     };
-    summary.cells([Cell::row(msg!("data"), tablet.versions.keys().take(MAX_CARDS).map(card))])
+    let wait_us = if let Role::Leader(leader) = &replica.role { leader.last_wait.0.0 } else { 0 };
+    let wait = Cell::new(msg!("waited"), format!("{} ms", rounded_millis(wait_us))).detail();
+    summary.cells([Cell::row(msg!("data"), tablet.versions.keys().take(MAX_CARDS).map(card)), wait])
 }
 
 fn client_summary(client: &Client) -> NodeSummary {

@@ -229,7 +229,12 @@ fn client_timestamps_use_client_clock() {
     cluster.settle();
     assert_eq!(cluster.values(), (Some("red"), Some("red")));
     assert!(cluster.verdict(NO_LOST_WRITE).is_violated());
-    let expected = Version { value: Some("red".into()), timestamp: secs(15), writer: C1 };
+    let expected = Version {
+        value: Some("red".into()),
+        timestamp: secs(15),
+        writer: C1,
+        real_order: Default::default(),
+    };
     assert_eq!(cluster.replica(B).x.as_ref(), Some(&expected));
 }
 
