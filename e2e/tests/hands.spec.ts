@@ -61,7 +61,7 @@ test('a dead end is reported, and leads back', async ({ player }) => {
   const start = await player.digest();
   await tapAll(player, [player.handle('Reboot Bank')]);
   await expect(player.handle('Reboot Bank')).toHaveCount(0);
-  await player.lessonButton('Go back to where there was').click();
+  await player.lessonButton('Go back and try again').click();
   await expect(player.handle('Reboot Bank')).toBeVisible();
   expect(await player.digest()).toBe(start);
 });

@@ -84,7 +84,7 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             view! {
                 <p class="lesson-said dead-end">
                     {tr!("There’s no way to win from here.")}
-                    <button type="button" class="btn" on:click=back>{tr!("Go back to where there was")}</button>
+                    <button type="button" class="btn" on:click=back>{tr!("Go back and try again")}</button>
                 </p>
             }
         })

@@ -48,7 +48,7 @@ pub fn view(stage: StageContext) -> View {
     view! { {remark} {confetti} }
 }
 
-/// Renders a remark on free ground. If there is none, the style sheet puts it at the bottom of the stage.
+/// Renders a remark on free ground. While it has no room, only screen readers get it.
 fn bubble(stage: StageContext, remark: &Remark) -> View {
     let (anchor, bounds) = stage.renderer.with(|renderer| {
         let anchor = remark.anchor.and_then(|key| renderer.bounds(key));
@@ -71,6 +71,10 @@ fn bubble(stage: StageContext, remark: &Remark) -> View {
     let ring = anchor.filter(|_| tail.is_none()).map(|anchor| {
         view! { <i class="remark-ring" style=position(anchor.inflated(4.0))></i> }
     });
+    // A handle may appear after the remark has been placed.
+    let is_in_the_way =
+        move |bounds| stage.renderer.with(|it| it.frame().is_some_and(|it| it.is_obscured_by(bounds)));
+    let class = move || if bounds.is_none_or(is_in_the_way) { "remark sr" } else { class };
     let text = remark.text.clone();
     view! { <p class=class style=style role="note" aria-label=text.clone()>{text}</p> {ring} }
 }

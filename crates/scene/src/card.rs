@@ -19,8 +19,10 @@ use crate::{Clocks, Density, Dial, Face, Font, Node, Queue, Row, Scene, Value};
 pub(crate) enum Form {
     /// The drawing above the name.
     Tall,
-    /// The drawing to the left of the name.
+    /// The drawing to the left of the name, and the values below both.
     Row,
+    /// The drawing to the left of the name and the values, which is the least tall.
+    Side,
     /// The drawing alone, or a dot if it would be too small to recognize.
     Token,
 }
@@ -82,7 +84,7 @@ const fn style(form: Form, art: f64, scale: &'static Scale, wrap: f64, detail: D
 const SHARED: f64 = f64::INFINITY;
 
 /// The styles for ordinary nodes from best to worst, each with its cost in the layout search.
-pub(crate) const STYLES: [(f64, Style); 23] = [
+pub(crate) const STYLES: [(f64, Style); 29] = [
     (0.0, style(Form::Tall, 184.0, &LARGE, 250.0, Detail::Full)),
     (0.5, style(Form::Tall, 148.0, &LARGE, 230.0, Detail::Full)),
     (1.0, style(Form::Tall, 120.0, &LARGE, 210.0, Detail::Full)),
@@ -95,8 +97,14 @@ pub(crate) const STYLES: [(f64, Style); 23] = [
     (4.0, style(Form::Tall, 56.0, &SMALL, SHARED, Detail::Full)),
     (4.2, style(Form::Tall, 56.0, &SMALL, 92.0, Detail::Full)),
     (4.8, style(Form::Row, 56.0, &SMALL, 190.0, Detail::Full)),
+    (4.85, style(Form::Side, 56.0, &SMALL, 170.0, Detail::Full)),
+    (4.9, style(Form::Side, 56.0, &SMALL, 100.0, Detail::Full)),
+    (4.95, style(Form::Row, 56.0, &SMALL, SHARED, Detail::Full)),
+    (5.1, style(Form::Tall, 48.0, &SMALL, SHARED, Detail::Full)),
     (5.3, style(Form::Tall, 42.0, &SMALL, SHARED, Detail::Full)),
     (5.5, style(Form::Tall, 42.0, &SMALL, 88.0, Detail::Full)),
+    (5.6, style(Form::Row, 46.0, &SMALL, SHARED, Detail::Full)),
+    (5.7, style(Form::Side, 44.0, &SMALL, 120.0, Detail::Full)),
     (5.8, style(Form::Row, 38.0, &SMALL, SHARED, Detail::Full)),
     (6.5, style(Form::Row, 28.0, &SMALL, 176.0, Detail::Full)),
     (6.7, style(Form::Row, 24.0, &SMALL, SHARED, Detail::Full)),
@@ -315,14 +323,15 @@ impl Style {
 
     /// Returns the most lines that one row's chips may take.
     fn max_chip_lines(self) -> usize {
-        if self.form == Form::Tall && self.art >= 42.0 { 4 } else { 2 }
+        if self.form != Form::Row && self.art >= 42.0 { 4 } else { 2 }
     }
 
     /// Returns `true` if a card of the given size would replace some of the node's chips by their count.
     pub fn hides_chips(self, node: &NodeNeeds, size: Size) -> bool {
         node.rows.iter().any(|row| match &row.value {
             Value::Chips(cards) => {
-                self.scale.chip_lines(cards, size.width, usize::MAX).len() > self.max_chip_lines()
+                let width = size.width - self.indent(size);
+                self.scale.chip_lines(cards, width, usize::MAX).len() > self.max_chip_lines()
             }
             _ => false,
         })
@@ -361,24 +370,28 @@ impl Style {
         (if label_width > 0.0 { label.line_height() } else { 0.0 }, lines as f64 * height)
     }
 
-    /// Returns the height of everything above the values.
-    fn header_height(self, size: Size) -> f64 {
-        if self.form == Form::Row { size.stature.max(size.caption) } else { size.stature + size.caption }
+    /// Returns the distance of the values from the card's left edge.
+    fn indent(self, size: Size) -> f64 {
+        if self.form == Form::Side { size.props.size.x + 2.0 } else { 0.0 }
     }
 
     fn with_height(self, size: Size) -> Size {
-        Size { height: self.header_height(size) + size.values, ..size }
+        let height = match self.form {
+            Form::Row => size.stature.max(size.caption) + size.values,
+            Form::Side => size.stature.max(size.caption + size.values),
+            Form::Tall | Form::Token => size.stature + size.caption + size.values,
+        };
+        Size { height, ..size }
     }
 
     /// Returns the point on `card` that the node and its props stand on.
     pub fn base(self, size: Size, card: Rect) -> Point {
-        match self.form {
-            Form::Row => point(
-                card.x + size.props.size.x / 2.0,
-                card.y + (self.header_height(size) + size.stature) / 2.0,
-            ),
-            _ => point(card.center().x, card.y + size.stature),
-        }
+        let height = match self.form {
+            Form::Row => size.height - size.values,
+            Form::Side => size.height,
+            Form::Tall | Form::Token => return point(card.center().x, card.y + size.stature),
+        };
+        point(card.x + size.props.size.x / 2.0, card.y + (height + size.stature) / 2.0)
     }
 
     /// Returns the room that a node needs for its card and its queue. In the workbench, a status is taken to be
@@ -428,9 +441,10 @@ impl Style {
                     let least = self.label_width(row).max(self.scale.atom_width(&row.value));
                     width = width.max(natural.min(self.wrap)).max(least);
                 }
-                size.width = size.width.max(width);
+                size.width = size.width.max(self.indent(size) + width);
+                let width = size.width - self.indent(size);
                 let mut heights: Vec<f64> =
-                    rows.iter().map(|row| self.row_heights(row, size.width)).map(|(a, b)| a + b).collect();
+                    rows.iter().map(|row| self.row_heights(row, width)).map(|(a, b)| a + b).collect();
                 faultline_model::sort_by(&mut heights, |a, b| b.total_cmp(a));
                 size.values = heights.iter().take(node.row_count).sum();
             }
@@ -459,9 +473,14 @@ impl Style {
         let mut rest = card;
         match self.form {
             Form::Row => {
-                let mut header = rest.take_top(self.header_height(size));
+                let mut header = rest.take_top(size.height - size.values);
                 header.take_left(size.props.size.x + 2.0);
                 self.draw_caption(pen, node, header, size.caption);
+            }
+            Form::Side => {
+                rest.take_left(self.indent(size));
+                rest.take_top((size.height - size.caption - size.values) / 2.0);
+                self.draw_caption(pen, node, rest.take_top(size.caption), size.caption);
             }
             _ => {
                 rest.take_top(size.stature);
@@ -503,7 +522,7 @@ impl Style {
         let status_height =
             (label.wrap(status, bounds.width).len() as f64 * label.line_height()).min(limit - name_height);
         let mut align = Align::Center;
-        if self.form == Form::Row {
+        if self.form != Form::Tall {
             bounds.take_top((bounds.height - name_height - status_height) / 2.0);
             align = Align::Left;
         }
@@ -576,10 +595,10 @@ impl Style {
     /// Returns the part of `line` for something that is `width` wide, which lines up with the drawing.
     fn aligned(self, line: Rect, width: f64) -> Rect {
         let width = width.min(line.width);
-        if self.form == Form::Row {
-            Rect { width, ..line }
-        } else {
+        if self.form == Form::Tall {
             Rect::around(line.center(), width, line.height)
+        } else {
+            Rect { width, ..line }
         }
     }
 

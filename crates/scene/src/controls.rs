@@ -11,6 +11,8 @@ use crate::props::{Button, CAPTION_FONT};
 use crate::{Font, Gesture, Handle, Item, Key, Node, Scene, buttons};
 
 const ORIGIN: Point = point(0.0, 0.0);
+/// The most buttons with the same caption that all show it.
+const MAX_EQUAL_CAPTIONS: usize = 3;
 
 /// Returns the caption of a round button whose handle has the given text.
 pub(crate) fn verb(gesture: Gesture, text: &str) -> &str {
@@ -60,7 +62,13 @@ pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene)
         }
         gesture => {
             let center = props.button(base, Button::of(gesture)?)?;
-            let caption = props.caption(base, center, verb(gesture, &handle.text), slot.bounds);
+            let text = verb(gesture, &handle.text);
+            // In a cluster, one caption explains all the buttons of its kind.
+            let is_alike =
+                |it: &&Handle| Button::of(it.gesture).is_some() && verb(it.gesture, &it.text) == text;
+            let alike = || scene.handles.iter().filter(is_alike);
+            let has_caption = alike().count() <= MAX_EQUAL_CAPTIONS || alike().next() == Some(handle);
+            let caption = props.caption(base, center, text, slot.bounds).filter(|_| has_caption);
             Some(round_button(handle, node, center, props.radius, caption))
         }
     }

@@ -139,16 +139,24 @@ impl Crack {
     /// Returns the drawing, if there's a crack.
     pub fn item(&self, layout: &Layout) -> Option<Item> {
         let (mut pen, step) = (Pen::default(), step(layout));
-        for branch in &self.branches {
+        for (rank, branch) in self.branches.iter().enumerate() {
+            let line = smoothed(branch, step);
+            // A branch that merges right away would look like a splinter.
+            if rank > 0 && line.len() < 4 {
+                continue;
+            }
             let mut outline = vec![];
-            for (index, &at) in branch.iter().enumerate() {
-                let (before, after) = (index.saturating_sub(1), (index + 1).min(branch.len() - 1));
-                let normal = branch[before].direction(branch[after]).normal();
-                // The crack tapers at its ends, and narrows where machines are close.
+            for (index, &at) in line.iter().enumerate() {
+                let [before, after] =
+                    [index.saturating_sub(1), (index + 1).min(line.len() - 1)].map(|it| line[it]);
+                let normal = before.direction(after).normal();
+                // The crack tapers at its ends, and narrows where machines are close. It also narrows in a bend,
+                // whose inner edge would otherwise cross itself.
+                let straightness = before.distance(after) / (2.0 * step);
                 let clearance = at.distance(nearest_card(layout, at, &|_| true));
-                let reach = (step * 0.6).min(clearance.max(5.0)) * if after - before < 2 { 0.2 } else { 1.0 };
-                let jag = [0.5, -0.3, 0.2, -0.55, 0.35, 0.0, -0.45][index % 7];
-                let width = [0.3, 0.5, 0.38][index % 3];
+                let reach = (step * 0.8 * (straightness * straightness).min(1.0)).min(clearance.max(5.0));
+                let jag = [0.4, -0.25, 0.15, -0.4, 0.3, 0.0, -0.35][index % 7];
+                let width = [0.36, 0.55, 0.44][index % 3];
                 outline.push(at.moved(normal, reach * (jag + width)));
                 outline.insert(0, at.moved(normal, reach * (jag - width)));
             }
@@ -157,6 +165,19 @@ impl Crack {
         let middle = self.line().get(self.line().len() / 2)?;
         Some(Item::decoration(Key::Crack, "partition", Rect::around(*middle, 0.0, 0.0), pen))
     }
+}
+
+/// Returns `line` with its corners rounded, and without points that are less than half a step from the last.
+fn smoothed(line: &[Point], step: f64) -> Vec<Point> {
+    let mut points: Vec<Point> = vec![];
+    for (index, &at) in line.iter().enumerate() {
+        let neighbors = line.get(index.wrapping_sub(1)).zip(line.get(index + 1));
+        let at = neighbors.map_or(at, |(before, after)| at.toward(before.toward(*after, 0.5), 0.5));
+        if points.last().is_none_or(|last| last.distance(at) >= step / 2.0) {
+            points.push(at);
+        }
+    }
+    points
 }
 
 /// Moves the cards for which `is_inside` holds away from the others, along with the ends of their wires.
@@ -237,4 +258,15 @@ fn ground(layout: &Layout) -> Rect {
     let regions = layout.regions;
     let bottom = regions.legend.map_or(layout.screen.height, |legend| legend.y);
     if regions.panel.is_some() { regions.area } else { rect(0.0, 0.0, layout.screen.width, bottom) }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_line_that_doubles_back_is_straightened() {
+        let line = [0.0, 20.0, 40.0, 30.0, 60.0, 80.0, 78.0].map(|x| point(x, 0.0));
+        assert!(smoothed(&line, 20.0).windows(2).all(|pair| pair[1].x - pair[0].x >= 10.0));
+    }
 }

@@ -39,7 +39,7 @@ pub struct Frame {
     knobs: Vec<(Gesture, Vec<Point>)>,
     crack: Crack,
     /// The waiting messages. They're among the moving items, so that catching one doesn't replace its element.
-    waiting: Vec<Item>,
+    pub(crate) waiting: Vec<Item>,
     /// The room that moving messages keep clear of.
     obstacles: Vec<Rect>,
     /// The legend's entries for `items`.

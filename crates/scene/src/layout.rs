@@ -406,7 +406,7 @@ impl<'n> Search<'n> {
         for (mut style_cost, style) in
             card::STYLES.into_iter().skip(if has_crowd { 2 } else { 0 }).take(style_count)
         {
-            if is_workbench && style.art > 120.0 && style_count > 1
+            if is_workbench && (style.art > 120.0 && style_count > 1 || style.form == card::Form::Side)
                 || only.is_some_and(|only| !only.is_variant_of(style))
             {
                 continue;
@@ -423,6 +423,10 @@ impl<'n> Search<'n> {
             // A machine with handles is a touch target, and mustn't be dwarfed by its own buttons.
             if has_handles && style.art < card::COMFORTABLE_ART {
                 style_cost += 1.6;
+            }
+            // On a phone, machines are worth shorter wires.
+            if self.screen.is_phone() && !is_workbench {
+                style_cost += (card::COMFORTABLE_ART - style.art).max(0.0) / 20.0;
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;

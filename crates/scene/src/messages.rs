@@ -353,10 +353,12 @@ pub(crate) fn draw_emphasis(pen: &mut Pen, scene: &Scene, message: &Message, bou
 }
 
 fn pulse(layout: &Layout, message: &Message, wire: &Wire, progress: f64) -> Item {
-    let diameter = if layout.screen.is_phone() { 15.0 } else { 22.0 };
+    let diameter = if layout.screen.is_phone() { 17.0 } else { 26.0 };
     let (mut pen, bounds) = (Pen::default(), Rect::around(Point::default(), diameter, diameter));
     *pen.rect("pulse", bounds, diameter / 2.0) = Some(message.hue);
-    *pen.dot("pulse core", Point::default(), diameter * 0.4) = Some(message.hue);
+    let beat = [(-0.3, 0.0), (-0.15, 0.0), (-0.06, -0.22), (0.06, 0.22), (0.15, 0.0), (0.3, 0.0)];
+    let beat = beat.map(|(x, y)| point(x * diameter, y * diameter));
+    *pen.add("pulse beat", Shape::Polyline(beat.to_vec())) = Some(message.hue);
     item(message, wire.at(dot_parameter(wire, progress)), bounds, wire.at(wire.visible[0]), pen)
 }
 

@@ -93,7 +93,7 @@ impl PropNeeds {
         let radius = (art * 0.17).max(if has_buttons { 15.0 } else { 8.0 }).min(20.0);
         let mut props = Props { art, radius, buttons: self.buttons, ..Props::default() };
         props.buttons[Button::Timer as usize] |= self.has_timer;
-        let mut half_width = art * if art < MIN_ART { 0.5 } else { 0.58 };
+        let mut half_width = art * if art < ROOMY_ART { 0.5 } else { 0.58 };
         let (mut body, mut head) = (art, if self.has_crown { props.crown_height() } else { 0.0 });
         props.reach = art * 0.42 + radius * 0.4;
         if has_buttons {
@@ -244,6 +244,10 @@ impl Props {
             true => rect(base.x - width / 2.0, base.y - self.machine.y - height, width, height),
             false => rect(base.x + (self.machine.x - width) / 2.0, base.y - height, width, height),
         };
+        // A knob may overlap its own machine, so that dials with and without one are level.
+        if self.art >= ROOMY_ART && !self.buttons.contains(&true) {
+            room.y += (height - self.dial_font().line_height() - self.dial) / 2.0 - 2.0;
+        }
         let label = room.take_top(self.dial_font().line_height());
         (self.dial > 0.0).then(|| [Rect::around(room.center(), self.dial, self.dial), label])
     }

@@ -112,6 +112,17 @@ fn a_remark_covers_no_text_and_no_handle() {
 }
 
 #[test]
+fn without_free_ground_a_remark_still_covers_no_handle_and_no_verdict() {
+    let (staging, scene) = cluster(3);
+    let frame = staging.still(&scene, phone());
+    let remark = frame.place_remark("Swipe between the machines to split the network", None);
+    for item in frame.items.iter().filter(|item| matches!(item.key, Key::Handle(_) | Key::Banner)) {
+        assert!(frame.is_obscured_by(item.bounds), "{}", item.label);
+        assert!(!remark.is_some_and(|remark| remark.overlaps(item.bounds)), "{}", item.label);
+    }
+}
+
+#[test]
 fn the_check_catches_misplaced_handles() {
     let (staging, mut scene) = cluster(2);
     let moved_to = |target: Key| {
