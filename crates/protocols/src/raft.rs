@@ -319,6 +319,10 @@ params! {
         "write-in-parallel" write_in_parallel: bool = true, KnobKind::Flag;
         /// Whether a candidate needs the vote of every server, instead of a majority (contrary to Raft §5.2).
         "unanimous" unanimous: bool = false, KnobKind::Flag;
+        /// Whether a leader commits only what every server has stored, instead of a majority (contrary to Raft §5.3).
+        "all-copies" all_copies: bool = false, KnobKind::Flag;
+        /// Whether voters compare logs by length alone, ignoring their terms (contrary to Raft §5.4.1).
+        "longest-log" longest_log: bool = false, KnobKind::Flag;
     }
 }
 
@@ -460,7 +464,8 @@ impl Protocol for Raft {
         rules: RULES,
     };
 
-    const LIVE_KNOBS: &'static [&'static str] = &["election-max", "heartbeat"];
+    const LIVE_KNOBS: &'static [&'static str] =
+        &["election-max", "heartbeat", "no-op", "up-to-date", "commit-current-term"];
 
     const SEARCH_HINTS: SearchHints<Raft> = SearchHints {
         // Clients try servers in name order, so servers are symmetric only in runs without clients.

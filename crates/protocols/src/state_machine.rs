@@ -43,6 +43,9 @@ rules! {
         "resends its log, starting at the requested sequence number", "Schneider 1990 §3.2.3";
     RESUBMIT = "resubmit",
         "times out and resubmits its pending commands to the sequencer", "Schneider 1990 §3.2.3";
+    TAKE_OVER = "take-over",
+        "times out, assumes that the sequencer has crashed and starts numbering commands itself",
+        "contrary to Schneider 1990 §3, order";
     NOT_SEQUENCER = "not-sequencer",
         "ignores the command because it isn't the sequencer", "Schneider 1990 §3.2.3";
     READ = "read", "serves the read from its local copy", "Schneider 1990 §2";
@@ -66,6 +69,8 @@ params! {
         "order" order: Order = Order::Arrival, KnobKind::Choice { options: Order::OPTIONS };
         /// Time a replica waits before resubmitting a command to the sequencer.
         "retry" retry: Duration = Duration::millis(200), KnobKind::duration(Duration::millis(1), Duration::secs(60));
+        /// Whether a replica that times out makes itself the sequencer, instead of resubmitting. This is unsafe.
+        "take-over" take_over: bool = false, KnobKind::Flag;
     }
 }
 
@@ -170,7 +175,7 @@ impl Protocol for Replica {
         rules: RULES,
     };
 
-    const LIVE_KNOBS: &'static [&'static str] = &["order"];
+    const LIVE_KNOBS: &'static [&'static str] = &["order", "take-over"];
 
     fn cast(_: &Knobs, servers: usize) -> Cast {
         Cast::default().with_nodes("S", servers, "replica")
@@ -191,7 +196,7 @@ impl Protocol for Replica {
     }
 
     fn on_timer(&mut self, Timer::Retry: Timer, cx: &mut Ctx<'_>) {
-        self.resubmit(cx);
+        if cx.params().take_over { self.take_over(cx) } else { self.resubmit(cx) }
     }
 
     fn on_request(&mut self, id: OpId, op: Op, cx: &mut Ctx<'_>) {

@@ -32,7 +32,13 @@ impl ProtocolDisplay for MultiPaxos {
             Msg::Prepare { slots: Coverage::From(slot), .. } => {
                 MessageLabel::new("Prepare", slot_label(*slot) + "+", Hue::Violet)
             }
-            Msg::Promise { ballot, .. } => MessageLabel::new("Promise", ballot, Hue::Violet).reply(),
+            Msg::Promise { ballot, votes } => {
+                let text = match votes.last_key_value() {
+                    Some((_, last)) => tr!("{ballot}, voted {vote}", vote = last.command.value),
+                    None => tr!("{ballot}, no vote yet"),
+                };
+                MessageLabel::new("Promise", text, Hue::Violet).reply()
+            }
             Msg::Accept { slot, command, .. } => {
                 MessageLabel::new("Accept", format!("{slot}: {}", command.value), Hue::Amber)
             }

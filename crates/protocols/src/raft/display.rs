@@ -55,6 +55,7 @@ impl ProtocolDisplay for Raft {
             .cells([Cell::new(msg!("commit"), server.commit_index).detail()])
             .cells(votes.map(Cell::detail))
             .cells([vote_cell(server, knobs, cast)])
+            .cells(term_cells(server))
             .cells(read_cells(server, knobs))
             .cells(names.map(|names| Cell::new(msg!("members"), names)))
             .timer_arc(if server.role == Role::Leader { msg!("heartbeat") } else { msg!("election") })
@@ -121,6 +122,9 @@ impl ProtocolDisplay for Raft {
     /// - `servers.down`, the number of crashed servers
     /// - `requests.wait-ms`, how long requests have been going unanswered
     /// - `log.committed`, the highest index that any leader has committed
+    /// - `log.stuck`, whether a leader's log ends in an uncommitted entry from an earlier term that a majority stores
+    /// - `log.overwritten`, the number of servers that have had to replace an entry, and `log.lost`, a committed entry
+    ///   that one of them replaced
     /// - `s1.term`, `s1.last-index`, `s1.last-term`, `s1.last-entry` and `s1.overwritten` (the entry that it most
     ///   recently had to replace), for each server
     fn observables(global: &Global<'_>) -> Vec<Observable> {
@@ -128,6 +132,9 @@ impl ProtocolDisplay for Raft {
         let leader_term = elected.map_or(0, |(&term, _)| term);
         let down = global.nodes().filter(|(_, node, is_up)| !is_up && !matches!(node, Raft::Client(_)));
         let unanswered = global.history.iter().rev().take_while(|record| record.returned.is_none()).last();
+        let overwriters = servers(global).filter(|(_, it)| it.is_some_and(|it| it.overwritten.0.is_some()));
+        let text =
+            |entry: Option<&Entry>| entry.map_or_else(|| "none".to_owned(), |it| short_text(&it.command));
         let mut observables = vec![
             Observable::new(
                 "leader.name",
@@ -142,9 +149,10 @@ impl ProtocolDisplay for Raft {
                 unanswered.map_or(0, |it| (global.now.0 - it.invoked.0) / 1_000),
             ),
             Observable::new("log.committed", global.ghost.committed_log.last_index()),
+            Observable::new("log.stuck", is_stuck(global)),
+            Observable::new("log.overwritten", overwriters.count()),
+            Observable::new("log.lost", text(verdict::lost_entry(global).map(|(_, entry)| entry))),
         ];
-        let text =
-            |entry: Option<&Entry>| entry.map_or_else(|| "none".to_owned(), |it| short_text(&it.command));
         // An observable named after one of Figure 7's lowercase servers would hide that server's fields.
         for (id, server) in servers(global).filter(|(id, _)| global.name(*id).starts_with('S')) {
             let name = |quantity: &str| format!("{}.{quantity}", global.name(id).to_ascii_lowercase());
@@ -171,6 +179,29 @@ fn vote_cell(server: &Server, knobs: &RaftParams, cast: &Cast) -> Cell {
     Cell::row(msg!("vote"), [vote])
         .stored(if knobs.persist_vote { Storage::Disk } else { Storage::Memory })
         .detail()
+}
+
+/// Shows the two kinds of term apart: the one that the server leads or runs for, and those of its last two entries.
+/// Also shows the entry that it most recently had to replace.
+fn term_cells(server: &Server) -> impl Iterator<Item = Cell> {
+    let (term, last) = (server.current_term, server.log.last_index());
+    let office = match server.role {
+        Role::Leader => Some(tr!("leads term {term}")),
+        Role::Candidate => Some(tr!("runs for term {term}")),
+        Role::Follower | Role::PreCandidate => None,
+    };
+    let entries = (last.saturating_sub(1).max(1)..=last).filter_map(|index| {
+        let card = entry_card(server.log.get(index)?).solid(index <= server.commit_index);
+        Some(Cell::row(msg!("entry"), [card]))
+    });
+    let replaced = server.overwritten.0.as_deref().filter(|(index, old)| server.log.get(*index) != Some(old));
+    let replaced = replaced.map(|(_, old)| Cell::row(msg!("erased"), [entry_card(old).struck_out(true)]));
+    let office = office.map(|text| Cell::new(msg!("office"), text));
+    office.into_iter().chain(entries).chain(replaced).map(Cell::detail)
+}
+
+fn entry_card(entry: &Entry) -> Card {
+    Card::new(short_text(&entry.command)).tag(tr!("term {term}", term = entry.term)).epoch(entry.term)
 }
 
 /// Renders the end of the log in the style of Figures 6 to 8, with one card per entry showing its term.
@@ -248,7 +279,7 @@ fn servers<'l>(global: &'l Global<'_>) -> impl Iterator<Item = (NodeId, Option<&
 }
 
 /// Abbreviates a write of a word to that word. A number keeps its register, or it could pass for a term.
-fn short_text(command: &Command) -> String {
+pub(super) fn short_text(command: &Command) -> String {
     match command {
         Command::Execute(Op::Write(_, value), _) if value.starts_with(char::is_alphabetic) => {
             value.to_string()
@@ -268,8 +299,7 @@ fn log_table(global: &Global<'_>) -> Table {
             return Some(Card::new(tr!("snapshot")).hue(Hue::Gray).solid(true));
         }
         let entry = log.get(index)?;
-        let card = Card::new(short_text(&entry.command)).tag(tr!("term {term}", term = entry.term));
-        Some(card.epoch(entry.term).solid(global.ghost.committed_log.get(index) == Some(entry)))
+        Some(entry_card(entry).solid(global.ghost.committed_log.get(index) == Some(entry)))
     };
     let remark = |server: &Server| {
         let (index, old) = server.overwritten.0.as_deref()?;
@@ -298,6 +328,19 @@ fn log_table(global: &Global<'_>) -> Table {
         rows: servers(global).map(row).collect(),
         key: Some([tr!("committed").to_owned(), tr!("not committed").to_owned()]),
     }
+}
+
+/// Returns `true` if only the commit rule keeps the latest leader from committing its last entry (Raft §5.4.2).
+fn is_stuck(global: &Global<'_>) -> bool {
+    let states = || servers(global).filter_map(|(_, server)| server);
+    let term = latest_term(global);
+    states().filter(|it| it.role == Role::Leader && it.current_term == term).any(|leader| {
+        let last = leader.log.last_index();
+        let copies = leader.match_index.values().filter(|&&index| index >= last).count();
+        last > global.ghost.committed_log.last_index()
+            && leader.log.last_term() < term
+            && copies > states().count() / 2
+    })
 }
 
 /// Returns the highest term that any server has reached.

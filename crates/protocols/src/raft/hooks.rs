@@ -100,6 +100,11 @@ pub(super) fn needs_more_votes(server: &Server, cx: &Ctx<'_>) -> bool {
     cx.params().unanimous && server.peers(cx).any(|peer| !server.votes.contains(&peer))
 }
 
+/// Returns `true` if the `all-copies` knob makes a leader wait for another server to store the entry at `index`.
+pub(super) fn needs_more_copies(server: &Server, index: u64, cx: &Ctx<'_>) -> bool {
+    cx.params().all_copies && server.peers(cx).any(|peer| server.match_index.get(&peer) < Some(&index))
+}
+
 /// Returns `true` if a new leader must begin its term with a no-op entry (Raft §8).
 pub(super) fn needs_no_op(server: &Server, cx: &Ctx<'_>) -> bool {
     // A server elected while its removal is pending needs a no-op to commit it, and then steps down.

@@ -253,9 +253,10 @@ impl Server {
         self.reply_when_durable(from, Msg::RequestVoteReply(reply), term_changed || is_new_vote, cx);
     }
 
-    /// Checks the election restriction (§5.4.1), unless the `up-to-date` knob has disabled it.
+    /// Checks the election restriction (§5.4.1), unless the `up-to-date` or `longest-log` knob has weakened it.
     pub(super) fn is_candidate_up_to_date(&self, request: &RequestVote, cx: &Ctx<'_>) -> bool {
-        !cx.params().up_to_date || self.log.is_no_newer_than(request.last_log_term, request.last_log_index)
+        let last_term = if cx.params().longest_log { self.log.last_term() } else { request.last_log_term };
+        !cx.params().up_to_date || self.log.is_no_newer_than(last_term, request.last_log_index)
     }
 }
 
@@ -718,6 +719,7 @@ impl Server {
         let replicas_of =
             |n: u64| self.match_index.iter().filter(move |&(_, &matched)| matched >= n).map(|(&id, _)| id);
         let candidates = self.match_index.values().copied().filter(|&n| n > self.commit_index);
+        let candidates = candidates.filter(|&n| !hooks::needs_more_copies(self, n, cx));
         let Some(majority_index) = candidates.filter(|&n| self.is_majority(replicas_of(n), cx)).max() else {
             return;
         };

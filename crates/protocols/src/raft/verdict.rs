@@ -2,13 +2,35 @@
 
 use faultline_model::prelude::*;
 
+use super::display::short_text;
 use super::properties::{is_safe, servers};
-use super::{Raft, Role, Server};
+use super::{Entry, Raft, Role, Server};
 
 type Global<'a> = GlobalState<'a, Raft>;
 
-/// Judges the cluster. Returns `None` if a safety property is violated, so that the stage reports that instead.
+/// Returns a server that has replaced a committed entry, and that entry. Only a disabled safety rule allows this.
+pub(super) fn lost_entry<'l>(global: &'l Global<'_>) -> Option<(NodeId, &'l Entry)> {
+    servers(global).find_map(|(id, server)| {
+        let (index, old) = server.overwritten.0.as_deref()?;
+        // An entry can be replaced on one server, and still be committed later through the others.
+        let is_lost = global.ghost.missing_entry.is_some()
+            && global.ghost.committed_log.get(*index) == Some(old)
+            && server.log.get(*index) != Some(old);
+        is_lost.then_some((id, old))
+    })
+}
+
+/// Judges the cluster. Returns `None` for a safety violation that the stage can report in the property's own words.
 pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+    if let Some((id, entry)) = lost_entry(global) {
+        let text = tr!("“{entry}” was committed, and then overwritten", entry = short_text(&entry.command));
+        return Some(SystemVerdict::new(Tone::Bad, text, &[id]));
+    }
+    if let Some(missing) = global.ghost.missing_entry {
+        let text =
+            tr!("{leader} was elected without a committed entry", leader = global.name(missing.leader));
+        return Some(SystemVerdict::new(Tone::Bad, text, &[missing.leader]));
+    }
     if !is_safe(global) {
         return None;
     }
@@ -26,7 +48,12 @@ pub(super) fn judge(global: &Global<'_>, conditions: &dyn Conditions) -> Option<
     if let Some((id, server)) = leaders().filter(can_commit).max_by_key(|(_, server)| server.current_term) {
         let (leader, term) = (global.name(id), server.current_term);
         let is_cut_off = |client| conditions.is_running(client) && !conditions.are_connected(client, id);
+        let lacks_copies =
+            global.params.all_copies && reachable(id, term).len() < global.cast.of_role("server").count();
         return Some(match leader_ids.len() {
+            _ if lacks_copies => {
+                SystemVerdict::new(Tone::Bad, tr!("A server is missing, so writes have stopped"), &[])
+            }
             1 if global.cast.of_role("client").any(is_cut_off) => {
                 SystemVerdict::new(Tone::Warn, tr!("{leader} leads, but a client can’t reach it"), &[])
             }

@@ -52,7 +52,7 @@ impl ProtocolDisplay for Replica {
             .cast
             .of_role("replica")
             .find(is_cut_off)
-            .filter(|_| global.params.order == Order::Sequencer);
+            .filter(|&id| global.params.order == Order::Sequencer && !(global.node)(id).0.is_sequencer);
         Some(if let Err(evidence) = state_machine_safety(global) {
             let text = if global.nodes().all(|(_, replica, _)| replica.balance == reference.balance) {
                 tr!("The balances match, but the histories differ")

@@ -6,13 +6,13 @@ use faultline_model::sort_by_key;
 use super::{
     ALREADY_SEQUENCED, APPLY, APPLY_CAUSAL, APPLY_FIFO, APPLY_ORDERED, APPLY_OWN, ASSIGN_SEQUENCE, Balance,
     Command, Ctx, DUPLICATE_COMMAND, Durable, HOLD_BACK, Msg, NOT_SEQUENCER, Op, Order, READ, RECOVER,
-    RESUBMIT, RETRANSMIT, Replica, START, SUBMIT, Timer,
+    RESUBMIT, RETRANSMIT, Replica, START, SUBMIT, TAKE_OVER, Timer,
 };
 
 /// The initial account balance.
 const OPENING_BALANCE_CENTS: u64 = 100_000;
 
-/// Returns the sequencer, which is always the first replica.
+/// Returns the rightful sequencer, which is the first replica.
 fn sequencer(cx: &Ctx<'_>) -> NodeId {
     cx.cast().of_role("replica").next().unwrap_or(cx.me())
 }
@@ -39,7 +39,17 @@ impl Replica {
 
     /// Takes up or gives up the sequencer's role, since `order` can change during a run.
     pub(super) fn update_role(&mut self, cx: &Ctx<'_>) {
-        self.is_sequencer = cx.params().order == Order::Sequencer && cx.me() == sequencer(cx);
+        let has_claim = self.is_sequencer || cx.me() == sequencer(cx);
+        self.is_sequencer = cx.params().order == Order::Sequencer && has_claim;
+    }
+
+    /// Becomes a sequencer without anyone's agreement, and numbers the pending commands.
+    pub(super) fn take_over(&mut self, cx: &mut Ctx<'_>) {
+        self.is_sequencer = true;
+        for (command, _) in self.submitted.clone() {
+            self.assign_sequence(sequencer(cx), command, cx);
+        }
+        cx.because(TAKE_OVER);
     }
 
     /// Applies a command to the state machine. This must be deterministic.
@@ -95,7 +105,7 @@ impl Replica {
     /// Assigns the next sequence number to a command, or resends its existing one.
     pub(super) fn assign_sequence(&mut self, from: NodeId, command: Command, cx: &mut Ctx<'_>) {
         // A command that was submitted before `order` changed still needs its number.
-        if cx.me() != sequencer(cx) {
+        if !self.is_sequencer && cx.me() != sequencer(cx) {
             return cx.because(NOT_SEQUENCER);
         }
         if let Some(index) = self.log.iter().position(|logged| logged.has_same_id(&command)) {
@@ -152,7 +162,7 @@ impl Replica {
             cx.because(HOLD_BACK);
             self.held_back.push((sequence, command));
             sort_by_key(&mut self.held_back, |(sequence, held)| (*sequence, held.issuer, held.number));
-            if order == Order::Sequencer {
+            if order == Order::Sequencer && !self.is_sequencer {
                 cx.send(sequencer(cx), Msg::Missing(self.log.len() as u64 + 1));
             }
             return;

@@ -9,9 +9,9 @@ use super::zab::State;
 use super::{Call, Client, Knobs, Lock, Msg, Op, Outcome, Path, Server, Tree, Znode, ZooKeeper};
 
 impl ProtocolDisplay for ZooKeeper {
-    fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
+    fn summary(&self, knobs: &Knobs, cast: &Cast) -> NodeSummary {
         match self {
-            ZooKeeper::Server(server) => server_summary(server, cast),
+            ZooKeeper::Server(server) => server_summary(server, knobs, cast),
             ZooKeeper::Client(client) => client_summary(client, cast),
         }
     }
@@ -81,7 +81,8 @@ impl ProtocolDisplay for ZooKeeper {
             ));
         };
         // The properties cover reads, writes and lost transactions.
-        if !global.history.is_empty() || leader.peer.stable.history.len() < global.ghost.committed.len() {
+        let has_data = global.history.iter().any(|record| !matches!(record.op, Op::Lock | Op::Unlock));
+        if has_data || leader.peer.stable.history.len() < global.ghost.committed.len() {
             return None;
         }
         let first =
@@ -153,12 +154,15 @@ fn short_path(path: &Path) -> String {
     }
 }
 
-/// Returns a card for each znode in the lock's queue, with its creator's name. The holder's is solid.
+/// Returns a card for each znode in the lock's queue, with its creator's name. The holder's is solid, and one
+/// that has outlived its session is red.
 fn lock_queue(tree: &Tree, cast: &Cast) -> Vec<Card> {
     let queue = tree.children(&Path::lock()).into_iter().enumerate();
     let cards = queue.map(|(place, (path, znode))| {
         let owner = znode.creator.map_or("", |session| cast.name(session.client));
-        Card::new(owner).tag(short_path(path)).detail(path).hue(Hue::Violet).solid(place == 0)
+        let is_orphan = znode.creator.is_some_and(|session| !tree.is_open(session));
+        let hue = if is_orphan { Hue::Red } else { Hue::Violet };
+        Card::new(owner).tag(short_path(path)).hue(hue).solid(place == 0)
     });
     cards.collect()
 }
@@ -189,7 +193,22 @@ fn latest_cell(server: &Server) -> Option<Cell> {
     Some(Cell::row(msg!("log"), [write].into_iter().chain(synced)))
 }
 
-fn server_summary(server: &Server, cast: &Cast) -> NodeSummary {
+/// Counts down to the expiry of each open session in the lock's queue. Only the leader tracks these.
+fn session_cells(server: &Server, knobs: &Knobs, cast: &Cast) -> Vec<Cell> {
+    let queue = server.tree.children(&Path::lock());
+    let sessions = queue.iter().filter_map(|(_, znode)| znode.creator);
+    let countdown = |client: NodeId| {
+        let heard = *server.activity.0.last_heard.get(&client)?;
+        Some(
+            Cell::time_left(msg!("session"), cast.name(client), heard, heard + knobs.session_timeout)
+                .detail(),
+        )
+    };
+    let tracked = sessions.filter(|&session| server.peer.is_leading() && server.tree.is_open(session));
+    tracked.filter_map(|session| countdown(session.client)).collect()
+}
+
+fn server_summary(server: &Server, knobs: &Knobs, cast: &Cast) -> NodeSummary {
     let (role, hue) = match server.peer.state {
         State::Looking { .. } => (msg!("looking"), Hue::Pink),
         _ if !server.is_serving => (msg!("syncing"), Hue::Violet),
@@ -205,6 +224,7 @@ fn server_summary(server: &Server, cast: &Cast) -> NodeSummary {
         .cells([znodes_cell(&server.tree)])
         .cell("zxid", server.tree.zxid)
         .cells(latest_cell(server))
+        .cells(session_cells(server, knobs, cast))
 }
 
 fn client_summary(client: &Client, cast: &Cast) -> NodeSummary {

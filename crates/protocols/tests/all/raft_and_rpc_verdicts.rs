@@ -40,6 +40,12 @@ fn raft_reports_a_violation_before_anything_else() {
 }
 
 #[test]
+fn raft_names_a_committed_entry_that_was_overwritten() {
+    let script = include_str!("../../scripts/raft/longest-log.txt");
+    assert_verdict::<Raft>(script, Tone::Bad, "“rice” was committed, and then overwritten");
+}
+
+#[test]
 fn rpc_compares_the_charges_with_what_the_customer_sees() {
     let lose_reply = "run until in flight Bank->Stub Reply\ndrop Bank->Stub Reply\nrun 1s";
     for (knob, script, tone, text) in [
