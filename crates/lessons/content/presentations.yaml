@@ -81,28 +81,89 @@ two-sites:
   words: {}
 
 lease-lock:
-  words: {}
+  cast:
+    service: { drawing: lock, color: violet, name: Lock service, shows: [holder, lease] }
+    storage: { drawing: disk, color: slate }
+    client: { drawing: worker, volatile: true }
+  colors: { Acquire: violet, Granted: violet, Renew: violet }
+  words:
+    roles: { service: "", storage: "", client: "", holder: "", waiting: waiting }
+    messages: { ask for lock: "Lock?", grant lock: "Token {value}", renew: Renew, renewed: "", write: "{text}", written: "", rejected: Rejected, release: Release }
+    cells: { holder: holder, lease: lease, token: token, highest: highest, value: value }
+    requests: { lock: asks for the lock, write: "writes {value}" }
+    no-timers: true
 
 state-machine:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+  words:
+    roles: { replica: "", sequencer: sequencer }
+    messages: { apply: "{text}", submit: "{text}", order: "#{text}", missing: Resend }
+    cells: { balance: balance, held back: holding }
+    requests: { deposit: "gets a deposit of {value}", interest: "adds {value}% interest" }
+    no-timers: true
 
 ben-or:
-  words: {}
+  cast:
+    process: { drawing: server, color: slate }
+  words:
+    roles: { reporting: "", proposing: "" }
+    messages: { report: Report, propose: Propose, decided: "Decided {value}" }
+    cells: { x: favors }
 
 paxos:
-  words: {}
+  cast:
+    proposer: { drawing: laptop, name: "Proposer {n}", shows: [] }
+    acceptor: { drawing: server, color: slate, name: "Acceptor {n}", shows: [vote] }
+  colors: { Prepare: slate, Promise: slate }
+  words:
+    roles: { acceptor: "", idle: "", preparing: "", proposing: "", preempted: "" }
+    messages: { Promise: "{detail}" }
+    cells: { ballot: ballot, promised: promised, accepted: vote }
+    requests: { propose: "wants {value}" }
+    no-timers: true
 
 multi-paxos:
-  words: {}
+  cast:
+    server: { drawing: server, color: slate }
+  colors: { Prepare: slate, Promise: slate, Accepted: slate }
+  words:
+    roles: { follower: "", preparing: "", proposer: "", leader: "", client: "", waiting: "" }
+    messages: { Request: "Order {value}", Reply: Done, Prepare: Prepare, Promise: "{detail}", Accept: "{text}", Accepted: OK, Rejected: "No", CatchUp: "", Chosen: Log }
+    cells: { ballot: ballot, log: log }
+    requests: { append: "takes an order for {value}" }
 
 viewstamped-replication:
-  words: {}
+  cast:
+    server: { drawing: server, color: slate, volatile: true }
+  colors: { StartViewChange: slate, DoViewChange: slate, StartView: slate, PrepareOk: slate }
+  words:
+    roles: { backup: "", changing: "", primary: "", client: "", waiting: "" }
+    messages: { Request: "Order {value}", Reply: Done, Prepare: "Store {value}", PrepareOk: OK, StartViewChange: "View {value}", DoViewChange: My log, StartView: New log, GetState: "", NewState: Log, Recovery: Log?, View: "" }
+    cells: { view: view, log: log }
 
 raft:
-  words: {}
+  cast:
+    server: { drawing: server, color: slate }
+  colors: { AppendEntries: slate }
+  words:
+    roles: { client: "" }
+    messages: { request vote: Vote?, grant vote: "Yes", refuse vote: "No", append: "{value}", store: Stored, refuse: Rejected }
+    cells: { term: term }
+    requests: { write: "adds {value}" }
 
 zookeeper:
-  words: {}
+  cast:
+    server: { drawing: server, color: slate }
+    client: { color: slate, volatile: true }
+  colors: { Request: slate, Response: slate, Notification: violet }
+  words:
+    roles: { client: "", holder: "", waiting: "", connecting: "", leader: "", follower: "", paused: frozen }
+    messages:
+      { create: Create, created: "{text}", delete: Delete, list: "", watch: "", session: "", write: "Write {value}", read: Read, Response: "",
+        changed: "{text} changed", PROPOSE: "{value}", ACK: Got it, COMMIT: "", Connect: "", Expired: Expired, pong: "" }
+    requests: { write: "writes {value}", read: "reads {value}", lock: takes a number, unlock: leaves the line }
+    no-timers: true
 
 oral-messages:
   words: {}
