@@ -15,8 +15,8 @@
   const slug = root.dataset.page.split(':')[1];
   const hasProgress = () => {
     try {
-      const lessons = JSON.parse(readStorage('faultline.progress'))?.lessons ?? {};
-      return slug ? slug in lessons : Object.keys(lessons).length > 0;
+      const { lessons = {}, path } = JSON.parse(readStorage('faultline.progress')) ?? {};
+      return slug ? slug in lessons : Object.keys(lessons).length > 0 || Boolean(path);
     } catch {
       return true;
     }

@@ -30,7 +30,8 @@ addEventListener('fetch', (event) => {
   else if (modules.includes(url)) event.respondWith(serveModule(url));
   else if (/\/solutions-\w+\.bin$/.test(url)) event.respondWith(serveModule(url));
   else if (url.endsWith('/lesson.json')) event.respondWith(serveLesson(url));
-  else if (catalogs.includes(url) || /\/lesson\.[\w-]+\.json$/.test(url)) event.respondWith(serveTranslation(event, url));
+  else if (catalogs.includes(url) || /\/lesson\.[\w-]+\.json$/.test(url)) event.respondWith(serveUnhashed(event, url));
+  else if (/\/picture[\w.-]*\.svg$/.test(url)) event.respondWith(serveUnhashed(event, url, new Response()));
 });
 
 const stripQueryAndFragment = (url) => url.replace(/[?#].*/, '');
@@ -83,8 +84,8 @@ function modulesFor(pageUrl) {
   return pageUrl.startsWith(resolve('lab/')) ? [...imported, ...labChunks] : imported;
 }
 
-/** Serves a message catalog or a translated lesson. Their names aren't hashed, so they are network-first. */
-async function serveTranslation(event, url) {
+/** Serves a message catalog, a translated lesson or a card's picture. Their names aren't hashed, so they are network-first. */
+async function serveUnhashed(event, url, fallback = Response.error()) {
   try {
     const response = await fromNetwork(url);
     // Catalogs are precached, and must keep matching this version of the app.
@@ -94,7 +95,7 @@ async function serveTranslation(event, url) {
     }
     return response;
   } catch {
-    return (await fromCache(url)) ?? Response.error();
+    return (await fromCache(url)) ?? fallback;
   }
 }
 

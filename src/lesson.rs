@@ -49,6 +49,7 @@ pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 pub use incidents::IncidentsPane;
 pub use player::LessonPlayer;
+pub use review_card::{ReviewHost, review_card};
 
 /// The pane for a built-in lesson.
 #[component]

@@ -101,9 +101,9 @@ impl ProgressStore {
         self.progress.with(|progress| progress.lessons.get(slug).cloned().unwrap_or_default())
     }
 
-    /// Returns the number of completed lessons. Reactive.
-    pub fn completed_count(self) -> usize {
-        self.progress.with(Progress::completed_count)
+    /// Reads the progress. Reactive.
+    pub fn with<R>(self, read: impl FnOnce(&Progress) -> R) -> R {
+        self.progress.with(read)
     }
 
     /// Returns the error that prevents saving, if any. Reactive.
@@ -133,7 +133,10 @@ impl ProgressStore {
 
     /// Saves a lesson's progress.
     pub fn save_lesson(self, slug: &str, record: &LessonProgress) {
-        self.update(|progress| drop(progress.lessons.insert(slug.to_owned(), record.clone())));
+        self.update(|progress| {
+            progress.lessons.insert(slug.to_owned(), record.clone());
+            progress.latest_lesson = slug.to_owned();
+        });
     }
 
     /// Applies `update` to the in-memory and stored progress. Storage is read again first, so that changes

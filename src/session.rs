@@ -26,8 +26,8 @@ use faultline_lessons::runner::Screen;
 use faultline_model::{Cast, Metadata, NodeId, Time};
 use faultline_scene::{Drag, Staging};
 use faultline_sim::{
-    Action, BranchView, Event, Narration, NodeView, Operation, Plan, PlanChange, PlanError, Row, Run,
-    Scenario, Timeline, Tree, WorldView, export, perform, rows,
+    Action, BranchView, Event, Narration, NodeView, Operation, OutlineRow, Plan, PlanChange, PlanError, Run,
+    Scenario, Timeline, Tree, WorldView, export, outline, perform,
 };
 
 use self::branching::{graft, shares_prefix};
@@ -272,8 +272,8 @@ impl Session {
         self.with_timeline(|timeline| timeline.world().node_state(node)).flatten()
     }
 
-    /// Returns the state of `node` as rows, marking those that the last event changed.
-    pub fn rows(self, node: NodeId) -> Vec<Row> {
+    /// Returns the state of `node` as an [`outline`], marking the rows that the last event changed.
+    pub fn outline(self, node: NodeId, toggled: &[String]) -> Vec<OutlineRow> {
         self.tracked_snapshot.track();
         self.engine.with_value(|engine| {
             let Some(timeline) = &engine.timeline else {
@@ -284,7 +284,7 @@ impl Session {
                 return vec![];
             };
             let before = engine.previous_world.as_ref().and_then(|before| before.node_state(node));
-            rows(before.as_ref(), &current, world.cast())
+            outline(before.as_ref(), &current, world.cast(), toggled)
         })
     }
 

@@ -19,6 +19,9 @@ const TALL_LANE_PX: i32 = 64;
 const MIN_COUNTER_SAMPLES: usize = 10;
 /// The maximum number of message kinds or nodes per chart. Any others are omitted.
 const MAX_LANES: usize = 24;
+/// The metrics of a protocol that generates its own load: a sample for each new request, and one for each success.
+const REQUESTS: &str = "requests";
+const RESPONSE_TIME: &str = "response time, µs";
 
 /// The input data for all charts.
 pub struct RunData<'a> {
@@ -183,14 +186,22 @@ impl RunData<'_> {
     /// Charts the percentage of each window's requests that have succeeded, and of servers that are up.
     fn availability(&self) -> Chart {
         let windows = self.windows();
-        let invoked = windows.counts(self.history.iter().map(|operation| operation.invoked));
-        let succeeded = |operation: &&Operation| operation.returned.is_some() && !operation.failed;
-        let served = windows.counts(self.history.iter().filter(succeeded).map(|operation| operation.invoked));
+        let (requests, successes) = self.requests();
+        let invoked = windows.counts(requests);
+        let served = windows.counts(successes.iter().map(|(_, invoked)| *invoked));
+        let mut latencies: Vec<u64> = successes.iter().map(|(latency, _)| *latency).collect();
+        sort(&mut latencies);
+        // Metrics don't say which requests are still in progress, so a window only counts once nearly all of its
+        // requests would have succeeded.
+        let grace = percentile(&latencies, 990).unwrap_or(0);
+        let is_settled = |index: usize| windows.start(index + 1).0.saturating_add(grace) <= self.until.0;
+        let has_metrics = self.recorder.metrics.contains_key(REQUESTS);
+        let is_known = |&index: &usize| invoked[index] > 0 && (!has_metrics || is_settled(index));
         let percentage = |index: usize| {
             let x = windows.start(index).0;
-            Point { x, y: i64::from(served[index] * 100 / invoked[index]), seek_time: Time(x) }
+            Point { x, y: i64::from((served[index] * 100 / invoked[index]).min(100)), seek_time: Time(x) }
         };
-        let points = (0..windows.count).filter(|&index| invoked[index] > 0).map(percentage).collect();
+        let points = (0..windows.count).filter(is_known).map(percentage).collect();
         let success_rate = Lane { points, ..lane(msg!("success rate"), "green") };
         let running = self.load_lane(msg!("servers running"), "blue", |load| {
             load.running_servers * 100 / load.servers.max(1)
@@ -200,6 +211,20 @@ impl RunData<'_> {
             lanes.insert(0, success_rate);
         }
         self.time_series("availability", tr!("Availability"), Unit::Percent, Mark::Steps, lanes)
+    }
+
+    /// Returns the start of every request, and the latency and the start of each one that succeeded.
+    fn requests(&self) -> (Vec<Time>, Vec<(u64, Time)>) {
+        let Some(requests) = self.recorder.metrics.get(REQUESTS) else {
+            let success = |operation: &Operation| Some((success_latency(operation)?.0, operation.invoked));
+            let starts = self.history.iter().map(|operation| operation.invoked).collect();
+            return (starts, self.history.iter().filter_map(success).collect());
+        };
+        let success = |&(_, at, latency): &Measurement| {
+            (latency.unsigned_abs(), Time(at.0.saturating_sub(latency.unsigned_abs())))
+        };
+        let successes = self.recorder.metrics.get(RESPONSE_TIME).into_iter().flatten().map(success).collect();
+        (requests.iter().map(|(_, at, _)| *at).collect(), successes)
     }
 
     fn queues(&self) -> Chart {

@@ -1,7 +1,7 @@
 //! The State tab, which shows a node's state and highlights the changes made by the last event.
 
 use faultline_model::{NodeId, Time, format};
-use faultline_sim::{NodeView, Row, Status};
+use faultline_sim::{NodeView, OutlineRow, Row, Status, TextRun};
 
 use super::provenance::provenance_panel;
 use crate::checks::Summary;
@@ -16,10 +16,11 @@ const MAX_BUTTONS: usize = 9;
 pub fn State() -> impl IntoView {
     let session = use_session();
     let displayed = Memo::new(move |_| displayed_node(session));
+    let toggled = RwSignal::new(Vec::<String>::new());
     view! {
         <LastEvent session/>
         <NodePicker session displayed/>
-        {move || displayed.get().map(|node| view! { <Table session node/> })}
+        {move || displayed.get().map(|node| view! { <Table session node toggled/> })}
         <Summary/>
     }
 }
@@ -94,33 +95,16 @@ fn NodePicker(session: Session, displayed: Memo<Option<NodeId>>) -> impl IntoVie
     }
 }
 
-/// A row of the state table.
-#[derive(Clone, PartialEq)]
-struct StateRow {
-    label: String,
-    /// The fragments of the value, each with a flag for whether it is highlighted.
-    runs: Vec<(String, bool)>,
-    changed: bool,
-}
-
-impl StateRow {
-    fn plain(label: &str, text: String) -> StateRow {
-        StateRow { label: label.to_owned(), runs: vec![(text, false)], changed: false }
-    }
-}
-
-impl From<Row> for StateRow {
-    fn from(row: Row) -> StateRow {
-        let runs = row.runs.into_iter().map(|run| (run.text, run.highlighted)).collect();
-        StateRow { label: row.label, runs, changed: row.changed }
-    }
-}
-
 /// A table of the protocol's fields, followed by the node's environment.
 #[component]
-fn Table(session: Session, node: NodeId) -> impl IntoView {
+fn Table(
+    session: Session,
+    node: NodeId,
+    /// The paths of the groups that the user has opened or closed.
+    toggled: RwSignal<Vec<String>>,
+) -> impl IntoView {
     let table_rows = Memo::new(move |_| {
-        let mut rows: Vec<StateRow> = session.rows(node).into_iter().map(StateRow::from).collect();
+        let mut rows = session.outline(node, &toggled.read());
         if let Some(view) = session.node(node) {
             rows.extend(environment_rows(&view, session.view().time));
         }
@@ -148,54 +132,86 @@ fn Table(session: Session, node: NodeId) -> impl IntoView {
             </h2>
         })
     };
-    let row = |row: StateRow| {
-        let render_run = |(text, highlighted): (String, bool)| match highlighted {
-            true => view! { <mark>{text}</mark> },
-            false => text.into_view(),
-        };
-        view! {
-            <tr class:changed=row.changed>
-                <th scope="row">{row.label}</th>
-                <td>{row.runs.into_iter().map(render_run).collect_view()}</td>
-            </tr>
-        }
-    };
+    let paths = move || table_rows.with(|rows| rows.iter().map(|row| row.path.clone()).collect::<Vec<_>>());
     view! {
         {heading}
         <table class="state">
-            <tbody>{move || table_rows.get().into_iter().map(row).collect_view()}</tbody>
+            <tbody><For each=paths key=Clone::clone let(path)>{table_row(table_rows, path, toggled)}</For></tbody>
         </table>
         {provenance_panel(session, node)}
     }
 }
 
+/// Renders the row at `path`. Its button outlives changes to the value, so that it keeps the focus during playback.
+fn table_row(rows: Memo<Vec<OutlineRow>>, path: String, toggled: RwSignal<Vec<String>>) -> View {
+    let path = StoredValue::new(path);
+    let line = Memo::new(move |_| {
+        let path = path.read_value();
+        rows.with(|rows| rows.iter().find(|row| row.path == *path).cloned())
+    });
+    let (depth, label) = line.get_untracked().map(|line| (line.depth, line.row.label)).unwrap_or_default();
+    let is_open = Memo::new(move |_| line.with(|line| line.as_ref()?.is_open));
+    let is_group = Memo::new(move |_| is_open.get().is_some());
+    let toggle = move |_| {
+        let path = path.get_value();
+        toggled.update(|paths| match paths.iter().position(|other| *other == path) {
+            Some(index) => drop(paths.remove(index)),
+            None => paths.push(path),
+        });
+    };
+    let header = move || match is_group.get() {
+        true => view! {
+            <button type="button" aria-expanded=move || is_open.get().map(|open| open.to_string()) on:click=toggle>
+                {label.clone()}
+            </button>
+        },
+        false => label.clone().into_view(),
+    };
+    let render_run = |run: TextRun| match run.highlighted {
+        true => view! { <mark>{run.text}</mark> },
+        false => run.text.into_view(),
+    };
+    view! {
+        <tr class:changed=move || line.get().is_some_and(|line| line.row.changed) class:state-group=is_group>
+            <th scope="row" style=format!("--depth: {depth}")>{header}</th>
+            <td>{move || line.get().map(|line| line.row.runs.into_iter().map(render_run).collect_view())}</td>
+        </tr>
+    }
+}
+
+fn plain_row(label: &str, text: String) -> OutlineRow {
+    let row =
+        Row { label: label.to_owned(), runs: vec![TextRun { text, highlighted: false }], changed: false };
+    OutlineRow { path: label.to_owned(), depth: 0, is_open: None, row }
+}
+
 /// Returns rows for the state outside the protocol: clock, timers, inbox, disk and speed.
-fn environment_rows(view: &NodeView, now: Time) -> Vec<StateRow> {
+fn environment_rows(view: &NodeView, now: Time) -> Vec<OutlineRow> {
     let local = format::timestamp(Time(now.0.saturating_add_signed(view.offset)));
     let sign = if view.offset < 0 { '−' } else { '+' };
     let mut reading = format!("{local} ({sign}{})", format::duration(view.offset.unsigned_abs()));
     if view.drift != 0 {
         reading.push_str(&format!(" {:+} ppm", view.drift));
     }
-    let mut rows = vec![StateRow::plain(tr!("clock"), reading)];
+    let mut rows = vec![plain_row(tr!("clock"), reading)];
     let timer =
         |timer: &faultline_sim::TimerView| format!("{} {}", timer.kind, format::time_until(timer.due, now));
     let timers: Vec<String> = view.timers.iter().map(timer).collect();
     if !timers.is_empty() {
         let label = if timers.len() == 1 { tr!("timer") } else { tr!("timers") };
-        rows.push(StateRow::plain(label, timers.join(" · ")));
+        rows.push(plain_row(label, timers.join(" · ")));
     }
     if view.inbox_len > 0 {
-        rows.push(StateRow::plain(tr!("inbox"), tr!("{count} waiting", count = view.inbox_len)));
+        rows.push(plain_row(tr!("inbox"), tr!("{count} waiting", count = view.inbox_len)));
     }
     if view.pending_writes > 0 {
-        rows.push(StateRow::plain(
+        rows.push(plain_row(
             tr!("disk"),
             trn!("{n} pending write", "{n} pending writes", view.pending_writes),
         ));
     }
     if view.slowdown_percent != 100 {
-        rows.push(StateRow::plain(
+        rows.push(plain_row(
             tr!("speed"),
             tr!("{percent}% of normal processing time", percent = view.slowdown_percent),
         ));

@@ -9,13 +9,14 @@ use std::sync::Arc;
 
 use faultline_chunk::chunk;
 use faultline_lessons::player::closing_still;
-use faultline_lessons::{DefinedTerm, Inline, Lesson, LessonPart, Source, chapters};
+use faultline_lessons::{DefinedTerm, Inline, Lesson, LessonPart, Source};
 use faultline_model::Hue;
 use faultline_scene::{Face, Screen, Window, art};
 
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::review_card::ReviewCard;
+use crate::progress::ProgressStore;
 use crate::session::{Feature, Session};
 use crate::ui::*;
 use crate::widgets::{LazyPane, PaneFuture};
@@ -38,13 +39,6 @@ pub fn fetch(player: LessonPlayer) -> PaneFuture {
         super::fetch_code(&lesson, LessonPart::All).await?;
         show_end(player).await.map_err(|error| error.to_string())
     })
-}
-
-/// Returns the slug and title of the next lesson.
-fn next_lesson(slug: &str) -> Option<(&'static str, &'static str)> {
-    let lessons = chapters().iter().flat_map(|chapter| chapter.lessons);
-    let mut later = lessons.skip_while(|lesson| lesson.slug != slug).skip(1);
-    later.next().map(|lesson| (lesson.slug, translate(lesson.title)))
 }
 
 /// The summary, or the quiz while it's open.
@@ -91,8 +85,10 @@ fn next_link(player: LessonPlayer) -> View {
     if player.session().restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
         return ().into_view();
     }
-    let (href, label) = match next_lesson(&player.lesson().slug) {
-        Some((slug, title)) => (format!("lesson/{slug}/"), tr!("Next: {title}")),
+    let next =
+        untrack(|| ProgressStore::provide().with(|progress| progress.lesson_after(&player.lesson().slug)));
+    let (href, label) = match next {
+        Some(next) => (format!("lesson/{}/", next.slug), tr!("Next: {title}", title = translate(next.title))),
         None => ("./".to_owned(), tr!("All lessons").to_owned()),
     };
     view! { <a id="go" class="go" href=href>{label}</a> }

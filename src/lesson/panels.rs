@@ -2,7 +2,7 @@
 
 use faultline_lessons::{CodeLine, Panel};
 use faultline_model::{NodeId, format};
-use faultline_sim::{NodeView, Status};
+use faultline_sim::{NodeView, OutlineRow, Status};
 
 use super::player::LessonPlayer;
 use crate::ui::*;
@@ -32,13 +32,13 @@ fn NodeState(player: LessonPlayer, node: String) -> impl IntoView {
     let rows = move || {
         let view = session.view();
         let id = view.nodes.iter().find(|view| view.id == name).map(|view| view.node);
-        let rows = id.map(|id: NodeId| session.rows(id)).unwrap_or_default();
+        let rows = id.map(|id: NodeId| session.outline(id, &[])).unwrap_or_default();
         rows.into_iter()
-            .map(|row| {
+            .map(|OutlineRow { row, depth, .. }| {
                 let runs = row.runs.into_iter().map(|run| {
                     view! { <span class:chg=run.highlighted>{run.text}</span> }
                 });
-                view! { <dt>{row.label}</dt><dd>{runs.collect_view()}</dd> }
+                view! { <dt style=format!("--depth: {depth}")>{row.label}</dt><dd>{runs.collect_view()}</dd> }
             })
             .collect_view()
     };

@@ -21,28 +21,51 @@ enum State {
 pub fn ReviewCard(player: LessonPlayer) -> impl IntoView {
     let store = ProgressStore::provide();
     let slug = player.lesson().slug.clone();
-    untrack(|| store.due_review(&slug)).map(|review| card(player, store, review))
+    let host = ReviewHost {
+        occasion: slug.clone(),
+        heading: tr!("Review").to_owned(),
+        announce: Callback::new(move |text: &'static str| player.session().announce(text)),
+        on_close: Callback::new(|_| _ = focus_on(".lesson-step-title")),
+    };
+    untrack(|| store.due_review(&slug)).map(|review| review_card(store, review, host))
 }
 
-fn card(player: LessonPlayer, store: ProgressStore, review: Review) -> View {
+/// The page that offers a review.
+pub struct ReviewHost {
+    /// The lesson's slug, or [`Review::daily_occasion`].
+    pub occasion: String,
+    /// The card's heading.
+    pub heading: String,
+    /// Speaks a text to screen readers.
+    pub announce: Callback<&'static str>,
+    /// Runs when the card closes, with `true` if the question was answered.
+    pub on_close: Callback<bool>,
+}
+
+/// Renders the offer to answer `review`, and then its question.
+pub fn review_card(store: ProgressStore, review: Review, host: ReviewHost) -> View {
+    let ReviewHost { occasion, heading, announce, on_close } = host;
+    let occasion = StoredValue::new(occasion);
     let title = find_lesson(&review.lesson)
         .map_or(review.lesson.clone(), |(_, lesson)| translate(lesson.title).to_owned());
-    let link = format!("lesson/{}/?step={}", review.lesson, review.step + 1);
+    let link = format!("lesson/{}/?step={}", review.lesson, review.step.saturating_add(1));
     let review = StoredValue::new(review);
     let state = RwSignal::new(State::Offered);
     let closed = RwSignal::new(false);
     let chosen = RwSignal::new(None::<usize>);
     // `None` postpones the question.
     let record = move |correct: Option<bool>| {
-        let slug = &player.lesson().slug;
-        review.with_value(|review| store.update(|progress| progress.answer_review(review, slug, correct)));
+        let occasion = occasion.read_value();
+        review
+            .with_value(|review| store.update(|progress| progress.answer_review(review, &occasion, correct)));
     };
     let close = move || {
-        if chosen.get_untracked().is_none() {
+        let is_answered = chosen.get_untracked().is_some();
+        if !is_answered {
             record(None);
         }
         closed.set(true);
-        focus_on(".lesson-step-title");
+        on_close.run(is_answered);
     };
     let ask = move || {
         let review = review.get_value();
@@ -59,7 +82,7 @@ fn card(player: LessonPlayer, store: ProgressStore, review: Review) -> View {
     let answer = move |option: usize, correct: bool| {
         chosen.set(Some(option));
         record(Some(correct));
-        player.session().announce(if correct { tr!("Right.") } else { tr!("Not right.") });
+        announce.run(if correct { tr!("Right.") } else { tr!("Not right.") });
         request_animation_frame(|| _ = focus_on(".again a"));
     };
     let button = move |label: &'static str| {
@@ -79,7 +102,7 @@ fn card(player: LessonPlayer, store: ProgressStore, review: Review) -> View {
     let close_label = move || if chosen.get().is_some() { tr!("Close") } else { tr!("Not now") };
     view! {
         <section class="recap again" aria-labelledby="again-title" hidden=closed>
-            <h2 id="again-title">{tr!("Review")}</h2>
+            <h2 id="again-title">{heading}</h2>
             {body}
             <button type="button" class="btn quiet" on:click=move |_| close()>{close_label}</button>
         </section>

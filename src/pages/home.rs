@@ -1,11 +1,13 @@
-//! The home page: an introduction, a live cluster and the searchable course outline.
+//! The home page: an introduction, a live cluster, the paths and the searchable course outline.
 
 mod card;
 mod hero;
+mod paths;
 mod progress_controls;
+mod resume;
 mod search;
 
-use faultline_lessons::{Chapter, LessonEntry, Query, SITE_LINKS, chapters};
+use faultline_lessons::{Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters};
 
 use crate::exchange::{Exchange, ExchangeStatusBar};
 use crate::language;
@@ -28,6 +30,14 @@ pub fn Home(
     Exchange::provide(&PageKind::Home, None);
     prerender::hand_over();
     let search = Search::from_url();
+    // A search covers the whole course.
+    let path =
+        Memo::new(move |_| store.with(|progress| progress.chosen_path()).filter(|_| !search.is_active()));
+    let lessons = move || match path.get() {
+        Some(path) => render_path(path, search.query, store),
+        None => chapters().iter().map(|chapter| render_chapter(chapter, search.query, store)).collect_view(),
+    };
+    let is_returning = untrack(|| store.with(|progress| !progress.lessons.is_empty()));
     view! {
         <div class="home">
             {render_header(search)}
@@ -35,30 +45,25 @@ pub fn Home(
             {(!warnings.is_empty()).then(|| view! { <p class="home-notice" role="status">{warnings.join(" ")}</p> })}
             {move || store.error().map(|error| view! { <p class="home-notice" role="status">{error.message()}</p> })}
             <main>
-                <div class="hero" hidden=move || search.is_active()>
+                <div class="hero" class:returning=is_returning hidden=move || search.is_active()>
                     <div>
                         <h1>{tr!("Learn distributed systems by breaking them.")}</h1>
                         <p class="lead">{tr!(
                             "Drop packets, skew clocks and crash servers in {count} short lessons. Every one runs the real protocol, right in your browser.",
                             count = all_lessons().count()
                         )}</p>
-                        {move || render_start_button(store)}
+                        {resume::render(store)}
                     </div>
                     <LiveDemo/>
                 </div>
                 {search.render_summary()}
-                <div id="lessons">
-                    {chapters().iter().map(|chapter| render_chapter(chapter, search.query, store)).collect_view()}
-                </div>
+                {paths::render(search, store)}
+                <div id="lessons">{lessons}</div>
             </main>
             <ProgressControls store/>
             {render_footer()}
         </div>
     }
-}
-
-fn all_lessons() -> impl Iterator<Item = &'static LessonEntry> {
-    chapters().iter().flat_map(|chapter| chapter.lessons)
 }
 
 /// Renders the same header as the static pages' `site_header`, plus the search box and the theme button.
@@ -104,26 +109,15 @@ fn render_footer() -> View {
     }
 }
 
-/// Renders the main button. It links to the first lesson in progress, or else the first one not completed.
-fn render_start_button(store: ProgressStore) -> Option<View> {
-    let first = all_lessons().next()?;
-    let incomplete = || all_lessons().filter(|lesson| !store.lesson(lesson.slug).completed);
-    let in_progress = incomplete().find(|lesson| store.lesson(lesson.slug).is_started());
-    let (label, lesson) = match (in_progress, incomplete().next()) {
-        (Some(lesson), _) => (tr!("Continue: {title}", title = translate(lesson.title)), lesson),
-        (None, Some(lesson)) if lesson.slug == first.slug => {
-            (tr!("Start the first lesson").to_owned(), lesson)
-        }
-        (None, Some(lesson)) => (tr!("Start: {title}", title = translate(lesson.title)), lesson),
-        (None, None) => (tr!("Review: {title}", title = translate(first.title)), first),
-    };
-    let completed = store.completed_count();
-    Some(view! {
-        <p class="hero-actions">
-            <a class="hero-start" href=card::lesson_url(lesson)>{label}</a>
-            {(completed > 0).then(|| tr!("{completed} of {total} done", total = all_lessons().count()))}
-        </p>
-    })
+/// Renders the lessons of a path, in its order.
+fn render_path(path: &'static LearningPath, query: Memo<Query>, store: ProgressStore) -> View {
+    let tiles = path.lessons.iter().map(|&lesson| view! { <li>{card::render(lesson, query, store)}</li> });
+    view! {
+        <section class="chapter" aria-labelledby="path-title">
+            <h2 id="path-title">{translate(path.title)}</h2>
+            <ol class="lesson-tiles" role="list">{tiles.collect_view()}</ol>
+        </section>
+    }
 }
 
 /// Renders a chapter's lessons, hiding those that don't match the query.

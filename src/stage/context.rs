@@ -22,6 +22,8 @@ use crate::ui::*;
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
 const MIN_SIZE: (f64, f64) = (280.0, 200.0);
+/// The furthest that the picture is scaled down to make room for a tool's panel. Beyond that, it's laid out again.
+const MIN_SCALE: f64 = 0.55;
 /// The number of events for which a lesson keeps a lost message on the stage.
 const LOSS_EVENTS: u32 = 4;
 
@@ -187,10 +189,14 @@ impl StageContext {
             return;
         }
         let Some((center, radius)) = self.renderer.with(|renderer| renderer.locate(&target)) else { return };
-        let Viewport { origin, width, .. } = self.viewport.get();
+        let Viewport { origin, width, height, .. } = self.viewport.get();
         self.session.selected.set(Some(target.clone()));
-        let center = (center.x - origin.x, center.y - origin.y);
-        self.menu.set(Some(MenuAnchor::beside(target, center, radius + 8.0, width)));
+        // A picture that is taller than its field is scaled down and centered.
+        let scale =
+            self.field.get().map_or(1.0, |field| (f64::from(field.client_height()) / height).min(1.0));
+        let center =
+            ((center.x - origin.x - width / 2.0) * scale + width / 2.0, (center.y - origin.y) * scale);
+        self.menu.set(Some(MenuAnchor::beside(target, center, radius * scale + 8.0, width)));
     }
 }
 
@@ -203,7 +209,10 @@ fn track_viewport(field: NodeRef<Div>) -> RwSignal<Viewport> {
         // Measure directly, because the first resize event arrives only after the first render.
         let field = field.get()?;
         let (width, height) = (f64::from(field.client_width()), f64::from(field.client_height()));
-        if width > 0.0 {
+        let fits_scaled =
+            viewport.with_untracked(|old| old.width == width && height >= old.height * MIN_SCALE);
+        let is_squeezed = fits_scaled && field.matches(".bar:has([aria-expanded=true]) ~ *") == Ok(true);
+        if width > 0.0 && !is_squeezed {
             viewport.update(|viewport| viewport.resize(width.max(MIN_SIZE.0), height.max(MIN_SIZE.1)));
         }
         Some(())

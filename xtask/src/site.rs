@@ -24,6 +24,12 @@ enum Task {
         #[arg(long)]
         site: Option<String>,
     },
+    Pictures {
+        dir: PathBuf,
+        language: String,
+        #[arg(long)]
+        release: bool,
+    },
     Generate,
     #[cfg(feature = "release")]
     Size,
@@ -32,6 +38,7 @@ enum Task {
 fn main() -> ExitCode {
     let result = match Task::parse() {
         Task::Pages { dir, release, site } => pages::run(&dir, release, site.as_deref()),
+        Task::Pictures { dir, language, release } => pages::pictures::draw(&dir, &language, release),
         Task::Generate => generate::run(),
         #[cfg(feature = "release")]
         Task::Size => size::run(),

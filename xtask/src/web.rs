@@ -38,7 +38,7 @@ pub fn run_site_task(task: &str, release: bool) -> Result<()> {
 pub const PARALLEL_BUILD_ENV: &str = "FAULTLINE_PARALLEL_BUILD";
 
 /// Builds the `site` binary. During a test run it reuses the crates compiled for the tests; otherwise it
-/// builds the engine unoptimized, since only a release build runs simulations, and few of them. Parsing the lessons
+/// builds the engine unoptimized, since it runs few simulations and caches their pictures. Parsing the lessons
 /// is optimized instead, because that happens on every save.
 fn build_site_binary(release: bool) -> Result<PathBuf> {
     if std::env::var_os(PARALLEL_BUILD_ENV).is_some() {

@@ -75,7 +75,7 @@ fn repository_root() -> &'static Path {
 }
 
 /// Returns the languages that have a catalog in `locales/`, sorted by code.
-pub(crate) fn interface_languages() -> Vec<String> {
+pub fn interface_languages() -> Vec<String> {
     let entries = repository_root().join("locales").read_dir().into_iter().flatten().flatten();
     let language =
         |entry: std::fs::DirEntry| Some(entry.file_name().to_str()?.strip_suffix(".po")?.to_owned());
@@ -179,12 +179,12 @@ fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
     Ok(files)
 }
 
-/// Applies `work` to every file, using all cores, and returns the results in the same order.
-pub fn in_parallel<T: Send>(files: &[LessonFile], work: impl Fn(&LessonFile) -> T + Sync) -> Vec<T> {
+/// Applies `work` to every item, using all cores, and returns the results in the same order.
+pub fn in_parallel<I: Sync, T: Send>(items: &[I], work: impl Fn(&I) -> T + Sync) -> Vec<T> {
     let next = AtomicUsize::new(0);
     let worker = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
-        indexes.map_while(|index| Some((index, work(files.get(index)?)))).collect::<Vec<_>>()
+        indexes.map_while(|index| Some((index, work(items.get(index)?)))).collect::<Vec<_>>()
     };
     let mut results: Vec<_> = thread::scope(|scope| {
         let cores = thread::available_parallelism().map_or(1, usize::from);
@@ -242,8 +242,8 @@ pub(crate) fn read_repository_file(path: &str) -> String {
     std::fs::read_to_string(repository_root().join(path)).unwrap_or_default()
 }
 
-/// Builds the course outline in the format of [`crate::init_outline`] from the lesson files and
-/// `content/course.txt`. Skips files that fail to parse; compiling them reports the error.
+/// Builds the course outline in the format of [`crate::init_outline`] from the lesson files, `content/course.txt`
+/// and `content/paths.txt`. Skips files that fail to parse; compiling them reports the error.
 pub(crate) fn outline() -> String {
     let mut entries: Vec<_> = in_parallel(&files().unwrap_or_default(), |file| outline_entry(&file.text))
         .into_iter()
@@ -258,6 +258,12 @@ pub(crate) fn outline() -> String {
         let in_chapter = entries.iter().filter(|entry| title.starts_with(&format!("{} ", entry.chapter)));
         let lessons = in_chapter.map(|entry| &*entry.line);
         outline.extend([title].into_iter().chain(lessons).flat_map(|line| [line, "\n"]));
+    }
+    for path in read_content_file("paths.txt").split("\n\n") {
+        let mut lines = path.lines().filter(|line| !line.starts_with('#'));
+        if let Some((id, texts)) = lines.next().and_then(|heading| heading.split_once(" | ")) {
+            outline += &format!("path {id} {} | {texts}\n", lines.collect::<Vec<_>>().join(" "));
+        }
     }
     outline
 }
@@ -299,6 +305,16 @@ mod tests {
             expected.extend(chapter.lessons.iter().map(|lesson| lesson.slug.to_owned()));
         }
         assert_eq!(listed("course.txt"), expected);
+    }
+
+    #[test]
+    fn paths_file_lists_only_known_lessons() {
+        let mut expected = vec![];
+        for path in crate::learning_paths() {
+            expected.push([path.id, path.title, path.description].join(" | "));
+            expected.extend(path.lessons.iter().map(|lesson| lesson.slug.to_owned()));
+        }
+        assert_eq!(listed("paths.txt"), expected);
     }
 
     #[test]

@@ -1,18 +1,17 @@
 //! The course outline: all chapters with their lessons.
 //!
-//! `content::outline` generates the outline as text, with one line per chapter and lesson. The web app reads
+//! `content::outline` generates the outline as text, with one line per chapter, lesson and path. The web app reads
 //! it from the page, so editing a lesson never requires recompiling the app. Only the home page's copy
-//! includes thumbnails, search terms and translations.
+//! includes search terms and translations.
 
+mod path;
 pub(crate) mod search;
 
 use std::sync::OnceLock;
 
 use faultline_i18n::msg;
-use faultline_model::{Body, Hue};
-use serde::Deserialize;
-use serde::de::value::{Error, StrDeserializer};
 
+pub use path::{LearningPath, learning_paths};
 pub use search::Query;
 
 /// The untranslated label and the path of each link in the site's navigation. The home page comes first.
@@ -50,39 +49,39 @@ pub struct LessonEntry {
     pub minutes: u8,
     /// The number of steps, not counting challenges.
     pub steps: u8,
-    /// The unparsed thumbnail, search terms and translations: `ana pink;bo blue | TCP;ack | es`. May be empty.
+    /// The unparsed search terms and translations: `TCP;ack | es`. May be empty.
     details: &'static str,
 }
 
 impl LessonEntry {
-    /// Returns the drawings on the lesson's card, from left to right. Empty except on the home page.
-    pub fn thumbnail(&self) -> Vec<(Body, Hue)> {
-        let parse = |drawing: &str| {
-            let (body, hue) = drawing.split_once(' ')?;
-            let name = StrDeserializer::<Error>::new;
-            Body::deserialize(name(body)).ok().zip(Hue::deserialize(name(hue)).ok())
-        };
-        split_field(self.details).0.split(';').filter_map(parse).collect()
-    }
-
     /// Returns the lesson's keywords and glossary terms, in English. Empty except on the home page.
     pub fn search_terms(&self) -> impl Iterator<Item = &'static str> + use<> {
-        split_field(split_field(self.details).1).0.split(';').filter(|term| !term.is_empty())
+        split_field(self.details).0.split(';').filter(|term| !term.is_empty())
     }
 
     /// Returns `true` if the lesson is translated into `language`. Always `false` except on the home page.
     pub fn has_translation(&self, language: &str) -> bool {
-        split_field(split_field(self.details).1).1.split(';').any(|code| code == language)
+        split_field(self.details).1.split(';').any(|code| code == language)
     }
 }
 
-static CHAPTERS: OnceLock<Vec<Chapter>> = OnceLock::new();
+/// The outline as text, and its chapters.
+static OUTLINE: OnceLock<(&str, Vec<Chapter>)> = OnceLock::new();
 
 /// Returns the chapters in order. Without the `site` feature, this is empty until [`init_outline`] is called.
 pub fn chapters() -> &'static [Chapter] {
+    outline().map_or(&[], |(_, chapters)| chapters)
+}
+
+/// Returns all lessons in course order.
+pub fn all_lessons() -> impl Iterator<Item = &'static LessonEntry> {
+    chapters().iter().flat_map(|chapter| chapter.lessons)
+}
+
+fn outline() -> Option<&'static (&'static str, Vec<Chapter>)> {
     #[cfg(feature = "site")]
     init_outline(crate::content::outline);
-    CHAPTERS.get().map_or(&[], Vec::as_slice)
+    OUTLINE.get()
 }
 
 /// Returns the outline entry for `slug` and its chapter.
@@ -92,13 +91,22 @@ pub fn find_lesson(slug: &str) -> Option<(&'static Chapter, &'static LessonEntry
     })
 }
 
+/// Returns the name of the file with a card's picture, which is next to the lesson's page. `language` is empty for
+/// English.
+pub fn picture_file(language: &str) -> String {
+    if language.is_empty() { "picture.svg".to_owned() } else { format!("picture.{language}.svg") }
+}
+
 /// Initializes the outline from its text form. Later calls have no effect.
 pub fn init_outline(text: impl FnOnce() -> String) {
-    CHAPTERS.get_or_init(|| parse_outline(text().leak()));
+    OUTLINE.get_or_init(|| {
+        let text: &str = text().leak();
+        (text, parse_outline(text))
+    });
 }
 
 /// Parses chapter lines (`6 Consensus`) and lesson lines (`raft-elections 4 5 Raft | Electing a leader`).
-/// The numbers are minutes and steps.
+/// The numbers are minutes and steps. Other lines are skipped.
 pub(crate) fn parse_outline(text: &'static str) -> Vec<Chapter> {
     let mut chapters: Vec<(u8, &str, Vec<LessonEntry>)> = vec![];
     let mut lesson_count = 0;

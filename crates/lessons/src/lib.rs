@@ -35,6 +35,8 @@ pub mod pacing;
 #[cfg(feature = "site")]
 mod pages;
 #[cfg(feature = "play")]
+pub mod pictures;
+#[cfg(feature = "play")]
 pub mod player;
 mod progress;
 mod prose;
@@ -56,7 +58,10 @@ pub mod transcript;
 pub use compiler::{CompileError, MAX_FILE_BYTES, MAX_PARTS, compile, compile_all, init_presentations};
 #[cfg(feature = "site")]
 pub use compiler::{Translation, TranslationProblem, schema};
-pub use course::{Chapter, LessonEntry, Query, SITE_LINKS, chapters, find_lesson, init_outline};
+pub use course::{
+    Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters, find_lesson, init_outline,
+    learning_paths, picture_file,
+};
 pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{

@@ -61,6 +61,7 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
         pages.push(lesson_page(format!("embed/{}/", lesson.slug), lesson, html, data));
     }
     let playgrounds = content::playgrounds()?;
+    let mut sandbox_lessons = vec![];
     for entry in catalog::protocols() {
         let info = catalog::describe(entry.slug).expect("the slug comes from the catalog");
         let mut data = vec![];
@@ -74,6 +75,7 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
                 versions.extend(translate(&versions[0], &translations)?);
             }
             data.extend(versions.iter().map(data_file));
+            sandbox_lessons.extend(versions);
         }
         let sandbox = PageSource {
             path: format!("sandbox/{}/", info.slug),
@@ -100,7 +102,7 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
     pages.iter_mut().for_each(|page| page.html.push_str(&titles));
     let mut home = home::page(&lessons);
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
-    pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons)]);
+    pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
     pages.push(teach::page(&lessons, &translated));
     Ok(pages)
 }

@@ -23,6 +23,12 @@ pub struct Progress {
     #[serde(rename = "comebacks")]
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reviews: Vec<Review>,
+    /// The ID of the chosen [`LearningPath`](crate::LearningPath). Empty for the whole course.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub path: String,
+    /// The slug of the lesson in which the learner last made progress. May be empty.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub latest_lesson: String,
 }
 
 /// Progress through one lesson.
@@ -112,7 +118,13 @@ pub struct QuizAnswer {
 
 impl Default for Progress {
     fn default() -> Progress {
-        Progress { version: PROGRESS_VERSION, lessons: SortedMap::new(), reviews: vec![] }
+        Progress {
+            version: PROGRESS_VERSION,
+            lessons: SortedMap::new(),
+            reviews: vec![],
+            path: String::new(),
+            latest_lesson: String::new(),
+        }
     }
 }
 
@@ -129,12 +141,62 @@ impl LessonProgress {
         let correct_pairs: usize = self.matchings.iter().map(MatchingAnswer::correct_count).sum();
         (correct + correct_pairs, self.predictions.len() + pair_count)
     }
+
+    fn merge(&mut self, other: &LessonProgress) {
+        if other.reached > self.reached {
+            (self.step, self.reached) = (other.step, other.reached);
+        }
+        add_missing(&mut self.predictions, &other.predictions, |answer| answer.step);
+        add_missing(&mut self.matchings, &other.matchings, |answer| answer.step);
+        add_missing(&mut self.quiz, &other.quiz, |answer| answer.question);
+        for (goal, cost) in other.goals.iter() {
+            let best = self.goals.entry(goal.clone()).or_insert(*cost);
+            if (cost.faults, cost.steps) < (best.faults, best.steps) {
+                *best = *cost;
+            }
+        }
+        for (goal, moves) in other.attacks.iter() {
+            self.attacks.entry(goal.clone()).or_insert_with(|| moves.clone());
+        }
+        for (goal, count) in other.hints.iter() {
+            let revealed = self.hints.entry(goal.clone()).or_default();
+            *revealed = (*revealed).max(*count);
+        }
+        self.quiz_retry = self.quiz_retry.take().or_else(|| other.quiz_retry.clone());
+        self.failed_attempts = self.failed_attempts.max(other.failed_attempts);
+        self.completed |= other.completed;
+    }
 }
 
 impl Progress {
-    /// Returns the number of completed lessons.
-    pub fn completed_count(&self) -> usize {
-        self.lessons.values().filter(|lesson| lesson.completed).count()
+    /// Returns `true` if the learner has finished the lesson.
+    pub fn has_completed(&self, slug: &str) -> bool {
+        self.lessons.get(slug).is_some_and(|lesson| lesson.completed)
+    }
+
+    /// Adds the progress from another device. Where both have answered a question or made a choice, this one wins.
+    pub fn merge(&mut self, other: &Progress) {
+        for (slug, lesson) in other.lessons.iter() {
+            self.lessons.entry(slug.clone()).or_insert_with(|| lesson.clone()).merge(lesson);
+        }
+        for review in &other.reviews {
+            self.insert_review(review.clone());
+        }
+        for (own, theirs) in [(&mut self.path, &other.path), (&mut self.latest_lesson, &other.latest_lesson)]
+        {
+            if own.is_empty() {
+                own.clone_from(theirs);
+            }
+        }
+    }
+}
+
+/// Appends the answers in `other` to the questions that `answers` lacks.
+fn add_missing<T: Clone>(answers: &mut Vec<T>, other: &[T], question: fn(&T) -> u32) {
+    for answer in other {
+        if answers.iter().all(|known| question(known) != question(answer)) {
+            answers.push(answer.clone());
+        }
     }
 }
 
@@ -152,8 +214,40 @@ mod tests {
         lesson.completed = true;
         let json = serde_json::to_string(&progress).unwrap();
         assert_eq!(serde_json::from_str::<Progress>(&json).unwrap(), progress);
-        assert_eq!(progress.completed_count(), 1);
+        assert!(progress.has_completed("raft-elections") && !progress.has_completed("paxos"));
         let with_unknown_field = r#"{"version":1,"lessons":{"x":{"step":3,"later":true}}}"#;
         assert_eq!(serde_json::from_str::<Progress>(with_unknown_field).unwrap().lessons["x"].step, 3);
+    }
+
+    #[test]
+    fn merging_keeps_the_work_from_both_devices() {
+        let parse = |json: &str| serde_json::from_str::<Progress>(json).unwrap();
+        let mut here = parse(
+            r#"{"version":1,"latestLesson":"a","comebacks":[{"lesson":"a","step":0,"chosen":1,"day":5}],"lessons":{
+                "a":{"step":1,"reached":1,"predictions":[{"step":0,"option":1,"right":false}],
+                     "goals":{"g":{"steps":5,"faults":1}}},
+                "b":{"completed":true}}}"#,
+        );
+        let there = parse(
+            r#"{"version":1,"path":"essentials","latestLesson":"c","comebacks":[
+                {"lesson":"a","step":0,"chosen":2,"day":9},{"lesson":"c","step":0,"chosen":1,"day":2}],"lessons":{
+                "a":{"step":2,"reached":3,"goals":{"g":{"steps":3,"faults":1}},
+                     "predictions":[{"step":0,"option":2,"right":false},{"step":2,"option":0,"right":true}]},
+                "b":{"reached":1},"c":{"completed":true}}}"#,
+        );
+        here.merge(&there);
+        let lesson = &here.lessons["a"];
+        assert_eq!((lesson.step, lesson.reached, lesson.goals["g"].steps), (2, 3, 3));
+        assert_eq!(lesson.predictions.iter().map(|answer| answer.option).collect::<Vec<_>>(), [1, 0]);
+        assert!(here.has_completed("b") && here.has_completed("c"));
+        assert_eq!(here.reviews.iter().map(|review| review.day).collect::<Vec<_>>(), [5, 2]);
+        assert_eq!((&*here.path, &*here.latest_lesson), ("essentials", "a"));
+
+        let once = here.clone();
+        here.merge(&there);
+        assert_eq!(here, once, "importing a file again changes nothing");
+        let mut fresh = Progress::default();
+        fresh.merge(&there);
+        assert_eq!(fresh, there);
     }
 }

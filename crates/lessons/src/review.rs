@@ -3,7 +3,7 @@
 //! Errors are corrected best by retrieval practice that is spaced out and in a new context (Pan & Rickard
 //! 2018). A missed question is offered at the end of subsequent lessons until it is answered correctly, and
 //! then once more in a later chapter or after a week. Two correct answers retire it. Each lesson offers at
-//! most one review, which the learner can skip.
+//! most one review, which the learner can skip. The home page offers all that are due, once a day.
 
 use serde::{Deserialize, Serialize};
 
@@ -49,6 +49,11 @@ pub struct ReviewQuestion {
 }
 
 impl Review {
+    /// Returns the name that stands in for a lesson's slug when a review is offered on the home page.
+    pub fn daily_occasion(day: u32) -> String {
+        format!("day {day}")
+    }
+
     fn is_same_question(&self, other: &Review) -> bool {
         (&self.lesson, self.step, self.cause) == (&other.lesson, other.step, other.cause)
     }
@@ -124,7 +129,18 @@ impl Progress {
 
     fn add_review(&mut self, lesson: &str, step: u32, cause: Option<u32>, chosen: u32, day: u32) {
         let lesson = lesson.to_owned();
-        let review = Review { lesson, step, cause, chosen, day, first_correct_in: None, offered_in: vec![] };
+        self.insert_review(Review {
+            lesson,
+            step,
+            cause,
+            chosen,
+            day,
+            first_correct_in: None,
+            offered_in: vec![],
+        });
+    }
+
+    pub(crate) fn insert_review(&mut self, review: Review) {
         let is_duplicate = self.reviews.iter().any(|existing| existing.is_same_question(&review));
         if !is_duplicate && self.reviews.len() < MAX_REVIEWS {
             self.reviews.push(review);
@@ -138,6 +154,12 @@ impl Progress {
             return None;
         }
         self.reviews.iter().find(|review| review.is_due(lesson, day))
+    }
+
+    /// Returns the reviews that the home page offers on `day`, oldest first.
+    pub fn daily_reviews(&self, day: u32) -> Vec<&Review> {
+        let occasion = Review::daily_occasion(day);
+        self.reviews.iter().filter(|review| review.is_due(&occasion, day)).collect()
     }
 
     /// Records the result of a review offered in `lesson`. `correct` is `None` if the learner skipped it. The

@@ -76,7 +76,7 @@ pub use system::System;
 pub use timeline::{
     BranchView, Lookahead, MAX_EVENTS, MAX_NAME_LENGTH, Replayer, RestoreError, Restorer, Timeline,
 };
-pub use tree::{PathError, Row, TextRun, Tree, TreeJson, rows};
+pub use tree::{OutlineRow, PathError, Row, TextRun, Tree, TreeJson, outline, rows};
 pub use variant::variant_name;
 pub use verdict::system_verdict;
 pub use verdict_history::verdict_changes;

@@ -1,11 +1,12 @@
 //! Reflection: converts any serializable state to a uniform tree and diffs it.
 //!
 //! This module is protocol-agnostic and never parses `Debug` output. [`Tree::from_value`] builds a tree
-//! through serde, [`rows`] renders it for the inspector, [`Tree::get`] looks up paths for scripts and
+//! through serde, [`rows`] and [`outline()`] render it for the inspector, [`Tree::get`] looks up paths for scripts and
 //! predicates, and [`TreeJson`] serializes it for JavaScript.
 
 mod diff;
 mod json;
+mod outline;
 mod path;
 mod render;
 mod serialize;
@@ -13,6 +14,7 @@ mod serialize;
 use faultline_model::NodeId;
 
 pub use json::TreeJson;
+pub use outline::{OutlineRow, outline};
 pub use path::PathError;
 pub use render::rows;
 

@@ -172,3 +172,30 @@ fn duration_metrics_come_first_with_percentiles() {
     );
     assert_eq!(charts[1].id, "availability", "counter metrics should be omitted");
 }
+
+#[test]
+fn availability_falls_when_running_servers_stop_answering() {
+    const SECOND: u64 = 1_000_000;
+    // A request every 100 ms for 10 s. Each takes 650 ms, unless it's sent after the meltdown.
+    let success_rate = |meltdown: u64| {
+        let sent = (0..100).map(|index| index * SECOND / 10);
+        let answered =
+            sent.clone().filter(|at| *at < meltdown).map(|at| at + 650_000).filter(|at| *at < 10 * SECOND);
+        let mut recorder = Recorder::default();
+        recorder.metrics.insert(REQUESTS, sent.map(|at| (NodeId(0), Time(at), 1)).collect());
+        recorder.metrics.insert(RESPONSE_TIME, answered.map(|at| (NodeId(0), Time(at), 650_000)).collect());
+        let run = RunData {
+            events: Events::new(&[]),
+            recorder: &recorder,
+            history: &[],
+            from: Time::ZERO,
+            until: Time(10 * SECOND),
+            name: &|_| String::new(),
+            hue: &|_| "violet",
+        };
+        values(&run.availability(), "success rate")
+    };
+    let meltdown = success_rate(5 * SECOND);
+    assert_eq!((meltdown.first(), meltdown.last()), (Some(&100), Some(&0)));
+    assert!(success_rate(u64::MAX).iter().all(|rate| *rate == 100), "requests in progress haven't failed");
+}

@@ -1,8 +1,8 @@
 //! The quiz, which asks one question at a time and ends with a score.
 
-use faultline_lessons::Question;
 use faultline_lessons::player::Input;
 use faultline_lessons::runner::LessonRunner;
+use faultline_lessons::{Question, pictures};
 
 use super::super::card::Choices;
 use super::super::player::LessonPlayer;
@@ -66,9 +66,12 @@ pub fn Quiz(player: LessonPlayer) -> impl IntoView {
                 <button type="button" class="btn quiet" on:click=move |_| current.set(0)>{tr!("Review your answers")}</button>
             };
         };
+        let picture = pictures::of_question(&lesson, index)
+            .map(|frame| view! { <div class="quiz-picture" prop:innerHTML=frame.to_svg()></div> });
         let label = if index + 1 < count { tr!("Next question") } else { tr!("See your score") };
         view! {
             <h1 class="lesson-step-title" tabindex="-1">{tr!("Question {number} of {count}", number = index + 1)}</h1>
+            {picture}
             {ask(player, index, question, show_run)}
             <button
                 type="button" id="go" class="go" hidden=move || is_correct(index).is_none()

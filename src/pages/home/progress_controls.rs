@@ -26,9 +26,9 @@ pub fn ProgressControls(store: ProgressStore) -> impl IntoView {
     let last_change = RwSignal::new(None::<ProgressChange>);
     let is_empty = Memo::new(move |_| store.is_empty());
     let report = move |message: String| last_change.set(Some(ProgressChange { message, previous: None }));
-    let replace = move |message: String, progress: &Progress| {
+    let change = move |message: String, update: &dyn Fn(&mut Progress)| {
         let previous = Some(untrack(|| store.get()));
-        store.replace(progress);
+        store.update(update);
         last_change.set(Some(ProgressChange { message, previous }));
     };
     let export = move |_| {
@@ -41,7 +41,7 @@ pub fn ProgressControls(store: ProgressStore) -> impl IntoView {
         }
     };
     let clear = move |_| {
-        replace(tr!("Progress cleared.").to_owned(), &Progress::default());
+        change(tr!("Progress cleared.").to_owned(), &|progress| *progress = Progress::default());
         // The clear button is now disabled, so move the focus to Undo.
         request_animation_frame(|| _ = focus_on(".progress-controls .undo"));
     };
@@ -49,7 +49,11 @@ pub fn ProgressControls(store: ProgressStore) -> impl IntoView {
         leptos::task::spawn_local(async move {
             let name = file.name();
             match read_progress(&file).await {
-                Ok(progress) => replace(tr!("Imported {file}.", file = name), &progress),
+                Ok(imported) => {
+                    change(tr!("Added the progress in {file} to yours.", file = name), &|progress| {
+                        progress.merge(&imported)
+                    })
+                }
                 Err(error) => {
                     report(tr!("Couldn’t import {file}: {error}. Your progress is unchanged.", file = name))
                 }
@@ -64,7 +68,7 @@ pub fn ProgressControls(store: ProgressStore) -> impl IntoView {
         }
     };
     view! {
-        <section class="progress-controls" aria-label=tr!("Your progress")>
+        <section id="progress" class="progress-controls" aria-label=tr!("Your progress")>
             <p>{tr!("Your progress is stored only in this browser.")}</p>
             <button type="button" class="btn" disabled=move || is_empty.get() on:click=export>{tr!("Export progress")}</button>
             <FileButton label=tr!("Import progress…") accept=".json,application/json" on_select=import/>

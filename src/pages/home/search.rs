@@ -36,7 +36,7 @@ impl Search {
     }
 
     /// Sets the text and mirrors it in the URL, so that Back returns from a lesson to the same results.
-    fn set(self, text: String) {
+    pub fn set(self, text: String) {
         let location = window().location();
         let encoded = String::from(js_sys::encode_uri_component(&text));
         let query = with_search_text(&location.search().unwrap_or_default(), &encoded);

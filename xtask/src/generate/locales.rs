@@ -95,6 +95,10 @@ impl Messages {
                 messages.add("crates/lessons/content", text);
             }
         }
+        for path in faultline_lessons::learning_paths() {
+            messages.add("crates/lessons/content/paths.txt", path.title);
+            messages.add("crates/lessons/content/paths.txt", path.description);
+        }
         for entry in faultline_lessons::glossary::entries() {
             messages.add("crates/lessons/content/words.txt", &entry.term);
             messages.add("crates/lessons/content/words.txt", &entry.definition);

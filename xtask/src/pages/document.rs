@@ -64,6 +64,11 @@ pub fn with_static_script(html: &str, script: &str, template: &str) -> Result<St
     )
 }
 
+/// Makes the page load the JavaScript module `script`.
+pub fn with_module(html: &str, script: &str) -> Result<String> {
+    replace_once(html, "</head>", &format!("<script type=\"module\" src=\"{script}\"></script></head>"))
+}
+
 /// Adapts a page for embedding: links open outside the iframe, the iframe may size itself to its content
 /// (CSS Box Sizing 4, §5.3), and the page may send results to the xAPI record store named in its URL.
 fn make_embeddable(html: &str) -> Result<String> {

@@ -9,6 +9,7 @@
 //! 5. Compiles the message catalogs in `locales/`.
 //! 6. Bundles the JavaScript in `scripts/modules/`.
 //! 7. Embeds a manifest of the site's files in the lesson export script and the service worker.
+//! 8. Draws the pictures on the cards of the lessons and playgrounds.
 
 pub mod assets;
 mod catalog;
@@ -20,6 +21,7 @@ mod language;
 mod lesson_format;
 mod modules;
 mod offline;
+pub mod pictures;
 #[cfg(feature = "release")]
 mod solutions;
 #[cfg(feature = "release")]
@@ -139,6 +141,7 @@ pub fn run(dist: &Path, release: bool, site_url: Option<&str>) -> Result<()> {
     });
     let count = generate(dist, &pages?, &modules?, &chunks, site_url)?;
     fs::write(dist.join("author/format.json"), format?)?;
+    pictures::draw_all(dist, release)?;
     println!("  {count} pages");
     Ok(())
 }
@@ -188,6 +191,7 @@ fn generate(
     let offer = language::write_offer(dist)?;
     let static_script = fs::read_to_string(root().join("scripts/static.js"))? + &offer;
     let static_script = assets::write_script("static", &static_script, dist)?;
+    let pictures_script = pictures::write_script(dist)?;
     let script = |name: &str| fs::read_to_string(root().join("scripts").join(name));
     let visit = script("visit.js")?
         + &format!("if (globalThis.document) trackVisit(() => import(\"./{failure_script}\"));\n");
@@ -210,6 +214,9 @@ fn generate(
         }
         if page.is_static() {
             document = document::with_static_script(&document, &static_script, &template)?;
+        }
+        if ["", "sandbox/"].contains(&page.path.as_str()) {
+            document = document::with_module(&document, &pictures_script)?;
         }
         write_page(dist, page, &document)?;
         hashes.push_str(&assets::hash(document.as_bytes()));

@@ -25,9 +25,14 @@ pub(super) fn check_frames(lesson: &Lesson, index: usize, rehearsal: &Rehearsal,
     }
 }
 
-/// Checks the frames of a quiz question's run, and its length.
+/// Checks the frames of a quiz question's picture and run, and the run's length.
 pub(super) fn check_quiz_run(lesson: &Lesson, question: usize, report: &mut Report) {
     let subject = format!("quiz question {}", question + 1);
+    if let Some(staged) = lesson.with_quiz_picture(question) {
+        let rehearsal = crate::player::rehearse(&staged.into(), 0).map_err(|error| error.to_string());
+        let result = rehearsal.and_then(|rehearsal| check_stills(&rehearsal.stills));
+        report.record(LessonCheck::FramesAreLegible, &format!("{subject}, picture"), result);
+    }
     let rehearsal = match rehearse_quiz(lesson, question) {
         None => return,
         Some(Ok(rehearsal)) => rehearsal,

@@ -401,7 +401,9 @@ pub(super) struct QuizForm {
     pub question: SpannedText,
     /// The possible answers.
     pub options: Vec<ChoiceForm>,
-    /// The way to draw the run of the right answer, where it differs from the front matter.
+    /// A run whose last frame is shown with the question.
+    pub picture: Option<TrialForm>,
+    /// The way to draw the picture and the run of the right answer, where it differs from the front matter.
     pub stage: Option<QuizStageForm>,
     /// The rules for the banner above that run.
     #[serde(default)]

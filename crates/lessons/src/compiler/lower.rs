@@ -509,6 +509,7 @@ impl BlockContext<'_> {
             question: self.inlines(&form.question),
             options: self.choices(form.options),
             staging: (staging != Step::default()).then(|| Box::new(staging)),
+            picture: form.picture.map(|trial| self.trial(trial)),
         }
     }
 

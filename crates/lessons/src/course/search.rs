@@ -37,7 +37,8 @@ impl Query {
         lesson.search_terms().find(|term| self.is_found_in(&[term]))
     }
 
-    fn is_found_in(&self, texts: &[&str]) -> bool {
+    /// Returns `true` if the words of `texts` match.
+    pub fn is_found_in(&self, texts: &[&str]) -> bool {
         let words: Vec<String> =
             texts.iter().flat_map(|text| [words(text), words(translate(text))]).flatten().collect();
         self.stems.iter().all(|stem| words.iter().any(|word| word.starts_with(stem.as_str())))
@@ -79,8 +80,8 @@ mod tests {
     use super::*;
 
     const OUTLINE: &str = "4 Load and latency\n\
-        caches 5 5 Caching | The thundering herd |  | Redis;request coalescing\n\
-        backoff 5 5 Retries | Making an outage worse |  | jitter;DNS\n\
+        caches 5 5 Caching | The thundering herd | Redis;request coalescing\n\
+        backoff 5 5 Retries | Making an outage worse | jitter;DNS\n\
         5 Replicación\n\
         quorums 5 5 Quórums | Por qué R + W > N\n\
         streams 9 6 Kafka | Logs, offsets and exactly-once\n";

@@ -51,6 +51,9 @@ pub struct Question {
     /// set them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub staging: Option<Box<Step>>,
+    /// The run whose last frame is shown with the question.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub picture: Option<Trial>,
 }
 
 /// The skill that a quiz question tests. A quiz has two predictions and one of each other kind.
@@ -74,15 +77,26 @@ impl Lesson {
     pub fn with_quiz_run(&self, question: usize, index: usize) -> Option<Lesson> {
         let question = self.quiz.get(question)?;
         let Trial { settings, script } = question.proof()?.clone();
+        self.with_quiz_stage(question, Stage { settings, before: String::new(), script }, index)
+    }
+
+    /// Returns a copy of the lesson whose first step opens with a quiz question's picture, or `None` if it has none.
+    pub fn with_quiz_picture(&self, question: usize) -> Option<Lesson> {
+        let question = self.quiz.get(question)?;
+        let Trial { settings, script } = question.picture.clone()?;
+        self.with_quiz_stage(question, Stage { settings, before: script, script: String::new() }, 0)
+    }
+
+    fn with_quiz_stage(&self, question: &Question, stage: Stage, index: usize) -> Option<Lesson> {
         let mut lesson = self.clone();
-        if settings.protocol.as_ref().is_some_and(|protocol| *protocol != self.protocol) {
+        if stage.settings.protocol.as_ref().is_some_and(|protocol| *protocol != self.protocol) {
             (lesson.layout, lesson.casting) = (Arrangement::Ring, Casting::default());
             lesson.labels = Labels::default();
         }
         let step = lesson.steps.get_mut(index)?;
         *step = Step {
             challenge: step.challenge,
-            stage: Some(Stage { settings, before: String::new(), script }),
+            stage: Some(stage),
             ..question.staging.as_deref().cloned().unwrap_or_default()
         };
         Some(lesson)
@@ -95,8 +109,8 @@ impl Question {
         self.options.iter().find(|option| option.correct)?.belief.as_ref()
     }
 
-    /// Returns the runs of the question's answers.
+    /// Returns the runs of the question's answers and of its picture.
     pub(super) fn trials(&self) -> impl Iterator<Item = &Trial> {
-        self.options.iter().filter_map(|option| option.belief.as_ref())
+        self.options.iter().filter_map(|option| option.belief.as_ref()).chain(&self.picture)
     }
 }

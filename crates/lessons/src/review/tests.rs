@@ -35,6 +35,20 @@ fn schedules_each_wrong_answer_once() {
 }
 
 #[test]
+fn the_home_page_offers_a_review_once_a_day_and_again_after_a_week() {
+    let mut progress = after_wrong_answer(100);
+    let mut answer_on = |day, correct| {
+        let review = progress.daily_reviews(day).into_iter().next().cloned();
+        review
+            .inspect(|review| progress.answer_review(review, &Review::daily_occasion(day), Some(correct)))
+            .is_some()
+    };
+    assert!(answer_on(100, false) && !answer_on(100, true));
+    assert!(answer_on(101, true) && !answer_on(106, true));
+    assert!(answer_on(107, true) && !answer_on(200, true));
+}
+
+#[test]
 fn due_in_next_lesson_and_again_a_chapter_later() {
     let mut progress = after_wrong_answer(100);
     assert!(progress.due_review(FIRST_LESSON, 200).is_none(), "never in its own lesson");

@@ -81,6 +81,7 @@ fn lesson() -> Lesson {
     };
     let question = Question {
         staging: None,
+        picture: None,
         kind: QuestionKind::Prediction,
         question: text("And now?"),
         options: vec![choice("yes", true), choice("no", false)],

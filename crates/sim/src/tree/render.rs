@@ -37,35 +37,42 @@ impl Tree {
 /// If the state is a newtype variant wrapping a record, the record's fields are shown. They are preceded
 /// by a `role` row with the variant's name if it differs from the record's name.
 pub fn rows(before: Option<&Tree>, after: &Tree, cast: &Cast) -> Vec<Row> {
+    let mut rows = vec![];
+    visit_fields(before, after, &mut |label, previous, value| rows.push(row(label, previous, value, cast)));
+    rows
+}
+
+/// Renders a value as a single row.
+pub(super) fn row(label: &str, previous: Previous<'_>, value: &Tree, cast: &Cast) -> Row {
+    let mut renderer = Renderer { cast, expanded: true, runs: vec![] };
+    renderer.value(value, previous, Context::Top);
+    Row { label: label.to_owned(), runs: renderer.runs, changed: previous.differs() }
+}
+
+/// Calls `visit` with the label, the previous state and the value of each of the [`rows`].
+pub(super) fn visit_fields(
+    before: Option<&Tree>,
+    after: &Tree,
+    visit: &mut dyn FnMut(&str, Previous<'_>, &Tree),
+) {
     let (role, record) = unwrap_role(after);
     let old = before.map(unwrap_role);
-    let row = |label: &str, previous: Previous<'_>, value: &Tree| {
-        let mut renderer = Renderer { cast, expanded: true, runs: vec![] };
-        renderer.value(value, previous, Context::Top);
-        Row { label: label.to_owned(), runs: renderer.runs, changed: previous.differs() }
-    };
-    let mut rows = vec![];
     if let Some(name) = role {
         let differs = old.is_some_and(|(old, _)| old != role);
-        rows.push(row(
+        visit(
             "role",
             if differs { Previous::Added } else { Previous::Unchanged },
             &Tree::Text(name.to_owned()),
-        ));
+        );
     }
     let Tree::Record(_, fields) = record else {
         let previous = old.map_or(Previous::Unchanged, |(_, old)| Previous::new(Some(old), record));
-        rows.push(row("state", previous, record));
-        return rows;
+        return visit("state", previous, record);
     };
     for (label, value) in fields {
-        let previous = match old {
-            None => Previous::Unchanged,
-            Some((_, old)) => Previous::new(field(old, label), value),
-        };
-        rows.push(row(label, previous, value));
+        let previous = old.map_or(Previous::Unchanged, |(_, old)| Previous::new(field(old, label), value));
+        visit(label, previous, value);
     }
-    rows
 }
 
 /// Unwraps a record from a newtype variant. Also returns the variant's name if it differs from the record's.
@@ -78,7 +85,7 @@ fn unwrap_role(tree: &Tree) -> (Option<&'static str>, &Tree) {
     (None, tree)
 }
 
-fn field<'t>(tree: &'t Tree, label: &str) -> Option<&'t Tree> {
+pub(super) fn field<'t>(tree: &'t Tree, label: &str) -> Option<&'t Tree> {
     let Tree::Record(_, fields) = tree else {
         return None;
     };

@@ -112,6 +112,39 @@ fn highlights_only_changes() {
 }
 
 #[test]
+fn outline_opens_long_values_into_their_parts() {
+    #[derive(Serialize)]
+    struct Host {
+        peer: Node,
+        leases: Vec<Option<Node>>,
+    }
+    let host = |current_term| {
+        let leases = vec![Some(Node::Server(server())), None, None, None];
+        Tree::from_value(&Host { peer: Node::Candidate(Server { current_term, ..server() }), leases })
+    };
+    let lines = |toggled: &[String]| -> Vec<String> {
+        let outline = outline(Some(&host(3)), &host(4), &cast(), toggled).into_iter();
+        outline.map(|line| "  ".repeat(line.depth) + &format_rows(&[line.row])[0]).collect()
+    };
+    assert_eq!(
+        lines(&[]),
+        [
+            "peer* Candidate",
+            "  currentTerm* <4>",
+            "  votedFor S2",
+            "  votes {S2, S3}",
+            "  log [1:x=1 2:y=4]",
+            "  nextIndex S1 3 · S3 3",
+            "  since 150ms",
+            "  lease Lease(holder S1, length 3s)",
+            "leases 4 items",
+        ]
+    );
+    let toggled = lines(&["/peer".to_owned(), "/leases".to_owned()]);
+    assert_eq!(toggled[..4], ["peer* <Candidate>", "leases 4 items", "  #1 Server", "    currentTerm 3"]);
+}
+
+#[test]
 fn removal_marks_row_without_highlighting() {
     let before = Tree::from_value(&server());
     let mut after = server();

@@ -1,0 +1,102 @@
+//! Small still pictures: on the card of a lesson or a playground, and above a quiz question.
+
+use std::sync::Arc;
+
+use faultline_scene::{Density, Frame, Item, Key, Screen};
+
+use crate::Lesson;
+use crate::player::{Still, closing_still, rehearse};
+
+/// The screen that a picture is laid out for, before it's cropped.
+const SCREEN: Screen = Screen { width: 480.0, height: 340.0, density: Density::Lesson };
+/// The space around a cropped picture, in pixels.
+const MARGIN_PX: f64 = 6.0;
+
+/// Draws the outcome that sums up a lesson, or else its opening. Returns `None` if neither can be played.
+pub fn of_lesson(lesson: Lesson) -> Option<Frame> {
+    let lesson = Arc::new(lesson);
+    closing_still(&lesson).or_else(|| opening(&lesson)).map(draw)
+}
+
+/// Draws a protocol's playground after its first dare. Returns `None` if that can't be played.
+pub fn of_playground(mut lesson: Lesson) -> Option<Frame> {
+    // A rehearsal skips the dares that have no solution.
+    for dare in lesson.steps.first_mut()?.goals.iter_mut().skip(1) {
+        (dare.solution, dare.wrong_path, dare.mistakes) = Default::default();
+    }
+    rehearse(&Arc::new(lesson), 0).ok()?.stills.pop().map(draw)
+}
+
+/// Draws the situation that a quiz question asks about. Returns `None` if it has none, or if that can't be played.
+pub fn of_question(lesson: &Lesson, question: usize) -> Option<Frame> {
+    opening(&Arc::new(lesson.with_quiz_picture(question)?)).map(draw)
+}
+
+fn opening(lesson: &Arc<Lesson>) -> Option<Still> {
+    rehearse(lesson, 0).ok()?.stills.into_iter().next()
+}
+
+/// Draws the system alone, without handles or commentary.
+fn draw(Still { mut staging, mut scene, .. }: Still) -> Frame {
+    (staging.previous, scene.banner, scene.elapsed_since) = (None, None, None);
+    scene.title.clear();
+    scene.notes.clear();
+    scene.handles.clear();
+    let mut frame = staging.still(&scene, SCREEN);
+    frame.moving.retain(|item| item.key != Key::Legend);
+    crop(&mut frame);
+    frame
+}
+
+/// Removes the empty space around the items. A crack runs off the edge.
+fn crop(frame: &mut Frame) {
+    let is_subject =
+        |item: &&Item| item.is_solid || matches!(item.key, Key::Figure | Key::Group(_) | Key::Queue(_));
+    let (mut left, mut top, mut right, mut bottom) = (frame.width, frame.height, 0.0, 0.0);
+    for Item { bounds, .. } in frame.items.iter().chain(&frame.moving).filter(is_subject) {
+        (left, top) = (left.min(bounds.x - MARGIN_PX), top.min(bounds.y - MARGIN_PX));
+        (right, bottom) =
+            ((bounds.right() + MARGIN_PX).max(right), (bounds.bottom() + MARGIN_PX).max(bottom));
+    }
+    if left >= right {
+        return;
+    }
+    (frame.width, frame.height) = (right - left, bottom - top);
+    let items = frame.items.iter_mut().chain(&mut frame.moving).map(|item| &mut item.at);
+    for position in items.chain(frame.particles.iter_mut().map(|particle| &mut particle.at)) {
+        (position.x, position.y) = (position.x - left, position.y - top);
+    }
+}
+
+#[cfg(all(test, feature = "site"))]
+mod tests {
+    use super::*;
+    use crate::{Trial, content};
+
+    fn load(slug: &str) -> Lesson {
+        content::lesson(slug).unwrap().unwrap()
+    }
+
+    #[test]
+    fn cards_show_the_machines_without_handles_or_commentary() {
+        for frame in [of_lesson(load("raft-elections")), of_playground(load("raft-playground"))] {
+            let frame = frame.unwrap();
+            let keys: Vec<Key> = frame.items.iter().chain(&frame.moving).map(|item| item.key).collect();
+            assert!(keys.iter().any(|key| matches!(key, Key::Node(_))), "{keys:?}");
+            assert!(
+                !keys.iter().any(|key| matches!(key, Key::Handle(_) | Key::Banner | Key::Legend)),
+                "{keys:?}"
+            );
+            assert!(frame.height < SCREEN.height, "the banner's room is cropped");
+        }
+    }
+
+    #[test]
+    fn a_question_shows_the_end_of_its_own_script() {
+        let mut lesson = load("raft-elections");
+        lesson.quiz[0].picture = None;
+        assert_eq!(of_question(&lesson, 0), None);
+        lesson.quiz[0].picture = Some(Trial { script: "crash S2".to_owned(), ..Trial::default() });
+        assert!(of_question(&lesson, 0).unwrap().to_svg().contains("crashed"));
+    }
+}
