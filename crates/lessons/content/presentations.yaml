@@ -148,7 +148,7 @@ raft:
   colors: { AppendEntries: slate }
   words:
     roles: { client: "" }
-    messages: { request vote: Vote?, grant vote: "Yes", refuse vote: "No", append: "{value}", store: Stored, refuse: Rejected }
+    messages: { request vote: Vote?, grant vote: "Yes", refuse vote: "No", append: "{value}", store: Stored }
     cells: { term: term }
     requests: { write: "adds {value}" }
 
