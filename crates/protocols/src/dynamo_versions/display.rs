@@ -3,7 +3,9 @@
 use faultline_model::{Graph, GraphEdge, prelude::*};
 
 use super::properties::{GlobalRef, replicas};
-use super::{Client, DynamoVersions, Knobs, Msg, Op, Replica, VectorClock, Version, comma_separated};
+use super::{
+    Client, Conflicts, DynamoVersions, Knobs, Msg, Op, Replica, VectorClock, Version, comma_separated,
+};
 
 impl ProtocolDisplay for DynamoVersions {
     fn summary(&self, _: &Knobs, cast: &Cast) -> NodeSummary {
@@ -95,14 +97,18 @@ pub(super) fn stored_writes(global: GlobalRef<'_, '_>) -> SortedSet<OpId> {
 }
 
 /// Returns the label and clock of each row of the figure: the stored versions, the versions that a sole
-/// survivor replaced, and the merged context of each client that has just read all the siblings.
+/// survivor replaced, the last loser if a winner is picked, and the merged context of each client that has just read
+/// all the siblings.
 fn comparison_rows<'w>(global: GlobalRef<'_, 'w>) -> Vec<(Card, &'w VectorClock)> {
     let stored = stored_writes(global);
     let replaced = stored.first().filter(|_| stored.len() == 1).and_then(|it| global.ghost.parents.get(it));
+    let picks_winner = global.params.conflicts != Conflicts::Siblings;
+    let loser = global.ghost.recent.0.keys().rev().find(|it| picks_winner && !stored.contains(it));
     let mut rows = vec![];
     for record in global.history.iter() {
         let Some(version) = global.ghost.recent.0.get(&record.id) else { continue };
-        let is_replaced = replaced.is_some_and(|parents| parents.contains(&record.id));
+        let is_replaced =
+            replaced.is_some_and(|parents| parents.contains(&record.id)) || loser == Some(&record.id);
         if is_replaced || stored.contains(&record.id) {
             let text = format!("{}: {}", global.name(record.client), version.format_items());
             rows.push((Card::new(text).hue(Hue::Slate).struck_out(is_replaced), &version.clock));
