@@ -63,6 +63,8 @@ params! {
     pub struct Knobs {
         /// Failure detector: SWIM or all-to-all heartbeats.
         "detector" detector: Detector = Detector::Swim, KnobKind::Choice { options: Detector::OPTIONS };
+        /// Whether members ping only when they're told to, instead of once per period.
+        "by-hand" by_hand: bool = false, KnobKind::Flag;
         /// Length T of a protocol period.
         "period" period: Duration = Duration::secs(1), DURATION_RANGE;
         /// Time to wait for a direct ack before trying indirect pings.
@@ -89,8 +91,8 @@ params! {
 }
 
 operations! {
-    pub enum Op for "lesson" {
-        /// Pings the given member, and judges it after three ping timeouts. Only lessons offer it.
+    pub enum Op for "administrator" {
+        /// Pings the given member, and judges it after three ping timeouts.
         Probe(member: Symbol) = "probe {member}", "probe S2";
     }
 }
@@ -164,6 +166,10 @@ impl Protocol for Swim {
     };
 
     const LIVE_KNOBS: &'static [&'static str] = &["helpers", "suspicion"];
+
+    fn accepts_admin_operations(knobs: &Knobs) -> bool {
+        knobs.by_hand
+    }
 
     fn boot(_: Option<()>, cx: &mut Ctx<'_>) -> Self {
         Swim::start(cx)

@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_i18n::{msg, tr};
-use faultline_model::{Cast, Duration, MsgId, NodeId};
+use faultline_model::{Cast, Duration, Kind, MsgId, NodeId};
 
 use crate::erased::Value;
 use crate::event::{EventKind, Loss};
@@ -160,6 +160,7 @@ impl System {
             known.push(role);
         }
         known.contains(&role)
+            || (self.cluster.cast.kind(node) == Kind::Server && !self.protocol.admin_forms().is_empty())
     }
 
     pub(crate) fn parse_operation(&self, text: &str) -> Result<Rc<dyn Value>, ActionError> {

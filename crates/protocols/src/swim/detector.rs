@@ -21,7 +21,9 @@ pub struct Probe {
 impl Swim {
     pub(super) fn start(cx: &mut Ctx<'_>) -> Swim {
         let knobs = cx.params();
-        cx.set_timer(Timer::Period, knobs.period);
+        if !knobs.by_hand {
+            cx.set_timer(Timer::Period, knobs.period);
+        }
         if knobs.detector == Detector::AllToAll {
             for peer in cx.peers() {
                 cx.set_timer(Timer::Expire(peer), knobs.suspicion_timeout + knobs.period);
