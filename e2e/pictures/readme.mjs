@@ -12,6 +12,7 @@ const outputDir = join(root, 'docs/images');
 const ORIGIN = 'http://faultline.invalid/';
 const FRAME_MS = 80;
 const MAX_FRAMES = 400;
+const SWIPE_FRAMES = 12;
 
 const browser = await chromium.launch({ executablePath: process.env.FAULTLINE_CHROME, args: ['--disable-gpu'] });
 
@@ -49,38 +50,76 @@ function encodeGif(screenshots) {
   return gif.bytes();
 }
 
-/** Records the live Raft cluster on the home page as it replaces a crashed leader. */
-async function captureLeaderCrash() {
-  const page = await open('', { width: 1440, height: 900 });
-  const clip = await page.locator('.live').boundingBox();
-  const leader = page.locator('.live .node[aria-label*=", leader"]:not([aria-label*="crashed"])');
-  const screenshots = [];
-  const recordUntil = async (isDone) => {
-    do {
-      if (screenshots.length === MAX_FRAMES) throw new Error('no new leader was elected');
-      await page.clock.runFor(FRAME_MS);
-      // CSS animations follow the real clock, so they would flicker.
-      screenshots.push(await page.screenshot({ clip, animations: 'disabled' }));
-    } while (!(await isDone()));
-  };
-  const recordFor = (ms) => {
-    const end = screenshots.length + ms / FRAME_MS;
-    return recordUntil(() => screenshots.length >= end);
-  };
+/** Returns the compiled steps of a lesson. */
+const readSteps = async (slug) => JSON.parse(await readFile(join(root, `dist/lesson/${slug}/lesson.json`), 'utf8')).steps;
 
-  await recordFor(2500);
-  await leader.dispatchEvent('click');
-  await recordUntil(() => leader.isVisible());
-  await recordFor(3000);
-  await writeFile(join(outputDir, 'leader-crash.gif'), encodeGif(screenshots));
+/** Draws a fingertip that follows the mouse, since screenshots have no pointer. */
+function showPointer() {
+  const tip = document.body.appendChild(document.createElement('div'));
+  tip.style.cssText = `position: fixed; z-index: 99; left: -99px; width: 34px; height: 34px; translate: -50% -50%;
+    pointer-events: none; border: 3px solid white; border-radius: 50%; background: #1c223399`;
+  addEventListener('pointermove', ({ x, y }) => Object.assign(tip.style, { left: `${x}px`, top: `${y}px` }), true);
 }
 
-/** Captures the first step of the Caching lesson at its outcome. */
+/** Records a swipe that cuts off the leader in Raft's playground, and the election that follows. */
+async function capturePartition() {
+  const step = (await readSteps('raft-elections')).findIndex((step) => step.playground) + 1;
+  const page = await open(`lesson/raft-elections/?step=${step}`, { width: 1280, height: 720 });
+  await page.evaluate(showPointer);
+  const clip = await page.locator('.stage-field').boundingBox();
+  const leaders = () => page.evaluate(() => faultline.view().nodes.filter((node) => node.role === 'leader').map((node) => node.id));
+  const screenshots = [];
+  const record = async () => {
+    if (screenshots.length === MAX_FRAMES) throw new Error('no new leader was elected');
+    await page.clock.runFor(FRAME_MS);
+    // CSS animations follow the real clock, so they would flicker.
+    screenshots.push(await page.screenshot({ clip, animations: 'disabled' }));
+  };
+  const recordFor = async (ms) => {
+    for (let elapsed = 0; elapsed < ms; elapsed += FRAME_MS) await record();
+  };
+
+  while ((await leaders()).length === 0) await page.clock.runFor(500);
+  await recordFor(1200);
+  const [leader] = await leaders();
+  const [from, to] = await swipeAround(page, leader, clip);
+  await page.mouse.move(from.x, from.y);
+  await page.mouse.down();
+  for (let frame = 0; frame <= SWIPE_FRAMES; frame++) {
+    const along = (axis) => from[axis] + ((to[axis] - from[axis]) * frame) / SWIPE_FRAMES;
+    await page.mouse.move(along('x'), along('y'));
+    await record();
+  }
+  await page.mouse.up();
+  await page.mouse.move(0, 0);
+  while ((await leaders()).every((id) => id === leader)) await record();
+  await recordFor(3500);
+  await writeFile(join(outputDir, 'partition.gif'), encodeGif(screenshots));
+}
+
+/** Returns the ends of a vertical or horizontal swipe that leaves `node` with one other server. */
+async function swipeAround(page, node, field) {
+  const centers = await page.locator('.picture .node').evaluateAll((nodes) => nodes.map((element) => {
+    const { x, y, width, height } = element.getBoundingClientRect();
+    return { id: element.ariaLabel.split(',')[0], x: x + width / 2, y: y + height / 2 };
+  }));
+  const splits = ['x', 'y'].flatMap((axis) => [1, -1].map((sign) => {
+    const sorted = centers.toSorted((a, b) => sign * (a[axis] - b[axis]));
+    const isMinority = sorted.slice(0, 2).some(({ id }) => id === node);
+    return { axis, at: (sorted[1][axis] + sorted[2][axis]) / 2, gap: isMinority ? Math.abs(sorted[1][axis] - sorted[2][axis]) : 0 };
+  }));
+  const [{ axis, at }] = splits.toSorted((a, b) => b.gap - a.gap);
+  const ends = [0.03, 0.97];
+  return ends.map((end) => (axis === 'x' ? { x: at, y: field.y + field.height * end } : { x: field.x + field.width * end, y: at }));
+}
+
+/** Captures the first prediction of the Caching lesson at its outcome. */
 async function captureLesson() {
-  const page = await open('lesson/caching/', { width: 1280, height: 800 });
-  const { steps } = JSON.parse(await readFile(join(root, 'dist/lesson/caching/lesson.json'), 'utf8'));
-  await page.locator('.answer').nth(steps[0].prediction.options.findIndex((option) => option.right)).click();
-  while ((await page.evaluate(() => faultline.lesson().phase)) !== 'told') await page.clock.runFor(500);
+  const steps = await readSteps('caching');
+  const index = steps.findIndex((step) => step.prediction?.options.every((option) => !option.node) && !step.goals?.length);
+  const page = await open(`lesson/caching/?step=${index + 1}`, { width: 1280, height: 800 });
+  await page.locator('.answer').nth(steps[index].prediction.options.findIndex((option) => option.right)).click();
+  while ((await page.evaluate(() => faultline.lesson().phase)) === 'watch') await page.clock.runFor(500);
   await page.clock.runFor(1000);
   await page.screenshot({ path: join(outputDir, 'lesson.png'), animations: 'disabled' });
 }
@@ -100,7 +139,7 @@ async function captureLab() {
 }
 
 await mkdir(outputDir, { recursive: true });
-await captureLeaderCrash();
+await capturePartition();
 await captureLesson();
 await captureLab();
 await browser.close();

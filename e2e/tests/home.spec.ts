@@ -9,13 +9,41 @@ const cards = (page: Page) => page.locator('#lessons').getByRole('link');
 const searchBox = (page: Page) => page.getByRole('searchbox');
 const summary = (page: Page) => page.locator('.search-summary').getByRole('status');
 
-test('the headline counts the lessons, and every card draws its cast', async ({ page, player }) => {
+test('the headline counts the lessons, and every card has a picture', async ({ page, player }) => {
   await player.openHome();
   const count = await cards(page).count();
   await expect(page.getByText(`in ${count} short lessons`)).toBeVisible();
-  await expect(cards(page).filter({ has: page.locator('svg.scene') })).toHaveCount(count);
+  await expect(cards(page).filter({ has: page.locator('lazy-picture') })).toHaveCount(count);
   await page.getByRole('link', { name: 'Start the first lesson' }).click();
   await expect(page).toHaveURL(/lesson\/message-loss\/$/);
+});
+
+test('a picture is fetched only when its card comes near', async ({ page, player }) => {
+  const requests: string[] = [];
+  page.on('request', (request) => requests.push(request.url()));
+  await player.openHome();
+  expect(requests.filter((url) => url.includes('lesson/kafka/'))).toEqual([]);
+  const picture = page.waitForResponse(/lesson\/kafka\/picture\.svg$/);
+  await cards(page).last().scrollIntoViewIfNeeded();
+  expect(await (await picture).text()).toContain('class="scene"');
+});
+
+test('a path is found by search, and decides the next lesson @desktop @phone', async ({ page, player }) => {
+  const paths = page.getByRole('group', { name: 'Choose a path' }).getByRole('button');
+  await player.openHome('?q=interview');
+  await expect(paths).toHaveText([/^System design interviews/]);
+  await paths.press('Enter');
+  await expect(paths).toHaveCount(4);
+  await expect(paths.nth(2)).toHaveAttribute('aria-pressed', 'true');
+  await expect(cards(page).nth(1)).toHaveAttribute('href', 'lesson/load-balancing/');
+  await page.getByRole('link', { name: 'Start: Idempotency keys' }).click();
+  await player.ready();
+  await player.skipToEnd();
+  await expect(page.locator('#go')).toHaveAttribute('href', 'lesson/load-balancing/');
+
+  await player.openHome();
+  await expect(page.getByRole('link', { name: 'Continue: Load balancing' })).toBeInViewport();
+  await expect(page.getByText(/1 of \d+ done/)).toBeInViewport();
 });
 
 test('the live cluster has handles and a verdict @desktop @phone', async ({ page, player }) => {
@@ -101,7 +129,9 @@ test('the sandbox index keeps the theme and opens a protocol', async ({ page, pl
   await page.getByRole('navigation', { name: 'Site' }).getByRole('link', { name: 'Sandbox' }).click();
   await expect(page.locator('html')).toHaveAttribute('data-page', 'sandbox');
   await expect(page.locator('html')).toHaveAttribute('data-theme', 'dark');
-  await page.getByRole('link', { name: /^Raft / }).click();
+  const raft = page.getByRole('link', { name: /^Raft .* Dare / });
+  await expect(raft.locator('lazy-picture')).toHaveAttribute('src', 'sandbox/raft/picture.svg');
+  await raft.click();
   await expect(page).toHaveURL(/sandbox\/raft\/$/);
 });
 

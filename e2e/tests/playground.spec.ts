@@ -69,3 +69,29 @@ test('a sandbox links to the list of protocols', async ({ page, player, baseURL 
   await page.getByRole('link', { name: 'All protocols', exact: true }).click();
   await expect(page).toHaveURL(`${baseURL}sandbox/`);
 });
+
+test('long state is a tree whose groups open and close', async ({ page, player }) => {
+  await page.goto('sandbox/zookeeper/?at=0');
+  await player.ready();
+  await button(page, 'Details').click();
+  await page.getByRole('group', { name: 'Node', exact: true }).getByRole('button', { name: 'S1' }).click();
+  await expect(page.getByRole('rowheader', { name: 'stable', exact: true })).toBeVisible();
+  await button(page, 'peer').press('Enter');
+  await expect(button(page, 'peer')).toHaveAttribute('aria-expanded', 'false');
+  await expect(page.getByRole('rowheader', { name: 'stable', exact: true })).toHaveCount(0);
+});
+
+test('opening a tool scales the picture instead of rearranging it', async ({ page, player }) => {
+  await page.goto('sandbox/raft/?at=0');
+  await player.ready();
+  await button(page, 'Details').click();
+  await expect(button(page, 'Slow link')).toBeVisible();
+  const picture = player.stage.locator('svg.picture').first();
+  const height = async () => (await picture.boundingBox())!.height;
+  const viewBox = async () => (await picture.getAttribute('viewBox'))!.split(' ').map(Number);
+  await expect.poll(async () => Math.abs((await viewBox())[3] - (await height()))).toBeLessThan(1);
+  const before = await viewBox();
+  await button(page, 'Slow link').click();
+  await expect.poll(height).toBeLessThan(before[3] - 20);
+  expect(await viewBox()).toEqual(before);
+});

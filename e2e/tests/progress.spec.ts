@@ -38,9 +38,13 @@ test('progress can be exported, cleared, imported and undone', async ({ page, pl
     await expect(row.getByRole('status')).toContainText('it was saved by a newer version of Faultline');
   }
   await importFile('mine.json', saved.content.toString());
-  await expect(row.getByRole('status')).toHaveText('Imported mine.json.');
+  await expect(row.getByRole('status')).toHaveText('Added the progress in mine.json to yours.');
   await expect(card).toContainText(`Step 3 of ${steps}`);
+  await importFile('phone.json', '{"version":1,"lessons":{"paxos":{"completed":true}}}');
+  const paxos = page.locator('#lessons a[href="lesson/paxos/"]');
+  await expect(paxos).toContainText('Done');
+  await expect(card, 'an import loses nothing').toContainText(`Step 3 of ${steps}`);
   await button('Undo').press('Enter');
-  await expect(card).not.toContainText('Step');
+  await expect(paxos).not.toContainText('Done');
   await expect(row.getByRole('status')).toHaveText('Change undone.');
 });

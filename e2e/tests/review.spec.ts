@@ -52,3 +52,20 @@ test('a missed question returns until answered correctly, then once more a chapt
   await finishLesson(player, 'swim');
   await expect(card(player)).toHaveCount(0);
 });
+
+test('the home page offers a missed question without scrolling @desktop @phone', async ({ page, player }) => {
+  const lesson = await player.fetchLesson('idempotency-keys');
+  const step = lesson.steps.findIndex((step) => step.prediction);
+  const { options } = lesson.steps[step].prediction!;
+  await player.openLesson('idempotency-keys', `?step=${step + 1}`);
+  await player.option(plainText(options.find((option) => !option.right)!.text)).click();
+  await player.openHome();
+  const review = page.getByRole('region', { name: '1 question to review' });
+  await expect(review).toBeInViewport({ ratio: 1 });
+  await review.getByRole('button', { name: 'Answer it' }).press('Enter');
+  await review.getByRole('button', { name: plainText(options.find((option) => option.right)!.text), exact: true }).press('Enter');
+  expect(await axeViolations(page)).toEqual([]);
+  await review.getByRole('button', { name: 'Close' }).press('Enter');
+  await expect(review).toHaveCount(0);
+  await expect(page.getByRole('link', { name: /^Continue/ })).toBeFocused();
+});

@@ -7,7 +7,9 @@ mod progress_controls;
 mod resume;
 mod search;
 
-use faultline_lessons::{Chapter, LearningPath, LessonEntry, Query, SITE_LINKS, all_lessons, chapters};
+use faultline_lessons::{
+    Chapter, LearningPath, LessonEntry, Progress, Query, SITE_LINKS, all_lessons, chapters,
+};
 
 use crate::exchange::{Exchange, ExchangeStatusBar};
 use crate::language;
@@ -31,8 +33,7 @@ pub fn Home(
     prerender::hand_over();
     let search = Search::from_url();
     // A search covers the whole course.
-    let path =
-        Memo::new(move |_| store.with(|progress| progress.chosen_path()).filter(|_| !search.is_active()));
+    let path = Memo::new(move |_| store.with(Progress::chosen_path).filter(|_| !search.is_active()));
     let lessons = move || match path.get() {
         Some(path) => render_path(path, search.query, store),
         None => chapters().iter().map(|chapter| render_chapter(chapter, search.query, store)).collect_view(),
