@@ -181,23 +181,28 @@ fn vote_cell(server: &Server, knobs: &RaftParams, cast: &Cast) -> Cell {
         .detail()
 }
 
-/// Shows the two kinds of term apart: the one that the server leads or runs for, and those of its last two entries.
-/// Also shows the entry that it most recently had to replace.
-fn term_cells(server: &Server) -> impl Iterator<Item = Cell> {
+/// Shows the two kinds of term apart: the one that the server leads or runs for, and those of its last entries,
+/// with and without their indices. Also shows the entry that it most recently had to replace.
+fn term_cells(server: &Server) -> Vec<Cell> {
     let (term, last) = (server.current_term, server.log.last_index());
     let office = match server.role {
         Role::Leader => Some(tr!("leads term {term}")),
         Role::Candidate => Some(tr!("runs for term {term}")),
         Role::Follower | Role::PreCandidate => None,
     };
-    let entries = (last.saturating_sub(1).max(1)..=last).filter_map(|index| {
-        let card = entry_card(server.log.get(index)?).solid(index <= server.commit_index);
-        Some(Cell::row(msg!("entry"), [card]))
+    let recent = |count: u64| {
+        (last.saturating_sub(count) + 1..=last).filter_map(move |index| {
+            Some((index, entry_card(server.log.get(index)?).solid(index <= server.commit_index)))
+        })
+    };
+    let indexed = recent(3).map(|(index, card)| {
+        Cell::row(msg!("indexed"), [Card { text: format!("{index}: {}", card.text), ..card }])
     });
+    let entries = recent(2).map(|(_, card)| Cell::row(msg!("entry"), [card])).chain(indexed);
     let replaced = server.overwritten.0.as_deref().filter(|(index, old)| server.log.get(*index) != Some(old));
     let replaced = replaced.map(|(_, old)| Cell::row(msg!("erased"), [entry_card(old).struck_out(true)]));
     let office = office.map(|text| Cell::new(msg!("office"), text));
-    office.into_iter().chain(entries).chain(replaced).map(Cell::detail)
+    office.into_iter().chain(entries).chain(replaced).map(Cell::detail).collect()
 }
 
 fn entry_card(entry: &Entry) -> Card {
