@@ -51,13 +51,53 @@ gossip:
   words: {}
 
 primary-backup:
-  words: {}
+  cast:
+    server: { drawing: server, volatile: true }
+    disk: { drawing: disk, color: slate, name: Disk }
+  words:
+    roles: { alone: primary, asks the disk: asking, client: "", waiting: "", shared disk: "" }
+    messages:
+      write: "Save {value}"
+      read: Read
+      saved: Saved
+      answer: "{value}"
+      log write: "Copy {value}"
+      log read: ""
+      has: Ack
+      may I go on?: Pick me
+      "yes": You win
+      "no": Too late
+      ask me: ""
+    cells: { has: value, told: sees, mark: winner, held: on hold }
 
 replica-lag:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+  colors: { nothing: gray }
+  words:
+    roles: { client: "", waiting: "", replica: "" }
+    messages:
+      write: "Save {value}"
+      read: Read
+      saved: Saved
+      answer: "{text}"
+      replicate: "Copy {value}"
+      ack: ""
+      promote: Take over
+      catch up: ""
+      snapshot: Log
+      primary is: ""
+    cells: { log: log, result: sees }
+    no-timers: true
 
 crdt:
-  words: {}
+  cast:
+    replica: { drawing: phone }
+  colors: { State: teal }
+  words:
+    roles: { replica: "", unsynced: "" }
+    messages: { state: "{text}", increment: Add 1, add: "Add {text}", remove: "Remove {text}", ack: "" }
+    no-timers: true
 
 service:
   words: {}
@@ -69,16 +109,61 @@ availability:
   words: {}
 
 chain-replication:
-  words: {}
+  cast:
+    server: { drawing: database, color: slate }
+    master: { hidden: true }
+  words:
+    roles: { client: "", waiting: "", master: "" }
+    messages:
+      write: "{value}"
+      Update: "{value}"
+      read: Read
+      answer: "{value}"
+      saved: Saved
+      the tail has: Ack
+      which version?: Which one?
+      up to: "v{text}"
+      Ping: ""
+      Pong: ""
+      Chain: ""
+    cells: { clean: clean, dirty: dirty, told: got }
+    no-timers: true
 
 quorum-register:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+    standby: { drawing: database, color: violet }
+  words:
+    roles: { writer: "", reader: "", replica: "", standby: "" }
+    messages: { update: "{text}", ack: OK, query: Get, holds: "{text}", keep: Keep }
+    cells: { x: value, got: sees, version: version }
+    no-timers: true
 
 abd-register:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+  words:
+    roles: { writer: "", reader: "", replica: "" }
+    messages: { update: "Store {text}", ack: Ack, query: Read, holds: "{text}" }
+    cells: { x: value, got: got }
+    no-timers: true
 
 two-sites:
-  words: {}
+  cast:
+    site: { drawing: database, color: slate }
+  colors: { read: slate, query: slate }
+  words:
+    roles: { site: "", waits: waiting, alone: "", client: "", waiting: waiting }
+    messages:
+      write: "Write {text}"
+      read: Read
+      saved: Saved
+      answer: "{text}"
+      update: "Copy {text}"
+      query: Any change?
+      holds: "Have {text}"
+    cells: { has: value, told: got }
+    no-timers: true
 
 lease-lock:
   cast:
