@@ -2,7 +2,11 @@
 # few values worth showing. The keys are those of a lesson's front matter, and a lesson adds only its story.
 
 unreliable-link:
-  words: {}
+  words:
+    roles: { sender: "", receiver: "", awaiting ack: no ack yet, sees a gap: sees a gap }
+    messages: { Message: "{text}", Ack: "Ack {text}" }
+    cells: { sent: sent, inbox: inbox }
+    no-timers: true
 
 remote-procedure-call:
   words:
@@ -11,10 +15,45 @@ remote-procedure-call:
     requests: { credit: "pays ${value}" }
 
 heartbeat-monitor:
-  words: {}
+  cast:
+    monitor: { drawing: monitor, color: violet }
+    server: { drawing: server, color: slate }
+  words:
+    roles: { monitor: "", server: running, client: "", waiting: waiting }
+    messages: { Ping: Up?, Pong: I’m up, Write: Write, Written: OK }
+    cells: { sees: "" }
+    no-timers: true
 
 request-chain:
-  words: {}
+  cast:
+    browser: { drawing: phone, color: pink, shows: [page] }
+    gateway: { drawing: server, color: blue, name: Web server, shows: [photos] }
+    photo service: { drawing: server, color: amber, name: Photo server }
+    new photo service: { drawing: server, color: amber, name: New server, hidden: true }
+    user service: { drawing: server, color: violet, name: Likes server, hidden: true }
+    database: { drawing: database, color: teal, name: Database, hidden: true }
+    eavesdropper: { drawing: crowd, color: slate, name: Strangers, hidden: true }
+  words:
+    roles: { client: "", spinner: "", web server: "", service: "", moved away: no photos, database: "", eavesdropper: "", absent: "" }
+    messages:
+      get page: Get page
+      get: "Get photo {value}"
+      get all: Get photos
+      get likes: ""
+      likes: ""
+      photo: "Photo {text}"
+      photos: Photos
+      page: Page
+      error: Error
+      not here: Not here
+      passes: Overheard
+      find: ""
+      found: ""
+      register: ""
+      look up: Which server?
+      address: "{text}"
+    cells: { page: page, photos: photos, address: calls, pages: pages, token: token, likes: likes }
+    no-timers: true
 
 last-writer-wins:
   cast:
@@ -27,19 +66,49 @@ last-writer-wins:
     no-timers: true
 
 clock-synchronization:
-  words: {}
+  cast:
+    machine: { drawing: laptop, color: blue }
+    time server: { drawing: clock, color: teal, name: Time server }
+  clocks: time-of-day
+  words:
+    roles: { server: "", synced: "", unsynced: "" }
+    messages: { ask: Time?, time: "{value}", sent at: "sent {value}" }
+    cells: { started: started, finished: finished, elapsed: elapsed }
+    requests: { start: starts timing, stop: stops timing, sync: asks for the time, event: checks its clock }
+    no-timers: true
 
 lamport-clocks:
-  words: {}
+  words:
+    roles: { process: "", waiting: waiting, inside: writing }
+    messages: { Message: "Sent at {value}", Request: "Request {value}", Ack: Ack, Release: Release }
+    cells: { clock: clock, queue: requests }
+    requests: { event: records an event, send: sends a message, request: asks to write }
+    no-timers: true
 
 dynamo-versions:
-  words: {}
+  cast:
+    replica: { drawing: database, color: slate }
+  words:
+    roles: { replica: "", 2 siblings: "", 3 siblings: "", client: "" }
+    messages: { Get: "", Versions: "", Put: "", Stored: "", Replicate: "{text}" }
+    cells: { cart: "" }
+    requests: { add: adds an item, read: reads the cart }
+    no-timers: true
 
 causal-broadcast:
-  words: {}
+  words:
+    roles: { process: "" }
+    messages: { Post: "{value}" }
+    cells: { heard: "", held back: held back }
+    no-timers: true
 
 snapshot:
-  words: {}
+  words:
+    roles: { process: "", recording: "", recorded: "" }
+    messages: { Pay: "€{text}", Save: Record, Marker: Marker }
+    cells: { balance: balance, held back: held back }
+    requests: { pay: "sends €{value}", snapshot: records its balance }
+    no-timers: true
 
 failure-detector:
   words: {}
