@@ -111,13 +111,31 @@ snapshot:
     no-timers: true
 
 failure-detector:
-  words: {}
+  cast:
+    monitor: { drawing: monitor, color: violet }
+    peer: { drawing: server, color: blue, shows: [] }
+  words:
+    roles: { peer: "", trusting: "", suspecting: alarm, paused: frozen }
+    messages: { Heartbeat: heartbeat }
+    no-timers: true
 
 swim:
-  words: {}
+  cast:
+    server: { drawing: server, color: slate }
+  words:
+    roles: { member: "", suspecting: "", confirming: "", paused: frozen }
+    messages: { ping: Ping, ping and tell: "Ping: {text}", ping for me: "Ping {text} for me", answer: Ack, answer and tell: "Ack: {text}" }
+    cells: { faulty: faulty, suspects: suspects }
+    no-timers: true
 
 gossip:
-  words: {}
+  cast:
+    server: { drawing: server }
+  words:
+    roles: { susceptible: not yet, infective: spreading, removed: done, replica: "" }
+    messages: { push: "{value}", knew it: Already have it, news: "", entries: Let’s compare, newer entries: "{value}" }
+    cells: { k1: "" }
+    no-timers: true
 
 primary-backup:
   cast:
@@ -326,19 +344,45 @@ pbft:
   words: {}
 
 consistent-hashing:
-  words: {}
+  cast:
+    server: { shows: [] }
+  words:
+    roles: { server: "", spare: "" }
+    messages: { Ring: "", RingReply: "", Offer: "", Ack: "", Transfer: "{text}", Get: "", Found: "", Miss: "" }
+    no-timers: true
 
 flooding:
-  words: {}
+  words:
+    roles: { peer: "" }
+    messages: { Query: question, QueryHit: answer }
+    no-timers: true
 
 chord:
-  words: {}
+  words:
+    roles: { member: "", outside: "", joining: "" }
+    messages: { find: "{text}?", join: "", Found: "", Successors: "", Ping: "", Pong: "" }
+    no-timers: true
 
 bittorrent:
-  words: {}
+  cast:
+    tracker: { hidden: true }
+    seed: { shows: [""] }
+    peer: { shows: [""] }
+  words:
+    roles: { idle: "", alone: "", downloading: "", seeding: "", crashed: offline }
+    messages: { Announce: "", Peers: "", Handshake: "", Bitfield: "", Have: "", Choke: "", Unchoke: "", Request: "", Cancel: "", Begin: "", Piece: "piece {text}" }
+    cells: { pieces: "" }
+    no-timers: true
 
 nakamoto:
-  words: {}
+  cast:
+    miner: { shows: [power] }
+    attacker: { shows: [power] }
+    shop: { shows: [goods] }
+  words:
+    roles: { miner: "", attacker: "", shop: "" }
+    messages: { Payment: "", GetBlocks: "" }
+    no-timers: true
 
 two-phase-commit:
   cast:
