@@ -187,13 +187,36 @@ crdt:
     no-timers: true
 
 service:
-  words: {}
+  cast:
+    clients: { drawing: crowd, color: blue, name: Users, shows: [] }
+    balancer: { drawing: balancer, color: violet, name: Balancer, shows: [] }
+    server: { drawing: server, color: teal, name: "Server {n}", shows: [queued] }
+    cache: { drawing: cache, color: violet, name: Cache, shows: [] }
+    database: { drawing: database, color: slate, name: Database }
+  words:
+    roles: { clients: "", balancer: "", server: "", second layer: "", third layer: "", database: "", warm cache: "", cold cache: miss, failing: down, breaker open: "" }
+    messages: { RouteHere: "" }
+    cells: { queue: queued, load: load, memory: memory, takes: takes, workers: at once, retries: retries, result: result }
+    no-timers: true
 
 cache-aside:
-  words: {}
+  cast:
+    reader: { drawing: server, color: blue, shows: [] }
+    cache: { drawing: cache, color: violet }
+    database: { drawing: database, color: teal }
+  words:
+    roles: { reader: "", cache: "", database: "" }
+    messages: { Row: "{value}", Hit: "{value}", Set: "Set {text}" }
+    cells: { value: value, lease: lease }
 
 availability:
-  words: {}
+  cast:
+    site: { drawing: laptop, color: pink, shows: [] }
+    service: { shows: [] }
+  words:
+    roles: { site: "", service: "", open: "", closed: down, works: "", saves: "", failed: down }
+    messages: { Status: "", SpareRequest: "", Spare: "" }
+    no-timers: true
 
 chain-replication:
   cast:
@@ -338,10 +361,19 @@ zookeeper:
     no-timers: true
 
 oral-messages:
-  words: {}
+  colors: { attack: amber, retreat: blue }
+  words:
+    roles: { commander: loyal, undecided: "" }
+    messages: { Order: "{text}", Relay: "{text}" }
+    no-timers: true
 
 pbft:
-  words: {}
+  cast:
+    client: { drawing: phone, shows: [] }
+  words:
+    roles: { client: "", waiting: "", backup: "", primary: "", prepared: "", committed: "" }
+    messages: { Pre-prepare: "{text}", View-change: New primary?, New-view: New view }
+    cells: { log: "", votes: votes, commits: votes }
 
 consistent-hashing:
   cast:
