@@ -33,20 +33,17 @@
   addEventListener('click', ({ target }) => {
     const button = target.closest('#first .app [class] > button, #first .takes > .handle, #first [id^=handle-]');
     const prerendered = button?.closest('#first');
-    if (!prerendered || prerendered.querySelector('.answer.mine, .move[aria-disabled], [role=alert]')) return;
+    if (!prerendered || prerendered.querySelector('.answer.mine, [role=alert]')) return;
     const { children, classList } = button.parentElement;
     const selector = button.id ? `#${button.id}` : `.${classList[0]} > :nth-child(${[...children].indexOf(button) + 1})`;
     // Every click on a node sends a request, so all of them are replayed. For other buttons, only the last
-    // click is replayed. An answer is final, and so is a move, because the next ones depend on its result.
+    // click is replayed. An answer is final.
     if (button.matches('.handle')) nodeClicks.push(selector);
     prerendered.dataset.tapped = [...nodeClicks, ...(button.matches('.handle') ? [] : [selector])].join();
     if (button.matches('.answer')) {
       button.classList.add('mine');
       button.setAttribute('aria-pressed', 'true');
       for (const answer of prerendered.querySelectorAll('.answer')) answer.disabled = true;
-    }
-    if (button.matches('.move, .handle')) {
-      for (const move of prerendered.querySelectorAll('.move')) move.setAttribute('aria-disabled', 'true');
     }
     prerendered.querySelector('.lesson-foot').innerHTML = '<p class="go soft skip starting" role="status">Starting…</p>';
   });

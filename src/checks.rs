@@ -24,20 +24,13 @@ use faultline_chunk::chunk;
 use crate::ui::*;
 use crate::widgets::LazyPane;
 
-pub use budget::{BUDGETS, Budgets, MAX_MEMORY_MIB};
+pub use budget::{BUDGETS, Budgets};
 pub use cards::Summary;
 pub use evidence::{Evidence, Highlights, use_evidence};
-pub use search_form::{format_stats, format_thousands};
+pub use search_form::format_thousands;
 pub use search_panel::provide;
 
 chunk! { panels: pub fn load_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }
-
-chunk! {
-    /// Loads the hint that reports the distance to a violation of `property` and the next step toward it.
-    panels: pub fn load_distance(property: Option<String>) -> LazyPane {
-        Rc::new(move || view! { <hint::DistanceHint property=property.clone()/> })
-    }
-}
 
 /// Renders the Checks panel.
 #[component]
@@ -46,7 +39,7 @@ fn Checks() -> impl IntoView {
     view! {
         {evidence.render_selected()}
         <cards::Cards/>
-        <hint::DistanceHint property=None/>
+        <hint::DistanceHint/>
         <checkers::CheckerResults/>
         <rules::Rules/>
         <search_form::SearchForm/>

@@ -183,7 +183,6 @@ fn inject_fault(session: Session, key: &str) -> bool {
         Some(action) => {
             let had_stage_focus = focused_target().is_some();
             session.act_or_warn(action);
-            session.auto_resume();
             if had_stage_focus {
                 keep_focus_on_stage(session);
             }

@@ -10,7 +10,6 @@ mod chart;
 mod custom_pane;
 mod end;
 mod experiment;
-mod fix_search;
 mod footer;
 mod goals;
 mod incidents;
@@ -275,9 +274,6 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
         move || player.with(|runner| runner.current_step().is_some_and(|step| step.chart.is_some()));
     let more = move || match player.with(LessonRunner::phase) {
         Phase::Predict | Phase::Adjust => tr!("See all options"),
-        Phase::Solve if player.read(|it| !it.moves().is_empty() && it.rules().is_none()) => {
-            tr!("See all moves")
-        }
         Phase::Solve | Phase::Watch | Phase::Done => tr!("Keep reading"),
     };
     view! {

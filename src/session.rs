@@ -35,7 +35,7 @@ use self::engine::Engine;
 use crate::ui::*;
 
 pub use error::SessionError;
-pub use lesson::{AnswerStatus, GoalStatus, LessonStatus, StageConfig, StepDirection, TapTarget};
+pub use lesson::{AnswerStatus, GoalStatus, LessonStatus, StageConfig, StepDirection};
 pub use lost_messages::{LostMessage, progress};
 pub use restrictions::{Feature, Restrictions};
 pub use startup::{RunPosition, StartupOptions};

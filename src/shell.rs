@@ -143,7 +143,7 @@ pub fn Player(
                 </Show>
                 <div
                     class="pane pane-lesson"
-                    on:click:capture=|event: MouseEvent| keep_control_in_place(&event, ".answer, .move")
+                    on:click:capture=|event: MouseEvent| keep_control_in_place(&event, ".answer")
                     on:input:capture=|event: web_sys::Event| keep_control_in_place(&event, ".dials")
                 >
                     {left()}

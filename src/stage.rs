@@ -33,7 +33,7 @@ use self::partition::PartitionTool;
 use self::picture::Picture;
 use self::view_tool::ViewTool;
 use crate::faults::{Menu, StageBar, Tool, tool_panel};
-use crate::session::{TapTarget, Target, use_session};
+use crate::session::{Target, use_session};
 use crate::ui::*;
 use crate::widgets::{LazyPane, Notices, deferred, lazy, when_fetched};
 
@@ -101,7 +101,7 @@ fn Field(stage: StageContext) -> impl IntoView {
                 _ => last_catch.set_value(is_catch.then_some((id, now_ms))),
             }
         }
-        if !session.tap(&target) {
+        if !ring::pick_up(stage, &target) && !session.tap(&target) {
             open_menu(target);
         }
     };
@@ -142,8 +142,6 @@ fn Field(stage: StageContext) -> impl IntoView {
         }
         stage.highlight(Some(target));
     };
-    let tap_target =
-        move || session.config.with(|config| config.tap_target).filter(|_| session.is_simplified());
     view! {
         <div
             class="stage-field"
@@ -151,7 +149,6 @@ fn Field(stage: StageContext) -> impl IntoView {
             class:arranging=move || stage.can_arrange()
             class:previewing=move || stage.session.drag.get().is_some()
             class:zoomed=move || stage.viewport.get().is_zoomed()
-            data-touch=move || tap_target().map(TapTarget::css_name)
             node_ref=stage.field
             on:click=on_click
             on:keydown=on_keydown

@@ -21,7 +21,6 @@ enum HintState {
 #[derive(Clone, Copy)]
 struct Hint {
     session: Session,
-    property: StoredValue<Option<String>>,
     state: RwSignal<HintState>,
     /// The session revision that the hint applies to.
     revision: RwSignal<u64>,
@@ -45,8 +44,7 @@ impl Hint {
             return self.finish(best.map_or(HintState::NotFound(searched_bounds), HintState::Found));
         };
         let budgets = best.as_ref().map_or(budgets, |best| budgets.shorter_than(best.steps));
-        let property = self.property.get_value();
-        let Some(request) = untrack(|| budgets.to_request(self.session, property, true)) else { return };
+        let Some(request) = untrack(|| budgets.to_request(self.session, None, true)) else { return };
         let mut previous_rounds = Some((best, searched_bounds));
         let on_progress = move |progress| match progress {
             SearchProgress::Ready | SearchProgress::Progress(_) => {}
@@ -74,13 +72,9 @@ impl Hint {
 
 /// Renders the distance to a violation and, on request, the next step toward it.
 #[component]
-pub fn DistanceHint(
-    /// The property to violate, or `None` for any invariant.
-    property: Option<String>,
-) -> impl IntoView {
+pub fn DistanceHint() -> impl IntoView {
     let hint = Hint {
         session: use_session(),
-        property: StoredValue::new(property),
         state: RwSignal::new(HintState::Idle),
         revision: RwSignal::new(0),
         revealed: RwSignal::new(false),

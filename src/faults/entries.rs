@@ -2,7 +2,6 @@
 
 mod network;
 mod node;
-mod simplified;
 
 use faultline_i18n::tr;
 use faultline_lessons::Verb;
@@ -11,7 +10,6 @@ use faultline_sim::{Action, AnyWorld, WorldView};
 use super::form::Form;
 use crate::session::{StageConfig, Target};
 use crate::widgets::Icon;
-pub use simplified::simplify;
 
 /// A menu entry.
 #[derive(Clone, Debug, PartialEq)]

@@ -7,7 +7,7 @@ use faultline_sim::{Action, Timeline};
 use leptos::ev::{KeyboardEvent, pointerdown};
 use wasm_bindgen::JsCast;
 
-use super::entries::{Entry, MenuAction, MenuContext, entries, simplify};
+use super::entries::{Entry, MenuAction, MenuContext, entries};
 use super::form::{Form, sync_operation_fields};
 use super::form_view::FormView;
 use super::{MenuAnchor, target_id};
@@ -151,21 +151,13 @@ pub fn has_actions(session: Session, target: &Target) -> bool {
     untrack(|| menu_contents(session, target)).is_some_and(|(_, items)| !items.is_empty())
 }
 
-/// Returns `true` if menus have only the basic faults. Reactive.
-fn is_short(session: Session) -> bool {
-    session.is_simplified() && !session.config.with(|config| config.has_menus)
-}
-
 /// Returns the current menu title and entries for `target`.
 fn menu_contents(session: Session, target: &Target) -> Option<(String, Vec<Entry>)> {
-    let is_simplified = is_short(session);
     session.snapshot().with(|moment| {
         session.config.with(|config| {
             let build = |timeline: &Timeline| {
                 let context = MenuContext { view: &moment.view, config, world: Some(timeline.world()) };
-                let (title, items) = entries(context, target)?;
-                let items = if is_simplified { simplify(items, context, target) } else { items };
-                Some((title, items))
+                entries(context, target)
             };
             session.with_timeline(build).flatten()
         })
@@ -217,9 +209,7 @@ fn render_menu(open: RwSignal<Option<MenuAnchor>>, target: Target) -> View {
     };
     view! {
         <MenuBox label=untrack(move || state.title()) style dialog close=move |restore_focus| state.close(restore_focus)>
-            <Show when=move || !is_short(session)>
-                <div class="menu-title" role="presentation">{move || state.title()}</div>
-            </Show>
+            <div class="menu-title" role="presentation">{move || state.title()}</div>
             <div role="presentation" on:keydown=on_keydown>{content}</div>
         </MenuBox>
     }
@@ -290,7 +280,6 @@ fn apply_actions(session: Session, actions: Vec<Action>) {
             return;
         }
     }
-    session.auto_resume();
 }
 
 fn render_entry(state: MenuState, entry: Entry) -> View {

@@ -15,14 +15,13 @@ pub fn Footer(player: LessonPlayer) -> impl IntoView {
     let has_acted = Memo::new(move |_| player.test(Player::has_acted));
     let has_hint = Memo::new(move |_| player.read(Player::has_hint));
     let is_task = Memo::new(move |_| player.read(Player::is_task));
-    let is_stuck = move || {
-        action.get() == Some(PrimaryAction::Reset)
-            && player.read(|it| it.feedback().is_some() && !it.taps_resume_playback())
-    };
-    let is_soft = move || match action.get() {
-        Some(PrimaryAction::SkipAhead | PrimaryAction::Reset | PrimaryAction::TryAnother) => true,
-        Some(PrimaryAction::Start) => !has_acted.get(),
-        _ => false,
+    let is_stuck =
+        move || action.get() == Some(PrimaryAction::Reset) && player.read(|it| it.feedback().is_some());
+    let is_soft = move || {
+        matches!(
+            action.get(),
+            Some(PrimaryAction::SkipAhead | PrimaryAction::Reset | PrimaryAction::TryAnother)
+        )
     };
     let limits = player.session().restrictions.get_value();
     let (hides_hints, locks_hints) =
@@ -86,7 +85,6 @@ pub fn label(action: PrimaryAction, runner: &LessonRunner) -> String {
         }
         PrimaryAction::TryAnother => tr!("Try another answer"),
         PrimaryAction::Try => tr!("Your turn"),
-        PrimaryAction::Start => tr!("Let it run"),
         PrimaryAction::Reset => tr!("Reset"),
         PrimaryAction::Next if runner.is_before_quiz() => tr!("Take the quiz"),
         PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().main_steps().len() => tr!("Finish"),

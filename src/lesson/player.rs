@@ -17,7 +17,6 @@ use super::scroll::{begin_reading, show_answers, show_feedback, show_verdict};
 use super::status::{stage_config, status};
 use super::{end, fetch_code};
 use crate::exchange::use_exchange;
-use crate::faults::target_id;
 use crate::progress::{ProgressStore, today};
 use crate::session::{Feature, Flow, LessonStatus, Remark, Session, Severity, Speed, Target};
 use crate::ui::*;
@@ -54,8 +53,6 @@ pub struct PlayerSignals {
     player: StoredValue<Player>,
     /// Notifies the readers of `player`. It doesn't fire for ticks and events that only move the run along.
     changed: RwSignal<()>,
-    /// Whether the workbench is open only because a challenge needs it.
-    opened_workbench: StoredValue<bool>,
     /// The pairs made in the step's matching exercise, before they're submitted.
     pub pairing: RwSignal<Pairing>,
     /// Whether the final screen shows the quiz instead of the summary.
@@ -127,11 +124,9 @@ impl LessonPlayer {
             Ok(false) => this.enter_at(cursor),
             Err(error) => session.notify(Severity::Warning, error.0),
         }
-        this.update_workbench();
         let exchange = use_exchange();
         exchange.ready(move || {
             this.adopt(checked_screen(session, &this.lesson(), exchange.opened_screen()));
-            this.update_workbench();
         });
         this
     }
@@ -167,7 +162,6 @@ impl LessonPlayer {
             store,
             player: StoredValue::new(player),
             changed: RwSignal::new(()),
-            opened_workbench: StoredValue::new(false),
             pairing: RwSignal::new(Pairing::default()),
             quiz_open: RwSignal::new(false),
         });
@@ -186,7 +180,7 @@ impl LessonPlayer {
         if session.speed.get_untracked() == Speed::default() {
             session.speed.set(Speed::Guided);
         }
-        if lesson.steps.iter().any(|step| step.task().is_some()) {
+        if lesson.steps.iter().any(|step| step.task.is_some()) {
             when_fetched(load_adviser, move |advise| advise(this));
         }
         effect(move |_| {
@@ -229,9 +223,7 @@ impl LessonPlayer {
     /// Returns the effect of the main button. Reactive.
     pub fn primary_action(self) -> Option<PrimaryAction> {
         self.session.playing.track();
-        self.read(|player| {
-            self.session.with_timeline(|timeline| player.primary_action(timeline, self.transport()))
-        })?
+        self.read(|player| player.primary_action(self.transport()))
     }
 
     /// Returns the position of the run on the stage among the step's scripted runs. Reactive.
@@ -317,13 +309,10 @@ impl LessonPlayer {
             self.predict(option);
             return true;
         }
-        let takes_all = self.player.with_value(Player::takes_all_taps);
         let mut commands = self.update(Input::Tap(target));
         if self.session.config.with_untracked(|config| config.has_menus) {
             // A tap that makes no move opens a menu, instead of only getting a remark.
             commands.retain(|command| !matches!(command, Command::Remark(..)));
-        } else if commands.is_empty() && takes_all {
-            commands = self.update(Input::Explain(Some(target)));
         }
         let is_handled = !commands.is_empty();
         self.execute(commands);
@@ -423,11 +412,6 @@ impl LessonPlayer {
                     session.remark.set(Some(Remark::new(target.map(scene::Key::from), text)));
                 }
                 Command::Celebrate => session.wins.update(|wins| *wins += 1),
-                Command::PickUp(node) => {
-                    session.drag.set(Some(scene::Drag { node, position: None }));
-                    focus_on(&format!("#{}", target_id(&Target::Node(node))));
-                    session.announce(tr!("Tap the ring, or use the arrow keys and Enter"));
-                }
                 Command::Announce(text) if text.is_empty() => {}
                 Command::Announce(text) => session.announce(text),
                 Command::Notify(text) => session.notify(Severity::Info, text),
@@ -497,7 +481,6 @@ impl LessonPlayer {
     }
 
     fn show_screen(self, screen: Screen) {
-        self.update_workbench();
         self.session.wins.set(0);
         if screen != Screen::End {
             self.quiz_open.set(false);
@@ -510,19 +493,6 @@ impl LessonPlayer {
             }
             begin_reading();
         });
-    }
-
-    /// Opens the workbench for a challenge that needs it, and closes it again afterward.
-    fn update_workbench(self) {
-        let is_needed =
-            self.player.with_value(|it| it.needs_workbench() && it.runner().screen() != Screen::End);
-        let is_ours = self.opened_workbench.get_value();
-        if is_needed != is_ours && self.session.details.get_untracked() == is_ours {
-            self.session.set_details(is_needed);
-            self.opened_workbench.set_value(is_needed);
-        } else if !is_needed {
-            self.opened_workbench.set_value(false);
-        }
     }
 
     /// Publishes the player's state to the text pane, the session and the progress store.

@@ -40,11 +40,6 @@ pub fn show_answers() {
     reveal(untried);
 }
 
-/// Scrolls a task's moves into view, since their number changes from one decision to the next.
-pub fn show_moves() {
-    request_animation_frame(|| reveal(".moves"));
-}
-
 /// Moves the focus to the main button after a key press that disables its own button.
 pub fn focus_primary_button(event: &MouseEvent) {
     // A click from the keyboard has no click count.

@@ -13,13 +13,10 @@ pub fn stage_config(player: &Player) -> StageConfig {
     let step = lesson.steps.get(index);
     let has_menus = player.playground().is_some();
     StageConfig {
-        palette: (!has_menus)
-            .then(|| if player.is_task() { vec![] } else { lesson.palette_at(index).to_vec() }),
+        palette: (!has_menus).then(|| if player.is_task() { vec![] } else { lesson.palette.clone() }),
         has_menus,
         refusal: player.refusal(),
         labels: lesson.labels_at(index),
-        draggable: player.draggable_nodes(),
-        tap_target: player.tap_target(),
         pauses_time: player.is_task(),
         show_diagram: step.is_some_and(|step| step.show == Some(StepPane::Diagram)),
         show_ordering: player.shows_ordering(),

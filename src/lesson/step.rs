@@ -11,7 +11,7 @@ use faultline_lessons::{
 
 use super::card::{Belief, TrialButton};
 use super::chart::LiveChart;
-use super::goals::{AttemptFeedback, GoalDetails, Goals, TaskStatus};
+use super::goals::{AttemptFeedback, Goals, TaskStatus};
 use super::knobs::Knobs;
 use super::matching::Match;
 use super::panels::Panels;
@@ -24,10 +24,9 @@ use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
 
 chunk! {
-    panes: fn show_details(player: LessonPlayer, contrast: Option<Contrast>, goals: Vec<Goal>) -> LazyPane {
+    panes: fn show_details(player: LessonPlayer, contrast: Option<Contrast>) -> LazyPane {
         Rc::new(move || view! {
             {contrast.clone().map(|contrast| view! { <ContrastCard player contrast/> })}
-            {goals.clone().into_iter().map(|goal| view! { <GoalDetails player goal/> }).collect_view()}
             <Knobs player/>
             <Panels player/>
         })
@@ -82,7 +81,6 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
         dial.get_value().filter(|_| shows_dial.get()).map(|dial| view! { <DialControl player dial phase/> })
     };
     let chart = chart.map(|chart| mount_chart(player, chart, phase));
-    let all_goals = StoredValue::new(goals.clone());
     let goals = match content.playground.clone() {
         Some(playground) => lazy(tr!("The playground"), move || {
             show_playground(player, goals.clone(), playground.controls.clone())
@@ -107,7 +105,7 @@ pub fn StepScreen(player: LessonPlayer, step: usize) -> impl IntoView {
         {below}
         <FollowUp player/>
         <Show when=move || details.get()>
-            {lazy(tr!("The details"), move || show_details(player, contrast.get_value(), all_goals.get_value()))}
+            {lazy(tr!("The details"), move || show_details(player, contrast.get_value()))}
         </Show>
     }
 }

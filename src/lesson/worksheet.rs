@@ -123,10 +123,8 @@ fn question_section(index: usize, step: &Step) -> View {
         let values = dial.values.iter().map(|value| &value.knob).chain(none);
         choices(dial.combined_label().into_view(), values.map(|value| value.clone().into_view()))
     });
-    // If the step says what to tap, ask for the outcome instead of the method.
-    let goal_prompt = if step.tap.is_empty() { tr!("How?") } else { tr!("What will happen?") };
     let goal_questions =
-        goals.iter().map(|goal| view! { <p class="question">{line(&goal.text)}</p>{answer_line(goal_prompt)}{answer_line("")} });
+        goals.iter().map(|goal| view! { <p class="question">{line(&goal.text)}</p>{answer_line(tr!("How?"))}{answer_line("")} });
     let open_question = match step.order {
         Some(_) => Some(tr!("Number them so that one order explains every answer. Or is there none?")),
         None if step.has_prediction() || dial.is_some() || !goals.is_empty() => None,
@@ -178,7 +176,7 @@ fn answer_section(lesson: &Lesson, index: usize, step: &Step) -> View {
         false => view! { <p><b>{tr!("No order explains it.")}</b></p> },
     });
     // The last hint says what to do.
-    let hints = step.goals.iter().filter(|_| step.tap.is_empty()).filter_map(|goal| goal.hints.last());
+    let hints = step.goals.iter().filter_map(|goal| goal.hints.last());
     let hints = hints.map(|hint| view! { <p>{line(hint)}</p> }).collect_view();
     view! {
         <section class="paper-answer">

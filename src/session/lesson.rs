@@ -1,9 +1,7 @@
 //! The stage configuration and status that a lesson publishes to the session.
 
-pub use faultline_lessons::player::TapTarget;
 use faultline_lessons::runner::Screen;
 use faultline_lessons::{Labels, Verb};
-use faultline_model::NodeId;
 use serde::Serialize;
 
 /// A lesson's configuration of the stage. The default allows every fault.
@@ -17,10 +15,6 @@ pub struct StageConfig {
     pub refusal: Option<&'static str>,
     /// The labels that replace the protocol's own terms while the workbench is closed.
     pub labels: Labels,
-    /// The kind of element that the learner should tap. Such elements pulse.
-    pub tap_target: Option<TapTarget>,
-    /// The members of a ring that make a move when they're dragged.
-    pub draggable: Vec<NodeId>,
     /// Whether time is paused between the learner's moves.
     pub pauses_time: bool,
     /// Whether the space-time diagram is shown even while the workbench is closed.
@@ -37,9 +31,9 @@ impl StageConfig {
         self.palette.as_ref().is_none_or(|palette| palette.contains(&verb))
     }
 
-    /// Returns this configuration with all faults disabled and no tap target.
+    /// Returns this configuration with all faults disabled.
     pub fn read_only(self) -> StageConfig {
-        StageConfig { palette: Some(vec![]), has_menus: false, tap_target: None, draggable: vec![], ..self }
+        StageConfig { palette: Some(vec![]), has_menus: false, ..self }
     }
 }
 

@@ -5,9 +5,10 @@ use std::sync::Arc;
 use faultline_lessons::pacing::{Advance, Pacing, format_approximate};
 use faultline_lessons::player::Input;
 use faultline_model::{Duration, MsgId, Time};
+use faultline_scene::{Gesture, Handle};
 use faultline_sim::{InFlightMessage, NodeView, Timeline, WorldView};
 
-use super::{Engine, Flow, Session, Snapshot, TapTarget, Target};
+use super::{Engine, Flow, Session, Snapshot, Target};
 use crate::ui::*;
 
 /// Limits the work per animation frame to keep the page responsive.
@@ -388,33 +389,17 @@ impl Session {
         }
         self.send(Input::Play);
         let is_quiescent = self.snapshot.with_untracked(|snapshot| snapshot.next_due.is_none());
-        if !self.playing.get_untracked()
-            && (self.is_at_end() || is_quiescent && self.config.with_untracked(|it| it.tap_target.is_none()))
-        {
+        if !self.playing.get_untracked() && (self.is_at_end() || is_quiescent) {
             self.seek(self.start_cursor.get_untracked());
         }
         self.play();
     }
 
-    /// Resumes playback after an intervention during a goal, so that the learner sees its effect, unless the
-    /// intervention itself has ended the attempt.
-    pub fn auto_resume(self) {
-        let has_goal = self.config.with_untracked(|config| config.tap_target.is_some());
-        if has_goal && !self.details.get_untracked() && !self.is_at_end() {
-            self.play();
-        }
-    }
-
-    /// Returns the highlighted in-flight message, if the lesson asks the learner to tap a message.
+    /// Returns the highlighted in-flight message, if a tap would catch it.
     pub fn hovered_message(self) -> Option<MsgId> {
         let Some(Target::Msg(id)) = self.highlighted.get_untracked() else { return None };
-        let targets_messages =
-            self.config.with_untracked(|config| config.tap_target == Some(TapTarget::Message));
-        let in_flight = || {
-            self.snapshot
-                .with_untracked(|snapshot| snapshot.view.in_flight.iter().any(|message| message.msg_id == id))
-        };
-        (targets_messages && in_flight()).then_some(id)
+        let catches_it = |handle: &Handle| handle.gesture == Gesture::Catch(id);
+        self.staging.with_untracked(|staging| staging.overlay.handles.iter().any(catches_it)).then_some(id)
     }
 
     /// Steps forward or backward until the stage visibly changes, or by one event if the workbench is open.

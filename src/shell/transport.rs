@@ -32,7 +32,8 @@ pub fn CompactTransport(
         session.step_to_visible_change(backward);
     };
     let awaits_move = Memo::new(move |_| {
-        session.staging.with(|staging| staging.overlay.paused && !staging.overlay.tappable.is_empty())
+        session.config.with(|config| config.pauses_time)
+            && session.staging.with(|staging| staging.overlay.paused && !staging.overlay.handles.is_empty())
     });
     view! {
         <div class="thin" class:idle=is_idle role="group" aria-label=tr!("Transport")>

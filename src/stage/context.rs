@@ -17,7 +17,7 @@ use super::view_tool::saved_arrangement;
 use super::viewport::Viewport;
 use crate::checks::{Evidence, use_evidence};
 use crate::faults::{MenuAnchor, has_actions};
-use crate::session::{LostMessage, Session, Snapshot, TapTarget, Target, use_session};
+use crate::session::{LostMessage, Session, Snapshot, Target, use_session};
 use crate::ui::*;
 
 /// The smallest size that a scene is laid out for, in pixels. A smaller stage scales it down.
@@ -153,10 +153,9 @@ impl StageContext {
 
     /// Returns `true` if dragging across the stage draws a partition. Reactive.
     pub fn can_draw(self) -> bool {
-        let is_task = || self.session.config.with(|config| config.tap_target == Some(TapTarget::Network));
         let has_handle =
             || self.scene.with(|scene| scene.handles.iter().any(|it| it.gesture == Gesture::Split));
-        has_handle() || self.partition_tool_open.get() || (self.session.is_simplified() && is_task())
+        has_handle() || self.partition_tool_open.get()
     }
 
     /// Returns `true` if every node, message and link has a menu of all its faults.

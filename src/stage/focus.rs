@@ -16,7 +16,7 @@ const CURRENT_TAB_STOP: &str = "[tabindex='0']";
 /// The candidates for the tab stop, best first.
 const TAB_STOPS: [&str; 5] = [".handle:focus", ".takes > .handle", BUTTONS[2], CURRENT_TAB_STOP, BUTTONS[0]];
 /// The controls that Escape moves focus to.
-const NEXT_CONTROL: &str = ".answer:enabled, .move:enabled, #go:not([hidden]), .trans button, .thin button";
+const NEXT_CONTROL: &str = ".answer:enabled, #go:not([hidden]), .trans button, .thin button";
 /// Above this many nodes, the left and right arrows also move focus instead of stepping through events.
 const LARGE_CLUSTER: usize = 60;
 

@@ -16,7 +16,7 @@ use super::partition::{extend, split_along};
 use super::view_tool::move_node;
 use super::viewport::Viewport;
 use super::{handles, ring};
-use crate::session::{TapTarget, Target};
+use crate::session::Target;
 use crate::ui::*;
 
 /// A press that moves farther than this is a drag.
@@ -123,8 +123,7 @@ impl Gestures {
     fn aim(self, event: &MouseEvent) -> Option<Target> {
         let stage = self.stage;
         let hit = event_target_of(event);
-        let wants_link = stage.session.config.with(|config| config.tap_target == Some(TapTarget::Link));
-        if wants_link || matches!(hit, Some(Target::Node(_) | Target::Msg(_))) {
+        if matches!(hit, Some(Target::Node(_) | Target::Msg(_))) {
             return hit;
         }
         let reach = if is_touch(event) { TOUCH_REACH_PX } else { MOUSE_REACH_PX };

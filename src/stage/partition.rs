@@ -45,7 +45,6 @@ pub fn split_along(stage: StageContext, line: &[Point]) {
         }
         Some(groups) => {
             session.act_or_warn(Action::Partition(groups));
-            session.auto_resume();
         }
         None => session.notify(
             Severity::Info,

@@ -3,25 +3,56 @@
 //! The run doesn't change until the member is dropped. Until then, the scene previews the result.
 
 use faultline_lessons::player::Input;
+use faultline_lessons::task::OpenMove;
 use faultline_model::NodeId;
-use faultline_scene::{Drag, Point};
+use faultline_scene::{Drag, Gesture, Handle, Point};
 use faultline_sim::Action;
 use leptos::ev::KeyboardEvent;
 
 use super::context::StageContext;
 use super::focus::event_target_of;
+use crate::faults::target_id;
 use crate::session::{Feature, Target};
 use crate::ui::*;
+use crate::widgets::focus_on;
 
 /// The number of arrow key presses that go once around the ring. With Shift, it takes a fifth as many.
 const KEY_STEPS: u64 = 120;
+
+/// Returns the lesson's handle for moving `node`, whose stops are positions on the ring. The workbench needs none.
+fn handle(stage: StageContext, node: NodeId) -> Option<Handle> {
+    let scene = stage.scene.get_untracked();
+    let moves_node = |it: &&Handle| matches!(it.gesture, Gesture::Slide(at, _) if at == node);
+    scene.movable_member(node).and(scene.handles.iter().find(moves_node)).cloned()
+}
+
+/// Returns the index of the stop of `handle` that is nearest to `position`, on a ring of `size` positions.
+fn nearest_stop(handle: &Handle, position: u64, size: u64) -> usize {
+    let distance = |stop: &usize| {
+        let one_way = handle.stops[*stop].0.unsigned_abs().abs_diff(position) % size.max(1);
+        one_way.min(size - one_way)
+    };
+    (0..handle.stops.len()).min_by_key(distance).unwrap_or_default()
+}
+
+/// Starts moving a member that was tapped. Returns `false` if `target` has no handle for that.
+pub fn pick_up(stage: StageContext, target: &Target) -> bool {
+    let &Target::Node(node) = target else { return false };
+    handle(stage, node)
+        .inspect(|_| {
+            stage.session.drag.set(Some(Drag { node, position: None }));
+            focus_on(&format!("#{}", target_id(target)));
+            stage.session.announce(tr!("Tap the ring, or use the arrow keys and Enter"));
+        })
+        .is_some()
+}
 
 /// Returns `true` if the learner can move `node` along the ring.
 pub fn can_move(stage: StageContext, node: NodeId) -> bool {
     let session = stage.session;
     stage.scene.get_untracked().movable_member(node).is_some_and(|_| {
         if untrack(|| session.is_simplified()) {
-            session.config.with_untracked(|config| config.draggable.contains(&node))
+            handle(stage, node).is_some()
         } else {
             !session.restrictions.with_value(|limits| limits.disables(Feature::Faults))
         }
@@ -31,7 +62,12 @@ pub fn can_move(stage: StageContext, node: NodeId) -> bool {
 /// Previews `node` at the position on the ring that is nearest to `point`.
 pub fn move_to(stage: StageContext, node: NodeId, point: Point) {
     let position = stage.renderer.with_untracked(|renderer| renderer.frame()?.ring_position(point));
-    let drag = Some(Drag { node, position });
+    let size = stage.scene.get_untracked().movable_member(node).map_or(1, |(ring, _)| ring.size);
+    let snap = |position| {
+        handle(stage, node)
+            .map_or(position, |it| it.stops[nearest_stop(&it, position, size)].0.unsigned_abs())
+    };
+    let drag = Some(Drag { node, position: position.map(snap) });
     if stage.session.drag.get_untracked() != drag {
         stage.session.drag.set(drag);
     }
@@ -43,8 +79,9 @@ pub fn drop_member(stage: StageContext) {
     let Some(Drag { node, position: Some(position) }) = session.drag.get_untracked() else { return };
     let operation = stage.scene.get_untracked().movable_member(node).and_then(|(_, it)| it.move_operation);
     session.drag.set(None);
-    if untrack(|| session.is_simplified()) {
-        session.send(Input::Place(node, position));
+    if let Some(Handle { gesture, stops, .. }) = handle(stage, node) {
+        let stop = stops.iter().position(|stop| stop.0.unsigned_abs() == position).unwrap_or_default();
+        session.send(Input::Use(OpenMove { gesture, stop }));
     } else if let Some(operation) = operation {
         session.act_or_warn(Action::Invoke(node, format!("{operation} {position}")));
         session.play();
@@ -78,7 +115,13 @@ pub fn handle_key(stage: StageContext, event: &KeyboardEvent) -> bool {
     };
     let step = (ring.size / KEY_STEPS).max(1) * if event.shift_key() { 5 } else { 1 } % ring.size;
     let turned = |token: &u64| (token + if is_clockwise { step } else { ring.size - step }) % ring.size;
-    let position = member.tokens.first().map_or(0, turned);
+    let position = match (handle(stage, node), member.tokens.first()) {
+        (Some(it), token) => {
+            let (stop, count) = (nearest_stop(&it, token.copied().unwrap_or(0), ring.size), it.stops.len());
+            it.stops[(stop + if is_clockwise { 1 } else { count - 1 }) % count].0.unsigned_abs()
+        }
+        (None, token) => token.map_or(0, turned),
+    };
     session.drag.set(Some(Drag { node, position: Some(position) }));
     let scene = stage.scene.get_untracked();
     if let Some(((ring, member), node)) = scene.movable_member(node).zip(scene.node(node)) {

@@ -14,7 +14,6 @@ mod exercise;
 mod gradebook;
 mod mark;
 mod review;
-mod rules;
 mod student;
 mod submission;
 mod variant;

@@ -2,12 +2,12 @@
 
 use faultline_catalog as catalog;
 use faultline_i18n::{tr, trn};
-use faultline_lessons::player::move_label;
+use faultline_lessons::player::{move_label, replay_move};
 use faultline_lessons::runner::{Watcher, prepare_setup};
-use faultline_lessons::{Goal, Lesson, Moves, Settings, Step};
-use faultline_sim::{Action, Intervention, Run, Script, Timeline, link};
+use faultline_lessons::{Lesson, Rules, Settings, Step};
+use faultline_sim::{Action, Intervention, Run, Timeline, link};
 
-use crate::{Answer, Item, Mark, Outcome, Review, StudentId, rules, stable_hash};
+use crate::{Answer, Item, Mark, Outcome, Review, StudentId, stable_hash};
 
 /// The number of seeds to try for a student. The tests check that about one in eight works, or more.
 const MAX_SEEDS: u32 = 256;
@@ -32,6 +32,7 @@ pub enum VariantError {
 pub struct Variant {
     /// A lesson whose only step is the challenge.
     lesson: Lesson,
+    rules: Rules,
     student: StudentId,
     seeds_tried: u32,
 }
@@ -39,7 +40,7 @@ pub struct Variant {
 /// Something that a student did in their run.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PlayedMove {
-    /// The text of the move's button, or else the narration of the intervention.
+    /// The move in words, or else the narration of the intervention.
     pub label: String,
     /// The cursor position after the move.
     pub end: u32,
@@ -82,16 +83,17 @@ impl Variant {
     /// Cuts a lesson down to one challenge, without the runs that were scripted for the lesson's own seed.
     fn isolate(lesson: &Lesson, goal: &str, student: &StudentId) -> Option<Variant> {
         let (source_step, step, goal) = lesson.assignable_goals().find(|(_, _, other)| other.id == goal)?;
+        let rules = step.task.clone()?;
         let step = Step {
             stage: lesson.stage_at(source_step).map(|(_, stage)| stage.clone()),
-            goals: vec![Goal { fix: None, search: None, ..goal.clone() }],
+            goals: vec![goal.clone()],
             follow_ups: vec![],
             contrast: None,
             ..step.clone()
         };
         let lesson =
             Lesson { steps: vec![step], knobs: vec![], quiz: vec![], experiments: vec![], ..lesson.clone() };
-        Some(Variant { lesson, student: student.clone(), seeds_tried: 0 })
+        Some(Variant { lesson, rules, student: student.clone(), seeds_tried: 0 })
     }
 
     /// Returns a lesson whose only step is this variant, for the lesson player.
@@ -118,34 +120,28 @@ impl Variant {
     ///
     /// # Errors
     ///
-    /// Fails if a move or a command is impossible.
-    pub fn play(&self, script: &str) -> Result<Answer, String> {
-        let mut timeline = self.setup()?;
-        let Some(moves) = &self.step().moves else {
-            let script = Script::parse(script).map_err(|error| error.to_string())?;
-            script.run(&mut timeline).map_err(|failure| failure.to_string())?;
-            return Ok(Answer::from_run(&self.lesson, &timeline, vec![]));
-        };
-        let keys = move_keys(script);
-        rules::make_moves(&mut timeline, moves, &keys).map_err(impossible_move)?;
+    /// Fails if a move is impossible.
+    pub fn play(&self, moves: &str) -> Result<Answer, String> {
+        let (mut timeline, keys) = (self.setup()?, move_keys(moves));
+        self.make_moves(&mut timeline, &keys)?;
         Ok(Answer::from_run(&self.lesson, &timeline, keys))
     }
 
-    /// Checks that the lesson's solution works with the current seed and, in running time, where luck can decide the
-    /// outcome, that its wrong path doesn't.
-    fn check_seed(&self) -> Result<(), String> {
-        let Goal { solution, wrong_path, .. } = &self.step().goals[0];
-        let reaches_goal = |script: &str| match &self.step().moves {
-            Some(moves) => Ok(self.replay_task(self.setup()?, moves, &move_keys(script))?.1),
-            None => self.replay(&self.play(script)?).map(|mark| mark.outcome == Outcome::Solved),
+    /// Makes the moves with the given keys within the task's budget, and returns the cursor position after each.
+    /// Submitted files are untrusted, so every move is checked again.
+    fn make_moves(&self, timeline: &mut Timeline, keys: &[String]) -> Result<Vec<u32>, String> {
+        let mut made = vec![];
+        let make = |(index, key): (usize, &String)| match replay_move(timeline, &self.rules, &mut made, key) {
+            true => Ok(timeline.cursor()),
+            false => Err(tr!("The challenge doesn’t allow move {number}.", number = index + 1)),
         };
-        if !reaches_goal(solution)? {
-            return Err(misses_goal().reason);
-        }
-        if self.step().moves.is_none() && reaches_goal(wrong_path) == Ok(true) {
-            return Err(tr!("A wrong answer reaches the goal.").to_owned());
-        }
-        Ok(())
+        keys.iter().enumerate().map(make).collect()
+    }
+
+    /// Checks that the lesson's solution works with the current seed.
+    fn check_seed(&self) -> Result<(), String> {
+        let (_, is_solved) = self.replay_task(self.setup()?, &move_keys(&self.step().goals[0].solution))?;
+        if is_solved { Ok(()) } else { Err(misses_goal().reason) }
     }
 
     /// Replays an untrusted answer under the challenge's rules.
@@ -158,22 +154,22 @@ impl Variant {
         Mark { link: link::decode(&answer.run).is_ok().then(|| review.to_link()), ..mark }
     }
 
-    /// Lists the student's moves in an untrusted answer. If it's rejected, or the challenge is played in running time,
-    /// those are the run's interventions after the setup. A run that can't be replayed has none.
+    /// Lists the student's moves in an untrusted answer. If it's rejected, those are the run's interventions after the
+    /// setup. A run that can't be replayed has none.
     pub fn played_moves(&self, answer: &Answer) -> Vec<PlayedMove> {
-        let played = match &self.step().moves {
-            Some(moves) if self.replay(answer).is_ok() => self.label_moves(moves, &answer.moves),
-            _ => self.narrate_interventions(answer),
+        let played = match self.replay(answer) {
+            Ok(_) => self.label_moves(&answer.moves),
+            Err(_) => self.narrate_interventions(answer),
         };
         played.unwrap_or_default()
     }
 
-    fn label_moves(&self, moves: &Moves, keys: &[String]) -> Option<Vec<PlayedMove>> {
-        let mut timeline = self.setup().ok()?;
+    fn label_moves(&self, keys: &[String]) -> Option<Vec<PlayedMove>> {
+        let (mut timeline, mut made) = (self.setup().ok()?, vec![]);
         let play = |key: &String| {
             let label = move_label(&self.lesson, 0, &timeline, key)?;
-            rules::make_moves(&mut timeline, moves, std::slice::from_ref(key)).ok()?;
-            Some(PlayedMove { label, end: timeline.cursor() })
+            replay_move(&mut timeline, &self.rules, &mut made, key)
+                .then(|| PlayedMove { label, end: timeline.cursor() })
         };
         keys.iter().map(play).collect()
     }
@@ -194,54 +190,27 @@ impl Variant {
         let run = link::decode(&answer.run).map_err(|reason| tr!("The run is damaged: {reason}."))?;
         let setup = self.setup()?;
         check_origin(&run, &setup)?;
-        let (is_solved, reason) = match &self.step().moves {
-            Some(moves) => {
-                let (timeline, is_solved) = self.replay_task(setup, moves, &answer.moves)?;
-                if (timeline.interventions(), timeline.len()) != (&run.interventions[..], run.length) {
-                    return Err(tr!("The run contains more than the challenge’s own moves.").to_owned());
-                }
-                (is_solved, trn!("Solved in {n} move.", "Solved in {n} moves.", answer.moves.len()))
-            }
-            None => {
-                let count = run.interventions.len() - setup.interventions().len();
-                let reason = trn!("Solved with {n} intervention.", "Solved with {n} interventions.", count);
-                (self.replay_free(&setup, run)?, reason)
-            }
-        };
+        let (timeline, is_solved) = self.replay_task(setup, &answer.moves)?;
+        if (timeline.interventions(), timeline.len()) != (&run.interventions[..], run.length) {
+            return Err(tr!("The run contains more than the challenge’s own moves.").to_owned());
+        }
+        let reason = trn!("Solved in {n} move.", "Solved in {n} moves.", answer.moves.len());
         Ok(if is_solved { Mark::new(Outcome::Solved, reason) } else { misses_goal() })
     }
 
-    /// Makes the moves of a challenge in paused time. Returns the run, and whether it reaches the goal.
-    fn replay_task(
-        &self,
-        mut timeline: Timeline,
-        moves: &Moves,
-        keys: &[String],
-    ) -> Result<(Timeline, bool), String> {
+    /// Makes the moves. Returns the run, and whether it reaches the goal.
+    fn replay_task(&self, mut timeline: Timeline, keys: &[String]) -> Result<(Timeline, bool), String> {
         if keys.len() > MAX_MOVES {
             return Err(too_long());
         }
         let start = timeline.cursor();
-        let ends = rules::make_moves(&mut timeline, moves, keys).map_err(impossible_move)?;
+        let ends = self.make_moves(&mut timeline, keys)?;
         let (goal, mistake) = self.watch(&mut timeline, start);
         // A move that triggers the feedback on a mistake ends the attempt, unless it also reaches the goal.
         let move_at = |cursor: u32| ends.partition_point(|end| *end < cursor);
         let is_solved =
             goal.is_some_and(|goal| mistake.is_none_or(|mistake| move_at(mistake) == move_at(goal)));
         Ok((timeline, is_solved))
-    }
-
-    /// Replays a challenge in running time, and returns whether the run reaches the goal.
-    fn replay_free(&self, setup: &Timeline, mut run: Run) -> Result<bool, String> {
-        let own = &run.interventions[setup.interventions().len()..];
-        if let Some(forbidden) = own.iter().find(|it| !rules::allows(self.lesson.palette_at(0), &it.action)) {
-            return Err(tr!("The challenge doesn’t allow “{verb}”.", verb = forbidden.action.verb()));
-        }
-        run.plan.clear();
-        let world = catalog::build(&run.scenario).map_err(|error| error.to_string())?;
-        let mut timeline =
-            Timeline::restore(&run, world).map_err(|reason| tr!("The run is damaged: {reason}."))?;
-        Ok(self.watch(&mut timeline, setup.cursor()).0.is_some())
     }
 
     /// Returns the cursor position at which the goal is first met, and that of the first mistake until then.
@@ -283,10 +252,6 @@ fn check_origin(run: &Run, setup: &Timeline) -> Result<(), String> {
 
 fn move_keys(script: &str) -> Vec<String> {
     faultline_lessons::player::move_keys(script).into_iter().map(str::to_owned).collect()
-}
-
-fn impossible_move(index: usize) -> String {
-    tr!("The challenge doesn’t allow move {number}.", number = index + 1)
 }
 
 fn too_long() -> String {

@@ -9,7 +9,7 @@ use faultline_homework::{
 };
 use faultline_lab::exercise::builtin;
 use faultline_lessons::runner::prepare_setup;
-use faultline_lessons::{Lesson, Settings, content};
+use faultline_lessons::{Fault, Lesson, Settings, content};
 use faultline_sim::{Run, Script, Timeline, link};
 
 /// A challenge that is played in moves.
@@ -57,7 +57,7 @@ fn every_assignable_challenge_has_fair_variants() {
     const STUDENTS: u32 = 3;
     let mut problems = vec![];
     for lesson in content::lessons().unwrap() {
-        for (_, step, goal) in lesson.assignable_goals() {
+        for (_, _, goal) in lesson.assignable_goals() {
             let mut report =
                 |problem: String| problems.push(format!("{}/{}: {problem}", lesson.slug, goal.id));
             let mut seeds = 0;
@@ -71,11 +71,10 @@ fn every_assignable_challenge_has_fair_variants() {
                 };
                 seeds += variant.seeds_tried();
                 let outcome = |script| variant.play(script).map(|answer| variant.grade(&answer).outcome);
-                let idle = if step.moves.is_some() { "" } else { "run 300 events" };
                 if outcome(&goal.solution) != Ok(Outcome::Solved) {
                     report("the solution doesn't score".to_owned());
                 }
-                if [idle, &goal.wrong_path].into_iter().any(|script| outcome(script) == Ok(Outcome::Solved)) {
+                if ["", &goal.wrong_path].into_iter().any(|script| outcome(script) == Ok(Outcome::Solved)) {
                     report("doing nothing or the wrong path scores".to_owned());
                 }
             }
@@ -156,13 +155,6 @@ fn settings_and_setup_are_enforced() {
 }
 
 #[test]
-fn faults_outside_the_palette_are_rejected() {
-    let variant = variant(FREE, "ana");
-    let script = format!("{}\ncrash S1", variant.lesson().steps[0].goals[0].solution);
-    assert_rejected(&variant, &variant.play(&script).unwrap(), "doesn’t allow “crash”");
-}
-
-#[test]
 fn a_task_allows_only_its_moves() {
     let variant = variant(TASK, "ana");
     let answer = solution(&variant);
@@ -181,20 +173,14 @@ fn a_task_allows_only_its_moves() {
 }
 
 #[test]
-fn a_move_cannot_be_used_more_often_than_it_is_offered() {
-    let mut lesson = lesson("paxos");
+fn a_task_keeps_to_its_budget() {
+    let mut lesson = lesson("raft-elections");
     let step = lesson.steps.iter_mut().find(|step| step.challenge).unwrap();
     let goal = step.goals[0].id.clone();
-    let wait = faultline_lessons::ScriptedMove {
-        id: "wait".into(),
-        script: "latency P1->A1 5ms".into(),
-        times: Some(2),
-        ..Default::default()
-    };
-    step.moves.as_mut().unwrap().actions.push(wait);
+    step.task.as_mut().unwrap().budget.push((Fault::Pause, 1));
     let variant = Variant::new(&lesson, &goal, &id("ana")).unwrap();
-    assert!(variant.play("wait\nwait").is_ok());
-    assert!(variant.play("wait\nwait\nwait").is_err_and(|reason| reason.contains("move 3")));
+    assert!(variant.play("pause S1\nresume S1").is_ok());
+    assert!(variant.play("pause S1\nresume S1\npause S1").is_err_and(|reason| reason.contains("move 3")));
 }
 
 fn assignment(title: &str, items: &[&str]) -> Assignment {

@@ -1,8 +1,7 @@
 //! The checks that every lesson must pass, run by `faultline verify` and by the tests.
 //!
-//! The checks execute every run of a lesson in the simulator. To show that a fix works, they replay the
-//! goal's solution against the fixed system and, if the goal has a `search`, explore all states within its
-//! bounds. To check what learners see, they rehearse each step with the same player as the page.
+//! The checks execute every run of a lesson in the simulator. They search every position of each
+//! task, and replay its solution against each repair. To check what learners see, they rehearse each step with the same player as the page.
 
 mod answers;
 mod execution;
@@ -10,7 +9,6 @@ mod hands;
 mod language;
 pub(crate) mod ordering;
 mod play;
-mod searches;
 mod staging;
 mod summary_map;
 mod tasks;
@@ -33,11 +31,10 @@ use crate::{frames, runs};
 pub enum LessonCheck {
     /// The run for each wrong answer fails an `expect`, and the run for the correct answer passes.
     WrongBeliefsFail,
-    /// Each goal is unmet initially and after the wrong path, and the solution meets it at par (the stated
-    /// optimal cost). If the goal has a search, the search finds nothing shorter.
+    /// Each goal is unmet initially and after the wrong path, and the solution meets it. A task's search
+    /// is exhaustive.
     GoalsCanBeReached,
-    /// The fix defeats the goal's solution and, if there is a search, every other attack within its bounds.
-    /// Both sides of each contrast meet their expectations.
+    /// Each repair has the outcome that it claims, and both sides of each contrast meet their expectations.
     #[serde(rename = "mended-resists")]
     FixesHold,
     /// Each step loads, reaches its outcome, and has the same digest after rewinding and replaying.
@@ -52,7 +49,7 @@ pub enum LessonCheck {
     OutcomesAreShown,
     /// Neither doing nothing nor always taking the first move meets a goal.
     TasksNeedThought,
-    /// In a lesson with a playground, at least half of the steps are played on the stage, at most two are answered from a
+    /// A lesson ends with a playground, at least half of the steps are played on the stage, at most two are answered from a
     /// list, and machines keep their color and their place unless a step says otherwise.
     HandsComeFirst,
     /// Random taps, drags and undos in an open task or a playground all get a response, and lead to legible frames with a
@@ -71,7 +68,7 @@ pub enum LessonCheck {
     SizesAreWithinLimits,
     /// Quoted numbers match the reference table and don't overstate how well they were verified.
     NumbersAreSourced,
-    /// Every fault that a run uses is on its step's palette of available faults.
+    /// Every fault that a run uses is on the lesson's palette.
     #[serde(rename = "tools-are-offered")]
     FaultsAreOnPalette,
     /// Each run has the same digest when repeated and when restored from its link.
@@ -116,7 +113,7 @@ impl LessonCheck {
     pub fn description(self) -> &'static str {
         match self {
             LessonCheck::WrongBeliefsFail => "wrong predictions fail when run",
-            LessonCheck::GoalsCanBeReached => "goals are reachable at par, and not by accident",
+            LessonCheck::GoalsCanBeReached => "goals are reachable, and not by accident",
             LessonCheck::FixesHold => "fixes prevent the violation",
             LessonCheck::StepsAreReversible => "every step loads and rewinds",
             LessonCheck::RunsAreWatchable => "notes appear and runs are easy to follow",
@@ -280,12 +277,12 @@ impl Checker {
         Checker { lesson: Arc::new(lesson), report, tasks, completed_tasks: 0, rehearsals: vec![] }
     }
 
-    /// Skips the goals' searches, which take most of the time.
+    /// Skips the tasks' searches and random play, which take most of the time.
     #[must_use]
     pub fn without_searches(mut self) -> Checker {
         self.tasks.retain(|task| !matches!(task, Task::Searches(_)));
         for (index, step) in self.lesson.steps.iter().enumerate() {
-            for goal in step.goals.iter().filter(|goal| goal.search.is_some() || step.task().is_some()) {
+            for goal in step.goals.iter().filter(|_| step.task.is_some()) {
                 let subject = format!("{}, goal {}", step_subject(&self.lesson, index), goal.id);
                 self.report.record_unchecked(&subject, "the search was skipped".to_owned());
             }
@@ -318,12 +315,7 @@ impl Checker {
             Some(Task::Step(step)) => {
                 execution::check_step(lesson, step, report);
                 tasks::check_tasks(lesson, step, report);
-                // Challenges in the workbench can have very long runs, which `Task::Run` already executes.
-                let content = &lesson.steps[step];
-                let needs_player = frames::is_staged(lesson, step)
-                    || !content.notes.is_empty()
-                    || !content.follow_ups.is_empty();
-                let rehearsal = needs_player.then(|| try_rehearse(lesson, step, report)).flatten();
+                let rehearsal = try_rehearse(lesson, step, report);
                 if let Some(rehearsal) = &rehearsal {
                     staging::check_runs(lesson, step, rehearsal, report);
                     staging::check_frames(lesson, step, rehearsal, report);
@@ -332,7 +324,6 @@ impl Checker {
             }
             Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
             Some(Task::Searches(step)) => {
-                searches::check_searches(lesson, step, report);
                 hands::check_step(lesson, step, report);
             }
             Some(Task::Text) => {

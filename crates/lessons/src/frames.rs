@@ -15,7 +15,7 @@ const MAX_LISTED_STILLS: usize = 2;
 
 /// Returns `true` if learners see the step on the lesson's stage. An ordering exercise replaces the stage.
 pub fn is_staged(lesson: &Lesson, step: usize) -> bool {
-    lesson.is_on_quiet_page(step) && lesson.steps.get(step).is_some_and(|step| step.order.is_none())
+    lesson.steps.get(step).is_some_and(|step| step.order.is_none())
 }
 
 /// Draws the stills of one step. Like the page, it plans again only when the requirements change.

@@ -13,7 +13,6 @@ mod recap;
 mod rules;
 mod scene;
 mod source;
-mod task;
 
 use faultline_model::Duration;
 use faultline_sim::{Predicate, Scenario};
@@ -22,7 +21,7 @@ use serde::{Deserialize, Serialize};
 pub use chart::{Chart, Statistic, XAxis};
 pub use faultline_scene::{Arrangement, ArrangementError, Casting, NodePosition, Region};
 pub use faultline_sim::Verb;
-pub use goal::{Fix, Goal, GoalSearch, Mistake, Par};
+pub use goal::{Goal, Mistake};
 pub use matching::{MAX_PAIR_WORDS, MAX_PAIRS, MIN_PAIRS, Matching, Pair};
 pub use outcome::OutcomeRule;
 pub use panel::{CodeLine, Panel};
@@ -31,7 +30,6 @@ pub use recap::{DefinedTerm, Recap};
 pub use rules::{ClientRequest, Control, Fault, Playground, RepairOutcome, Repairs, Rules};
 pub use scene::{Dial, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
 pub use source::{Provenance, QuotedNumber, Source};
-pub use task::{Moves, ScriptedMove};
 
 use crate::Labels;
 use crate::prose::{Block, Inline};
@@ -42,9 +40,6 @@ pub const MAX_STEPS: usize = 8;
 pub const MAX_WORDS: usize = 55;
 /// The number of questions in a quiz.
 pub const QUIZ_LENGTH: usize = 5;
-/// The lesson and goal of each challenge whose outcome depends too much on the seed for it to be fair homework. The
-/// tests of `faultline-homework` find such challenges.
-const UNASSIGNABLE_GOALS: [(&str, &str); 1] = [("failure-detectors", "tuned")];
 
 /// A compiled lesson.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
@@ -100,7 +95,7 @@ pub struct Lesson {
     /// The panels next to the stage.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub panels: Vec<Panel>,
-    /// The faults that the learner can inject, unless a step restricts them.
+    /// The faults that the learner can inject under Details.
     pub palette: Vec<Verb>,
     /// The names of the knobs that the learner can adjust.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -194,15 +189,12 @@ pub struct Step {
     /// The rules for the outcome banner, for all of the step's runs.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub outcome: Vec<OutcomeRule>,
-    /// The moves for reaching the step's goals. If `None`, the learner uses the fault menus as time runs.
+    /// The rules of an open task, in which time stands still between the learner's moves.
     #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub moves: Option<Moves>,
-    /// The controls and faults of a system that keeps running. Mutually exclusive with `moves`.
+    pub task: Option<Rules>,
+    /// The controls and faults of a system that keeps running. Mutually exclusive with `task`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub playground: Option<Playground>,
-    /// The faults available in this step. Defaults to the lesson's palette.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub palette: Option<Vec<Verb>>,
     /// A question to answer before the run starts.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub prediction: Option<Prediction>,
@@ -213,9 +205,6 @@ pub struct Step {
     /// is paced so that each event can be followed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub per_second: Option<Duration>,
-    /// The request that tapping a node sends, such as "ask 1". "pause" pauses the node instead.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub tap: String,
     /// The caption of the first run, if others follow.
     #[serde(rename = "about")]
     #[serde(default, skip_serializing_if = "String::is_empty")]
@@ -305,12 +294,6 @@ pub enum LessonPart {
 }
 
 impl Lesson {
-    /// Returns `true` if a step can be played without the workbench. Of the challenges, only the first and those
-    /// with moves can.
-    pub fn is_on_quiet_page(&self, step: usize) -> bool {
-        step <= self.main_steps().len() || self.steps.get(step).is_some_and(|step| step.moves.is_some())
-    }
-
     /// Returns `true` if the first step needs the `figures` chunk, which draws charts, partitions and
     /// clusters of more than 60 nodes.
     pub fn starts_with_figures(&self) -> bool {
@@ -342,10 +325,8 @@ impl Lesson {
 
     /// Returns the goals of the challenges that can be assigned as homework, each with its step and that step's index.
     pub fn assignable_goals(&self) -> impl Iterator<Item = (usize, &Step, &Goal)> {
-        let goals = self
-            .challenges()
-            .flat_map(|(index, step)| step.goals.iter().map(move |goal| (index, step, goal)));
-        goals.filter(|(_, _, goal)| !UNASSIGNABLE_GOALS.contains(&(self.slug.as_str(), goal.id.as_str())))
+        let tasks = self.challenges().filter(|(_, step)| step.task.is_some());
+        tasks.flat_map(|(index, step)| step.goals.iter().map(move |goal| (index, step, goal)))
     }
 
     /// Returns the scenario for a run with the given overrides.
@@ -405,11 +386,9 @@ impl Lesson {
         let mut protocols = vec![self.protocol.as_str()];
         let trials = steps.iter().flat_map(Step::trials).chain(quiz.iter().flat_map(Question::trials));
         let stages = steps.iter().filter_map(|step| Some(&step.stage.as_ref()?.settings));
-        let goals = steps.iter().flat_map(|step| &step.goals);
-        let fixes = goals.filter_map(|goal| Some(&goal.fix.as_ref()?.settings));
         let dials = steps.iter().filter_map(|step| Some(&step.dial.as_ref()?.scene));
         let scenes = steps.iter().flat_map(|step| &step.follow_ups).chain(dials).map(|scene| &scene.settings);
-        for settings in stages.chain(trials.map(|trial| &trial.settings)).chain(fixes).chain(scenes) {
+        for settings in stages.chain(trials.map(|trial| &trial.settings)).chain(scenes) {
             if let Some(name) = settings.protocol.as_deref().filter(|name| !protocols.contains(name)) {
                 protocols.push(name);
             }
@@ -437,11 +416,6 @@ impl Lesson {
     /// Returns the arrangement of nodes for `step`.
     pub fn layout_at(&self, step: usize) -> &Arrangement {
         self.steps.get(step).and_then(|step| step.layout.as_ref()).unwrap_or(&self.layout)
-    }
-
-    /// Returns the faults available at `step`.
-    pub fn palette_at(&self, step: usize) -> &[Verb] {
-        self.steps.get(step).and_then(|step| step.palette.as_deref()).unwrap_or(&self.palette)
     }
 }
 

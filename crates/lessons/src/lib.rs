@@ -66,11 +66,11 @@ pub use faultline_scene::figure_chunk;
 pub use labels::Labels;
 pub use lesson::{
     Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
-    Control, DefinedTerm, Dial, ExperimentSummary, Fault, Fix, Goal, GoalSearch, Lesson, LessonPart,
-    MAX_PAIR_WORDS, MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake, Moves, NodePosition, Note,
-    NoteAnchor, OrderingTask, OutcomeRule, Pair, Panel, Par, Playground, Prediction, Provenance, QUIZ_LENGTH,
-    Question, QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedMove,
-    ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step, StepPane, Trial, Verb, XAxis,
+    Control, DefinedTerm, Dial, ExperimentSummary, Fault, Goal, Lesson, LessonPart, MAX_PAIR_WORDS,
+    MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake, NodePosition, Note, NoteAnchor,
+    OrderingTask, OutcomeRule, Pair, Panel, Playground, Prediction, Provenance, QUIZ_LENGTH, Question,
+    QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings,
+    Source, Stage, Statistic, Step, StepPane, Trial, Verb, XAxis,
 };
 #[cfg(feature = "site")]
 pub use pages::{PageSource, not_found_html, pages, site_header, teach_messages};

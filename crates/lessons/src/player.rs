@@ -19,7 +19,6 @@ mod random_play;
 mod rehearsal;
 mod runs;
 mod staging;
-mod tap;
 #[cfg(test)]
 mod tests;
 mod verdict;
@@ -33,8 +32,7 @@ use faultline_sim::{Action, Operation, Run, Timeline};
 
 #[cfg(feature = "author")]
 pub(crate) use self::consequences::{CONSEQUENCE_SECONDS, silent_faults};
-pub(crate) use self::moves::replay_move;
-pub use self::moves::{Move, move_label, replay_moves};
+pub use self::moves::{Move, move_label, replay_move};
 pub use self::ordering::linearization_points;
 use self::playback::Playback;
 pub use self::presenter::{Beat, Presenter, Slide, SlideState, Turn};
@@ -46,7 +44,6 @@ pub use self::rehearsal::{
 pub(crate) use self::runs::alternative_runs;
 pub use self::runs::move_keys;
 pub use self::staging::still_staging;
-pub use self::tap::{TapTarget, tap_action};
 pub use self::verdict::describe_trial;
 use crate::pacing::Advance;
 use crate::runner::{LessonRunner, Pairing, Phase, PrepareError, Screen, TrialId};
@@ -87,8 +84,7 @@ pub enum Input {
     Ordered,
     /// Makes the move with this key, as soon as the previous move has played out.
     Move(String),
-    /// Taps a machine, a message or a wire. In a step without handles, nothing happens unless the tap makes a move
-    /// or issues the step's tap command.
+    /// Taps a machine, a message or a wire. It makes a move if the target has exactly one, and otherwise gets a remark.
     Tap(Target),
     /// Asks for a response to a tap that had no effect, on a target or else on the ground.
     Explain(Option<Target>),
@@ -112,8 +108,6 @@ pub enum Input {
     Backtrack,
     /// Starts an attempt on the system with the repair that is on the stage.
     AttackRepair,
-    /// Drops a member of a ring at a position. Nothing happens unless that is a move.
-    Place(NodeId, u64),
     /// Takes back the learner's last move or intervention.
     Undo,
     /// Starts a new attempt at the step's goals.
@@ -174,8 +168,6 @@ pub enum Command {
     Remark(Option<Target>, String),
     /// Marks a win.
     Celebrate,
-    /// Lets the learner choose a position on the ring for this node, to be reported as [`Input::Place`].
-    PickUp(NodeId),
     /// Speaks this text in the live region.
     Announce(String),
     /// Displays this text as a notice.
@@ -205,8 +197,6 @@ pub enum PrimaryAction {
     TryAnother,
     /// Starts the first attempt at the goals.
     Try,
-    /// Lets time run in an attempt.
-    Start,
     /// Starts a new attempt.
     Reset,
     /// Moves to the next screen.
@@ -270,8 +260,8 @@ struct Visit {
     moves: Vec<Move>,
     /// The moves that will be offered at the next decision, while one plays out. `None` at a decision.
     next_moves: Option<Vec<Move>>,
-    /// The moves that the learner chose while an earlier one was still playing, oldest first.
-    queued_moves: Vec<Move>,
+    /// The move that the learner chose while an earlier one was still playing.
+    queued_move: Option<OpenMove>,
     /// The result of the attempt, once it's over.
     result: Option<Result<(), Vec<Inline>>>,
     /// The goals that the learner has earned. The runner gets them only with the verdict, which waits for playback.
@@ -395,7 +385,6 @@ impl Player {
             Input::Advise(inquiry, advice) => self.accept_advice(inquiry, advice),
             Input::Backtrack => self.backtrack(timeline)?,
             Input::AttackRepair => self.attack_repair()?,
-            Input::Place(node, position) => self.place(node, position, timeline)?,
             Input::Undo => self.undo(timeline)?,
             Input::Reset => self.restart()?,
             Input::Hint => self.reveal_hint(),
@@ -421,7 +410,7 @@ impl Player {
     }
 
     /// Returns the effect of the main button, or `None` if the learner acts elsewhere.
-    pub fn primary_action(&self, timeline: &Timeline, transport: Transport) -> Option<PrimaryAction> {
+    pub fn primary_action(&self, transport: Transport) -> Option<PrimaryAction> {
         let (playback, phase) = (self.playback.as_ref()?, self.runner.phase());
         let is_playing = transport != Transport::Paused;
         let watch = if is_playing { PrimaryAction::SkipAhead } else { PrimaryAction::Watch };
@@ -445,14 +434,14 @@ impl Player {
             (Phase::Solve, RunId::Attempt) if self.playground().is_some() => {
                 self.step()?.has_dares().then_some(PrimaryAction::Next)
             }
-            (Phase::Solve, RunId::Attempt) => self.attempt_action(timeline, is_playing),
+            (Phase::Solve, RunId::Attempt) => self.visit.result.is_some().then_some(PrimaryAction::Reset),
             (Phase::Solve, _) => Some(PrimaryAction::Try),
             (Phase::Done, _) => Some(PrimaryAction::Next),
         }
     }
 
     fn press_primary(&mut self, timeline: &Timeline, transport: Transport) -> Result<(), PrepareError> {
-        let Some(action) = self.primary_action(timeline, transport) else { return Ok(()) };
+        let Some(action) = self.primary_action(transport) else { return Ok(()) };
         match action {
             // These runs have no known outcome, so the step could never finish with them.
             PrimaryAction::Watch | PrimaryAction::SkipAhead
@@ -460,7 +449,7 @@ impl Player {
             {
                 self.watch()?;
             }
-            PrimaryAction::Watch | PrimaryAction::Start => self.commands.push(Command::Play),
+            PrimaryAction::Watch => self.commands.push(Command::Play),
             PrimaryAction::SkipAhead => self.skip_ahead(timeline)?,
             PrimaryAction::FollowUp(index) => self.play_follow_up(index, timeline)?,
             PrimaryAction::TryAnother => self.commands.push(Command::ShowAnswers),

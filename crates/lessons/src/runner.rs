@@ -18,7 +18,7 @@ use crate::{Goal, GoalCost, Lesson, LessonProgress, PredictionAnswer, QuizAnswer
 pub use matching::Pairing;
 pub use prepare::{
     PrepareError, PreparedRun, TrialId, TrialResult, common_prefix_len, dry_run, prepare_dial, prepare_scene,
-    prepare_search, prepare_setup, prepare_step, run_trial,
+    prepare_setup, prepare_step, run_trial,
 };
 pub(crate) use prepare::{find_outcome, new_timeline, run_script};
 pub use watch::{WatchReport, Watcher};
@@ -137,7 +137,7 @@ impl LessonRunner {
         let solved = step.goals.iter().all(|goal| self.progress.goals.contains_key(&goal.id));
         // A revisited step is complete, unless its task was skipped or its prediction was only just answered.
         let is_revisit = self.progress.completed || self.progress.reached > self.progress.step;
-        let is_open = step.challenge || step.moves.is_some() && !solved;
+        let is_open = step.challenge || step.task.is_some() && !solved;
         if is_revisit && !is_open && !(step.has_prediction() && self.completed_phase.is_none()) {
             return Phase::Done;
         }

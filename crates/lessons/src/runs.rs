@@ -2,7 +2,7 @@
 
 use std::borrow::Cow;
 
-use crate::lesson::{Choice, Dial, Fix, Lesson, Matching, Settings, Stage};
+use crate::lesson::{Choice, Dial, Lesson, Matching, Settings, Stage};
 use crate::prose::plain_text;
 
 pub(crate) struct LessonRun<'l> {
@@ -27,12 +27,10 @@ pub(crate) enum RunKind<'l> {
     WrongAnswer,
     /// A side of a contrast.
     ContrastSide,
+    /// The script that reaches a playground's goal.
     Solution(&'l crate::lesson::Goal),
+    /// A script that misses a playground's goal.
     WrongPath(&'l crate::lesson::Goal),
-    /// The goal's mistake with this index.
-    Mistake(&'l crate::lesson::Goal, usize),
-    /// The solution with the fix applied, which must not reach the goal.
-    Fixed(&'l crate::lesson::Goal),
     /// A run that depends on the learner's moves or on an earlier run, so that only the player can execute it.
     Interactive,
 }
@@ -64,8 +62,7 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
     }
     for (position, scene) in step.follow_ups.iter().enumerate() {
         let (settings, before) = lesson.scene_setup(index, scene);
-        let kind =
-            if scene.continues || scene.script.is_empty() { RunKind::Interactive } else { RunKind::Stage };
+        let kind = if scene.continues { RunKind::Interactive } else { RunKind::Stage };
         push(&format!("run {}", position + 2), kind, settings, vec![before, &scene.script]);
     }
     for (repair, _) in step.repairs().iter().flat_map(|repairs| &repairs.options) {
@@ -82,14 +79,9 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
             );
         }
     }
-    for goal in &step.goals {
+    for goal in step.goals.iter().filter(|_| step.playground.is_some()) {
         let scripts = |script: &'l str| before.into_iter().chain([script]).collect::<Vec<_>>();
         let goal_label = |suffix: &str| format!("goal {}, {suffix}", goal.id);
-        if step.moves.is_some() {
-            let settings = goal.fix.as_ref().map_or(settings.clone(), |fix| settings.with(&fix.settings));
-            push(&goal_label("moves"), RunKind::Interactive, settings, vec![]);
-            continue;
-        }
         push(&goal_label("solution"), RunKind::Solution(goal), settings.clone(), scripts(&goal.solution));
         if !goal.wrong_path.is_empty() {
             push(
@@ -98,15 +90,6 @@ fn add_step_runs<'l>(lesson: &'l Lesson, index: usize, runs: &mut Vec<LessonRun<
                 settings.clone(),
                 scripts(&goal.wrong_path),
             );
-        }
-        for (position, mistake) in goal.mistakes.iter().enumerate() {
-            let label = goal_label(&format!("“{}”", plain_text(&mistake.feedback)));
-            push(&label, RunKind::Mistake(goal, position), settings.clone(), scripts(&mistake.script));
-        }
-        if let Some(Fix { settings: fixed, before: fixed_setup }) = &goal.fix {
-            let setup = fixed_setup.as_deref().or(before);
-            let scripts = setup.into_iter().chain([goal.solution.as_str()]).collect();
-            push(&goal_label("with the fix"), RunKind::Fixed(goal), settings.with(fixed), scripts);
         }
     }
     if let Some(prediction) = &step.prediction {

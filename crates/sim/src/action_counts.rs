@@ -4,7 +4,7 @@ use faultline_model::{SortedMap, Time};
 
 use crate::{Action, Intervention, Timeline};
 
-/// The totals that goals and par scores refer to.
+/// The totals that goals refer to.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ActionCounts {
     /// The number of events so far.

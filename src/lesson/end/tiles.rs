@@ -54,9 +54,7 @@ pub fn tiles(player: LessonPlayer) -> View {
         });
     }
 
-    let has_workbench = !restrictions.disables(Feature::Details);
-    let available = lesson.challenges().filter(|(index, _)| has_workbench || lesson.is_on_quiet_page(*index));
-    tiles.extend(available.map(|(index, step)| challenge(player, index, step)));
+    tiles.extend(lesson.challenges().map(|(index, step)| challenge(player, index, step)));
     if let Some(experiment) = lesson.experiments.first() {
         tiles.push(view! {
             <button type="button" class="tile" on:click=move |_| open_experiment()>

@@ -71,8 +71,8 @@ struct Challenge {
     item: Item,
     /// The step's number, starting at 1.
     step: u32,
-    /// The length of the solution, if the challenge is played in moves.
-    moves: Option<u32>,
+    /// The number of moves in the solution.
+    moves: u32,
     /// The title and the goal, by language. The code for English is empty.
     texts: BTreeMap<String, Vec<String>>,
 }
@@ -87,9 +87,7 @@ impl Challenge {
             goal: texts.get(1)?.clone(),
             group: translate(chapter.title),
             source: translate(lesson.title).to_owned(),
-            size: self
-                .moves
-                .map_or(tr!("Open-ended").to_owned(), |count| trn!("{n} move", "{n} moves", count)),
+            size: trn!("{n} move", "{n} moves", self.moves),
             url: format!("lesson/{}/?step={}", lesson.slug, self.step),
             is_untranslated: language::active().is_some_and(|language| !self.texts.contains_key(language)),
             item: self.item,

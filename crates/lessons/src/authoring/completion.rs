@@ -70,9 +70,7 @@ impl Names<'_> {
         YamlPosition { path, slot, typed }: &YamlPosition<'a>,
     ) -> Candidates<'a> {
         let is_script = match path[..] {
-            [.., "script" | "solution" | "wrong" | "by"] | ["before"] | ["resists" | "search", "before"] => {
-                block != "until"
-            }
+            [.., "script" | "solution" | "wrong" | "by"] | ["before"] => block != "until",
             [.., "shows"] => block == "match",
             _ => false,
         };
@@ -137,19 +135,20 @@ impl Names<'_> {
             ["prerequisites"] => &format.lessons,
             ["experiments"] => &format.experiments,
             ["terms"] => &format.terms,
-            ["deliver" | "drop"] | [.., "in-flight", "kind"] => self.messages,
-            ["layout", "tiers"] | ["layout", "regions", "nodes"] | ["actions", "tap" | "drag"] => {
-                &vocabulary.nodes
-            }
+            ["waits" | "stalls"] | [.., "in-flight", "kind"] => self.messages,
+            ["layout", "tiers"]
+            | ["layout", "regions", "nodes"]
+            | ["targets"]
+            | ["requests", "by" | "at"] => &vocabulary.nodes,
             ["at"] | [.., "notes", "at"] | [.., "marks" | "node" | "from" | "to" | "process" | "knows"] => {
                 &vocabulary.nodes
             }
-            ["tap"] | [.., "call"] => &vocabulary.operations,
+            ["requests", "run"] | [.., "call"] => &vocabulary.operations,
             [.., "protocol"] => &format.protocols,
             [.., "observe", "name"] => &vocabulary.observables,
             [.., "field", "path"] => &vocabulary.fields,
             [.., "role"] => &vocabulary.roles,
-            [.., "violated" | "holds" | "property"] => &vocabulary.properties,
+            [.., "violated" | "holds"] => &vocabulary.properties,
             [.., "fault"] => format.shape("front", &["palette"]).map_or(&[][..], |shape| &shape.values),
             _ => &[],
         };

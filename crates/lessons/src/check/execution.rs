@@ -6,12 +6,11 @@ use faultline_catalog as catalog;
 use faultline_sim::script::Command;
 use faultline_sim::{Script, Timeline, link, variant_name};
 
-use super::play::{PlayOutcome, cost, first_met, play, start};
+use super::play::{PlayOutcome, first_met, play, start};
 use super::{LessonCheck, Report, step_subject};
 use crate::Settings;
-use crate::lesson::{Dial, Goal, Lesson, Par, Verb};
-use crate::prose::plain_text;
-use crate::runner::{PreparedRun, Watcher, prepare_dial, prepare_scene, prepare_step};
+use crate::lesson::{Dial, Goal, Lesson, Verb};
+use crate::runner::{PreparedRun, prepare_dial, prepare_scene, prepare_step};
 use crate::runs::{self, LessonRun, RunKind};
 
 /// Executes the run at `index` and checks its result, the faults it uses and its determinism.
@@ -38,7 +37,7 @@ pub(super) fn check_run(lesson: &Lesson, index: usize, report: &mut Report) {
         Err(reason) => PlayOutcome::Error(reason),
     };
     check_result(&run, result, &mut timeline, from, report);
-    report.record(LessonCheck::FaultsAreOnPalette, &run.name, check_palette(lesson, &run, &timeline, from));
+    report.record(LessonCheck::FaultsAreOnPalette, &run.name, check_palette(lesson, &run, &timeline));
     report.record(LessonCheck::ReplaysAreIdentical, &run.name, check_replay(lesson, &run, &mut timeline));
 }
 
@@ -76,24 +75,13 @@ fn check_result(
         }
         (RunKind::Solution(goal), result) => {
             let reached = check_completed(result).and_then(|_| check_solved(goal, timeline, from));
-            let reached = reached.and_then(|detail| check_no_feedback(goal, timeline, from).map(|()| detail));
             report.record(LessonCheck::GoalsCanBeReached, subject, reached);
         }
         (RunKind::WrongPath(goal), result) => {
             let missed = check_completed(result).and_then(|_| check_unsolved(goal, timeline, from));
             report.record(LessonCheck::GoalsCanBeReached, subject, missed);
         }
-        (RunKind::Mistake(goal, index), result) => {
-            let feedback = check_completed(result)
-                .and_then(|_| check_unsolved(goal, timeline, from))
-                .and_then(|_| check_feedback(goal, index, timeline, from));
-            report.record(LessonCheck::GoalsCanBeReached, subject, feedback);
-        }
         (RunKind::Interactive, _) => {}
-        // The fix may make a command of the solution impossible, which also counts as defeating it.
-        (RunKind::Fixed(goal), PlayOutcome::Completed | PlayOutcome::Unmet(_) | PlayOutcome::Error(_)) => {
-            report.record(LessonCheck::FixesHold, subject, check_unsolved(goal, timeline, from));
-        }
     }
 }
 
@@ -123,16 +111,7 @@ fn check_solved(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<Strin
     if met == from {
         return Err("the goal is already met at the start".to_owned());
     }
-    let Some(par) = goal.par else {
-        return Ok(format!("met after event {met}"));
-    };
-    let (Par::Steps(stated) | Par::Drops(stated) | Par::Faults(stated)) = par;
-    let actual = cost(timeline, par, from, met);
-    if actual == stated {
-        Ok(format!("met after event {met}, at par: {stated}"))
-    } else {
-        Err(format!("par is {stated}, but the solution takes {actual}"))
-    }
+    Ok(format!("met after event {met}"))
 }
 
 fn check_unsolved(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<String, String> {
@@ -142,60 +121,18 @@ fn check_unsolved(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<Str
     }
 }
 
-/// Checks that the solution triggers no mistake feedback.
-fn check_no_feedback(goal: &Goal, timeline: &mut Timeline, from: u32) -> Result<(), String> {
-    timeline.seek(from);
-    let mut watcher = Watcher::new(None, &[], std::slice::from_ref(goal), timeline);
-    while timeline.step().is_some() {
-        let report = watcher.observe(timeline);
-        if !report.goals.is_empty() {
-            break;
-        }
-        if let Some(mistake) = report.mistakes.first().and_then(|(_, index)| goal.mistakes.get(*index)) {
-            return Err(format!("the solution triggers the feedback “{}”", plain_text(&mistake.feedback)));
-        }
+/// Checks a run's faults against the lesson's palette.
+fn check_palette(lesson: &Lesson, run: &LessonRun<'_>, timeline: &Timeline) -> Result<String, String> {
+    if run.step.is_some_and(|step| lesson.steps[step].playground.is_some()) {
+        return Ok("the playground has its own faults".to_owned());
     }
-    Ok(())
-}
-
-/// Checks that a mistake's script triggers its own feedback first.
-fn check_feedback(goal: &Goal, index: usize, timeline: &mut Timeline, from: u32) -> Result<String, String> {
-    timeline.seek(from);
-    let mut watcher = Watcher::new(None, &[], std::slice::from_ref(goal), timeline);
-    while timeline.cursor() < timeline.len() {
-        timeline.step();
-        match watcher.observe(timeline).mistakes.first() {
-            Some(&(_, first)) if first == index => {
-                return Ok(format!("feedback triggered after event {}", timeline.cursor()));
-            }
-            Some((_, first)) => return Err(format!("triggers the feedback of try {} instead", first + 1)),
-            None => {}
-        }
-    }
-    Err("triggers no feedback".to_owned())
-}
-
-/// Checks a run's faults against the palette. Faults that the learner has to inject must be on the step's
-/// palette; those that are only demonstrated must be on the lesson's.
-fn check_palette(
-    lesson: &Lesson,
-    run: &LessonRun<'_>,
-    timeline: &Timeline,
-    from: u32,
-) -> Result<String, String> {
-    let by_learner = matches!(run.kind, RunKind::Solution(_) | RunKind::WrongPath(_) | RunKind::Mistake(..));
-    let (first, palette) = match run.step {
-        Some(step) if lesson.steps[step].playground.is_some() => {
-            return Ok("the playground has its own faults".to_owned());
-        }
-        Some(step) if by_learner => (from, lesson.palette_at(step)),
-        _ => (0, lesson.palette.as_slice()),
-    };
-    let interventions = timeline.interventions().iter().filter(|intervention| intervention.after >= first);
-    let used_faults: BTreeSet<Verb> =
-        interventions.filter_map(|intervention| Verb::from_action(&intervention.action)).collect();
+    let used_faults: BTreeSet<Verb> = timeline
+        .interventions()
+        .iter()
+        .filter_map(|intervention| Verb::from_action(&intervention.action))
+        .collect();
     let missing: Vec<&str> =
-        used_faults.iter().filter(|verb| !palette.contains(verb)).map(variant_name).collect();
+        used_faults.iter().filter(|verb| !lesson.palette.contains(verb)).map(variant_name).collect();
     if missing.is_empty() {
         Ok(format!("{} kinds of fault, all on the palette", used_faults.len()))
     } else {
@@ -232,17 +169,11 @@ pub(super) fn check_link(timeline: &Timeline) -> Result<String, String> {
     }
 }
 
-/// Checks a step's reversibility, palette, outcome and exercises.
+/// Checks a step's reversibility, outcome and exercises.
 pub(super) fn check_step(lesson: &Lesson, index: usize, report: &mut Report) {
     let step = &lesson.steps[index];
     let subject = step_subject(lesson, index);
     report.record(LessonCheck::StepsAreReversible, &subject, check_reversible(lesson, index));
-    let unlisted = lesson.palette_at(index).iter().find(|verb| !lesson.palette.contains(verb));
-    let palette_result = match unlisted {
-        None => Ok(format!("{} faults available", lesson.palette_at(index).len())),
-        Some(verb) => Err(format!("{} is not on the lesson’s palette", variant_name(verb))),
-    };
-    report.record(LessonCheck::FaultsAreOnPalette, &subject, palette_result);
     if let Some(until) = &step.until {
         report.record(LessonCheck::StepsAreReversible, &subject, check_until(lesson, index, until));
     }
@@ -275,7 +206,7 @@ pub(super) fn check_step(lesson: &Lesson, index: usize, report: &mut Report) {
 pub(super) fn scripted_runs(lesson: &Lesson, index: usize) -> Vec<Result<PreparedRun, String>> {
     let step = &lesson.steps[index];
     let first = step.has_script().then(|| prepare_step(lesson, index, &Settings::default()));
-    let follow_ups = step.follow_ups.iter().filter(|run| !run.continues && !run.script.is_empty());
+    let follow_ups = step.follow_ups.iter().filter(|run| !run.continues);
     let follow_ups = follow_ups.map(|follow_up| prepare_scene(lesson, index, follow_up));
     first.into_iter().chain(follow_ups).map(|run| run.map_err(|error| error.to_string())).collect()
 }

@@ -1,4 +1,4 @@
-//! Checks on hands-on lessons: their shape, the search of each open task, the outcome of each repair, and random play.
+//! Checks on the learner's hands: a lesson's shape, the search of each open task, the outcome of each repair, and random play.
 
 use std::sync::Arc;
 
@@ -17,9 +17,9 @@ const TASK_PLAYS: (u32, u64) = (200, 12);
 /// The same for a playground, where time passes between inputs.
 const PLAYGROUND_PLAYS: (u32, u64) = (30, 24);
 
-/// Checks that a hands-on lesson is mostly played on the stage, and on one scene.
+/// Checks that a lesson is mostly played on the stage, on one scene, and ends in a playground.
 pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
-    if !lesson.is_hands_on() {
+    if !lesson.has_summary() {
         return;
     }
     let steps = lesson.main_steps();
@@ -33,6 +33,11 @@ pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
         "the lesson",
         if is_balanced { Ok(summary) } else { Err(summary) },
     );
+    let ending = match steps.last().is_some_and(Step::has_dares) {
+        true => Ok("ends with a playground".to_owned()),
+        false => Err("expected a `playground` with dares".to_owned()),
+    };
+    report.record(LessonCheck::HandsComeFirst, "the last step", ending);
     for index in 1..steps.len() {
         report.record(
             LessonCheck::HandsComeFirst,
@@ -79,7 +84,7 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
 /// Checks a step's open task, repairs or playground.
 pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
     let (step, subject) = (&lesson.steps[index], step_subject(lesson, index));
-    if step.task().is_some() {
+    if step.task.is_some() {
         report.record(
             LessonCheck::GoalsCanBeReached,
             &format!("{subject}, search"),
@@ -158,12 +163,12 @@ fn check_random_play(lesson: &Arc<Lesson>, index: usize) -> Result<String, Strin
     let (plays, inputs) =
         if lesson.steps[index].playground.is_some() { PLAYGROUND_PLAYS } else { TASK_PLAYS };
     let stills = play_randomly(lesson, index, plays, inputs)?;
-    for still in stills.iter().filter(|_| lesson.is_hands_on()) {
+    for still in &stills {
         match (&still.scene.banner, still.violations.first()) {
             (None, _) => return Err(format!("{} has no verdict", still.name)),
             // A playground's verdict is about the present, and it recovers from an earlier violation.
             (Some(banner), Some(property))
-                if banner.tone == Tone::Good && lesson.steps[index].task().is_some() =>
+                if banner.tone == Tone::Good && lesson.steps[index].task.is_some() =>
             {
                 return Err(format!(
                     "in {}, the verdict is `good` while `{property}` is violated",

@@ -2,9 +2,9 @@
 
 use faultline_catalog as catalog;
 use faultline_sim::script::FailureReason;
-use faultline_sim::{Action, ActionCounts, EventKind, Moment, Predicate, Progress, Script, Timeline};
+use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Script, Timeline};
 
-use crate::lesson::{Lesson, Par, Settings};
+use crate::lesson::{Lesson, Settings};
 
 /// The result of executing a sequence of scripts.
 pub(super) enum PlayOutcome {
@@ -57,39 +57,4 @@ pub(super) fn first_met(goal: &Predicate, timeline: &mut Timeline, from: u32) ->
         }
         timeline.step();
     }
-}
-
-/// Returns the cost of the events from `from` to `to`, in the unit of `par`.
-pub(super) fn cost(timeline: &Timeline, par: Par, from: u32, to: u32) -> u32 {
-    let interventions =
-        || timeline.interventions().iter().filter(|intervention| (from..to).contains(&intervention.after));
-    let count = match par {
-        Par::Steps(_) => {
-            timeline.events().after(from).until(to).iter().filter(|event| is_step(event.kind)).count()
-        }
-        Par::Drops(_) => interventions()
-            .filter(|intervention| matches!(intervention.action, Action::Drop(_) | Action::DropAll(..)))
-            .count(),
-        Par::Faults(_) => interventions().filter(|intervention| intervention.action.is_fault()).count(),
-    };
-    count as u32
-}
-
-/// Returns `true` if an event counts toward [`Par::Steps`]. Network faults don't.
-fn is_step(kind: EventKind) -> bool {
-    matches!(
-        kind,
-        EventKind::Delivered
-            | EventKind::Fired
-            | EventKind::Invoked
-            | EventKind::Crashed
-            | EventKind::Restarted
-            | EventKind::RestartedEmpty
-            | EventKind::Paused
-            | EventKind::Resumed
-            | EventKind::Killed
-            | EventKind::ClockSet
-            | EventKind::ClockSynced
-            | EventKind::SpeedSet
-    )
 }

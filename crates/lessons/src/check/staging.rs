@@ -78,10 +78,8 @@ pub(super) fn check_runs(lesson: &Lesson, index: usize, rehearsal: &Rehearsal, r
         if answers_choice(step, run.path) && !step.challenge {
             report.record(LessonCheck::RunsAreWatchable, &subject, check_wait(still));
         }
-        // Without moves, a wrong path just stops, and the learner can carry on from there.
-        let is_open =
-            matches!(run.path, Path::WrongPath(_)) && (step.moves.is_none() || step.task().is_some());
-        let is_open = is_open || step.playground.is_some();
+        // A wrong path just stops, and the learner can carry on from there.
+        let is_open = matches!(run.path, Path::WrongPath(_)) || step.playground.is_some();
         if still.is_outcome && !is_open && (needs_banner || !step.outcome.is_empty()) {
             report.record(LessonCheck::OutcomesAreShown, &subject, check_banner(step, run));
         }
@@ -114,7 +112,7 @@ fn answers_choice(step: &Step, path: Path) -> bool {
         Path::Main => step.has_prediction(),
         Path::Dial(_) => step.repairs().is_none(),
         Path::FollowUp(_) => false,
-        Path::Mistake(..) | Path::WrongPath(_) | Path::Solution(_) => step.moves.is_some(),
+        Path::Mistake(..) | Path::WrongPath(_) | Path::Solution(_) => step.task.is_some(),
     }
 }
 
@@ -136,7 +134,7 @@ fn check_banner(step: &Step, run: &RehearsedRun) -> Result<String, String> {
     match (banner.tone, is_choice.then_some(run.goal_met)) {
         // The words beside the stage judge a repair, and explain a mistake in an open task.
         (_, Some(false)) if step.repairs().is_some() => Ok(format!("ends with “{text}”")),
-        _ if step.task().is_some() && matches!(run.path, Path::Mistake(..)) => {
+        _ if step.task.is_some() && matches!(run.path, Path::Mistake(..)) => {
             Ok(format!("ends with “{text}”"))
         }
         (Tone::Neutral, _) => Err(format!("the last banner, “{text}”, needs a `tone`")),

@@ -1,12 +1,12 @@
-//! Checks goals through the lesson player: tasks with moves, and that no task can be won without thought.
+//! Checks goals through the lesson player: the authored attempts at a task, and that no goal can be won without thought.
 
 use std::sync::Arc;
 
 use super::execution::check_link;
-use super::play::{cost, first_met};
+use super::play::first_met;
 use super::{LessonCheck, Report, step_subject};
-use crate::lesson::{Fix, Goal, Lesson, Moves, Par, Settings};
-use crate::player::{AttemptResult, attempt, move_keys, replay_moves};
+use crate::lesson::{Goal, Lesson, Settings};
+use crate::player::{AttemptResult, attempt, move_keys};
 use crate::prose::plain_text;
 use crate::runner::prepare_setup;
 
@@ -30,7 +30,9 @@ pub(super) fn check_tasks(lesson: &Arc<Lesson>, index: usize, report: &mut Repor
         if lesson.has_summary() {
             record(LessonCheck::TasksNeedThought, "doing nothing", task.check_idle(goal));
         }
-        let Some(moves) = &step.moves else { continue };
+        if step.task.is_none() {
+            continue;
+        }
         if lesson.has_summary() && !step.predicts_moves() {
             record(LessonCheck::TasksNeedThought, "always taking the first move", task.check_blind(goal));
         }
@@ -50,9 +52,6 @@ pub(super) fn check_tasks(lesson: &Arc<Lesson>, index: usize, report: &mut Repor
                 &label,
                 task.check_miss(goal, &mistake.script, Some(position)),
             );
-        }
-        if let Some(fix) = &goal.fix {
-            record(LessonCheck::FixesHold, "with the fix", task.check_fix(goal, moves, fix));
         }
     }
 }
@@ -83,8 +82,8 @@ impl Task<'_> {
         let run = prepare_setup(self.lesson, self.step, &Settings::default());
         let mut timeline = run.map_err(|error| error.to_string())?.timeline;
         let from = timeline.cursor();
-        // In a task with moves, time stands still until the learner makes one.
-        if self.lesson.steps[self.step].moves.is_none() {
+        // In a task, time stands still until the learner makes one.
+        if self.lesson.steps[self.step].task.is_none() {
             while timeline.cursor() < from + IDLE_EVENTS && timeline.step().is_some() {}
         }
         match first_met(&goal.predicate, &mut timeline, from) {
@@ -119,18 +118,7 @@ impl Task<'_> {
         if made < move_keys(&goal.solution).len() {
             return Err(format!("the goal is already met after {made} of the solution's moves"));
         }
-        let (stated, actual) = match goal.par {
-            None => return Ok(format!("met after {made} moves")),
-            Some(Par::Steps(stated)) => (stated, made as u32),
-            Some(par @ (Par::Drops(stated) | Par::Faults(stated))) => {
-                (stated, cost(&result.timeline, par, self.start()?, result.timeline.len() + 1))
-            }
-        };
-        if actual == stated {
-            Ok(format!("met after {made} moves, at par: {stated}"))
-        } else {
-            Err(format!("par is {stated}, but the solution takes {actual}"))
-        }
+        Ok(format!("met after {made} moves"))
     }
 
     fn check_replay(&self, goal: &Goal) -> Result<String, String> {
@@ -156,23 +144,6 @@ impl Task<'_> {
                 Err(format!("triggers the feedback of try {} instead", actual + 1))
             }
             _ => Ok("does not reach the goal".to_owned()),
-        }
-    }
-
-    /// Replays the solution against the fixed system, skipping the moves that the fix makes impossible.
-    fn check_fix(&self, goal: &Goal, moves: &Moves, fix: &Fix) -> Result<String, String> {
-        let mut stage = self.lesson.stage_at(self.step).map(|(_, stage)| stage.clone()).unwrap_or_default();
-        stage.settings = stage.settings.with(&fix.settings);
-        stage.before = fix.before.clone().unwrap_or(stage.before);
-        let mut lesson = Lesson::clone(self.lesson);
-        lesson.steps[self.step].stage = Some(stage);
-        let run = prepare_setup(&lesson, self.step, &Settings::default());
-        let mut timeline = run.map_err(|error| error.to_string())?.timeline;
-        let from = timeline.cursor();
-        let made = replay_moves(&mut timeline, moves, &move_keys(&goal.solution));
-        match first_met(&goal.predicate, &mut timeline, from) {
-            None => Ok(format!("does not reach the goal in {made} moves")),
-            Some(_) => Err("the solution still reaches the goal".to_owned()),
         }
     }
 }

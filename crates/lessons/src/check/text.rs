@@ -91,9 +91,8 @@ fn check_shape(lesson: &Lesson) -> Result<String, String> {
 /// Checks that the first step is interactive or animated.
 fn check_first_step(lesson: &Lesson) -> Result<String, String> {
     let has_activity = |step: &Step| {
-        let has_control =
-            step.dial.is_some() || step.order.is_some() || step.moves.is_some() || step.playground.is_some();
-        has_control || step.has_prediction() || step.has_script() || !step.tap.is_empty()
+        let has_control = step.dial.is_some() || step.order.is_some() || step.rules().is_some();
+        has_control || step.has_prediction() || step.has_script()
     };
     if lesson.steps.first().is_some_and(has_activity) {
         Ok("starts with an activity".to_owned())

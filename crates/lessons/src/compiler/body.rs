@@ -107,7 +107,8 @@ impl<'a> Body<'a> {
         if let Some(index) = self.current_step() {
             self.steps_with_goals.extend((fence.info == "goal").then_some(index));
             let result = step::add_block(&mut self.lesson.steps[index], fence, context);
-            let defines_runs = ["stage", "moves", "task", "repair", "again", "dial"].contains(&fence.info)
+            let defines_runs = ["stage", "task", "playground", "repair", "again", "dial"]
+                .contains(&fence.info)
                 || !step::is_block(fence.info);
             self.draft.map.steps[index].is_damaged |= result.is_err() && defines_runs;
             return result;

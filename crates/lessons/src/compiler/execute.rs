@@ -6,7 +6,7 @@ use faultline_sim::script::FailureReason;
 use super::error::Diagnostic;
 use super::{Draft, locate, scenarios};
 use crate::lesson::{Lesson, Settings, Stage, Step};
-use crate::runner::{PrepareError, dry_run, new_timeline, prepare_setup, run_script};
+use crate::runner::{PrepareError, dry_run, new_timeline, run_script};
 use crate::runs::{self, RunKind};
 
 /// Everything that determines the runs of one step.
@@ -46,8 +46,7 @@ impl Draft {
         for step in (0..lesson.steps.len()).filter(|&step| self.map.can_check(lesson, Some(step))) {
             let (runs, count) = (StepRuns::new(lesson, step), failures.len());
             if !known.contains(&runs) {
-                let errors =
-                    [dry_run(lesson, step), invalid_moves(lesson, step), failing_trials(lesson, Some(step))];
+                let errors = [dry_run(lesson, step), failing_trials(lesson, Some(step))];
                 failures.extend(errors.concat().into_iter().map(|error| (Some(step), error)));
             }
             succeeded.extend((failures.len() == count).then_some(runs));
@@ -75,17 +74,6 @@ impl Draft {
             }
         }
     }
-}
-
-/// Returns the failures of moves that name an unknown node. Other failures just make a move unavailable.
-fn invalid_moves(lesson: &Lesson, step: usize) -> Vec<PrepareError> {
-    let actions = lesson.steps[step].moves.iter().flat_map(|moves| &moves.actions);
-    let failures = actions.filter(|action| !action.is_drag).filter_map(|action| {
-        run_script(&mut prepare_setup(lesson, step, &Settings::default()).ok()?.timeline, &action.script)
-            .err()
-    });
-    let can_add_nodes = lesson.palette.contains(&crate::Verb::Add);
-    failures.filter(|error| !can_add_nodes && error.to_string().contains("unknown node")).collect()
 }
 
 /// Executes the runs behind the answers and contrasts of a step, or with `None`, of the quiz. An unmet `expect`

@@ -48,11 +48,11 @@ use serde::Deserialize;
 pub(super) use self::casting::{ClocksName, FigureName, HueName, PartForm, parse_variant};
 pub(super) use self::rules::{ControlForm, PlaygroundForm, RepairForm, RequestForm, TaskForm};
 pub(super) use self::scene::{
-    ChartForm, DialForm, FollowUpForm, MapForm, MoveForm, MovesForm, NoteForm, NotesForm, OrderForm,
-    OutcomeForm, OutcomeRuleForm, UntilForm,
+    ChartForm, DialForm, FollowUpForm, MapForm, NoteForm, NotesForm, OrderForm, OutcomeForm, OutcomeRuleForm,
+    UntilForm,
 };
 pub(super) use self::values::{OrderedMap, SpannedMap, SpannedText};
-use crate::lesson::{Arrangement, Panel, Par, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
+use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
 
 /// The front matter, between two `---` lines.
 #[derive(Debug, Deserialize)]
@@ -118,7 +118,7 @@ pub(super) struct FrontMatter {
     /// The panels next to the stage.
     #[serde(default)]
     pub panels: Vec<Panel>,
-    /// The faults that the learner can inject.
+    /// The faults that the lesson's scripts use, and that the learner can inject under Details.
     pub palette: Vec<Verb>,
     /// The knobs that the learner can adjust.
     #[serde(default)]
@@ -167,15 +167,11 @@ run_form! {
     #[derive(Default)]
     #[serde(default)]
     struct StageForm {
-        /// The faults available in this step. Defaults to the lesson's palette.
-        pub palette: Option<Vec<Verb>>,
         /// A pane to open below the stage, such as `diagram`.
         pub show: Option<StepPane>,
         /// A constant playback speed in virtual time per second, such as `100ms`. Messages are drawn as dots.
         #[serde(rename = "per-second")]
         pub per_second: Option<String>,
-        /// The request that tapping a node sends to it, such as `ask 1`.
-        pub tap: String,
         /// The caption of the step's first run, if others follow.
         pub about: String,
         /// Replaces the lesson's arrangement of nodes.
@@ -295,24 +291,17 @@ pub(super) struct GoalForm {
     pub text: SpannedText,
     /// The condition that completes the goal.
     pub predicate: Predicate,
-    /// The cost of an optimal solution: `{steps: 3}`, `{drops: 2}` or `{faults: 1}`.
-    pub par: Option<Par>,
-    /// Feedback for common mistakes. The first match is displayed.
+    /// Feedback for common mistakes in a task. The first match is displayed.
     #[serde(default)]
     pub tries: Vec<MistakeForm>,
     /// Hints, from vague to explicit.
     pub hints: Vec<SpannedText>,
-    /// A script that reaches the goal, starting after the step's `before` script. In a step with `moves`, a
-    /// list of moves, one per line.
+    /// A way to reach the goal: a task's moves, one per line, or in a playground, a script.
     pub solution: SpannedText,
-    /// A script or list of moves that doesn't reach the goal.
+    /// An attempt that doesn't reach the goal.
     pub wrong: Option<SpannedText>,
     /// One sentence on what has just happened, displayed once a playground's dare is met.
     pub explain: Option<SpannedText>,
-    /// A fix that must defeat the solution, such as restoring a disabled rule.
-    pub resists: Option<FixForm>,
-    /// A bounded search that proves par is optimal and that the fixed system has no violation.
-    pub search: Option<SearchForm>,
 }
 
 /// A common mistake and its feedback.
@@ -324,49 +313,8 @@ pub(super) struct MistakeForm {
     pub when: Predicate,
     /// The feedback for the learner.
     pub says: SpannedText,
-    /// A script or list of moves that makes the mistake, starting after the step's `before` script.
+    /// The moves that make the mistake, one per line.
     pub by: SpannedText,
-}
-
-run_form! {
-    /// A bounded search from the goal's initial state. It must find no violation shorter than par, and none at all
-    /// once `resists` is applied. Learners can run it too.
-    #[derive(Default)]
-    #[serde(default)]
-    struct SearchForm {
-        /// The property to violate. Defaults to the one in the goal's predicate.
-        pub property: Option<String>,
-        /// Replaces the step's `before` script.
-        pub before: Option<SpannedText>,
-        /// The maximum number of timers that fire, in any order.
-        pub timeouts: u8,
-        /// The maximum number of explicit drops. A message can also simply stay undelivered, at no cost.
-        pub drops: u8,
-        /// The maximum number of duplicated messages.
-        pub duplicates: u8,
-        /// The maximum number of restarts, with the disk intact.
-        pub restarts: u8,
-        /// The maximum number of permanent crashes.
-        pub crashes: u8,
-        /// The client requests that can be issued, once each, such as `["P1: propose A"]`.
-        pub requests: Vec<String>,
-        /// Whether timers fire in the order of the nodes' clocks.
-        pub clocks: bool,
-        /// The maximum run length, in steps. Defaults to 40.
-        pub depth: Option<u32>,
-        /// The exact number of states of the fixed system. Set it only if the lesson's text quotes that number.
-        pub states: Option<u32>,
-    }
-}
-
-run_form! {
-    /// A fix for the flaw that a goal exploits.
-    #[derive(Default)]
-    #[serde(default)]
-    struct FixForm {
-        /// Replaces the step's `before` script.
-        pub before: Option<SpannedText>,
-    }
 }
 
 /// The `summary` block: the page that closes the lesson.
@@ -466,7 +414,6 @@ pub fn schema() -> serde_json::Value {
         "chart": ChartForm,
         "map": MapForm,
         "outcome": OutcomeForm,
-        "moves": MovesForm,
         "task": TaskForm,
         "repair": RepairForm,
         "playground": PlaygroundForm,

@@ -3,7 +3,6 @@
 use std::cell::RefCell;
 use std::ops::Range;
 
-use faultline_check::Bounds;
 use faultline_experiments::{Repeat, experiments};
 use faultline_model::{Duration, ParseTimeError};
 use faultline_sim::script::{Command, ScriptError, Test};
@@ -12,15 +11,15 @@ use serde::de::DeserializeOwned;
 
 use super::error::{CompileResult, Diagnostic};
 use super::form::{
-    ChartForm, ChoiceForm, ContrastForm, DialForm, FixForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm,
-    NoteForm, OrderedMap, PredictForm, QuizForm, SearchForm, SideForm, SourceForm, SpannedText, TrialForm,
+    ChartForm, ChoiceForm, ContrastForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm, NoteForm,
+    OrderedMap, PredictForm, QuizForm, SideForm, SourceForm, SpannedText, TrialForm,
 };
 use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
 use crate::Labels;
 use crate::lesson::{
-    Casting, Chart, Choice, Contrast, ContrastSide, Dial, ExperimentSummary, Fix, Goal, GoalSearch, Mistake,
-    Note, NoteAnchor, Prediction, Question, ScriptedRun, Setting, Settings, Source, Step, Trial,
+    Casting, Chart, Choice, Contrast, ContrastSide, Dial, ExperimentSummary, Goal, Mistake, Note, NoteAnchor,
+    Prediction, Question, ScriptedRun, Setting, Settings, Source, Step, Trial,
 };
 use crate::prose::Inline;
 
@@ -306,14 +305,11 @@ impl BlockContext<'_> {
             let message = "a run that `continues` can't have its own settings or `before` script";
             return Diagnostic::err(self.span_of_key("continues"), message);
         }
-        if form.script.is_none() {
-            self.refer(self.range.clone(), Name::LearnerMoves);
-        }
         Ok(ScriptedRun {
             caption: self.inlines(&form.about),
             settings,
             setup: form.before.map(|script| self.script(script)).unwrap_or_default(),
-            script: form.script.map(|script| self.script(script)).unwrap_or_default(),
+            script: self.script(form.script),
             notes: self.notes(form.notes),
             button: form.button,
             continues: form.continues,
@@ -431,25 +427,22 @@ impl BlockContext<'_> {
         Contrast { about: self.inlines(&form.about), failing: side(form.failing), fixed: side(form.fixed) }
     }
 
-    pub fn goal(&self, form: GoalForm) -> CompileResult<Goal> {
+    pub fn goal(&self, form: GoalForm) -> Goal {
         let hints: Vec<_> = form.hints.iter().map(|hint| self.inlines(hint)).collect();
         if hints.is_empty() {
             self.report(self.span_of_key("hints"), "a goal needs at least one hint");
         }
-        let search = form.search.map(|search| self.search(search, &form.predicate)).transpose()?;
-        Ok(Goal {
-            search,
+        self.refer(self.range.clone(), Name::Rules);
+        Goal {
             id: self.identifier(form.id),
             text: self.inlines(&form.text),
             predicate: self.predicate(form.predicate),
-            par: form.par,
             mistakes: form.tries.into_iter().map(|form| self.mistake(form)).collect(),
             hints,
             solution: self.attempt(form.solution),
             wrong_path: form.wrong.map(|script| self.attempt(script)).unwrap_or_default(),
             explanation: form.explain.map(|text| self.inlines(&text)).unwrap_or_default(),
-            fix: form.resists.map(|fix| self.fix(fix)),
-        })
+        }
     }
 
     fn mistake(&self, form: MistakeForm) -> Mistake {
@@ -458,39 +451,6 @@ impl BlockContext<'_> {
             feedback: self.inlines(&form.says),
             script: self.attempt(form.by),
         }
-    }
-
-    fn fix(&self, form: FixForm) -> Fix {
-        Fix {
-            settings: self.settings(form.settings()),
-            before: form.before.map(|script| self.script(script)),
-        }
-    }
-
-    fn search(&self, form: SearchForm, goal: &Predicate) -> CompileResult<GoalSearch> {
-        let settings = self.settings(form.settings());
-        let Some(property) = form.property.or_else(|| goal.violated_property().map(str::to_owned)) else {
-            return Diagnostic::err(self.span_of_key("search"), "`search` needs a `property` to violate");
-        };
-        let defaults = Bounds::default();
-        let bounds = Bounds {
-            timeouts: form.timeouts,
-            drops: form.drops,
-            duplicates: form.duplicates,
-            restarts: form.restarts,
-            crashes: form.crashes,
-            clocks: form.clocks,
-            depth: form.depth.unwrap_or(defaults.depth),
-            ..defaults
-        };
-        Ok(GoalSearch {
-            property,
-            settings,
-            before: form.before.map(|script| self.script(script)),
-            bounds,
-            requests: form.requests,
-            states: form.states,
-        })
     }
 
     pub fn question(&self, form: QuizForm) -> Question {

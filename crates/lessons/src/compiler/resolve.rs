@@ -1,5 +1,5 @@
 //! Name resolution for a complete lesson: every node, role, observable,
-//! move, rule and property that the lesson names must exist.
+//! rule and property that the lesson names must exist.
 
 use std::collections::BTreeSet;
 use std::ops::Range;
@@ -11,7 +11,7 @@ use super::error::{CompileResult, Diagnostic};
 use super::lower::BlockContext;
 use super::scenarios::System;
 use super::{SourceMap, locate};
-use crate::lesson::{ArrangementError, Lesson, Moves, Verb};
+use crate::lesson::{ArrangementError, Lesson, Verb};
 
 /// The maximum number of valid names that an error lists.
 const MAX_LISTED_NAMES: usize = 40;
@@ -37,11 +37,11 @@ pub(super) enum Name {
     Observable(String),
     /// An observable, or a path into the state of a node whose name is written in lowercase.
     Field(String),
-    /// The moves in an attempt at a goal. In a step without `moves`, the attempt is a script.
+    /// An attempt at a goal: a task's moves, or a script in a playground.
     Attempt(String),
-    /// The learner's own moves, which an `again` block without a script replays.
-    LearnerMoves,
-    /// The goal that a `moves` block belongs to.
+    /// The task or playground that a goal belongs to.
+    Rules,
+    /// The goal of a task or playground.
     Goal,
     /// The open task in the previous step, whose attack a repair replays.
     Attack,
@@ -110,7 +110,6 @@ struct Resolver<'a> {
 impl Resolver<'_> {
     fn check(&self, Reference { span, name }: &Reference) -> CompileResult<()> {
         let step = self.step.map(|step| &self.lesson.steps[step]);
-        let moves = step.and_then(|step| step.moves.as_ref());
         let fail = |message: &str| Diagnostic::err(span.clone(), message);
         match name {
             // The names of nodes that join during a run aren't known in advance.
@@ -136,22 +135,28 @@ impl Resolver<'_> {
             Name::Observable(name) => self.check_observable(span, name),
             Name::Field(name) if self.is_node_field(name) => Ok(()),
             Name::Field(name) => self.check_observable(span, name),
-            Name::Attempt(source) => match moves {
-                // An open task's moves depend on its run, so the lesson checks play them instead.
-                Some(Moves { rules: Some(_), .. }) => Ok(()),
-                Some(moves) => self.check_moves(span, source, moves),
-                None => self.check_script(span, source),
-            },
-            Name::LearnerMoves if moves.is_none() => {
-                fail("`again` needs a `script`, unless the step has `moves`")
+            // A task's moves depend on its run, so the lesson checks play them instead.
+            Name::Attempt(_) if step.is_some_and(|step| step.playground.is_none()) => Ok(()),
+            Name::Attempt(source) => self.check_script(span, source),
+            Name::Rules if step.is_some_and(|step| step.rules().is_none()) => {
+                fail("a `goal` needs a `task` or a `playground` block, which says what the learner may do")
+            }
+            Name::Rules
+                if step.is_some_and(|it| {
+                    it.task.is_none() && it.goals.iter().any(|goal| !goal.mistakes.is_empty())
+                }) =>
+            {
+                fail("only the goal of a `task` can have `tries`")
             }
             Name::Goal if step.is_some_and(|step| step.goals.is_empty()) => {
-                fail("a step with `moves`, a `task` or a `playground` needs a `goal`")
+                fail("a step with a `task` or a `playground` needs a `goal`")
             }
-            Name::Attack if self.step.and_then(|it| self.lesson.steps[..it].last()?.task()).is_none() => {
+            Name::Attack
+                if self.step.and_then(|it| self.lesson.steps[..it].last()?.task.as_ref()).is_none() =>
+            {
                 fail("a `repair` must directly follow a step with a `task`")
             }
-            Name::LearnerMoves | Name::Goal | Name::Attack => Ok(()),
+            Name::Rules | Name::Goal | Name::Attack => Ok(()),
             Name::Layout => self.check_layout().or_else(|error| fail(&error.to_string())),
             Name::Panels => {
                 let Ok(metadata) = catalog::metadata(&self.lesson.protocol) else { return Ok(()) };
@@ -224,45 +229,6 @@ impl Resolver<'_> {
         } else {
             Diagnostic::err(self.locate(span, name), unknown(noun, name, &known))
         }
-    }
-
-    fn check_moves(&self, span: &Range<usize>, source: &str, moves: &Moves) -> CompileResult<()> {
-        let mut keys =
-            source.lines().map(str::trim).filter(|line| !line.is_empty() && !line.starts_with('#'));
-        keys.try_for_each(|key| {
-            self.check_move(key, moves).or_else(|message| Diagnostic::err(self.locate(span, key), message))
-        })
-    }
-
-    fn check_move(&self, key: &str, moves: &Moves) -> Result<(), String> {
-        let verbs = [("deliver", &moves.deliver), ("drop", &moves.drop)];
-        // A suffix such as `#2` picks among several messages of the same kind.
-        let command = key.split(" #").next().unwrap_or(key);
-        if let [verb, link, kind] = command.split_whitespace().collect::<Vec<_>>()[..]
-            && let Some((_, kinds)) = verbs.iter().find(|(name, kinds)| *name == verb && !kinds.is_empty())
-            && let Some((from, to)) = link.split_once("->")
-        {
-            self.check_node(from)?;
-            self.check_node(to)?;
-            let kinds: Vec<&str> = kinds.iter().map(String::as_str).collect();
-            return if kinds.contains(&kind) { Ok(()) } else { Err(unknown("message kind", kind, &kinds)) };
-        }
-        let (id, position) = key.split_once(' ').unwrap_or((key, ""));
-        let has_position =
-            |is_drag: bool| if is_drag { position.parse::<u64>().is_ok() } else { position.is_empty() };
-        if moves.actions.iter().any(|action| action.id == id && has_position(action.is_drag)) {
-            return Ok(());
-        }
-        let patterns = verbs
-            .iter()
-            .flat_map(|(verb, kinds)| kinds.iter().map(move |kind| format!("{verb} A->B {kind}")));
-        let known: Vec<String> = moves
-            .actions
-            .iter()
-            .map(|it| it.id.clone() + if it.is_drag { " POSITION" } else { "" })
-            .chain(patterns)
-            .collect();
-        Err(unknown("move", key, &known.iter().map(String::as_str).collect::<Vec<_>>()))
     }
 
     /// Checks the arrangement. It may leave out hidden nodes.

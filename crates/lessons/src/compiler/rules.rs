@@ -166,8 +166,9 @@ pub(super) fn link_steps(lesson: &mut Lesson) {
             hidden.extend((part.hidden == Some(true)).then_some(key));
         }
         let step = &mut lesson.steps[index];
-        let task = step.moves.as_mut().and_then(|moves| moves.rules.as_mut());
-        if let Some(rules) = task.or(step.playground.as_mut().map(|playground| &mut playground.rules)) {
+        if let Some(rules) =
+            step.task.as_mut().or(step.playground.as_mut().map(|playground| &mut playground.rules))
+        {
             rules.hidden = hidden;
         }
     }

@@ -1,16 +1,14 @@
-//! Compiles the parts of a lesson that control the stage: the cast, the outcome banner and a task's moves.
+//! Compiles the parts of a lesson that control the stage: the cast and the outcome banner.
 
 use faultline_scene::{Casting, Clocks, Part};
 use serde::de::DeserializeOwned;
 
-use super::error::{CompileResult, Diagnostic};
 use super::form::{
-    ClocksName, FigureName, HueName, MoveForm, MovesForm, OutcomeRuleForm, PartForm, SpannedMap, SpannedText,
-    parse_variant,
+    ClocksName, FigureName, HueName, OutcomeRuleForm, PartForm, SpannedMap, SpannedText, parse_variant,
 };
 use super::lower::BlockContext;
 use super::resolve::{Name, unknown};
-use crate::lesson::{Moves, OutcomeRule, ScriptedMove};
+use crate::lesson::OutcomeRule;
 
 impl BlockContext<'_> {
     pub fn casting(
@@ -89,41 +87,6 @@ impl BlockContext<'_> {
             self.refer(span.start..self.range.end, Name::Observable(name.to_owned()));
         }
         text.to_owned()
-    }
-
-    pub fn moves(&self, form: MovesForm) -> CompileResult<Moves> {
-        if form.deliver.is_empty() && form.drop.is_empty() && form.actions.is_empty() {
-            return Diagnostic::err(self.range.clone(), "`moves` needs `deliver`, `drop` or `actions`");
-        }
-        self.refer(self.range.clone(), Name::Goal);
-        let mut actions: Vec<ScriptedMove> = vec![];
-        for action in form.actions {
-            if actions.iter().any(|other| other.id == action.id.0.value) {
-                return Diagnostic::err(self.span_of(&action.id), "another action already has this `id`");
-            }
-            actions.push(self.scripted_move(action)?);
-        }
-        Ok(Moves { deliver: form.deliver, drop: form.drop, actions, rules: None })
-    }
-
-    fn scripted_move(&self, form: MoveForm) -> CompileResult<ScriptedMove> {
-        if let Some(node) = &form.drag
-            && (form.tap.is_some() || node.0.value.contains("->") || !form.script.0.value.contains('$'))
-        {
-            return Diagnostic::err(
-                self.span_of(node),
-                "`drag` takes a node, needs `$` in the script, and replaces `tap`",
-            );
-        }
-        Ok(ScriptedMove {
-            id: self.identifier(form.id),
-            label: form.label,
-            is_drag: form.drag.is_some(),
-            tap: form.tap.or(form.drag).map(|tap| self.anchor(&tap)).transpose()?,
-            when: form.when.map(|when| self.predicate(when)),
-            times: form.times,
-            script: self.script(form.script),
-        })
     }
 }
 

@@ -7,9 +7,9 @@ use super::form::{MapForm, NotesForm, OrderForm, OutcomeForm, StageForm, UntilFo
 use super::lower::{self, BlockContext};
 use super::markdown;
 use super::resolve::Name;
-use crate::lesson::{Casting, Moves, OrderingTask, Settings, Stage, Step};
+use crate::lesson::{Casting, OrderingTask, Settings, Stage, Step};
 
-const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, moves, order, \
+const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, order, \
                            task, repair, playground, \
                            chart, map, explain, contrast, goal (in a step), summary, quiz, source";
 
@@ -78,13 +78,9 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
             let OutcomeForm(rules) = context.parse()?;
             step.outcome = rules.into_iter().map(|rule| context.outcome_rule(rule)).collect();
         }
-        "moves" => {
-            fence.reject_duplicate(step.moves.is_some())?;
-            step.moves = Some(context.moves(context.parse()?)?);
-        }
         "task" => {
-            fence.reject_duplicate(step.moves.is_some())?;
-            step.moves = Some(Moves { rules: Some(context.task(context.parse()?)), ..Moves::default() });
+            fence.reject_duplicate(step.task.is_some())?;
+            step.task = Some(context.task(context.parse()?));
         }
         "repair" => {
             fence.reject_duplicate(step.dial.is_some())?;
@@ -121,7 +117,7 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
             fence.reject_duplicate(step.contrast.is_some())?;
             step.contrast = Some(context.contrast(context.parse()?));
         }
-        "goal" => step.goals.push(context.goal(context.parse()?)?),
+        "goal" => step.goals.push(context.goal(context.parse()?)),
         "summary" | "quiz" | "source" => {
             return Diagnostic::err(
                 span.clone(),
@@ -159,9 +155,7 @@ fn add_run_block(step: &mut Step, fence: &Fence<'_>, context: &BlockContext<'_>)
             None => form.words.map(|words| lower::labels(words, &context.labels)),
         };
         step.casting = (casting != Casting::default()).then_some(casting);
-        step.palette = form.palette;
         step.show = form.show;
-        step.tap = form.tap;
         step.caption = form.about;
         step.per_second = form.per_second.map(|text| context.duration(&text)).transpose()?;
         return Ok(());

@@ -26,7 +26,7 @@ use crate::{Labels, glossary};
 const VALUE_CONTEXT: &str = "value";
 
 /// The keys of a lesson's JSON under which value entries apply.
-const VALUE_KEYS: [&str; 24] = [
+const VALUE_KEYS: [&str; 22] = [
     "at",
     "before",
     "by",
@@ -40,11 +40,9 @@ const VALUE_KEYS: [&str; 24] = [
     "predicate",
     "run",
     "script",
-    "search",
     "set",
     "shows",
     "solution",
-    "tap",
     "targets",
     "tiers",
     "until",
@@ -390,12 +388,7 @@ impl<'t> Translator<'t> {
             self.template(&mut rule.number);
             self.template(&mut rule.text);
         }
-        for action in step.moves.iter_mut().flat_map(|moves| &mut moves.actions) {
-            // Solutions refer to the ID, and value entries apply to them.
-            action.id = self.replace_words(&action.id);
-            self.text(&mut action.label);
-        }
-        step.moves.iter_mut().flat_map(|moves| &mut moves.rules).for_each(|rules| self.rules(rules));
+        step.task.iter_mut().for_each(|rules| self.rules(rules));
         if let Some(playground) = &mut step.playground {
             self.rules(&mut playground.rules);
             for control in &mut playground.controls {

@@ -148,14 +148,9 @@ pub enum RepairOutcome {
 }
 
 impl Step {
-    /// Returns the rules of the step's open task, if it has one.
-    pub fn task(&self) -> Option<&Rules> {
-        self.moves.as_ref()?.rules.as_ref()
-    }
-
     /// Returns the rules of the step's open task or playground.
     pub fn rules(&self) -> Option<&Rules> {
-        self.task().or(self.playground.as_ref().map(|playground| &playground.rules))
+        self.task.as_ref().or(self.playground.as_ref().map(|playground| &playground.rules))
     }
 
     pub fn repairs(&self) -> Option<&Repairs> {
@@ -169,7 +164,7 @@ impl Step {
 
     /// Returns `true` if the learner's own moves settle the step's prediction.
     pub fn predicts_moves(&self) -> bool {
-        self.has_prediction() && self.task().is_some() && !self.has_script()
+        self.has_prediction() && self.task.is_some() && !self.has_script()
     }
 
     /// Returns the kind of step that `window.faultline.lesson()` and `faultline lessons` report.
@@ -189,12 +184,6 @@ impl Step {
 }
 
 impl Lesson {
-    /// Returns `true` if the lesson has a playground. Its stage then shows the protocol's verdict wherever the lesson
-    /// has no wording of its own.
-    pub fn is_hands_on(&self) -> bool {
-        self.steps.iter().any(|step| step.playground.is_some())
-    }
-
     /// Returns `true` if the lesson is nothing but a playground, as in a protocol's sandbox.
     pub fn is_playground(&self) -> bool {
         matches!(&self.steps[..], [only] if only.playground.is_some())
@@ -206,16 +195,16 @@ impl Lesson {
         let (task, step) = (self.steps.get(index.checked_sub(1)?)?, self.steps.get(index)?);
         let (repairs, stage) = (step.repairs()?, step.stage.clone()?);
         let settings = stage.settings.with(&repairs.options.get(option)?.0);
-        let (mut moves, mut goals) = (task.moves.clone(), task.goals.clone());
+        let (mut rules, mut goals) = (task.task.clone(), task.goals.clone());
         if !repairs.budget.is_empty() {
-            moves.as_mut()?.rules.as_mut()?.budget.clone_from(&repairs.budget);
+            rules.as_mut()?.budget.clone_from(&repairs.budget);
         }
         // The author's explanations are about the system before the repair.
         goals.iter_mut().for_each(|goal| goal.mistakes.clear());
         let mut lesson = self.clone();
         let step = &mut lesson.steps[index];
-        (step.stage, step.dial, step.moves, step.goals) =
-            (Some(Stage { settings, ..stage }), None, moves, goals);
+        (step.stage, step.dial, step.task, step.goals) =
+            (Some(Stage { settings, ..stage }), None, rules, goals);
         Some(lesson)
     }
 }

@@ -25,7 +25,7 @@ pub(super) fn pages(lessons: &[Lesson], translated: &[Lesson]) -> [PageSource; 3
     // Each entry has its text in every language that the lesson has been translated into.
     let mut challenges = vec![];
     for lesson in lessons {
-        for (index, step, goal) in lesson.assignable_goals() {
+        for (index, _, goal) in lesson.assignable_goals() {
             let versions = translated.iter().filter(|other| other.slug == lesson.slug).chain([lesson]);
             let texts: BTreeMap<_, _> = versions
                 .flat_map(|version| version.assignable_goals().map(move |it| (version, it)))
@@ -35,7 +35,7 @@ pub(super) fn pages(lessons: &[Lesson], translated: &[Lesson]) -> [PageSource; 3
                 })
                 .collect();
             let item = format!("{}/{}", lesson.slug, goal.id);
-            let moves = step.moves.as_ref().map(|_| goal.solution.lines().count());
+            let moves = goal.solution.lines().count();
             challenges.push(json!({ "item": item, "step": index + 1, "moves": moves, "texts": texts }));
         }
     }

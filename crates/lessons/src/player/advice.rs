@@ -34,7 +34,7 @@ impl Player {
             }
             // The search knows only the step's own system.
             RunId::Attempt if self.overrides == Settings::default() && self.visit.attacked.is_none() => {
-                self.step()?.task().filter(|_| !self.visit.is_off_track)?;
+                self.step()?.task.as_ref().filter(|_| !self.visit.is_off_track)?;
                 Some(Inquiry { step, repair: None, moves: self.moves_made().map(str::to_owned).collect() })
             }
             _ => None,
@@ -70,7 +70,7 @@ impl Player {
     /// Returns to the last position from which the goal was within reach.
     pub(super) fn backtrack(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
         let Some(count) = self.advice().and_then(|advice| advice.last_winnable) else { return Ok(()) };
-        self.visit.queued_moves.clear();
+        self.visit.queued_move = None;
         self.visit.moves_made.truncate(count + 1);
         self.undo(timeline)
     }

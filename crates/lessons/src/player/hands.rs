@@ -5,7 +5,7 @@ use faultline_model::{NodeId, Offset};
 use faultline_scene::{Face, Gesture, Handle, Target};
 use faultline_sim::{AnyWorld, Timeline, WorldView};
 
-use super::{Command, Move, Player, RunId};
+use super::{Command, Player, RunId};
 use crate::runner::{Phase, PrepareError, run_script};
 use crate::task::{OpenMove, Spent, only_split};
 use crate::{Choice, Dial, Playground, Rules, Setting};
@@ -66,14 +66,9 @@ impl Player {
         self.step()?.rules().filter(|_| self.run_id() == Some(RunId::Attempt))
     }
 
-    /// Returns `true` if a tap that makes no move gets a remark, instead of opening a short menu of faults.
-    pub fn takes_all_taps(&self) -> bool {
-        self.is_task() || self.lesson.is_hands_on() && self.step().is_some_and(|step| !step.challenge)
-    }
-
     /// Returns the faults and requests that this attempt has used.
     pub fn spent(&self) -> Spent {
-        self.visit.moves_made.last().map(|(made, _)| made.spent()).unwrap_or_default()
+        self.visit.moves_made.last().map(|(made, _)| made.spent).unwrap_or_default()
     }
 
     /// Returns the legal moves. While one move of a task plays out, those are the moves that will follow it.
@@ -81,14 +76,9 @@ impl Player {
         match self.playground() {
             Some(playground) => playground.rules.legal_moves(timeline.world(), &Spent::default()),
             None if self.moves().is_empty() || self.winning_length().is_some() => vec![],
-            None => self
-                .visit
-                .next_moves
-                .as_deref()
-                .unwrap_or(self.moves())
-                .iter()
-                .filter_map(Move::open)
-                .collect(),
+            None => {
+                self.visit.next_moves.as_deref().unwrap_or(self.moves()).iter().map(|it| it.open).collect()
+            }
         }
     }
 
@@ -110,10 +100,10 @@ impl Player {
                 view.in_flight.iter().any(|message| message.msg_id == id)
             }
             // A machine's new handles appear along with the state that they belong to.
-            _ => !is_playing_out || self.moves().iter().any(|earlier| earlier.open() == Some(*it)),
+            _ => !is_playing_out || self.moves().iter().any(|earlier| earlier.open == *it),
         });
         let (mut handles, hinted) =
-            (rules.handles(timeline.world(), &moves), self.hinted_move().and_then(Move::open));
+            (rules.handles(timeline.world(), &moves), self.hinted_move().map(|it| it.open));
         for handle in &mut handles {
             handle.is_hinted = hinted.is_some_and(|it| it.gesture == handle.gesture);
             handle.stop = self
@@ -173,9 +163,7 @@ impl Player {
             self.commands.extend((!is_on_message).then_some(Command::Play));
             return Ok(());
         }
-        let moves = self.visit.next_moves.as_deref().unwrap_or(self.moves());
-        self.visit.queued_moves =
-            moves.iter().find(|it| it.open() == Some(chosen)).cloned().into_iter().collect();
+        self.visit.queued_move = Some(chosen);
         if !self.awaits_move(timeline) {
             // An animation never makes the learner wait.
             self.skip_ahead(timeline)?;
@@ -203,8 +191,8 @@ impl Player {
         Ok(())
     }
 
-    /// Handles a tap in an open task or a playground. It makes a move if the target has exactly one.
-    pub(super) fn tap_open(&mut self, target: Target, timeline: &Timeline) -> Result<(), PrepareError> {
+    /// Handles a tap. It makes a move if the target has exactly one.
+    pub(super) fn tap(&mut self, target: Target, timeline: &Timeline) -> Result<(), PrepareError> {
         if let (Target::Node(node), Some(picked)) = (target, &mut self.visit.picked) {
             let (was_picked, name) = (picked.contains(&node), timeline.world().cast().name(node));
             picked.retain(|other| *other != node);
@@ -268,6 +256,15 @@ impl Player {
 
     fn remark(&mut self, target: Option<Target>, text: String) {
         self.commands.push(Command::Remark(target, text));
+    }
+
+    /// Returns the machines to mark: those picked for one side of a partition, or those that answer the question.
+    pub(super) fn marked_nodes(&self, timeline: &Timeline, view: &WorldView) -> Vec<Target> {
+        let is_marked = |node: &NodeId| match &self.visit.picked {
+            Some(picked) => picked.contains(node),
+            None => self.answer_at(Target::Node(*node), timeline).is_some(),
+        };
+        view.nodes.iter().map(|node| node.node).filter(is_marked).map(Target::Node).collect()
     }
 
     /// Returns the index of the answer that tapping `target` gives to the open question, if any.

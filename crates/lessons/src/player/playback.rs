@@ -201,7 +201,6 @@ impl Player {
             }
             // A playground waits for the learner's next request.
             None if self.playground().is_some() && self.end().is_none() => {}
-            None if self.run_id() == Some(RunId::Attempt) && !is_task => self.run_out(timeline),
             None => return self.finish(timeline),
         }
         Ok(())
@@ -211,7 +210,6 @@ impl Player {
     pub(super) fn observe(&mut self, timeline: &Timeline, is_guided: bool) -> Result<(), PrepareError> {
         let has_playground = self.step().is_some_and(|step| step.playground.is_some());
         let (is_task, is_judged) = (self.is_task(), self.is_judged());
-        let is_open = self.runner.phase() == Phase::Solve || is_task;
         let Some(playback) = &mut self.playback else { return Ok(()) };
         let cursor = timeline.cursor();
         playback.cursor = cursor;
@@ -254,27 +252,18 @@ impl Player {
                 }
             }
         } else if is_judged {
-            let mistake =
-                report.mistakes.first().copied().filter(|_| is_open || playback.id == RunId::Demonstration);
+            let mistake = report.mistakes.first().copied();
             let is_first = |(goal, _): &(String, GoalCost)| self.runner.goal_cost(goal).is_none();
-            // A move plays out first. In running time, the attempt ends at once.
-            if !is_task && (mistake.is_some() || report.goals.iter().any(is_first)) {
+            if is_task && !report.goals.is_empty() {
+                playback.winning_length = playback.end.or(Some(cursor));
+                self.visit.earned.extend(report.goals.iter().cloned());
+                self.commands.push(Command::Save);
+            } else if !is_task && (mistake.is_some() || report.goals.iter().any(is_first)) {
+                // A move plays out first, but a demonstration ends at once.
                 playback.end = Some(cursor);
             }
             playback.mistake = playback.mistake.or(mistake);
-            if playback.id != RunId::Demonstration && !report.goals.is_empty() {
-                playback.winning_length = playback.end.filter(|_| is_task).or(Some(cursor));
-                self.visit.earned.extend(report.goals.iter().cloned());
-                self.commands.push(Command::Save);
-            }
             playback.goals_met.extend(report.goals);
-            if !is_task && playback.id != RunId::Demonstration && playback.end != Some(cursor) {
-                // Meeting a goal again can still lower its cost.
-                playback
-                    .goals_met
-                    .drain(..)
-                    .for_each(|(goal, cost)| _ = self.runner.complete_goal(&goal, cost));
-            }
         }
         if playback.end == Some(cursor) {
             playback.is_ending = true;

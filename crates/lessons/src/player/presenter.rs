@@ -169,7 +169,7 @@ impl Presenter {
     /// Returns the next beat of a paused step, or `None` if the step is over.
     fn step_beat(&self, player: &Player, timeline: &Timeline) -> Option<Beat> {
         let (step, playback) = (player.step()?, player.playback.as_ref()?);
-        match (player.runner.phase(), player.primary_action(timeline, Transport::Paused)) {
+        match (player.runner.phase(), player.primary_action(Transport::Paused)) {
             (Phase::Predict, _) => Some(Beat::Reveal),
             (_, Some(PrimaryAction::FollowUp(index))) => Some(Beat::FollowUp(index)),
             (_, Some(PrimaryAction::Watch)) => Some(Beat::Watch),
@@ -188,7 +188,7 @@ impl Presenter {
 
     /// Returns the next beat of a goal's solution, or `None` if the solution fails, as it may in a draft.
     fn goal_beat(&self, player: &Player, goal: &Goal) -> Option<Beat> {
-        if player.step()?.moves.is_none() {
+        if player.step()?.task.is_none() {
             return (self.state.solutions < player.step()?.goals.len()).then_some(Beat::Solve);
         }
         let (solution, made) = (move_keys(&goal.solution), &player.visit.moves_made);

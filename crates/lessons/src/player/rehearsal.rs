@@ -108,7 +108,7 @@ pub struct AttemptResult {
     pub mistake: Option<usize>,
     /// The number of moves made. Moves listed after the attempt was over aren't made.
     pub moves_made: usize,
-    /// The keys of the moves that are still available, with drags to position 0. Empty if the attempt is over.
+    /// The keys of the moves that are still available. Empty if the attempt is over.
     pub remaining: Vec<String>,
     /// The run, with the cursor at its end.
     pub timeline: Timeline,
@@ -188,7 +188,7 @@ pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
     fallback
 }
 
-/// Attempts a step's goals. `moves` lists move keys, one per line, or is a script if the step has no moves.
+/// Attempts a step's goals. `moves` lists move keys, one per line, or in a playground, is a script.
 ///
 /// # Errors
 ///
@@ -203,12 +203,7 @@ pub fn attempt(lesson: &Arc<Lesson>, step: usize, moves: &str) -> Result<Attempt
         goal_met: !driver.goals_met.is_empty(),
         mistake: driver.mistake.map(|(_, mistake)| mistake),
         moves_made: driver.player.visit.moves_made.len(),
-        remaining: driver
-            .player
-            .moves()
-            .iter()
-            .map(|it| it.key.clone() + it.dragged_node().map_or("", |_| " 0"))
-            .collect(),
+        remaining: driver.player.moves().iter().map(|it| it.key.clone()).collect(),
         timeline: driver.timeline,
     })
 }
@@ -308,7 +303,6 @@ impl Driver {
                 Command::Announce(_)
                 | Command::Celebrate
                 | Command::Notify(_)
-                | Command::PickUp(_)
                 | Command::ShowScreen(_)
                 | Command::ShowAnswers
                 | Command::Save => {}
@@ -478,7 +472,7 @@ impl Driver {
         self.player.runner.skip_predictions();
         self.player.runner.finish(Phase::Adjust);
         (self.goals_met, self.mistake) = (vec![], None);
-        if lesson.steps.get(step).is_none_or(|step| step.moves.is_none()) {
+        if lesson.steps.get(step).is_none_or(|step| step.task.is_none()) {
             self.player.demonstrate(script)?;
             self.flush()?;
             self.is_playing = true;

@@ -7,7 +7,7 @@ use faultline_i18n::tr;
 use faultline_sim::{Scenario, Timeline};
 
 use super::hands::control_changes;
-use super::moves::replay_moves;
+use super::moves::replay_move;
 use super::playback::{Playback, add_reading_time};
 use super::verdict::describe_trial;
 use super::{Command, Player, RunId};
@@ -48,7 +48,7 @@ impl Player {
                 Ok(())
             }
             (Phase::Solve, _) if !step.has_prediction() => self.begin_attempt(),
-            (Phase::Done, _) if step.moves.is_some() && !step.has_script() => self.begin_attempt(),
+            (Phase::Done, _) if step.task.is_some() && !step.has_script() => self.begin_attempt(),
             _ => self.load_main(),
         }
     }
@@ -230,7 +230,7 @@ impl Player {
         self.record_dial_result(value, meets_goal);
         if meets_goal {
             self.runner.finish(Phase::Adjust);
-            self.commands.extend((is_open && self.lesson.is_hands_on()).then_some(Command::Celebrate));
+            self.commands.extend(is_open.then_some(Command::Celebrate));
             return self.conclude();
         }
         // A chart already keeps the earlier runs, and takes the room for a second picture.
@@ -387,7 +387,7 @@ pub(crate) fn alternative_runs(
     })
 }
 
-/// Prepares a scripted attempt at the step's goals. In a step with moves, `script` lists their keys.
+/// Prepares a scripted attempt at the step's goals. In a task, `script` lists the keys of the moves.
 pub(super) fn prepare_attempt(
     lesson: &Lesson,
     step: usize,
@@ -395,8 +395,13 @@ pub(super) fn prepare_attempt(
 ) -> Result<PreparedRun, PrepareError> {
     let mut run = prepare_setup(lesson, step, &Settings::default())?;
     let start = run.timeline.cursor();
-    match lesson.steps.get(step).and_then(|step| step.moves.as_ref()) {
-        Some(moves) => _ = replay_moves(&mut run.timeline, moves, &move_keys(script)),
+    match lesson.steps.get(step).and_then(|step| step.task.as_ref()) {
+        Some(rules) => {
+            let mut made = vec![];
+            move_keys(script)
+                .into_iter()
+                .for_each(|key| _ = replay_move(&mut run.timeline, rules, &mut made, key));
+        }
         None => run_script(&mut run.timeline, script)?,
     }
     run.outcome = Some(run.timeline.cursor());
@@ -442,10 +447,7 @@ pub(super) fn prepare_follow_up(
         timeline
     };
     let start = timeline.cursor();
-    match content.moves.as_ref().filter(|_| follow_up.script.trim().is_empty() && !follow_up.continues) {
-        Some(moves) => _ = replay_moves(&mut timeline, moves, &move_keys(attempt.unwrap_or_default())),
-        None => run_script(&mut timeline, &follow_up.script)?,
-    }
+    run_script(&mut timeline, &follow_up.script)?;
     let outcome = Some(timeline.cursor());
     timeline.seek(start);
     Ok(PreparedRun { timeline, outcome, notes: follow_up.notes.clone() })

@@ -2,19 +2,18 @@
 
 use faultline_model::{Cast, SystemVerdict};
 use faultline_scene::{
-    self as scene, Banner, Clocks, Handle, Overlay, Requirements, Scene, Staging, Target, Tone, describe,
+    self as scene, Banner, Clocks, Handle, Overlay, Requirements, Scene, Staging, Tone, describe,
 };
 use faultline_sim::{Action, ActionCounts, AnyWorld, Moment, Timeline, WorldView, system_verdict};
 
 use super::hands::clock_handle;
-use super::moves::resolve;
 use super::playback::Playback;
 use super::runs::alternative_runs;
 use super::{Player, RunId};
 use crate::pacing::Pacing;
 use crate::runner::{Phase, PreparedRun, Watcher, prepare_step};
 use crate::task::Spent;
-use crate::{Lesson, Note, OutcomeRule, Settings, Step};
+use crate::{Lesson, Note, NoteAnchor, OutcomeRule, Settings, Step};
 
 /// The number of events after which no further run of a step is rehearsed in advance. Those runs reserve
 /// their room when they're loaded.
@@ -60,7 +59,7 @@ impl Player {
         let is_secret = awaits_answer
             || playback.id == RunId::Preview && self.step().is_none_or(|it| it.repairs().is_none());
         let mut overlay = match self.step().filter(|_| !matches!(playback.id, RunId::Trial(_))) {
-            Some(step) => annotate(&self.lesson, step, playback, timeline, is_at_end, is_secret),
+            Some(step) => annotate(step, playback, timeline, is_at_end, is_secret),
             None => Overlay::default(),
         };
         if let Some(banner) = overlay.banner.as_mut().filter(|banner| banner.tone == Tone::Good)
@@ -81,7 +80,7 @@ impl Player {
         overlay.paused = !playback.playhead.is_past(now)
             && (self.is_task() && !is_time_needed || is_scripted && is_scripted_now());
         overlay.arriving = playback.playhead.arriving().to_vec();
-        overlay.tappable = self.tappable(timeline, view);
+        overlay.tappable = self.marked_nodes(timeline, view);
         overlay.handles = self.handles(timeline, view);
         // A run that is followed message by message gets the whole stage, and is compared once it's over.
         let is_compared = staging.casting.dots || is_at_end && playback.hold_ms <= 0.0;
@@ -162,7 +161,7 @@ impl Player {
             let overlay = Overlay {
                 notes: place_notes(notes, active, &cast),
                 handles: possible_handles(step, timeline.world()),
-                banner: self.lesson.is_hands_on().then(Banner::default),
+                banner: Some(Banner::default()),
                 ..Overlay::default()
             };
             include(timeline.world(), &[overlay]);
@@ -172,10 +171,8 @@ impl Player {
             timeline.seek((timeline.cursor() / stride + 1) * stride);
             watcher.iter_mut().for_each(|watcher| _ = watcher.observe(timeline));
         }
-        // The learner's own run can offer any move, and trigger any note or banner.
-        let actions = step.moves.iter().flat_map(|moves| &moves.actions);
-        let tappable = actions.filter_map(|action| resolve(action.tap.as_ref()?, &cast)).collect();
-        let mut overlays = vec![Overlay { tappable, ..Overlay::default() }];
+        // The learner's own run can trigger any note or banner.
+        let mut overlays = vec![];
         for note in 0..notes.len() {
             overlays.push(Overlay { notes: place_notes(notes, &[note], &cast), ..Overlay::default() });
         }
@@ -197,7 +194,6 @@ fn possible_handles(step: &Step, world: &dyn AnyWorld) -> Vec<Handle> {
 
 /// Returns the notes, banner and outlines at the cursor. With `is_secret`, the banner makes no judgment.
 fn annotate(
-    lesson: &Lesson,
     step: &Step,
     playback: &Playback,
     timeline: &Timeline,
@@ -220,7 +216,7 @@ fn annotate(
         overlay.banner = Some(banner(rule, world, is_at_end && playback.hold_ms <= 0.0));
         let marked = rule.marks.iter().filter_map(|name| world.cast().find(name));
         overlay.outlines = marked.map(|node| (node, rule.tone)).collect();
-    } else if lesson.is_hands_on() {
+    } else {
         let SystemVerdict { tone, text, nodes } = system_verdict(world);
         let (tone, is_final) =
             (if is_secret { Tone::Neutral } else { tone }, is_at_end && playback.hold_ms <= 0.0);
@@ -253,10 +249,9 @@ fn banner(rule: &OutcomeRule, world: &dyn AnyWorld, is_final: bool) -> Banner {
 fn place_notes(notes: &[Note], indexes: &[usize], cast: &Cast) -> Vec<scene::Note> {
     let place = |&index: &usize| {
         let note = notes.get(index).filter(|note| !note.text.is_empty())?;
-        let (node, to) = match resolve(&note.anchor, cast)? {
-            Target::Node(node) => (node, None),
-            Target::Link(from, to) => (from, Some(to)),
-            Target::Message(_) => return None,
+        let (node, to) = match &note.anchor {
+            NoteAnchor::Node(name) => (cast.find(name)?, None),
+            NoteAnchor::Link(from, to) => (cast.find(from)?, Some(cast.find(to)?)),
         };
         Some(scene::Note { node, to, text: note.text.clone() })
     };
@@ -278,7 +273,7 @@ pub fn still_staging(lesson: &Lesson, step: usize, at_outcome: bool) -> Option<(
         casting.clocks = Clocks::Hidden;
     }
     let overlay =
-        Overlay { paused: true, ..annotate(lesson, content, &playback, &timeline, at_outcome, !at_outcome) };
+        Overlay { paused: true, ..annotate(content, &playback, &timeline, at_outcome, !at_outcome) };
     let mut view = timeline.world().stage_view();
     lesson.labels_at(step).apply(&mut view);
     let scene = describe(&view, casting.figure_in(timeline.world()), &casting, &overlay);

@@ -12,8 +12,8 @@ use serde_json::json;
 use super::rehearsal::Driver;
 use super::*;
 use crate::{
-    Arrangement, Choice, Dial, Goal, Mistake, Moves, Note, NoteAnchor, OutcomeRule, Prediction, ScriptedMove,
-    Stage,
+    Arrangement, Choice, ClientRequest, Dial, Fault, Goal, Mistake, Note, NoteAnchor, OutcomeRule,
+    Prediction, Rules, Stage,
 };
 
 fn text(text: &str) -> Vec<Inline> {
@@ -99,7 +99,6 @@ fn goal(solution: &str, wrong_path: &str, mistake: &str) -> Goal {
         id: "second".to_owned(),
         text: text("Get C2 the lock."),
         predicate: field("C2", "holder"),
-        par: None,
         mistakes: vec![Mistake {
             when: field("C1", "holder"),
             feedback: text("C1 won."),
@@ -108,25 +107,24 @@ fn goal(solution: &str, wrong_path: &str, mistake: &str) -> Goal {
         hints: vec![],
         solution: solution.to_owned(),
         wrong_path: wrong_path.to_owned(),
-        fix: None,
-        search: None,
         explanation: vec![],
     }
 }
 
 fn task_step() -> Step {
-    let ask = ScriptedMove {
+    let ask = ClientRequest {
         id: "ask".to_owned(),
+        by: "C2".to_owned(),
+        at: "C2".to_owned(),
         label: "Ask for the lock".to_owned(),
-        tap: Some(NoteAnchor::Node("C2".to_owned())),
-        times: Some(1),
-        script: "invoke C2 lock".to_owned(),
-        ..ScriptedMove::default()
+        run: "lock".to_owned(),
+        times: 1,
+        ..ClientRequest::default()
     };
-    let acquire = vec!["Acquire".to_owned()];
+    let (waits, budget) = (vec!["Acquire".to_owned()], vec![(Fault::Drop, 2)]);
     Step {
         stage: stage("invoke C1 lock", ""),
-        moves: Some(Moves { deliver: acquire.clone(), drop: acquire, actions: vec![ask], rules: None }),
+        task: Some(Rules { waits, requests: vec![ask], budget, ..Rules::default() }),
         goals: vec![goal(
             "ask\ndeliver C2->Lock Acquire",
             "drop C1->Lock Acquire",
@@ -161,7 +159,7 @@ impl Driver {
     }
 
     fn primary(&self) -> Option<PrimaryAction> {
-        self.player.primary_action(&self.timeline, self.transport())
+        self.player.primary_action(self.transport())
     }
 
     fn keys(&self) -> Vec<&str> {
@@ -267,32 +265,9 @@ fn move_chosen_during_another_is_made_next() {
     let mut driver = Driver::open(task_step());
     driver.send(Input::Move("ask".to_owned())).unwrap();
     driver.send(Input::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
-    assert_eq!(driver.player.queued_moves().len(), 1);
+    assert!(driver.player.visit.queued_move.is_some());
     driver.play_out().unwrap();
     assert_eq!(driver.feedback().as_deref(), Some("C1 won."));
-}
-
-#[test]
-fn feedback_names_a_queued_move_that_was_never_made() {
-    let mut driver = Driver::open(task_step());
-    driver.send(Input::Move("deliver C1->Lock Acquire".to_owned())).unwrap();
-    driver.act(Input::Move("ask".to_owned()));
-    let feedback = driver.feedback().unwrap();
-    assert_eq!(feedback, "The attempt ended before “Ask for the lock” could start. C1 won.");
-}
-
-#[test]
-fn repeated_taps_on_a_move_all_count() {
-    let mut step = task_step();
-    let moves = step.moves.as_mut().unwrap();
-    moves.deliver.clear();
-    (moves.actions[0].times, moves.actions[0].script) = (None, "crash C2\nrestart C2".to_owned());
-    let mut driver = Driver::open(step);
-    for _ in 0..3 {
-        driver.send(Input::Move("ask".to_owned())).unwrap();
-    }
-    driver.play_out().unwrap();
-    assert_eq!(driver.player.visit.moves_made.len(), 3);
 }
 
 #[test]
@@ -302,17 +277,6 @@ fn answered_prediction_reopens_at_its_outcome() {
     driver.send(Input::Next).unwrap();
     driver.send(Input::Back).unwrap();
     assert_eq!(driver.banner().0, "C2 went without");
-}
-
-#[test]
-fn spent_move_cannot_be_queued() {
-    let mut driver = Driver::open(task_step());
-    let ask = Move::find(driver.player.moves(), "ask").unwrap();
-    assert!(!driver.player.is_spent(&ask));
-    driver.send(Input::Move("ask".to_owned())).unwrap();
-    assert!(driver.player.is_spent(&ask));
-    driver.make("ask");
-    assert_eq!((driver.player.visit.moves_made.len(), driver.player.queued_moves().len()), (1, 0));
 }
 
 #[test]
@@ -345,24 +309,6 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
         [is_exploring(true, ""), is_exploring(false, ""), is_exploring(true, "Nobody")],
         [false, true, true]
     );
-}
-
-#[test]
-fn a_long_move_is_judged_even_if_it_is_skipped() {
-    let script =
-        "invoke C1 lock\nrun 30ms\ninvoke C1 unlock\nrun 30ms\n".repeat(450) + "invoke C2 lock\nrun 30ms";
-    let wait = ScriptedMove { id: "wait".to_owned(), script, ..ScriptedMove::default() };
-    let mut driver = Driver::open(Step {
-        stage: stage("", ""),
-        moves: Some(Moves { actions: vec![wait], ..Moves::default() }),
-        goals: vec![Goal { mistakes: vec![], ..goal("wait", "", "") }],
-        ..Step::default()
-    });
-    driver.send(Input::Move("wait".to_owned())).unwrap();
-    assert!(driver.timeline.len() > 2_000);
-    driver.timeline.seek(driver.timeline.len());
-    driver.send(Input::Seek).unwrap();
-    assert_eq!(driver.player.runner().phase(), Phase::Done);
 }
 
 #[test]
@@ -429,55 +375,18 @@ fn task_pauses_at_each_decision_and_animates_deliveries() {
     driver.play_out().unwrap();
     assert_eq!(
         (driver.timeline.cursor(), driver.staging().overlay.paused),
-        (1, true),
+        (driver.player.start().unwrap().0, true),
         "time can't be started"
     );
 
-    driver.act(Input::Tap(driver.player.moves()[0].target.unwrap()));
+    driver.act(Input::Tap(Target::Node(driver.timeline.world().cast().find("C2").unwrap())));
     assert_eq!(driver.keys().len(), 4, "`ask` is used up: {:?}", driver.keys());
-    driver.send(Input::Tap(driver.player.moves()[1].target.unwrap())).unwrap();
+    driver.send(Input::Use(driver.player.moves()[1].open)).unwrap();
     driver.tick(16.0).unwrap();
-    let overlay = driver.staging().overlay;
-    assert_eq!((overlay.arriving.len(), overlay.tappable.len()), (1, 0));
+    assert_eq!(driver.staging().overlay.arriving.len(), 1);
     driver.play_out().unwrap();
-    assert!((2_000.0..3_000.0).contains(&driver.elapsed_ms), "two messages took {} ms", driver.elapsed_ms);
     assert_eq!(driver.banner(), ("C2 has it".to_owned(), true));
     assert_eq!((driver.primary(), driver.keys().len()), (Some(PrimaryAction::Next), 0));
-}
-
-#[test]
-fn tapping_a_message_makes_the_move_of_its_link_unless_it_has_its_own() {
-    for has_own_move in [false, true] {
-        let mut step = task_step();
-        let moves = step.moves.as_mut().unwrap();
-        moves.actions[0].tap = Some(NoteAnchor::Link("Lock".to_owned(), "C1".to_owned()));
-        if !has_own_move {
-            (moves.deliver, moves.drop) = (vec![], vec![]);
-            step.goals = vec![goal("ask", "ask", "ask")];
-        }
-        let mut driver = Driver::open(step);
-        let message = driver.timeline.world().view().in_flight[0].msg_id;
-        driver.act(Input::Tap(Target::Message(message)));
-        let expected = if has_own_move { "deliver C1->Lock Acquire" } else { "ask" };
-        assert_eq!(driver.player.visit.moves_made[0].0.key, expected);
-    }
-}
-
-#[test]
-fn another_move_starts_over_after_a_wrong_first_move() {
-    let (mut driver, mut fresh) = (Driver::open(task_step()), Driver::open(task_step()));
-    let target = driver.player.moves()[0].target.unwrap();
-    driver.make("deliver C1->Lock Acquire");
-    assert_eq!(driver.feedback().as_deref(), Some("C1 won."));
-    driver.make("deliver C1->Lock Acquire");
-    assert_eq!(driver.player.runner().progress().failed_attempts, 1, "a double tap counts once");
-    assert!(driver.staging().overlay.tappable.contains(&target));
-    driver.act(Input::Tap(target));
-    fresh.make("ask");
-    assert_eq!((driver.timeline.digest(), driver.feedback()), (fresh.timeline.digest(), None));
-
-    driver.make("deliver C1->Lock Acquire");
-    assert_eq!(driver.player.offered_moves(), [], "a stray tap must not discard a longer attempt");
 }
 
 #[test]
@@ -514,43 +423,6 @@ fn running_out_of_moves_fails() {
     );
 }
 
-#[test]
-fn follow_up_replays_the_learners_moves_and_skips_impossible_ones() {
-    let replay = ScriptedRun { setup: "run 1ms".to_owned(), beside: true, ..ScriptedRun::default() };
-    let mut driver = Driver::open(Step { follow_ups: vec![replay], ..task_step() });
-    ["drop C1->Lock Acquire", "ask", "deliver C2->Lock Acquire"].into_iter().for_each(|key| driver.make(key));
-    assert_eq!(driver.primary(), Some(PrimaryAction::FollowUp(0)));
-    driver.act(Input::Primary);
-    let verbs: Vec<&str> = driver.timeline.interventions().iter().map(|it| it.action.verb()).collect();
-    assert!(verbs.starts_with(&["invoke", "deliver"]) && !verbs.contains(&"drop"), "{verbs:?}");
-    assert_eq!(driver.staging().previous.unwrap().title, "Your run");
-    assert_eq!(driver.primary(), Some(PrimaryAction::Next));
-}
-
-#[test]
-fn goal_in_running_time_can_be_failed_undone_and_met() {
-    let step = Step {
-        stage: stage("invoke C1 lock\ninvoke C2 lock", ""),
-        goals: vec![goal("", "", "")],
-        ..Step::default()
-    };
-    let mut driver = Driver::open(step);
-    let drop = |driver: &mut Driver, index: usize| {
-        let Target::Message(id) = driver.staging().overlay.tappable[index] else { panic!("not a message") };
-        driver.timeline.act(Action::Drop(id)).unwrap();
-        driver.send(Input::Event).unwrap();
-        driver.is_playing = true;
-        driver.play_out().unwrap();
-    };
-    assert_eq!(driver.primary(), Some(PrimaryAction::Start));
-    drop(&mut driver, 1);
-    assert_eq!(driver.feedback().as_deref(), Some("C1 won."));
-    driver.act(Input::Undo);
-    assert_eq!((driver.timeline.len(), driver.feedback()), (2, None));
-    drop(&mut driver, 0);
-    assert_eq!(driver.primary(), Some(PrimaryAction::Next));
-}
-
 /// Returns `true` if the progress that the page saves has the goal.
 fn is_saved(driver: &Driver) -> bool {
     driver.player.settled_runner().goal_cost("second").is_some()
@@ -569,25 +441,6 @@ fn winning_move_is_saved_before_it_plays_out() {
     let run = driver.player.winning_run(&driver.timeline).unwrap().to_run();
     driver.play_out().unwrap();
     assert_eq!(run, driver.timeline.to_run());
-}
-
-#[test]
-fn goal_in_running_time_is_saved_while_its_note_is_read() {
-    let note = Note {
-        anchor: NoteAnchor::Node("C2".to_owned()),
-        when: field("C2", "holder"),
-        text: "Mine!".to_owned(),
-    };
-    let (stage, goals) = (stage("invoke C2 lock", ""), vec![goal("", "", "")]);
-    let mut driver =
-        Driver::open(Step { stage, goals, notes: vec![note], outcome: outcome(), ..Step::default() });
-    driver.send(Input::Primary).unwrap();
-    while driver.banner().0 != "C2 has it" {
-        assert!(!is_saved(&driver));
-        driver.tick(16.0).unwrap();
-    }
-    assert_eq!((driver.player.runner().phase(), is_saved(&driver)), (Phase::Solve, true));
-    assert_eq!(driver.player.winning_length(), Some(driver.timeline.cursor()));
 }
 
 #[test]

@@ -1,13 +1,12 @@
 //! Executes a lesson's scripts to prepare its runs for display.
 
 use faultline_catalog::{self as catalog, ScenarioError};
-use faultline_check::{Bounds, Request};
 use faultline_i18n::tr;
 use faultline_sim::script::{FailureReason, ScriptFailure};
 use faultline_sim::{ActionCounts, Moment, Predicate, Progress, Scenario, Script, Timeline};
 
 use super::Watcher;
-use crate::{Goal, Lesson, Note, ScriptedRun, Settings, Stage, Trial};
+use crate::{Lesson, Note, ScriptedRun, Settings, Stage, Trial};
 
 /// An error while preparing a run.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -21,9 +20,6 @@ pub enum PrepareError {
     /// The script failed to parse, or the run failed for another reason.
     #[error("the script for this run failed: {0}")]
     Script(String),
-    /// A search request is malformed or names an unknown node.
-    #[error("expected a request such as `C1: write x=1`, found `{0}`")]
-    Request(String),
 }
 
 /// A run that was executed in advance, with the cursor at the learner's starting point.
@@ -79,7 +75,7 @@ pub fn prepare_setup(
     let (_, stage) = lesson.stage_at(step).unwrap_or((step, &default_stage));
     let mut timeline = new_timeline(lesson.scenario(&stage.settings.with(overrides)))?;
     run_script(&mut timeline, &stage.before)?;
-    lesson.steps.get(step).and_then(crate::Step::task).inspect(|rules| rules.settle(&mut timeline));
+    lesson.steps.get(step).and_then(|step| step.task.as_ref()).inspect(|rules| rules.settle(&mut timeline));
     let notes = lesson.steps.get(step).map(|step| step.notes.clone()).unwrap_or_default();
     Ok(PreparedRun { timeline, outcome: None, notes })
 }
@@ -165,42 +161,6 @@ pub enum TrialId {
         /// Whether this is the fixed side.
         fixed: bool,
     },
-}
-
-/// Returns the initial state and bounds for a goal's search. Returns `None` if the goal has no search, or if
-/// `with_fix` is set and it has no fix.
-pub fn prepare_search(
-    lesson: &Lesson,
-    step: usize,
-    goal: &Goal,
-    with_fix: bool,
-) -> Option<Result<(Timeline, Bounds), PrepareError>> {
-    let search = goal.search.as_ref()?;
-    let fix = goal.fix.as_ref().filter(|_| with_fix);
-    if with_fix && fix.is_none() {
-        return None;
-    }
-    let (mut settings, mut before) = (Settings::default(), "");
-    if let Some((_, stage)) = lesson.stage_at(step) {
-        (settings, before) = (stage.settings.clone(), &stage.before);
-    }
-    settings = settings.with(&search.settings);
-    if let Some(fix) = fix {
-        settings = settings.with(&fix.settings);
-    }
-    let before = fix.and_then(|fix| fix.before.as_deref()).or(search.before.as_deref()).unwrap_or(before);
-    Some(new_timeline(lesson.scenario(&settings)).and_then(|mut timeline| {
-        run_script(&mut timeline, before)?;
-        let cast = timeline.world().cast();
-        let request = |text: &String| {
-            let (node, op) = text.split_once(": ")?;
-            Some(Request { node: cast.find(node)?, op: op.to_owned() })
-        };
-        let requests = search.requests.iter().map(|text| request(text).ok_or_else(|| text.clone()));
-        let requests = requests.collect::<Result<_, _>>().map_err(PrepareError::Request)?;
-        let bounds = Bounds { requests, ..search.bounds.clone() };
-        Ok((timeline, bounds))
-    }))
 }
 
 /// Executes a trial, or returns `None` if it doesn't exist. An answer's run continues from the setup script,

@@ -35,13 +35,10 @@ fn goal(id: &str, predicate: Predicate) -> Goal {
         id: id.to_owned(),
         text: text(id),
         predicate,
-        par: None,
         mistakes: vec![],
         hints: vec![text("look closer"), text("do it")],
         solution: String::new(),
         wrong_path: String::new(),
-        fix: None,
-        search: None,
         explanation: vec![],
     }
 }

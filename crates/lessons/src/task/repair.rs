@@ -41,8 +41,8 @@ impl<'l> Attempt<'l> {
 
     /// Makes a move. Returns `false` if it doesn't apply.
     fn make(&mut self, key: &str) -> bool {
-        let Some(moves) = &self.lesson.steps[self.step].moves else { return false };
-        let is_made = replay_move(&mut self.timeline, moves, &mut self.made, key);
+        let Some(rules) = &self.lesson.steps[self.step].task else { return false };
+        let is_made = replay_move(&mut self.timeline, rules, &mut self.made, key);
         self.is_won |= is_made && !self.watcher.observe(&self.timeline).goals.is_empty();
         is_made
     }
@@ -50,7 +50,7 @@ impl<'l> Attempt<'l> {
     /// Lets time pass until the next labeled timer, if a client is waiting for a response. A repair may delay a
     /// response that the attack got at once. Returns `false` if there is nothing to wait for.
     fn await_response(&mut self) -> bool {
-        let Some(rules) = self.lesson.steps[self.step].task().filter(|rules| rules.timed) else {
+        let Some(rules) = self.lesson.steps[self.step].task.as_ref().filter(|rules| rules.timed) else {
             return false;
         };
         let world = self.timeline.world();
@@ -65,7 +65,7 @@ impl<'l> Attempt<'l> {
 
     /// Returns the name of a move that undoes a fault or, failing that, delivers the oldest waiting message.
     fn closing_move(&self) -> Option<String> {
-        let (rules, world) = (self.lesson.steps[self.step].task()?, self.timeline.world());
+        let (rules, world) = (self.lesson.steps[self.step].task.as_ref()?, self.timeline.world());
         let moves = rules.legal_moves(world, &Spent::default());
         let heals = |gesture| matches!(gesture, Gesture::Heal | Gesture::Restart(_) | Gesture::Resume(_));
         let chosen = moves.iter().find(|it| heals(it.gesture));

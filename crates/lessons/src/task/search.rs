@@ -129,7 +129,8 @@ impl Task {
         };
         let lesson = repaired.as_ref().unwrap_or(lesson);
         let content = lesson.steps.get(step)?;
-        let (rules, goal) = (content.task()?.clone(), Rc::new(content.goals.first()?.predicate.clone()));
+        let (rules, goal) =
+            (content.task.as_ref()?.clone(), Rc::new(content.goals.first()?.predicate.clone()));
         let timeline = prepare_setup(lesson, step, &Settings::default()).ok()?.timeline;
         let (counts, mut progress) = (ActionCounts::at_cursor(&timeline), Progress::new(&goal));
         progress.observe(&goal, &Moment::new(timeline.world(), &counts));

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use faultline_lessons::check::{Checker, LessonCheck};
 use faultline_lessons::content::{self, LessonFile};
 use faultline_lessons::player::rehearse;
-use faultline_lessons::{Block, Inline, Lesson, Stage, check, compile, frames, schema};
+use faultline_lessons::{Block, Fault, Inline, Lesson, Stage, check, compile, frames, schema};
 use faultline_scene::Key;
 use faultline_sim::Script;
 use serde_json::Value;
@@ -91,9 +91,6 @@ fn outcome_check_reports_missing_and_misleading_banners() {
     ] {
         assert_fails(&edited_example(from, to), LessonCheck::OutcomesAreShown, expected);
     }
-    let mut lesson = edited_example("", "");
-    lesson.steps[0].outcome.clear();
-    assert_fails(&lesson, LessonCheck::OutcomesAreShown, "without a banner");
 }
 
 #[test]
@@ -107,31 +104,34 @@ fn outcome_check_reports_a_good_banner_over_a_violation() {
 
 #[test]
 fn task_check_reports_goals_that_need_no_thought() {
-    let lesson = edited_example("partition S2 | S1 S3", "partition S1 | S2 S3");
-    assert_fails(&lesson, LessonCheck::TasksNeedThought, "isolate-s2; time-out");
-    let mut lesson = edited_example("predicate: { role: leader, count: 2 }", "predicate: { after: 1s }");
-    lesson.steps[2].moves = None;
-    assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal after");
+    let mut lesson = edited_example("predicate: { role: leader, count: 2 }", "predicate: { role: leader }");
+    assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal after 0 events");
+    lesson.steps[2].goals[0].predicate = lesson.steps[2].goals[0].mistakes[0].when.clone();
+    assert_fails(&lesson, LessonCheck::TasksNeedThought, "reaches the goal with: timeout S2");
 }
 
 #[test]
-fn goals_with_moves_are_played() {
-    let solution = "solution: |\n  isolate-s1\n  time-out\n";
+fn attempts_at_a_task_are_played() {
+    let solution = "solution: |\n  split S1 | S2 S3\n  timeout S3\n";
     for (from, to, expected) in [
-        ("par: { steps: 2 }", "par: { steps: 3 }", "par is 3, but the solution takes 2"),
-        ("par: { steps: 2 }", "par: { faults: 2 }", "par is 2, but the solution takes 1"),
-        (solution, "solution: isolate-s1\n", "does not reach the goal"),
-        (solution, "solution: time-out\n", "triggers the feedback of try 1"),
-        (solution, "solution: |\n  isolate-s1\n  isolate-s2\n", "`isolate-s2`, isn't available"),
-        ("wrong: |\n  isolate-s2", "wrong: |\n  isolate-s1", "reaches the goal"),
-        ("by: time-out", "by: isolate-s2", "triggers no feedback"),
+        (solution, "solution: split S1 | S2 S3\n", "does not reach the goal"),
+        (solution, "solution: timeout S3\n", "triggers the feedback of try 1"),
+        (solution, "solution: crash S1\n", "`crash S1`, isn't available"),
+        ("split S1 S3 | S2", "split S1 | S2 S3", "reaches the goal"),
+        ("by: timeout S3", "by: split S1 | S2 S3", "triggers no feedback"),
     ] {
         assert_fails(&edited_example(from, to), LessonCheck::GoalsCanBeReached, expected);
     }
-    let with_fix = |fix: &str| edited_example("par: { steps: 2 }", &format!("resists: {fix}"));
-    assert_fails(&with_fix("{ set: { no-op: on } }"), LessonCheck::FixesHold, "still reaches the goal");
-    let report = check::check(&with_fix("{ before: run 1ms }"));
-    assert!(report.findings.iter().any(|finding| finding.check == LessonCheck::FixesHold && finding.passed));
+}
+
+#[test]
+fn a_playground_must_respond_to_its_faults() {
+    let mut lesson = edited_example("", "");
+    lesson.steps[3].playground.as_mut().unwrap().rules.targets = vec!["C1".to_owned()];
+    lesson.steps[3].playground.as_mut().unwrap().rules.budget.retain(|(fault, _)| *fault == Fault::Crash);
+    lesson.set.iter_mut().filter(|it| it.knob == "clients").for_each(|it| "1".clone_into(&mut it.value));
+    let report = Checker::new(lesson).only_step(3).finish();
+    assert!(report.failures().any(|it| it.detail.contains("visible consequence within 5 s")), "{report}");
 }
 
 #[test]
@@ -165,10 +165,11 @@ fn limits_are_enforced() {
         assert_fails(&lesson, sizes, expected);
     }
     let mut lesson = edited_example("", "");
-    lesson.steps[2] = lesson.steps[0].clone();
+    let prediction = lesson.steps[0].clone();
+    lesson.steps[2..].fill(prediction);
     assert_fails(&lesson, sizes, "no step is a task");
     let mut lesson = edited_example("", "");
-    (lesson.steps[0].prediction, lesson.steps[3].prediction) = (None, None);
+    (lesson.steps[0].prediction, lesson.steps[1].dial) = (None, None);
     assert_fails(&lesson, sizes, "one walkthrough");
 
     let slow = "```stage\nper-second: 1ms\n```\n\n```script\ncrash S1";
@@ -216,20 +217,8 @@ fn check_example_step(blocks: &str, marker: &str, subject: &str) -> usize {
 }
 
 #[test]
-fn example_goal_passes_checks() {
-    let stage = "```stage\nset: { persist-vote: off }\n```\n";
-    assert!(check_example_step(stage, "forgotten-vote", "forgotten-vote") >= 5);
-}
-
-#[test]
-fn example_task_passes_checks() {
-    assert!(check_example_step("```stage\n```\n", "elect-without-s2", "elect-without-s2") >= 3);
-}
-
-#[test]
 fn example_open_task_passes_checks() {
-    let stage = "```stage\nset: { persist-vote: off }\n```\n";
-    assert!(check_example_step(stage, "two-crowns", "two-crowns") >= 2);
+    assert!(check_example_step("", "two-crowns", "two-crowns") >= 2);
 }
 
 #[test]
@@ -241,7 +230,7 @@ fn example_matching_passes_checks() {
 fn guide_documents_every_field_and_block() {
     for (block, schema) in schema().as_object().expect("blocks by name") {
         assert!(GUIDE.contains(&format!("`{block}`")) || block == "front", "block {block}");
-        let nested = ["NoteForm", "OutcomeRuleForm", "MoveForm", "PartForm"];
+        let nested = ["NoteForm", "OutcomeRuleForm", "RequestForm", "PartForm"];
         let fields = nested.map(|form| &schema["$defs"][form]["properties"]);
         for field in fields
             .into_iter()

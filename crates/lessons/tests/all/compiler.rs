@@ -384,13 +384,13 @@ fn schema_covers_every_block() {
     let blocks: Vec<&String> = schema.as_object().unwrap().keys().collect();
     for block in [
         "front", "stage", "predict", "match", "until", "notes", "again", "dial", "contrast", "goal", "quiz",
-        "source", "outcome", "moves", "summary",
+        "source", "outcome", "task", "summary",
     ] {
         assert!(blocks.iter().any(|name| *name == block), "{block}");
     }
     let goal = &schema["goal"];
     assert!(
-        goal["properties"]["par"].is_object() && goal["required"].as_array().unwrap().len() >= 5,
+        goal["properties"]["tries"].is_object() && goal["required"].as_array().unwrap().len() >= 5,
         "{goal}"
     );
 }

@@ -4,7 +4,7 @@ use faultline_catalog as catalog;
 use faultline_lessons::check::{LessonCheck, Report, check};
 use faultline_lessons::content::{self, LessonFile};
 use faultline_lessons::{
-    Block, Fix, GoalSearch, Inline, Lesson, LessonPart, Note, NoteAnchor, Par, Provenance, Settings,
+    Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
 };
 use faultline_sim::{Action, Predicate, Scenario, Script, Timeline, Tree};
 
@@ -13,7 +13,6 @@ pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
     let applies = |kind: &LessonCheck| match kind {
         LessonCheck::FixesHold => false,
         LessonCheck::WrongBeliefsFail => lesson.steps.iter().any(faultline_lessons::Step::has_prediction),
-        LessonCheck::HandsComeFirst | LessonCheck::AnyPlayWorks => lesson.is_hands_on(),
         _ => true,
     };
     let has_findings = |kind: &LessonCheck| report.findings.iter().any(|finding| finding.check == *kind);
@@ -102,13 +101,10 @@ fn load(slug: &str) -> Lesson {
 #[test]
 fn each_check_catches_its_defect() {
     type Mutation = fn(&mut Lesson);
-    let cases: [(LessonCheck, Mutation); 15] = [
+    let cases: [(LessonCheck, Mutation); 11] = [
         (LessonCheck::WrongBeliefsFail, |lesson| {
             let options = &mut lesson.steps[0].prediction.as_mut().unwrap().options;
             options.iter_mut().for_each(|option| option.correct = !option.correct);
-        }),
-        (LessonCheck::GoalsCanBeReached, |lesson| {
-            goal(lesson).par = Some(Par::Steps(3));
         }),
         (LessonCheck::GoalsCanBeReached, |lesson| {
             goal(lesson).predicate = Predicate::Before(faultline_model::Time(1 << 50));
@@ -117,7 +113,8 @@ fn each_check_catches_its_defect() {
             goal(lesson).wrong_path = goal(lesson).solution.clone();
         }),
         (LessonCheck::FixesHold, |lesson| {
-            goal(lesson).fix = Some(Fix::default());
+            let mut repairs = lesson.steps.iter_mut().filter_map(|step| step.dial.as_mut()?.repairs.as_mut());
+            repairs.next().unwrap().options.iter_mut().for_each(|option| option.1 = RepairOutcome::Fixed);
         }),
         (LessonCheck::StepsAreReversible, |lesson| {
             lesson.steps[0].until = Some(Predicate::Violated("no-stale-write".to_owned()));
@@ -137,23 +134,12 @@ fn each_check_catches_its_defect() {
             lesson.sources.iter_mut().for_each(|source| source.status = Provenance::Primary);
         }),
         (LessonCheck::FaultsAreOnPalette, |lesson| {
-            lesson.steps.iter_mut().for_each(|step| step.palette = Some(vec![]));
+            lesson.palette.clear();
         }),
         (LessonCheck::RunsAreWatchable, |lesson| {
             let when = Predicate::Violated("no-stale-write".to_owned());
             let anchor = NoteAnchor::Node("C1".to_owned());
             lesson.steps[0].notes.push(Note { anchor, when, text: "Never seen.".to_owned() });
-        }),
-        // If no timer can fire, the lease never expires.
-        (LessonCheck::GoalsCanBeReached, |lesson| {
-            search(lesson).bounds.timeouts = 0;
-        }),
-        (LessonCheck::FixesHold, |lesson| {
-            search(lesson).states = Some(7);
-        }),
-        // A search that is cut short proves nothing.
-        (LessonCheck::FixesHold, |lesson| {
-            search(lesson).bounds.depth = 2;
         }),
     ];
     for (index, (expected, mutate)) in cases.into_iter().enumerate() {
@@ -186,14 +172,9 @@ fn checks_every_cause_effect_combination() {
     assert_eq!(failed_pairs(&lesson).len(), 1);
 }
 
-/// Returns the first goal that has both a search and a fix.
+/// Returns the first goal.
 fn goal(lesson: &mut Lesson) -> &mut faultline_lessons::Goal {
-    let mut goals = lesson.steps.iter_mut().flat_map(|step| &mut step.goals);
-    goals.find(|goal| goal.search.is_some() && goal.fix.is_some()).expect("a goal with a search and a fix")
-}
-
-fn search(lesson: &mut Lesson) -> &mut GoalSearch {
-    goal(lesson).search.as_mut().expect("a search")
+    lesson.steps.iter_mut().flat_map(|step| &mut step.goals).next().expect("a goal")
 }
 
 fn run(set: &[(&str, &str)], script: &str) -> Timeline {

@@ -41,8 +41,8 @@ run_form! {
         pub about: SpannedText,
         /// Replaces the step's `before` script.
         pub before: Option<SpannedText>,
-        /// The script that the learner watches. In a step with `moves`, omit it to replay the learner's own moves.
-        pub script: Option<SpannedText>,
+        /// The script that the learner watches.
+        pub script: SpannedText,
         /// The annotations for this run.
         #[serde(default)]
         pub notes: Vec<NoteForm>,
@@ -172,38 +172,4 @@ pub(in crate::compiler) struct OutcomeRuleForm {
     /// The nodes to outline in the banner's color.
     #[serde(default)]
     pub marks: Vec<SpannedText>,
-}
-
-/// The `moves` block: turns the step's goal into a task in paused time.
-#[derive(Debug, Default, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
-#[serde(deny_unknown_fields, default)]
-pub(in crate::compiler) struct MovesForm {
-    /// The kinds of message that wait for the learner to deliver them. All others are delivered automatically.
-    pub deliver: Vec<String>,
-    /// The kinds of message that the learner can drop.
-    pub drop: Vec<String>,
-    /// The moves that run a script.
-    pub actions: Vec<MoveForm>,
-}
-
-/// A move that runs a script.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
-#[serde(deny_unknown_fields)]
-pub(in crate::compiler) struct MoveForm {
-    /// The name by which the goal's `solution`, `wrong` and `tries` refer to the move.
-    pub id: SpannedText,
-    /// The text on the move's button.
-    pub label: String,
-    /// The node or link that makes the move when tapped: `B` or `A->B`.
-    pub tap: Option<SpannedText>,
-    /// The member of a ring that makes the move when dragged. `$` in the script is where it's dropped.
-    pub drag: Option<SpannedText>,
-    /// An additional condition for offering the move.
-    pub when: Option<Predicate>,
-    /// The maximum number of uses per attempt. Defaults to no limit.
-    pub times: Option<u8>,
-    /// The script that the learner watches.
-    pub script: SpannedText,
 }

@@ -167,7 +167,7 @@ fn vote_is_held_until_the_reveal() {
 
 #[test]
 fn task_starts_over_after_a_move_that_is_not_in_the_solution() {
-    let mut lecture = Lecture::at("message-loss", |step| step.moves.is_some());
+    let mut lecture = Lecture::at("message-loss", |step| step.task.is_some());
     let Some(Beat::Move(first)) = lecture.beat() else { panic!("a task begins with a move") };
     let other = lecture.driver.player.moves().iter().find(|it| it.key != first).unwrap().key.clone();
     lecture.driver.send(Input::Move(other)).unwrap();
