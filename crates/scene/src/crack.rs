@@ -38,7 +38,11 @@ impl Crack {
         }
         let index = |id: NodeId| layout.cards.iter().position(|slot| slot.id == id);
         // A partition of the servers often leaves their clients able to reach both sides.
-        for with_clients in [true, false] {
+        // A single cut between servers that a client bridges is only a cut.
+        let is_server = |id: &NodeId| scene.node(*id).is_some_and(|node| !node.is_client);
+        let server_cuts =
+            scene.links.iter().filter(|link| link.is_dead() && link.ends.iter().all(is_server)).count();
+        for with_clients in [true, false].into_iter().take(if server_cuts > 1 { 2 } else { 1 }) {
             let sides = sides(layout, scene, with_clients);
             for link in scene.links.iter().filter(|link| link.is_dead()) {
                 let [Some(a), Some(b)] = link.ends.map(index) else { continue };

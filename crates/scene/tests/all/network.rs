@@ -149,3 +149,11 @@ fn a_knob_stops_at_each_column_and_one_past_the_last() {
     assert!(stops[2].x < item(&mut frame, Key::Figure).bounds.right());
     assert_eq!(item(&mut frame, Key::Handle(gesture)).at, stops[1]);
 }
+
+#[test]
+fn a_cut_that_a_client_bridges_is_not_a_crack() {
+    let (staging, mut scene) = partitioned();
+    scene.links[1].cut = [false; 2];
+    scene.nodes[2].is_client = true;
+    assert!(!has(&staging.still(&scene, desktop()), Key::Crack));
+}
