@@ -68,7 +68,6 @@ pub enum Pace {
         /// The delay between a response and the next operation.
         think: Duration,
         /// The time to wait for a response before issuing the next operation.
-        #[serde(rename = "patience")]
         timeout: Duration,
     },
 }

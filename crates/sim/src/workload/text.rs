@@ -11,7 +11,7 @@ use crate::{Act, ScriptError};
 
 /// Keywords of the `workload` command, which cannot be used as operation names.
 pub(crate) const RESERVED_WORDS: [&str; 9] =
-    ["open", "closed", "clients", "think", "patience", "keys", "zipf", "total", "until"];
+    ["open", "closed", "clients", "think", "timeout", "keys", "zipf", "total", "until"];
 
 /// Returns `true` if `word` is a valid operation keyword. See [`super::form_keyword`].
 pub(crate) fn is_form_keyword(word: &str) -> bool {
@@ -40,7 +40,7 @@ impl<N: Display> Display for Workload<N> {
                     write!(f, " think {think}")?;
                 }
                 if timeout != Pace::DEFAULT_TIMEOUT {
-                    write!(f, " patience {timeout}")?;
+                    write!(f, " timeout {timeout}")?;
                 }
             }
         }

@@ -115,7 +115,7 @@ fn closed(reader: &mut Reader<'_>) -> ParseResult<Pace> {
     if reader.try_keyword("think") {
         think = reader.duration("a think time, such as 10ms")?;
     }
-    if reader.try_keyword("patience") {
+    if reader.try_keyword("timeout") {
         timeout = reader.duration("a timeout, such as 5s")?;
     }
     Ok(Pace::Closed { outstanding, think, timeout })
