@@ -15,11 +15,9 @@ export interface Option {
 
 export interface Goal {
   id: string;
-  /** A script that meets the goal. In a step with moves, it lists their keys. */
+  /** A way to meet the goal: a task's moves, one per line, or in a playground, a script. */
   solution: string;
-  /** A script that doesn't meet the goal. */
-  wrong: string;
-  /** Anticipated mistakes, each with its feedback and a script that makes it. */
+  /** Anticipated mistakes, each with its feedback and the moves that make it. */
   tries?: { says: Line; by: string }[];
   hints: Line[];
 }
@@ -31,8 +29,7 @@ export interface Step {
   matching?: object;
   /** A choice if `buttons` is set, and otherwise a slider. `none` labels the answer that no value works, and `says` has the feedback on wrong values. */
   dial?: { label: string; values: { knob: string }[]; buttons?: boolean; none?: string; says?: { knob: string; value: string }[] };
-  /** A task, which is open if it has `rules`. */
-  moves?: { rules?: object };
+  task?: object;
   playground?: object;
   goals?: Goal[];
   /** The follow-up runs. */
@@ -62,7 +59,7 @@ const directory = join(import.meta.dirname, '..', '..', 'dist', 'lesson');
 export const allLessons = () => readdirSync(directory).sort();
 
 /** The properties of a step that decide how its first screen is built. */
-const STEP_KINDS = ['prediction', 'dial', 'moves', 'tap', 'order', 'chart', 'show', 'outcome', 'per_second'];
+const STEP_KINDS = ['prediction', 'dial', 'task', 'order', 'chart', 'show', 'outcome', 'per_second'];
 
 /** Returns the slugs of one built lesson for each kind of first step, for tests that needn't open them all. */
 export function sampleLessons(): string[] {

@@ -2,7 +2,7 @@
 // messages and buttons without depending on the DOM structure.
 import { type Locator, type Page, expect } from '@playwright/test';
 import type { ActResult, LessonStatus, View } from './api';
-import { type Lesson, type Step, scriptLines } from './lesson';
+import type { Lesson, Step } from './lesson';
 
 /** An item in the menu of a node, message or link. */
 export type MenuItem =
@@ -27,8 +27,6 @@ export class Player {
   readonly stage: Locator;
   /** The outcome banner on the stage. */
   readonly outcome: Locator;
-  /** The buttons for the moves of a task. */
-  readonly moves: Locator;
   readonly spacetime: Locator;
   readonly inspector: Locator;
   readonly lesson: Locator;
@@ -41,7 +39,6 @@ export class Player {
   constructor(readonly page: Page) {
     this.stage = page.getByRole('region', { name: 'Stage', exact: true });
     this.outcome = this.stage.getByRole('status', { name: 'Outcome', exact: true });
-    this.moves = page.getByRole('group', { name: 'Moves', exact: true }).getByRole('button');
     this.spacetime = page.getByRole('region', { name: 'Space-time diagram', exact: true });
     this.inspector = page.getByRole('region', { name: 'Inspector', exact: true });
     this.lesson = page.getByRole('region', { name: 'Lesson', exact: true });
@@ -123,14 +120,6 @@ export class Player {
     return this.page.locator('#go');
   }
 
-  /** Starts an attempt at the step's goals and pauses before any virtual time passes. */
-  async startAttempt() {
-    await this.page.evaluate(() => {
-      document.getElementById('go')!.click();
-      (window as unknown as { faultline: { pause(): void } }).faultline.pause();
-    });
-  }
-
   /** Skips the remaining steps of the lesson. */
   async skipToEnd() {
     while ((await this.status()).phase !== 'end') await this.page.keyboard.press('Shift+ArrowRight');
@@ -164,30 +153,6 @@ export class Player {
     }
   }
 
-  /** Returns the button for the move with a key such as "deliver S1->S2 Vote". */
-  move(key: string): Locator {
-    return this.lesson.locator(`[data-move="${key}" i]`);
-  }
-
-  /** Waits until the last move has played out and the task is paused for the next. */
-  async awaitDecision() {
-    await expect(this.lesson.locator('.moves:not([aria-busy])')).toBeVisible();
-    // The new buttons take the focus in the next frame.
-    await this.page.evaluate(() => new Promise(requestAnimationFrame));
-  }
-
-  /** Makes the moves whose keys `script` lists, and fast-forwards each. Stops if the attempt ends early. */
-  async makeMoves(script: string) {
-    await expect(this.moves.first()).toBeVisible();
-    for (const key of scriptLines(script)) {
-      if ((await this.moves.count()) === 0) return;
-      const [, drag, position] = key.match(/^([a-z-]+) (\d+)$/) ?? [];
-      await this.move(drag ?? key).click();
-      if (drag) await this.dropAt(Number(position));
-      await this.finishRun();
-    }
-  }
-
   /** Returns the handle with a name such as "Crash S2" or "Pay $30". */
   handle(name: string | RegExp): Locator {
     return this.stage.getByRole('button', { name, exact: true });
@@ -200,22 +165,50 @@ export class Player {
     await this.page.mouse.click(x + width / 2, y + height / 2);
   }
 
-  /** Wins an open task by asking for hints and using whichever handle they circle. */
-  async followHints() {
-    const [handle, advice] = [this.stage.locator('.handle:has(.hint-ring)').first(), this.lesson.getByText(/^Try this: /)];
-    while ((await this.status()).phase === 'do') {
-      while (!(await advice.isVisible())) {
-        if (await this.lessonButton('Hint').isVisible()) await this.lessonButton('Hint').click();
-        await this.page.evaluate(() => new Promise(requestAnimationFrame));
-      }
-      const text = (await advice.textContent())!;
-      if ((await handle.getAttribute('role')) === 'slider') {
-        await handle.press('Home');
-        while (!text.endsWith(` ${await handle.getAttribute('aria-valuetext')}`)) await handle.press('ArrowRight');
-      }
-      await handle.press('Enter');
-      await this.finishRun();
+  /** Asks for hints until one names the next move of a task, and returns that move in words. */
+  async revealMove(): Promise<string> {
+    const advice = this.lesson.getByText(/^Try this: /);
+    while (!(await advice.isVisible())) {
+      if (await this.lessonButton('Hint').isVisible()) await this.lessonButton('Hint').click();
+      await this.page.evaluate(() => new Promise(requestAnimationFrame));
     }
+    return (await advice.textContent())!.replace('Try this: ', '');
+  }
+
+  /** The handle, message or link that a hint circles. */
+  get hinted(): Locator {
+    return this.stage.locator('[role="button"]:has(.hint-ring), [role="slider"]:has(.hint-ring)').first();
+  }
+
+  /** Makes the next move on a shortest way to the task's goal, and fast-forwards it. */
+  async followHint() {
+    const move = await this.revealMove();
+    const [, member, position] = move.match(/^Move (\w+): (\d+)$/) ?? [];
+    const side = move.match(/^Cut off (.+)/)?.[1].split(', ');
+    if (member) {
+      await this.node(member).press('Enter');
+      await this.dropAt(Number(position));
+    } else if (side) {
+      // If there is only one way to split, the first press makes the move.
+      const digest = await this.digest();
+      await this.handle('Split').press('Enter');
+      if ((await this.digest()) === digest && (await this.lesson.getByText(move).isVisible())) {
+        for (const name of side) await this.node(name).press('Enter');
+        await this.handle('Split').press('Enter');
+      }
+    } else {
+      if ((await this.hinted.getAttribute('role')) === 'slider') {
+        await this.hinted.press('Home');
+        while (!move.endsWith(`: ${await this.hinted.getAttribute('aria-valuetext')}`)) await this.hinted.press('ArrowRight');
+      }
+      await this.hinted.press('Enter');
+    }
+    await this.finishRun();
+  }
+
+  /** Wins a task by following its hints. */
+  async followHints() {
+    while ((await this.status()).phase === 'do') await this.followHint();
   }
 
   /** Drops the member of a ring that has been picked up at a position. */
@@ -235,7 +228,7 @@ export class Player {
 
   /**
    * Plays the current step: its prediction, choice, task and follow-up runs. Returns `false` if the step is
-   * still open, because it needs a slider, an ordering, a matching or faults in running time.
+   * still open, because it needs a slider, an ordering or a matching.
    */
   async playStep(step: Step): Promise<boolean> {
     const phase = async () => (await this.status()).phase;
@@ -251,10 +244,10 @@ export class Player {
       }
       expect(await phase(), `an option completes "${step.title}"`).not.toBe('turn');
     }
-    if (step.moves && (await phase()) === 'do') {
+    if (step.task && (await phase()) === 'do') {
       if (await this.primaryButton.isVisible()) await this.primaryButton.click();
-      await (step.moves.rules ? this.followHints() : this.makeMoves(step.goals![0].solution));
-      expect(await phase(), `the solution completes "${step.title}"`).toBe('told');
+      await this.followHints();
+      expect(await phase(), `the hints complete "${step.title}"`).toBe('told');
     }
     if ((await phase()) !== 'told') return false;
     await this.playFollowUps();
