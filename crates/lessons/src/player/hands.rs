@@ -244,6 +244,7 @@ impl Player {
     fn idle_reason(&self) -> &'static str {
         let is_on_stage = self.step().is_some_and(|step| step.kind() == "stage-prediction");
         match self.runner.phase() {
+            _ if self.is_demonstrating => tr!("This run plays by itself"),
             Phase::Predict if is_on_stage => tr!("Answer by tapping one of the marked machines"),
             Phase::Predict => tr!("Answer the question first"),
             Phase::Watch => tr!("This run plays by itself"),
