@@ -204,14 +204,12 @@ test('export produces a script, JSON, a link, SVG and PNG', async ({ baseURL, pl
 });
 
 test('on delivers events until unsubscribed', async ({ page, player }) => {
-  const { steps } = await (await page.request.get('lesson/partial-failure/lesson.json')).json();
-  type Step = { prediction?: object; matching?: object; moves?: object; goals?: { id: string; solution: string }[] };
-  // A task's solution lists moves, which `act` can't run.
-  const step = (steps as Step[]).findIndex((step) => step.goals?.length === 1 && !step.moves && !step.prediction && !step.matching);
-  const [goal] = steps[step].goals;
-  await player.openLesson('partial-failure', `?step=${step + 1}`);
-  await player.skipToOutcome();
-  await player.startAttempt();
+  const { steps } = await player.fetchLesson('raft-elections');
+  // A dare's solution is a script, which `act` can run.
+  const step = steps.findIndex((step) => step.playground);
+  const [goal] = steps[step].goals!;
+  await player.openLesson('raft-elections', `?step=${step + 1}`);
+  await player.call('pause');
   const observed = await page.evaluate(async (solution) => {
     type On = (name: string, f: (value: unknown) => void) => () => void;
     const { faultline } = window as unknown as { faultline: { on: On; step(n: number): void; act(a: object): Promise<unknown> } };
@@ -228,7 +226,7 @@ test('on delivers events until unsubscribed', async ({ page, player }) => {
     await faultline.act({ script: 'run 1ms' });
     await nextRender();
     return { received, before, after: received.event.length };
-  }, goal.solution as string);
+  }, goal.solution);
   expect(observed.received.ready, 'late subscribers get ready immediately').toHaveLength(1);
   expect(observed.received.event.at(-1)).toEqual({ event: expect.any(Number), time: expect.any(Number), text: expect.any(String), source: expect.any(String) });
   expect(observed.received.goal).toEqual([expect.objectContaining({ id: goal.id, met: true })]);

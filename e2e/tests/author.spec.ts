@@ -82,7 +82,7 @@ test('a lesson can be edited, previewed, checked and restored after a reload', a
   await page.reload();
   await button(page, 'Show the title, protocol and other settings').click();
   await expect(editor(page)).toContainText('slug: majorities');
-  for (const title of ['The leader crashes', 'Another crash', 'Two leaders', 'An order on the wrong side']) {
+  for (const title of ['The leader crashes', 'Another crash', 'Two leaders', 'Live']) {
     await expect(preview(page).getByRole('heading', { level: 1 })).toHaveText(title);
     await preview(page).locator('.lesson-step-title').press('Shift+ArrowRight');
   }

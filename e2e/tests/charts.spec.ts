@@ -193,13 +193,17 @@ test('the inspector and the lessons paint their series', async ({ page, player }
   await player.inspect('Charts');
   await expectPainted(figure(player, 'Throughput and errors'));
 
-  const { steps } = await player.fetchLesson('queueing');
-  await player.openLesson('queueing', '?step=3');
+  const lesson = await player.fetchLesson('queueing');
+  const { steps } = lesson;
+  await player.openLesson('queueing', `?step=${steps.findIndex((step) => step.chart && step.dial) + 1}`);
   await player.lesson.getByRole('slider').fill('1');
   await player.finishRun();
   await expectPainted(page.locator('.live-chart'));
 
-  const index = steps.findIndex((step) => step.title === 'One queue or two');
+  // A chart with several names has a bar for each run. The course has no such chart, so add one.
+  const index = steps.findIndex((step) => step.prediction && step.again);
+  steps[index].chart = { title: 'Average latency', of: 'response time', shows: 'mean', names: ['Before', 'After'] };
+  await page.route('**/lesson.json', (route) => route.fulfill({ json: lesson }));
   await player.openLesson('queueing', `?step=${index + 1}`);
   await player.answerCorrectly(steps[index]);
   const bar = page.locator('.live-chart.bars i').first();

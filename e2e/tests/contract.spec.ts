@@ -4,7 +4,7 @@ import { expect, test } from '../pages/fixtures';
 import type { MenuItem, Tab, TransportButton } from '../pages/player';
 
 test('the workbench has all contract names', async ({ page, player }) => {
-  await player.openWorkbench('raft-commit');
+  await player.openWorkbench('raft-elections');
   for (const region of [player.stage, player.spacetime, player.inspector, player.lesson]) await expect(region).toBeVisible();
   const view = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));
   const leader = view.nodes.find((node) => node.role === 'leader')!;

@@ -183,7 +183,7 @@ test('every kind of stage-only embed and the sandbox embed can play', async ({ p
 test('Play cycles through the runs of a step in a stage-only embed', async ({ page, player }) => {
   // A prediction, a task and a dial, each with a follow-up run. The runs must differ in their events,
   // which is all that a digest covers.
-  for (const [slug, kind] of [['message-loss', 'prediction'], ['message-loss', 'moves'], ['queueing', 'dial']] as const) {
+  for (const [slug, kind] of [['queueing', 'prediction'], ['message-loss', 'task'], ['eight-fallacies', 'dial']] as const) {
     const { steps } = await player.fetchLesson(slug);
     const index = steps.findIndex((step) => step[kind] && step.again?.length);
     const runCount = (steps[index].dial?.values.length ?? 1) + steps[index].again!.length;
@@ -233,9 +233,7 @@ test('the host page controls the embed via postMessage and gets every resize for
   await page.keyboard.press('Home');
   await expect(timeline).toHaveAttribute('aria-valuetext', /^event 0 of /);
   await stage.getByRole('button', { name: /from Ana to Bo$/ }).press('Enter');
-  await expect(frame.getByRole('menu')).toBeVisible();
-  await page.keyboard.press('Escape');
-  await expect(frame.getByRole('menu')).toBeHidden();
+  await expect(stage.getByRole('note', { name: 'This run plays by itself' })).toBeVisible();
 });
 
 test('the embed links to the full lesson', async ({ context, page, player }) => {

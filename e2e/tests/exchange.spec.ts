@@ -195,8 +195,8 @@ test('a run of another protocol opens on its own page and can be undone', async 
 
 test('lessons and the home page accept dropped runs', async ({ page, player, baseURL }) => {
   const exchange = new Exchange(page);
-  await player.openLesson('raft-logs');
-  await player.answerCorrectly((await player.fetchLesson('raft-logs')).steps[0]);
+  await player.openLesson('raft-elections');
+  await player.answerCorrectly((await player.fetchLesson('raft-elections')).steps[0]);
   await player.call('step', 30);
   const up = (await player.view()).nodes.find((node) => node.status === 'up' && !node.client)!;
   await player.act({ crash: up.id });
@@ -210,7 +210,7 @@ test('lessons and the home page accept dropped runs', async ({ page, player, bas
   await player.openHome();
   await expect(page.getByRole('navigation', { name: 'Site', exact: true })).toBeVisible();
   await exchange.drop(file, 'mine.json');
-  await expect(page).toHaveURL(`${baseURL}lesson/raft-logs/`);
+  await expect(page).toHaveURL(`${baseURL}lesson/raft-elections/`);
   await player.ready();
   await exchange.expectOpened('Opened mine.json');
   expect(await player.digest()).toBe(digest);

@@ -21,6 +21,8 @@ async function sharedState(player: Player) {
 
 /** Advances the run by two events, and returns its link and state. */
 async function share(player: Player) {
+  // A playground runs by itself.
+  await player.call('pause');
   await player.call('step', 2);
   return { link: await player.call<string>('export', 'link'), state: await sharedState(player) };
 }
@@ -67,7 +69,7 @@ test('a link restores a run with a crash, a dropped vote and a fork', async ({ b
 });
 
 // An embed encodes its screen as a lesson does, so it only needs the last step and the summary.
-for (const path of ['lesson/message-loss/', 'embed/message-loss/?step=5']) {
+for (const path of ['lesson/message-loss/', 'embed/message-loss/?step=8']) {
   test(`a link from each screen opens that screen, starting at ${path}`, async ({ browser, page, player }) => {
     await page.goto(path);
     await player.ready();
@@ -86,17 +88,16 @@ for (const path of ['lesson/message-loss/', 'embed/message-loss/?step=5']) {
 
 test('a link from a challenge opens that challenge', async ({ browser, page, player }) => {
   await player.openLesson('raft-commit', '?step=end');
-  // A challenge without moves is played in the workbench.
-  const { title } = (await player.fetchLesson('raft-commit')).steps.find((step) => step.challenge && !step.moves)!;
+  const { title } = (await player.fetchLesson('raft-commit')).steps.find((step) => step.challenge)!;
   await player.lessonButton(`Challenge ${title}`).click();
   await expect(page.locator('.lesson-step-title')).toHaveText(title);
   const { link, state } = await share(player);
   const recipient = await openAsRecipient(browser, link);
   expect(await sharedState(recipient)).toEqual(state);
-  await expect(recipient.inspector).toBeVisible();
   await recipient.page.close();
 });
 
+// A prediction, a task and a repair.
 for (const step of [1, 2, 4]) {
   test(`the recipient of a link can finish step ${step}`, async ({ browser, player }) => {
     await player.openLesson('message-loss', `?step=${step}`);
