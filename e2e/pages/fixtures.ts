@@ -17,6 +17,15 @@ export async function holdRequests(page: Page, url: Parameters<Page['route']>[0]
   return release;
 }
 
+/** Adds `fields` to the first step of whichever lesson the page opens, to test a feature that no built-in lesson uses. */
+export async function extendFirstStep(page: Page, fields: object) {
+  await page.route('**/lesson.json', async (route) => {
+    const json = await (await route.fetch()).json();
+    Object.assign(json.steps[0], fields);
+    await route.fulfill({ json });
+  });
+}
+
 /**
  * Makes every key press wait for a render. The app moves focus on the next frame, so without the wait a key
  * could go to the previously focused element. Real users never type that fast.

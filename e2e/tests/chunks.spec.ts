@@ -64,12 +64,12 @@ test('a protocol that fails to load shows an error and can be retried', async ({
 });
 
 test('a step waits for its protocol to load', async ({ page, player, errors }) => {
-  errors.allow(/ben-or-|ERR_FAILED/);
-  const laterProtocol = /\/ben-or-[0-9a-f]+\.wasm$/;
+  errors.allow(/pbft-|ERR_FAILED/);
+  const laterProtocol = /\/pbft-[0-9a-f]+\.wasm$/;
   await page.route(laterProtocol, (route) => route.abort());
-  await player.openLesson('total-order');
+  await player.openLesson('byzantine');
   await page.keyboard.press('Shift+ArrowRight');
-  await expect(player.notice('failed to load the protocol `ben-or`')).toBeVisible();
+  await expect(player.notice('failed to load the protocol `pbft`')).toBeVisible();
   const release = await holdRequests(page, laterProtocol);
   await page.keyboard.press('Shift+ArrowRight');
   await page.keyboard.press('Shift+ArrowRight');

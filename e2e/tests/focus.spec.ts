@@ -1,7 +1,7 @@
 // Focus management and announcements: focus moves somewhere sensible when its element disappears, and results
 // are announced to screen readers.
 import type { Page } from '@playwright/test';
-import { expect, test } from '../pages/fixtures';
+import { expect, extendFirstStep, test } from '../pages/fixtures';
 import { plainText } from '../pages/lesson';
 
 /** Presses `key` until the focused element has the given name. */
@@ -35,11 +35,16 @@ test('Tab and Enter answer a question and advance', async ({ page, player }) => 
 });
 
 test('showing and leaving a contrasting run preserves focus', async ({ page, player }) => {
-  const { steps } = await player.fetchLesson('eight-fallacies');
-  const step = steps.findIndex((step) => step.contrast);
-  await player.openWorkbench('eight-fallacies', `?step=${step + 1}`);
+  await extendFirstStep(page, {
+    contrast: {
+      about: [{ text: 'One text is lost, or none is.' }],
+      failing: { label: 'A lossy link', trial: { script: 'at 13ms drop Ana->Bo Message\nrun 100ms\nexpect violated losses-detected' } },
+      fixed: { label: 'A reliable link', trial: { script: 'run 100ms\nexpect holds losses-detected' } },
+    },
+  });
+  await player.openWorkbench('message-loss');
   await player.lesson.getByRole('heading', { level: 1 }).focus();
-  await tabTo(page, 'Tab', `Show the run: ${steps[step].contrast!.failing.label}`);
+  await tabTo(page, 'Tab', 'Show the run: A lossy link');
   await page.keyboard.press('Enter');
   await expect(player.liveRegion).toHaveText('The two runs are identical up to here. Step forward to see them diverge.');
   await expect.poll(() => focusedText(page)).toBe('Back to my run');

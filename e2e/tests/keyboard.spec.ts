@@ -2,7 +2,6 @@
 import type { Page } from '@playwright/test';
 import type { Branch } from '../pages/api';
 import { waitForRender, expect, test } from '../pages/fixtures';
-import { type Step, plainText, scriptLines } from '../pages/lesson';
 import type { Player } from '../pages/player';
 
 /** Presses `key` until the focused element's ID starts with `prefix`, and returns that ID. */
@@ -188,6 +187,10 @@ const focus = (page: Page) =>
 
 const NEXT = /^(Next|Take the quiz|Now fix it)$/;
 
+/** Matches the name of a waiting message, but not that of the button that drops it. */
+const message = (from: string, to: string) => new RegExp(`^(?!Drop ).* from ${from} to ${to}`);
+const drop = (from: string, to: string) => new RegExp(`^Drop .* from ${from} to ${to}`);
+
 class KeyboardUser {
   constructor(readonly page: Page, readonly player: Player) {}
 
@@ -211,10 +214,15 @@ class KeyboardUser {
     throw new Error(`${key} never focused ${name}; visited ${visited.join(' → ')}`);
   }
 
-  /** Selects an answer, skips to the outcome and continues to the next step. */
-  async answer(name: RegExp | string) {
+  /** Selects an answer to a prediction. */
+  async predict(name: RegExp | string) {
     await this.moveTo(name);
     await this.press('Enter');
+  }
+
+  /** Selects an answer, skips to the outcome and continues to the next step. */
+  async answer(name: RegExp | string) {
+    await this.predict(name);
     await expect(this.player.primaryButton).toBeFocused();
     await this.skipToOutcome();
     await this.next();
@@ -244,12 +252,24 @@ class KeyboardUser {
     await this.next();
   }
 
+  /** Presses the primary button once it has the given label. */
+  async pressPrimary(label: RegExp | string) {
+    await expect(this.player.primaryButton).toHaveText(label);
+    if ((await focus(this.page)).onStage) await this.press('Escape');
+    if ((await focus(this.page)).id !== 'go') await this.moveTo(label);
+    await this.press('Enter');
+  }
+
+  /** Plays the follow-up run behind the primary button, and continues to the next step. */
+  async followUp(label: string) {
+    await this.pressPrimary(label);
+    await this.player.finishRun();
+    await this.next();
+  }
+
   /** Continues to the next step. */
   async next() {
-    await expect(this.player.primaryButton).toHaveText(NEXT);
-    if ((await focus(this.page)).onStage) await this.press('Escape');
-    if ((await focus(this.page)).id !== 'go') await this.moveTo(NEXT);
-    await this.press('Enter');
+    await this.pressPrimary(NEXT);
   }
 
   async expectEnd() {
@@ -264,44 +284,39 @@ class KeyboardUser {
   }
 }
 
-test('message-loss can be completed by keyboard, including its tasks and its choice', async ({ page, player }) => {
-  const [silence, task, twoRuns, choice, lastTask] = (await player.fetchLesson('message-loss')).steps;
-  const rightAnswer = (step: Step) => plainText(step.prediction!.options.find((option) => option.right)!.text);
+test('message-loss can be completed by keyboard, including its tasks and its repair', async ({ page, player }) => {
   await player.openLesson('message-loss');
   const keys = new KeyboardUser(page, player);
-  const solve = async (step: Step) => {
-    for (const key of scriptLines(step.goals![0].solution)) {
-      await player.awaitDecision();
-      const label = (await player.move(key).textContent())!;
-      if ((await focus(page)).name !== label) await keys.moveTo(label);
-      await keys.press('Enter');
-    }
-    await expect(player.primaryButton).toHaveText(step.again![0].button!);
-    await expect(player.primaryButton).toBeFocused();
-    await keys.press('Enter');
-    await player.finishRun();
-    await keys.next();
-  };
-  await keys.answer(rightAnswer(silence));
+  const [text, ack] = [message('Ana', 'Bo'), message('Bo', 'Ana')];
+  await keys.answer('Nothing unusual');
 
-  // Tab stops on a message because the task is to drop one. Dropping the first is a mistake, so undo it.
-  await keys.moveTo(/ from Ana to Bo$/);
-  expect((await keys.press('Enter')).onStage, 'focus stays on the stage when the message is gone').toBe(true);
-  await expect(player.moves).toHaveCount(3);
+  // Tab stops on a message because the task is to deliver one. Delivering the first leaves no gap, so undo it.
+  await keys.moveTo(text);
+  await keys.press('Enter');
+  await player.finishRun();
+  await expect(player.handle(text)).toHaveCount(2);
+  expect((await focus(page)).onStage, 'focus stays on the stage when the message is gone').toBe(true);
   await keys.moveTo('Undo', 'Shift+Tab');
   await keys.press('Enter');
-  await keys.moveTo((await player.moves.first().textContent())!, 'Shift+Tab');
-  await solve(task);
-
-  await keys.answer(rightAnswer(twoRuns));
-  for (const { knob } of choice.dial!.values) {
-    if ((await player.status()).phase === 'told') break;
-    await keys.moveTo(knob);
-    await keys.press('Enter');
-    await player.finishRun();
-  }
+  await expect(player.handle(text)).toHaveCount(3);
+  await keys.moveTo(text);
+  await keys.moveTo(/Bring cake/, 'ArrowDown');
+  await keys.press('Enter');
+  await player.finishRun();
   await keys.next();
-  await solve(lastTask);
+
+  await keys.use(/^Drop .*Bring cake/, /^(?!Drop ).*Party at 7/, text);
+  await keys.next();
+  await keys.repair(/^Bo confirms each text/);
+  await keys.predict('Bo may or may not have it');
+  await keys.use(text, drop('Bo', 'Ana'));
+  await keys.followUp('Now lose the text instead');
+  await keys.use(/^Resend/, text, ack);
+  await keys.next();
+  await keys.use(text, ack, drop('Ana', 'Bo'), /^Give up.* Bo$/);
+  await keys.followUp('Fix it with a fourth message');
+  // The playground's dares are optional.
+  await keys.next();
   await keys.expectEnd();
 });
 
@@ -375,45 +390,41 @@ test('raft-elections can be completed by keyboard, and the stage is a single tab
   await keys.next();
   await keys.expectEnd();
 
-  // The challenge runs in real time, and its partition comes from a node's menu.
-  await player.openLesson('raft-elections', '?step=7');
-  await keys.moveTo(/^S1\b/);
+  // In a playground, a node's menu has the faults that its handles don't.
+  await player.openLesson('raft-elections', '?step=6');
+  await player.node('S1').focus();
+  await keys.press('Shift+Enter');
+  await keys.moveTo(/^Pause$/, 'ArrowDown');
   await keys.press('Enter');
-  await keys.moveTo(/^Isolate$/, 'ArrowDown', 3);
-  await keys.press('Enter');
-  await expect.poll(async () => (await player.status()).phase).toBe('told');
+  await expect.poll(() => player.goalMet('replace-the-leader')).toBe(true);
 });
 
 test('two-phase-commit can be completed by keyboard, including a crash and a dropped message', async ({ page, player }) => {
-  const { steps } = await player.fetchLesson('two-phase-commit');
   await player.openLesson('two-phase-commit');
   const keys = new KeyboardUser(page, player);
-  await keys.answer(/^When her bank receives Commit/);
-  await keys.answer(/^Nothing at all/);
-  for (const task of steps.slice(2, 4)) {
-    await player.awaitDecision();
-    const label = (await player.move(scriptLines(task.goals![0].solution)[0]).textContent())!;
-    if ((await focus(page)).name !== label) await keys.moveTo(label);
-    await keys.press('Enter');
-    await player.finishRun();
-    await keys.next();
-  }
-  await keys.moveTo(/^Once the coordinator is back/);
-  await keys.press('Enter');
-  await player.finishRun();
-  await expect(player.primaryButton).toHaveText('Restart the coordinator');
-  await expect(player.primaryButton).toBeFocused();
-  await keys.press('Enter');
-  await player.finishRun();
+  const [toAna, toBo] = [message('Coordinator', 'Ana'), message('Coordinator', 'Bo')];
+  const votes = [message('Ana.*', 'Coordinator'), message('Bo.*', 'Coordinator')];
+  await keys.predict(/^When her bank receives Commit/);
+  await keys.use('Send €30', toAna, toBo, ...votes, toAna, toBo);
+  await keys.followUp('Try €130');
+  await keys.use(toAna, toBo, 'Time out Coordinator', toAna, toBo);
+  await keys.next();
+  await keys.use(...votes, toAna, /^Time out Bo/);
+  await keys.next();
+  await keys.use('Send €130', toAna, toBo, /^Time out Bo/);
+  await keys.next();
+  await keys.repair(/^Stay locked/);
+  await keys.use(...votes, drop('Coordinator', 'Ana'), drop('Coordinator', 'Bo'), 'Crash Coordinator');
+  await keys.followUp('Restart the coordinator');
+
+  // The playground runs by itself, and has the keyboard shortcuts for faults.
+  await expect(page.getByRole('button', { name: 'Pause', exact: true })).toBeVisible();
+  await player.node('Coordinator').focus();
+  for (const key of ['Space', 'Home']) await keys.press(key);
+  const preparedCount = async () => (await player.view()).nodes.filter((node) => node.role === 'prepared').length;
+  for (let i = 0; i < 40 && (await preparedCount()) < 2; i++) await keys.press('ArrowRight');
+  for (const key of ['c', 'Space']) await keys.press(key);
+  await expect.poll(() => player.goalMet('block')).toBe(true);
   await keys.next();
   await keys.expectEnd();
-
-  // This challenge is played in running time, with the keyboard shortcuts for faults.
-  const challenge = steps.findIndex((step) => step.goals?.[0]?.id === 'blocked');
-  await player.openLesson('two-phase-commit', `?step=${challenge + 1}`);
-  await keys.moveTo(/^Coordinator\b/, 'Tab', 60);
-  const preparedCount = async () => (await player.view()).nodes.filter((node) => /^(prepared|voted yes, locked)$/.test(node.role)).length;
-  for (let i = 0; i < 40 && (await preparedCount()) < 2; i++) await keys.press('ArrowRight');
-  await keys.press('c');
-  await expect.poll(() => player.goalMet('blocked')).toBe(true);
 });

@@ -80,29 +80,34 @@ test('nothing moves at the screen size used for prerendering', async ({ page, pl
   }
 });
 
-test('replays every early tap on a node', { tag: '@phone' }, async ({ page, player }) => {
-  // "Users" is the client node, and each tap sends one request.
+test('replays every early tap on a request', { tag: '@phone' }, async ({ page, player }) => {
   const release = await openWithoutApp(page, 'queueing');
-  for (let tap = 0; tap < 3; tap++) await player.node('Users').tap();
+  for (let tap = 0; tap < 3; tap++) await player.handle('1 photo').tap();
   await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
   release();
   await player.ready();
   await expect.poll(async () => (await player.call<unknown[]>('history')).length).toBe(3);
 });
 
-for (const input of ['button', 'node'] as const) {
-  test(`replays only the first early move of a task, made with its ${input}`, async ({ page, player }) => {
-    const release = await openWithoutApp(page, 'crdts');
-    await (input === 'button' ? player.move('bo') : player.node('Bo')).click();
-    await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
-    await expect(player.move('ana')).toBeDisabled();
-    await player.node('Ana').click();
-    release();
-    await player.ready();
-    await player.finishRun();
-    expect((await player.call<Operation[]>('history')).map(({ process }) => process)).toEqual(['Bo']);
-  });
-}
+test('replays the early moves of a task in order', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'last-writer-wins');
+  await player.handle('Bo: blue').click();
+  await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
+  await player.handle('Ana: pink').click();
+  release();
+  await player.ready();
+  await player.finishRun();
+  expect((await player.call<Operation[]>('history')).map(({ process }) => process)).toEqual(['C2', 'C1']);
+});
+
+test('replays an early tap on a node that answers a prediction', async ({ page, player }) => {
+  const release = await openWithoutApp(page, 'total-order');
+  await player.node('Rome').click();
+  await expect(player.lesson.getByRole('status')).toHaveText('Starting…');
+  release();
+  await player.ready();
+  await expect(player.option('Rome')).toHaveAttribute('aria-pressed', 'true');
+});
 
 test('replays an early click on any other button', async ({ page, player }) => {
   const release = await openWithoutApp(page, 'message-loss');

@@ -66,7 +66,7 @@ test('a remote presents a whole lesson without showing or changing saved progres
 });
 
 // The frame check only holds for a presentation if the style sheet agrees with `Screen::lesson`.
-for (const [width, height, slug, step, size] of [[1024, 768, 'raft-elections', 1, '430 496'], [1920, 1080, 'queueing', 2, '643 372']] as const) {
+for (const [width, height, slug, step, size] of [[1024, 768, 'raft-elections', 1, '430 496'], [1920, 1080, 'queueing', 3, '643 372']] as const) {
   test(`at ${width}x${height}, the picture has the size that the frame check assumes`, async ({ page, player }) => {
     await page.setViewportSize({ width, height });
     await player.openLesson(slug, `?present=1&step=${step}`);

@@ -28,7 +28,7 @@ async function expectWorksheet(page: Page, baseURL: string): Promise<string> {
   await expect(page.locator('body > :not(.paper):visible, .app:visible')).toHaveCount(0);
   await expect(worksheet).toContainText(`${baseURL}lesson/message-loss/`);
   const steps = worksheet.locator('.paper-step');
-  await expect(steps).toHaveCount(5);
+  await expect(steps).toHaveCount(8);
   await expect(steps.first()).toContainText('What does Bo notice?');
   await expect(steps.first().locator('.scene .node').filter({ hasText: 'Ana' }), 'the stage is drawn').toBeVisible();
   const answers = worksheet.locator('.paper-answers');

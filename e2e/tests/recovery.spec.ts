@@ -6,7 +6,7 @@ import { expectAccessible } from '../pages/axe';
 import { CourseServer } from '../pages/course';
 import { expect, test } from '../pages/fixtures';
 import { createHandout, lessonStatus, turnPage } from '../pages/handout';
-import { plainText, scriptLines } from '../pages/lesson';
+import { plainText } from '../pages/lesson';
 import { StrictLms } from '../pages/platform';
 import type { Player } from '../pages/player';
 
@@ -55,6 +55,14 @@ function blockStorage(page: Page) {
 async function snapshot(player: Player) {
   await player.ready();
   return { run: await player.call('run'), digest: await player.digest(), branches: await player.call('branches') };
+}
+
+/** The two moves that win the challenge "Two writers" in `lamport-clocks`. */
+const TWO_WRITERS = [/ from Bank to Shop/, /^ack.* from Shop to Bank/i];
+
+async function deliver(player: Player, message: RegExp) {
+  await player.handle(message).press('Enter');
+  await player.finishRun();
 }
 
 test.describe('a sandbox', () => {
@@ -161,11 +169,12 @@ test.describe('a sandbox', () => {
 test('a lesson restarts on its step, then opens it fresh, then gives up', async ({ page, player }) => {
   const { steps } = await player.fetchLesson('lamport-clocks');
   const challenge = steps.findIndex((step) => step.title === 'Two writers');
-  await player.openLesson('lamport-clocks');
-  await player.answerCorrectly(steps[0]);
+  const question = steps.findIndex((step) => step.prediction);
+  await player.openLesson('lamport-clocks', `?step=${question + 1}`);
+  await player.answerCorrectly(steps[question]);
   await player.openLesson('lamport-clocks', `?step=${challenge + 1}`);
   const start = await player.digest();
-  await player.makeMoves(scriptLines(steps[challenge].goals![0].solution)[0]);
+  await deliver(player, TWO_WRITERS[0]);
   // The URL doesn't have to name the step.
   await page.evaluate(() => history.replaceState(null, '', location.pathname));
   const [status, digest] = [await player.status(), await player.digest()];
@@ -206,17 +215,15 @@ test('homework keeps its moves, and a solved choice stays solved', async ({ page
   await page.keyboard.press('Enter');
   await page.getByRole('link', { name: 'Solve Two writers' }).click();
   await player.ready();
-  const { steps } = await player.fetchLesson('lamport-clocks');
-  const [first, ...rest] = scriptLines(steps.find((step) => step.title === 'Two writers')!.goals![0].solution);
-  await player.makeMoves(first);
+  await deliver(player, TWO_WRITERS[0]);
   await crash(page);
   await player.ready();
-  await player.makeMoves(rest.join('\n'));
+  await deliver(player, TWO_WRITERS[1]);
   await expect(page.getByText('Saved', { exact: true })).toBeVisible();
 
-  const choices = (await player.fetchLesson('message-loss')).steps;
-  const index = choices.findIndex((step) => step.dial?.buttons);
-  await player.openLesson('message-loss', `?step=${index + 1}`);
+  const choices = (await player.fetchLesson('last-writer-wins')).steps;
+  const index = choices.findLastIndex((step) => step.dial?.buttons);
+  await player.openLesson('last-writer-wins', `?step=${index + 1}`);
   await player.playStep(choices[index]);
   await crash(page);
   await player.ready();

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { findCli } from '../pages/cli';
-import { waitForRender, expect, test } from '../pages/fixtures';
+import { waitForRender, expect, extendFirstStep, test } from '../pages/fixtures';
 import { allLessons, plainText } from '../pages/lesson';
 import type { Player } from '../pages/player';
 
@@ -39,13 +39,15 @@ const SCREENS: Record<string, { window: [number, number]; full: string; reduced:
 };
 
 // The frame checks only hold in the browser if the style sheet gives the picture the size that they assume.
-for (const [slug, number, kind] of [['caching', 4, 'a task'], ['queueing', 2, 'a chart'], ['lamport-clocks', 5, 'a diagram']] as const) {
+for (const [slug, number, kind] of [['caching', 4, 'a task'], ['queueing', 8, 'a chart'], ['message-loss', 1, 'a diagram']] as const) {
   test(`the picture keeps the size that the frame checks assume during a step with ${kind}`, { tag: '@everywhere' }, async ({ page, player }, info) => {
     const { window: [width, height], full, reduced } = SCREENS[info.project.name];
     const step = (await player.fetchLesson(slug)).steps[number - 1];
-    const size = step.chart || step.show ? reduced : full;
+    const size = kind === 'a task' ? full : reduced;
     const cli = findCli();
-    if (cli) {
+    if (kind === 'a diagram') {
+      await extendFirstStep(page, { show: 'diagram' });
+    } else if (cli) {
       const window = `${width}x${height}`;
       execFileSync(cli, ['frames', slug, '--step', `${number}`, '--size', window, '--out', info.outputDir]);
       expect(readFileSync(info.outputPath(`step-${number}-start-${window}.svg`), 'utf8')).toContain(`viewBox="0 0 ${size}"`);
@@ -107,7 +109,7 @@ test('touch targets are at least 44 px', { tag: '@phone' }, async ({ page, playe
   expect(tooSmall).toEqual([]);
 });
 
-for (const slug of ['raft-logs', 'total-order', 'paxos']) {
+for (const slug of ['gossip', 'retries-and-backoff', 'paxos']) {
   test(`${slug} shows all answers with the stage, and tapping one does not shift the layout`, { tag: '@phone' }, async ({ page, player }) => {
     await player.openLesson(slug);
     const answers = player.lesson.getByRole('group').getByRole('button');
@@ -144,27 +146,24 @@ for (const slug of allLessons()) {
   });
 }
 
-test('moves and sliders stay in place when the transport appears above a short text', { tag: '@phone' }, async ({ page, player }) => {
+test('a slider stays in place when the transport appears above a short text', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 750 });
-  for (const [slug, step, selector] of [['distributed-snapshots', 2, '.move'], ['quorums', 4, '.dials input']] as const) {
-    await player.openLesson(slug, `?step=${step}`);
-    await page.evaluate(() => document.fonts.ready);
-    const control = player.lesson.locator(selector).first();
-    const top = async () => (await control.boundingBox())!.y;
-    const before = await top();
-    await control.evaluate(async (element: HTMLElement) => {
-      if (!(element instanceof HTMLInputElement)) return element.click();
-      element.stepUp();
-      // A tap on the track fires both events, and the text must not scroll once for each.
-      for (const type of ['input', 'change']) element.dispatchEvent(new Event(type, { bubbles: true }));
-      // Pause after one frame, because the verdict scrolls its feedback into view.
-      await new Promise(requestAnimationFrame);
-      (window as unknown as { faultline: { pause(): void } }).faultline.pause();
-    });
-    await expect(page.getByRole('group', { name: 'Transport' })).toBeVisible();
-    await waitForRender(page);
-    expect(Math.abs((await top()) - before), slug).toBeLessThan(2);
-  }
+  await player.openLesson('quorums', '?step=5');
+  await page.evaluate(() => document.fonts.ready);
+  const slider = player.lesson.getByRole('slider').first();
+  const top = async () => (await slider.boundingBox())!.y;
+  const before = await top();
+  await slider.evaluate(async (element: HTMLInputElement) => {
+    element.stepUp();
+    // A tap on the track fires both events, and the text must not scroll once for each.
+    for (const type of ['input', 'change']) element.dispatchEvent(new Event(type, { bubbles: true }));
+    // Pause after one frame, because the verdict scrolls its feedback into view.
+    await new Promise(requestAnimationFrame);
+    (window as unknown as { faultline: { pause(): void } }).faultline.pause();
+  });
+  await expect(page.getByRole('group', { name: 'Transport' })).toBeVisible();
+  await waitForRender(page);
+  expect(Math.abs((await top()) - before)).toBeLessThan(2);
 });
 
 test('options that don’t fit are behind a button that reveals them', { tag: '@phone' }, async ({ page, player }) => {
@@ -196,9 +195,10 @@ test('on a short screen, a wrong answer stays in view with its feedback, and a b
 
 test('a fix keeps its caption, so that its picture isn’t taken for the prediction’s', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 750 });
-  await player.openLesson('eight-fallacies');
-  await player.option('A page that never stops loading').tap();
+  await player.openLesson('eight-fallacies', '?step=7');
+  await player.option('Millions of likes').tap();
   await player.skipToOutcome();
+  await player.playFollowUps();
   await expect(player.lesson.locator('.lesson-then + .lesson-why')).toBeInViewport();
   await expect(player.lesson.locator('.lesson-then')).toBeInViewport();
 });
@@ -277,8 +277,8 @@ test('the theme button cycles themes and persists the choice', async ({ page, pl
 
 test('a wrong answer and the start of its correction stay in view', { tag: '@phone' }, async ({ page, player }) => {
   await page.setViewportSize({ width: 390, height: 750 });
-  await player.openLesson('raft-commit', '?step=3');
-  const { options } = (await player.fetchLesson('raft-commit')).steps[2].prediction!;
+  await player.openLesson('lamport-clocks', '?step=3');
+  const { options } = (await player.fetchLesson('lamport-clocks')).steps[2].prediction!;
   await player.lesson.locator('.answer').nth(options.findIndex((option) => !option.right)).click();
   await player.finishRun();
   await expect(player.lesson.locator('.answer.wrong')).toBeInViewport({ ratio: 0.9 });

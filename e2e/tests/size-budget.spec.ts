@@ -46,13 +46,11 @@ test('the budgeted files are enough for the first run', async ({ page, player })
   await expect(player.lesson.getByRole('button', { name: 'Nothing unusual, right' })).toBeVisible();
 });
 
-test('the budgeted files are enough for a lesson that starts with a tap', async ({ page, player }) => {
-  await openWithBudgetedFiles(page, 'crdts');
+test('the budgeted files are enough for a lesson that starts with a task', async ({ page, player }) => {
+  await openWithBudgetedFiles(page, 'last-writer-wins');
   await expect(page.locator('#first')).toHaveCount(0);
-  for (const target of [player.node('Ana'), player.node('Bo'), player.move('sync')]) {
-    await player.awaitDecision();
-    await target.click();
-    await expect(player.lessonButton('Undo')).toBeVisible();
+  for (const name of ['Bo: blue', 'Ana: pink', / from Rome to Oslo/, / from Oslo to Rome/]) {
+    await player.handle(name).click();
   }
   await expect(player.lesson.locator('.goals .met')).toBeVisible();
 });
