@@ -39,7 +39,7 @@ pub fn protocol(slug: &str) -> Result<()> {
         1. Run `cargo test -p faultline-protocols {module}`. It fails because the server doesn't store writes yet.\n\
         2. Write the roles, messages and rules in {source}, citing the paper's sections.\n\
         3. Add a property for each guarantee, a knob that disables each key rule, and scripts in {scripts}/.\n\
-        4. Give it a verdict, and write three dares in {playground}.\n\
+        4. Give it a verdict and an entry in {CONTENT_DIR}/presentations.yaml, and write three dares in {playground}.\n\
         5. Describe its assumptions and omissions in docs/model.md.\n\
         6. Run `cargo xtask generate` and translate the new messages in locales/."
     );

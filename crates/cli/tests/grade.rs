@@ -20,8 +20,7 @@ fn prints_a_row_per_file_and_exits_with_1_if_any_needs_attention() {
     let assignment = Assignment::new("Week 1", vec![item.clone()]).unwrap();
     let file = Submission { student, assignment, answers: [(item.clone(), answer)].into() }.to_json();
 
-    let csv =
-        "student,file,status,score,out_of,Stand Ana up (Message loss),notes\r\nana,'-,graded,1,1,1,\r\n";
+    let csv = "student,file,status,score,out_of,Stand Bo up (Message loss),notes\r\nana,'-,graded,1,1,1,\r\n";
     grade(&["-"], &file).code(0).stdout(csv);
     grade(&["missing.json", "-"], &file)
         .code(1)

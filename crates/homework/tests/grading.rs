@@ -12,10 +12,10 @@ use faultline_lessons::runner::prepare_setup;
 use faultline_lessons::{Fault, Lesson, Settings, content};
 use faultline_sim::{Run, Script, Timeline, link};
 
-/// A challenge that is played in moves.
+/// A challenge that is played with messages and timers.
 const TASK: &str = "message-loss/alone";
-/// A challenge in running time, whose palette has only `partition`.
-const FREE: &str = "raft-elections/two-leaders-of-five";
+/// A challenge on three Raft servers, whose solution starts by cutting off S1.
+const RAFT: &str = "raft-logs/lacks-committed";
 
 fn id(name: &str) -> StudentId {
     name.parse().unwrap()
@@ -88,11 +88,12 @@ fn every_assignable_challenge_has_fair_variants() {
 
 #[test]
 fn a_seed_that_the_solution_fails_on_is_skipped() {
-    let mut lesson = lesson("raft-elections");
-    let goal = lesson.steps.iter_mut().flat_map(|step| &mut step.goals).next_back().unwrap();
-    // Which server wins an election depends on the seed.
-    goal.solution.push_str("expect S3.role = leader\n");
-    let (goal, script) = (goal.id.clone(), goal.solution.clone());
+    let mut lesson = lesson("raft-logs");
+    let step = lesson.steps.iter_mut().find(|step| step.challenge).unwrap();
+    // The solution needs S1 to lead, and which server wins an election depends on the seed.
+    let stage = step.stage.as_mut().unwrap();
+    stage.before = stage.before.replacen("fire S1 election", "run until leader", 1);
+    let (goal, script) = (step.goals[0].id.clone(), step.goals[0].solution.clone());
     let variants: Vec<_> =
         (0..8).map(|n| Variant::new(&lesson, &goal, &id(&format!("s{n}"))).unwrap()).collect();
     assert!(variants.iter().any(|variant| variant.seeds_tried() > 1));
@@ -107,12 +108,12 @@ fn seeds_are_stable() {
 
 #[test]
 fn a_run_counts_only_for_its_own_student_and_challenge() {
-    for item in [TASK, FREE] {
+    for item in [TASK, RAFT] {
         let answer = solution(&variant(item, "ana"));
         assert_eq!(variant(item, " ANA ").grade(&answer).outcome, Outcome::Solved);
         assert_rejected(&variant(item, "bo"), &answer, "this student’s variant");
     }
-    assert_rejected(&variant(FREE, "ana"), &solution(&variant(TASK, "ana")), "another lesson");
+    assert_rejected(&variant(RAFT, "ana"), &solution(&variant(TASK, "ana")), "another lesson");
 }
 
 #[test]
@@ -128,7 +129,7 @@ fn a_run_in_a_translated_lesson_names_its_language() {
 
 #[test]
 fn a_mark_links_to_the_student_and_their_moves() {
-    for (item, first_move) in [(TASK, "Deliver “#1 Meet at 8?”"), (FREE, "S1")] {
+    for (item, first_move) in [(TASK, "Deliver “#1 Meet at 8?”"), (RAFT, "S1")] {
         let variant = variant(item, "Ana & Bo #1");
         let answer = solution(&variant);
         let moves = variant.played_moves(&answer);
@@ -140,17 +141,17 @@ fn a_mark_links_to_the_student_and_their_moves() {
 
 #[test]
 fn settings_and_setup_are_enforced() {
-    let variant = variant(FREE, "ana");
+    let variant = variant(RAFT, "ana");
     let answer = solution(&variant);
     let knob = forge(&answer, |run| run.scenario.overrides.push(("loss".into(), "50%".into())));
     assert_rejected(&variant, &knob, "settings");
-    assert_rejected(&variant, &forge(&answer, |run| run.scenario.nodes = 3), "settings");
+    assert_rejected(&variant, &forge(&answer, |run| run.scenario.nodes = 5), "settings");
     assert_rejected(&variant, &forge(&answer, |run| run.length = 1_000_000), "too long");
     assert_rejected(&variant, &Answer { run: answer.run[1..].to_owned(), ..answer }, "damaged");
 
     let scenario = setup(&variant).scenario().clone();
     let mut early = Timeline::new(scenario.clone(), catalog::build(&scenario).unwrap());
-    Script::parse("partition S1 S2 | S3 S4 S5\nrun 5s").unwrap().run(&mut early).unwrap();
+    Script::parse("partition S1 | S2 S3\nrun 5s").unwrap().run(&mut early).unwrap();
     assert_rejected(&variant, &Answer::from_run(variant.lesson(), &early, vec![]), "starting position");
 }
 
@@ -174,7 +175,7 @@ fn a_task_allows_only_its_moves() {
 
 #[test]
 fn a_task_keeps_to_its_budget() {
-    let mut lesson = lesson("raft-elections");
+    let mut lesson = lesson("raft-logs");
     let step = lesson.steps.iter_mut().find(|step| step.challenge).unwrap();
     let goal = step.goals[0].id.clone();
     step.task.as_mut().unwrap().budget.push((Fault::Pause, 1));
@@ -222,8 +223,8 @@ fn assert_row(row: &Row, status: Status, score: usize, note: &str) {
 
 #[test]
 fn every_bad_file_gets_its_own_row() {
-    let week = assignment("Week 1", &[TASK, FREE]);
-    let (ana, bo) = (file("ana", &week, &[TASK, FREE]), file("bo", &week, &[TASK]));
+    let week = assignment("Week 1", &[TASK, RAFT]);
+    let (ana, bo) = (file("ana", &week, &[TASK, RAFT]), file("bo", &week, &[TASK]));
     let files = [
         &ana[..ana.len() / 2],
         &ana,
@@ -245,16 +246,16 @@ fn every_bad_file_gets_its_own_row() {
     assert_row(&rows[6], Status::Unreadable, 0, "newer version");
     assert_row(&rows[7], Status::Unreadable, 0, "damaged");
 
-    let csv = book.to_csv(&[(TASK.parse().unwrap(), "Stand Ana up".to_owned())].into());
+    let csv = book.to_csv(&[(TASK.parse().unwrap(), "Stand Bo up".to_owned())].into());
     let lines: Vec<&str> = csv.lines().collect();
-    assert_eq!(lines[0], format!("student,file,status,score,out_of,Stand Ana up,{FREE},notes"));
+    assert_eq!(lines[0], format!("student,file,status,score,out_of,Stand Bo up,{RAFT},notes"));
     assert_eq!(lines[3], "bo,2.json,graded,1,2,1,0,");
-    assert!(lines[4].starts_with("'=eve,3.json,rejected,0,2,0,0,Stand Ana up: The run"), "{csv}");
+    assert!(lines[4].starts_with("'=eve,3.json,rejected,0,2,0,0,Stand Bo up: The run"), "{csv}");
 }
 
 #[test]
 fn a_file_cannot_choose_its_own_assignment() {
-    let (week, shorter) = (assignment("Week 1", &[TASK, FREE]), assignment("Week 1", &[TASK]));
+    let (week, shorter) = (assignment("Week 1", &[TASK, RAFT]), assignment("Week 1", &[TASK]));
     let (ana, bo) = (file("ana", &week, &[TASK]), file("bo", &shorter, &[TASK]));
     for book in [grade(None, &[&bo, &ana]), grade(Some(&week), &[&bo])] {
         assert_eq!(book.assignment(), Some(&week));
@@ -360,14 +361,14 @@ fn a_draw_must_fit_its_pool() {
 
 #[test]
 fn only_the_items_drawn_from_a_pool_count() {
-    let week = pool("Week 1", &[TASK, FREE], 1);
+    let week = pool("Week 1", &[TASK, RAFT], 1);
     let students = (0..100).map(|n| format!("s{n}"));
     let students: Vec<_> = students.filter(|it| drawn(&week, it) == [TASK]).take(3).collect();
     let files = [
         file(&students[0], &week, &[TASK]),
         // These two have valid runs for an item that they didn't draw, and the second claims to have drawn it.
-        file(&students[1], &week, &[TASK, FREE]),
-        file(&students[2], &pool("Week 1", &[FREE], 1), &[FREE]),
+        file(&students[1], &week, &[TASK, RAFT]),
+        file(&students[2], &pool("Week 1", &[RAFT], 1), &[RAFT]),
     ];
     for given in [Some(&week), None] {
         let book = grade(given, &files.each_ref().map(String::as_str));

@@ -102,7 +102,7 @@ fn review_question_keeps_the_order_of_the_lesson() {
     let original = &with_prediction.steps[0].prediction.as_ref().unwrap().options;
     assert_eq!(question.options, *original);
     assert_eq!(review.chosen_text(&with_prediction).unwrap(), plain_text(&original[1].text));
-    assert!(review.question(&with_matching).is_some(), "its first step has a prediction, too");
+    assert!(review.question(&lesson(FIRST_LESSON)).is_some(), "its first step has a prediction, too");
 
     let (step, matching) = with_matching
         .steps

@@ -10,7 +10,7 @@ fn load(slug: &str) -> Lesson {
 /// Checks the first two steps and the quiz, which is all that these tests change.
 fn check(mut lesson: Lesson) -> Report {
     lesson.steps.truncate(2);
-    Checker::new(lesson).finish()
+    Checker::new(lesson).without_searches().finish()
 }
 
 /// Returns the reason why `subject` wasn't checked, if it wasn't.
@@ -69,7 +69,7 @@ fn a_key_without_a_run_is_reported_as_not_checked() {
 
 #[test]
 fn a_dial_without_a_goal_is_reported_as_not_checked() {
-    let mut lesson = load("caching");
+    let mut lesson = load("last-writer-wins");
     let dial = lesson.steps[1].dial.as_mut().unwrap();
     (dial.goal, dial.no_solution_label) = (None, "Nothing helps".to_owned());
     assert!(unchecked(&check(lesson), "step 2").is_some_and(|detail| detail.contains("“Nothing helps”")));

@@ -46,7 +46,7 @@ fn short_lesson_without_a_summary_passes() {
 }
 
 /// Compiles the example lesson with the first occurrence of `from` replaced.
-fn edited_example(from: &str, to: &str) -> Lesson {
+pub fn edited_example(from: &str, to: &str) -> Lesson {
     assert!(example_lesson().contains(from), "the example doesn't contain {from:?}");
     compile("docs/authoring.md", &example_lesson().replacen(from, to, 1))
         .unwrap_or_else(|error| panic!("{error}"))

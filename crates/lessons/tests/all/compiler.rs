@@ -29,8 +29,9 @@ fn words_of_a_step_add_to_those_of_the_lesson() {
     let step = "## One\n\n```stage\nwords: { messages: { store: default, ask: Save } }\n```\n";
     let lesson = compile("a.md", &file(step).replace("seed: 1", &format!("seed: 1\n{front}"))).unwrap();
     let labels = lesson.labels_at(0);
-    let messages: Vec<(&str, &str)> = labels.messages.iter().map(|(key, label)| (&**key, &**label)).collect();
-    assert_eq!(messages, [("append", "Copy"), ("ask", "Save")]);
+    let label = |key: &str| labels.messages.iter().find(|it| it.0 == key).map(|it| &*it.1);
+    assert_eq!(["append", "store", "ask"].map(label), [Some("Copy"), None, Some("Save")]);
+    assert_eq!(label("request vote"), Some("Vote?"), "the rest comes from the presentation");
     assert_eq!((labels.cells, labels.no_timers), (lesson.labels.cells, true));
 }
 
@@ -57,10 +58,10 @@ expect log.committed = 0
   marks: [S2]
 ```
 
-```moves
-deliver: [RequestVote]
-actions:
-  - { id: time-out, label: Time out, tap: S1->S3, script: fire S1 election }
+```task
+waits: [RequestVote]
+requests:
+  - { id: write, by: S1, at: S3, label: Write, run: write x=1 }
 ```
 
 ```goal
@@ -69,9 +70,9 @@ text: Elect a leader.
 predicate: { role: leader }
 hints: [None.]
 solution: |
-  time-out
+  write
   deliver S1->S2 RequestVote
-wrong: time-out
+wrong: write
 ```
 
 ## Summary
@@ -97,9 +98,7 @@ fn unknown_names_are_reported_with_their_line_and_the_valid_names() {
         ("{s1.term}", "{s1.age}", "observable `s1.age`", "s1.term"),
         ("{leader.name}", "{leader}", "observable `leader`", "leader.name"),
         ("marks: [S2]", "marks: [S2, Oslo]", "node `Oslo`", "S1, S2"),
-        ("tap: S1->S3", "tap: S1->S9", "node `S9`", "S1, S2"),
-        ("S2 RequestVote", "S2 Vote", "message kind `Vote`", "RequestVote"),
-        ("wrong: time-out", "wrong: wait", "move `wait`", "time-out, deliver A->B RequestVote"),
+        ("at: S3", "at: S9", "node `S9`", "S1, S2"),
         ("terms: [majority]", "terms: [minority]", "glossary term `minority`", "majority"),
         ("picture: One", "picture: Two", "step `Two`", "One"),
     ] {
@@ -129,7 +128,8 @@ fn rejects_inconsistent_blocks() {
         (NAMES.replace("omits: Disks.", "omits: Disks and `fsync`."), "can't contain Markdown"),
         (format!("{NAMES}\n## Two\n"), "steps must come before"),
         (without_goal.to_owned(), "needs a `goal`"),
-        ("## One\n\n```again\nabout: A\n```\n".to_owned(), "needs a `script`"),
+        (format!("## One\n\n{}", &NAMES[NAMES.find("```goal").unwrap()..]), "needs a `task`"),
+        ("## One\n\n```again\nabout: A\n```\n".to_owned(), "`script`"),
         (
             "## One\n\n```again\nabout: A\nscript: run 1s\ncontinues: true\nseed: 2\n```\n".to_owned(),
             "its own settings",
@@ -315,7 +315,7 @@ fn renamed_nodes_accept_both_names() {
 #[test]
 fn errors_within_yaml_strings_point_at_the_string() {
     let body = "## One\n\n```goal\nid: g\ntext: a <b>x</b>\npredicate: { quiet: true }\nhints: [h]\n\
-                solution: run 1s\nwrong: run 1s\n```\n";
+                solution: run 1s\nwrong: run 1s\n```\n\n```playground\nfaults: [crash]\n```\n";
     assert!(error(body).starts_with("a.md:17:7:"), "{}", error(body));
     let body = body.replace("a <b>x</b>", "fine").replace("solution: run 1s", "solution: rum 1s");
     assert!(error(&body).starts_with("a.md:20:11:"), "{}", error(&body));

@@ -143,10 +143,10 @@ none: No
 
 ## Three
 
-```moves
-actions:
-  - { id: a, label: A, script: run 1ms }
-  - { id: b, label: B, script: crash S6 } #! unknown node `S6`
+```task
+requests:
+  - { id: a, by: S1, label: A, run: read x }
+  - { id: b, by: S6, label: B, run: read x } #! unknown node `S6`
 ```
 
 ```goal
@@ -252,7 +252,7 @@ fn block_skeletons_compile() {
     };
     let step = [
         "stage", "before", "script", "explain", "predict", "outcome", "notes", "until", "again", "dial",
-        "goal",
+        "task", "goal",
     ];
     let sections = [("Summary", "summary"), ("Quiz", "quiz"), ("Sources", "source")];
     let rest = sections.map(|(title, block)| format!("## {title}\n\n{}", skeleton(block)));

@@ -1,7 +1,7 @@
 //! Runs all checks on every lesson, and verifies specific claims that lessons make.
 
 use faultline_catalog as catalog;
-use faultline_lessons::check::{LessonCheck, Report, check};
+use faultline_lessons::check::{Checker, LessonCheck, Report, check};
 use faultline_lessons::content::{self, LessonFile};
 use faultline_lessons::{
     Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
@@ -90,66 +90,74 @@ fn figures_are_downloaded_only_for_steps_that_draw_one() {
     let draws = |slug| {
         [LessonPart::FirstStep, LessonPart::Steps].map(|scope| load(slug).figures(scope).next().is_some())
     };
-    assert_eq!(["caching", "paxos", "raft-commit"].map(draws), [[false, false], [false, true], [true, true]]);
+    assert_eq!(["caching", "paxos", "total-order"].map(draws), [[false, false], [false, true], [true, true]]);
 }
 
 fn load(slug: &str) -> Lesson {
     content::lesson(slug).expect("the lesson should exist").expect("the lesson should compile")
 }
 
-/// Mutates a valid lesson and verifies that the responsible check fails.
+/// Mutates the authoring guide's example and verifies that the responsible check fails. A defect in one step needs
+/// only that step's checks.
 #[test]
 fn each_check_catches_its_defect() {
     type Mutation = fn(&mut Lesson);
-    let cases: [(LessonCheck, Mutation); 11] = [
-        (LessonCheck::WrongBeliefsFail, |lesson| {
+    let cases: [(LessonCheck, Option<usize>, Mutation); 10] = [
+        (LessonCheck::WrongBeliefsFail, Some(0), |lesson| {
             let options = &mut lesson.steps[0].prediction.as_mut().unwrap().options;
             options.iter_mut().for_each(|option| option.correct = !option.correct);
         }),
-        (LessonCheck::GoalsCanBeReached, |lesson| {
+        (LessonCheck::GoalsCanBeReached, Some(2), |lesson| {
             goal(lesson).predicate = Predicate::Before(faultline_model::Time(1 << 50));
         }),
-        (LessonCheck::GoalsCanBeReached, |lesson| {
+        (LessonCheck::GoalsCanBeReached, Some(2), |lesson| {
             goal(lesson).wrong_path = goal(lesson).solution.clone();
         }),
-        (LessonCheck::FixesHold, |lesson| {
-            let mut repairs = lesson.steps.iter_mut().filter_map(|step| step.dial.as_mut()?.repairs.as_mut());
-            repairs.next().unwrap().options.iter_mut().for_each(|option| option.1 = RepairOutcome::Fixed);
+        (LessonCheck::StepsAreReversible, Some(0), |lesson| {
+            lesson.steps[0].until = Some(Predicate::Violated("election-safety".to_owned()));
         }),
-        (LessonCheck::StepsAreReversible, |lesson| {
-            lesson.steps[0].until = Some(Predicate::Violated("no-stale-write".to_owned()));
-        }),
-        (LessonCheck::SizesAreWithinLimits, |lesson| {
+        (LessonCheck::SizesAreWithinLimits, None, |lesson| {
             lesson.steps[0].prose.push(Block::Paragraph(vec![Inline::Text("word ".repeat(56))]));
         }),
-        (LessonCheck::SizesAreWithinLimits, |lesson| drop(lesson.quiz.pop())),
-        (LessonCheck::NumbersAreSourced, |lesson| {
-            lesson
-                .sources
-                .iter_mut()
-                .filter_map(|source| source.number.as_mut())
-                .for_each(|n| n.value.push('1'));
+        (LessonCheck::SizesAreWithinLimits, None, |lesson| drop(lesson.quiz.pop())),
+        (LessonCheck::NumbersAreSourced, None, |lesson| {
+            lesson.sources[0].number.as_mut().unwrap().value.push('1');
         }),
-        (LessonCheck::NumbersAreSourced, |lesson| {
+        (LessonCheck::NumbersAreSourced, None, |lesson| {
+            lesson.sources = load("leases-and-fencing").sources;
             lesson.sources.iter_mut().for_each(|source| source.status = Provenance::Primary);
         }),
-        (LessonCheck::FaultsAreOnPalette, |lesson| {
+        (LessonCheck::FaultsAreOnPalette, Some(0), |lesson| {
             lesson.palette.clear();
         }),
-        (LessonCheck::RunsAreWatchable, |lesson| {
-            let when = Predicate::Violated("no-stale-write".to_owned());
-            let anchor = NoteAnchor::Node("C1".to_owned());
+        (LessonCheck::RunsAreWatchable, Some(0), |lesson| {
+            let when = Predicate::Violated("election-safety".to_owned());
+            let anchor = NoteAnchor::Node("S3".to_owned());
             lesson.steps[0].notes.push(Note { anchor, when, text: "Never seen.".to_owned() });
         }),
     ];
-    for (index, (expected, mutate)) in cases.into_iter().enumerate() {
-        let mut lesson = load("leases-and-fencing");
+    for (index, (expected, step, mutate)) in cases.into_iter().enumerate() {
+        let mut lesson = crate::authoring::edited_example("", "");
         mutate(&mut lesson);
-        let report = check(&lesson);
+        let checker = Checker::new(lesson).without_searches();
+        let report = match step {
+            Some(step) => checker.only_step(step).finish(),
+            None => checker.finish(),
+        };
         let caught: Vec<LessonCheck> = report.failures().map(|finding| finding.check).collect();
         assert!(caught.contains(&expected), "case {index}: {expected:?} missed the defect; {report}");
         assert!(report.to_string().contains('✗'));
     }
+}
+
+#[test]
+fn a_repair_must_have_the_outcome_that_it_declares() {
+    let mut lesson = load("message-loss");
+    let step = lesson.steps.iter().position(|step| step.repairs().is_some()).unwrap();
+    let repairs = lesson.steps[step].dial.as_mut().unwrap().repairs.as_mut().unwrap();
+    repairs.options.iter_mut().for_each(|option| option.1 = RepairOutcome::Fixed);
+    let report = Checker::new(lesson).only_step(step).finish();
+    assert!(report.failures().any(|finding| finding.check == LessonCheck::FixesHold), "{report}");
 }
 
 /// The checks fail if a wrong pair holds or a correct pair doesn't.
@@ -161,14 +169,16 @@ fn checks_every_cause_effect_combination() {
     };
     let failed_pairs = |lesson: &Lesson| -> Vec<String> {
         let is_pair = |finding: &&faultline_lessons::check::Finding| finding.subject.contains("” causes “");
-        check(lesson).failures().filter(is_pair).map(|finding| finding.subject.clone()).collect()
+        let step = lesson.steps.iter().position(|step| step.matching.is_some()).expect("a matching");
+        let report = Checker::new(lesson.clone()).only_step(step).finish();
+        report.failures().filter(is_pair).map(|finding| finding.subject.clone()).collect()
     };
     let mut lesson = load("eight-fallacies");
     set_effect(&mut lesson, 3, "expect holds no-errors");
     let failures = failed_pairs(&lesson);
     assert!(failures.len() >= 3, "several causes produce an error-free page: {failures:?}");
     let mut lesson = load("eight-fallacies");
-    set_effect(&mut lesson, 4, "expect Browser.operation = 13 likes");
+    set_effect(&mut lesson, 4, "expect Ana.operation = 13 likes");
     assert_eq!(failed_pairs(&lesson).len(), 1);
 }
 
@@ -289,21 +299,27 @@ fn only_randomized_timeouts_elect_a_leader() {
 #[test]
 fn summary_map_evaluates_and_labels_each_run() {
     let mut lesson = load("cap-theorem");
-    let map_findings = |lesson: &Lesson| -> Vec<(bool, String)> {
-        let findings = check(lesson).findings;
-        let on_map = findings.into_iter().filter(|finding| finding.subject.ends_with("on the map"));
-        on_map.map(|finding| (finding.passed, finding.detail)).collect()
+    let step = lesson.steps.iter().position(|step| !step.summary_labels.is_empty()).unwrap();
+    let map_finding = |lesson: &Lesson| {
+        let findings = Checker::new(lesson.clone()).only_step(step).finish().findings;
+        let on_map = findings.into_iter().find(|finding| finding.subject.ends_with("on the map")).unwrap();
+        (on_map.passed, on_map.detail)
     };
-    let points = "Only Oslo answers: 1 of 2 answered, 0 stale; \
-                  Only Rome answers: 1 of 2 answered, 0 stale";
-    assert_eq!(map_findings(&lesson)[2], (true, points.to_owned()));
-    lesson.steps[2].summary_labels.pop();
-    assert_eq!(map_findings(&lesson)[2], (false, "expected 2 labels, found 1".to_owned()));
+    let points = "Both wait: 0 of 2 answered, 0 stale; \
+                  Only Rome answers: 1 of 2 answered, 0 stale; \
+                  Only Oslo answers: 1 of 2 answered, 0 stale; \
+                  Both answer: 2 of 2 answered, 1 stale";
+    assert_eq!(map_finding(&lesson), (true, points.to_owned()));
+    lesson.steps[step].summary_labels.pop();
+    assert_eq!(map_finding(&lesson), (false, "expected 4 labels, found 3".to_owned()));
 }
 
 #[test]
 fn a_hidden_server_keeps_its_row_in_a_table_while_it_is_crashed() {
-    let scene = faultline_lessons::player::closing_still(&load("raft-logs").into()).unwrap().scene;
+    let stage = "nodes: 3\nset: { clients: 0 }\nfigure: table\ncast: { S1: { hidden: true } }";
+    let body = format!("## One\n\n```stage\n{stage}\n```\n\n```script\ncrash S1\nrun until leader\n```\n");
+    let lesson = faultline_lessons::compile("a.md", &crate::compiler::file(&body)).unwrap();
+    let scene = faultline_lessons::player::closing_still(&lesson.into()).unwrap().scene;
     let Some(faultline_model::Figure::Table(table)) = &scene.figure else { panic!("expected a table") };
     assert_eq!((scene.nodes.len(), table.rows.len()), (2, 3));
 }

@@ -55,7 +55,7 @@ fn value_translations_apply_only_to_whole_words_in_scripts() {
     assert_eq!(translated.lang, "es");
 }
 
-/// A step with every text and name of the cast, the banner, the moves and the summary.
+/// A step with every text and name of the cast, the banner, the task and the summary.
 const TASK: &str = "## Task
 
 ```stage
@@ -70,8 +70,8 @@ words: { cells: { log: Orders, commit: '1' } }
 - { tone: good, number: '{log.committed}', says: 'Term {leader.term}', marks: [Oslo] }
 ```
 
-```moves
-actions: [{ id: pink, label: Write, tap: Oslo, script: invoke Oslo write x=pink }]
+```task
+requests: [{ id: pink, by: Oslo, label: Write, run: write x=pink }]
 ```
 
 ```goal
@@ -79,7 +79,7 @@ actions: [{ id: pink, label: Write, tap: Oslo, script: invoke Oslo write x=pink 
 ```
 
 ```again
-{ about: Again, button: Replay, explain: Why }
+{ about: Again, button: Replay, script: run 1s, explain: Why }
 ```
 
 ## Summary
@@ -96,7 +96,7 @@ omits: Disks
 ";
 
 #[test]
-fn translates_the_cast_banner_moves_and_summary() {
+fn translates_the_cast_banner_task_and_summary() {
     let lesson = compile_body(TASK);
     let texts = [
         ("Task", "Tarea"),

@@ -35,7 +35,7 @@ fn a_run_is_locked_while_its_question_is_open() {
 
 #[test]
 fn a_prediction_stays_locked_until_its_run_is_over() {
-    let mut driver = open("sagas", 1);
+    let mut driver = open("clock-synchronization", 1);
     driver.send(Input::Predict(0)).unwrap();
     assert!(driver.player.refusal().is_some());
     driver.play_out().unwrap();
@@ -45,7 +45,7 @@ fn a_prediction_stays_locked_until_its_run_is_over() {
 #[test]
 fn a_linked_run_is_locked_if_it_is_the_steps_own_and_otherwise_replaced_with_a_notice() {
     for is_changed in [false, true] {
-        let mut driver = open("sagas", 1);
+        let mut driver = open("clock-synchronization", 1);
         if is_changed {
             driver.timeline.act(Action::Crash(NodeId(1))).unwrap();
         }
@@ -58,7 +58,9 @@ fn a_linked_run_is_locked_if_it_is_the_steps_own_and_otherwise_replaced_with_a_n
 
 #[test]
 fn a_failed_option_keeps_its_feedback_while_another_is_tried() {
-    let mut driver = open("caching", 1);
+    let mut dials = find("last-writer-wins").steps.iter().map(|step| step.dial.as_ref());
+    let choice = dials.position(|dial| dial.is_some_and(|it| it.buttons && it.repairs.is_none()));
+    let mut driver = open("last-writer-wins", choice.unwrap());
     let order = driver.player.dial_order();
     for value in &order {
         driver.act(Input::Choose(*value));

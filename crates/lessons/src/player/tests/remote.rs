@@ -158,7 +158,9 @@ fn vote_is_held_until_the_reveal() {
     assert_eq!(lecture.driver.player.runner().prediction_answer().map(|it| it.option), Some(1));
     assert!(!lecture.presenter.vote(0, &lecture.driver.player), "the question is closed");
 
-    let mut lecture = Lecture::at("message-loss", |step| step.dial.as_ref().is_some_and(|it| it.buttons));
+    let mut lecture = Lecture::at("last-writer-wins", |step| {
+        step.dial.as_ref().is_some_and(|it| it.buttons && it.repairs.is_none())
+    });
     let order = lecture.driver.player.dial_order();
     assert_eq!(lecture.beat(), Some(Beat::Try(order[0])), "a failure comes before the fix");
     lecture.presenter.vote(order[2], &lecture.driver.player);
@@ -167,7 +169,8 @@ fn vote_is_held_until_the_reveal() {
 
 #[test]
 fn task_starts_over_after_a_move_that_is_not_in_the_solution() {
-    let mut lecture = Lecture::at("message-loss", |step| step.task.is_some());
+    let mut lecture =
+        Lecture::at("message-loss", |step| step.task.as_ref().is_some_and(|it| !it.budget.is_empty()));
     let Some(Beat::Move(first)) = lecture.beat() else { panic!("a task begins with a move") };
     let other = lecture.driver.player.moves().iter().find(|it| it.key != first).unwrap().key.clone();
     lecture.driver.send(Input::Move(other)).unwrap();
