@@ -250,7 +250,7 @@ fn proxies(graph: &Graph, boxes: &[Rect], scene: &Scene) -> Vec<Item> {
     let mut items = vec![];
     for &(vertex, id) in &graph.proxies {
         if let Some(bounds) = boxes.get(usize::from(vertex))
-            && scene.node(id).is_some_and(|node| node.tappable)
+            && scene.node(id).is_some_and(|node| node.tappable || scene.requests_of(id).count() == 1)
         {
             let mut pen = Pen::default();
             pen.rect("halo", bounds.inflated(5.0), 13.0);

@@ -10,6 +10,7 @@ use faultline_model::{Card, Hue, Ring, RingArrow, RingKey, RingMember, sort_by, 
 
 use super::hosting::{Needs, Seat, Seating, chord, draw_body, draw_dot, node_item};
 use super::{CAPTION_HEIGHT, FigureNeeds, HEADING};
+use crate::buttons::draw_hint;
 use crate::card::tint;
 use crate::describe::join;
 use crate::geometry::{Point, Rect, heading, point};
@@ -17,7 +18,7 @@ use crate::mark::{Align, Pen, Shape};
 use crate::props::{draw_ground, draw_ring};
 use crate::requirements::raise;
 use crate::wire::Wire;
-use crate::{Drag, Font, Item, Key, Node, Scene};
+use crate::{Drag, Font, Gesture, Item, Key, Node, Scene};
 
 /// The most members that get cards.
 const MAX_CARDS: usize = 16;
@@ -448,6 +449,10 @@ impl FigureNeeds {
             let Some((node, seat)) = scene.node(member.node).zip(seating.seat(member.node)) else { continue };
             let mut pen = Pen::default();
             form.draw(&mut pen, node, member, point(seat.bounds.width, seat.bounds.height));
+            // On a ring, the member itself is the knob.
+            if scene.handles_on(node.id).any(|it| it.is_hinted && matches!(it.gesture, Gesture::Slide(..))) {
+                draw_hint(&mut pen, Rect::around(Point::default(), seat.bounds.width, seat.bounds.height));
+            }
             let is_solid = !matches!(form, Form::Dot(_));
             items.push(Item { is_solid, ..node_item(node, seat.bounds, pen, &member.label) });
         }
