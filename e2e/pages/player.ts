@@ -175,7 +175,7 @@ export class Player {
     return (await advice.textContent())!.replace('Try this: ', '');
   }
 
-  /** The handle, message or link that a hint circles. */
+  /** The handle or message that a hint circles. */
   get hinted(): Locator {
     return this.stage.locator('[role="button"]:has(.hint-ring), [role="slider"]:has(.hint-ring)').first();
   }
@@ -193,9 +193,11 @@ export class Player {
       const digest = await this.digest();
       await this.handle('Split').press('Enter');
       if ((await this.digest()) === digest && (await this.lesson.getByText(move).isVisible())) {
-        for (const name of side) await this.node(name).press('Enter');
+        for (const name of side) await this.stage.getByRole('button', { name: new RegExp(`^(\\w+, )?${name}(,|$)`) }).press('Enter');
         await this.handle('Split').press('Enter');
       }
+    } else if (/^(Cut the wire|Reconnect) /.test(move)) {
+      await this.tap(this.stage.locator('.hint-ring'));
     } else {
       if ((await this.hinted.getAttribute('role')) === 'slider') {
         await this.hinted.press('Home');

@@ -3,19 +3,19 @@ import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
 
 test('a graph keeps the colors of its edges, and has a text alternative', async ({ page, player }) => {
-  await player.openLesson('mapreduce', '?step=6');
-  expect(await player.playStep((await player.fetchLesson('mapreduce')).steps[5])).toBe(true);
+  await player.openLesson('availability', '?step=3');
+  expect(await player.playStep((await player.fetchLesson('availability')).steps[2])).toBe(true);
   const strokes = await player.stage.locator('.edge').evaluateAll((edges) => edges.map((edge) => getComputedStyle(edge).stroke));
   expect(new Set(strokes).size).toBeGreaterThan(1);
-  await expect(player.stage.getByRole('img', { name: /cat: 2/ })).toBeVisible();
+  await expect(player.stage.getByRole('img', { name: /Stock/ })).toBeVisible();
   await expectAccessible(page, 'a graph');
 });
 
 test('lanes fill as the run plays', async ({ page, player }) => {
-  await player.openLesson('mapreduce', '?step=3');
+  await player.openLesson('mapreduce', '?step=5');
   const bars = player.stage.locator('.lane-bar');
   const before = await bars.count();
-  await player.answerCorrectly((await player.fetchLesson('mapreduce')).steps[2]);
+  await player.answerCorrectly((await player.fetchLesson('mapreduce')).steps[4]);
   await expect.poll(() => bars.count()).toBeGreaterThan(before);
   await expectAccessible(page, 'lanes');
 });
@@ -27,6 +27,6 @@ test('the code for figures is fetched only by lessons that draw one', async ({ p
   await player.openLesson('message-loss');
   await player.answerCorrectly((await player.fetchLesson('message-loss')).steps[0]);
   expect(hasFetched()).toBe(false);
-  await player.openLesson('raft-commit');
+  await player.openLesson('total-order');
   expect(hasFetched()).toBe(true);
 });

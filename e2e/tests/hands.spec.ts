@@ -33,7 +33,6 @@ test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 test('a task is won with taps, and the attack replays against each repair', BOTH, async ({ page, player }) => {
   await player.openLesson('idempotency-keys', '?step=2');
   expect(await player.status()).toMatchObject({ kind: 'task', phase: 'do' });
-  await expect(player.moves).toHaveCount(0);
   // This differs from the lesson's solution, which times out before delivering anything.
   await tapAll(player, [player.handle('Pay $30'), request(player)]);
   await expectAccessible(page, 'a task');

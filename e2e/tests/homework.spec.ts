@@ -5,12 +5,15 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
 import { Exchange } from '../pages/exchange';
 import { expect, holdRequests, test } from '../pages/fixtures';
-import { scriptLines } from '../pages/lesson';
+import type { Player } from '../pages/player';
 
 const ECHO = readFileSync(join(import.meta.dirname, '../../crates/lab/exercises/01-echo/solution.js'), 'utf8');
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const file = (name: string, text: string) => ({ name, mimeType: 'application/json', buffer: Buffer.from(text) });
+
+/** Returns the messages to deliver, in order, to solve "Two writers". */
+const twoWriters = (player: Player) => [player.handle(/^Request.* from Bank to Shop/i), player.handle(/^Ack.* from Shop to Bank/i)];
 
 async function chooseFiles(page: Page, label: string, files: ReturnType<typeof file>[]) {
   const chooser = page.waitForEvent('filechooser');
@@ -39,25 +42,27 @@ test('a challenge counts even if the student leaves during the winning move', as
   await enterId(page, 'Ana');
   await page.getByRole('link', { name: 'Solve Two writers' }).click();
   await player.ready();
-  const { steps } = await player.fetchLesson('lamport-clocks');
-  const moves = scriptLines(steps.find((step) => step.title === 'Two writers')!.goals![0].solution);
-  await player.makeMoves(moves.slice(0, -1).join('\n'));
-  await player.awaitDecision();
+  const [first, last] = twoWriters(player);
+  await first.press('Enter');
+  await player.finishRun();
+  await expect(last).toBeVisible();
   // Without frames, the move never plays out.
   await page.evaluate(() => (window.requestAnimationFrame = () => 0));
-  await player.move(moves.at(-1)!).dispatchEvent('click');
+  await last.dispatchEvent('click');
   expect((await player.status()).phase).toBe('do');
   await page.goBack();
-  await expect(page.getByRole('heading', { name: '1 of 2 solved' })).toBeVisible();
+  await expect(page.getByRole('heading', { name: '1 of 1 solved' })).toBeVisible();
 });
 
-test('an assignment is set, solved, moved to another browser and graded', async ({ page, context }) => {
+test('an assignment is set, solved, moved to another browser and graded', async ({ page, context, player }) => {
   test.slow();
   const download = async (label: string) =>
     (await new Exchange(page).download(() => button(page, label).click())).content.toString();
 
   await page.goto('homework/new/?from=lamport-clocks');
-  await button(page, 'Remove Three competitors').click();
+  await page.getByRole('searchbox').fill('Ana taps again');
+  await page.getByRole('checkbox').check();
+  await button(page, 'Remove Ana taps again').click();
   await page.getByRole('searchbox').fill('lab/echo');
   await page.getByRole('checkbox').check();
   await page.getByRole('searchbox').fill('lab/broadcast');
@@ -75,9 +80,7 @@ test('an assignment is set, solved, moved to another browser and graded', async 
   await page.goto(link);
   await enterId(page, 'Ana');
   await page.getByRole('link', { name: 'Solve Two writers' }).click();
-  const lesson = await (await page.request.get('lesson/lamport-clocks/lesson.json')).json();
-  const { solution } = lesson.steps.find((step: { title: string }) => step.title === 'Two writers').goals[0];
-  for (const move of solution.trim().split('\n')) await page.locator(`[data-move="${move}"]`).click();
+  for (const message of twoWriters(player)) await message.click();
   await expect(page.getByText('Saved', { exact: true })).toBeVisible({ timeout: 30_000 });
   await page.locator('#go').click();
 

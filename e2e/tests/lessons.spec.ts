@@ -1,41 +1,23 @@
 // Plays every lesson to its end in the browser, and tests each kind of step on a sample of lessons.
+import type { Locator } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
-import { allLessons, plainText, scriptLines } from '../pages/lesson';
+import { allLessons, plainText } from '../pages/lesson';
 
-/** Ignores an error. A wrong path may fail because it waits for something that never happens. */
-const ignoreError = (error: unknown) => String(error);
-
-// The lesson checks cover all goals without a browser. This samples one lesson per kind of interaction in
+// The lesson checks cover all dares without a browser. This samples one lesson per kind of interaction in
 // running time: cutting the network, crashing a server, dropping a message and sending requests.
-for (const slug of ['raft-elections', 'two-phase-commit', 'queueing']) {
-  test(`${slug}: solutions meet their goals and wrong paths do not`, async ({ page, player }) => {
+for (const slug of ['raft-elections', 'idempotency-keys', 'queueing']) {
+  test(`${slug}: solutions meet their dares, which survive a reload`, async ({ page, player }) => {
     const { steps } = await player.fetchLesson(slug);
-    const goalIds: string[] = [];
-    for (const [index, step] of steps.entries()) {
-      // A task's solution lists moves rather than script commands, and a dare has no wrong path.
-      if (step.moves || step.playground) continue;
-      for (const goal of step.goals ?? []) {
-        goalIds.push(goal.id);
-        await player.openLesson(slug, `?step=${index + 1}`);
-        if ((await player.status()).phase !== 'do') await player.answerCorrectly(step);
-        // Skip the wrong path if an earlier goal's wrong path has already met this goal.
-        const before = step.goals!.slice(0, step.goals!.indexOf(goal));
-        if (!before.some((other) => other.wrong === goal.solution)) {
-          await player.startAttempt();
-          expect(await player.goalMet(goal.id), `${goal.id} initially`).toBe(false);
-          await player.perform(goal.wrong).catch(ignoreError);
-          expect(await player.goalMet(goal.id), `${goal.id} on the wrong path`).toBe(false);
-        }
-        await player.startAttempt();
-        await player.perform(goal.solution);
-        await expect.poll(() => player.goalMet(goal.id), { message: `${goal.id} solved` }).toBe(true);
-      }
-    }
-    if (goalIds.length === 0) {
-      // This lesson has sliders instead of goals.
-      await player.openLesson(slug);
-      await player.answerCorrectly(steps[0]);
+    const index = steps.findLastIndex((step) => step.playground);
+    const goalIds = steps[index].goals!.map((goal) => goal.id);
+    for (const goal of steps[index].goals!) {
+      await player.openLesson(slug, `?step=${index + 1}`);
+      await player.call('pause');
+      await player.call('seek', { event: 0 });
+      expect(await player.goalMet(goal.id), `${goal.id} initially`).toBe(false);
+      await player.perform(goal.solution);
+      await expect.poll(() => player.goalMet(goal.id), { message: `${goal.id} solved` }).toBe(true);
     }
     await page.reload();
     await player.ready();
@@ -74,29 +56,31 @@ test('one tap plays the run and shows feedback on the stage and in the text', { 
 });
 
 test('the outcome banner counts up, and is announced only once it is final', async ({ player }) => {
-  const [step] = (await player.fetchLesson('caching')).steps;
-  await player.openLesson('caching');
+  const [step] = (await player.fetchLesson('consistent-hashing')).steps;
+  await player.openLesson('consistent-hashing');
   const start = (await player.view()).event;
-  await expect(player.outcome).toHaveText(/\b0$/);
+  await expect(player.outcome).toHaveText('20 keys on 4 servers');
   await expect(player.outcome).toHaveAttribute('aria-live', 'off');
   await player.answerCorrectly(step);
-  // At 20 requests per second, about 20 arrive during the one-second refill.
-  await expect(player.outcome).toHaveText(/^[12]\d\D/);
+  await expect(player.outcome).toHaveText(/^16\s*of 20 keys had to move/);
   await player.expectTone('bad');
   await expect(player.outcome).not.toHaveAttribute('aria-live');
+  await player.call('seek', { event: (await player.view()).event - 1 });
+  await expect(player.outcome).toHaveText(/^1\d\s*of 20 keys have moved/);
+  await expect(player.outcome).toHaveAttribute('aria-live', 'off');
   await player.call('seek', { event: start });
-  await expect(player.outcome, 'the banner follows the timeline').toHaveText(/\b0$/);
+  await expect(player.outcome, 'the banner follows the timeline').toHaveText('20 keys on 4 servers');
   await player.expectTone('neutral');
 });
 
 test('a failed choice stays beside the one that works', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
-  const { steps } = await player.fetchLesson('caching');
-  const index = steps.findIndex((step) => step.dial?.buttons);
+  const { steps } = await player.fetchLesson('overload');
+  const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { values, says } = steps[index].dial!;
   const options = values.map((value) => value.knob);
   const [failing, fix] = [says![0].knob, options.find((label) => says!.every(({ knob }) => knob !== label))!];
   const previous = player.stage.locator('.previous');
-  await player.openLesson('caching', `?step=${index + 1}`);
+  await player.openLesson('overload', `?step=${index + 1}`);
   await player.option(failing).click();
   await player.finishRun();
   await expect(player.option(failing)).toHaveAccessibleName(`${failing}, wrong`);
@@ -110,47 +94,48 @@ test('a failed choice stays beside the one that works', { tag: ['@desktop', '@ph
   await player.finishRun();
   await expect(player.option(fix)).toHaveAccessibleName(`${fix}, right`);
   await player.expectTone('good');
-  await expect(player.outcome).toHaveText(/^1\D/);
+  await expect(player.outcome).toHaveText(/^0\D/);
   await expect(previous.filter({ hasText: 'Earlier try' })).toBeInViewport();
-  await expect(previous.filter({ hasText: new RegExp(`^${failedCount}\\s*queries`) })).toBeInViewport();
-  await expect(player.node('Database'), 'only the current run is interactive').toHaveCount(1);
+  await expect(previous.filter({ hasText: new RegExp(`^${failedCount}\\s*records`) })).toBeInViewport();
+  await expect(player.node('D'), 'only the current run is interactive').toHaveCount(1);
   await player.primaryButton.click();
   await expect(previous).toHaveCount(0);
 });
 
 test('a task can be failed, undone and solved', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
   const { steps } = await player.fetchLesson('caching');
-  const index = steps.findIndex((step) => step.moves);
+  const index = steps.findIndex((step) => step.goals?.[0].id === 'stale-set');
   const [goal] = steps[index].goals!;
-  const [mistake] = goal.tries!;
   const feedback = player.lesson.locator('.lesson-said');
+  const [ask, score, set, invalidation] = ['Get the score', 'Goal!', /^Set\b/, /^Delete\b/].map((name) => player.handle(name));
+  const play = async (moves: Locator[]) => {
+    for (const move of moves) {
+      await move.click();
+      await player.finishRun();
+    }
+  };
+  await page.emulateMedia({ reducedMotion: 'reduce' });
   await player.openLesson('caching', `?step=${index + 1}`);
-  await expect(player.moves).toHaveCount(2);
   await expect(player.lessonButton('Undo')).toHaveCount(0);
-  const [digest, labels] = [await player.digest(), await player.moves.allTextContents()];
+  const digest = await player.digest();
 
-  await player.makeMoves(mistake.by);
-  await expect(feedback).toContainText(plainText(mistake.says));
-  await expect(player.moves).toHaveCount(0);
+  const mistake = [score, invalidation, ask, set];
+  await play(mistake);
+  await expect(feedback).toContainText(plainText(goal.tries![0].says));
   expect(await player.status()).toMatchObject({ phase: 'do', tries: 1 });
-  for (const key of scriptLines(mistake.by).reverse()) {
+  for (const move of mistake.reverse()) {
     await player.lessonButton('Undo').click();
-    await expect(player.move(key), 'an undone move is offered again').toBeEnabled();
+    await expect(move, 'an undone move is offered again').toBeVisible();
   }
   await expect(feedback).toHaveCount(0);
-  await expect(player.moves).toHaveText(labels);
   expect(await player.digest()).toBe(digest);
 
-  // The moves can also be made on the stage: change the value, then let the Delete overtake the Set.
-  for (const target of [player.node('Database'), ...[/^Delete/, /^Set/].map((name) => player.stage.getByRole('button', { name }))]) {
-    await player.awaitDecision();
-    await target.click();
-    await player.finishRun();
-  }
+  // Change the value after it has been read, and let the Delete overtake the Set.
+  await play([ask, score, invalidation, set]);
   await player.expectTone('bad');
   expect(await player.goalMet(goal.id)).toBe(true);
   await expect(page.getByRole('menu')).toHaveCount(0);
-  await expect(player.primaryButton).toHaveText('Next');
+  await expect(player.primaryButton).toHaveText('Now fix it');
   await page.reload();
   await player.ready();
   await expect.poll(() => player.goalMet(goal.id), 'the goal survives a reload').toBe(true);
@@ -190,22 +175,6 @@ test('the summary defines the terms, and its quiz keeps score', { tag: ['@deskto
   await expect(heading).toBeFocused();
   await expect(tile).toContainText(`${quiz.length - 1} of ${quiz.length} right`);
   await expect(player.stage).toBeHidden();
-});
-
-test('feedback on a failed attempt survives scheduled events', async ({ page, player }) => {
-  await player.openLesson('leases-and-fencing', '?step=6');
-  // The first challenge opens with worker A's write in flight.
-  await player.stage.getByRole('button', { name: /^draft/ }).press('Enter');
-  await player.menuItem('Drop').click();
-  const feedback = player.lesson.locator('.lesson-said');
-  await expect(feedback).toContainText('A’s write is lost, so it can’t overwrite anything.');
-  await expect(page.getByRole('button', { name: 'Play', exact: true }), 'playback is paused').toBeVisible();
-  const before = (await player.view()).event;
-  // B's lock request and write are scheduled, so they must not count as learner actions.
-  await player.call('play');
-  await expect.poll(async () => (await player.view()).event).toBeGreaterThan(before + 6);
-  await expect(feedback).toHaveCount(1);
-  await expect(feedback).not.toHaveText(/Nothing more will happen/);
 });
 
 test('Details toggles the workbench without changing the run', async ({ page, player }) => {

@@ -3,51 +3,48 @@ import { expect, test } from '../pages/fixtures';
 
 test('tapping sends requests until they queue, and the chart shows their latency', async ({ page, player }) => {
   await player.openLesson('queueing');
-  const users = player.node('Users');
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText('Time until each reply');
-  await expect(player.primaryButton, 'there is nothing to run yet').toBeHidden();
+  await expect(player.primaryButton, 'the goal comes first').toBeHidden();
   // Let the first request complete before sending more, regardless of machine speed.
-  await users.click();
+  await player.handle('1 photo').click();
   await expect(chart).toContainText(/Average \d+(\.\d+)? s/);
   await expect(async () => {
-    for (let i = 0; i < 6; i++) await users.click();
+    for (let i = 0; i < 2; i++) await player.handle('3 photos').click();
+    await expect(page.locator('.queue > *').first()).toBeAttached({ timeout: 500 });
     expect((await player.status()).phase).toBe('told');
   }).toPass();
-  await expect(player.lesson).toContainText('Extra requests wait in a queue');
-  await expect(page.locator('.queue > *').first()).toBeAttached();
+  await expect(player.lesson).toContainText('The rest wait in a queue');
 });
 
-test('the overload and availability steps reach their outcomes', async ({ page, player }) => {
+test('the overload and availability steps reach their outcomes', async ({ player }) => {
   const expectOutcome = async () => expect.poll(async () => (await player.status()).phase).toBe('told');
 
   await player.openLesson('overload');
   await player.option('Every reply is late from then on').click();
-  await player.skipToOutcome();
+  await player.followHints();
   // The database has resumed, but every request still times out.
-  await expect(player.node('Database')).not.toContainText('frozen');
+  await expect(player.node('D')).not.toContainText('frozen');
   await expect(player.stage).toContainText(/(?<![1-9])0\s*replies a second arrive in time/);
 
-  // Both of Stock's machines share a plug, so one tap takes the shop down, even after a wrong one.
+  // Both of Stock's machines share a plug, so one tap takes the shop down.
   await player.openLesson('availability', '?step=3');
   await player.node('Web').click();
   await expect(player.lesson).toContainText('The machine on plug B took over');
+  await player.lessonButton('Undo').click();
   // Clicking Stock's plug in the figure has the same effect as clicking its card.
-  const plug = (await player.stage.locator('.proxy').first().boundingBox())!;
-  await page.mouse.click(plug.x + plug.width / 2, plug.y + plug.height / 2);
+  await player.tap(player.stage.locator('.proxy').nth(1));
   await expectOutcome();
   await expect(player.stage).toContainText('One plug took the shop down');
 });
 
-test('the chart keeps consecutive runs side by side', async ({ player }) => {
-  // The two runs compare a shared queue with separate ones.
+test('the chart shows two series side by side', async ({ player }) => {
   await player.openLesson('queueing', '?step=end');
-  await player.lessonButton('Challenge One queue or two').click();
-  await player.option('A shared queue').click();
+  await player.lessonButton('Challenge Little’s law').click();
   await player.skipToOutcome();
   const chart = player.stage.getByRole('figure');
-  await expect(chart).toContainText(/Shared \d+(\.\d+)? s/);
-  await expect(chart).toContainText(/Separate \d+(\.\d+)? s/);
+  await expect(chart).toContainText(/Rate × latency 2\.\d/);
+  await expect(chart).toContainText(/Counted 2\.\d/);
 });
 
 test('a multi-tier service can be assembled, measured and crashed in the sandbox', async ({ page, player }) => {
@@ -74,11 +71,15 @@ test('a multi-tier service can be assembled, measured and crashed in the sandbox
 });
 
 test('a tap freezes a server immediately', async ({ player }) => {
-  await player.openLesson('tail-latency', '?step=end');
-  await player.lessonButton('Challenge Freeze the servers').click();
+  const { steps } = await player.fetchLesson('tail-latency');
+  await player.openLesson('tail-latency', `?step=${steps.findLastIndex((step) => step.playground) + 1}`);
+  await player.lessonButton('After 200 ms').click();
   // Pausing both replicas defeats the hedged request.
-  for (const server of ['S1', 'S2']) await player.node(server).click();
-  await expect(player.lesson).toContainText('when the second server is stuck, too');
+  for (const server of ['S1', 'S2']) {
+    await player.node(server).click();
+    expect((await player.view()).nodes.find((node) => node.id === server)!.status).toBe('paused');
+  }
+  await expect(player.lesson).toContainText('when the second server is stuck too');
 });
 
 test('panes that lag under heavy traffic catch up on pause', async ({ page, player }) => {

@@ -41,8 +41,10 @@ for (const slug of ['message-loss', 'paxos']) {
 }
 
 test('no option of a choice moves when the next one is tried', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
-  const { dial } = (await player.fetchLesson('caching')).steps[1];
-  await player.openLesson('caching', '?step=2');
+  const { steps } = await player.fetchLesson('overload');
+  const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
+  const { dial } = steps[index];
+  await player.openLesson('overload', `?step=${index + 1}`);
   const group = player.lesson.getByRole('group');
   for (const { knob, value } of dial!.says!) {
     const before = await boxes(group);
@@ -59,15 +61,17 @@ test('no option of a choice moves when the next one is tried', { tag: ['@desktop
 });
 
 test('a fault during a prediction is refused with a reason, however it is injected', async ({ page, player }) => {
-  const step = (await player.fetchLesson('sagas')).steps[1];
-  await player.openLesson('sagas', '?step=2');
-  const [digest, notice, payment] = [await player.digest(), player.notice('Answer the question first'), player.node('Payment')];
+  const [step] = (await player.fetchLesson('paxos')).steps;
+  await player.openLesson('paxos');
+  const [digest, notice, acceptor] = [await player.digest(), player.notice('Answer the question first'), player.node('A1')];
+  await acceptor.click();
+  await expect(player.stage.getByRole('note', { name: 'Answer the question first' })).toBeVisible();
+  expect(await player.digest()).toBe(digest);
   const ways = {
-    tap: () => payment.click(),
-    key: () => payment.press('Enter').then(() => notice.getByRole('button').click()).then(() => payment.press('c')),
-    call: () => expect(player.act({ crash: 'Payment' })).rejects.toThrow(/Answer the question first/),
-    script: () => expect(player.act({ script: 'plan at 1s crash Payment' })).rejects.toThrow(/Answer the question first/),
-    workbench: () => page.keyboard.press('w').then(() => player.choose(payment, 'Crash')),
+    key: () => acceptor.press('c'),
+    call: () => expect(player.act({ crash: 'A1' })).rejects.toThrow(/Answer the question first/),
+    script: () => expect(player.act({ script: 'plan at 1s crash A1' })).rejects.toThrow(/Answer the question first/),
+    workbench: () => page.keyboard.press('w').then(() => player.choose(acceptor, 'Crash')),
   };
   for (const [way, inject] of Object.entries(ways)) {
     await inject();
@@ -77,8 +81,8 @@ test('a fault during a prediction is refused with a reason, however it is inject
   }
   await player.answerCorrectly(step);
   await expect(notice).toHaveCount(0);
-  await player.act({ crash: 'Payment' });
-  await expect(payment).toHaveAccessibleName(/crashed/);
+  await player.act({ crash: 'A1' });
+  await expect(acceptor).toHaveAccessibleName(/crashed/);
 });
 
 test('a quiz plays its runs from the start, and a retry keeps the first score', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {

@@ -2,27 +2,25 @@
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
 
-test('concurrent offline edits lose an update, unless each replica has its own count', async ({ player }) => {
+test('concurrent edits lose an update, unless each replica has its own count', async ({ player }) => {
   await player.openLesson('crdts');
-  for (const target of [player.node('Ana'), player.node('Bo'), player.link('Ana', 'Bo')]) {
-    await player.awaitDecision();
-    await target.press('Enter');
+  await player.option('One').click();
+  for (const target of [player.node('Ana'), player.node('Bo'), player.handle(/ from Ana to Bo/), player.handle(/ from Bo to Ana/)]) {
+    await target.first().press('Enter');
     await player.finishRun();
   }
-  // Each client added one egg to the shopping list, but the merged count is 1.
-  await expect(player.outcome).toHaveText(/^2\D+1$/);
+  await expect(player.outcome).toHaveText(/^Eggs added: 2\.\s*Ana sees 1,\s*and Bo 1$/);
   await player.expectTone('bad');
-  await expect(player.stage.locator('.lost-message'), 'losses are unmarked once the link heals').toHaveCount(0);
   expect((await player.status()).phase).toBe('told');
   await player.primaryButton.click();
   await player.playStep((await player.fetchLesson('crdts')).steps[1]);
-  await expect(player.outcome).toHaveText(/= 2 eggs$/);
+  await expect(player.outcome).toHaveText('Both eggs are on both phones');
   await player.expectTone('good');
 });
 
 test('a history can be ordered by dragging', async ({ page, player }) => {
   // The register holds a soccer score, which Ana changes from 0–0 to 1–0.
-  await player.openLesson('linearizability', '?step=2');
+  await player.openLesson('linearizability');
   const board = page.getByRole('region', { name: 'Operation timeline' });
   await expect(board).toContainText('Bo read 0–0, but Ana wrote 1–0 before that.');
   const point = (await board.getByRole('slider', { name: 'Bo read 0–0' }).boundingBox())!;
@@ -47,49 +45,50 @@ test('a non-linearizable history cannot be ordered by keyboard, and the page exp
 });
 
 test('the final page summarizes the learner’s runs', async ({ page, player }) => {
-  await player.openLesson('cap-theorem');
-  await player.option('No answer at all').click();
-  await player.skipToOutcome();
-  await player.primaryButton.click();
-  await player.makeMoves('write\ncut\nread');
-  await expect(player.lesson).toContainText('it missed a completed write');
+  await player.openLesson('cap-theorem', '?step=4');
+  for (const name of ['Oslo', 'Rome']) {
+    await player.lesson.getByRole('slider', { name }).press('ArrowRight');
+    await player.finishRun();
+  }
+  await expect(player.outcome).toContainText('Bo’s is stale');
   await player.skipToEnd();
   const summary = player.lesson.getByRole('table', { name: 'Your runs' });
-  // The runs are grouped by whether any read was stale. 20 ms is a round trip to the local replica, at 10 ms
-  // per hop.
+  // The runs are grouped by whether any read was stale. Ana's write takes 30 ms, and Bo's read 20 ms.
   await expect(summary.getByRole('row')).toHaveText([
-    'No stale reads', /Always check\s*no response/, 'Stale reads', /Both answer\s*20 ms/,
+    'No stale reads', /Only Oslo answers\s*no response/, 'Stale reads', /Both answer\s*25 ms/,
   ]);
   await expectAccessible(page, 'the map');
 });
 
 test('two sliders adjust independently until the stale read disappears', async ({ player }) => {
-  await player.openLesson('quorums', '?step=4');
-  // Ana's slider sets the write quorum and Bo's the read quorum. A, B and C are the replicas.
+  await player.openLesson('quorums', '?step=5');
+  // Ana's slider sets the write quorum and Bo's the read quorum. There are five replicas.
   const [ana, bo] = ['Ana', 'Bo'].map((name) => player.lesson.getByRole('slider', { name: `${name} waits for` }));
   await bo.press('ArrowRight');
-  await expect(player.lesson).toContainText('Only A has the new code, and Bo heard from B and C.');
+  await expect(player.outcome).toContainText('R + W = 5: no overlap');
   await ana.press('ArrowRight');
-  await expect(ana).toHaveAttribute('aria-valuetext', 'W = 2');
-  await expect(bo).toHaveAttribute('aria-valuetext', 'R = 2');
+  await expect(ana).toHaveAttribute('aria-valuetext', 'W = 3');
+  await expect(bo).toHaveAttribute('aria-valuetext', 'R = 3');
   await expect.poll(async () => (await player.status()).phase).toBe('told');
 });
 
 test('a second run’s caption lasts until the step ends', async ({ player }) => {
-  await player.openLesson('load-balancing', '?step=4');
-  await player.option('With no waiting in line at all').click();
+  await player.openLesson('queueing', '?step=4');
+  await player.option('The database').click();
   await player.skipToOutcome();
-  // The caption of the second run, in which the load balancer samples two servers.
-  await expect(player.lesson).toContainText('Now the balancer checks two');
+  await player.playFollowUps();
+  await expect(player.lesson).toContainText('The server is now four times as fast.');
   await player.primaryButton.click();
-  await expect(player.lesson).not.toContainText('Now the balancer');
+  await expect(player.lesson).not.toContainText('four times as fast');
 });
 
 test('an expired note is removed', async ({ page, player }) => {
-  await player.openLesson('primary-backup', '?step=2');
-  await player.option('Once South’s ack arrives').click();
-  // The note about a retransmission appears early in the run, and must be gone by its end.
+  await player.openLesson('primary-backup', '?step=6');
+  await player.option('One, from the primary').click();
+  // The note lasts only while the ack is in flight.
+  const note = page.getByRole('note', { name: 'My hypervisor sends the ack' });
+  await expect(note).toBeVisible();
   await player.skipToOutcome();
-  await expect(player.outcome).toContainText('The photo survives');
-  await expect(page.getByRole('note', { name: 'No ack, so I resend.' })).toHaveCount(0);
+  await expect(player.outcome).toContainText('Identical VMs');
+  await expect(note).toHaveCount(0);
 });

@@ -17,8 +17,7 @@ async function pointAt(player: Player, turns: number): Promise<[number, number]>
 
 async function openTask(player: Player) {
   const { steps } = await player.fetchLesson('consistent-hashing');
-  await player.openLesson('consistent-hashing', `?step=${steps.findIndex((step) => step.moves) + 1}`);
-  await player.awaitDecision();
+  await player.openLesson('consistent-hashing', `?step=${steps.findIndex((step) => step.goals?.[0].id === 'balance') + 1}`);
 }
 
 test('dragging previews the keys that would move, and dropping moves them', async ({ page, player }) => {
@@ -49,7 +48,7 @@ test('a tap on the server and one on the ring move it, and Undo moves it back', 
 test('the keyboard moves a server, and Escape cancels', async ({ page, player }) => {
   await openTask(player);
   const digest = await player.digest();
-  await player.move('place').press('Enter');
+  await player.node('E').press('Enter');
   await expect(player.node('E')).toBeFocused();
   await page.keyboard.press('ArrowRight');
   await expect(player.liveRegion).toContainText(/E at \d+/);
@@ -61,6 +60,18 @@ test('the keyboard moves a server, and Escape cancels', async ({ page, player })
   await page.keyboard.press('Enter');
   await expect(player.lessonButton('Undo')).toBeVisible();
   await expect.poll(() => player.digest()).not.toBe(digest);
+});
+
+test('a hint circles the server, and a move in the playground meets a dare', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+  await openTask(player);
+  expect(await player.revealMove()).toMatch(/^Move E: \d+$/);
+  await expect(player.hinted).toHaveAccessibleName(/^E\b/);
+
+  const { steps } = await player.fetchLesson('consistent-hashing');
+  await player.openLesson('consistent-hashing', `?step=${steps.findIndex((step) => step.playground) + 1}`);
+  await player.tap(player.node('E'));
+  await page.mouse.click(...(await pointAt(player, 0.32)));
+  await expect.poll(() => player.goalMet('even-out')).toBe(true);
 });
 
 test('a drop in the sandbox is an operation in the run', async ({ page, player }) => {
