@@ -129,7 +129,7 @@ fn a_run_in_a_translated_lesson_names_its_language() {
 
 #[test]
 fn a_mark_links_to_the_student_and_their_moves() {
-    for (item, first_move) in [(TASK, "Deliver “#1 Meet at 8?”"), (RAFT, "S1")] {
+    for (item, first_move) in [(TASK, "Deliver “#1 Meet at 8?”"), (RAFT, "Cut off S2, S3")] {
         let variant = variant(item, "Ana & Bo #1");
         let answer = solution(&variant);
         let moves = variant.played_moves(&answer);

@@ -375,7 +375,7 @@ fn lesson_template_compiles() {
     let lesson = compile("template.md", &text).unwrap_or_else(|error| panic!("{error}"));
     let report = faultline_lessons::check::check(&lesson);
     let failures: Vec<&str> = report.failures().map(|finding| finding.subject.as_str()).collect();
-    assert_eq!(failures, ["the time", "the shape", "the quiz"], "{report}");
+    assert_eq!(failures, ["the last step", "the time", "the shape", "the quiz"], "{report}");
 }
 
 #[test]

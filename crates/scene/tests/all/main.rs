@@ -117,7 +117,7 @@ fn the_check_catches_colors_that_the_legend_omits() {
 fn paused_messages_on_a_short_wire_are_stacked_in_send_order() {
     let (staging, mut scene) = fixtures::pair();
     (scene.messages, scene.paused) = (vec![], true);
-    for label in ["#1 Party", "#2 At 8", "#3 Cake"] {
+    for label in ["#1 Party on Friday", "#2 It starts at 8", "#3 Bring some cake"] {
         send(&mut scene, 0, 1, label, 40);
     }
     let mut frame = staging.still(&scene, phone());
