@@ -147,7 +147,7 @@ fn frames_writes_stills_and_a_contact_sheet() {
     faultline().args(args).assert().code(0).stdout(contains(" 0 defects"));
     let read = |name: &str| std::fs::read_to_string(format!("{dir}/{name}")).unwrap();
     let svg = read("step-3-solution-end-1024x768.svg");
-    assert!(svg.starts_with("<svg") && svg.contains("servers act as leader") && svg.contains("--ink"));
+    assert!(svg.starts_with("<svg") && svg.contains("Two leaders") && svg.contains("--ink"));
     assert!(read("index-1024x768.html").contains("<b>move-1</b>"));
     assert!(std::fs::exists(format!("{dir}/figtree.woff2")).unwrap());
     faultline().args(["frames", &lesson, "--size", "wide"]).assert().code(2).stderr(contains("390x664"));
@@ -188,7 +188,7 @@ fn read_prints_the_transcript_in_order() {
         "Outcome (good): S2 leads",
         "Why: S2 votes for itself",
         "> Get two leaders at the same time.",
-        "> Cut off S1",
+        "> Cut off S2, S3",
         "\nSummary\nTakeaway: ",
         "majority: More than half",
         "This simulation leaves out",
