@@ -291,21 +291,22 @@ test('message-loss can be completed by keyboard, including its tasks and its rep
   await keys.answer('Nothing unusual');
 
   // Tab stops on a message because the task is to deliver one. Delivering the first leaves no gap, so undo it.
-  await keys.moveTo(text);
-  await keys.press('Enter');
-  await player.finishRun();
+  const deliver = async (name: RegExp) => {
+    await keys.moveTo(text);
+    if (!name.test((await focus(page)).name)) await keys.moveTo(name, 'ArrowDown');
+    await keys.press('Enter');
+    await player.finishRun();
+  };
+  await deliver(/^#1 /);
   await expect(player.handle(text)).toHaveCount(2);
   expect((await focus(page)).onStage, 'focus stays on the stage when the message is gone').toBe(true);
   await keys.moveTo('Undo', 'Shift+Tab');
   await keys.press('Enter');
   await expect(player.handle(text)).toHaveCount(3);
-  await keys.moveTo(text);
-  await keys.moveTo(/Bring cake/, 'ArrowDown');
-  await keys.press('Enter');
-  await player.finishRun();
+  await deliver(/^#3 /);
   await keys.next();
 
-  await keys.use(/^Drop .*Bring cake/, /^(?!Drop ).*Party at 7/, text);
+  await keys.use(/^Drop #3 /, /^#1 /, /^#2 /);
   await keys.next();
   await keys.repair(/^Bo confirms each text/);
   await keys.predict('Bo may or may not have it');
@@ -405,6 +406,7 @@ test('two-phase-commit can be completed by keyboard, including a crash and a dro
   const [toAna, toBo] = [message('Coordinator', 'Ana'), message('Coordinator', 'Bo')];
   const votes = [message('Ana.*', 'Coordinator'), message('Bo.*', 'Coordinator')];
   await keys.predict(/^When her bank receives Commit/);
+  expect((await focus(page)).onStage, 'focus moves on to the task').toBe(true);
   await keys.use('Send €30', toAna, toBo, ...votes, toAna, toBo);
   await keys.followUp('Try €130');
   await keys.use(toAna, toBo, 'Time out Coordinator', toAna, toBo);

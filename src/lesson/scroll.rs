@@ -40,11 +40,12 @@ pub fn show_answers() {
     reveal(untried);
 }
 
-/// Moves the focus to the main button after a key press that disables its own button.
+/// Moves the focus to the main button after a key press that disables its own button. A task has no main button
+/// until it's over, so there the focus moves to the stage.
 pub fn focus_primary_button(event: &MouseEvent) {
     // A click from the keyboard has no click count.
     if event.detail() == 0 {
-        request_animation_frame(|| _ = focus_on("#go:not([hidden])"));
+        request_animation_frame(|| _ = focus_on("#go:not([hidden])") || focus_on(".picture [tabindex='0']"));
     }
 }
 
