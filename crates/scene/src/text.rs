@@ -65,12 +65,14 @@ impl Font {
         (self.size * 1.25).round()
     }
 
-    /// Breaks `text` at spaces into lines no wider than `width`. A word that is too wide gets its own line.
+    /// Breaks `text` at spaces into lines no wider than `width`. A word that is too wide gets its own line, and a
+    /// final digit stays with the word before it, as in "Acceptor 1".
     pub(crate) fn wrap(self, text: &str, width: f64) -> Vec<&str> {
         let mut lines = vec![];
         let mut rest = text.trim();
         while self.width(rest) > width + SLACK {
-            let mut breaks = rest.match_indices(' ').map(|(index, _)| index);
+            let strands_digit = |index: &usize| matches!(rest.as_bytes()[index + 1..], [b'0'..=b'9']);
+            let mut breaks = rest.match_indices(' ').map(|(index, _)| index).filter(|it| !strands_digit(it));
             let Some(first) = breaks.next() else { break };
             let end =
                 breaks.take_while(|&end| self.width(&rest[..end]) <= width + SLACK).last().unwrap_or(first);
@@ -101,3 +103,13 @@ impl Font {
 
 /// The tolerance for rounding errors when text is measured twice, in pixels.
 const SLACK: f64 = 0.01;
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn a_final_digit_is_not_left_alone_on_a_line() {
+        assert_eq!(Font::bold(14.0).wrap("Old acceptor 1", 1.0), ["Old", "acceptor 1"]);
+    }
+}
