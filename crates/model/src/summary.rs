@@ -366,6 +366,9 @@ pub struct NodeSummary {
     pub mood: Mood,
     /// Whether the node believes that it's the leader or primary. Drawn as a crown.
     pub is_leader: bool,
+    /// Whether the node believes that it holds a lock. Drawn as a padlock.
+    #[serde(skip)]
+    pub holds_lock: bool,
     /// The votes that the node is collecting, if any. Drawn as tokens.
     #[serde(skip)]
     pub tokens: Option<Tokens>,
@@ -406,6 +409,12 @@ impl NodeSummary {
     #[must_use]
     pub fn leader(self, is_leader: bool) -> NodeSummary {
         NodeSummary { is_leader, ..self }
+    }
+
+    /// Sets whether the node carries a padlock.
+    #[must_use]
+    pub fn padlock(self, holds_lock: bool) -> NodeSummary {
+        NodeSummary { holds_lock, ..self }
     }
 
     /// Shows that the node has `held` of the `needed` votes.

@@ -145,6 +145,7 @@ fn describe_node(
         face,
         hue,
         is_leader: view.is_leader && !matches!(face, Face::Crashed | Face::Paused),
+        holds_lock: view.holds_lock && face != Face::Crashed,
         tokens: view.tokens.filter(|_| is_running),
         timer: timer.map(|timer| Timer {
             label: translate(&timer.kind).to_owned(),

@@ -1,4 +1,4 @@
-//! A node's drawing and the props around it: a crown, votes, a timer, a dial, and the room for its handles.
+//! A node's drawing and the props around it: a crown, a padlock, votes, a timer, a dial, and the room for its handles.
 
 use faultline_model::{Hue, Tokens};
 
@@ -282,6 +282,9 @@ impl Props {
             Some(tokens) => self.draw_tokens(pen, top, tokens, node.hue),
             None => {}
         }
+        if node.holds_lock {
+            draw_padlock(pen, art);
+        }
         let has = |gesture: Gesture| scene.handles.iter().any(|handle| handle.gesture == gesture);
         let mut gauges = vec![];
         if let Some((timer, center)) = node.timer.as_ref().zip(self.button(base, Button::Timer)) {
@@ -332,6 +335,16 @@ fn draw_crown(pen: &mut Pen, top: Point, height: f64) {
         (-0.9, 0.45),
     ];
     pen.add("crown", Shape::Polyline(OUTLINE.map(|(x, y)| top.moved(point(x, y), height)).to_vec()));
+}
+
+/// Draws a padlock in the lower right corner of a drawing, where it needs no room of its own.
+fn draw_padlock(pen: &mut Pen, art: Rect) {
+    let side = art.width * 0.38;
+    let body = rect(art.right() - side, art.bottom() - side * 0.9, side, side * 0.8);
+    let at = |x: f64, y: f64| point(body.x + x * side, body.y + y * side);
+    pen.add("shackle", Shape::Curve([at(0.22, 0.0), at(0.15, -0.62), at(0.85, -0.62), at(0.78, 0.0)]));
+    pen.rect("padlock", body, side * 0.16);
+    pen.dot("keyhole", body.center(), side * 0.24);
 }
 
 /// Draws the shadow under a drawing, and any ring around it.

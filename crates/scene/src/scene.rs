@@ -166,6 +166,8 @@ pub struct Node {
     pub status: String,
     /// Whether the node wears a crown.
     pub is_leader: bool,
+    /// Whether the node carries a padlock.
+    pub holds_lock: bool,
     /// The votes that the node is collecting.
     pub tokens: Option<Tokens>,
     /// The timer that runs down beside the node.

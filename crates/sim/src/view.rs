@@ -88,6 +88,9 @@ pub struct NodeView {
     /// Whether the node believes that it's the leader or primary.
     #[serde(rename = "leader")]
     pub is_leader: bool,
+    /// Whether the node believes that it holds a lock.
+    #[serde(skip)]
+    pub holds_lock: bool,
     /// The votes that the node is collecting, if any.
     #[serde(skip)]
     pub tokens: Option<Tokens>,

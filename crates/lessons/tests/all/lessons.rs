@@ -323,3 +323,10 @@ fn a_hidden_server_keeps_its_row_in_a_table_while_it_is_crashed() {
     let Some(faultline_model::Figure::Table(table)) = &scene.figure else { panic!("expected a table") };
     assert_eq!((scene.nodes.len(), table.rows.len()), (2, 3));
 }
+
+#[test]
+fn the_holder_of_a_lock_carries_a_padlock() {
+    let stills = faultline_lessons::player::rehearse(&load("zookeeper").into(), 1).unwrap().stills;
+    let holders = stills[0].scene.nodes.iter().filter(|node| node.holds_lock);
+    assert_eq!(holders.map(|node| node.name.as_str()).collect::<Vec<_>>(), ["Ana"]);
+}

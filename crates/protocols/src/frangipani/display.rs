@@ -238,6 +238,9 @@ fn workstation_summary(workstation: &Workstation, knobs: &Knobs) -> NodeSummary 
         cached.unwrap_or_else(|| Cell::new(&path(directory), msg!("no copy")))
     });
     NodeSummary::new(role, Body::Laptop, Hue::Blue)
+        .padlock(
+            knobs.locks && workstation.cache.todo.mode.max(workstation.cache.done.mode) != Mode::Unlocked,
+        )
         .mood(mood)
         .cells(blocks)
         .cells(knobs.locks.then(|| held_locks_cell(workstation)))

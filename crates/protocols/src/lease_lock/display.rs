@@ -37,6 +37,7 @@ impl ProtocolDisplay for LeaseLock {
                 match (client.lease, client.pending_lock) {
                     // Also show the lock in a cell, because a paused node doesn't display its role.
                     (Some(lease), _) => summary("holder", Hue::Green)
+                        .padlock(true)
                         .cells([Cell::row("token", [token_card(lease.token)])])
                         .cells([Cell::row("believes", [Card::new("my lock").hue(Hue::Violet).solid(true)])])
                         .timer_arc("lease"),

@@ -144,6 +144,7 @@ impl Participant {
             (Some((tx, prepared)), _) => {
                 let delta_label = if prepared.delta < 0 { "set aside" } else { "expected" };
                 return NodeSummary::new("prepared", Body::Bank, Hue::Violet)
+                    .padlock(true)
                     .mood(Mood::Busy)
                     .cell("balance", self.balance)
                     .cell(delta_label, prepared.delta.abs())

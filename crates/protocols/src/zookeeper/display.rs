@@ -247,6 +247,7 @@ fn client_summary(client: &Client, cast: &Cast) -> NodeSummary {
         Card::new(tr!("not yet")).hue(Hue::Slate)
     };
     NodeSummary::new(role, Body::Laptop, hue)
+        .padlock(client.lock.is_held())
         .mood(mood)
         .cells(client.lock.znode().map(|znode| Cell::new(msg!("lock"), short_path(znode))))
         .cells((!client.watches.is_empty()).then(|| Cell::row(msg!("watch"), watched)))

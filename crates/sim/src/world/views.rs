@@ -206,6 +206,7 @@ impl System {
             body: summary.body,
             mood: summary.mood,
             is_leader: summary.is_leader,
+            holds_lock: summary.holds_lock,
             tokens: summary.tokens,
             hue: summary.hue,
             epoch: summary.epoch,
