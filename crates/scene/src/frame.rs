@@ -585,6 +585,8 @@ fn draw_wire(layout: &Layout, scene: &Scene, link: &Link, arcs: [Wire; 2], is_cr
             }
         }
         if handle.is_some_and(|handle| handle.is_hinted) {
+            // Wires often cross at their middles, where a tap could cut the wrong one.
+            let t = if is_cut { t } else { interpolate(arc.visible, 0.3) };
             buttons::draw_hint(&mut pen, Rect::around(arc.at(t), 24.0, 24.0));
         }
     }
