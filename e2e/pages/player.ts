@@ -185,6 +185,9 @@ export class Player {
     const move = await this.revealMove();
     const [, member, position] = move.match(/^Move (\w+): (\d+)$/) ?? [];
     const side = move.match(/^Cut off (.+)/)?.[1].split(', ');
+    const ends = move.match(/^(?:Cut the wire between|Reconnect) (.+) and (.+)/)?.slice(1);
+    // Hints use the name on a node's card, which follows its ID if the two differ.
+    const card = (name: string) => this.stage.getByRole('button', { name: new RegExp(`^(\\w+, )?${name}(,|$)`) });
     if (member) {
       await this.node(member).press('Enter');
       await this.dropAt(Number(position));
@@ -193,11 +196,12 @@ export class Player {
       const digest = await this.digest();
       await this.handle('Split').press('Enter');
       if ((await this.digest()) === digest && (await this.lesson.getByText(move).isVisible())) {
-        for (const name of side) await this.stage.getByRole('button', { name: new RegExp(`^(\\w+, )?${name}(,|$)`) }).press('Enter');
+        for (const name of side) await card(name).press('Enter');
         await this.handle('Split').press('Enter');
       }
-    } else if (/^(Cut the wire|Reconnect) /.test(move)) {
-      await this.tap(this.stage.locator('.hint-ring'));
+    } else if (ends) {
+      const [from, to] = await Promise.all(ends.map(async (name) => (await card(name).getAttribute('aria-label'))!.split(',')[0]));
+      await this.link(from, to).or(this.link(to, from)).first().press('Enter');
     } else {
       if ((await this.hinted.getAttribute('role')) === 'slider') {
         await this.hinted.press('Home');

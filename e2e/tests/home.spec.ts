@@ -52,7 +52,7 @@ test('the live cluster has handles and a verdict @desktop @phone', async ({ page
   await server(page, /^S1, leader/).click();
   await expect(page.getByRole('menu'), 'a leader has only one action').toHaveCount(0);
   await expect(player.outcome).toContainText(/S[23] leads/);
-  await expect(player.liveRegion).toHaveText(/^S[23] leads/);
+  await expect(player.liveRegion.filter({ hasText: /^S[23] leads/ })).toHaveCount(1);
 
   await player.handle('Split').click();
   await player.node('S2').press('Enter');

@@ -12,9 +12,13 @@ for (const slug of ['raft-elections', 'idempotency-keys', 'queueing']) {
     const index = steps.findLastIndex((step) => step.playground);
     const goalIds = steps[index].goals!.map((goal) => goal.id);
     for (const goal of steps[index].goals!) {
-      await player.openLesson(slug, `?step=${index + 1}`);
-      await player.call('pause');
-      await player.call('seek', { event: 0 });
+      await player.openLesson(slug, `?step=${index}`);
+      // Turn the page and pause in one task, before any virtual time passes.
+      await player.lesson.getByRole('heading', { level: 1 }).evaluate((heading) => {
+        heading.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', shiftKey: true, bubbles: true }));
+        (window as unknown as { faultline: { pause(): void } }).faultline.pause();
+      });
+      await player.expectStep(index + 1, (await player.status()).steps);
       expect(await player.goalMet(goal.id), `${goal.id} initially`).toBe(false);
       await player.perform(goal.solution);
       await expect.poll(() => player.goalMet(goal.id), { message: `${goal.id} solved` }).toBe(true);

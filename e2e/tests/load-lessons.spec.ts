@@ -25,7 +25,8 @@ test('the overload and availability steps reach their outcomes', async ({ player
   await player.followHints();
   // The database has resumed, but every request still times out.
   await expect(player.node('D')).not.toContainText('frozen');
-  await expect(player.stage).toContainText(/(?<![1-9])0\s*replies a second arrive in time/);
+  await expect(player.outcome).toHaveText('Working flat out, for users who have left');
+  await player.expectTone('bad');
 
   // Both of Stock's machines share a plug, so one tap takes the shop down.
   await player.openLesson('availability', '?step=3');
