@@ -169,7 +169,8 @@ export class Player {
   async revealMove(): Promise<string> {
     const advice = this.lesson.getByText(/^Try this: /);
     while (!(await advice.isVisible())) {
-      if (await this.lessonButton('Hint').isVisible()) await this.lessonButton('Hint').click();
+      // On a phone, "Keep reading" may cover the button.
+      if (await this.lessonButton('Hint').isVisible()) await this.lessonButton('Hint').press('Enter');
       await this.page.evaluate(() => new Promise(requestAnimationFrame));
     }
     return (await advice.textContent())!.replace('Try this: ', '');
