@@ -51,6 +51,8 @@ test('the final page summarizes the learner’s runs', async ({ page, player }) 
     await player.finishRun();
   }
   await expect(player.outcome).toContainText('Bo’s is stale');
+  // A focused slider would take the arrow keys.
+  await player.lesson.getByRole('heading', { level: 1 }).focus();
   await player.skipToEnd();
   const summary = player.lesson.getByRole('table', { name: 'Your runs' });
   // The runs are grouped by whether any read was stale. Ana's write takes 30 ms, and Bo's read 20 ms.

@@ -62,11 +62,13 @@ test('the keyboard moves a server, and Escape cancels', async ({ page, player })
   await expect.poll(() => player.digest()).not.toBe(digest);
 });
 
-test('a hint circles the server, and a move in the playground meets a dare', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a hint circles the server', async ({ player }) => {
   await openTask(player);
   expect(await player.revealMove()).toMatch(/^Move E: \d+$/);
   await expect(player.hinted).toHaveAccessibleName(/^E\b/);
+});
 
+test('a move in the playground meets a dare', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
   const { steps } = await player.fetchLesson('consistent-hashing');
   await player.openLesson('consistent-hashing', `?step=${steps.findIndex((step) => step.playground) + 1}`);
   await player.tap(player.node('E'));
