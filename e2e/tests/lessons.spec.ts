@@ -78,30 +78,29 @@ test('the outcome banner counts up, and is announced only once it is final', asy
 });
 
 test('a failed choice stays beside the one that works', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
-  const { steps } = await player.fetchLesson('overload');
+  const { steps } = await player.fetchLesson('last-writer-wins');
   const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { values, says } = steps[index].dial!;
   const options = values.map((value) => value.knob);
   const [failing, fix] = [says![0].knob, options.find((label) => says!.every(({ knob }) => knob !== label))!];
   const previous = player.stage.locator('.previous');
-  await player.openLesson('overload', `?step=${index + 1}`);
+  await player.openLesson('last-writer-wins', `?step=${index + 1}`);
   await player.option(failing).click();
   await player.finishRun();
   await expect(player.option(failing)).toHaveAccessibleName(`${failing}, wrong`);
   await player.expectTone('bad');
   await expect(previous).toHaveCount(0);
-  const failedCount = (await player.outcome.textContent())!.match(/^\d+/)![0];
   await player.primaryButton.click();
   await expect(player.option(options.find((label) => label !== failing)!), 'the primary button leads to an untried option').toBeFocused();
 
   await player.option(fix).click();
   await player.finishRun();
   await expect(player.option(fix)).toHaveAccessibleName(`${fix}, right`);
-  await player.expectTone('good');
-  await expect(player.outcome).toHaveText(/^0\D/);
+  await player.expectTone('warn');
+  await expect(player.outcome).toContainText('Both keep');
   await expect(previous.filter({ hasText: 'Earlier try' })).toBeInViewport();
-  await expect(previous.filter({ hasText: new RegExp(`^${failedCount}\\s*records`) })).toBeInViewport();
-  await expect(player.node('D'), 'only the current run is interactive').toHaveCount(1);
+  await expect(previous.filter({ hasText: /^Oslo has/ })).toBeInViewport();
+  await expect(player.node('Oslo'), 'only the current run is interactive').toHaveCount(1);
   await player.primaryButton.click();
   await expect(previous).toHaveCount(0);
 });

@@ -11,7 +11,7 @@ async function center(target: Locator) {
 
 /** Returns the point at `turns` of a full turn, clockwise from the top, a little way from the ring's center. */
 async function pointAt(player: Player, turns: number): Promise<[number, number]> {
-  const { x, y } = await center(player.stage.locator('.inset'));
+  const { x, y } = await center(player.stage.getByRole('img', { name: /^A ring of/ }));
   return [x + 130 * Math.sin(turns * 2 * Math.PI), y - 130 * Math.cos(turns * 2 * Math.PI)];
 }
 
