@@ -69,6 +69,10 @@ test('deferred files do not change the first screen, except for the diagram and 
   for (const slug of sampleLessons()) {
     const release = await openWithBudgetedFiles(page, slug);
     await expect(page.locator('#first, .animating, .pane-stage .lazy')).toHaveCount(0);
+    // A playground plays by itself.
+    if ((await player.fetchLesson(slug)).steps[0].playground) {
+      await page.getByRole('button', { name: 'Pause', exact: true }).dispatchEvent('click');
+    }
     const before = await snapshot();
     release();
     await player.ready();
