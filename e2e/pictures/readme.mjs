@@ -23,6 +23,8 @@ async function open(path, viewport) {
     const { pathname } = new URL(route.request().url());
     return route.fulfill({ path: join(root, 'dist', pathname.replace(/\/$/, '/index.html')) });
   });
+  // A first visit's tips would cover the picture.
+  await page.addInitScript(() => localStorage.setItem('faultline.tips', 'timeout split menu'));
   await page.clock.install({ time: 0 });
   await page.goto(ORIGIN + path);
   await page.waitForFunction(() => document.querySelector('svg.picture') && !document.querySelector('#first, .animating'));
@@ -113,11 +115,11 @@ async function swipeAround(page, node, field) {
   return ends.map((end) => (axis === 'x' ? { x: at, y: field.y + field.height * end } : { x: field.x + field.width * end, y: at }));
 }
 
-/** Captures the first prediction of the Caching lesson at its outcome. */
+/** Captures the first prediction of the lesson on retries at its outcome. */
 async function captureLesson() {
-  const steps = await readSteps('caching');
+  const steps = await readSteps('retries-and-backoff');
   const index = steps.findIndex((step) => step.prediction?.options.every((option) => !option.node) && !step.goals?.length);
-  const page = await open(`lesson/caching/?step=${index + 1}`, { width: 1280, height: 800 });
+  const page = await open(`lesson/retries-and-backoff/?step=${index + 1}`, { width: 1280, height: 800 });
   await page.locator('.answer').nth(steps[index].prediction.options.findIndex((option) => option.right)).click();
   while ((await page.evaluate(() => faultline.lesson().phase)) === 'watch') await page.clock.runFor(500);
   await page.clock.runFor(1000);
