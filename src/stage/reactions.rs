@@ -95,10 +95,12 @@ fn show_tips(stage: StageContext) {
             Gesture::Catch(_) | Gesture::Cut(..) | Gesture::Split => None,
             _ => Some(Key::Handle(gesture)),
         };
-        let tips = scene
-            .handles
-            .iter()
-            .filter_map(|it| Some((anchor(it.gesture), gesture_tip(it.gesture, &scene.handles)?)));
+        let tips = scene.handles.iter().filter_map(|it| match it.gesture {
+            Gesture::Slide(node, _) if scene.movable_member(node).is_some() => {
+                Some((Some(Key::Node(node)), ("ring", tr!("Drag me around the ring"))))
+            }
+            gesture => Some((anchor(gesture), gesture_tip(gesture, &scene.handles)?)),
+        });
         let mut tips =
             tips.chain((scene.has_menus && session.is_simplified()).then_some((None, ("menu", menu_tip))));
         let is_due = session.remark.with(Option::is_none)

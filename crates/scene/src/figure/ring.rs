@@ -450,7 +450,9 @@ impl FigureNeeds {
             let mut pen = Pen::default();
             form.draw(&mut pen, node, member, point(seat.bounds.width, seat.bounds.height));
             // On a ring, the member itself is the knob.
-            if scene.handles_on(node.id).any(|it| it.is_hinted && matches!(it.gesture, Gesture::Slide(..))) {
+            if super::knob::handles(scene)
+                .any(|it| it.is_hinted && matches!(it.gesture, Gesture::Slide(at, _) if at == node.id))
+            {
                 draw_hint(&mut pen, Rect::around(Point::default(), seat.bounds.width, seat.bounds.height));
             }
             let is_solid = !matches!(form, Form::Dot(_));

@@ -1,7 +1,7 @@
 //! Rings and networks, which draw their nodes themselves.
 
 use faultline_model::{Figure, NodeId, Ring};
-use faultline_scene::{Defect, Key, Point, Scene, Screen, Shape, WINDOWS, check};
+use faultline_scene::{Defect, Gesture, Handle, Key, Point, Scene, Screen, Shape, WINDOWS, check};
 use proptest::prelude::*;
 
 use crate::{desktop, fixtures, item, phone};
@@ -17,6 +17,16 @@ fn a_point_on_a_member_maps_back_to_its_position() {
     let frame = staging.still(&scene, desktop());
     let position = |id| frame.ring_position(frame.seat(NodeId(id)).unwrap().center());
     assert_eq!([0, 1, 2, 3].map(position), [0, 250, 500, 750].map(Some));
+}
+
+#[test]
+fn a_hint_circles_the_member_to_drag() {
+    let (staging, mut scene) = fixtures::hash_ring(&[0, 250, 500, 750], 60);
+    scene.handles = vec![Handle { is_hinted: true, ..Handle::new(Gesture::Slide(NodeId(1), 0)) }];
+    let mut frame = staging.still(&scene, desktop());
+    let is_circled =
+        |id| item(&mut frame, Key::Node(NodeId(id))).marks.iter().any(|it| it.class == "hint-ring");
+    assert_eq!([0, 1].map(is_circled), [false, true]);
 }
 
 #[test]
