@@ -27,7 +27,12 @@ for (const [index, slug] of LESSONS.entries()) {
     let seed = index + 1;
     const random = () => (seed = (seed * 48_271) % 2_147_483_647) / 2_147_483_647;
     for (let input = 0, step = 0; input < INPUTS; input++) {
-      if (input >= (step * INPUTS) / steps) await player.openLesson(slug, `?step=${++step}`);
+      if (input >= (step * INPUTS) / steps) {
+        await player.openLesson(slug, `?step=${++step}`);
+        // A task that starts with a question has no handles until that's answered.
+        const { kind, phase } = await player.status();
+        if (kind === 'task' && phase === 'ask') await page.locator('.answer').first().click();
+      }
       const [field, target, undo] = await page.evaluate(([selector, pick]) => {
         const targets = document.querySelectorAll(selector);
         const aid = [...document.querySelectorAll('.lesson-foot .btn')].find((it) => /Undo|Reset/.test(it.textContent!));
