@@ -1,7 +1,8 @@
 //! The checks that every lesson must pass, run by `faultline verify` and by the tests.
 //!
-//! The checks execute every run of a lesson in the simulator. They search every position of each
-//! task, and replay its solution against each repair. To check what learners see, they rehearse each step with the same player as the page.
+//! The checks execute every run of a lesson in the simulator. They search every position of each task, and
+//! replay its solution against each repair. To check what learners see, they rehearse each step with the same
+//! player as the page.
 
 mod answers;
 mod execution;

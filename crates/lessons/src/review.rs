@@ -49,7 +49,7 @@ pub struct ReviewQuestion {
 }
 
 impl Review {
-    /// Returns the name that stands in for a lesson's slug when a review is offered on the home page.
+    /// Returns the name that replaces a lesson's slug when a review is offered on the home page.
     pub fn daily_occasion(day: u32) -> String {
         format!("day {day}")
     }

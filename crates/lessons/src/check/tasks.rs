@@ -82,7 +82,7 @@ impl Task<'_> {
         let run = prepare_setup(self.lesson, self.step, &Settings::default());
         let mut timeline = run.map_err(|error| error.to_string())?.timeline;
         let from = timeline.cursor();
-        // In a task, time stands still until the learner makes one.
+        // In a task, time stands still until the learner makes a move.
         if self.lesson.steps[self.step].task.is_none() {
             while timeline.cursor() < from + IDLE_EVENTS && timeline.step().is_some() {}
         }
