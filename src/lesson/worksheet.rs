@@ -202,7 +202,7 @@ fn dial_solutions(lesson: &Lesson, step: usize, dial: &Dial) -> String {
 fn picture(lesson: &Lesson, step: usize, at_outcome: bool, history: Option<LazyPane>) -> View {
     let Some(history) = history else {
         let (width, height) = if at_outcome { ANSWER_SIZE } else { QUESTION_SIZE };
-        let screen = Screen { width, height, density: Density::Lesson };
+        let screen = Screen::new(width, height, Density::Lesson);
         let still = still_staging(lesson, step, at_outcome);
         let svg = still.map(|(staging, scene)| staging.still(&scene, screen).to_svg()).unwrap_or_default();
         return view! { <div prop:innerHTML=svg></div> };

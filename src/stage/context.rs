@@ -12,7 +12,7 @@ use faultline_scene::{
 use faultline_sim::{LinkView, Loss};
 use leptos::html::Div;
 
-use super::renderer::Renderer;
+use super::renderer::{Renderer, set};
 use super::view_tool::saved_arrangement;
 use super::viewport::Viewport;
 use crate::checks::{Evidence, use_evidence};
@@ -84,11 +84,13 @@ impl StageContext {
         if session.layout.with_untracked(Option::is_none) {
             session.layout.set(saved_arrangement());
         }
-        let viewport = track_viewport(field);
+        let stretch = RwSignal::new(Stretch::default());
+        let viewport = track_viewport(field, stretch);
         let screen = Memo::new(move |_| {
             let Viewport { width, height, zoom, .. } = viewport.get();
             let density = if session.is_simplified() { Density::Lesson } else { Density::Workbench };
-            Screen { width: width * zoom, height: height * zoom, density }
+            let Stretch { spare, taken } = stretch.get();
+            Screen { width: width * zoom, height: (height - taken) * zoom, spare_height: spare, density }
         });
         let arrangement = Memo::new(move |_| {
             let chosen = session.layout.get().filter(|_| !session.is_simplified());
@@ -111,6 +113,11 @@ impl StageContext {
                 Layouts { current: plan(&requirements.borrow(), &arrangement, screen), previous: None }
             };
             (Rc::new(layouts), true)
+        });
+        effect(move |_| {
+            let taken = layouts.get().current.height() - screen.get().height;
+            set(&field.get()?.into(), "style", &format!("--taken:{}", taken as u32));
+            Some(())
         });
         let renderer = RwSignal::new(Renderer::default());
         let stage = StageContext::from_signals(StageSignals {
@@ -199,8 +206,24 @@ impl StageContext {
     }
 }
 
-/// Creates a viewport that follows the size of `field`.
-fn track_viewport(field: NodeRef<Div>) -> RwSignal<Viewport> {
+/// The height that the style sheet lets the field add for a crowded picture, and the part of it in use, in pixels.
+#[derive(Clone, Copy, Default)]
+struct Stretch {
+    spare: f64,
+    taken: f64,
+}
+
+impl Stretch {
+    fn of(field: &web_sys::Element) -> Option<Stretch> {
+        let style = window().get_computed_style(field).ok()??;
+        let read = |name| Some(f64::from(style.get_property_value(name).ok()?.trim().parse::<u32>().ok()?));
+        let spare = read("--spare")?;
+        Some(Stretch { spare, taken: read("--taken").unwrap_or(0.0).min(spare) })
+    }
+}
+
+/// Creates a viewport that follows the size of `field`, and keeps `stretch` in step with it.
+fn track_viewport(field: NodeRef<Div>, stretch: RwSignal<Stretch>) -> RwSignal<Viewport> {
     let (size, viewport) = (use_element_size(field), RwSignal::new(Viewport::new(MIN_SIZE.0, MIN_SIZE.1)));
     effect(move |_| {
         size.width.track();
@@ -212,6 +235,7 @@ fn track_viewport(field: NodeRef<Div>) -> RwSignal<Viewport> {
             viewport.with_untracked(|old| old.width == width && height >= old.height * MIN_SCALE);
         let is_squeezed = fits_scaled && field.matches(".bar:has([aria-expanded=true]) ~ *") == Ok(true);
         if width > 0.0 && !is_squeezed {
+            stretch.set(Stretch::of(&field).unwrap_or_default());
             viewport.update(|viewport| viewport.resize(width.max(MIN_SIZE.0), height.max(MIN_SIZE.1)));
         }
         Some(())

@@ -8,7 +8,7 @@ use crate::Lesson;
 use crate::player::{Still, closing_still, rehearse};
 
 /// The screen that a picture is laid out for, before it's cropped.
-const SCREEN: Screen = Screen { width: 480.0, height: 340.0, density: Density::Lesson };
+const SCREEN: Screen = Screen::new(480.0, 340.0, Density::Lesson);
 /// The space around a cropped picture, in pixels.
 const MARGIN_PX: f64 = 6.0;
 

@@ -63,7 +63,12 @@ pub(crate) fn items(layout: &Layout, scene: &Scene, crack: &[Point], obstacles: 
         ]
         .map(|(x, y)| bounds.shifted(point(x, y)).kept_inside(area));
         let corner = corners.iter().find(|corner| !reserved.iter().any(|it| it.overlaps(**corner)));
-        let home = crack.get(crack.len() / 2).copied().unwrap_or(corner.unwrap_or(&corners[0]).center());
+        // Without a crack, Heal goes beside the cross on a wire that has been cut.
+        let cut = scene.links.iter().find(|link| is_heal && crack.is_empty() && link.cut.contains(&true));
+        let cross = cut.and_then(|link| layout.link(link.ends[0], link.ends[1])).map(|wire| wire.middle());
+        reserved.extend(cross.map(|at| Rect::around(at, 44.0, 44.0)));
+        let home = crack.get(crack.len() / 2).copied().or(cross);
+        let home = home.unwrap_or(corner.unwrap_or(&corners[0]).center());
         let free = |obstacles: &[Rect]| nearest_free(home, bounds, area, obstacles, &stray);
         let at = free(&reserved).or_else(|| free(obstacles));
         let at = at.unwrap_or(bounds.shifted(home).kept_inside(area).center());

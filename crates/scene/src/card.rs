@@ -372,10 +372,16 @@ impl Style {
 
     /// Returns the distance of the values from the card's left edge.
     fn indent(self, size: Size) -> f64 {
-        if self.form == Form::Side { size.props.size.x + 2.0 } else { 0.0 }
+        if self.form == Form::Side { size.props.stand.x + 2.0 } else { 0.0 }
     }
 
-    fn with_height(self, size: Size) -> Size {
+    fn with_height(self, mut size: Size) -> Size {
+        match self.form {
+            Form::Row => size.props.clear(size.caption),
+            Form::Side => size.props.clear(size.caption + size.values),
+            Form::Tall | Form::Token => {}
+        }
+        size.stature = size.stature.max(size.props.size.y);
         let height = match self.form {
             Form::Row => size.stature.max(size.caption) + size.values,
             Form::Side => size.stature.max(size.caption + size.values),
@@ -391,7 +397,8 @@ impl Style {
             Form::Side => size.height,
             Form::Tall | Form::Token => return point(card.center().x, card.y + size.stature),
         };
-        point(card.x + size.props.size.x / 2.0, card.y + (height + size.stature) / 2.0)
+        let slack = if size.props.has_bubbles() { 0.0 } else { height - size.stature };
+        point(card.x + size.props.stand.x / 2.0 + size.props.lean, card.y + height - slack / 2.0)
     }
 
     /// Returns the room that a node needs for its card and its queue. In the workbench, a status is taken to be
@@ -400,9 +407,12 @@ impl Style {
         let Scale { name, label, line, .. } = *self.scale;
         let has_props = self.form != Form::Token && (self.detail > Detail::Name || node.props.has_handles());
         let bare = PropNeeds::default();
-        let props = if has_props { &node.props } else { &bare }.measure(self.art, self.wrap);
-        let beside = if self.form == Form::Row { props.size.x + 2.0 } else { 0.0 };
-        let mut size = Size { width: props.size.x, props, stature: props.size.y, ..Size::default() };
+        let mut props = if has_props { &node.props } else { &bare }.measure(self.art, self.wrap);
+        if matches!(self.form, Form::Row | Form::Side) {
+            props.trim();
+        }
+        let beside = if self.form == Form::Row { props.stand.x + 2.0 } else { 0.0 };
+        let mut size = Size { width: props.size.x, props, ..Size::default() };
         match (self.form, self.detail, density) {
             (Form::Token, ..) => {}
             (_, Detail::Name, _) => {
@@ -471,15 +481,22 @@ impl Style {
             return gauges;
         }
         let mut rest = card;
+        // Text beside the drawing stays below any bubbles.
+        let bubbles =
+            if size.props.has_bubbles() { self.base(size, card).y - size.props.stand.y } else { 0.0 };
         match self.form {
             Form::Row => {
                 let mut header = rest.take_top(size.height - size.values);
-                header.take_left(size.props.size.x + 2.0);
-                self.draw_caption(pen, node, header, size.caption);
+                header.take_left(size.props.stand.x + 2.0);
+                // The name is level with the drawing, rather than with a crown.
+                let above = size.props.art(self.base(size, card)).y.min(header.height - size.caption);
+                header.take_top(above.max(bubbles));
+                self.draw_caption(pen, node, header, size.caption.min(header.height));
             }
             Form::Side => {
                 rest.take_left(self.indent(size));
-                rest.take_top((size.height - size.caption - size.values) / 2.0);
+                rest.take_top(bubbles);
+                rest.take_top((rest.height - size.caption - size.values).max(0.0) / 2.0);
                 self.draw_caption(pen, node, rest.take_top(size.caption), size.caption);
             }
             _ => {

@@ -49,8 +49,9 @@ pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene)
     match handle.gesture {
         Gesture::Request(..) => {
             let index = scene.requests_of(node.id).position(|other| other == handle)?;
-            let bounds = props.bubble(base, index, scene.requests_of(node.id).count(), &handle.text)?;
-            Some(bubble(handle, node, bounds, props.bubble_font()))
+            let count = scene.requests_of(node.id).count();
+            let bounds = props.bubble(base, slot.bounds, index, count, &handle.text)?;
+            Some(bubble(handle, node, bounds, base.x, props.bubble_font()))
         }
         Gesture::Skew(_) => {
             let center = *stops(handle, node, slot, scene)?.get(handle.stop)?;
@@ -74,13 +75,15 @@ pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene)
     }
 }
 
-/// Draws a request's speech bubble.
-pub(crate) fn bubble(handle: &Handle, node: &Node, bounds: Rect, font: Font) -> Item {
+/// Draws a request's speech bubble, with its tail as near to `speaker_x` as its corners allow.
+pub(crate) fn bubble(handle: &Handle, node: &Node, bounds: Rect, speaker_x: f64, font: Font) -> Item {
     let body = Rect::around(ORIGIN, bounds.width, bounds.height);
     let mut pen = Pen::default();
     draw_hint(&mut pen, handle, body);
     pen.rect("request", body, 14.0);
-    pen.arrowhead("request", point(0.0, body.bottom() + 7.0), point(0.0, 1.0), 8.0);
+    let reach = (bounds.width / 2.0 - 22.0).max(0.0);
+    let tail = (speaker_x - bounds.center().x).max(-reach).min(reach);
+    pen.arrowhead("request", point(tail, body.bottom() + 7.0), point(0.0, 1.0), 8.0);
     let text = Rect::around(ORIGIN, body.width - font.size * 1.5, body.height);
     pen.paragraph("inverse", text, Align::Center, font, &handle.text);
     item(handle, node, "handle-button", bounds, pen)

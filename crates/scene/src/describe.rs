@@ -52,8 +52,11 @@ pub fn describe(view: &WorldView, figure: Option<Figure>, casting: &Casting, ove
         .filter(|(message, _)| is_visible(message.from.node, message.to.node))
         .map(|(message, travel)| describe_message(message, travel, casting, overlay, is_crowded(message)))
         .collect();
-    let links =
-        describe_links(view.links.iter().filter(|link| is_visible(link.from.node, link.to.node)), overlay);
+    let links = describe_links(
+        view.links.iter().filter(|link| is_visible(link.from.node, link.to.node)),
+        &scene,
+        overlay,
+    );
     (scene.messages, scene.links) = (messages, links);
     if casting.parts.iter().any(|(_, part)| part.links.is_some()) {
         let lists = |a: NodeId, b: NodeId| {
@@ -448,7 +451,11 @@ fn allows(overlay: &Overlay, gestures: [Gesture; 2]) -> bool {
 }
 
 /// Merges the two directions of each link.
-fn describe_links<'v>(views: impl Iterator<Item = &'v LinkView>, overlay: &Overlay) -> Vec<Link> {
+fn describe_links<'v>(
+    views: impl Iterator<Item = &'v LinkView>,
+    scene: &Scene,
+    overlay: &Overlay,
+) -> Vec<Link> {
     let mut pairs: SortedMap<[NodeId; 2], [Option<&LinkView>; 2]> = SortedMap::new();
     for view in views {
         let (from, to) = (view.from.node, view.to.node);
@@ -456,8 +463,11 @@ fn describe_links<'v>(views: impl Iterator<Item = &'v LinkView>, overlay: &Overl
     }
     let link = |(&[a, b], views): (&[NodeId; 2], &[Option<&LinkView>; 2])| {
         let [there, back] = views.map(|view| view.map(link_faults).unwrap_or_default());
-        let one_way = |setting: &str, view: Option<&LinkView>| match view.filter(|_| !setting.is_empty()) {
-            Some(view) => tr!("{setting} to {node}", node = view.to.name),
+        let one_way = |setting: &str, view: Option<&LinkView>| match view
+            .filter(|_| !setting.is_empty())
+            .and_then(|view| scene.node(view.to.node))
+        {
+            Some(node) => tr!("{setting} to {node}", node = node.name),
             None => String::new(),
         };
         Link {

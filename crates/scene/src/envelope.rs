@@ -72,7 +72,7 @@ impl Envelope {
             } else {
                 room.take_left(paper.width + 6.0);
             }
-            let class = if is_lost { "dim struck outlined" } else { "tinted outlined" };
+            let class = if is_lost { "dim outlined" } else { "tinted outlined" };
             *pen.text(class, room, Align::Center, self.font, label) = hue;
         }
     }

@@ -171,6 +171,15 @@ impl Item {
         Item { is_solid: false, ..Item::fixed(key, class, bounds, pen, String::new()) }
     }
 
+    /// Returns the bounds of the item's boxes, drawings and texts, each with a small margin.
+    pub(crate) fn ink(&self) -> impl Iterator<Item = Rect> {
+        let bounds = |mark: &Mark| match mark.shape {
+            Shape::Rect(bounds, _) | Shape::Art(bounds, ..) => Some(bounds),
+            _ => mark.text().map(|(.., bounds)| bounds),
+        };
+        self.marks.iter().filter_map(bounds).map(|it| it.shifted(self.at).inflated(3.0))
+    }
+
     /// Returns the thing that tapping this item acts on, if any.
     pub fn target(&self) -> Option<Target> {
         match self.key {
@@ -207,8 +216,11 @@ pub fn frame(layout: &Layout, scene: &Scene, time_us: f64) -> Frame {
             frame.items.append(&mut figure_items);
         }
         frame.items.extend(frame.crack.item(layout));
-        frame.draw_links(seated.as_deref().unwrap_or(layout), scene, obstacles);
+        let behind = frame.items.len();
         frame.draw_nodes(layout, scene);
+        let cards = frame.items.split_off(behind);
+        frame.draw_links(seated.as_deref().unwrap_or(layout), scene, &cards, obstacles);
+        frame.items.extend(cards);
         frame.knobs.extend(figure_items.iter().filter_map(track_stops));
         frame.items.extend(figure_items);
         frame.draw_node_handles(layout, scene, &annotations);
@@ -358,7 +370,7 @@ impl Frame {
         }
     }
 
-    fn draw_links(&mut self, layout: &Layout, scene: &Scene, mut obstacles: Vec<Rect>) {
+    fn draw_links(&mut self, layout: &Layout, scene: &Scene, cards: &[Item], mut obstacles: Vec<Rect>) {
         obstacles.extend(layout.obstacles());
         let is_workbench = layout.screen.density == Density::Workbench;
         let is_faulty = |link: &Link| link.cut.contains(&true) || !link.faults.is_empty();
@@ -375,7 +387,7 @@ impl Frame {
             let middle = wire.middle().toward(back.middle(), 0.5);
             let is_cracked = self.crack.separates(a, b);
             if !is_cracked || link.tappable {
-                let pen = draw_wire(layout, scene, link, [wire, back], is_cracked);
+                let pen = draw_wire(layout, scene, cards, link, [wire, back], is_cracked);
                 self.items.push(Item::decoration(
                     Key::Wire(a, b),
                     "wires",
@@ -401,7 +413,7 @@ impl Frame {
             }
             for (side, (from, to)) in [(a, b), (b, a)].into_iter().enumerate() {
                 if link.exists[side] && (is_workbench || scene.has_menus || link.tappable) {
-                    buttons.extend(link_button(layout, scene, from, to));
+                    buttons.extend(link_button(layout, scene, cards, from, to));
                 }
             }
         }
@@ -538,7 +550,7 @@ impl Frame {
         let above = is_request.then_some(sides[1]);
         let center = above.into_iter().chain(sides).chain(corners).find(is_free)?;
         Some(if is_request {
-            controls::bubble(handle, node, Rect::around(center, width, 2.0 * RADIUS), font)
+            controls::bubble(handle, node, Rect::around(center, width, 2.0 * RADIUS), x, font)
         } else {
             controls::round_button(handle, node, center, RADIUS, None)
         })
@@ -550,8 +562,25 @@ fn drawn_wire(layout: &Layout, from: NodeId, to: NodeId) -> Option<Wire> {
     layout.arc(from, to).filter(|arc| !arc.is_flyover).or_else(|| layout.link(from, to))
 }
 
+/// Returns the point at which a wire that ends at `end` meets a node's drawing or text, if it has to go on to reach them.
+/// Wires are routed around whole cards, which have room to spare for values and bubbles.
+fn plug(layout: &Layout, cards: &[Item], node: NodeId, end: Point) -> Option<Point> {
+    let slot = layout.slot(node).filter(|_| layout.screen.density == Density::Lesson)?;
+    let ink: Vec<Rect> = cards.iter().find(|item| item.key == Key::Node(node))?.ink().collect();
+    let target = slot.size.props.art(slot.base()).center();
+    let path = (0..32).map(|step| end.toward(target, f64::from(step) / 32.0));
+    path.take_while(|at| !ink.iter().any(|it| it.contains(Rect::around(*at, 0.0, 0.0)))).skip(1).last()
+}
+
 /// Draws a link as a dotted line, or as an arc for each direction. `is_cracked` leaves it to the crack to show the cut.
-fn draw_wire(layout: &Layout, scene: &Scene, link: &Link, arcs: [Wire; 2], is_cracked: bool) -> Pen {
+fn draw_wire(
+    layout: &Layout,
+    scene: &Scene,
+    cards: &[Item],
+    link: &Link,
+    arcs: [Wire; 2],
+    is_cracked: bool,
+) -> Pen {
     let (mut pen, [a, b]) = (Pen::default(), link.ends);
     let handle = buttons::find(scene, &[Gesture::Cut(a, b), Gesture::Reconnect(a, b)]);
     let is_doubled = arcs[0].is_apart_from(&arcs[1]);
@@ -560,7 +589,10 @@ fn draw_wire(layout: &Layout, scene: &Scene, link: &Link, arcs: [Wire; 2], is_cr
     for (side, arc) in
         arcs.iter().enumerate().filter(|(side, _)| if is_doubled { link.exists[*side] } else { *side == 0 })
     {
-        let line = Shape::Polyline(arc.points(16).collect());
+        let mut points: Vec<Point> = arc.points(16).collect();
+        points.splice(..0, plug(layout, cards, link.ends[side], arc.at(arc.visible[0])));
+        points.extend(plug(layout, cards, link.ends[1 - side], arc.at(arc.visible[1])));
+        let line = Shape::Polyline(points);
         if link.tappable && handle.is_none() {
             pen.add("wire-halo", line.clone());
         }
@@ -594,11 +626,12 @@ fn draw_wire(layout: &Layout, scene: &Scene, link: &Link, arcs: [Wire; 2], is_cr
 }
 
 /// Returns the button for a link. It covers that direction's own arc, or the sender's half of a shared wire.
-fn link_button(layout: &Layout, scene: &Scene, from: NodeId, to: NodeId) -> Option<Item> {
+fn link_button(layout: &Layout, scene: &Scene, cards: &[Item], from: NodeId, to: NodeId) -> Option<Item> {
     let wire = drawn_wire(layout, from, to)?;
     let count = if wire.is_apart_from(&drawn_wire(layout, to, from)?) { 13 } else { 7 };
     let mut pen = Pen::default();
-    pen.add("reach", Shape::Polyline(wire.points(12).take(count).collect()));
+    let start = plug(layout, cards, from, wire.at(wire.visible[0]));
+    pen.add("reach", Shape::Polyline(start.into_iter().chain(wire.points(12).take(count)).collect()));
     let label = tr!("link {from} to {to}", from = scene.node(from)?.key, to = scene.node(to)?.key);
     let bounds = Rect::around(wire.at(interpolate(wire.visible, 0.25)), 16.0, 16.0);
     Some(Item { label, ..Item::decoration(Key::Link(from, to), "link", bounds, pen) })

@@ -90,6 +90,22 @@ impl CardSlot {
 }
 
 impl Layout {
+    /// Returns the height of the picture, including any of the screen's spare height that it has taken.
+    pub fn height(&self) -> f64 {
+        self.screen.height
+    }
+
+    /// Returns the side of the largest machine on a card, or 0 if something was left out.
+    fn stature(&self, needs: &Requirements) -> f64 {
+        let is_complete =
+            self.cards.len() == needs.nodes.len() && self.figure.is_some() == needs.figure.is_some();
+        match self.cards.iter().map(|slot| slot.style.art).reduce(f64::max) {
+            _ if !is_complete => 0.0,
+            Some(art) => art,
+            None => f64::INFINITY,
+        }
+    }
+
     /// Returns the bounds of a node's card, or `None` if the node isn't on the stage.
     pub fn card(&self, id: NodeId) -> Option<Rect> {
         self.slot(id).map(|slot| slot.bounds).or_else(|| Some(self.seating.seat(id)?.bounds))
@@ -156,7 +172,26 @@ impl Layout {
 }
 
 /// Lays out a run. If not even the smallest cards fit, the layout has none, and [`crate::check`] says so.
+///
+/// The layout takes half or all of the screen's spare height if that makes small machines larger.
 pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> Layout {
+    let grown = |share: f64| {
+        let height = screen.height + share * screen.spare_height;
+        plan_within(needs, arrangement, Screen { height, spare_height: 0.0, ..screen })
+    };
+    let mut layout = grown(0.0);
+    for share in [0.5, 1.0] {
+        if screen.spare_height > 0.0 && layout.stature(needs) < card::COMFORTABLE_ART {
+            let taller = grown(share);
+            if taller.stature(needs) > layout.stature(needs) {
+                layout = taller;
+            }
+        }
+    }
+    layout
+}
+
+fn plan_within(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> Layout {
     let attempt = |with_band: bool| {
         let mut regions = reserve_footer(needs, screen, with_band);
         if needs.has_banner && !screen.is_phone() {
@@ -178,7 +213,8 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> 
 /// out altogether. The current run never shows less than it would on its own, and it keeps its
 /// arrangement on a phone or if its cards are outlined as sets.
 pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> [Layout; 2] {
-    let is_phone = screen.is_phone();
+    let alone = plan(needs, arrangement, screen);
+    let (screen, is_phone) = (alone.screen, screen.is_phone());
     let (gap, padding, header) = if is_phone { (4.0, 3.0, 20.0) } else { (12.0, 10.0, 46.0) };
     let footer = reserve_footer(needs, screen, is_phone || !needs.notes.is_empty());
     let panel = |bounds: Rect, is_current: bool| {
@@ -204,7 +240,6 @@ pub fn plan_comparison(needs: &Requirements, arrangement: &Arrangement, screen: 
     let [previous, current] =
         split((footer.area.height - gap + extra_header) / 2.0).map(|it| Search::new(needs, screen, it));
     let full = current.run(arrangement);
-    let alone = plan(needs, arrangement, screen);
     let is_as_good = |layout: &Layout| {
         let shows_as_much = |(slot, other): (&CardSlot, &CardSlot)| {
             slot.style.detail >= other.style.detail
@@ -416,8 +451,8 @@ impl<'n> Search<'n> {
                 style_cost = style_cost.min(7.0 + style_cost / 10.0);
             }
             // Large cards would hide a map.
-            if self.needs.has_map && (style.form == card::Form::Tall || style.art > self.screen.width / 10.0)
-            {
+            let max_on_map = (self.screen.width / 10.0).max(card::COMFORTABLE_ART);
+            if self.needs.has_map && (style.form == card::Form::Tall || style.art > max_on_map) {
                 style_cost += 8.0;
             }
             // A machine with handles is a touch target, and mustn't be dwarfed by its own buttons.
@@ -426,7 +461,7 @@ impl<'n> Search<'n> {
             }
             // On a phone, machines are worth shorter wires.
             if self.screen.is_phone() && !is_workbench {
-                style_cost += (card::COMFORTABLE_ART - style.art).max(0.0) / 20.0;
+                style_cost += (card::COMFORTABLE_ART - style.art).max(0.0) / 8.0;
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;
@@ -683,6 +718,9 @@ impl<'n> Search<'n> {
         if any_overlap(layout.groups.iter().map(|group| group.1).collect()) {
             cost += 9.0;
         }
+        if cost < self.bound() {
+            cost += waiting::stranded_count(&layout, &self.needs.berths) as f64 * 4.0;
+        }
         if !self.screen.is_phone() && self.regions.panel.is_none() {
             annotations::reserve_note_slots(&mut layout, self.needs);
             cost += (self.needs.notes.len() - layout.notes.len()).min(2) as f64 * 1.3;
@@ -704,9 +742,14 @@ impl<'n> Search<'n> {
             if self.links.len() <= MAX_ROUTED_WIRES && !self.in_crowd.contains(&true) {
                 let label = (layout.dots.is_none() && link.label_ems > 0.0)
                     .then(|| label_size(layout.message_font, link.label_ems));
-                let label = waiting::berth_size(layout, &self.needs.berths, *ends).or(label);
-                let (routed, wire_cost) =
-                    Wire::route(from, to, label, &obstacles, self.regions.area, may_bend);
+                let berth = waiting::berth_size(layout, &self.needs.berths, *ends);
+                let label = berth.or(label);
+                let route = |may_bend| Wire::route(from, to, label, &obstacles, self.regions.area, may_bend);
+                let (routed, wire_cost) = match route(may_bend) {
+                    // A message that waits on a flyover would seem to be going nowhere.
+                    (Wire { is_flyover: true, .. }, _) if berth.is_some() => route(false),
+                    routed => routed,
+                };
                 (wire, cost) = (routed, cost + wire_cost * weight);
                 // Messages that have to travel abreast don't show which one is ahead.
                 let (count, ems) = link.convoy;

@@ -86,7 +86,14 @@ pub(crate) fn patterns(
     tiers.retain(|tier| !tier.is_empty());
     let is_line = tiers.iter().all(|tier| tier.len() == 1);
     // Two nodes that face each other should stay side by side from one step to the next.
-    let turning = if needs.nodes.len() == 2 { 3.5 } else { 0.6 };
+    // A wide stage has room for any cast to keep its direction.
+    let turning = if needs.nodes.len() == 2 {
+        3.5
+    } else if is_wide {
+        2.0
+    } else {
+        0.6
+    };
     let mut add_tiers = |cost: f64, tiers: Vec<Vec<usize>>, prefers_vertical: bool| {
         for vertical in [prefers_vertical, !prefers_vertical] {
             let penalty = if vertical == prefers_vertical { 0.0 } else { turning };

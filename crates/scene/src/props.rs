@@ -125,6 +125,7 @@ impl PropNeeds {
                 false => point(props.size.x + room.x, props.size.y.max(room.y)),
             };
         }
+        props.stand = props.size;
         if self.request_count > 0 {
             props.bubble_wrap = wrap.max(130.0);
             for text in &self.requests {
@@ -134,7 +135,6 @@ impl PropNeeds {
             let pitch = point(props.bubble.x + BUBBLE_GAP, props.bubble.y + BUBBLE_GAP);
             props.columns = ((wrap * 1.4 / pitch.x) as usize).clamp(1, self.request_count);
             props.size.x = props.size.x.max(props.columns as f64 * pitch.x - BUBBLE_GAP);
-            props.bubble_rise = props.size.y;
             props.size.y += self.request_count.div_ceil(props.columns) as f64 * pitch.y;
         }
         props
@@ -146,6 +146,10 @@ impl PropNeeds {
 pub(crate) struct Props {
     /// The size of everything.
     pub size: Point,
+    /// The size of everything below the bubbles.
+    pub stand: Point,
+    /// The distance by which the drawing is to the right of the middle of `stand`.
+    pub lean: f64,
     /// The side of the drawing.
     art: f64,
     /// The size of the drawing with its crown, buttons and shadow.
@@ -167,13 +171,36 @@ pub(crate) struct Props {
     bubble: Point,
     /// The width beyond which the text in a bubble wraps.
     bubble_wrap: f64,
-    /// The height of everything below the bubbles.
-    bubble_rise: f64,
     /// The number of bubbles side by side.
     columns: usize,
 }
 
 impl Props {
+    /// Raises any bubbles above text of the given height, which is beside the drawing.
+    pub fn clear(&mut self, height: f64) {
+        if self.has_bubbles() && height > self.stand.y {
+            self.size.y += height - self.stand.y;
+            self.stand.y = height;
+        }
+    }
+
+    /// Gives up the room for buttons on a side that has none, so that text can stand next to the drawing.
+    pub fn trim(&mut self) {
+        if self.art < ROOMY_ART && self.dial == 0.0 {
+            let count = self.buttons.iter().filter(|&&it| it).count();
+            let has_timer = self.buttons[Button::Timer as usize];
+            let spare = (self.machine.x - self.art) / 2.0;
+            let left = if has_timer || count > 1 { 0.0 } else { spare };
+            let right = if count > usize::from(has_timer) { 0.0 } else { spare };
+            (self.lean, self.stand.x) = ((right - left) / 2.0, self.stand.x - left - right);
+            self.size.x = if self.has_bubbles() { self.size.x } else { self.stand.x };
+        }
+    }
+
+    pub fn has_bubbles(self) -> bool {
+        self.columns > 0
+    }
+
     fn crown_height(self) -> f64 {
         self.art.max(40.0) * 0.22
     }
@@ -252,14 +279,16 @@ impl Props {
         (self.dial > 0.0).then(|| [Rect::around(room.center(), self.dial, self.dial), label])
     }
 
-    /// Returns the bounds of one of `count` speech bubbles, if it has room. They read from the top.
-    pub fn bubble(self, base: Point, index: usize, count: usize, text: &str) -> Option<Rect> {
+    /// Returns the bounds of one of `count` speech bubbles on `card`, if it has room. They read from the top.
+    pub fn bubble(self, base: Point, card: Rect, index: usize, count: usize, text: &str) -> Option<Rect> {
         let (row, column) = (index.checked_div(self.columns)?, index % self.columns);
         let in_row = (count - row * self.columns).min(self.columns);
-        let x = base.x + (column as f64 - (in_row - 1) as f64 / 2.0) * (self.bubble.x + BUBBLE_GAP);
+        let pitch = self.bubble.x + BUBBLE_GAP;
+        let left = (base.x - (in_row as f64 * pitch - BUBBLE_GAP) / 2.0).max(card.x);
+        let x = left + column as f64 * pitch + self.bubble.x / 2.0;
         let rise = (count.div_ceil(self.columns) - row) as f64 * (self.bubble.y + BUBBLE_GAP);
         let size = self.bubble_size(text);
-        Some(Rect::around(point(x, base.y - self.bubble_rise - rise + self.bubble.y / 2.0), size.x, size.y))
+        Some(Rect::around(point(x, base.y - self.stand.y - rise + self.bubble.y / 2.0), size.x, size.y))
     }
 
     /// Draws a node and its props on `card`, and returns the gauges among them.

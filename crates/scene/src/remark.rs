@@ -3,7 +3,7 @@
 use crate::annotations::bubble_size;
 use crate::buttons::nearest_free;
 use crate::geometry::{Point, Rect, point, rect};
-use crate::{Frame, Item, Key, Mark, Shape};
+use crate::{Frame, Item, Key};
 
 /// The widths at which a remark's text may wrap, from best to worst.
 const WIDTHS: [f64; 3] = [330.0, 210.0, 140.0];
@@ -59,13 +59,9 @@ impl Frame {
 
 /// Adds the parts of `item` that must stay visible. A card has room to spare, so only its contents count.
 fn add_obstacles(item: &Item, obstacles: &mut Vec<Rect>) {
-    let bounds = |mark: &Mark| match mark.shape {
-        Shape::Rect(bounds, _) | Shape::Art(bounds, ..) => Some(bounds),
-        _ => mark.text().map(|(.., bounds)| bounds),
-    };
     let is_obstacle = item.is_solid || matches!(item.key, Key::Gauge(..));
     if matches!(item.key, Key::Node(_) | Key::Legend) {
-        obstacles.extend(item.marks.iter().filter_map(bounds).map(|it| it.shifted(item.at).inflated(3.0)));
+        obstacles.extend(item.ink());
     } else if is_obstacle {
         obstacles.push(item.bounds.inflated(3.0));
     }

@@ -181,7 +181,13 @@ impl Requirements {
             if !is_workbench && message.prominence == Prominence::Hidden {
                 continue;
             }
-            if let Some(berth) = Berth::of(message).filter(|berth| STATIONS.contains(&berth.percent)) {
+            // While time stands still, a message that was caught on its way needs room too.
+            let is_stationed = |berth: &Berth| STATIONS.contains(&berth.percent);
+            let at_station =
+                |berth| if is_stationed(&berth) { berth } else { Berth { percent: STATIONS[1], ..berth } };
+            if let Some(berth) =
+                Berth::of(message).filter(|it| scene.paused || is_stationed(it)).map(at_station)
+            {
                 match self.berths.iter_mut().find(|other| other.is_same_place(&berth)) {
                     Some(known) => grew |= raise(&mut known.ems, berth.ems),
                     None => {

@@ -15,6 +15,8 @@ pub const WINDOWS: [Window; 5] = [
 /// The smallest area that a presentation is laid out for, in pixels before magnification. On a 1024×768
 /// projector, the stage's smallest labels are then 20 pixels high.
 const PRESENTATION_SIZE: (f64, f64) = (720.0, 540.0);
+/// The height that the text on a phone can give up to a crowded picture, in pixels.
+const SPARE_HEIGHT: f64 = 56.0;
 
 /// A browser window that shows a lesson. It's displayed as `1440x900` or `1024x768-present`.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -63,6 +65,8 @@ pub struct Screen {
     pub width: f64,
     /// The height, in CSS pixels.
     pub height: f64,
+    /// The height that a layout may add if its machines would otherwise be too small, in CSS pixels.
+    pub spare_height: f64,
     /// The context in which the picture is shown.
     pub density: Density,
 }
@@ -77,6 +81,11 @@ pub enum Density {
 }
 
 impl Screen {
+    /// Creates a screen that can't grow.
+    pub const fn new(width: f64, height: f64, density: Density) -> Screen {
+        Screen { width, height, spare_height: 0.0, density }
+    }
+
     /// Returns the picture's size on the lesson page, before magnification. A lower pane is a chart or a
     /// space-time diagram.
     ///
@@ -85,18 +94,16 @@ impl Screen {
         let [width, height] = [window.width, window.height].map(|it| f64::from(it) / window.magnification());
         if window.width < 700 {
             let height = if has_lower_pane { 320.0 } else { (height / 2.0).clamp(320.0, 440.0) };
-            return Screen { width, height, density: Density::Lesson };
+            let spare_height = if has_lower_pane || window.height < 650 { 0.0 } else { SPARE_HEIGHT };
+            return Screen { width, height, spare_height, density: Density::Lesson };
         }
         let (text_pane, header, transport, lower_pane) = if window.is_presenting {
             ((width * 0.33).clamp(290.0, 340.0), 0.0, 44.0, 124.0)
         } else {
             (if window.width < 1200 { 360.0 } else { 440.0 }, 60.0, 64.0, 220.0)
         };
-        Screen {
-            width: (width - text_pane).round(),
-            height: (height - header - transport - if has_lower_pane { lower_pane } else { 0.0 }).round(),
-            density: Density::Lesson,
-        }
+        let height = height - header - transport - if has_lower_pane { lower_pane } else { 0.0 };
+        Screen::new((width - text_pane).round(), height.round(), Density::Lesson)
     }
 
     /// Returns `true` if the picture is too narrow for notes next to their speakers.

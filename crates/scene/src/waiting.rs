@@ -10,12 +10,14 @@ use crate::buttons::{self, is_hinted};
 use crate::envelope::Envelope;
 use crate::geometry::{Point, Rect, point};
 use crate::mark::{Align, Pen};
-use crate::wire::interpolate;
+use crate::wire::{Wire, interpolate};
 use crate::{Font, Gesture, Item, Layout, Message, Scene, Travel, messages};
 
 /// The percentages of its path at which a message waits if it's caught as it's sent. Only these get berths.
 pub(crate) const STATIONS: [u8; 3] = [15, 50, 85];
 const DROP_DIAMETER: f64 = 24.0;
+/// The greatest distance from a berth to its wire, in pixels.
+const MAX_DETOUR: f64 = 110.0;
 
 /// A place at which messages wait.
 #[derive(Clone, Copy, Debug, PartialEq)]
@@ -70,10 +72,17 @@ impl Berth {
     fn placed(self, layout: &Layout, obstacles: &[Rect], reach: f64) -> Option<Berth> {
         let (wire, home) = (layout.arc(self.route[0], self.route[1])?, self.on_wire(layout)?);
         // Leaving the wire is worse than being a little early or late on it.
-        let stray = |at: Point| 2.0 * at.distance(wire.at(wire.nearest(at)));
+        let distance = |wire: &Wire, at: Point| at.distance(wire.at(wire.nearest(at)));
+        // Beside another of the sender's wires, a message would seem to be going there.
+        let others =
+            || layout.arcs.iter().filter(|([from, to], _)| *from == self.route[0] && *to != self.route[1]);
+        let stray = |at: Point| {
+            let own = distance(&wire, at);
+            2.0 * own + if own > 12.0 && others().any(|(_, it)| distance(it, at) < own) { 60.0 } else { 0.0 }
+        };
         let room = Berth { at: Point::default(), ..self }.room(layout);
         let at = buttons::nearest_free(home.at, room, layout.regions.area, obstacles, &stray)?;
-        (stray(at) <= 2.0 * reach).then_some(Berth { at, ..self })
+        (distance(&wire, at) <= reach).then_some(Berth { at, ..self })
     }
 }
 
@@ -92,13 +101,23 @@ pub(crate) fn berth_size(layout: &Layout, berths: &[Berth], ends: [NodeId; 2]) -
     on_link.map(|berth| berth.room(layout)).reduce(Rect::union).map(|room| point(room.width, room.height))
 }
 
+/// Returns the number of berths, up to two, that have no room on their wire or near it.
+pub(crate) fn stranded_count(layout: &Layout, berths: &[Berth]) -> usize {
+    let obstacles = layout.obstacles();
+    let is_stranded = |berth: &&Berth| {
+        let is_blocked = layout.wire(berth.route[0], berth.route[1]).is_some_and(|it| it.labeled.is_none());
+        is_blocked && berth.placed(layout, &obstacles, MAX_DETOUR / 2.0).is_none()
+    };
+    berths.iter().filter(is_stranded).take(2).count()
+}
+
 /// Finds room for berths in the order in which they were first needed, so that a new one moves no others.
 pub(crate) fn reserve_berths(layout: &mut Layout, berths: &[Berth]) {
     let mut obstacles = layout.obstacles();
     obstacles.extend(layout.notes.iter().map(|(_, slot, _)| *slot));
     for berth in berths {
         // A second berth on a route is worth less of a detour, because its messages can stack on the first.
-        let reach = if layout.berths.iter().any(|it| it.route == berth.route) { 70.0 } else { 110.0 };
+        let reach = if layout.berths.iter().any(|it| it.route == berth.route) { 70.0 } else { MAX_DETOUR };
         if let Some(berth) = berth.placed(layout, &obstacles, reach) {
             obstacles.push(berth.room(layout));
             layout.berths.push(berth);

@@ -8,7 +8,7 @@ use crate::{Density, Font, Layout, Requirements};
 
 /// The number of intervals in which a wire is tested against obstacles.
 const SAMPLES: u32 = 32;
-/// The most links whose two directions are drawn as separate arcs. More would be a tangle.
+/// The most links whose two directions are drawn as separate arcs, or half as many on a phone. More would be a tangle.
 const MAX_DOUBLED_WIRES: usize = 4;
 
 /// A curve from the center of one card to the center of another.
@@ -241,7 +241,8 @@ pub(crate) fn add_arcs(layout: &mut Layout, needs: &Requirements) {
     let large = Envelope { font, is_large: true };
     let is_quiet =
         needs.messages as f64 * large.size(6.0).x * large.size(6.0).y * 7.0 < area.width * area.height;
-    let may_double = layout.wires.len() <= MAX_DOUBLED_WIRES && layout.dots.is_none();
+    let max_doubled = if layout.screen.is_phone() { MAX_DOUBLED_WIRES / 2 } else { MAX_DOUBLED_WIRES };
+    let may_double = layout.wires.len() <= max_doubled && layout.dots.is_none();
     for (&[a, b], wire) in layout.wires.iter() {
         let (Some(from), Some(to), Some(link)) = (layout.slot(a), layout.slot(b), needs.links.get(&[a, b]))
         else {

@@ -84,8 +84,8 @@ pub(super) fn preview(ring: &mut Ring, drag: Drag) {
 enum Form {
     /// The drawing, of this size, above the name and the label.
     Tall(f64),
-    /// A small drawing, the name and the label in a row.
-    Row,
+    /// A small drawing, of this size, beside the name and the label.
+    Row(f64),
     /// A dot of this diameter.
     Dot(f64),
 }
@@ -97,7 +97,8 @@ impl Form {
         match needs.count {
             ..=8 if side >= 600.0 => Form::Tall(56.0),
             ..=12 if side >= 440.0 => Form::Tall(38.0),
-            ..=MAX_CARDS => Form::Row,
+            ..=6 => Form::Row(36.0),
+            ..=MAX_CARDS => Form::Row(24.0),
             count => Form::Dot((side * 1.6 / count as f64).clamp(3.0, 14.0)),
         }
     }
@@ -113,7 +114,7 @@ impl Form {
             Form::Tall(art) => {
                 point((art + 18.0).max(name.max(label) + 14.0), art + self.font().size + 17.0 + label_height)
             }
-            Form::Row => point(name.max(label) + 36.0, 28.0_f64.max(19.0 + label_height)),
+            Form::Row(art) => point(name.max(label) + art + 8.0, (art + 4.0).max(19.0 + label_height)),
             Form::Dot(diameter) => point(diameter, diameter),
         }
     }
@@ -121,10 +122,10 @@ impl Form {
     /// Draws a member centered on the origin.
     fn draw(self, pen: &mut Pen, node: &Node, member: &RingMember, size: Point) {
         let bounds = Rect::around(Point::default(), size.x, size.y);
-        let mut rest = bounds.inflated(if self == Form::Row { -2.0 } else { -6.0 });
+        let mut rest = bounds.inflated(if matches!(self, Form::Row(_)) { -2.0 } else { -6.0 });
         let (slot, art, align) = match self {
             Form::Tall(art) => (rest.take_top(art), art, Align::Center),
-            Form::Row => (rest.take_left(28.0), 24.0, Align::Left),
+            Form::Row(art) => (rest.take_left(art + 3.0), art, Align::Left),
             Form::Dot(_) => {
                 draw_ring(pen, node, bounds.inflated(2.0));
                 return draw_body(pen, node, bounds, member.hue);
@@ -301,7 +302,9 @@ impl Circle {
         *pen.add(arrow_class(&arrow.card), Shape::Polyline(wire.points(24).collect())) =
             Some(tint(&arrow.card));
         if from.distance(to) > 12.0 {
-            let (heading, size) = (wire.direction(0.95), self.stroke / 4.0 + 3.0);
+            // In a chain of unlabeled arrows, a head at the end would also seem to be on the next one's tail.
+            let t = if arrow.card.text.is_empty() { 0.62 } else { 1.0 };
+            let (to, heading, size) = (wire.at(t), wire.direction(t - 0.05), self.stroke / 4.0 + 3.0);
             let corner = |side: f64| to.moved(heading, -2.0 * size).moved(heading.normal(), side * size);
             *pen.add("hop-head", Shape::Polyline(vec![corner(1.0), to, corner(-1.0)])) =
                 Some(tint(&arrow.card));

@@ -2,6 +2,7 @@
 
 use faultline_model::{Hue, NodeSet};
 
+use crate::buttons::nearest_free;
 use crate::geometry::{Rect, point};
 use crate::mark::{Align, Pen, Shape};
 use crate::{Font, Item, Key, Layout, Scene};
@@ -35,7 +36,7 @@ pub(super) fn draw(layout: &Layout, scene: &Scene, sets: &[NodeSet]) -> Vec<Item
         let names: Vec<&str> =
             set.members.iter().filter_map(|&id| Some(scene.node(id)?.name.as_str())).collect();
         let names = names.join(", ");
-        items.push(label(layout, Key::SetLabel(index), card, [&set.label, &names], owner.hue));
+        items.push(label(layout, &items, Key::SetLabel(index), card, [&set.label, &names], owner.hue));
         spoken.push(format!("{}, {}: {names}", owner.name, set.label));
     }
     if !items.is_empty() {
@@ -66,9 +67,9 @@ fn enclosures(layout: &Layout, set: &NodeSet) -> Vec<Rect> {
     boxes
 }
 
-/// Returns a label on a side of `card` that has no other card or note, and the fewest wires.
-fn label(layout: &Layout, key: Key, card: Rect, texts: [&str; 2], hue: Hue) -> Item {
-    let font = Font::bold(if card.width < 130.0 { 15.0 } else { 19.0 });
+/// Returns a label on a side of `card` that has no other card, note or label, and the fewest wires.
+fn label(layout: &Layout, others: &[Item], key: Key, card: Rect, texts: [&str; 2], hue: Hue) -> Item {
+    let font = Font::bold(if card.width < 130.0 || layout.screen.is_phone() { 15.0 } else { 19.0 });
     // In a column of cards, a label that is much wider than its card would run into the wires.
     let max_width = if is_row(layout, card) { f64::INFINITY } else { card.width };
     let lines = texts.map(|text| font.wrap(text, max_width)).concat();
@@ -79,7 +80,7 @@ fn label(layout: &Layout, key: Key, card: Rect, texts: [&str; 2], hue: Hue) -> I
         Rect::around(card.center(), width, height).shifted(point(x, y)).kept_inside(layout.regions.area)
     });
     let mut obstacles = layout.obstacles();
-    obstacles.extend(layout.notes.iter().map(|note| note.1));
+    obstacles.extend(layout.notes.iter().map(|note| note.1).chain(others.iter().map(|it| it.bounds)));
     let cost = |side: &Rect| {
         let wires = layout.wires.values().flat_map(|wire| wire.points(12));
         (
@@ -87,7 +88,10 @@ fn label(layout: &Layout, key: Key, card: Rect, texts: [&str; 2], hue: Hue) -> I
             wires.filter(|&at| side.overlaps(Rect::around(at, 4.0, 4.0))).count(),
         )
     };
-    let (mut pen, bounds) = (Pen::default(), sides.into_iter().min_by_key(cost).unwrap_or_default());
+    let (mut pen, side) = (Pen::default(), sides.into_iter().min_by_key(cost).unwrap_or_default());
+    let shape = Rect::around(point(0.0, 0.0), width, height);
+    let free = nearest_free(side.center(), shape, layout.regions.area, &obstacles, &|_| 0.0);
+    let bounds = free.map_or(side, |at| shape.shifted(at));
     let mut rest = bounds;
     for line in lines {
         *pen.text("tinted", rest.take_top(font.line_height()), Align::Center, font, line) = Some(hue);

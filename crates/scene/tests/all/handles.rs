@@ -2,8 +2,8 @@
 
 use faultline_model::{NodeId, Time};
 use faultline_scene::{
-    Defect, Dial, Frame, Gesture, Handle, Key, Mark, Rect, Scene, Screen, Shape, Staging, Timer, WINDOWS,
-    check,
+    Defect, Density, Dial, Frame, Gesture, Handle, Key, Mark, Rect, Scene, Screen, Shape, Staging, Timer,
+    WINDOWS, check,
 };
 
 use crate::fixtures::{self, text};
@@ -101,7 +101,7 @@ fn a_remark_covers_no_text_and_no_handle() {
     let (staging, scene) = cluster(3);
     let mut frame = staging.still(&scene, desktop());
     let anchor = item(&mut frame, Key::Handle(Gesture::TimeOut(S1))).bounds;
-    let remark = frame.place_remark("Tap the ring to let the timer run out", Some(anchor)).unwrap();
+    let remark = frame.place_remark("A timer runs out when you tap it", Some(anchor)).unwrap();
     for item in &frame.items {
         assert!(!matches!(item.key, Key::Handle(_)) || !item.bounds.overlaps(remark), "{}", item.label);
         for (text, _, bounds) in item.marks.iter().filter_map(Mark::text) {
@@ -141,4 +141,32 @@ fn the_check_catches_misplaced_handles() {
     scene.handles = vec![Handle::new(Gesture::Skew(S1))];
     let missing = Defect::Clipped("the handle “Clock of S1”".to_owned());
     assert_eq!(check(&staging.still(&scene, desktop())), [missing], "the node has no dial");
+}
+
+#[test]
+fn only_a_crowded_picture_takes_spare_height() {
+    let (staging, mut scene) = cluster(5);
+    scene.nodes.iter_mut().for_each(|node| node.rows = vec![text("log", "3 entries"), text("term", "2")]);
+    let rigid = Screen { spare_height: 0.0, ..phone() };
+    let (mut grown, mut cramped) = (staging.still(&scene, phone()), staging.still(&scene, rigid));
+    assert!(grown.height > cramped.height && grown.height <= rigid.height + phone().spare_height);
+    assert!(art_size(&mut grown) > art_size(&mut cramped));
+
+    let (staging, scene) = cluster(2);
+    assert_eq!(staging.still(&scene, phone()).height, rigid.height);
+}
+
+#[test]
+fn a_name_stays_with_its_machine_under_a_wide_bubble() {
+    let (staging, mut scene) = cluster(3);
+    scene.handles = vec![request(0, "View my cart")];
+    scene.nodes.iter_mut().for_each(|node| node.timer = None);
+    for height in (200..340).step_by(20) {
+        let screen = Screen::new(390.0, f64::from(height), Density::Lesson);
+        let marks = item(&mut staging.still(&scene, screen), Key::Node(S1)).marks.clone();
+        let art =
+            marks.iter().find_map(|it| if let Shape::Art(art, ..) = it.shape { Some(art) } else { None });
+        let (.., name) = marks.iter().find_map(Mark::text).unwrap();
+        assert!(art.unwrap().inflated(16.0).overlaps(name), "at {height} px");
+    }
 }

@@ -135,7 +135,7 @@ fn a_broadcast_shares_one_label_only_where_its_envelopes_would_jostle() {
         assert_eq!(check(&frame), []);
         frame.moving.iter().filter(|item| matches!(item.key, Key::Message(_)) && item.is_solid).count()
     };
-    assert_eq!((labels(phone(), "Accept 1 · pink"), labels(desktop(), "Ack")), (1, 3));
+    assert_eq!((labels(phone(), "Accept 1 · pink for the party"), labels(desktop(), "Ack")), (1, 3));
 }
 
 #[test]
@@ -189,7 +189,7 @@ fn a_comparison_on_a_phone_keeps_the_arrangement() {
 fn freely_arranged_cards_are_no_larger_than_in_a_ring() {
     let mut needs = Requirements::default();
     needs.include(&fixtures::cluster(5).1);
-    let screen = Screen { width: 760.0, height: 260.0, density: Density::Workbench };
+    let screen = Screen::new(760.0, 260.0, Density::Workbench);
     let height = |arrangement| plan(&needs, &arrangement, screen).card(NodeId(0)).unwrap().height;
     assert_eq!(height(Arrangement::Free(vec![])), height(Arrangement::Ring));
 }
@@ -378,7 +378,7 @@ proptest! {
         let mut needs = Requirements::default();
         needs.include(&scene);
         prop_assert!(!needs.include(&scene));
-        let defects = check(&frame(&plan(&needs, &arrangement, Screen { width, height, density }), &scene, 100.0));
+        let defects = check(&frame(&plan(&needs, &arrangement, Screen::new(width, height, density)), &scene, 100.0));
         prop_assert!(!defects.iter().any(|defect| matches!(defect, Defect::Overlap(..))), "{defects:?}");
     }
 }

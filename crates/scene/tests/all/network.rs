@@ -1,7 +1,10 @@
 //! Tests of waiting messages, pulses, the crack and the handles on the network and on figures.
 
 use faultline_model::{MsgId, NodeId, Prominence};
-use faultline_scene::{Frame, Gesture, Handle, Key, Requirements, Scene, Staging, Travel, check};
+use faultline_scene::{
+    Arrangement, Frame, Gesture, Handle, Key, Mark, Rect, Requirements, Scene, Screen, Shape, Staging,
+    Travel, check,
+};
 
 use crate::fixtures::{self, send};
 use crate::{desktop, item, phone};
@@ -156,4 +159,29 @@ fn a_cut_that_a_client_bridges_is_not_a_crack() {
     scene.links[1].cut = [false; 2];
     scene.nodes[2].is_client = true;
     assert!(!has(&staging.still(&scene, desktop()), Key::Crack));
+}
+
+#[test]
+fn a_wire_reaches_a_machine_whose_card_has_room_to_spare() {
+    let (mut staging, mut scene) = fixtures::cluster(2);
+    staging.arrangement = Arrangement::Tiers(vec![vec!["S1".into()], vec!["S2".into()]]);
+    send(&mut scene, 0, 1, "Hello", 50);
+    scene.nodes[0].status = "a candidate in term 12".to_owned();
+    staging.requirements.include(&scene);
+    scene.nodes[0].status.clear();
+    for height in [150.0, 240.0, 375.0] {
+        let mut frame = staging.still(&scene, Screen { height, ..phone() });
+        let Shape::Polyline(line) = item(&mut frame, Key::Wire(NodeId(0), NodeId(1))).marks[0].shape.clone()
+        else {
+            panic!("a wire is a line")
+        };
+        let card = item(&mut frame, Key::Node(NodeId(0)));
+        let end = Rect { x: line[0].x - card.at.x, y: line[0].y - card.at.y, ..Rect::default() };
+        let is_near = |mark: &Mark| {
+            let bounds =
+                if let Shape::Art(art, ..) = mark.shape { Some(art) } else { mark.text().map(|it| it.2) };
+            bounds.is_some_and(|it| it.inflated(10.0).contains(end))
+        };
+        assert!(card.marks.iter().any(is_near), "at {height} px");
+    }
 }
