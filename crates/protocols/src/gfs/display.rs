@@ -252,15 +252,12 @@ fn chunkserver_summary(server: &Chunkserver, knobs: &Knobs) -> NodeSummary {
     let is_primary = !server.leases.is_empty();
     let (role, hue) =
         if is_primary { (msg!("primary"), Hue::Amber) } else { (msg!("chunkserver"), Hue::Teal) };
-    let mut summary = NodeSummary::new(role, Body::Disk, hue)
+    let summary = NodeSummary::new(role, Body::Disk, hue)
         .leader(is_primary)
         .cells([chunks])
         .cells(data_cell(server))
         .cells(order_cell(server))
         .cells(version_cell(server.replicas.values().map(|replica| replica.version), knobs))
         .cells(sent);
-    for &(source, _) in server.clones.values() {
-        summary = summary.edge(msg!("copies from"), source).mood(Mood::Busy).timer_arc("clone");
-    }
-    summary
+    if server.clones.is_empty() { summary } else { summary.mood(Mood::Busy).timer_arc("clone") }
 }

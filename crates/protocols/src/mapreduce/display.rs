@@ -236,7 +236,9 @@ fn sums_cell(worker: &Worker, knobs: &Knobs) -> Option<Cell> {
 }
 
 fn is_slow(worker: &Worker, knobs: &Knobs) -> bool {
-    worker.task().is_some_and(|task| worker.history.0.running_time() > knobs.slow_time(task))
+    // A reducer that is still shuffling may only be waiting for a mapper.
+    !matches!(worker.activity, Activity::Shuffling { .. })
+        && worker.task().is_some_and(|task| worker.history.0.running_time() > knobs.slow_time(task))
 }
 
 fn worker_summary(worker: &Worker, knobs: &Knobs) -> NodeSummary {

@@ -53,7 +53,7 @@ impl ProtocolDisplay for Paxos {
                 }
                 None => SystemVerdict::new(
                     Tone::Warn,
-                    tr!("Only {value} is chosen, but a rule has been broken"),
+                    tr!("Only {value} is chosen so far, but it isn’t safe"),
                     &voters,
                 ),
             });

@@ -161,7 +161,11 @@ fn lock_queue(tree: &Tree, cast: &Cast) -> Vec<Card> {
     let cards = queue.map(|(place, (path, znode))| {
         let owner = znode.creator.map_or("", |session| cast.name(session.client));
         let is_orphan = znode.creator.is_some_and(|session| !tree.is_open(session));
-        let hue = if is_orphan { Hue::Red } else { Hue::Violet };
+        let hue = match (is_orphan, znode.is_ephemeral) {
+            (true, _) => Hue::Red,
+            (false, true) => Hue::Violet,
+            (false, false) => Hue::Amber,
+        };
         Card::new(owner).tag(short_path(path)).hue(hue).solid(place == 0)
     });
     cards.collect()
