@@ -284,3 +284,26 @@ test('a wrong answer and the start of its correction stay in view', { tag: '@pho
   await expect(player.lesson.locator('.answer.wrong')).toBeInViewport({ ratio: 0.9 });
   await expect(player.lesson.locator('.lesson-said > b')).toBeInViewport({ ratio: 1 });
 });
+
+test('a task stays in view after its prediction, and so does Undo', { tag: '@phone' }, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 750 });
+  await page.emulateMedia({ reducedMotion: 'reduce' });
+  await player.openLesson('message-loss', '?step=5');
+  await player.lesson.locator('.answer').first().tap();
+  const goal = player.lesson.locator('.goal-text');
+  await expect(goal).toBeInViewport({ ratio: 1 });
+  await player.tap(player.handle(/^(?!Drop ).* from Ana to Bo/));
+  await player.finishRun();
+  await expect(goal).toBeInViewport({ ratio: 1 });
+  await player.lessonButton('Undo').tap();
+});
+
+test('a crowded picture takes room from the text, and gives it back', { tag: '@phone' }, async ({ page, player }) => {
+  await page.setViewportSize({ width: 390, height: 750 });
+  await player.openLesson('mapreduce', '?step=4');
+  const height = async () => (await player.stage.locator('.stage-field').boundingBox())!.height;
+  await expect.poll(height).toBeGreaterThan(375);
+  await expect(player.stage.locator('.picture')).toHaveAttribute('viewBox', new RegExp(` ${await height()}$`));
+  await page.keyboard.press('Shift+ArrowRight');
+  await expect.poll(height).toBe(375);
+});

@@ -80,7 +80,8 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             show_feedback();
             view! {
                 <p class="lesson-said dead-end">
-                    {tr!("There’s no way to win from here.")}
+                    {tr!("There’s no way to win from here.")}" "
+                    {player.read(|it| !it.moves().is_empty()).then(|| tr!("You can play on to see why."))}
                     <button type="button" class="btn" on:click=back>{tr!("Go back and try again")}</button>
                 </p>
             }

@@ -5,6 +5,7 @@ use faultline_lessons::{Control, Goal, plain_text};
 
 use super::player::LessonPlayer;
 use super::prose::line;
+use super::step::ticks;
 use crate::session::Feature;
 use crate::ui::*;
 use crate::widgets::{hand_off_focus, reveal};
@@ -84,7 +85,8 @@ fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Co
         let segments = names.into_iter().enumerate().map(segment).collect_view();
         return view! { <div class="control" role="group" aria-label=label.clone()><span>{label}</span><div class="segments">{segments}</div></div> };
     }
-    let (last, names) = (names.len() - 1, StoredValue::new(names));
+    let (last, ticks) = (names.len() - 1, ticks(names.clone()));
+    let names = StoredValue::new(names);
     let name = move || names.with_value(|names| names[value.get()].clone());
     let on_input =
         move |event| _ = event_target_value(&event).parse().map(|to| player.send(Input::Control(index, to)));
@@ -96,6 +98,7 @@ fn control(player: LessonPlayer, index: usize, Control { label, values, .. }: Co
                 type="range" min="0" max=last step="1" aria-label=label aria-valuetext=name disabled=is_disabled
                 prop:value=move || value.get().to_string() on:input=on_input
             />
+            {ticks}
         </label>
     }
 }

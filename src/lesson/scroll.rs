@@ -26,6 +26,7 @@ pub fn show_feedback() {
 pub fn show_verdict() {
     request_animation_frame(|| match document().query_selector(".answer.mine + .lesson-said") {
         Ok(Some(correction)) => {
+            reveal(".answers:has(> .mine.right) ~ .lesson-why");
             reveal_element(&correction);
             reveal(".answer.mine");
         }

@@ -21,7 +21,7 @@ use super::prose::{blocks, correction, line};
 use super::scroll::{focus_primary_button, show_feedback};
 use crate::session::Feature;
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy};
+use crate::widgets::{LazyPane, lazy, reveal};
 
 chunk! {
     panes: fn show_details(player: LessonPlayer, contrast: Option<Contrast>) -> LazyPane {
@@ -182,6 +182,9 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
     let chosen =
         Memo::new(move |_| player.with(LessonRunner::prediction_answer).map(|it| it.option as usize));
     let is_revealed = Memo::new(move |_| player.read(Player::reveals_answer));
+    let awaits_moves = Memo::new(move |_| {
+        chosen.get().is_some() && !is_revealed.get() && player.with(LessonRunner::phase) == Phase::Solve
+    });
     let question = StoredValue::new(prediction.clone());
     let limits = player.session().restrictions.get_value();
     let (hidden, closed) = (limits.hidden.contains(&Feature::Answers), limits.disables(Feature::Answers));
@@ -225,6 +228,10 @@ fn Question(player: LessonPlayer, prediction: Prediction) -> impl IntoView {
             <p class="question" id="question">{line(&prediction.question)}</p>
             {options}
         </div>
+        {move || awaits_moves.get().then(|| {
+            request_animation_frame(|| reveal(".goals + .budget, .goals:not(:has(+ .budget))"));
+            view! { <p class="lesson-then">{tr!("Now try it, and see if you’re right.")}</p> }
+        })}
         {belief}
     }
 }
@@ -279,6 +286,15 @@ pub fn DialControl(player: LessonPlayer, dial: Dial, phase: Memo<Phase>) -> impl
     view! { <div class="dials">{sliders}</div> {none} {feedback} }
 }
 
+/// The labels under a slider's positions, if they all fit.
+pub fn ticks(labels: Vec<String>) -> Option<View> {
+    let longest = labels.iter().map(|label| label.chars().count()).max()?;
+    ((longest + 1) * labels.len() <= MAX_TICK_CHARS).then(|| {
+        let ticks = labels.into_iter().map(|label| view! { <i><span>{label}</span></i> }).collect_view();
+        view! { <span class="ticks" aria-hidden="true">{ticks}</span> }
+    })
+}
+
 /// A slider with `count` positions, each `stride` dial values from the next. With two sliders, `part` selects
 /// this one's half of each value's label.
 fn slider(
@@ -296,12 +312,8 @@ fn slider(
         part.and_then(|part| name.split(Dial::SEPARATOR).nth(part)).unwrap_or(&name).to_owned()
     };
     let word = move || name_of(value.get());
-    let ticks: Vec<String> = (0..count).map(|position| name_of(position * stride)).collect();
-    let longest = ticks.iter().map(|tick| tick.chars().count()).max().unwrap_or_default();
-    let ticks = (part.is_none() && (longest + 1) * count <= MAX_TICK_CHARS).then(|| {
-        let ticks = ticks.into_iter().map(|tick| view! { <i><span>{tick}</span></i> }).collect_view();
-        view! { <span class="ticks" aria-hidden="true">{ticks}</span> }
-    });
+    let ticks =
+        ticks((0..count).map(|position| name_of(position * stride)).collect()).filter(|_| part.is_none());
     let on_input = move |event| {
         let (value, from) = (value.get_untracked(), untrack(position));
         if let Ok(to) = event_target_value(&event).parse::<usize>()

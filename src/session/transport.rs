@@ -105,9 +105,9 @@ impl Session {
         self.publish();
     }
 
-    /// Moves the cursor before the first event that hasn't been forgotten.
+    /// Moves the cursor before the first event that hasn't been forgotten. A lesson stops at the end of its setup.
     pub fn seek_to_start(self) {
-        self.seek(0);
+        self.seek(if untrack(|| self.is_simplified()) { self.start_cursor.get_untracked() } else { 0 });
     }
 
     /// Moves the cursor after the last event of this branch.

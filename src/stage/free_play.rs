@@ -95,7 +95,7 @@ impl FreePlay {
             Input::Use(chosen) => _ = self.make(*chosen),
             Input::Split(side) => self.split(side),
             Input::Explain(_) => {
-                self.remark(None, tr!("Tap a message, or a handle on a machine").to_owned());
+                self.remark(None, tr!("Tap a message, a bubble or a button").to_owned());
             }
             _ => {}
         }

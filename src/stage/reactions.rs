@@ -92,7 +92,8 @@ fn show_tips(stage: StageContext) {
         let (scene, shown) = (stage.scene.get(), shown.get());
         let anchor = |gesture| match gesture {
             Gesture::Deliver(id) => Some(Key::Message(id)),
-            Gesture::Catch(_) | Gesture::Cut(..) | Gesture::Split => None,
+            // Pointing at one timer among several would look like a hint.
+            Gesture::Catch(_) | Gesture::Cut(..) | Gesture::Split | Gesture::TimeOut(_) => None,
             _ => Some(Key::Handle(gesture)),
         };
         let tips = scene.handles.iter().filter_map(|it| match it.gesture {

@@ -93,6 +93,8 @@ impl Player {
 
     /// Compares the winning attempt with the shortest one.
     pub fn win_summary(&self) -> Option<String> {
+        // A task that tests a prediction is an experiment, and has no shortest way.
+        self.step().filter(|step| step.prediction.is_none())?;
         let (advice, count) =
             (self.advice().filter(|_| self.visit.result == Some(Ok(())))?, self.visit.moves_made.len());
         match advice.fewest.filter(|fewest| advice.is_exhaustive && *fewest > 1)? {
@@ -197,7 +199,7 @@ impl Player {
         // After a useless repair, the stage shows its job instead of the attack.
         if !tried.skipped.is_empty() && outcome != RepairOutcome::Useless {
             let moves = tried.skipped.join("; ");
-            sentences.push(tr!("The replay left out what you can no longer do ({moves})."));
+            sentences.push(tr!("Moves that no longer applied: {moves}."));
         }
         Some(vec![Inline::Strong(vec![Inline::Text(heading.to_owned())]), Inline::Text(sentences.join(" "))])
     }

@@ -165,7 +165,11 @@ impl Player {
         let (queued, lesson) = (self.visit.queued_move.take(), self.lesson.clone());
         let chosen = self.moves().iter().find(|it| Some(it.open) == queued).cloned();
         let rules = lesson.steps.get(self.runner.step_index()).and_then(|step| step.task.as_ref());
-        let (Some(chosen), Some(rules)) = (chosen, rules) else { return Ok(()) };
+        let (Some(chosen), Some(rules)) = (chosen, rules) else {
+            let text = || tr!("Too late: your last move had already played out").to_owned();
+            self.commands.extend(queued.map(|_| Command::Remark(None, text())));
+            return Ok(());
+        };
         let mut next = chosen.apply(timeline, rules)?;
         self.visit.next_moves = Some(available(&next, rules, Some(&chosen)));
         self.visit.moves_made.push((chosen, timeline.cursor()));

@@ -220,7 +220,7 @@ impl Player {
                     _ if self.dial_handle(timeline).is_some_and(|it| it.gesture == Gesture::Skew(id)) => {
                         tr!("Drag the hand to set the clock").to_owned()
                     }
-                    _ if has_handles => tr!("Use one of the handles beside me").to_owned(),
+                    _ if has_handles => tr!("Use one of the buttons beside me").to_owned(),
                     Some((Face::Crashed, _)) => tr!("This machine is down").to_owned(),
                     Some((Face::Paused, _)) => tr!("This machine is paused").to_owned(),
                     Some((Face::Overloaded, _)) => tr!("I have more work than I can handle").to_owned(),
@@ -235,7 +235,7 @@ impl Player {
             (None, Some(_)) if moves.iter().any(|it| it.gesture == Gesture::Split) => {
                 tr!("Swipe between the machines to split the network").to_owned()
             }
-            (None, Some(_)) => tr!("Tap a message, or a handle on a machine").to_owned(),
+            (None, Some(_)) => tr!("Tap a message, a bubble or a button").to_owned(),
         };
         self.remark(target, text);
     }

@@ -17,7 +17,7 @@ pub(crate) struct Replay {
     pub run: PreparedRun,
     /// Whether the run reaches the attack's goal.
     pub succeeds: bool,
-    /// The labels of the attack's moves that didn't apply.
+    /// The labels of the attack's faults and requests that didn't apply.
     pub skipped: Vec<String>,
 }
 
@@ -116,7 +116,8 @@ pub(crate) fn replay_attack(
     for (key, label) in moves {
         let is_skipped =
             !(attempt.is_won || attempt.make(&key) || attempt.await_response() && attempt.make(&key));
-        if is_skipped {
+        // A repair may rename a message, and whatever is still waiting gets delivered below.
+        if is_skipped && !key.starts_with("deliver ") {
             skipped.push(label);
         }
     }

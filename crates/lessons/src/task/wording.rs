@@ -29,9 +29,9 @@ pub fn gesture_tip(gesture: Gesture, handles: &[Handle]) -> Option<(&'static str
             ("drop", tr!("Tap a message to deliver it, or its ✕ to drop it"))
         }
         Gesture::Skew(_) if handles.iter().any(is_turned) => return None,
-        Gesture::Deliver(_) => ("deliver", tr!("Tap a message to deliver it")),
+        Gesture::Deliver(_) => ("deliver", tr!("Each message waits until you tap it")),
         Gesture::Drop(_) => ("drop", tr!("Tap the ✕ to drop it")),
-        Gesture::TimeOut(_) => ("timeout", tr!("Tap the ring to let the timer run out")),
+        Gesture::TimeOut(_) => ("timeout", tr!("A timer runs out when you tap it")),
         Gesture::Skew(_) => ("skew", tr!("Drag the hand to set the clock")),
         Gesture::Slide(..) => ("slide", tr!("Drag the knob, and let go")),
         Gesture::Cut(..) => ("cut", tr!("Tap a wire to cut it")),
@@ -94,7 +94,7 @@ impl Rules {
                     .get(stop)
                     .map_or_else(|| request.label.clone(), |it| format!("{}: {}", request.label, it.1))
             }
-            Gesture::TimeOut(_) => tr!("Let the timer of {node} run out"),
+            Gesture::TimeOut(_) => tr!("Make {node} time out"),
             Gesture::Crash(_) => tr!("Crash {node}"),
             Gesture::Restart(_) => tr!("Restart {node}"),
             Gesture::Reboot(_) => tr!("Reboot {node}"),
