@@ -10,6 +10,7 @@ use crate::card::{self, CROWD_STYLES, Detail, Size};
 use crate::figure::{self, FigureNeeds, Seating};
 use crate::geometry::{Point, Rect, point, rect};
 use crate::placement::{Pattern, patterns};
+use crate::props::ROOMY_ART;
 use crate::requirements::{LinkNeeds, MANY_MESSAGES};
 use crate::waiting::{self, Berth};
 use crate::wire::{self, Wire, label_size};
@@ -179,9 +180,9 @@ pub fn plan(needs: &Requirements, arrangement: &Arrangement, screen: Screen) -> 
         let height = screen.height + share * screen.spare_height;
         plan_within(needs, arrangement, Screen { height, spare_height: 0.0, ..screen })
     };
-    let mut layout = grown(0.0);
+    let (mut layout, wanted) = (grown(0.0), if needs.is_pair() { ROOMY_ART } else { card::COMFORTABLE_ART });
     for share in [0.5, 1.0] {
-        if screen.spare_height > 0.0 && layout.stature(needs) < card::COMFORTABLE_ART {
+        if screen.spare_height > 0.0 && layout.stature(needs) < wanted {
             let taller = grown(share);
             if taller.stature(needs) > layout.stature(needs) {
                 layout = taller;
@@ -462,6 +463,8 @@ impl<'n> Search<'n> {
             // On a phone, machines are worth shorter wires.
             if self.screen.is_phone() && !is_workbench {
                 style_cost += (card::COMFORTABLE_ART - style.art).max(0.0) / 8.0;
+                // A small pair would leave most of the stage empty.
+                style_cost += if self.needs.is_pair() && style.art < ROOMY_ART { 2.5 } else { 0.0 };
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;

@@ -12,7 +12,7 @@ use crate::{Face, Font, Gesture, Handle, Node, Scene, Tone, clock_face, controls
 pub(crate) const CAPTION_FONT: Font = Font::bold(14.0);
 const CAPTION_HEIGHT: f64 = 17.0;
 /// The side of the smallest drawing that has room for captions, and for a dial above it.
-const ROOMY_ART: f64 = 64.0;
+pub(crate) const ROOMY_ART: f64 = 64.0;
 /// The distance from a button's center to the edge of its card. Cards are at least 4 pixels apart.
 const BUTTON_MARGIN: f64 = MIN_HANDLE_DISTANCE / 2.0 - 2.0;
 /// The distance between speech bubbles, which the tail of the lowest one spans.
@@ -91,7 +91,8 @@ impl PropNeeds {
     pub fn measure(&self, art: f64, wrap: f64) -> Props {
         let (is_roomy, has_buttons) = (art >= ROOMY_ART, self.buttons.contains(&true));
         let radius = (art * 0.17).max(if has_buttons { 15.0 } else { 8.0 }).min(20.0);
-        let mut props = Props { art, radius, buttons: self.buttons, ..Props::default() };
+        let mut props =
+            Props { art, radius, buttons: self.buttons, has_crown: self.has_crown, ..Props::default() };
         props.buttons[Button::Timer as usize] |= self.has_timer;
         let mut half_width = art * if art < ROOMY_ART { 0.5 } else { 0.58 };
         let (mut body, mut head) = (art, if self.has_crown { props.crown_height() } else { 0.0 });
@@ -159,6 +160,7 @@ pub(crate) struct Props {
     /// The height for the drawing and the buttons.
     body: f64,
     buttons: [bool; 4],
+    has_crown: bool,
     /// The radius of a button.
     pub radius: f64,
     /// The horizontal distance from the middle of the drawing to the middle of a button.
@@ -207,7 +209,7 @@ impl Props {
 
     /// Returns the distance from the middle of the drawing that captions leave to the crown and the votes.
     fn crown_reach(self) -> f64 {
-        self.crown_height() * 1.25
+        if self.has_crown { self.crown_height() * 1.25 } else { 2.0 }
     }
 
     fn dial_font(self) -> Font {

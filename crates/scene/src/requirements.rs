@@ -112,6 +112,11 @@ impl Requirements {
         self.status_ems.max(STATUS_EMS.0)
     }
 
+    /// Returns `true` if two nodes have the stage to themselves.
+    pub(crate) fn is_pair(&self) -> bool {
+        self.nodes.len() == 2 && self.figure.is_none()
+    }
+
     /// Returns `true` if the figure draws on or along the links, which must then be single lines.
     pub(crate) fn draws_on_wires(&self) -> bool {
         self.card_margin > 0.0
