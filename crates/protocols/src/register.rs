@@ -335,7 +335,10 @@ impl Client {
             return cx.because(LATE_REPLY);
         };
         replies.insert(from);
-        self.quorum.0 = replies.iter().copied().collect();
+        // A read's quorum is the one that gave it its value, rather than the one that it writes back to.
+        if !matches!(self.pending.front(), Some(PendingOp { op: Op::Read, .. })) {
+            self.quorum.0 = replies.iter().copied().collect();
+        }
         if replies.len() < P::quorum_sizes(cx.cast().of_role("replica").count(), cx.params()).1 {
             return cx.because(WAIT);
         }

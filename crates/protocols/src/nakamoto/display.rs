@@ -27,7 +27,10 @@ impl ProtocolDisplay for Nakamoto {
         if !is_robbed && !global.is_safe() {
             return None;
         }
-        let (tone, text, nodes) = match attacker(global).lead() {
+        // During a partition, the attacker may not have seen the longest honest chain.
+        let longest = honest_chains(global).map(|(_, chain)| chain.height()).max().unwrap_or(0);
+        let unseen = i64::from(longest.saturating_sub(attacker(global).node.chain.height()));
+        let (tone, text, nodes) = match attacker(global).lead().map(|lead| lead - unseen) {
             Some(lead) => {
                 let gap = lead.unsigned_abs();
                 let text = match lead {

@@ -5,7 +5,7 @@ use faultline_model::{Axis, Bar, Graph, GraphEdge, Lane, Lanes, sort_by_key};
 
 use super::chain::{Chain, Payment};
 use super::display::{describe_payments, hue};
-use super::properties::{attacker, shop};
+use super::properties::{attacker, honest_chains, shop};
 use super::{ATTACKER, FIRST_MINER, Nakamoto};
 
 /// The number of heights in the tree, which is as many as fit on a phone.
@@ -155,7 +155,11 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
     let honest = std::iter::once(public).chain(&shop.node.branches).find(|chain| confirmations(chain) > 0);
     let honest = honest.unwrap_or(public);
     let rival = attacker.secret.as_ref().unwrap_or(&attacker.node.chain);
-    let top = honest.height().max(rival.height());
+    // During a partition, the miners may be ahead of the shop.
+    let longer =
+        honest_chains(global).map(|(_, chain)| chain).filter(|it| honest == public && it.starts_with(public));
+    let mined = longer.max_by_key(|chain| chain.height()).unwrap_or(honest);
+    let top = mined.height().max(rival.height());
     let first = honest.fork_height(rival).max(top.saturating_sub(MAX_RACE_BLOCKS));
 
     let lane = |node: NodeId, chain: &Chain, style: &Card| {
@@ -181,7 +185,7 @@ pub(super) fn race(global: &GlobalState<'_, Nakamoto>) -> Lanes {
         dispatcher: None,
         axis: Axis::Order,
         start: first.into(),
-        lanes: vec![lane(miner, honest, &theirs), lane(ATTACKER, rival, &ours)],
+        lanes: vec![lane(miner, mined, &theirs), lane(ATTACKER, rival, &ours)],
         markers: vec![(ships_at, tr!("shop ships").to_owned())],
         key: vec![theirs, ours],
     }
