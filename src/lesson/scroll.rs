@@ -38,6 +38,8 @@ pub fn show_verdict() {
 pub fn show_answers() {
     let untried = ".answers:not(.asked) .answer:not(.wrong)";
     focus_on(untried);
+    // The first may be in sight already, with the others below the footer.
+    reveal(".answers:not(.asked) > :last-child");
     reveal(untried);
 }
 

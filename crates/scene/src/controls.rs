@@ -2,6 +2,7 @@
 
 use faultline_i18n::tr;
 
+use crate::card::Form;
 use crate::clock_face::{self, KNOB_RADIUS};
 use crate::describe::join;
 use crate::geometry::{Point, Rect, arc, point};
@@ -69,7 +70,10 @@ pub(crate) fn draw(handle: &Handle, node: &Node, slot: &CardSlot, scene: &Scene)
                 |it: &&Handle| Button::of(it.gesture).is_some() && verb(it.gesture, &it.text) == text;
             let alike = || scene.handles.iter().filter(is_alike);
             let has_caption = alike().count() <= MAX_EQUAL_CAPTIONS || alike().next() == Some(handle);
-            let caption = props.caption(base, center, text, slot.bounds).filter(|_| has_caption);
+            // A caption keeps out of the way of a name beside the drawing.
+            let width = if slot.style.form == Form::Tall { slot.bounds.width } else { props.stand.x };
+            let caption =
+                props.caption(base, center, text, Rect { width, ..slot.bounds }).filter(|_| has_caption);
             Some(round_button(handle, node, center, props.radius, caption))
         }
     }

@@ -464,7 +464,8 @@ impl<'n> Search<'n> {
             if self.screen.is_phone() && !is_workbench {
                 style_cost += (card::COMFORTABLE_ART - style.art).max(0.0) / 8.0;
                 // A small pair would leave most of the stage empty.
-                style_cost += if self.needs.is_pair() && style.art < ROOMY_ART { 2.5 } else { 0.0 };
+                let stands_tall = style.form == card::Form::Tall && style.art >= ROOMY_ART;
+                style_cost += if self.needs.is_pair() && !stands_tall { 2.5 } else { 0.0 };
             }
             if is_workbench && style.is_narrow() {
                 style_cost += 10.0;
@@ -760,7 +761,7 @@ impl<'n> Search<'n> {
                 if label.is_some()
                     && count as f64 * wire.footprint(label_size(layout.message_font, ems)) > room
                 {
-                    cost += 2.0 * weight;
+                    cost += if wire.is_flyover { 4.0 } else { 2.0 } * weight;
                 }
             } else {
                 cost += (1.0 - wire.at(wire.visible[0]).distance(wire.at(wire.visible[1])) / 130.0).max(0.0)

@@ -88,7 +88,7 @@ pub(crate) fn patterns(
     // Two nodes that face each other should stay side by side from one step to the next.
     // A wide stage has room for any cast to keep its direction.
     let turning = if needs.nodes.len() == 2 {
-        3.5
+        6.0
     } else if is_wide {
         2.0
     } else {
