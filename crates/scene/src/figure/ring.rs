@@ -98,7 +98,7 @@ impl Form {
             ..=8 if side >= 600.0 => Form::Tall(56.0),
             ..=12 if side >= 440.0 => Form::Tall(38.0),
             ..=6 => Form::Row(36.0),
-            ..=MAX_CARDS => Form::Row(24.0),
+            7..=MAX_CARDS => Form::Row(24.0),
             count => Form::Dot((side * 1.6 / count as f64).clamp(3.0, 14.0)),
         }
     }
