@@ -47,6 +47,37 @@
     });
   }
 
+  /** Fills in the stars on the map of puzzles, and points its button at the first one that hasn't been won. */
+  const showStars = () => {
+    const campaign = document.querySelector('.campaign');
+    if (!campaign) return;
+    let saved = {};
+    try {
+      saved = JSON.parse(localStorage.getItem('faultline.progress')).lessons ?? {};
+    } catch {
+      // Nothing has been saved, or storage is blocked.
+    }
+    const cards = [...document.querySelectorAll('[data-puzzle]')];
+    const starsOf = (card) => [1, 2, 3].filter((count) => saved[card.dataset.puzzle]?.stars >= count).length;
+    const describe = (earned, count) => campaign.dataset.stars.replace('{earned}', earned).replace('{count}', count);
+    for (const card of cards) {
+      const stars = card.querySelector('.stars');
+      stars.dataset.earned = starsOf(card);
+      stars.setAttribute('role', 'img');
+      stars.setAttribute('aria-label', describe(starsOf(card), 3));
+    }
+    const total = cards.reduce((sum, card) => sum + starsOf(card), 0);
+    const next = cards.find((card) => starsOf(card) === 0) ?? cards.find((card) => starsOf(card) < 3);
+    campaign.querySelector('b').textContent = describe(total, 3 * cards.length);
+    if (total > 0 && next) {
+      const textContent = campaign.dataset.next.replace('{title}', next.querySelector('b').textContent);
+      Object.assign(campaign.querySelector('a'), { href: next.href, textContent });
+    }
+  };
+  addEventListener('DOMContentLoaded', showStars);
+  // Back can restore the page as it was before the puzzle was played.
+  addEventListener('pageshow', showStars);
+
   const fold = (text) => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
   const filter = (box) => {
     const words = fold(box.value).split(/\s+/).filter(Boolean);

@@ -22,6 +22,7 @@ mod place;
 mod player;
 mod playground;
 mod prose;
+mod puzzle;
 mod review_card;
 mod scroll;
 mod slides;
@@ -39,11 +40,12 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::keys;
 use crate::language;
+use crate::location::page_id;
 use crate::prerender;
 use crate::progress::ProgressStore;
 use crate::session::{SessionError, Severity, StepDirection, use_session};
 use crate::ui::*;
-use crate::widgets::{LazyPane, lazy_from};
+use crate::widgets::{LazyPane, lazy, lazy_from};
 pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 pub use incidents::IncidentsPane;
@@ -53,6 +55,8 @@ pub use review_card::{ReviewHost, review_card};
 /// The pane for a built-in lesson.
 #[component]
 pub fn LessonPane(
+    /// The directory of the lesson's page: `lesson` or `puzzles`.
+    directory: &'static str,
     /// The lesson's slug.
     #[prop(into)]
     slug: String,
@@ -60,13 +64,13 @@ pub fn LessonPane(
     #[prop(optional_no_strip)]
     step: Option<Screen>,
 ) -> impl IntoView {
-    render_pane(&slug, load(slug.clone(), step))
+    render_pane(&slug, load(directory, slug.clone(), step))
 }
 
 /// The pane for a lesson in an embed, where Page Down and Page Up turn its steps.
 #[component]
 pub fn EmbeddedLessonPane(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
-    let (lesson, presenting) = (load(slug.clone(), step), use_session().presenting);
+    let (lesson, presenting) = (load("lesson", slug.clone(), step), use_session().presenting);
     let player = lesson.player;
     keys::on_page_key(move |direction| {
         !presenting.get()
@@ -95,7 +99,7 @@ fn render_pane(slug: &str, LoadingLesson { player, attempts }: LoadingLesson) ->
 pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
     // Saved answers would make the step open at its outcome.
     ProgressStore::provide_separate(None);
-    let player = load(slug, step).player;
+    let player = load("lesson", slug, step).player;
     keys::on_page_key(
         move |direction: StepDirection| matches!(player.get(), Some(Ok(player)) if paging::turn_demonstration(player, direction)),
     );
@@ -122,7 +126,7 @@ struct LoadingLesson {
 }
 
 /// Downloads a lesson and starts it.
-fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
+fn load(directory: &'static str, slug: String, step: Option<Screen>) -> LoadingLesson {
     let store = ProgressStore::provide();
     let session = use_session();
     let attempts = RwSignal::new(0u32);
@@ -133,7 +137,7 @@ fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
         let (name, owner) = (slug.clone(), owner.clone());
         player.set(None);
         leptos::task::spawn_local(async move {
-            let fetched = fetch(&name).await;
+            let fetched = fetch_from(directory, &name).await;
             let ready = match &fetched {
                 Ok(lesson) => {
                     session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(why)| why)
@@ -158,7 +162,11 @@ fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
 
 /// Downloads a lesson and its steps' protocols. While downloads are deferred, only the first step's are needed.
 pub async fn fetch(slug: &str) -> Result<Lesson, String> {
-    let lesson = read("lesson", slug).await?;
+    fetch_from("lesson", slug).await
+}
+
+async fn fetch_from(directory: &str, slug: &str) -> Result<Lesson, String> {
+    let lesson = read(directory, slug).await?;
     fetch_code(
         &lesson,
         if prerender::is_deferring_downloads() { LessonPart::FirstStep } else { LessonPart::Steps },
@@ -267,6 +275,7 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
     let screen = Memo::new(move |_| player.with(LessonRunner::screen));
     // A sandbox replaces its lesson when the settings change.
     let slug = Memo::new(move |_| player.with(|runner| runner.lesson().slug.clone()));
+    let is_puzzle = player.lesson().puzzle.is_some();
     let is_end = Memo::new(move |_| screen.get() == Screen::End);
     let phase =
         move || if screen.get() == Screen::End { "end" } else { player.with(LessonRunner::phase).as_str() };
@@ -281,6 +290,8 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
             <div class="lesson-page">
                 {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
                 {move || match screen.get() {
+                    Screen::Step(0) if is_puzzle => lazy(tr!("The puzzle"), move || puzzle::show_task(player)),
+                    Screen::End if is_puzzle => lazy(tr!("The end"), move || puzzle::show_result(player)),
                     Screen::Step(step) => {
                         slug.track();
                         view! { <step::StepScreen player step/> }
@@ -301,7 +312,8 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
 /// Returns a notice if the player has a lesson of the course that isn't available in the interface's language.
 fn language_notice(player: LessonPlayer) -> Option<&'static str> {
     let lesson = player.lesson();
-    let is_untranslated = language::active()? != lesson.lang && find_lesson(&lesson.slug).is_some();
+    let is_own = find_lesson(&lesson.slug).is_some() || page_id().starts_with("puzzles:");
+    let is_untranslated = language::active()? != lesson.lang && is_own;
     is_untranslated.then(|| tr!("This lesson is only available in English."))
 }
 

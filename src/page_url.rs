@@ -20,6 +20,8 @@ pub enum PageKind {
     Home,
     /// A lesson, by slug.
     Lesson(String),
+    /// A puzzle, by slug.
+    Puzzle(String),
     /// A protocol sandbox, by slug.
     Sandbox(String),
     /// An embedded lesson or sandbox, by slug.
@@ -44,7 +46,10 @@ impl PageKind {
     /// Returns the lesson or protocol slug, or an empty string if the page has none.
     pub fn slug(&self) -> String {
         match self {
-            PageKind::Lesson(slug) | PageKind::Sandbox(slug) | PageKind::Embed(slug) => slug.clone(),
+            PageKind::Lesson(slug)
+            | PageKind::Puzzle(slug)
+            | PageKind::Sandbox(slug)
+            | PageKind::Embed(slug) => slug.clone(),
             _ => String::new(),
         }
     }
@@ -179,6 +184,7 @@ impl PageUrl {
             _ if page == "homework" => PageKind::Homework(String::new()),
             Some(("homework", page)) => PageKind::Homework(page.to_owned()),
             Some(("lesson", slug)) => PageKind::Lesson(slug.to_owned()),
+            Some(("puzzles", slug)) => PageKind::Puzzle(slug.to_owned()),
             Some(("sandbox", slug)) => PageKind::Sandbox(slug.to_owned()),
             Some(("embed", slug)) => PageKind::Embed(slug.to_owned()),
             _ => PageKind::Other(page.to_owned()),
@@ -284,8 +290,10 @@ impl PageUrl {
     pub fn apply_to(&self, session: Session) {
         session.set_startup_options(self.startup.clone());
         session.restrictions.set_value(self.restrictions.clone());
-        let can_present =
-            matches!(self.page, PageKind::Lesson(_) | PageKind::CustomLesson | PageKind::Sandbox(_));
+        let can_present = matches!(
+            self.page,
+            PageKind::Lesson(_) | PageKind::Puzzle(_) | PageKind::CustomLesson | PageKind::Sandbox(_)
+        );
         session.presenting.set(self.present && can_present);
         if let Some(speed) = self.speed {
             session.speed.set(speed);

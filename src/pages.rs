@@ -73,7 +73,7 @@ pub fn Page(url: PageUrl) -> impl IntoView {
     apply_theme(url.theme);
     match url.page.clone() {
         PageKind::Home => lazy(tr!("The page"), move || load_home(url.clone())),
-        PageKind::Lesson(slug) => view! { <lesson::LessonPage url slug/> },
+        PageKind::Lesson(slug) | PageKind::Puzzle(slug) => view! { <lesson::LessonPage url slug/> },
         PageKind::Sandbox(_) => lazy(tr!("The page"), move || load_sandbox(url.clone())),
         PageKind::Embed(_) => lazy(tr!("The page"), move || load_embed(url.clone())),
         PageKind::CustomLesson => lazy(tr!("The page"), move || load_custom_lesson(url.clone())),

@@ -195,9 +195,13 @@ fn enter_full_screen() {
 }
 
 /// Handles Page Down and Page Up, and renders a button for each. `label` describes the next beat, if there is one.
-/// `turn` moves in a direction, and returns `false` at that end of the presentation.
+/// `turn` moves in a direction, and returns `false` at that end of the presentation. `shortcuts` follows the buttons.
 #[component]
-pub fn Remote(label: Memo<Option<String>>, turn: Callback<StepDirection, bool>) -> impl IntoView {
+pub fn Remote(
+    label: Memo<Option<String>>,
+    turn: Callback<StepDirection, bool>,
+    shortcuts: View,
+) -> impl IntoView {
     keys::on_page_key(move |direction| turn.run(direction));
     view! {
         <div class="lesson-foot remote">
@@ -210,6 +214,7 @@ pub fn Remote(label: Memo<Option<String>>, turn: Callback<StepDirection, bool>) 
             >
                 {move || label.get()}
             </button>
+            <div class="remote-shortcuts">{shortcuts}</div>
         </div>
     }
 }

@@ -3,7 +3,7 @@
 //! If storage is full or blocked, progress is kept in memory for the lifetime of the page and the learner
 //! sees a warning.
 
-use faultline_lessons::{LessonProgress, PROGRESS_VERSION, Progress, Review};
+use faultline_lessons::{LessonProgress, PROGRESS_VERSION, Progress, Review, find_lesson};
 use serde::Serialize;
 use wasm_bindgen::JsValue;
 
@@ -135,7 +135,9 @@ impl ProgressStore {
     pub fn save_lesson(self, slug: &str, record: &LessonProgress) {
         self.update(|progress| {
             progress.lessons.insert(slug.to_owned(), record.clone());
-            progress.latest_lesson = slug.to_owned();
+            if find_lesson(slug).is_some() {
+                progress.latest_lesson = slug.to_owned();
+            }
         });
     }
 

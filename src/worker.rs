@@ -20,7 +20,7 @@ mod search;
 mod server;
 
 pub use client::{WorkerTask, compile_lesson, start_experiment, start_search};
-pub use grading::ChallengeWorker;
+pub use grading::PuzzleWorker;
 pub use lab::{LabError, empty_run};
 pub use lab_client::LabWorker;
 pub use message::{

@@ -24,7 +24,6 @@ export interface Goal {
 
 export interface Step {
   title: string;
-  challenge?: boolean;
   prediction?: { options: Option[] };
   matching?: object;
   /** A choice if `buttons` is set, and otherwise a slider. `none` labels the answer that no value works, and `says` has the feedback on wrong values. */

@@ -263,7 +263,7 @@ export class Player {
 
   /** Plays an open lesson from its first step to its summary page, skipping what `playStep` leaves open. */
   async playToEnd() {
-    const steps = (await this.fetchLesson((await this.status()).slug)).steps.filter((step) => !step.challenge);
+    const { steps } = await this.fetchLesson((await this.status()).slug);
     for (const [index, step] of steps.entries()) {
       await this.expectStep(index + 1, steps.length);
       if (index > 0) await expect(this.lesson.getByRole('heading', { level: 1 })).toBeFocused();

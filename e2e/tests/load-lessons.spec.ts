@@ -1,5 +1,5 @@
 // Lessons about load: sending requests by tapping, visible queues and live charts.
-import { expect, test } from '../pages/fixtures';
+import { expect, extendFirstStep, test } from '../pages/fixtures';
 
 test('tapping sends requests until they queue, and the chart shows their latency', async ({ page, player }) => {
   await player.openLesson('queueing');
@@ -39,9 +39,16 @@ test('the overload and availability steps reach their outcomes', async ({ player
   await expect(player.stage).toContainText('One plug took the shop down');
 });
 
-test('the chart shows two series side by side', async ({ player }) => {
-  await player.openLesson('queueing', '?step=end');
-  await player.lessonButton('Challenge Little’s law').click();
+test('the chart shows two series side by side', async ({ page, player }) => {
+  // The course has no such chart, so replace the first step's playground with a run that shows Little's law.
+  const set = [{ knob: 'arrival-interval', value: 'exponential 1250ms' }, { knob: 'latency', value: 'constant 0ms' }];
+  await extendFirstStep(page, {
+    playground: undefined,
+    goals: undefined,
+    stage: { settings: { set }, before: 'run 3000s', script: 'run 60s' },
+    chart: { title: 'Requests', of: 'response time', shows: 'little', names: ['Rate × latency'], also: [{ knob: 'Counted', value: 'requests' }] },
+  });
+  await player.openLesson('queueing');
   await player.skipToOutcome();
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText(/Rate × latency 2\.\d/);

@@ -1,25 +1,21 @@
 // The matching exercise by mouse, touch and keyboard. For each wrong pair, a run shows why it is wrong.
 import type { Page } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
-import { expect, test } from '../pages/fixtures';
+import { expect, extendFirstStep, test } from '../pages/fixtures';
 import type { Player } from '../pages/player';
 
-interface Pair {
-  cause: { text: string }[];
-  effect: { text: string }[];
-}
-
-const SLUG = 'eight-fallacies';
-const plainText = (line: { text: string }[]) => line.map((part) => part.text).join('');
-
-/** Opens the lesson at its matching step. */
+/** Opens a matching. The course has none, so it replaces the first lesson's first question. */
 async function open(page: Page, player: Player): Promise<{ causes: string[]; effects: string[] }> {
-  const lesson = await (await page.request.get(`lesson/${SLUG}/lesson.json`)).json();
-  const steps = lesson.steps as { matching?: { pairs: Pair[] } }[];
-  const index = steps.findIndex((step) => step.matching !== undefined);
-  const pairs = steps[index].matching!.pairs;
-  await player.openLesson(SLUG, `?step=${index + 1}`);
-  return { causes: pairs.map((pair) => plainText(pair.cause)), effects: pairs.map((pair) => plainText(pair.effect)) };
+  const pairs = [1, 2, 3, 4, 5, 6, 7, 8].map((count) => ({
+    cause: [{ text: `Ana sends ${count} of her texts` }],
+    effect: [{ text: `The inbox holds ${count} of them` }],
+    feedback: [{ text: 'Nothing is lost.' }],
+    run: { settings: { set: [{ knob: 'messages', value: `${count}` }] }, script: 'run 1s' },
+    shows: `expect receiver.received = ${count}`,
+  }));
+  await extendFirstStep(page, { prediction: undefined, again: undefined, matching: { question: [{ text: 'What does Bo get?' }], pairs } });
+  await player.openLesson('message-loss');
+  return { causes: pairs.map((pair) => pair.cause[0].text), effects: pairs.map((pair) => pair.effect[0].text) };
 }
 
 const slot = (player: Player, cause: string) => player.lesson.getByRole('button', { name: new RegExp(`^${cause}: `) });

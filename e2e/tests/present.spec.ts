@@ -57,12 +57,31 @@ test('a remote presents a whole lesson without showing or changing saved progres
     return headings.add(heading).has('Try it on your phone');
   });
   const { steps, takeaway } = await player.fetchLesson('message-loss');
-  const titles = steps.filter((step) => !step.challenge).map((step) => step.title);
+  const titles = steps.map((step) => step.title);
   expect([...headings]).toEqual(expect.arrayContaining([...titles, takeaway, 'Question 5 of 5']));
   expect(await savedProgress()).toBe(progress);
 
   await page.getByRole('button', { name: 'Stop presenting' }).click();
   await expect(page.getByText('Lesson complete')).toBeVisible();
+});
+
+test('a presentation skips the experiments and goes on to the next lesson', async ({ page, player }) => {
+  const [skip, next] = [page.getByRole('button', { name: 'Skip experiments' }), page.getByRole('link', { name: 'Next lesson' })];
+  const heading = player.lesson.getByRole('heading', { level: 1 });
+  await player.openEmbed('raft-elections', '?present=1&step=end&hide=share');
+  await pressUntil(page, 'PageDown', 3, () => skip.isVisible());
+  await expect(next).toHaveCount(0);
+
+  await player.openEmbed('raft-elections', '?present=1&step=end&hide=hints');
+  await expect(next).toHaveAttribute('href', 'embed/raft-logs/?present=1&hide=hints');
+
+  await player.openLesson('raft-elections', '?present=1&step=end');
+  await pressUntil(page, 'PageDown', 3, () => skip.isVisible());
+  await skip.press('Enter');
+  await expect(heading).toHaveText(/^Question 1 of/);
+  await expect(skip).toHaveCount(0);
+  await next.press('Enter');
+  await expect(page).toHaveURL(/\/lesson\/raft-logs\/\?present=1&step=1$/);
 });
 
 // The frame check only holds for a presentation if the style sheet agrees with `Screen::lesson`.

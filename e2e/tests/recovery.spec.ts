@@ -57,11 +57,9 @@ async function snapshot(player: Player) {
   return { run: await player.call('run'), digest: await player.digest(), branches: await player.call('branches') };
 }
 
-/** The two moves that win the challenge "Two writers" in `lamport-clocks`. */
-const TWO_WRITERS = [/ from Bank to Shop/, /^ack.* from Shop to Bank/i];
-
-async function deliver(player: Player, message: RegExp) {
-  await player.handle(message).press('Enter');
+/** Makes the first move of a task about Ana's payment. */
+async function pay(player: Player) {
+  await player.handle('Pay $30').press('Enter');
   await player.finishRun();
 }
 
@@ -167,14 +165,13 @@ test.describe('a sandbox', () => {
 });
 
 test('a lesson restarts on its step, then opens it fresh, then gives up', async ({ page, player }) => {
-  const { steps } = await player.fetchLesson('lamport-clocks');
-  const challenge = steps.findIndex((step) => step.title === 'Two writers');
-  const question = steps.findIndex((step) => step.prediction);
-  await player.openLesson('lamport-clocks', `?step=${question + 1}`);
-  await player.answerCorrectly(steps[question]);
-  await player.openLesson('lamport-clocks', `?step=${challenge + 1}`);
+  const { steps } = await player.fetchLesson('idempotency-keys');
+  const [question, task] = steps;
+  await player.openLesson('idempotency-keys');
+  await player.answerCorrectly(question);
+  await player.openLesson('idempotency-keys', '?step=2');
   const start = await player.digest();
-  await deliver(player, TWO_WRITERS[0]);
+  await pay(player);
   // The URL doesn't have to name the step.
   await page.evaluate(() => history.replaceState(null, '', location.pathname));
   const [status, digest] = [await player.status(), await player.digest()];
@@ -197,7 +194,7 @@ test('a lesson restarts on its step, then opens it fresh, then gives up', async 
   await crashRepeatedly(1);
   await expect(notice(page)).toHaveText(/starts over/);
   await player.ready();
-  await expect(player.lesson.getByRole('heading', { level: 1 })).toHaveText('Two writers');
+  await expect(player.lesson.getByRole('heading', { level: 1 })).toHaveText(task.title);
   expect([await player.status(), await player.digest()]).toEqual([status, start]);
 
   await crashRepeatedly(100);
@@ -205,21 +202,21 @@ test('a lesson restarts on its step, then opens it fresh, then gives up', async 
   expect(await page.evaluate(() => localStorage.getItem('traps')), 'two restarts').toBe('98');
   await page.evaluate(() => localStorage.removeItem('traps'));
   await page.getByRole('button', { name: 'Try again' }).click();
-  await expect(player.lesson.getByRole('heading', { level: 1 })).toHaveText('Two writers');
+  await expect(player.lesson.getByRole('heading', { level: 1 })).toHaveText(task.title);
 });
 
 test('homework keeps its moves, and a solved choice stays solved', async ({ page, player }) => {
-  await page.goto('homework/new/?from=lamport-clocks');
+  await page.goto('homework/new/?from=idempotency-keys');
   await page.goto(await page.getByLabel('Link for students').inputValue());
   await page.getByLabel('Student ID').fill('Ana');
   await page.keyboard.press('Enter');
-  await page.getByRole('link', { name: 'Solve Two writers' }).click();
+  await page.getByRole('link', { name: 'Solve Charge her twice' }).click();
   await player.ready();
-  await deliver(player, TWO_WRITERS[0]);
+  await pay(player);
+  const digest = await player.digest();
   await crash(page);
   await player.ready();
-  await deliver(player, TWO_WRITERS[1]);
-  await expect(page.getByText('Saved', { exact: true })).toBeVisible();
+  expect(await player.digest()).toBe(digest);
 
   const choices = (await player.fetchLesson('last-writer-wins')).steps;
   const index = choices.findLastIndex((step) => step.dial?.buttons);

@@ -134,7 +134,7 @@ for (const slug of allLessons()) {
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await player.openLesson(slug);
     await page.evaluate(() => document.fonts.ready);
-    const steps = (await player.fetchLesson(slug)).steps.filter((step) => !step.challenge);
+    const { steps } = await player.fetchLesson(slug);
     for (const [index, { title, playground }] of steps.entries()) {
       if (index > 0) await page.keyboard.press('Shift+ArrowRight');
       await player.expectStep(index + 1, steps.length);

@@ -86,17 +86,6 @@ for (const path of ['lesson/message-loss/', 'embed/message-loss/?step=8']) {
   });
 }
 
-test('a link from a challenge opens that challenge', async ({ browser, page, player }) => {
-  await player.openLesson('raft-commit', '?step=end');
-  const { title } = (await player.fetchLesson('raft-commit')).steps.find((step) => step.challenge)!;
-  await player.lessonButton(`Challenge ${title}`).click();
-  await expect(page.locator('.lesson-step-title')).toHaveText(title);
-  const { link, state } = await share(player);
-  const recipient = await openAsRecipient(browser, link);
-  expect(await sharedState(recipient)).toEqual(state);
-  await recipient.page.close();
-});
-
 // A prediction, a task and a repair.
 for (const step of [1, 2, 4]) {
   test(`the recipient of a link can finish step ${step}`, async ({ browser, player }) => {

@@ -32,7 +32,8 @@ async function bootstrap(init, failure, { slugs, title, translatedTitles, wasmPa
     const [, slug] = /^lesson\/([^/]+)\/$/.exec(sitePath(link.href)) ?? [];
     if (slugs.includes(slug) || (sitePath(link.href) === '' && slugs.length > 1)) {
       event.preventDefault();
-      location.search = slug ? `?lesson=${slug}` : '';
+      const mode = new URL(link.href).searchParams.has('present') ? '&present=1' : '';
+      location.search = slug ? `?lesson=${slug}${mode}` : '';
     } else {
       // Everything else is on the original site.
       link.target = '_blank';

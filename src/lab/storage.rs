@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use web_sys::Storage;
 
+use crate::location::query_parameter;
 use crate::ui::*;
 
 /// The storage key for the text of a teacher's exercise file.
@@ -68,7 +69,18 @@ pub fn store_custom_exercise(text: &str) -> bool {
     storage().is_some_and(|storage| storage.set_item(CUSTOM_EXERCISE_KEY, text).is_ok())
 }
 
-/// Returns the exercise file that was last stored.
+/// Stores an assignment's exercise file, which `lab/custom/?file=<slug>` shows. Each has its own key, so that a student
+/// can have several open. Returns `false` if storage is blocked or full.
+pub fn store_assigned_exercise(slug: &str, text: &str) -> bool {
+    storage().is_some_and(|storage| storage.set_item(&assigned_key(slug), text).is_ok())
+}
+
+fn assigned_key(slug: &str) -> String {
+    format!("{CUSTOM_EXERCISE_KEY}:{slug}")
+}
+
+/// Returns the assignment's exercise file that the URL names, or else the file that was last opened.
 pub fn custom_exercise() -> Option<String> {
-    storage()?.get_item(CUSTOM_EXERCISE_KEY).ok()?
+    let key = query_parameter("file").map_or(CUSTOM_EXERCISE_KEY.to_owned(), |slug| assigned_key(&slug));
+    storage()?.get_item(&key).ok()?
 }

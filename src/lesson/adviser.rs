@@ -21,12 +21,15 @@ const BATCH: usize = 4;
 const MAX_BATCHES: usize = 100;
 
 /// Downloads the solutions of a lesson's open tasks, if it has any.
-async fn fetch_solutions(Lesson { slug, solutions, .. }: &Lesson) -> Option<Vec<u8>> {
+async fn fetch_solutions(Lesson { slug, solutions, puzzle, .. }: &Lesson) -> Option<Vec<u8>> {
     if solutions.is_empty() {
         return None;
     }
-    let response =
-        super::request(&format!("lesson/{slug}/{solutions}")).await.ok().filter(web_sys::Response::ok)?;
+    let directory = if puzzle.is_some() { "puzzles" } else { "lesson" };
+    let response = super::request(&format!("{directory}/{slug}/{solutions}"))
+        .await
+        .ok()
+        .filter(web_sys::Response::ok)?;
     Some(Uint8Array::new(&JsFuture::from(response.array_buffer().ok()?).await.ok()?).to_vec())
 }
 

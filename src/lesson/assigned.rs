@@ -1,15 +1,14 @@
-//! The panes for a single challenge that has been assigned as homework: the student's and the teacher's.
+//! The panes for a single puzzle that has been assigned as homework: the student's and the teacher's.
 
 use faultline_lessons::Lesson;
-use faultline_lessons::player::Player;
+use faultline_lessons::player::{Input, Player};
 use faultline_lessons::runner::{LessonRunner, Screen};
-use faultline_sim::Timeline;
 
 use super::footer::Footer;
 use super::language_notice;
 use super::player::LessonPlayer;
 use super::prose::{blocks, line};
-use super::step::StepScreen;
+use super::puzzle::puzzle_task;
 use crate::progress::ProgressStore;
 use crate::session::use_session;
 use crate::ui::*;
@@ -18,25 +17,21 @@ use crate::ui::*;
 #[component]
 pub fn AssignedPane(
     lesson: Lesson,
-    /// Called as soon as the goal is certain to be met, with the winning run and the keys of the learner's moves.
-    on_solved: impl Fn(&Timeline, Vec<String>) + 'static,
-    /// Called when the learner finishes or skips the challenge.
+    /// Called as soon as the goal is certain to be met, with the keys of the learner's own moves.
+    on_solved: impl Fn(Vec<String>) + 'static,
+    /// Called when the learner finishes or skips the puzzle.
     on_leave: impl Fn() + 'static,
     /// Content to show above the title.
     notice: View,
 ) -> impl IntoView {
     let session = use_session();
-    // Having solved the challenge in its lesson doesn't count here, nor the other way around.
+    // Having solved the puzzle in the campaign doesn't count here, nor the other way around.
     let player = LessonPlayer::resume(session, ProgressStore::provide_separate(None), lesson, None);
     let phase = Memo::new(move |_| player.with(LessonRunner::phase));
     let winning_length = Memo::new(move |_| player.read(Player::winning_length));
     effect(move |_| {
-        let solution = |player: &Player| {
-            let run = session.with_timeline(|timeline| player.winning_run(timeline))??;
-            Some((run, player.moves_made().map(str::to_owned).collect()))
-        };
-        if let Some((run, moves)) = winning_length.get().and_then(|_| untrack(|| player.read(solution))) {
-            on_solved(&run, moves);
+        if winning_length.get().is_some() {
+            on_solved(untrack(|| player.read(|it| it.moves_made().map(str::to_owned).collect())));
         }
     });
     effect(move |_| {
@@ -49,17 +44,19 @@ pub fn AssignedPane(
             <div class="lesson-page">
                 {language_notice(player).map(|notice| view! { <p class="lesson-quiet">{notice}</p> })}
                 {notice}
-                <StepScreen player step=0/>
+                {puzzle_task(player)}
             </div>
             <Footer player/>
         </section>
     }
 }
 
-/// Shows the task in the only step of `lesson`, and stages the session's linked run as an attempt at it.
+/// Shows the task in the only step of `lesson`, and plays a student's attempt at it.
 #[component]
 pub fn ReviewPane(
     lesson: Lesson,
+    /// The student's moves, one per line.
+    moves: String,
     /// Content to show below the task.
     result: View,
 ) -> impl IntoView {
@@ -70,6 +67,7 @@ pub fn ReviewPane(
         <div class="lesson-prose" lang=language.clone()>{blocks(&step.prose)}</div>
         <p class="question" lang=language>{line(&step.goals[0].text)}</p>
     };
-    LessonPlayer::begin(use_session(), ProgressStore::provide_separate(None), lesson, Some(Screen::Step(0)));
+    let store = ProgressStore::provide_separate(None);
+    LessonPlayer::begin(use_session(), store, lesson, Some(Screen::Step(0))).send(Input::Replay(moves));
     view! { <section class="lesson" aria-label=tr!("Lesson")><div class="lesson-page">{task}{result}</div></section> }
 }

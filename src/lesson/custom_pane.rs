@@ -91,7 +91,7 @@ fn edited_step(old: &Lesson, new: &Lesson) -> Option<usize> {
     if old.slug != new.slug {
         return Some(0);
     }
-    (0..new.main_steps().len()).find(|&step| old.steps.get(step) != new.steps.get(step))
+    (0..new.steps.len()).find(|&step| old.steps.get(step) != new.steps.get(step))
 }
 
 /// Returns the progress that is still valid after a lesson has been edited.

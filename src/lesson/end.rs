@@ -1,4 +1,4 @@
-//! The summary page that closes a lesson, with links to its quiz, challenges, experiments and sandbox.
+//! The summary page that closes a lesson, with links to its quiz, puzzles, experiments and sandbox.
 
 pub mod code;
 mod quiz;

@@ -87,7 +87,7 @@ pub fn label(action: PrimaryAction, runner: &LessonRunner) -> String {
         PrimaryAction::Try => tr!("Your turn"),
         PrimaryAction::Reset => tr!("Reset"),
         PrimaryAction::Next if runner.is_before_quiz() => tr!("Take the quiz"),
-        PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().main_steps().len() => tr!("Finish"),
+        PrimaryAction::Next if runner.step_index() + 1 >= runner.lesson().steps.len() => tr!("Finish"),
         PrimaryAction::Next if runner.lesson().steps[runner.step_index() + 1].repairs().is_some() => {
             tr!("Now fix it")
         }

@@ -7,6 +7,7 @@ use faultline_lessons::{Goal, plain_text};
 use super::player::LessonPlayer;
 use super::prose::line;
 use super::scroll::show_feedback;
+use crate::session::Feature;
 use crate::ui::*;
 use crate::widgets::hand_off_focus;
 
@@ -59,10 +60,14 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
             Some(it.rules().filter(|_| it.is_task() && !it.moves().is_empty())?.remaining(&it.spent()))
         })
     });
-    let is_dead_end = Memo::new(move |_| player.read(|it| it.is_dead_end() && it.feedback().is_none()));
+    // Being told about a dead end is a hint too.
+    let has_hints = player.session().restrictions.with_value(|limits| !limits.disables(Feature::Hints));
+    let is_dead_end =
+        Memo::new(move |_| player.read(|it| has_hints && it.is_dead_end() && it.feedback().is_none()));
     let remark = Memo::new(move |_| {
         player.read(|it| {
-            it.win_summary().or_else(|| Some(tr!("Try this: {step}", step = it.hinted_move()?.label)))
+            let remark = it.hint_warning().map(str::to_owned).or_else(|| it.win_summary());
+            remark.or_else(|| Some(tr!("Try this: {step}", step = it.hinted_move()?.label)))
         })
     });
     let budget = move || {

@@ -155,10 +155,11 @@ fn Slides(player: LessonPlayer) -> impl IntoView {
     let turn = Callback::new(move |direction| {
         lecture.turn(if direction == StepDirection::Next { Turn::Forward } else { Turn::Back })
     });
+    let shortcuts = closing::shortcuts(lecture, slide);
     view! {
         <section class="lesson slide" aria-label=tr!("Lesson") data-phase=phase data-chart=has_chart>
             <div class="lesson-page" node_ref=page>{content}{notice}</div>
-            <Remote label turn/>
+            <Remote label turn shortcuts/>
         </section>
     }
 }

@@ -37,7 +37,7 @@ pub async fn load(lesson: &Lesson) -> Option<(Printer, Option<LazyPane>)> {
     prerender::fetch_extras().await;
     let lay_out = printer().await.ok()?;
     fetch_code(lesson, LessonPart::Steps).await.ok()?;
-    let has_ordering = lesson.main_steps().iter().any(|step| step.order.is_some());
+    let has_ordering = lesson.steps.iter().any(|step| step.order.is_some());
     Some((lay_out, if has_ordering { load_order().await.ok() } else { None }))
 }
 
@@ -72,7 +72,7 @@ fn lay_out(player: LessonPlayer, history: Option<&LazyPane>) -> Worksheet {
     let sheet_lesson = lesson.clone();
     let mut paper: Worksheet = vec![mount_to(&body, move || sheet(&sheet_lesson))];
     // Mount each picture separately, since it may need its own session.
-    for (step, content) in lesson.main_steps().iter().enumerate() {
+    for (step, content) in lesson.steps.iter().enumerate() {
         for at_outcome in [false, true].into_iter().filter(|at_outcome| !at_outcome || content.has_script()) {
             let container = document().get_element_by_id(&picture_id(step, at_outcome));
             if let Some(container) = container {
@@ -92,7 +92,7 @@ fn picture_id(step: usize, at_outcome: bool) -> String {
 
 fn sheet(lesson: &Lesson) -> View {
     let base_url = document().base_uri().ok().flatten().unwrap_or_default();
-    let steps = || lesson.main_steps().iter().enumerate();
+    let steps = || lesson.steps.iter().enumerate();
     view! {
         <article class="paper">
             <header>

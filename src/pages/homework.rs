@@ -3,16 +3,17 @@
 //! The rules are in [`faultline_homework`]. An assignment lives in the page's URL, and a student's work in local
 //! storage until they download it.
 
-mod challenge;
 mod editor;
 mod grader;
 mod grading;
 mod listing;
+mod own;
+mod puzzle;
 mod review;
 mod storage;
 mod student;
 
-use faultline_homework::{Assignment, AssignmentError, Outcome, Review, Submission, SubmissionError};
+use faultline_homework::{Assignment, AssignmentError, Item, Outcome, Review, Submission, SubmissionError};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DataTransfer, File, FileList};
@@ -30,13 +31,14 @@ pub fn Homework(url: PageUrl) -> impl IntoView {
     if let Some(review) = Review::from_link(&window().location().hash().unwrap_or_default()) {
         return review::view(url, review);
     }
-    let assignment = Assignment::from_link(&window().location().search().unwrap_or_default());
-    let item = query_parameter("solve").and_then(|item| item.parse().ok());
+    let assignment = linked_assignment();
+    let item =
+        query_parameter("solve").and_then(|item| item.parse().ok()).filter(|it: &Item| !it.is_exercise());
     let content = match (page.as_str(), assignment, item, storage::current_student()) {
         ("new", assignment, ..) => editor::view(assignment),
         ("grade", assignment, ..) => grading::view(assignment),
         (_, Ok(assignment), Some(item), Some(student)) if assignment.items_for(&student).contains(&&item) => {
-            return challenge::view(url, assignment, item, student);
+            return puzzle::view(url, assignment, item, student);
         }
         (_, assignment, ..) => student::view(assignment),
     };
@@ -49,9 +51,16 @@ pub fn Homework(url: PageUrl) -> impl IntoView {
     }
 }
 
+/// Returns the assignment in the page's URL. The way back from the code lab has room only for its ID, as `saved`.
+fn linked_assignment() -> Result<Assignment, AssignmentError> {
+    let saved = query_parameter("saved").and_then(|id| storage::saved_link(&id));
+    saved.iter().for_each(|link| replace_url(link));
+    Assignment::from_link(&saved.unwrap_or_else(|| window().location().href().unwrap_or_default()))
+}
+
 /// Returns the site-relative URL of an assignment on `page`, which is empty for students.
 fn assignment_url(page: &str, assignment: &Assignment) -> String {
-    format!("homework/{page}?{}", assignment.to_query())
+    assignment.to_link().replacen('?', &format!("{page}?"), 1)
 }
 
 fn absolute(url: &str) -> String {

@@ -1,4 +1,4 @@
-//! The lesson page: the player, with the lesson pane on the left.
+//! The page of a lesson or a puzzle: the player, with the lesson pane on the left.
 
 use std::rc::Rc;
 
@@ -7,12 +7,12 @@ use faultline_lessons::find_lesson;
 
 use crate::api;
 use crate::lesson::LessonPane;
-use crate::page_url::PageUrl;
+use crate::page_url::{PageKind, PageUrl};
 use crate::session::{Pane, Severity};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 
-/// Renders the page for the lesson `slug`.
+/// Renders the page for the lesson or puzzle `slug`.
 #[component]
 pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
     let session = shell::start_session(&url);
@@ -36,7 +36,8 @@ pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
             left_tab_label: tr!("Lesson"),
         }
     });
-    let step = url.step;
-    let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
+    let (step, directory) =
+        (url.step, if matches!(url.page, PageKind::Puzzle(_)) { "puzzles" } else { "lesson" });
+    let left = Rc::new(move || view! { <LessonPane directory slug=slug.clone() step/> });
     view! { <Player heading first=Pane::Lesson left/> }
 }

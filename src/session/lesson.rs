@@ -66,7 +66,7 @@ pub struct LessonStatus {
     pub score: f64,
     /// Whether the learner has reached the end.
     pub completed: bool,
-    /// The current screen. Unlike `step`, this also identifies challenges and the end.
+    /// The current screen. Unlike `step`, this also identifies the end.
     #[serde(skip)]
     pub screen: Option<Screen>,
 }

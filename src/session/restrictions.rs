@@ -6,7 +6,7 @@ pub enum Feature {
     /// The answer choices. Without them, the main button reveals the outcome of a question.
     Answers,
     Hints,
-    /// The workbench and the challenges that require it.
+    /// The workbench.
     Details,
     /// The link from an embed to the full lesson page.
     Share,

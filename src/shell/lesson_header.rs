@@ -8,6 +8,7 @@ use faultline_chunk::chunk;
 use super::Heading;
 use super::sheets::Sheet;
 use crate::language::translate_in_context;
+use crate::location::page_id;
 use crate::session::{StepDirection, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
@@ -56,13 +57,17 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
     let progress = Memo::new(move |_| {
         session.lesson.with(|lesson| lesson.as_ref().map_or((1, 1), |lesson| (lesson.step, lesson.steps)))
     });
+    let (index, index_label) = match page_id().starts_with("puzzles:") {
+        true => ("puzzles/", tr!("All puzzles")),
+        false => ("./", tr!("All lessons")),
+    };
     let bars = move || {
         let (step, steps) = progress.get();
         (1..=steps).map(|number| view! { <i class:on=number <= step></i> }).collect_view()
     };
     view! {
         <header class="top lesson-header">
-            <a class="btn square quiet" href="./" aria-label=tr!("All lessons") title=tr!("All lessons")>{Icon::Back.view()}</a>
+            <a class="btn square quiet" href=index aria-label=index_label title=index_label>{Icon::Back.view()}</a>
             <p class="top-title"><b>{title}</b><span>{hook}</span></p>
             <div class="step-nav">
                 <button

@@ -113,7 +113,8 @@ pub fn copy_to_clipboard(
     succeeded: RwSignal<Option<bool>>,
 ) {
     /// Matches a focused button that can trigger a copy.
-    const FOCUSED_COPY_BUTTON: &str = ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p):focus";
+    const FOCUSED_COPY_BUTTON: &str =
+        ":is(.top [aria-expanded=true], .top .more, .sheet .btn.p, .puzzle-share .btn):focus";
     leptos::task::spawn_local(async move {
         // `navigator.clipboard` is undefined outside secure contexts, such as on plain HTTP.
         let clipboard = window().navigator().clipboard();

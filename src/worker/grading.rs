@@ -1,39 +1,39 @@
-//! Replays a student's answer to a challenge. The run comes from an untrusted file, so this happens in a worker
-//! that the page can terminate.
+//! Replays a student's answer to a puzzle. The moves come from an untrusted file, so this happens in a worker that
+//! the page can terminate.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_homework::{Item, Mark, Task, grade_challenge};
+use faultline_homework::{Item, Mark, Task, grade_puzzle};
 use faultline_lessons::{Lesson, LessonPart};
 
 use super::client::{WorkerTask, start_task};
-use super::lessons::fetch_text;
-use super::message::{Request, Response};
+use super::lessons::{self, fetch_text};
+use super::message::{LessonPurpose, LessonRequest, LessonResponse, Request, Response};
 use crate::ui::*;
 
 thread_local! {
-    /// The lessons that this thread has downloaded, each with its URL.
-    static LESSONS: RefCell<Vec<(String, Rc<Lesson>)>> = const { RefCell::new(vec![]) };
+    /// The puzzles that this thread has loaded, each with its URL or its source.
+    static PUZZLES: RefCell<Vec<(String, Rc<Lesson>)>> = const { RefCell::new(vec![]) };
 }
 
-/// Grades challenges one at a time, reusing its worker. Dropping it cancels the one in progress.
-pub struct ChallengeWorker {
+/// Grades puzzles one at a time, reusing its worker. Dropping it cancels the one in progress.
+pub struct PuzzleWorker {
     task: WorkerTask,
 }
 
-impl ChallengeWorker {
+impl PuzzleWorker {
     /// Starts grading `task` in a new worker. `on_done` receives the mark of this task and of every later one. After
     /// an error, the worker may be dead.
-    pub fn start(task: &Task, on_done: impl Fn(Result<Mark, String>) + 'static) -> ChallengeWorker {
+    pub fn start(task: &Task, on_done: impl Fn(Result<Mark, String>) + 'static) -> PuzzleWorker {
         let listener = move |response| match response {
             Response::Grade(json) => on_done(serde_json::from_str(&json).map_err(|error| error.to_string())),
             Response::Failed(reason) => on_done(Err(reason)),
             _ => {}
         };
-        ChallengeWorker { task: start_task(request(task), Rc::new(RefCell::new(listener))) }
+        PuzzleWorker { task: start_task(request(task), Rc::new(RefCell::new(listener))) }
     }
 
     /// Sends another task to the idle worker. Returns `false` if there is no worker or sending fails.
@@ -57,26 +57,45 @@ pub async fn grade(task: String) -> Result<String, String> {
 }
 
 async fn grade_task(task: String) -> Result<String, String> {
-    let Task { student, item, answer, .. } =
-        serde_json::from_str(&task).map_err(|error| error.to_string())?;
-    let Item::Challenge { lesson, goal } = item else { return Err("not a challenge".to_owned()) };
-    let mark = match fetch_lesson(answer.lesson_url(&lesson)).await {
-        Ok(lesson) => grade_challenge(&lesson, &goal, &student, &answer),
+    let task: Task = serde_json::from_str(&task).map_err(|error| error.to_string())?;
+    let mark = match load_puzzle(&task).await {
+        Ok(puzzle) => grade_puzzle(&puzzle, &task.item, &task.student, &task.answer),
         Err(reason) => Mark::ungraded(&reason),
     };
     serde_json::to_string(&mark).map_err(|error| error.to_string())
 }
 
-async fn fetch_lesson(url: String) -> Result<Rc<Lesson>, String> {
-    if let Some((_, lesson)) = LESSONS.with_borrow(|lessons| lessons.iter().find(|it| it.0 == url).cloned()) {
-        return Ok(lesson);
+async fn load_puzzle(Task { item, file, answer, .. }: &Task) -> Result<Rc<Lesson>, String> {
+    let key = match (item, file) {
+        (Item::Puzzle(slug), _) => answer.lesson_url(slug),
+        (Item::OwnPuzzle(_), Some(file)) => file.clone(),
+        _ => return Err("not a puzzle".to_owned()),
+    };
+    if let Some(puzzle) = PUZZLES.with_borrow(|all| all.iter().find(|it| it.0 == key).map(|it| it.1.clone()))
+    {
+        return Ok(puzzle);
     }
-    let json = js_sys::JSON::parse(&fetch_text(&url).await?);
-    let lesson: Rc<Lesson> =
-        Rc::new(json.ok().and_then(|json| crate::json::from_value(&json)).ok_or(tr!("the file is damaged"))?);
-    for protocol in lesson.protocols(LessonPart::Steps) {
+    let puzzle = Rc::new(if file.is_some() { compile(&key).await? } else { fetch(&key).await? });
+    for protocol in puzzle.protocols(LessonPart::Steps) {
         catalog::fetch(protocol).await.map_err(|error| error.to_string())?;
     }
-    LESSONS.with_borrow_mut(|lessons| lessons.push((url, lesson.clone())));
-    Ok(lesson)
+    PUZZLES.with_borrow_mut(|all| all.push((key, puzzle.clone())));
+    Ok(puzzle)
+}
+
+async fn fetch(url: &str) -> Result<Lesson, String> {
+    let json = js_sys::JSON::parse(&fetch_text(url).await?);
+    Ok(json.ok().and_then(|json| crate::json::from_value(&json)).ok_or(tr!("the file is damaged"))?)
+}
+
+async fn compile(source: &str) -> Result<Lesson, String> {
+    let mut job =
+        lessons::start(LessonRequest { text: source.to_owned(), purpose: LessonPurpose::Play }).await?;
+    loop {
+        if let Some(LessonResponse::Analyzed(analysis)) = job.run_for(f64::INFINITY) {
+            return analysis
+                .result
+                .map_err(|errors| errors.into_iter().take(1).map(|it| it.message).collect());
+        }
+    }
 }

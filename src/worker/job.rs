@@ -13,7 +13,7 @@ pub enum Job {
     Experiment(Box<ExperimentJob>),
     Lesson(Box<dyn LessonJob>),
     Lab(Box<dyn LabJob>),
-    /// A challenge that has been graded, which is too quick to need slices. Holds the mark.
+    /// A puzzle that has been graded, which is too quick to need slices. Holds the mark.
     Graded(String),
 }
 

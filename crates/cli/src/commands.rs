@@ -8,6 +8,7 @@ pub mod history;
 pub mod lab;
 pub mod lessons;
 pub mod protocols;
+pub mod puzzles;
 pub mod read;
 pub mod run;
 pub mod search;

@@ -34,6 +34,8 @@ struct Cli {
 enum Command {
     /// List the lessons.
     Lessons,
+    /// List the puzzles, prove their pars, or generate their variants.
+    Puzzles(commands::puzzles::Args),
     /// List the protocols with their knobs, rules and properties.
     Protocols(commands::protocols::Args),
     /// Run a lesson or protocol, and print the trace and its digest.
@@ -69,6 +71,7 @@ fn main() -> ExitCode {
     faultline_lab::interpreter::install(Box::new(faultline_lab::Supervisor::default()));
     let outcome = match &cli.command {
         Command::Lessons => commands::lessons::run(cli.json),
+        Command::Puzzles(args) => commands::puzzles::run(args, cli.json),
         Command::Protocols(args) => commands::protocols::run(args, cli.json),
         Command::Run(args) => commands::run::run(args, cli.json),
         Command::Read(args) => commands::read::run(args, cli.json),

@@ -1,55 +1,47 @@
-//! Times the grading of a class of 200, each of whom has solved ten challenges from across the course.
-//!
-//! Given a directory, it also writes the files there, for trying out the grading page.
+//! Times the grading of a class of 200, each of whom has solved ten puzzles from across the campaign.
 
 #![allow(clippy::disallowed_types, reason = "a benchmark needs the wall clock")]
 
 use std::collections::BTreeMap;
 use std::error::Error;
-use std::path::PathBuf;
 use std::time::Instant;
 
-use faultline_homework::{Assignment, Gradebook, Item, Submission, Variant, grade_challenge};
+use faultline_homework::{Answer, Assignment, Gradebook, Item, Submission, grade_puzzle};
 use faultline_lessons::content;
+use faultline_lessons::player::move_keys;
 
 const STUDENTS: usize = 200;
-const CHALLENGES: usize = 10;
+const PUZZLES: usize = 10;
 
 fn main() -> Result<(), Box<dyn Error>> {
-    let directory = std::env::args().nth(1).map(PathBuf::from);
-    let lessons = content::lessons()?;
-    let all: Vec<_> = lessons
-        .iter()
-        .flat_map(|lesson| lesson.assignable_goals().map(move |(_, _, goal)| (lesson, goal)))
-        .collect();
-    let mut chosen = BTreeMap::new();
-    for (lesson, goal) in all.iter().step_by(all.len() / CHALLENGES).take(CHALLENGES) {
-        chosen.insert(Item::Challenge { lesson: lesson.slug.clone(), goal: goal.id.clone() }, (lesson, goal));
-    }
-    let assignment = Assignment::new("Benchmark", chosen.keys().cloned().collect())?;
+    let mut all = content::puzzles()?;
+    // A file only has the solution from the puzzle's own start, which takes as long to replay as a variant's.
+    all.iter_mut().filter_map(|lesson| lesson.puzzle.as_mut()).for_each(|puzzle| puzzle.variants.clear());
+    let chosen: Vec<_> = all.iter().step_by((all.len() / PUZZLES).max(1)).take(PUZZLES).collect();
+    let items: Vec<Item> = chosen.iter().map(|puzzle| Item::Puzzle(puzzle.slug.clone())).collect();
+    let assignment = Assignment::new("Benchmark", items.clone())?;
 
     let mut files = vec![];
     for number in 1..=STUDENTS {
         let student = format!("student{number:03}").parse()?;
         let mut answers = BTreeMap::new();
-        for (item, (lesson, goal)) in &chosen {
-            answers.insert(item.clone(), Variant::new(lesson, &goal.id, &student)?.play(&goal.solution)?);
+        for (item, puzzle) in items.iter().zip(&chosen) {
+            let moves =
+                move_keys(&puzzle.steps[0].goals[0].solution).into_iter().map(str::to_owned).collect();
+            answers.insert(item.clone(), Answer::from_moves(&student, puzzle, moves));
         }
         let submission = Submission { student, assignment: assignment.clone(), answers };
-        if let Some(directory) = &directory {
-            std::fs::write(directory.join(submission.file_name()), submission.to_json())?;
-        }
         files.push((submission.file_name(), submission.to_json()));
     }
 
     let (start, mut book) = (Instant::now(), Gradebook::default());
     files.into_iter().for_each(|(name, text)| book.add_file(&name, Ok(text)));
     for task in book.tasks() {
-        let (lesson, goal) = chosen[&task.item];
-        book.record(&task, grade_challenge(lesson, &goal.id, &task.student, &task.answer));
+        let puzzle = chosen[items.iter().position(|item| *item == task.item).ok_or("unknown item")?];
+        book.record(&task, grade_puzzle(puzzle, &task.item, &task.student, &task.answer));
     }
-    let solved: usize = book.rows().iter().map(|row| row.score).sum();
-    let label = format!("grade {STUDENTS} files of {CHALLENGES} challenges");
+    let solved: f64 = book.rows().iter().map(|row| row.score).sum();
+    let label = format!("grade {STUDENTS} files of {} puzzles", chosen.len());
     println!("{label:<34}{:.1} s, {solved} solved", start.elapsed().as_secs_f64());
     Ok(())
 }

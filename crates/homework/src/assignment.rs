@@ -1,66 +1,15 @@
-//! Assignments and their links.
+//! Assignments: their items, the teacher's options, and each student's draw.
 
-use std::fmt;
-use std::str::FromStr;
+mod item;
+mod link;
+
+use std::collections::BTreeMap;
 
 use faultline_i18n::tr;
 use serde::{Deserialize, Serialize};
 
+pub use self::item::Item;
 use crate::{StudentId, stable_hash};
-
-/// One thing to solve, worth one point. Written `<lesson>/<goal>` or `lab/<exercise>`.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
-pub enum Item {
-    /// A lesson's challenge. It's named by its goal, so that links survive a reordering of the steps.
-    Challenge {
-        /// The lesson's slug.
-        lesson: String,
-        /// The ID of the challenge's goal.
-        goal: String,
-    },
-    /// The code lab exercise with this slug.
-    Exercise(String),
-}
-
-impl FromStr for Item {
-    type Err = AssignmentError;
-
-    fn from_str(text: &str) -> Result<Item, AssignmentError> {
-        // Slugs end up in URLs and file paths.
-        let is_slug = |part: &str| {
-            (1..=64).contains(&part.len())
-                && part.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-')
-        };
-        match text.split_once('/').filter(|(first, second)| is_slug(first) && is_slug(second)) {
-            Some(("lab", slug)) => Ok(Item::Exercise(slug.to_owned())),
-            Some((lesson, goal)) => Ok(Item::Challenge { lesson: lesson.to_owned(), goal: goal.to_owned() }),
-            None => Err(AssignmentError::InvalidItem(text.chars().take(40).collect())),
-        }
-    }
-}
-
-impl fmt::Display for Item {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Item::Challenge { lesson, goal } => write!(f, "{lesson}/{goal}"),
-            Item::Exercise(slug) => write!(f, "lab/{slug}"),
-        }
-    }
-}
-
-impl TryFrom<String> for Item {
-    type Error = AssignmentError;
-    fn try_from(text: String) -> Result<Item, AssignmentError> {
-        text.parse()
-    }
-}
-
-impl From<Item> for String {
-    fn from(item: Item) -> String {
-        item.to_string()
-    }
-}
 
 /// An invalid assignment or link. The message is a clause.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
@@ -68,7 +17,7 @@ pub enum AssignmentError {
     /// The link has no assignment in it.
     #[error("{}", tr!("it isn’t a link to an assignment"))]
     NotALink,
-    /// The link's checksum is missing or wrong.
+    /// The link's checksum is missing or wrong, or its contents are malformed.
     #[error("{}", tr!("the link was cut off or altered"))]
     Damaged,
     /// The title is empty, too long or more than one line.
@@ -78,11 +27,50 @@ pub enum AssignmentError {
     #[error("{}", tr!("an assignment must have 1 to {max} different items", max = Assignment::MAX_ITEMS))]
     ItemCount,
     /// An item's name is malformed.
-    #[error("{}", tr!("“{name}” isn’t the name of a challenge or an exercise", name = .0))]
+    #[error("{}", tr!("“{name}” isn’t the name of a puzzle or an exercise", name = .0))]
     InvalidItem(String),
     /// The number of items per student is zero or exceeds the pool, whose size this holds.
     #[error("{}", tr!("the number of items per student must be from 1 to {max}", max = .0))]
     InvalidDraw(usize),
+    /// A weight is zero or too large.
+    #[error("{}", tr!("an item must be worth 1 to {max} points", max = Assignment::MAX_WEIGHT))]
+    InvalidWeight,
+    /// The instructions are too long.
+    #[error("{}", tr!("the instructions can have at most {max} characters", max = Assignment::MAX_INSTRUCTION_CHARS))]
+    LongInstructions,
+    /// The due date is too long or more than one line.
+    #[error("{}", tr!("the due date must be one line of at most {max} characters", max = Assignment::MAX_DUE_CHARS))]
+    InvalidDue,
+    /// One of the teacher's own items has no file.
+    #[error("{}", tr!("the file of “{name}” is missing", name = .0))]
+    MissingFile(Item),
+    /// The teacher's own files exceed [`Assignment::MAX_FILE_BYTES`].
+    #[error("{}", tr!("an assignment’s files can have at most {max} KB in total", max = Assignment::MAX_FILE_BYTES / 1_024))]
+    LargeFiles,
+}
+
+/// The optional parts of an [`Assignment`].
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Options {
+    /// The number of items per student, if that's fewer than all.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub draw: Option<usize>,
+    /// The points for each item that isn't worth one.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub weights: BTreeMap<Item, u32>,
+    /// Plain text for the top of the student's page.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub instructions: String,
+    /// The due date in the teacher's words. It's only displayed, because a student's clock can't be trusted.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub due: String,
+    /// Whether students work without hints.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub hides_hints: bool,
+    /// The Markdown source of each of the teacher's own items.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub files: BTreeMap<Item, String>,
 }
 
 /// A titled list of items. Each student gets all of them, or a subset that their ID draws from this pool.
@@ -91,46 +79,94 @@ pub enum AssignmentError {
 pub struct Assignment {
     title: String,
     items: Vec<Item>,
-    /// The number of items per student, if that's fewer than all.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    draw: Option<usize>,
+    options: Options,
 }
 
 #[derive(Deserialize)]
 struct Unvalidated {
     title: String,
     items: Vec<Item>,
-    draw: Option<usize>,
+    #[serde(default)]
+    options: Options,
 }
 
 impl TryFrom<Unvalidated> for Assignment {
     type Error = AssignmentError;
-    fn try_from(Unvalidated { title, items, draw }: Unvalidated) -> Result<Assignment, AssignmentError> {
-        Assignment::new(&title, items)?.with_draw(draw)
+    fn try_from(Unvalidated { title, items, options }: Unvalidated) -> Result<Assignment, AssignmentError> {
+        Assignment::with_options(&title, items, options)
     }
 }
 
 impl Assignment {
     /// The maximum length of a title.
     pub const MAX_TITLE_CHARS: usize = 80;
-    /// The maximum number of items. It keeps links below the 2,000 characters that mail programs preserve.
+    /// The maximum number of items. It keeps a link without attachments below the 2,000 characters that mail programs
+    /// preserve.
     pub const MAX_ITEMS: usize = 30;
+    /// The most points that one item can be worth.
+    pub const MAX_WEIGHT: u32 = 100;
+    /// The maximum length of the instructions.
+    pub const MAX_INSTRUCTION_CHARS: usize = 2_000;
+    /// The maximum length of the due date.
+    pub const MAX_DUE_CHARS: usize = 60;
+    /// The maximum size of all of the teacher's own files together.
+    pub const MAX_FILE_BYTES: usize = 64 * 1_024;
 
-    /// Creates an assignment that gives every student all of the items.
+    /// Creates an assignment that gives every student all of the items, for one point each.
     ///
     /// # Errors
     ///
-    /// Fails if the title or the number of items is out of bounds, or if an item is repeated.
+    /// Fails as [`Assignment::with_options`] does.
     pub fn new(title: &str, items: Vec<Item>) -> Result<Assignment, AssignmentError> {
-        let title = title.trim();
-        if !(1..=Self::MAX_TITLE_CHARS).contains(&title.chars().count()) || title.contains(char::is_control) {
+        Assignment::with_options(title, items, Options::default())
+    }
+
+    /// Creates an assignment. Options that have no effect are dropped, so that equivalent assignments are equal.
+    /// Files aren't compiled here.
+    ///
+    /// # Errors
+    ///
+    /// Fails if anything is out of bounds, if an item is repeated, or if one of the teacher's own has no file.
+    pub fn with_options(
+        title: &str,
+        items: Vec<Item>,
+        options: Options,
+    ) -> Result<Assignment, AssignmentError> {
+        let Options { draw, mut weights, instructions, due, hides_hints, mut files } = options;
+        let (title, instructions, due) =
+            (title.trim(), instructions.trim().to_owned(), due.trim().to_owned());
+        weights.retain(|item, weight| items.contains(item) && *weight != 1);
+        files.retain(|item, _| items.contains(item) && item.is_own());
+
+        let is_line = |text: &str, max| text.chars().count() <= max && !text.contains(char::is_control);
+        if title.is_empty() || !is_line(title, Self::MAX_TITLE_CHARS) {
             return Err(AssignmentError::InvalidTitle);
         }
         let is_repeated = |(index, item)| items[..index].contains(item);
         if !(1..=Self::MAX_ITEMS).contains(&items.len()) || items.iter().enumerate().any(is_repeated) {
             return Err(AssignmentError::ItemCount);
         }
-        Ok(Assignment { title: title.to_owned(), items, draw: None })
+        if draw.is_some_and(|count| !(1..=items.len()).contains(&count)) {
+            return Err(AssignmentError::InvalidDraw(items.len()));
+        }
+        if weights.values().any(|weight| !(1..=Self::MAX_WEIGHT).contains(weight)) {
+            return Err(AssignmentError::InvalidWeight);
+        }
+        if instructions.chars().count() > Self::MAX_INSTRUCTION_CHARS {
+            return Err(AssignmentError::LongInstructions);
+        }
+        if !is_line(&due, Self::MAX_DUE_CHARS) {
+            return Err(AssignmentError::InvalidDue);
+        }
+        if let Some(item) = items.iter().find(|item| item.is_own() && !files.contains_key(item)) {
+            return Err(AssignmentError::MissingFile(item.clone()));
+        }
+        if files.values().map(String::len).sum::<usize>() > Self::MAX_FILE_BYTES {
+            return Err(AssignmentError::LargeFiles);
+        }
+        let draw = draw.filter(|count| *count < items.len());
+        let options = Options { draw, weights, instructions, due, hides_hints, files };
+        Ok(Assignment { title: title.to_owned(), items, options })
     }
 
     /// Gives each student only `draw` of the items, or all of them if it's `None`.
@@ -139,11 +175,7 @@ impl Assignment {
     ///
     /// Fails if `draw` is zero or exceeds the number of items.
     pub fn with_draw(self, draw: Option<usize>) -> Result<Assignment, AssignmentError> {
-        let pool_size = self.items.len();
-        if draw.is_some_and(|count| !(1..=pool_size).contains(&count)) {
-            return Err(AssignmentError::InvalidDraw(pool_size));
-        }
-        Ok(Assignment { draw: draw.filter(|count| *count < pool_size), ..self })
+        Assignment::with_options(&self.title, self.items, Options { draw, ..self.options })
     }
 
     /// Returns the title that students see.
@@ -156,21 +188,61 @@ impl Assignment {
         &self.items
     }
 
-    /// Returns the number of items per student, or `None` if everyone gets all of them.
-    pub fn draw(&self) -> Option<usize> {
-        self.draw
+    /// Returns everything but the title and the items.
+    pub fn options(&self) -> &Options {
+        &self.options
     }
 
-    /// Returns the highest possible score, which is the number of items per student.
-    pub fn max_score(&self) -> usize {
-        self.draw.unwrap_or(self.items.len())
+    /// Returns the number of items per student, or `None` if everyone gets all of them.
+    pub fn draw(&self) -> Option<usize> {
+        self.options.draw
+    }
+
+    /// Returns the number of items that each student gets.
+    pub fn items_per_student(&self) -> usize {
+        self.draw().unwrap_or(self.items.len())
+    }
+
+    /// Returns the points that an item is worth.
+    pub fn weight(&self, item: &Item) -> u32 {
+        self.options.weights.get(item).copied().unwrap_or(1)
+    }
+
+    /// Returns the points for all the items that `student` draws.
+    pub fn max_score_for(&self, student: &StudentId) -> u32 {
+        self.items_for(student).into_iter().map(|item| self.weight(item)).sum()
+    }
+
+    /// Returns the teacher's instructions, which may be empty.
+    pub fn instructions(&self) -> &str {
+        &self.options.instructions
+    }
+
+    /// Returns the due date to display, which may be empty.
+    pub fn due(&self) -> &str {
+        &self.options.due
+    }
+
+    /// Returns `true` unless the teacher has turned hints off.
+    pub fn allows_hints(&self) -> bool {
+        !self.options.hides_hints
+    }
+
+    /// Returns the Markdown source of one of the teacher's own items.
+    pub fn file(&self, item: &Item) -> Option<&str> {
+        self.options.files.get(item).map(String::as_str)
+    }
+
+    /// Returns the title of one of the teacher's own items.
+    pub fn item_title(&self, item: &Item) -> Option<String> {
+        self.file(item).map(|file| file_title(file).unwrap_or_else(|| item.slug().to_owned()))
     }
 
     /// Returns the number of different sets of items that a student can draw.
     pub fn variant_count(&self) -> u32 {
         let pool_size = self.items.len() as u64;
-        let count =
-            (0..self.max_score() as u64).fold(1, |count, drawn| count * (pool_size - drawn) / (drawn + 1));
+        let count = (0..self.items_per_student() as u64)
+            .fold(1, |count, drawn| count * (pool_size - drawn) / (drawn + 1));
         u32::try_from(count).unwrap_or(u32::MAX)
     }
 
@@ -182,92 +254,19 @@ impl Assignment {
         let rank = |item: &Item| stable_hash([self.title.as_str(), student.as_str(), &item.to_string()]);
         let mut ranked: Vec<(u64, usize)> = self.items.iter().map(rank).zip(0..).collect();
         ranked.sort_unstable();
-        ranked.truncate(self.max_score());
+        ranked.truncate(self.items_per_student());
         let is_drawn = |index: &usize| ranked.iter().any(|(_, drawn)| drawn == index);
         (0..self.items.len()).filter(is_drawn).map(|index| &self.items[index]).collect()
     }
-
-    /// Encodes the assignment as a query string, without the `?`.
-    ///
-    /// It ends in a checksum, because a truncated list of items would otherwise be a valid, shorter assignment.
-    pub fn to_query(&self) -> String {
-        let title: String = form_urlencoded::byte_serialize(self.title.as_bytes()).collect();
-        let items = self.items.iter().map(Item::to_string).collect::<Vec<_>>().join(",");
-        let draw = self.draw.map(|count| count.to_string());
-        let check = checksum(&self.title, &items, draw.as_deref());
-        let draw = draw.map(|count| format!("&draw={count}")).unwrap_or_default();
-        format!("title={title}&items={items}{draw}&check={check}")
-    }
-
-    /// Decodes a whole link or only its query string. Other parameters are ignored.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the link has no assignment, or a damaged or invalid one.
-    pub fn from_link(link: &str) -> Result<Assignment, AssignmentError> {
-        let link = link.trim().split('#').next().unwrap_or_default();
-        let query = link.split_once('?').map_or(link, |(_, query)| query);
-        let parameter = |name: &str| {
-            form_urlencoded::parse(query.as_bytes()).find(|(key, _)| key == name).map(|(_, value)| value)
-        };
-        let draw = parameter("draw");
-        match (parameter("title"), parameter("items"), parameter("check")) {
-            (None, None, None) => Err(AssignmentError::NotALink),
-            (Some(title), Some(items), Some(check)) if check == checksum(&title, &items, draw.as_deref()) => {
-                let items = items.split(',').map(str::parse).collect::<Result<_, _>>()?;
-                Assignment::new(&title, items)?.with_draw(draw.map(|count| count.parse().unwrap_or(0)))
-            }
-            _ => Err(AssignmentError::Damaged),
-        }
-    }
 }
 
-fn checksum(title: &str, items: &str, draw: Option<&str>) -> String {
-    format!("{:06x}", stable_hash([title, items].into_iter().chain(draw)) >> 40)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    fn assignment(title: &str) -> Assignment {
-        let items = ["paxos/reboot", "lab/broadcast"].map(|item| item.parse().unwrap());
-        Assignment::new(title, items.into()).unwrap()
-    }
-
-    #[test]
-    fn links_round_trip() {
-        for title in ["Week 3", "¿Qué? 100% A&B #1 + =2"] {
-            let (original, query) = (assignment(title), assignment(title).to_query());
-            assert_eq!(Assignment::from_link(&query), Ok(original.clone()));
-            let link = format!(" https://example.org/homework/?lang=es&{query}&fbclid=x#top\n");
-            assert_eq!(Assignment::from_link(&link), Ok(original));
-        }
-    }
-
-    #[test]
-    fn truncated_and_edited_links_are_rejected() {
-        let query = assignment("Week 3").to_query();
-        for length in "title=".len()..query.len() {
-            assert_eq!(Assignment::from_link(&query[..length]), Err(AssignmentError::Damaged), "{length}");
-        }
-        assert_eq!(
-            Assignment::from_link(&query.replace(",lab/broadcast", "")),
-            Err(AssignmentError::Damaged)
-        );
-        assert_eq!(Assignment::from_link("https://example.org/"), Err(AssignmentError::NotALink));
-    }
-
-    #[test]
-    fn items_cannot_name_other_paths() {
-        for name in ["", "paxos", "../secret", "paxos/a/b", "lab/", "Paxos/reboot", "a/b?c"] {
-            assert!(name.parse::<Item>().is_err(), "{name}");
-        }
-    }
-
-    #[test]
-    fn an_item_counts_only_once() {
-        let item: Item = "lab/echo".parse().unwrap();
-        assert_eq!(Assignment::new("A", vec![item.clone(), item]), Err(AssignmentError::ItemCount));
-    }
+/// Returns the title in the front matter of a puzzle or an exercise, if it's on one line. This saves a page that only
+/// lists items from downloading a compiler.
+pub fn file_title(file: &str) -> Option<String> {
+    let mut front_matter = file.lines().skip(1).take_while(|line| line.trim_end() != "---");
+    let value = front_matter.find_map(|line| line.strip_prefix("title:"))?.trim();
+    let unquoted = ['"', '\''].into_iter().find_map(|quote| value.strip_prefix(quote)?.strip_suffix(quote));
+    let printable = unquoted.unwrap_or(value).chars().filter(|c| !c.is_control());
+    let title: String = printable.take(Assignment::MAX_TITLE_CHARS).collect();
+    (!title.is_empty() && !value.starts_with(['>', '|'])).then_some(title)
 }

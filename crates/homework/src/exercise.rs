@@ -1,49 +1,74 @@
 //! Grading code lab exercises by judging the submitted code again.
 
 use faultline_i18n::tr;
-use faultline_lab::exercise::{Builtin, Exercise, builtin};
+use faultline_lab::exercise::{Builtin, Exercise, builtin, reference_solutions};
 use faultline_lab::judge::{Report, StageStatus, Verdict, judge};
 use faultline_sim::{Run, link};
 
-use crate::{Mark, Outcome, StudentId};
+use crate::{Fingerprint, Item, Mark, Outcome, Task};
 
-/// Judges a student's code on this thread, which needs a JavaScript interpreter.
-pub fn grade_exercise(slug: &str, student: &StudentId, code: &str) -> Mark {
-    let Some(exercise) = builtin(slug).map(Builtin::exercise) else {
-        return Mark::ungraded(&tr!("this version of Faultline has no such exercise"));
+/// Returns the exercise that a task is about.
+///
+/// # Errors
+///
+/// Fails with a clause if there is no such exercise, or if the teacher's own file is invalid.
+pub fn load_exercise(task: &Task) -> Result<Exercise, String> {
+    let exercise = match (&task.item, &task.file) {
+        (Item::OwnExercise(_), Some(file)) => {
+            return Exercise::parse(file).map_err(|error| error.to_string());
+        }
+        (Item::Exercise(slug), _) => builtin(slug).map(Builtin::exercise),
+        _ => None,
     };
-    match judge(&exercise, code, student.lab_variant()) {
-        Ok(report) => mark_exercise(&exercise, student, code, &report),
-        Err(error) => Mark::ungraded(&error),
-    }
+    exercise.ok_or_else(|| tr!("this version of Faultline has no such exercise").to_owned())
 }
 
-/// Turns the judge's final report on `code` into a mark. Its link opens the failing run, or else just the code.
-pub fn mark_exercise(exercise: &Exercise, student: &StudentId, code: &str, report: &Report) -> Mark {
+/// Judges a student's code on this thread, which needs a JavaScript interpreter.
+pub fn grade_exercise(task: &Task) -> Mark {
+    let mark = load_exercise(task).and_then(|exercise| {
+        let report = judge(&exercise, &task.answer.code, task.student.lab_variant());
+        Ok(mark_exercise(&exercise, task, &report.map_err(|error| error.to_string())?))
+    });
+    mark.unwrap_or_else(|reason| Mark::ungraded(&reason))
+}
+
+/// Turns the judge's final report on a task's code into a mark, with equal credit for every stage that it passes. Its
+/// link opens the failing run, or else just the code.
+pub fn mark_exercise(exercise: &Exercise, task: &Task, report: &Report) -> Mark {
     let passed = report.stages.iter().filter(|stage| stage.status == StageStatus::Passed).count();
-    let total = report.stages.len();
-    let (outcome, reason) = match (report.verdict, &report.failure, &report.error) {
-        (Verdict::Passed, ..) => (Outcome::Solved, tr!("Passes every stage.").to_owned()),
-        (_, Some(failure), _) => (
-            Outcome::Unsolved,
-            tr!("Passes {passed} of {total} stages: {evidence}.", evidence = failure.headline),
-        ),
+    let (total, code) = (report.stages.len(), task.answer.code.as_str());
+    let mark = match (report.verdict, &report.failure, &report.error) {
+        (Verdict::Passed, ..) => Mark::new(Outcome::Solved, tr!("Passes every stage.")),
+        (_, Some(failure), _) => {
+            let reason = tr!("Passes {passed} of {total} stages: {evidence}.", evidence = failure.headline);
+            Mark { credit: passed as f64 / total as f64, ..Mark::new(Outcome::Unsolved, reason) }
+        }
         (_, _, error) => {
             let message = error.as_ref().map_or("", |error| error.message.trim_end_matches('.'));
-            (Outcome::Unsolved, tr!("The code doesn’t load: {message}."))
+            Mark::new(Outcome::Unsolved, tr!("The code doesn’t load: {message}."))
         }
     };
+    let fingerprint = Fingerprint::new(code, &exercise.starter);
+    let references = reference_solutions().map(|solution| Fingerprint::new(solution, &exercise.starter));
+    let reference_match = references.filter_map(|reference| reference.matches(&fingerprint)).max();
+    Mark { link: review_link(exercise, task, report), fingerprint, reference_match, ..mark }
+}
+
+fn review_link(exercise: &Exercise, task: &Task, report: &Report) -> Option<String> {
     let run = report.failure.as_ref().map(|failure| failure.run.clone()).unwrap_or_else(|| Run {
         version: Run::VERSION,
-        scenario: exercise.scenario(code),
+        scenario: exercise.scenario(&task.answer.code),
         interventions: vec![],
         cursor: 0,
         length: 0,
         plan: vec![],
     });
     // A separate owner keeps the student's code out of the teacher's own drafts.
-    let author: String = form_urlencoded::byte_serialize(student.as_str().as_bytes()).collect();
+    let author: String = form_urlencoded::byte_serialize(task.student.as_str().as_bytes()).collect();
     let query = format!("owner=review&student={author}&variant={}", report.variant);
-    let link = format!("lab/{}/?{query}#s={}", exercise.slug, link::encode(&run));
-    Mark { outcome, reason, link: run.validate().is_ok().then_some(link) }
+    let page = match &task.item {
+        Item::OwnExercise(slug) => format!("lab/custom/?file={slug}&"),
+        _ => format!("lab/{}/?", exercise.slug),
+    };
+    run.validate().is_ok().then(|| format!("{page}{query}#s={}", link::encode(&run)))
 }

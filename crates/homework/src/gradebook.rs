@@ -2,11 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use faultline_i18n::tr;
+use faultline_i18n::{tr, trn};
 use serde::{Deserialize, Serialize};
 
 use crate::submission::file_stem;
-use crate::{Answer, Assignment, Item, Mark, Outcome, StudentId, Submission, csv, stable_hash};
+use crate::{Answer, Assignment, Item, Mark, Outcome, StudentId, Submission, archive, csv, round_points};
 
 /// The title of each item, for a teacher to read. An item without one goes by its ID.
 pub type Titles = BTreeMap<Item, String>;
@@ -27,9 +27,12 @@ pub struct Task {
     pub row: usize,
     /// The student whose variant the answer must solve.
     pub student: StudentId,
-    /// The challenge or exercise.
+    /// The puzzle or exercise.
     pub item: Item,
-    /// The untrusted run or code.
+    /// The source of a teacher's own item. It comes from the assignment that is graded against, never from the
+    /// student's copy of it.
+    pub file: Option<String>,
+    /// The untrusted moves or code.
     pub answer: Answer,
 }
 
@@ -39,8 +42,8 @@ pub struct Task {
 pub enum Status {
     /// There is no problem, whatever the score.
     Graded,
-    /// Another student handed in the same code. Short solutions can match by chance.
-    SameCode,
+    /// Some code closely matches a classmate's or a reference solution. That doesn't change the score.
+    SimilarCode,
     /// Another file has the same student ID.
     Duplicate,
     /// The file was made for another assignment.
@@ -58,7 +61,7 @@ impl Status {
     pub fn name(self) -> &'static str {
         match self {
             Status::Graded => "graded",
-            Status::SameCode => "same-code",
+            Status::SimilarCode => "similar-code",
             Status::Duplicate => "duplicate",
             Status::OtherAssignment => "other-assignment",
             Status::Incomplete => "incomplete",
@@ -69,18 +72,18 @@ impl Status {
 }
 
 /// The result for one file.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Row {
-    /// The file's name.
+    /// The file's name, or its path in a zip.
     pub file: String,
     /// The ID in the file, or `None` if it's unreadable.
     pub student: Option<StudentId>,
     /// The most serious problem.
     pub status: Status,
-    /// The number of solved items.
-    pub score: usize,
-    /// The number of items per student.
-    pub out_of: usize,
+    /// The points earned, rounded to two decimal places.
+    pub score: f64,
+    /// The total weight of the student's items, or 0 if the file is unreadable.
+    pub out_of: u32,
     /// One mark per item of the assignment's whole pool, or none if the file is unreadable.
     pub marks: Vec<Mark>,
     /// A sentence about each problem.
@@ -88,6 +91,11 @@ pub struct Row {
 }
 
 impl Row {
+    /// Returns `true` if the score isn't final, because an answer has no verdict.
+    pub fn is_incomplete(&self) -> bool {
+        self.marks.iter().any(|mark| mark.outcome == Outcome::Ungraded)
+    }
+
     fn flag(&mut self, status: Status, note: String) {
         self.status = self.status.max(status);
         self.notes.push(note);
@@ -98,9 +106,9 @@ impl Row {
 struct Entry {
     file: String,
     submission: Result<Submission, String>,
-    /// A hash of each answer, which ignores the whitespace in code.
-    fingerprints: BTreeMap<Item, u64>,
     marks: BTreeMap<Item, Mark>,
+    /// For each exercise, the index of every classmate's file with matching code, and the match in percent.
+    matches: BTreeMap<Item, BTreeMap<usize, usize>>,
 }
 
 /// A set of files and the marks that they have received so far.
@@ -109,6 +117,8 @@ pub struct Gradebook {
     /// The teacher's own assignment, which overrides the files' claims.
     given: Option<Assignment>,
     entries: Vec<Entry>,
+    /// The source that the marks of each own item are for. Another assignment can reuse the item's name.
+    marked_files: BTreeMap<Item, String>,
 }
 
 impl Gradebook {
@@ -120,13 +130,22 @@ impl Gradebook {
     /// Adds a file, given its text or the reason it couldn't be read, as a clause.
     pub fn add_file(&mut self, name: &str, text: Result<String, String>) {
         let submission = text.and_then(|text| Submission::parse(&text).map_err(|error| error.to_string()));
-        let answers = submission.iter().flat_map(|submission| &submission.answers);
-        let fingerprint = |answer: &Answer| {
-            stable_hash([answer.run.as_str(), &answer.code.split_whitespace().collect::<String>()])
-        };
-        let fingerprints = answers.map(|(item, answer)| (item.clone(), fingerprint(answer))).collect();
-        let marks = submission.iter().flat_map(reject_foreign_code).collect();
-        self.entries.push(Entry { file: name.to_owned(), submission, fingerprints, marks });
+        let (marks, matches) = (BTreeMap::new(), BTreeMap::new());
+        self.entries.push(Entry { file: name.to_owned(), submission, marks, matches });
+    }
+
+    /// Returns the size above which a file with this name isn't worth reading for [`Gradebook::add_upload`].
+    pub fn max_upload_bytes(name: &str) -> usize {
+        if archive::is_zip(name) { archive::MAX_BYTES } else { Submission::MAX_BYTES }
+    }
+
+    /// Adds a file, or every file in a zip. A zip gets a row of its own only if something is wrong with it.
+    pub fn add_upload(&mut self, name: &str, bytes: &[u8]) {
+        if !archive::is_zip(name) {
+            self.add_file(name, Ok(String::from_utf8_lossy(bytes).into_owned()));
+        } else if let Err(reason) = archive::unpack(bytes, |path, text| self.add_file(path, text)) {
+            self.add_file(name, Err(reason));
+        }
     }
 
     /// Returns the teacher's assignment, or else the one that most files name. A tie goes to the one that asks
@@ -136,8 +155,9 @@ impl Gradebook {
             let mut votes = BTreeMap::<&Assignment, usize>::new();
             self.submissions()
                 .for_each(|(_, submission)| *votes.entry(&submission.assignment).or_default() += 1);
-            let winner =
-                votes.into_iter().max_by_key(|(it, votes)| (*votes, it.max_score(), it.items().len()));
+            let winner = votes
+                .into_iter()
+                .max_by_key(|(it, votes)| (*votes, it.items_per_student(), it.items().len()));
             winner.map(|(assignment, _)| assignment)
         })
     }
@@ -153,19 +173,32 @@ impl Gradebook {
             .filter_map(|(row, entry)| Some((row, entry.submission.as_ref().ok()?)))
     }
 
+    /// Returns the mark of an answer, or `None` if there is no answer or it's still to be graded.
+    fn mark(&self, index: usize, item: &Item, assignment: &Assignment) -> Option<Mark> {
+        let Entry { submission, marks, .. } = &self.entries[index];
+        let Submission { student, answers, .. } = submission.as_ref().ok()?;
+        // This catches a copied file whose ID has been edited. `grade_puzzle` does the same for moves.
+        if answers.get(item)?.variant != Some(student.lab_variant()) && item.is_exercise() {
+            return Some(Mark::new(Outcome::Rejected, tr!("The code was saved under another ID.")));
+        }
+        let is_current = self.marked_files.get(item).map(String::as_str) == assignment.file(item);
+        marks.get(item).filter(|_| is_current).cloned()
+    }
+
     /// Returns the answers that have no verdict yet, including those whose grading failed.
     pub fn tasks(&self) -> Vec<Task> {
         let Some(assignment) = self.assignment() else { return vec![] };
         let mut tasks = vec![];
         for (row, Submission { student, answers, .. }) in self.submissions() {
             let is_open = |item: &&Item| {
-                self.entries[row].marks.get(item).is_none_or(|mark| mark.outcome == Outcome::Ungraded)
+                self.mark(row, item, assignment).is_none_or(|mark| mark.outcome == Outcome::Ungraded)
             };
             for item in assignment.items_for(student).into_iter().filter(is_open) {
                 let task = |answer: &Answer| Task {
                     row,
                     student: student.clone(),
                     item: item.clone(),
+                    file: assignment.file(item).map(str::to_owned),
                     answer: answer.clone(),
                 };
                 tasks.extend(answers.get(item).map(task));
@@ -174,18 +207,35 @@ impl Gradebook {
         tasks
     }
 
-    /// Records the mark for one of [`Gradebook::tasks`].
-    pub fn record(&mut self, task: &Task, mark: Mark) {
-        self.entries[task.row].marks.insert(task.item.clone(), mark);
+    /// Records the mark for one of [`Gradebook::tasks`], and compares its code with that of the marks so far.
+    pub fn record(&mut self, Task { row, student, item, file, .. }: &Task, mark: Mark) {
+        if let Some(file) = file.as_ref().filter(|file| self.marked_files.get(item) != Some(file)) {
+            self.marked_files.insert(item.clone(), file.clone());
+            for entry in &mut self.entries {
+                entry.marks.remove(item);
+                entry.matches.remove(item);
+            }
+        }
+        let classmates =
+            self.submissions().filter(|(_, other)| item.is_exercise() && other.student != *student);
+        let compare = |(index, _): (usize, &Submission)| {
+            Some((index, self.entries[index].marks.get(item)?.fingerprint.matches(&mark.fingerprint)?))
+        };
+        let matches: Vec<(usize, usize)> = classmates.filter_map(compare).collect();
+        for (other, percent) in matches {
+            self.entries[other].matches.entry(item.clone()).or_default().insert(*row, percent);
+            self.entries[*row].matches.entry(item.clone()).or_default().insert(other, percent);
+        }
+        self.entries[*row].marks.insert(item.clone(), mark);
     }
 
     /// Returns one row per file, in the order in which they were added.
     pub fn rows(&self) -> Vec<Row> {
         let assignment = self.assignment();
-        let out_of = assignment.map_or(0, Assignment::max_score);
         let row = |(index, entry): (usize, &Entry)| {
             let (file, status) = (entry.file.clone(), Status::Graded);
-            let mut row = Row { file, student: None, status, score: 0, out_of, marks: vec![], notes: vec![] };
+            let mut row =
+                Row { file, student: None, status, score: 0.0, out_of: 0, marks: vec![], notes: vec![] };
             match &entry.submission {
                 Err(reason) => row.flag(Status::Unreadable, tr!("This file can’t be graded: {reason}.")),
                 Ok(submission) => {
@@ -199,7 +249,7 @@ impl Gradebook {
                     }
                     self.flag_duplicate(index, submission, &mut row);
                     if let Some(assignment) = assignment {
-                        self.add_marks(entry, submission, assignment, &mut row);
+                        self.add_marks(index, submission, assignment, &mut row);
                     }
                 }
             }
@@ -223,14 +273,14 @@ impl Gradebook {
     }
 
     /// Adds a mark for every item in the pool. The draw comes from `assignment`, never from the file's own copy.
-    fn add_marks(&self, entry: &Entry, submission: &Submission, assignment: &Assignment, row: &mut Row) {
+    fn add_marks(&self, index: usize, submission: &Submission, assignment: &Assignment, row: &mut Row) {
         let drawn = assignment.items_for(&submission.student);
         // The student's page exports only drawn items, but an outdated link may have drawn others.
         let status =
             if submission.assignment == *assignment { Status::Rejected } else { Status::OtherAssignment };
         for item in assignment.items() {
             if drawn.contains(&item) {
-                self.add_mark(entry, item, row);
+                self.add_mark(index, submission, item, assignment, row);
                 continue;
             }
             if submission.answers.contains_key(item) {
@@ -238,51 +288,69 @@ impl Gradebook {
             }
             row.marks.push(Mark::new(Outcome::Unassigned, tr!("Not assigned to this ID.")));
         }
+        (row.score, row.out_of) = (round_points(row.score), assignment.max_score_for(&submission.student));
     }
 
-    fn add_mark(&self, entry: &Entry, item: &Item, row: &mut Row) {
-        let mark = match (entry.marks.get(item), entry.fingerprints.get(item)) {
-            (Some(mark), _) => mark.clone(),
-            (None, Some(_)) => Mark::new(Outcome::Ungraded, tr!("Not graded yet.")),
-            (None, None) => Mark::new(Outcome::Missing, tr!("Not attempted.")),
-        };
-        let (note, student) = (format!("{item}: {}", mark.reason), row.student.clone());
-        // Finds another student with the same answer, for whom it counts.
-        let twin = || {
-            self.submissions().find_map(|(index, other)| {
-                let Entry { fingerprints, marks, .. } = &self.entries[index];
-                let is_same = fingerprints.get(item) == entry.fingerprints.get(item)
-                    && marks.get(item).is_some_and(|mark| mark.outcome == Outcome::Solved);
-                (is_same && Some(&other.student) != student.as_ref()).then_some(&other.student)
-            })
-        };
-        match (mark.outcome, item) {
-            (Outcome::Rejected, _) => {
-                let source = twin().map(|student| tr!("It’s identical to the answer of {student}."));
+    fn add_mark(&self, index: usize, own: &Submission, item: &Item, assignment: &Assignment, row: &mut Row) {
+        let answer = own.answers.get(item);
+        let mark = self.mark(index, item, assignment).unwrap_or_else(|| match answer {
+            Some(_) => Mark::new(Outcome::Ungraded, tr!("Not graded yet.")),
+            None => Mark::new(Outcome::Missing, tr!("Not attempted.")),
+        });
+        let note = format!("{item}: {}", mark.reason);
+        match mark.outcome {
+            Outcome::Rejected => {
+                let tag = answer.and_then(|answer| answer.variant);
+                let mut others = self.submissions().map(|(_, other)| &other.student);
+                let author = others.find(|other| **other != own.student && Some(other.lab_variant()) == tag);
+                let source = author.map(|student| tr!("That ID is {student}."));
                 row.flag(Status::Rejected, [note].into_iter().chain(source).collect::<Vec<_>>().join(" "));
             }
-            (Outcome::Ungraded, _) => row.flag(Status::Incomplete, note),
-            (Outcome::Solved, Item::Exercise(_)) => {
-                if let Some(student) = twin() {
-                    row.flag(Status::SameCode, tr!("{item}: Same code as {student}."));
+            Outcome::Ungraded => row.flag(Status::Incomplete, note),
+            _ => {
+                if let Some(note) = self.describe_match(index, item, &mark) {
+                    row.flag(Status::SimilarCode, format!("{item}: {note}"));
                 }
             }
-            _ => {}
         }
-        row.score += usize::from(mark.outcome == Outcome::Solved);
+        row.score += mark.credit * f64::from(assignment.weight(item));
         row.marks.push(mark);
+    }
+
+    /// Describes the closest match of an answer's code, so that a group of copies gets one note each. A reference
+    /// solution comes first, because it explains why those who copied it also match each other.
+    fn describe_match(&self, index: usize, item: &Item, mark: &Mark) -> Option<String> {
+        if let Some(percent) = mark.reference_match {
+            return Some(tr!("The code is a {percent}% match with a reference solution."));
+        }
+        let matches = self.entries[index].matches.get(item)?;
+        let (closest, percent) = matches.iter().max_by_key(|(_, percent)| **percent)?;
+        let student = &self.entries[*closest].submission.as_ref().ok()?.student;
+        let note = tr!("The code is a {percent}% match with that of {student}.");
+        Some(match matches.len() - 1 {
+            0 => note,
+            more => format!(
+                "{note} {}",
+                trn!("It also matches {n} other file.", "It also matches {n} other files.", more)
+            ),
+        })
     }
 
     /// Returns the table as CSV, with a header. Its cells are safe to open in a spreadsheet.
     pub fn to_csv(&self, titles: &Titles) -> String {
         let (items, mut text) = (self.items(), String::new());
+        let assignment = self.assignment();
         let header = ["student", "file", "status", "score", "out_of"].map(str::to_owned).into_iter();
         let title = |item: &Item| titles.get(item).cloned().unwrap_or_else(|| item.to_string());
         csv::write_row(&mut text, header.chain(items.iter().map(title)).chain(["notes".to_owned()]));
         for Row { file, student, status, score, out_of, marks, notes } in self.rows() {
-            let points = (0..items.len()).map(|index| match marks.get(index).map(|mark| mark.outcome) {
-                None | Some(Outcome::Ungraded | Outcome::Unassigned) => String::new(),
-                Some(outcome) => u8::from(outcome == Outcome::Solved).to_string(),
+            let points = items.iter().enumerate().map(|(index, item)| match (marks.get(index), assignment) {
+                (Some(mark), Some(it))
+                    if !matches!(mark.outcome, Outcome::Ungraded | Outcome::Unassigned) =>
+                {
+                    round_points(mark.credit * f64::from(it.weight(item))).to_string()
+                }
+                _ => String::new(),
             });
             let notes: Vec<String> = notes.iter().map(|note| with_title(note, titles)).collect();
             let student = student.map(String::from).unwrap_or_default();
@@ -296,15 +364,4 @@ impl Gradebook {
     pub fn csv_name(&self) -> String {
         format!("{}.csv", file_stem(&format!("{} grades", self.assignment().map_or("", Assignment::title))))
     }
-}
-
-/// Returns a mark for each exercise whose code was saved under another ID, as when a copied file has been renamed.
-fn reject_foreign_code(
-    Submission { student, answers, .. }: &Submission,
-) -> impl Iterator<Item = (Item, Mark)> {
-    let is_foreign = |(item, answer): &(&Item, &Answer)| {
-        matches!(item, Item::Exercise(_)) && answer.variant != Some(student.lab_variant())
-    };
-    let mark = || Mark::new(Outcome::Rejected, tr!("The code wasn’t written for this student’s variant."));
-    answers.iter().filter(is_foreign).map(move |(item, _)| (item.clone(), mark()))
 }

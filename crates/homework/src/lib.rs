@@ -1,31 +1,43 @@
 //! Homework without a server: assignments, submissions and grading by replay.
 //!
-//! An [`Assignment`] travels as a link. A student's ID draws their items from it, and seeds their [`Variant`] of
-//! each challenge. They hand in one [`Submission`].
+//! An [`Assignment`] travels as a link. A student's ID draws their items from it, and selects their variant of
+//! each puzzle. They hand in one [`Submission`].
 //!
-//! A submission holds runs and source code but no scores. The [`Gradebook`] splits a
-//! set of files into [`Task`]s, and turns the [`Mark`]s that come back into a table.
+//! A submission holds moves and source code but no scores. The [`Gradebook`] splits a
+//! set of files into [`Task`]s, and turns the [`Mark`]s that come back into a table. A [`Roster`] takes the
+//! scores back to Canvas or Moodle, and [`gradescope`] to Gradescope.
 //!
 //! The crate does no I/O. The web app and `faultline grade` load the lessons and decide where tasks run.
 
+mod archive;
 mod assignment;
 mod csv;
 mod exercise;
 mod gradebook;
+pub mod gradescope;
 mod mark;
+mod puzzle;
 mod review;
+mod roster;
+mod similarity;
 mod student;
 mod submission;
-mod variant;
 
-pub use assignment::{Assignment, AssignmentError, Item};
-pub use exercise::{grade_exercise, mark_exercise};
+pub use assignment::{Assignment, AssignmentError, Item, Options, file_title};
+pub use exercise::{grade_exercise, load_exercise, mark_exercise};
 pub use gradebook::{Gradebook, Row, Status, Task, Titles, with_title};
 pub use mark::{Mark, Outcome};
+pub use puzzle::{PlayedMove, grade_puzzle, played_moves, student_puzzle};
 pub use review::Review;
+pub use roster::{FilledRoster, Roster};
+pub use similarity::Fingerprint;
 pub use student::{StudentId, StudentIdError};
 pub use submission::{Answer, Submission, SubmissionError};
-pub use variant::{PlayedMove, Variant, VariantError, grade_challenge};
+
+/// Rounds to the two decimal places that gradebooks keep.
+fn round_points(points: f64) -> f64 {
+    (100.0 * points).round() / 100.0
+}
 
 /// Hashes a sequence of strings, with the same result on every platform.
 fn stable_hash<'a>(parts: impl IntoIterator<Item = &'a str>) -> u64 {

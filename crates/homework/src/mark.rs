@@ -2,7 +2,9 @@
 
 use serde::{Deserialize, Serialize};
 
-/// The verdict on an answer. Only [`Outcome::Solved`] earns a point.
+use crate::Fingerprint;
+
+/// The verdict on an answer. Only [`Outcome::Solved`] earns full credit.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Outcome {
@@ -21,20 +23,29 @@ pub enum Outcome {
 }
 
 /// An outcome with its evidence.
-#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Mark {
     /// The verdict.
     pub outcome: Outcome,
+    /// The share of the item's points that the answer earns, from 0 to 1.
+    pub credit: f64,
     /// One or two sentences that explain the verdict.
     pub reason: String,
     /// The URL that opens the student's run or code, relative to the site's root.
     pub link: Option<String>,
+    /// How closely the code matches a reference solution, in percent, if that's close enough to report.
+    #[serde(skip)]
+    pub reference_match: Option<usize>,
+    /// The code in the form in which it's compared with classmates'. Empty for a puzzle.
+    #[serde(skip)]
+    pub fingerprint: Fingerprint,
 }
 
 impl Mark {
-    /// Creates a mark that has no run to open.
+    /// Creates a mark that has no run to open, with full credit if it's solved and none otherwise.
     pub fn new(outcome: Outcome, reason: impl Into<String>) -> Mark {
-        Mark { outcome, reason: reason.into(), link: None }
+        let (credit, fingerprint) = (f64::from(outcome == Outcome::Solved), Fingerprint::default());
+        Mark { outcome, credit, reason: reason.into(), link: None, reference_match: None, fingerprint }
     }
 
     /// Creates the mark for an item that couldn't be graded. `reason` is a clause.

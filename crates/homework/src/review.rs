@@ -1,15 +1,15 @@
-//! The link that opens a student's answer to a challenge for their teacher.
+//! The link that opens a student's answer to a puzzle for their teacher.
 
 use crate::{Answer, Item, StudentId};
 
-/// One student's answer to one challenge. It has no mark, because the page that shows it replays it again.
+/// One student's answer to one puzzle. It has no mark, because the page that shows it replays it again.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct Review {
     /// The student whose variant the answer must solve.
     pub student: StudentId,
-    /// The challenge.
+    /// The puzzle.
     pub item: Item,
-    /// The untrusted run.
+    /// The untrusted moves.
     pub answer: Answer,
 }
 
@@ -22,7 +22,8 @@ impl Review {
         fragment.append_pair("student", student.as_str()).append_pair("item", &item.to_string());
         fragment.append_pair("language", &answer.language);
         fragment.extend_pairs(answer.moves.iter().map(|key| ("move", key)));
-        format!("homework/grade/#{}", fragment.append_pair("run", &answer.run).finish())
+        fragment.extend_pairs(answer.variant.map(|tag| ("variant", tag.to_string())));
+        format!("homework/grade/#{}", fragment.finish())
     }
 
     /// Decodes a whole link or only its fragment, with the `#`. Returns `None` if it isn't a review.
@@ -32,9 +33,9 @@ impl Review {
             pairs.filter(move |(key, _)| key == name).map(|(_, value)| value.into_owned())
         };
         let answer = Answer {
-            run: values("run").next()?,
             moves: values("move").collect(),
             language: values("language").next()?,
+            variant: values("variant").next().and_then(|tag| tag.parse().ok()),
             ..Answer::default()
         };
         let (student, item) = (values("student").next()?.parse().ok()?, values("item").next()?.parse().ok()?);

@@ -27,7 +27,7 @@ impl StudentId {
         &self.0
     }
 
-    /// Returns the seed of the random runs that judge this student's code.
+    /// Returns the seed of the random runs that judge this student's code. It also tags each of their answers.
     pub fn lab_variant(&self) -> u32 {
         crate::stable_hash([self.as_str()]) as u32
     }

@@ -4,7 +4,6 @@ use std::collections::BTreeMap;
 
 use faultline_i18n::tr;
 use faultline_lessons::Lesson;
-use faultline_sim::{Timeline, link};
 use serde::{Deserialize, Serialize};
 
 use crate::{Assignment, Item, StudentId};
@@ -14,51 +13,44 @@ const FORMAT: &str = "faultline-homework";
 /// The version that this build writes, and the newest that it reads.
 const VERSION: u32 = 1;
 
-/// A student's work on one item: a run for a challenge, or code for an exercise.
+/// A student's work on one item: moves for a puzzle, or code for an exercise.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Answer {
-    /// The run, encoded as in a share link.
-    #[serde(skip_serializing_if = "String::is_empty")]
-    pub run: String,
-    /// The keys of the moves that produced the run, if the challenge is played in moves.
+    /// The keys of the student's own moves, without their variant's opening.
     #[serde(skip_serializing_if = "Vec::is_empty")]
     pub moves: Vec<String>,
-    /// The language of the lesson that the run was made in, or empty for English. A translation renames nodes and
-    /// values, so a run replays only against the same one.
+    /// The language of the puzzle that the moves were made in, or empty for English. A translation renames nodes and
+    /// values, so moves replay only against the same one.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub language: String,
     /// The JavaScript source.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub code: String,
-    /// The variant that the code was written for, which ties it to a student as a run's seed does.
+    /// The student's [tag](StudentId::lab_variant), which gives away a copied file in which only the ID was changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub variant: Option<u32>,
 }
 
 impl Answer {
-    /// Records a run of `lesson` up to its cursor.
-    pub fn from_run(lesson: &Lesson, timeline: &Timeline, moves: Vec<String>) -> Answer {
-        let mut run = timeline.to_run();
-        run.length = run.cursor;
-        run.interventions.retain(|intervention| intervention.after < run.length);
-        // The entries that were performed are interventions too.
-        run.plan.clear();
-        Answer { run: link::encode(&run), moves, language: lesson.lang.clone(), ..Answer::default() }
-    }
-
-    /// Returns the site-relative URL of the lesson `slug` in this answer's language.
-    pub fn lesson_url(&self, slug: &str) -> String {
-        // The language comes from an untrusted file.
-        match self.language.as_bytes() {
-            [b'a'..=b'z', b'a'..=b'z'] => format!("lesson/{slug}/lesson.{}.json", self.language),
-            _ => format!("lesson/{slug}/lesson.json"),
-        }
+    /// Records a student's moves in `puzzle`.
+    pub fn from_moves(student: &StudentId, puzzle: &Lesson, moves: Vec<String>) -> Answer {
+        let (language, variant) = (puzzle.lang.clone(), Some(student.lab_variant()));
+        Answer { moves, language, variant, ..Answer::default() }
     }
 
     /// Records a student's source code for an exercise.
     pub fn from_code(student: &StudentId, code: String) -> Answer {
         Answer { code, variant: Some(student.lab_variant()), ..Answer::default() }
+    }
+
+    /// Returns the site-relative URL of the puzzle `slug` in this answer's language.
+    pub fn lesson_url(&self, slug: &str) -> String {
+        // The language comes from an untrusted file.
+        match self.language.as_bytes() {
+            [b'a'..=b'z', b'a'..=b'z'] => format!("puzzles/{slug}/lesson.{}.json", self.language),
+            _ => format!("puzzles/{slug}/lesson.json"),
+        }
     }
 }
 

@@ -1,230 +1,96 @@
-//! Grading by replay, against the course's own challenges.
+//! Grading a class's files, from the LMS's zip to its gradebook.
 
 use std::collections::BTreeMap;
+use std::io::Write;
 
-use faultline_catalog as catalog;
 use faultline_homework::{
-    Answer, Assignment, Gradebook, Item, Outcome, Review, Row, Status, StudentId, Submission, Variant,
-    grade_challenge, grade_exercise,
+    Answer, Assignment, Gradebook, Item, Options, Outcome, Roster, Row, Status, StudentId, Submission,
+    grade_exercise, grade_puzzle,
 };
-use faultline_lab::exercise::builtin;
-use faultline_lessons::runner::prepare_setup;
-use faultline_lessons::{Fault, Lesson, Settings, content};
-use faultline_sim::{Run, Script, Timeline, link};
+use faultline_lab::exercise::{builtin, reference_solutions};
+use faultline_lessons::player::move_keys;
+use faultline_lessons::{Lesson, content};
+use rawzip::{CompressionMethod, ZipArchiveWriter};
 
-/// A challenge that is played with messages and timers.
-const TASK: &str = "message-loss/alone";
-/// A challenge on three Raft servers, whose solution starts by cutting off S1.
-const RAFT: &str = "raft-logs/lacks-committed";
+const PUZZLE: &str = "puzzle/charge-her-twice";
+const ECHO: &str = "lab/echo";
 
 fn id(name: &str) -> StudentId {
     name.parse().unwrap()
 }
 
-fn lesson(slug: &str) -> Lesson {
-    content::lesson(slug).unwrap().unwrap()
+fn item(name: &str) -> Item {
+    name.parse().unwrap()
 }
 
-fn variant(item: &str, student: &str) -> Variant {
-    let (slug, goal) = item.split_once('/').unwrap();
-    Variant::new(&lesson(slug), goal, &id(student)).unwrap()
-}
-
-fn solution(variant: &Variant) -> Answer {
-    variant.play(&variant.lesson().steps[0].goals[0].solution).unwrap()
-}
-
-fn setup(variant: &Variant) -> Timeline {
-    prepare_setup(variant.lesson(), 0, &Settings::default()).unwrap().timeline
-}
-
-/// Returns the answer with its run edited and given a valid checksum.
-fn forge(answer: &Answer, edit: impl FnOnce(&mut Run)) -> Answer {
-    let mut run = link::decode(&answer.run).unwrap();
-    edit(&mut run);
-    Answer { run: link::encode(&run), ..answer.clone() }
-}
-
-#[track_caller]
-fn assert_rejected(variant: &Variant, answer: &Answer, reason: &str) {
-    let mark = variant.grade(answer);
-    assert!(mark.outcome == Outcome::Rejected && mark.reason.contains(reason), "{mark:?}");
-}
-
-/// The assignment editor offers all of these, so each must survive a change of seed.
-#[test]
-fn every_assignable_challenge_has_fair_variants() {
-    const STUDENTS: u32 = 3;
-    let mut problems = vec![];
-    for lesson in content::lessons().unwrap() {
-        for (_, _, goal) in lesson.assignable_goals() {
-            let mut report =
-                |problem: String| problems.push(format!("{}/{}: {problem}", lesson.slug, goal.id));
-            let mut seeds = 0;
-            for student in 0..STUDENTS {
-                let variant = match Variant::new(&lesson, &goal.id, &id(&format!("s{student}"))) {
-                    Ok(variant) => variant,
-                    Err(error) => {
-                        report(error.to_string());
-                        break;
-                    }
-                };
-                seeds += variant.seeds_tried();
-                let outcome = |script| variant.play(script).map(|answer| variant.grade(&answer).outcome);
-                if outcome(&goal.solution) != Ok(Outcome::Solved) {
-                    report("the solution doesn't score".to_owned());
-                }
-                if ["", &goal.wrong_path].into_iter().any(|script| outcome(script) == Ok(Outcome::Solved)) {
-                    report("doing nothing or the wrong path scores".to_owned());
-                }
-            }
-            if seeds > 8 * STUDENTS {
-                report(format!("only {STUDENTS} of {seeds} seeds are solvable"));
-            }
-        }
-    }
-    assert_eq!(problems, [""; 0]);
-}
-
-#[test]
-fn a_seed_that_the_solution_fails_on_is_skipped() {
-    let mut lesson = lesson("raft-logs");
-    let step = lesson.steps.iter_mut().find(|step| step.challenge).unwrap();
-    // The solution needs S1 to lead, and which server wins an election depends on the seed.
-    let stage = step.stage.as_mut().unwrap();
-    stage.before = stage.before.replacen("fire S1 election", "run until leader", 1);
-    let (goal, script) = (step.goals[0].id.clone(), step.goals[0].solution.clone());
-    let variants: Vec<_> =
-        (0..8).map(|n| Variant::new(&lesson, &goal, &id(&format!("s{n}"))).unwrap()).collect();
-    assert!(variants.iter().any(|variant| variant.seeds_tried() > 1));
-    assert!(variants.iter().all(|variant| variant.play(&script).is_ok()));
-}
-
-/// Files that students have already handed in must keep their grades.
-#[test]
-fn seeds_are_stable() {
-    assert_eq!(setup(&variant(TASK, "ana")).scenario().seed, 82_591_615_467_426);
-}
-
-#[test]
-fn a_run_counts_only_for_its_own_student_and_challenge() {
-    for item in [TASK, RAFT] {
-        let answer = solution(&variant(item, "ana"));
-        assert_eq!(variant(item, " ANA ").grade(&answer).outcome, Outcome::Solved);
-        assert_rejected(&variant(item, "bo"), &answer, "this student’s variant");
-    }
-    assert_rejected(&variant(RAFT, "ana"), &solution(&variant(TASK, "ana")), "another lesson");
-}
-
-#[test]
-fn a_run_in_a_translated_lesson_names_its_language() {
-    let spanish = content::translated_lesson("lamport-clocks", "es").unwrap().unwrap();
-    let variant = Variant::new(&spanish, "two-writers", &id("ana")).unwrap();
-    let answer = solution(&variant);
-    assert_eq!(variant.grade(&answer).outcome, Outcome::Solved);
-    assert_eq!(answer.lesson_url("lamport-clocks"), "lesson/lamport-clocks/lesson.es.json");
-    let hostile = Answer { language: "/../x".to_owned(), ..answer };
-    assert_eq!(hostile.lesson_url("lamport-clocks"), "lesson/lamport-clocks/lesson.json");
-}
-
-#[test]
-fn a_mark_links_to_the_student_and_their_moves() {
-    for (item, first_move) in [(TASK, "Deliver “#1 Meet at 8?”"), (RAFT, "Cut off S2, S3")] {
-        let variant = variant(item, "Ana & Bo #1");
-        let answer = solution(&variant);
-        let moves = variant.played_moves(&answer);
-        assert!(moves[0].label.contains(first_move) && moves.is_sorted_by_key(|it| it.end), "{moves:?}");
-        let review = Review::from_link(&variant.grade(&answer).link.unwrap());
-        assert_eq!(review, Some(Review { student: id("ana & bo #1"), item: item.parse().unwrap(), answer }));
-    }
-}
-
-#[test]
-fn settings_and_setup_are_enforced() {
-    let variant = variant(RAFT, "ana");
-    let answer = solution(&variant);
-    let knob = forge(&answer, |run| run.scenario.overrides.push(("loss".into(), "50%".into())));
-    assert_rejected(&variant, &knob, "settings");
-    assert_rejected(&variant, &forge(&answer, |run| run.scenario.nodes = 5), "settings");
-    assert_rejected(&variant, &forge(&answer, |run| run.length = 1_000_000), "too long");
-    assert_rejected(&variant, &Answer { run: answer.run[1..].to_owned(), ..answer }, "damaged");
-
-    let scenario = setup(&variant).scenario().clone();
-    let mut early = Timeline::new(scenario.clone(), catalog::build(&scenario).unwrap());
-    Script::parse("partition S1 | S2 S3\nrun 5s").unwrap().run(&mut early).unwrap();
-    assert_rejected(&variant, &Answer::from_run(variant.lesson(), &early, vec![]), "starting position");
-}
-
-#[test]
-fn a_task_allows_only_its_moves() {
-    let variant = variant(TASK, "ana");
-    let answer = solution(&variant);
-    let moves = [vec!["crash Ana".to_owned()], answer.moves.clone()].concat();
-    assert_rejected(&variant, &Answer { moves, ..answer.clone() }, "move 1");
-    // The right moves don't vouch for some other run, nor the right run for other moves.
-    assert_rejected(&variant, &Answer { moves: vec![], ..answer.clone() }, "more than");
-    assert_rejected(
-        &variant,
-        &Answer::from_run(variant.lesson(), &setup(&variant), answer.moves.clone()),
-        "more than",
-    );
-
-    let unfinished = variant.play(&answer.moves[..answer.moves.len() - 1].join("\n")).unwrap();
-    assert_eq!(variant.grade(&unfinished).outcome, Outcome::Unsolved);
-}
-
-#[test]
-fn a_task_keeps_to_its_budget() {
-    let mut lesson = lesson("raft-logs");
-    let step = lesson.steps.iter_mut().find(|step| step.challenge).unwrap();
-    let goal = step.goals[0].id.clone();
-    step.task.as_mut().unwrap().budget.push((Fault::Pause, 1));
-    let variant = Variant::new(&lesson, &goal, &id("ana")).unwrap();
-    assert!(variant.play("pause S1\nresume S1").is_ok());
-    assert!(variant.play("pause S1\nresume S1\npause S1").is_err_and(|reason| reason.contains("move 3")));
+/// Returns the puzzle without variants, so that its own solution works for everyone.
+fn puzzle() -> Lesson {
+    let mut lesson = content::lesson("charge-her-twice").unwrap().unwrap();
+    lesson.puzzle.as_mut().unwrap().variants.clear();
+    lesson
 }
 
 fn assignment(title: &str, items: &[&str]) -> Assignment {
-    Assignment::new(title, items.iter().map(|item| item.parse().unwrap()).collect()).unwrap()
+    Assignment::new(title, items.iter().copied().map(item).collect()).unwrap()
 }
 
 /// Returns the file of a student who has solved `items`.
 fn file(student: &str, assignment: &Assignment, items: &[&str]) -> String {
     let answer = |item: &str| match item.strip_prefix("lab/") {
         Some(slug) => Answer::from_code(&id(student), builtin(slug).unwrap().solution.to_owned()),
-        None => solution(&variant(item, student)),
+        None => {
+            let puzzle = puzzle();
+            let moves =
+                move_keys(&puzzle.steps[0].goals[0].solution).into_iter().map(str::to_owned).collect();
+            Answer::from_moves(&id(student), &puzzle, moves)
+        }
     };
-    let answers = items.iter().map(|item| (item.parse().unwrap(), answer(item))).collect();
+    let answers = items.iter().map(|name| (item(name), answer(name))).collect();
     Submission { student: id(student), assignment: assignment.clone(), answers }.to_json()
 }
 
-fn grade(assignment: Option<&Assignment>, files: &[&str]) -> Gradebook {
-    let mut book = Gradebook::default();
-    book.set_assignment(assignment.cloned());
-    for (index, text) in files.iter().enumerate() {
-        book.add_file(&format!("{index}.json"), Ok((*text).to_owned()));
-    }
+/// Returns a file with `code` as the answer to the first item.
+fn code_file(student: &str, assignment: &Assignment, code: &str) -> String {
+    let answers = [(assignment.items()[0].clone(), Answer::from_code(&id(student), code.to_owned()))].into();
+    Submission { student: id(student), assignment: assignment.clone(), answers }.to_json()
+}
+
+fn finish(mut book: Gradebook) -> Gradebook {
+    let puzzle = puzzle();
     for task in book.tasks() {
-        let mark = match &task.item {
-            Item::Challenge { lesson: slug, goal } => {
-                grade_challenge(&lesson(slug), goal, &task.student, &task.answer)
-            }
-            Item::Exercise(slug) => grade_exercise(slug, &task.student, &task.answer.code),
+        let mark = match task.item.is_exercise() {
+            true => grade_exercise(&task),
+            false => grade_puzzle(&puzzle, &task.item, &task.student, &task.answer),
         };
         book.record(&task, mark);
     }
     book
 }
 
+fn grade(assignment: Option<&Assignment>, files: &[&str]) -> Gradebook {
+    let mut book = Gradebook::default();
+    book.set_assignment(assignment.cloned());
+    for (index, text) in files.iter().enumerate() {
+        book.add_upload(&format!("{index}.json"), text.as_bytes());
+    }
+    finish(book)
+}
+
 #[track_caller]
-fn assert_row(row: &Row, status: Status, score: usize, note: &str) {
-    assert!((row.status, row.score) == (status, score) && row.notes.join(" ").contains(note), "{row:#?}");
+fn assert_row(row: &Row, status: Status, score: impl Into<f64>, note: &str) {
+    let notes = row.notes.join(" ");
+    assert!(
+        (row.status, row.score) == (status, score.into()) && notes.contains(note),
+        "{:?}",
+        (row.score, notes)
+    );
 }
 
 #[test]
 fn every_bad_file_gets_its_own_row() {
-    let week = assignment("Week 1", &[TASK, RAFT]);
-    let (ana, bo) = (file("ana", &week, &[TASK, RAFT]), file("bo", &week, &[TASK]));
+    let options = Options { weights: [(item(ECHO), 3)].into(), ..Options::default() };
+    let week = Assignment::with_options("Week 1", vec![item(PUZZLE), item(ECHO)], options).unwrap();
+    let (ana, bo) = (file("ana", &week, &[PUZZLE, ECHO]), file("bo", &week, &[PUZZLE]));
     let files = [
         &ana[..ana.len() / 2],
         &ana,
@@ -238,25 +104,25 @@ fn every_bad_file_gets_its_own_row() {
     let book = grade(None, &files);
     let rows = book.rows();
     assert_row(&rows[0], Status::Unreadable, 0, "cut off");
-    assert_row(&rows[1], Status::Graded, 2, "");
+    assert_row(&rows[1], Status::Graded, 4, "");
     assert_row(&rows[2], Status::Graded, 1, "");
-    assert_row(&rows[3], Status::Rejected, 0, "identical to the answer of ana");
-    assert_row(&rows[4], Status::Duplicate, 2, "Identical to 1.json");
+    assert_row(&rows[3], Status::Rejected, 0, "That ID is ana");
+    assert_row(&rows[4], Status::Duplicate, 4, "Identical to 1.json");
     assert_row(&rows[5], Status::Unreadable, 0, "isn’t a Faultline homework file");
     assert_row(&rows[6], Status::Unreadable, 0, "newer version");
     assert_row(&rows[7], Status::Unreadable, 0, "damaged");
 
-    let csv = book.to_csv(&[(TASK.parse().unwrap(), "Stand Bo up".to_owned())].into());
+    let csv = book.to_csv(&[(item(PUZZLE), "Twice".to_owned())].into());
     let lines: Vec<&str> = csv.lines().collect();
-    assert_eq!(lines[0], format!("student,file,status,score,out_of,Stand Bo up,{RAFT},notes"));
-    assert_eq!(lines[3], "bo,2.json,graded,1,2,1,0,");
-    assert!(lines[4].starts_with("'=eve,3.json,rejected,0,2,0,0,Stand Bo up: The run"), "{csv}");
+    assert_eq!(lines[0], "student,file,status,score,out_of,Twice,lab/echo,notes");
+    assert_eq!(lines[2..4], ["ana,1.json,graded,4,4,1,3,", "bo,2.json,graded,1,4,1,0,"]);
+    assert!(lines[4].starts_with("'=eve,3.json,rejected,0,4,0,0,Twice: The moves"), "{csv}");
 }
 
 #[test]
 fn a_file_cannot_choose_its_own_assignment() {
-    let (week, shorter) = (assignment("Week 1", &[TASK, RAFT]), assignment("Week 1", &[TASK]));
-    let (ana, bo) = (file("ana", &week, &[TASK]), file("bo", &shorter, &[TASK]));
+    let (week, shorter) = (assignment("Week 1", &[PUZZLE, ECHO]), assignment("Week 1", &[PUZZLE]));
+    let (ana, bo) = (file("ana", &week, &[PUZZLE]), file("bo", &shorter, &[PUZZLE]));
     for book in [grade(None, &[&bo, &ana]), grade(Some(&week), &[&bo])] {
         assert_eq!(book.assignment(), Some(&week));
         assert_row(&book.rows()[0], Status::OtherAssignment, 1, "different assignment");
@@ -265,37 +131,205 @@ fn a_file_cannot_choose_its_own_assignment() {
 }
 
 #[test]
+fn an_own_exercise_is_taken_from_the_teachers_assignment() {
+    let own = |slug: &str| {
+        let files = [(item("own-lab/mine"), builtin(slug).unwrap().markdown.to_owned())].into();
+        Assignment::with_options(
+            "Week 1",
+            vec![item("own-lab/mine")],
+            Options { files, ..Options::default() },
+        )
+        .unwrap()
+    };
+    let mut book = grade(None, &[&code_file("eve", &own("echo"), builtin("echo").unwrap().solution)]);
+    assert_row(&book.rows()[0], Status::Graded, 1, "");
+    book.set_assignment(Some(own("unique-ids")));
+    assert_row(&book.rows()[0], Status::Incomplete, 0, "");
+    assert_row(&finish(book).rows()[0], Status::OtherAssignment, 0, "");
+}
+
+#[test]
 fn two_different_files_with_one_id_are_both_flagged() {
-    let week = assignment("Week 1", &[TASK]);
-    let rows = grade(None, &[&file("ana", &week, &[]), &file("Ana", &week, &[TASK])]).rows();
+    let week = assignment("Week 1", &[PUZZLE]);
+    let rows = grade(None, &[&file("ana", &week, &[]), &file("Ana", &week, &[PUZZLE])]).rows();
     assert_row(&rows[0], Status::Duplicate, 0, "1.json");
     assert_row(&rows[1], Status::Duplicate, 1, "0.json");
 }
 
 #[test]
-fn code_is_judged_again_and_copies_are_flagged() {
-    let week = assignment("Week 1", &["lab/echo"]);
-    let with_code = |student, code: &str| {
-        let answers = [(week.items()[0].clone(), Answer::from_code(&id(student), code.to_owned()))].into();
-        Submission { student: id(student), assignment: week.clone(), answers }.to_json()
-    };
-    let echo = builtin("echo").unwrap();
-    let files = [
-        file("ana", &week, &["lab/echo"]),
-        with_code("bo", &echo.solution.replace('\n', "\n\n  ")),
-        with_code("cleo", &echo.exercise().starter),
-        with_code("dev", "export function ("),
-        file("ana", &week, &["lab/echo"]).replace("\"ana\"", "\"eve\""),
-    ];
+fn code_earns_credit_for_each_stage_that_it_passes() {
+    let (week, exercise) =
+        (assignment("Week 1", &["lab/broadcast"]), builtin("broadcast").unwrap().exercise());
+    let send_once = include_str!("../../lab/exercises/03-broadcast/send-once.js");
+    let files = [("ana", send_once), ("bo", exercise.starter.as_str()), ("cleo", "export function (")];
+    let files = files.map(|(student, code)| code_file(student, &week, code));
     let rows = grade(None, &files.each_ref().map(String::as_str)).rows();
-    assert_row(&rows[0], Status::SameCode, 1, "Same code as bo");
-    assert_row(&rows[1], Status::SameCode, 1, "Same code as ana");
-    assert_row(&rows[4], Status::Rejected, 0, "identical to the answer of ana");
-    for (row, reason) in rows[2..].iter().zip(["Passes 0 of", "doesn’t load"]) {
-        assert_row(row, Status::Graded, 0, "");
-        assert!(row.marks[0].reason.contains(reason) && row.marks[0].link.is_some(), "{row:?}");
+    assert_eq!(rows[0].marks[0].credit, 2.0 / exercise.stages.len() as f64);
+    for (row, reason) in rows.iter().zip(["Passes 2 of", "Passes 0 of", "doesn’t load"]) {
+        assert_eq!((row.status, row.score > 0.0), (Status::Graded, reason == "Passes 2 of"));
+        assert!(row.marks[0].reason.contains(reason), "{}", row.marks[0].reason);
     }
     assert!(rows[1].marks[0].link.as_ref().unwrap().contains("&student=bo&"));
+}
+
+/// Renames things, changes the layout and reorders the functions.
+fn disguise(code: &str) -> String {
+    let renamed =
+        code.replace("node", "self_").replace("msg", "m").replace("peer", "p").replace("  const ", "let ");
+    let functions: Vec<&str> = renamed.split("\n\n").collect();
+    Vec::from_iter(functions.into_iter().rev()).join("\n// My own work.\n").replace('\n', "\n\n    ")
+}
+
+#[test]
+fn disguised_copies_are_flagged_and_keep_their_score() {
+    // Every file passes Echo, so that only the code around it varies.
+    let (week, echo) = (assignment("Week 1", &[ECHO]), builtin("echo").unwrap().solution);
+    let own = "function tally(node, msg) {\nconst votes = msg.votes.filter(vote => vote.term >= node.state.term)\n\
+        while (votes.length > 3 && !msg.done) votes.shift()\n\
+        switch (typeof msg.kind) { case 'a': return votes[0] * 2; default: throw new Error(`no ${msg.kind}`) }\n\
+        return votes.reduce((sum, vote) => sum + vote.weight / 2, 0) || null\n}";
+    let reference = builtin("broadcast").unwrap().solution;
+    let extras = [own.to_owned(), disguise(own), disguise(reference), String::new(), String::new()];
+    let files =
+        (0..).zip(extras).map(|(n, extra)| code_file(&format!("s{n}"), &week, &format!("{echo}{extra}")));
+    let files: Vec<String> = files.collect();
+    let rows = grade(None, &Vec::from_iter(files.iter().map(String::as_str))).rows();
+    assert_row(&rows[0], Status::SimilarCode, 1, "100% match with that of s1");
+    assert_row(&rows[1], Status::SimilarCode, 1, "100% match with that of s0");
+    assert_row(&rows[2], Status::SimilarCode, 1, "match with a reference solution");
+    assert_row(&rows[3], Status::Graded, 1, "");
+    assert_row(&rows[4], Status::Graded, 1, "");
+}
+
+#[test]
+fn starter_code_is_never_a_match() {
+    let (week, starter) =
+        (assignment("Week 1", &["lab/paxos"]), builtin("paxos").unwrap().exercise().starter);
+    let rows = grade(None, &[&code_file("ana", &week, &starter), &code_file("bo", &week, &starter)]).rows();
+    assert!(rows.iter().all(|row| row.status == Status::Graded));
+}
+
+#[test]
+fn every_published_solution_is_a_reference() {
+    let folders = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lab/exercises")).unwrap();
+    let files = folders.flat_map(|folder| folder.unwrap().path().read_dir().unwrap()).flatten();
+    for file in files.filter(|file| file.file_name().to_string_lossy().starts_with("solution")) {
+        let code = std::fs::read_to_string(file.path()).unwrap();
+        assert!(reference_solutions().any(|solution| solution == code), "{:?}", file.path());
+    }
+}
+
+fn zip(files: &[(&str, &str)]) -> Vec<u8> {
+    let mut bytes = vec![];
+    let mut archive = ZipArchiveWriter::new(&mut bytes);
+    for (name, text) in files {
+        let file = archive.new_file(*name).compression_method(CompressionMethod::DEFLATE);
+        let (mut entry, config) = file.start().unwrap();
+        let mut checksummer = config.wrap(std::io::sink());
+        checksummer.write_all(text.as_bytes()).unwrap();
+        entry.write_all(&miniz_oxide::deflate::compress_to_vec(text.as_bytes(), 1)).unwrap();
+        entry.finish(checksummer.finish().unwrap().1).unwrap();
+    }
+    archive.finish().unwrap();
+    bytes
+}
+
+fn grade_zip(bytes: &[u8]) -> Vec<Row> {
+    let mut book = Gradebook::default();
+    book.add_upload("submissions.ZIP", bytes);
+    finish(book).rows()
+}
+
+#[test]
+fn a_bad_entry_does_not_stop_the_rest_of_a_zip() {
+    let ana = file("ana", &assignment("Week 1", &[PUZZLE]), &[PUZZLE]);
+    let huge = " ".repeat(Submission::MAX_BYTES + 1);
+    let files =
+        [("1", ana.as_str()), ("__MACOSX/._1", ""), ("bo.zip", "PK"), ("bomb", &huge), ("../2", &ana)];
+    let bytes = zip(&files);
+    let rows = grade_zip(&bytes);
+    assert_eq!(rows.len(), 4);
+    assert_row(&rows[0], Status::Graded, 1, "");
+    assert_row(&rows[1], Status::Unreadable, 0, "inside a zip");
+    assert_row(&rows[2], Status::Unreadable, 0, "too large");
+
+    // The offsets are those of the flags, the method and the checksum in the central directory.
+    let directory = bytes.windows(4).position(|window| window == b"PK\x01\x02").unwrap();
+    for (offset, reason) in [(8, "password"), (10, "unsupported"), (16, "damaged")] {
+        let mut damaged = bytes.clone();
+        damaged[directory + offset] ^= 1;
+        let rows = grade_zip(&damaged);
+        assert_row(&rows[0], Status::Unreadable, 0, reason);
+        assert_row(&rows[3], Status::Graded, 1, "");
+    }
+    let mut understated = zip(&[("bomb", &huge)]);
+    let directory = understated.windows(4).position(|window| window == b"PK\x01\x02").unwrap();
+    understated[directory + 24..directory + 28].copy_from_slice(&100_u32.to_le_bytes());
+    assert_row(&grade_zip(&understated)[0], Status::Unreadable, 0, "damaged");
+}
+
+#[test]
+fn an_unusable_zip_gets_one_row() {
+    let whole = zip(&[("a", "text")]);
+    let crowded = zip(&vec![("a", ""); 10_001]);
+    for (bytes, reason) in
+        [(&whole[..whole.len() - 30], "cut off"), (&zip(&[]), "empty"), (&crowded, "entries")]
+    {
+        let rows = grade_zip(bytes);
+        assert_eq!(rows.len(), 1);
+        assert_row(&rows[0], Status::Unreadable, 0, reason);
+    }
+}
+
+#[test]
+fn a_canvas_gradebook_gets_the_scores_of_those_who_handed_them_in() {
+    let week = assignment("Week 1", &[PUZZLE, ECHO]);
+    let ana = file("ana", &week, &[PUZZLE]);
+    let rows = grade_zip(&zip(&[
+        ("perezana_LATE_11_900_week-1-ana.json", &ana),
+        ("libo_12_901_x_11_900_week-1-ana.json", &ana),
+        ("week-1-zed.json", &file("zed", &week, &[])),
+    ]));
+    let csv = "Student,ID,SIS User ID,SIS Login ID,Section,Week 1 (77),Current Score\r\n,,,,,Manual Posting,\r\n    \
+        Points Possible,,,,,15.00,(read only)\r\n\"Pérez, Ana\",11,007,ana@example.edu,A,,\r\n\
+        \"Li, Bo\",12,008,bo,A,,\r\n\"Roy, Cleo\",13,009,cleo,A,EX,\r\n\"Student, Test\",14,,f00,A,,\r\n";
+    let roster = Roster::parse(csv.as_bytes()).unwrap();
+    let filled = roster.fill("Week 1", &rows);
+    assert_eq!(filled.csv, csv.replace(".edu,A,,", ".edu,A,7.5,"));
+    assert_eq!((filled.missing, filled.unmatched.len()), (vec!["Roy, Cleo".to_owned()], 2));
+    assert!(filled.unmatched[0].starts_with("Li, Bo handed in") && filled.unmatched[1].contains("ID zed"));
+
+    let added = roster.fill("Week 2", &rows).csv;
+    for part in ["(77),Week 2,Current Score", "15.00,2,(read only)", ".edu,A,,1,\r\n"] {
+        assert!(added.contains(part), "{added}");
+    }
+}
+
+#[test]
+fn moodle_worksheets_and_gradebooks_get_the_scores() {
+    let week = assignment("Week 1", &[PUZZLE, ECHO]);
+    let rows = grade_zip(&zip(&[
+        ("Ana Pérez_501_assignsubmission_file/week-1.json", &file("u007", &week, &[PUZZLE])),
+        ("Bo Li_502_assignsubmission_file_first.json", &file("bo", &week, &[])),
+        ("Bo Li_502_assignsubmission_file_second.json", &file("bo", &week, &[PUZZLE])),
+    ]));
+    let fill = |csv: &str| Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows);
+    let worksheet = fill(
+        "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\"\n\
+         \"Participant 501\",\"Ana Pérez\",ana@example.edu,Submitted,,\"5,00\"\n\
+         \"Participant 502\",\"Bo Li\",bo@example.edu,Submitted,,\"5,00\"",
+    );
+    assert!(worksheet.csv.contains("ana@example.edu,Submitted,\"2,5\","), "{}", worksheet.csv);
+    assert!(worksheet.csv.ends_with("bo@example.edu,Submitted,,\"5,00\"\r\n"), "{}", worksheet.csv);
+    assert!(
+        worksheet.unmatched[0].contains("counts anyway") && worksheet.unmatched[1].contains("several files")
+    );
+
+    let csv = "First name;Last name;ID number;Assignment: Week 1 (Real)\r\nAna;Pérez;U007;-\r\n";
+    assert_eq!(fill(csv).csv, csv.replace(";-", ";1"));
+    for other in ["", "a,b\n1,2", "Student,ID,Section\n"] {
+        assert!(Roster::parse(other.as_bytes()).is_err(), "{other}");
+    }
 }
 
 const POOL: [&str; 6] = ["lab/a", "lab/b", "lab/c", "lab/d", "lab/e", "lab/f"];
@@ -332,43 +366,23 @@ fn correcting_a_pool_replaces_at_most_one_item_per_student() {
     }
 }
 
-/// Links that teachers have already posted must keep their meaning.
+/// Links and files that already exist must keep their meaning.
 #[test]
-fn pool_links_and_draws_are_stable() {
-    let all = Assignment::from_link("title=Week+1&items=lab/a,lab/b&check=6626c7").unwrap();
-    assert_eq!(drawn(&all, "ana"), ["lab/a", "lab/b"]);
-    assert_eq!(all, pool("Week 1", &POOL[..2], 2));
-
-    let week = pool("Week 1", &POOL, 3);
-    assert_eq!(drawn(&week, " ANA "), ["lab/c", "lab/d", "lab/f"]);
-    let query = week.to_query();
-    assert_eq!(Assignment::from_link(&query), Ok(week));
-    for edit in ["&draw=1", ""] {
-        assert!(Assignment::from_link(&query.replace("&draw=3", edit)).is_err(), "{edit}");
-    }
-}
-
-#[test]
-fn a_draw_must_fit_its_pool() {
-    let text = file("ana", &pool("Week 1", &POOL, 3), &[]);
-    for draw in [0, 7] {
-        let refused = assignment("Week 1", &POOL).with_draw(Some(draw)).unwrap_err();
-        assert!(refused.to_string().contains("from 1 to 6"), "{refused}");
-        let edited = text.replace("\"draw\": 3", &format!("\"draw\": {draw}"));
-        assert_row(&grade(None, &[&edited]).rows()[0], Status::Unreadable, 0, "from 1 to 6");
-    }
+fn draws_and_tags_are_stable() {
+    assert_eq!(drawn(&pool("Week 1", &POOL, 3), " ANA "), ["lab/c", "lab/d", "lab/f"]);
+    assert_eq!(["ana", "bo"].map(|name| id(name).lab_variant()), [1_659_729_450, 4_094_508_086]);
 }
 
 #[test]
 fn only_the_items_drawn_from_a_pool_count() {
-    let week = pool("Week 1", &[TASK, RAFT], 1);
+    let week = pool("Week 1", &[PUZZLE, ECHO], 1);
     let students = (0..100).map(|n| format!("s{n}"));
-    let students: Vec<_> = students.filter(|it| drawn(&week, it) == [TASK]).take(3).collect();
+    let students: Vec<_> = students.filter(|it| drawn(&week, it) == [PUZZLE]).take(3).collect();
     let files = [
-        file(&students[0], &week, &[TASK]),
-        // These two have valid runs for an item that they didn't draw, and the second claims to have drawn it.
-        file(&students[1], &week, &[TASK, RAFT]),
-        file(&students[2], &pool("Week 1", &[RAFT], 1), &[RAFT]),
+        file(&students[0], &week, &[PUZZLE]),
+        // These two have valid answers to an item that they didn't draw, and the second claims to have drawn it.
+        file(&students[1], &week, &[PUZZLE, ECHO]),
+        file(&students[2], &pool("Week 1", &[ECHO], 1), &[ECHO]),
     ];
     for given in [Some(&week), None] {
         let book = grade(given, &files.each_ref().map(String::as_str));

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::Topology;
 
-pub use builtin::{BLANK, BUILTINS, Builtin, blank, blank_workloads, builtin};
+pub use builtin::{BLANK, BUILTINS, Builtin, blank, blank_workloads, builtin, reference_solutions};
 pub use parse::ExerciseError;
 pub(crate) use request::{RequestTemplate, Roster};
 pub(crate) use script::{Instruction, MessageAction, compile_script};

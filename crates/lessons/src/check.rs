@@ -256,6 +256,7 @@ enum Task {
     Step(usize),
     Quiz(usize),
     Searches(usize),
+    RandomPlay(usize),
     Text,
 }
 
@@ -273,7 +274,10 @@ impl Checker {
     pub fn new(lesson: Lesson) -> Checker {
         let report = Report::new(&lesson);
         let (runs, steps) = (0..runs::all(&lesson).len(), 0..lesson.steps.len());
-        let tasks = runs.map(Task::Run).chain(steps.clone().map(Task::Step)).chain(steps.map(Task::Searches));
+        let tasks = runs
+            .map(Task::Run)
+            .chain(steps.clone().map(Task::Step))
+            .chain(steps.flat_map(|it| [Task::Searches(it), Task::RandomPlay(it)]));
         let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
         Checker { lesson: Arc::new(lesson), report, tasks, completed_tasks: 0, rehearsals: vec![] }
     }
@@ -281,7 +285,7 @@ impl Checker {
     /// Skips the tasks' searches and random play, which take most of the time.
     #[must_use]
     pub fn without_searches(mut self) -> Checker {
-        self.tasks.retain(|task| !matches!(task, Task::Searches(_)));
+        self.tasks.retain(|task| !matches!(task, Task::Searches(_) | Task::RandomPlay(_)));
         for (index, step) in self.lesson.steps.iter().enumerate() {
             for goal in step.goals.iter().filter(|_| step.task.is_some()) {
                 let subject = format!("{}, goal {}", step_subject(&self.lesson, index), goal.id);
@@ -291,13 +295,20 @@ impl Checker {
         self
     }
 
+    /// Runs only the searches, which prove a puzzle's par and the outcome of each repair.
+    #[must_use]
+    pub fn only_searches(mut self) -> Checker {
+        self.tasks.retain(|task| matches!(task, Task::Searches(_)));
+        self
+    }
+
     /// Checks only the step with this index, apart from its text.
     #[must_use]
     pub fn only_step(mut self, index: usize) -> Checker {
         let runs = runs::all(&self.lesson);
         self.tasks.retain(|task| match *task {
             Task::Run(run) => runs[run].step == Some(index),
-            Task::Step(step) | Task::Searches(step) => step == index,
+            Task::Step(step) | Task::Searches(step) | Task::RandomPlay(step) => step == index,
             Task::Quiz(_) | Task::Text => false,
         });
         self
@@ -324,9 +335,8 @@ impl Checker {
                 rehearsals.push(Rehearsal { stills: vec![], ..rehearsal.unwrap_or_default() });
             }
             Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
-            Some(Task::Searches(step)) => {
-                hands::check_step(lesson, step, report);
-            }
+            Some(Task::Searches(step)) => hands::check_step(lesson, step, report),
+            Some(Task::RandomPlay(step)) => hands::check_play(lesson, step, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);
                 answers::check_answers(lesson, report);

@@ -39,6 +39,11 @@ impl LessonFile {
         name.split_once('.').map_or((name, None), |(slug, language)| (slug, Some(language)))
     }
 
+    /// Returns the file's location on disk.
+    pub fn location(&self) -> PathBuf {
+        repository_root().join(&self.path)
+    }
+
     /// Compiles the file as a lesson.
     pub fn compile(&self) -> Result<Lesson, CompileError> {
         compile(&self.path, &self.text)
@@ -106,10 +111,12 @@ const CONTENT_DIR: &str = "crates/lessons/content";
 const INCIDENTS_DIR: &str = "incidents";
 /// The directory of the playgrounds that no lesson ends with. Each is a lesson of one step.
 const PLAYGROUNDS_DIR: &str = "playgrounds";
+/// The directory of the puzzles.
+const PUZZLES_DIR: &str = "puzzles";
 
 /// Returns all lesson files in chapter order, excluding translations.
 pub fn files() -> Result<Vec<LessonFile>, CompileError> {
-    originals(|dir| ![INCIDENTS_DIR, PLAYGROUNDS_DIR].contains(&dir))
+    originals(|dir| ![INCIDENTS_DIR, PLAYGROUNDS_DIR, PUZZLES_DIR].contains(&dir))
 }
 
 /// Returns the PO files of all translations.
@@ -125,6 +132,18 @@ pub fn playground_files() -> Result<Vec<LessonFile>, CompileError> {
 /// Compiles the playgrounds that no lesson ends with.
 pub fn playgrounds() -> Result<Vec<Lesson>, CompileError> {
     in_parallel(&playground_files()?, LessonFile::compile).into_iter().collect()
+}
+
+/// Returns the files of the puzzles in the order of `content/puzzles.txt`, excluding translations.
+pub fn puzzle_files() -> Result<Vec<LessonFile>, CompileError> {
+    let (mut files, order) = (originals(|dir| dir == PUZZLES_DIR)?, read_content_file("puzzles.txt"));
+    files.sort_by_key(|file| position(&order, file.slug()));
+    Ok(files)
+}
+
+/// Compiles the puzzles in the order of the campaign.
+pub fn puzzles() -> Result<Vec<Lesson>, CompileError> {
+    in_parallel(&puzzle_files()?, LessonFile::compile).into_iter().collect()
 }
 
 /// Compiles all incidents in the order of `content/incidents.txt`.
@@ -204,7 +223,7 @@ pub fn lessons() -> Result<Vec<Lesson>, CompileError> {
     Ok(lessons)
 }
 
-/// Compiles the lesson, incident or playground with the given slug, or returns `None` if it doesn't exist. The slug
+/// Compiles the lesson, puzzle, incident or playground with the given slug, or returns `None` if it doesn't exist. The slug
 /// `<protocol>-playground` names a protocol's sandbox, even if that comes from a lesson's last step.
 pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
     let mut files = match originals(|_| true) {
@@ -216,7 +235,7 @@ pub fn lesson(slug: &str) -> Option<Result<Lesson, CompileError>> {
     }
     let protocol = slug.strip_suffix("-playground")?;
     let (order, line) = (read_content_file("course.txt"), format!("protocol: {protocol}"));
-    files.retain(|file| file.text.contains(&line));
+    files.retain(|file| file.text.contains(&line) && !file.path.contains(PUZZLES_DIR));
     files.sort_by_key(|file| position(&order, file.slug()));
     files.iter().find_map(|file| file.compile().map(|lesson| sandbox::find(protocol, [&lesson])).transpose())
 }
@@ -280,7 +299,7 @@ mod tests {
             let (chapter, entry) =
                 find_lesson(&lesson.slug).unwrap_or_else(|| panic!("{} is missing", lesson.slug));
             let actual = (entry.title, entry.minutes, usize::from(entry.steps), chapter.number);
-            let expected = (&*lesson.title, lesson.minutes, lesson.main_steps().len(), lesson.chapter);
+            let expected = (&*lesson.title, lesson.minutes, lesson.steps.len(), lesson.chapter);
             assert_eq!(actual, expected);
             let directory = format!("{CONTENT_DIR}/{:02}-", lesson.chapter);
             assert!(

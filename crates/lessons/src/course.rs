@@ -15,8 +15,9 @@ pub use path::{LearningPath, learning_paths};
 pub use search::Query;
 
 /// The untranslated label and the path of each link in the site's navigation. The home page comes first.
-pub const SITE_LINKS: [(&str, &str); 6] = [
+pub const SITE_LINKS: [(&str, &str); 7] = [
     (msg!("Lessons"), "./"),
+    (msg!("Puzzles"), "puzzles/"),
     (msg!("Code lab"), "lab/"),
     (msg!("Sandbox"), "sandbox/"),
     (msg!("Glossary"), "glossary/"),
@@ -47,7 +48,7 @@ pub struct LessonEntry {
     pub hook: &'static str,
     /// The estimated duration, in minutes.
     pub minutes: u8,
-    /// The number of steps, not counting challenges.
+    /// The number of steps.
     pub steps: u8,
     /// The unparsed search terms and translations: `TCP;ack | es`. May be empty.
     details: &'static str,

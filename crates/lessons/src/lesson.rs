@@ -8,6 +8,7 @@ mod goal;
 mod matching;
 mod outcome;
 mod panel;
+mod puzzle;
 mod question;
 mod recap;
 mod rules;
@@ -25,6 +26,7 @@ pub use goal::{Goal, Mistake};
 pub use matching::{MAX_PAIR_WORDS, MAX_PAIRS, MIN_PAIRS, Matching, Pair};
 pub use outcome::OutcomeRule;
 pub use panel::{CodeLine, Panel};
+pub use puzzle::{Puzzle, PuzzleEntry, Variant};
 pub use question::{Choice, Prediction, Question, QuestionKind};
 pub use recap::{DefinedTerm, Recap};
 pub use rules::{ClientRequest, Control, Fault, Playground, RepairOutcome, Repairs, Rules};
@@ -106,7 +108,7 @@ pub struct Lesson {
     /// Notes for teachers on the lesson's design.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub notes: Vec<String>,
-    /// The main steps (at most [`MAX_STEPS`]), followed by the challenges.
+    /// The steps, at most [`MAX_STEPS`].
     pub steps: Vec<Step>,
     /// The [`QUIZ_LENGTH`] questions of the optional quiz at the end.
     pub quiz: Vec<Question>,
@@ -115,6 +117,9 @@ pub struct Lesson {
     /// The name of the file beside the lesson that has the solutions of its open tasks. Empty if there is none.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub solutions: String,
+    /// The par and the variants, if this is a puzzle.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub puzzle: Option<Puzzle>,
 }
 
 /// The description of an experiment that a page displays before the worker runs it.
@@ -169,9 +174,6 @@ pub struct Trial {
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
 pub struct Step {
     pub title: String,
-    /// Whether this is an optional step offered after the end of the lesson.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub challenge: bool,
     /// The introduction, at most [`MAX_WORDS`] words.
     pub prose: Vec<Block>,
     /// The step's run. If `None`, the previous step's run stays on the stage.
@@ -287,9 +289,8 @@ pub struct ContrastSide {
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum LessonPart {
     FirstStep,
-    /// The steps and the challenges.
     Steps,
-    /// The steps, the challenges and the quiz.
+    /// The steps and the quiz.
     All,
 }
 
@@ -312,21 +313,9 @@ impl Lesson {
         !self.recap.omits.is_empty()
     }
 
-    /// Returns the steps without the challenges.
-    pub fn main_steps(&self) -> &[Step] {
-        let end = self.steps.iter().position(|step| step.challenge).unwrap_or(self.steps.len());
-        &self.steps[..end]
-    }
-
-    /// Returns the challenges with their indexes in `steps`.
-    pub fn challenges(&self) -> impl Iterator<Item = (usize, &Step)> {
-        self.steps.iter().enumerate().filter(|(_, step)| step.challenge)
-    }
-
-    /// Returns the goals of the challenges that can be assigned as homework, each with its step and that step's index.
-    pub fn assignable_goals(&self) -> impl Iterator<Item = (usize, &Step, &Goal)> {
-        let tasks = self.challenges().filter(|(_, step)| step.task.is_some());
-        tasks.flat_map(|(index, step)| step.goals.iter().map(move |goal| (index, step, goal)))
+    /// Returns `true` if the checks of wording and of tasks that need thought apply.
+    pub fn has_house_style(&self) -> bool {
+        self.has_summary() || self.puzzle.is_some()
     }
 
     /// Returns the scenario for a run with the given overrides.

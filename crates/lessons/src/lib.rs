@@ -68,12 +68,14 @@ pub use lesson::{
     Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
     Control, DefinedTerm, Dial, ExperimentSummary, Fault, Goal, Lesson, LessonPart, MAX_PAIR_WORDS,
     MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake, NodePosition, Note, NoteAnchor,
-    OrderingTask, OutcomeRule, Pair, Panel, Playground, Prediction, Provenance, QUIZ_LENGTH, Question,
-    QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules, ScriptedRun, Setting, Settings,
-    Source, Stage, Statistic, Step, StepPane, Trial, Verb, XAxis,
+    OrderingTask, OutcomeRule, Pair, Panel, Playground, Prediction, Provenance, Puzzle, PuzzleEntry,
+    QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules,
+    ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step, StepPane, Trial, Variant, Verb, XAxis,
 };
 #[cfg(feature = "site")]
-pub use pages::{PageSource, not_found_html, pages, site_header, teach_messages};
+pub use pages::{
+    EncodeAssignment, PageSource, not_found_html, pages, puzzle_messages, site_header, teach_messages,
+};
 pub use progress::{
     GoalCost, LessonProgress, MatchingAnswer, PROGRESS_VERSION, PredictionAnswer, Progress, QuizAnswer,
 };

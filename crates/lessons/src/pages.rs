@@ -7,6 +7,7 @@ mod glossary;
 mod home;
 mod homework;
 mod incidents;
+mod puzzles;
 mod sandboxes;
 mod starters;
 mod teach;
@@ -20,7 +21,8 @@ use faultline_i18n::msg;
 use faultline_model::KnobKind;
 use faultline_model::text::escape;
 
-pub use self::teach::teach_messages;
+pub use self::puzzles::puzzle_messages;
+pub use self::teach::{EncodeAssignment, teach_messages};
 use self::translated::{Messages, with_translations};
 use crate::lesson::{Lesson, Step};
 use crate::prose::{Block, Inline};
@@ -43,7 +45,9 @@ pub struct PageSource {
 }
 
 /// Generates all pages of the site. Fails if a lesson doesn't compile or a translation doesn't parse.
-pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
+///
+/// `encode` makes the links of the ready-made assignments on the teachers' page.
+pub fn pages(encode: EncodeAssignment) -> Result<Vec<PageSource>, crate::CompileError> {
     let lessons = content::lessons()?;
     let translations = content::translations()?;
     let (mut pages, mut translated) = (vec![], vec![]);
@@ -91,7 +95,12 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
         pages.push(sandbox);
     }
     pages.push(incidents::page()?);
-    pages.extend(homework::pages(&lessons, &translated));
+    let with_translations =
+        |puzzle: &Lesson| Ok([vec![puzzle.clone()], translate(puzzle, &translations)?].concat());
+    let campaign =
+        content::puzzles()?.iter().map(with_translations).collect::<Result<Vec<_>, crate::CompileError>>()?;
+    pages.extend(puzzles::pages(&campaign));
+    pages.extend(homework::pages());
     let outline = content::outline();
     pages.extend(tools::pages(&outline)?);
     // The app reads the outline before it replaces the static content.
@@ -103,7 +112,7 @@ pub fn pages() -> Result<Vec<PageSource>, crate::CompileError> {
     let mut home = home::page(&lessons);
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
     pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
-    pages.push(teach::page(&lessons, &translated));
+    pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign, encode)]);
     Ok(pages)
 }
 
@@ -197,13 +206,10 @@ fn lesson_html(lesson: &Lesson) -> String {
         let _ = writeln!(html, "<li>{}</li>", escape(objective));
     }
     html.push_str("</ul>\n<h2>Steps</h2>\n<ol>\n");
-    for step in lesson.main_steps() {
+    for step in &lesson.steps {
         let _ = writeln!(html, "<li>{}</li>", step_html(step));
     }
     html.push_str("</ol>\n");
-    for (_, step) in lesson.challenges() {
-        let _ = writeln!(html, "<h2>Challenge</h2>\n{}", step_html(step));
-    }
     for experiment in &lesson.experiments {
         let (title, description) = (escape(&experiment.title), escape(&experiment.about));
         let _ = writeln!(html, "<h2>Experiment: {title}</h2>\n<p>{description}</p>");
@@ -326,7 +332,7 @@ mod tests {
 
     #[test]
     fn lessons_have_pages_and_links_resolve() {
-        let pages = pages().unwrap();
+        let pages = pages(|_, _| Some("homework/".to_owned())).unwrap();
         for lesson in content::lessons().unwrap() {
             for dir in ["lesson", "embed"] {
                 let path = format!("{dir}/{}/", lesson.slug);
@@ -343,9 +349,10 @@ mod tests {
                 let path = path.split('?').next().unwrap();
                 let has_anchor =
                     |page: &PageSource| anchor.is_empty() || page.html.contains(&format!("id=\"{anchor}\""));
-                // The build adds the embedding guide.
+                // The build adds the embedding guide and the code lab.
                 let known = target.starts_with("https://")
-                    || ["./", "embedding/", "lab/"].contains(&target)
+                    || target.starts_with("lab/")
+                    || ["./", "embedding/"].contains(&target)
                     || pages.iter().any(|page| page.path == path && has_anchor(page));
                 assert!(known, "{} links to {target}", page.path);
             }
@@ -354,7 +361,7 @@ mod tests {
 
     #[test]
     fn only_the_home_page_carries_hooks_and_search_terms() {
-        for page in pages().unwrap() {
+        for page in pages(|_, _| None).unwrap() {
             let outline = page.html.split_once("<pre id=\"course\"").map_or("", |(_, outline)| outline);
             assert_eq!(outline.contains("sequence number"), page.path.is_empty(), "{}", page.path);
             assert_eq!(outline.contains("The thundering herd"), page.path.is_empty(), "{}", page.path);

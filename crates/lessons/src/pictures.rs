@@ -1,4 +1,4 @@
-//! Small still pictures: on the card of a lesson or a playground, and above a quiz question.
+//! Small still pictures: on the card of a lesson, a puzzle or a playground, and above a quiz question.
 
 use std::sync::Arc;
 
@@ -25,6 +25,11 @@ pub fn of_playground(mut lesson: Lesson) -> Option<Frame> {
         (dare.solution, dare.wrong_path, dare.mistakes) = Default::default();
     }
     rehearse(&Arc::new(lesson), 0).ok()?.stills.pop().map(draw)
+}
+
+/// Draws a puzzle's starting position, which gives nothing away. Returns `None` if that can't be set up.
+pub fn of_puzzle(lesson: Lesson) -> Option<Frame> {
+    opening(&Arc::new(lesson)).map(draw)
 }
 
 /// Draws the situation that a quiz question asks about. Returns `None` if it has none, or if that can't be played.

@@ -64,7 +64,7 @@ pub enum Input {
     Next,
     /// Moves to the previous screen.
     Back,
-    /// Opens the step or challenge with this index.
+    /// Opens the step with this index.
     Open(usize),
     /// Answers the step's prediction with this option.
     Predict(usize),
@@ -102,6 +102,8 @@ pub enum Input {
     HintFor(usize),
     /// Plays the solution of the dare with this index.
     ShowDare(usize),
+    /// Plays someone else's moves in the task, one per line. In a puzzle, that counts as a hint.
+    Replay(String),
     /// Answers the player's [`Player::inquiry`].
     Advise(Inquiry, Advice),
     /// Takes back moves until the goal is within reach again.
@@ -254,6 +256,8 @@ struct Visit {
     is_foreign: bool,
     /// Whether the ordering exercise displays its solution.
     shows_order: bool,
+    /// The moves that a puzzle's variant starts with, which can't be undone.
+    opening: Vec<Move>,
     /// The learner's moves, each with the cursor position before it.
     moves_made: Vec<(Move, u32)>,
     /// The moves offered at the last decision.
@@ -274,6 +278,10 @@ struct Visit {
     advice: Option<(Inquiry, Advice)>,
     /// Whether the learner has asked to see the next move.
     wants_hint: bool,
+    /// Whether the learner has been told what a hint costs, so that the next request gets one.
+    knows_hint_cost: bool,
+    /// The stars that this attempt at a puzzle has earned.
+    stars: Option<u8>,
     /// The knob that is being dragged.
     dragged: Option<OpenMove>,
     /// The machines that have been tapped to form one side of a partition, while the learner is picking them.
@@ -382,6 +390,11 @@ impl Player {
             Input::Control(control, value) => self.set_control(control, value, timeline),
             Input::HintFor(index) => self.reveal_hint_for(index),
             Input::ShowDare(index) => self.show_dare(index)?,
+            Input::Replay(moves) => {
+                self.runner.record_hint();
+                self.demonstrate(&moves)?;
+                self.commands.push(Command::Play);
+            }
             Input::Advise(inquiry, advice) => self.accept_advice(inquiry, advice),
             Input::Backtrack => self.backtrack(timeline)?,
             Input::AttackRepair => self.attack_repair()?,

@@ -16,7 +16,7 @@ pub const PROGRESS_VERSION: u16 = 1;
 pub struct Progress {
     /// The storage format version, normally [`PROGRESS_VERSION`].
     pub version: u16,
-    /// The progress in each lesson, by slug.
+    /// The progress in each lesson and puzzle, by slug.
     #[serde(default)]
     pub lessons: SortedMap<String, LessonProgress>,
     /// The wrong answers scheduled for review, oldest first.
@@ -60,6 +60,10 @@ pub struct LessonProgress {
     pub failed_attempts: u32,
     /// Whether the learner has reached the final screen.
     pub completed: bool,
+    /// The most stars that a win of this puzzle has earned. A lesson has none.
+    pub stars: u8,
+    /// Whether the learner has taken a hint in this puzzle, or watched a solution.
+    pub used_hint: bool,
 }
 
 /// An answer to a prediction.
@@ -165,6 +169,8 @@ impl LessonProgress {
         self.quiz_retry = self.quiz_retry.take().or_else(|| other.quiz_retry.clone());
         self.failed_attempts = self.failed_attempts.max(other.failed_attempts);
         self.completed |= other.completed;
+        self.stars = self.stars.max(other.stars);
+        self.used_hint |= other.used_hint;
     }
 }
 

@@ -13,7 +13,7 @@ mod watch;
 
 use std::sync::Arc;
 
-use crate::{Goal, GoalCost, Lesson, LessonProgress, PredictionAnswer, QuizAnswer, Step};
+use crate::{Goal, GoalCost, Lesson, LessonProgress, PredictionAnswer, Puzzle, QuizAnswer, Step};
 
 pub use matching::Pairing;
 pub use prepare::{
@@ -76,8 +76,9 @@ impl LessonRunner {
     /// Resumes a lesson from saved progress, discarding any entries that don't fit this version of the
     /// lesson.
     pub fn new(lesson: Arc<Lesson>, mut progress: LessonProgress) -> LessonRunner {
-        let last = lesson.main_steps().len().saturating_sub(1) as u32;
-        progress.step = progress.step.min(last);
+        let last = lesson.steps.len().saturating_sub(1) as u32;
+        progress.step =
+            if lesson.puzzle.is_some() && progress.completed { 0 } else { progress.step.min(last) };
         progress.reached = progress.reached.clamp(progress.step, last);
         progress.predictions.retain(|answer| {
             let prediction = lesson.steps.get(answer.step as usize).and_then(|step| step.prediction.as_ref());
@@ -137,7 +138,7 @@ impl LessonRunner {
         let solved = step.goals.iter().all(|goal| self.progress.goals.contains_key(&goal.id));
         // A revisited step is complete, unless its task was skipped or its prediction was only just answered.
         let is_revisit = self.progress.completed || self.progress.reached > self.progress.step;
-        let is_open = step.challenge || step.task.is_some() && !solved;
+        let is_open = step.task.is_some() && !solved;
         if is_revisit && !is_open && !(step.has_prediction() && self.completed_phase.is_none()) {
             return Phase::Done;
         }
@@ -210,6 +211,37 @@ impl LessonRunner {
         self.progress.attacks.insert(goal.to_owned(), moves);
     }
 
+    /// Returns the puzzle whose task is the current step.
+    pub fn puzzle(&self) -> Option<&Puzzle> {
+        self.lesson.puzzle.as_ref().filter(|_| self.screen == Screen::Step(0))
+    }
+
+    /// If the current step is a puzzle's task, returns the stars for a win in `moves` moves, and keeps the best result.
+    pub(crate) fn record_win(&mut self, moves: u32) -> Option<u8> {
+        let stars = self.puzzle()?.stars(moves, self.progress.used_hint);
+        self.progress.stars = self.progress.stars.max(stars);
+        Some(stars)
+    }
+
+    /// Returns `true` if a hint would put a star out of reach.
+    pub fn hint_costs_star(&self) -> bool {
+        let is_at_stake = !self.progress.used_hint && self.progress.stars < Puzzle::MAX_STARS;
+        is_at_stake && self.puzzle().is_some_and(|puzzle| !puzzle.is_homework)
+    }
+
+    /// Records that a puzzle's player has had help, which rules out the third star.
+    pub(crate) fn record_hint(&mut self) {
+        self.progress.used_hint |= self.puzzle().is_some();
+    }
+
+    /// Makes a puzzle's task and repair unsolved again, for another try at par. The stars stay.
+    pub(crate) fn reopen_puzzle(&mut self) {
+        if self.puzzle().is_some() {
+            self.progress.goals = Default::default();
+            (self.progress.reached, self.progress.completed) = (0, false);
+        }
+    }
+
     /// Returns the lowest cost at which a goal was met, if it was.
     pub fn goal_cost(&self, goal: &str) -> Option<GoalCost> {
         self.progress.goals.get(goal).copied()
@@ -254,9 +286,9 @@ impl LessonRunner {
         answers.iter().copied().find(|answer| answer.question as usize == question)
     }
 
-    /// Returns `true` on the last main step if the quiz has yet to be finished.
+    /// Returns `true` on the last step if the quiz has yet to be finished.
     pub fn is_before_quiz(&self) -> bool {
-        self.screen == Screen::Step(self.lesson.main_steps().len().saturating_sub(1))
+        self.screen == Screen::Step(self.lesson.steps.len().saturating_sub(1))
             && self.progress.quiz.len() < self.lesson.quiz.len()
     }
 
@@ -276,10 +308,10 @@ impl LessonRunner {
         (score(&self.progress.quiz), self.progress.quiz_retry.as_deref().and_then(score))
     }
 
-    /// Returns the fraction of the main steps' predictions and goals that the learner got right, from 0 to 1. Dares
+    /// Returns the fraction of the predictions and goals that the learner got right, from 0 to 1. Dares
     /// don't count.
     pub fn score(&self) -> f64 {
-        let question_count = self.lesson.main_steps().iter().filter(|step| step.has_prediction()).count();
+        let question_count = self.lesson.steps.iter().filter(|step| step.has_prediction()).count();
         let correct = self.progress.predictions.iter().filter(|answer| answer.correct).count();
         let correct_matchings = self
             .progress
@@ -287,16 +319,16 @@ impl LessonRunner {
             .iter()
             .filter(|answer| answer.correct_count() == answer.effects.len())
             .count();
-        let main_goals =
-            || self.lesson.main_steps().iter().filter(|step| !step.has_dares()).flat_map(|step| &step.goals);
-        let met = main_goals().filter(|goal| self.progress.goals.contains_key(&goal.id)).count();
-        (correct + correct_matchings + met) as f64 / (question_count + main_goals().count()).max(1) as f64
+        let required =
+            || self.lesson.steps.iter().filter(|step| !step.has_dares()).flat_map(|step| &step.goals);
+        let met = required().filter(|goal| self.progress.goals.contains_key(&goal.id)).count();
+        (correct + correct_matchings + met) as f64 / (question_count + required().count()).max(1) as f64
     }
 
     /// Moves to the next screen.
     pub fn advance(&mut self) -> Screen {
         match self.screen {
-            Screen::Step(step) if step + 1 < self.lesson.main_steps().len() => self.enter_step(step + 1),
+            Screen::Step(step) if step + 1 < self.lesson.steps.len() => self.enter_step(step + 1),
             _ => {
                 self.screen = Screen::End;
                 self.progress.completed = true;
@@ -305,17 +337,16 @@ impl LessonRunner {
         self.screen
     }
 
-    /// Moves to the previous screen, if any. From a challenge, returns to the final screen.
+    /// Moves to the previous screen, if any.
     pub fn back(&mut self) -> Screen {
         match self.screen {
-            Screen::Step(step) if step >= self.lesson.main_steps().len() => self.screen = Screen::End,
             Screen::Step(step) => self.enter_step(step.saturating_sub(1)),
-            Screen::End => self.enter_step(self.lesson.main_steps().len().saturating_sub(1)),
+            Screen::End => self.enter_step(self.lesson.steps.len().saturating_sub(1)),
         }
         self.screen
     }
 
-    /// Jumps to a step or challenge, clamping the index. An unanswered prediction still comes first.
+    /// Jumps to a step, clamping the index. An unanswered prediction still comes first.
     pub fn go_to(&mut self, step: usize) {
         self.enter_step(step.min(self.lesson.steps.len().saturating_sub(1)));
     }
@@ -325,8 +356,7 @@ impl LessonRunner {
         self.progress.step = step as u32;
         // If the prediction was answered earlier, the learner has already seen the outcome.
         self.completed_phase = self.is_answered().then_some(Phase::Watch);
-        let last = self.lesson.main_steps().len().saturating_sub(1) as u32;
-        self.progress.reached = self.progress.reached.max(self.progress.step.min(last));
+        self.progress.reached = self.progress.reached.max(self.progress.step);
     }
 }
 

@@ -18,7 +18,7 @@ pub fn find<'l>(protocol: &str, lessons: impl IntoIterator<Item = &'l Lesson>) -
 /// Returns the index of the step of `lesson` that is a playground of `protocol`, with dares.
 pub fn playground_index(protocol: &str, lesson: &Lesson) -> Option<usize> {
     let runs_protocol = |index: usize| lesson.scenario(&lesson.settings_at(index)).protocol == protocol;
-    (0..lesson.main_steps().len()).find(|&index| lesson.steps[index].has_dares() && runs_protocol(index))
+    (0..lesson.steps.len()).find(|&index| lesson.steps[index].has_dares() && runs_protocol(index))
 }
 
 /// Returns a lesson that has only the given step, with the step's settings as its own.

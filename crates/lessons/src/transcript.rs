@@ -32,9 +32,9 @@ pub struct Transcript {
     pub title: String,
     /// The estimated time to complete every activity once.
     pub minutes: f64,
-    /// The main steps and the summary.
+    /// The steps and the summary.
     pub lines: Vec<Line>,
-    /// The challenges and the quiz.
+    /// The quiz.
     pub extras: Vec<Line>,
 }
 
@@ -95,7 +95,7 @@ pub enum LineKind {
     Button,
     /// The outcome banner at the end of a run. The anchor is its tone.
     Outcome,
-    /// The start of the summary, the challenges or the quiz.
+    /// The start of the summary or the quiz.
     Heading,
     /// A term in the summary, with its definition.
     Definition,
@@ -156,19 +156,11 @@ impl Transcript {
             lines: vec![],
             elapsed_ms: 0.0,
         };
-        let main_count = lesson.main_steps().len();
-        for (index, rehearsal) in rehearsals.iter().enumerate().take(main_count) {
+        for (index, rehearsal) in rehearsals.iter().enumerate() {
             transcriber.add_step(index, &rehearsal.runs);
         }
         transcriber.add_summary();
         let (lines, minutes) = (std::mem::take(&mut transcriber.lines), transcriber.elapsed_ms / 60_000.0);
-        for (index, rehearsal) in rehearsals.iter().enumerate().skip(main_count) {
-            if index == main_count {
-                transcriber.add_text(LineKind::Heading, "Challenges");
-            }
-            // In the workbench, the stage uses the protocol's own terms.
-            transcriber.add_step(index, if frames::is_staged(lesson, index) { &rehearsal.runs } else { &[] });
-        }
         transcriber.add_quiz();
         let separator = if lesson.hook.is_empty() { "" } else { ": " };
         let title = format!("{}{separator}{}", lesson.title, lesson.hook);
@@ -225,6 +217,9 @@ impl<'l> Transcriber<'l> {
         let step = &self.lesson.steps[index];
         (self.number, self.casting, self.runs) = (index + 1, self.lesson.casting_at(index), runs);
         self.add_text(LineKind::Title, &step.title);
+        if index == 0 && self.lesson.puzzle.is_some() {
+            self.add_text(LineKind::Prose, &self.lesson.summary);
+        }
         self.add_blocks(LineKind::Prose, &step.prose);
         step.prediction.iter().for_each(|prediction| self.add_prediction(prediction));
         step.matching.iter().for_each(|matching| self.add_matching(matching));
@@ -253,7 +248,7 @@ impl<'l> Transcriber<'l> {
 
     fn add_summary(&mut self) {
         let Lesson { takeaway, recap, .. } = self.lesson;
-        self.number = self.lesson.main_steps().len() + 1;
+        self.number = self.lesson.steps.len() + 1;
         self.add_text(LineKind::Heading, "Summary");
         self.add_text(LineKind::Takeaway, takeaway);
         for term in &recap.terms {

@@ -1,15 +1,16 @@
-//! The tiles below the summary, which lead to the quiz, the challenges, the experiments, the code lab and the
+//! The tiles below the summary, which lead to the quiz, the puzzles, the experiments, the code lab and the
 //! sandbox.
 
-use faultline_lessons::Step;
-use faultline_lessons::player::Input;
+use faultline_lessons::PuzzleEntry;
 use faultline_lessons::runner::LessonRunner;
 
 use super::super::player::LessonPlayer;
-use crate::lab;
+use super::super::puzzle::fetch_campaign;
+use crate::progress::ProgressStore;
 use crate::session::Feature;
 use crate::ui::*;
 use crate::widgets::focus_on;
+use crate::{lab, language};
 
 /// The fill and outline paths of a duotone icon from Phosphor (MIT), on a 256×256 grid.
 type TileIcon = [&'static str; 2];
@@ -53,8 +54,6 @@ pub fn tiles(player: LessonPlayer) -> View {
             </button>
         });
     }
-
-    tiles.extend(lesson.challenges().map(|(index, step)| challenge(player, index, step)));
     if let Some(experiment) = lesson.experiments.first() {
         tiles.push(view! {
             <button type="button" class="tile" on:click=move |_| open_experiment()>
@@ -63,6 +62,10 @@ pub fn tiles(player: LessonPlayer) -> View {
         });
     }
     if !restrictions.disables(Feature::Share) {
+        let (campaign, slug) = (fetch_campaign(), lesson.slug.clone());
+        let puzzles =
+            move || campaign.get().iter().filter(|entry| entry.lesson == slug).map(puzzle).collect_view();
+        tiles.push(puzzles.into_view());
         tiles.extend(lab::exercise_for_lesson(&lesson.slug).map(|slug| {
             view! {
                 <a class="tile" href=format!("lab/{slug}/")>
@@ -79,16 +82,13 @@ pub fn tiles(player: LessonPlayer) -> View {
     view! { <div class="tiles">{tiles}</div> }
 }
 
-fn challenge(player: LessonPlayer, index: usize, step: &Step) -> View {
-    let solved = untrack(|| {
-        let is_met = |id: &str| player.with(|runner| runner.goal_cost(id).is_some());
-        !step.goals.is_empty() && step.goals.iter().all(|goal| is_met(&goal.id))
-    });
-    let title = if solved { tr!("Challenge solved") } else { tr!("Challenge") };
+fn puzzle(entry: &PuzzleEntry) -> View {
+    let is_solved = untrack(|| ProgressStore::provide().lesson(&entry.slug).stars > 0);
+    let title = if is_solved { tr!("Puzzle solved") } else { tr!("Puzzle") };
     view! {
-        <button type="button" class="tile" class:solved=solved on:click=move |_| player.send(Input::Open(index))>
-            {content(TROPHY, title, step.title.clone().into_view())}
-        </button>
+        <a class="tile" class:solved=is_solved href=format!("puzzles/{}/", entry.slug)>
+            {content(TROPHY, title, entry.title(language::active().unwrap_or_default()).to_owned().into_view())}
+        </a>
     }
 }
 

@@ -1,15 +1,20 @@
 //! The slides that follow a lesson's steps: the summary, the experiments, the quiz and the link to the lesson.
 
-use faultline_lessons::player::Slide;
-use faultline_lessons::{Lesson, Question, plain_text};
+use faultline_lessons::player::{Slide, Turn};
+use faultline_lessons::{Lesson, Question, all_lessons, plain_text};
 
 use super::super::end::{code, definition};
 use super::super::experiment;
 use super::super::prose::{correction, line};
 use super::Lecture;
 use super::ballot::{Ballot, Mark};
+use crate::location::{page_id, raw_parameter};
 use crate::present::{QrCode, audience_link};
+use crate::session::{Feature, Session};
 use crate::ui::*;
+
+/// The URL parameters that apply to any lesson, and so carry over to the next one.
+const KEPT_PARAMETERS: [&str; 4] = ["theme", "lang", "hide", "lock"];
 
 /// Renders any slide other than a step.
 pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
@@ -50,6 +55,37 @@ pub fn view(lecture: Lecture, lesson: &Lesson, slide: Slide) -> View {
         }
     };
     view! { <h1 class="lesson-step-title" tabindex="-1">{title}</h1> {body} }
+}
+
+/// Renders the controls that skip the experiments and that go on to the next lesson, on the slides that have them.
+pub fn shortcuts(lecture: Lecture, slide: Memo<Option<Slide>>) -> View {
+    let skip = move || {
+        slide.get()?.after_experiments(&lecture.player.lesson())?;
+        Some(view! {
+            <button type="button" class="btn" on:click=move |_| _ = lecture.turn(Turn::SkipExperiments)>
+                {tr!("Skip experiments")}
+            </button>
+        })
+    };
+    let next = move || {
+        slide.get().filter(|slide| !matches!(slide, Slide::Step(_)))?;
+        let href = next_lesson_url(lecture.player.session())?;
+        Some(view! { <a class="btn" href=href>{tr!("Next lesson")}</a> })
+    };
+    view! { {skip} {next} }
+}
+
+/// Returns the URL that presents the course's next lesson, unless there is none or the page may not link elsewhere.
+/// An embed leads to another embed, with the same restrictions.
+fn next_lesson_url(session: Session) -> Option<String> {
+    if session.restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
+        return None;
+    }
+    let page = page_id();
+    let (kind, slug) = page.split_once(':').filter(|(kind, _)| ["lesson", "embed"].contains(kind))?;
+    let next = all_lessons().skip_while(|lesson| lesson.slug != slug).nth(1)?;
+    let kept = KEPT_PARAMETERS.iter().filter_map(|name| Some(format!("&{name}={}", raw_parameter(name)?)));
+    Some(format!("{kind}/{}/?present=1{}", next.slug, kept.collect::<String>()))
 }
 
 /// Renders a quiz question. Its reveal explains the correct answer and, if the vote was wrong, the class's too.

@@ -206,7 +206,7 @@ fn find_subject_line(text: &str, subject: &str) -> Option<usize> {
         |rest: &str| rest.split([' ', ',', ':']).next().and_then(|number| number.parse::<usize>().ok());
     let starts_step = |line: &str| {
         line.strip_prefix("## ")
-            .is_some_and(|title| !["Summary", "Challenges", "Quiz", "Sources"].contains(&title.trim()))
+            .is_some_and(|title| !["Summary", "Quiz", "Sources", "Variants"].contains(&title.trim()))
     };
     let starts_question = |line: &str| line.trim_end() == "```quiz";
     let lines = text.lines().zip(1..);
@@ -228,7 +228,7 @@ mod tests {
 
     #[test]
     fn locates_steps_and_quiz_questions() {
-        let text = "---\n---\n## One\n\n## Challenges\n\n## Two\n\n## Quiz\n\n```quiz\n```\n\n```quiz\n```\n";
+        let text = "---\n---\n## One\n\n## Summary\n\n## Two\n\n## Quiz\n\n```quiz\n```\n\n```quiz\n```\n";
         assert_eq!(find_subject_line(text, "step 1 (One), main run"), Some(3));
         assert_eq!(find_subject_line(text, "step 2 (Two)"), Some(7));
         assert_eq!(find_subject_line(text, "quiz question 2, belief “x”"), Some(14));

@@ -13,6 +13,7 @@ pub fn render(store: ProgressStore) -> View {
     view! {
         <div class="hero-actions">
             {move || store.with(render_main_button)}
+            <a class="hero-puzzles" href="puzzles/">{move || store.with(puzzles_label)}</a>
             {move || store.with(render_progress)}
         </div>
         {render_reviews(store)}
@@ -30,6 +31,13 @@ fn render_main_button(progress: &Progress) -> Option<View> {
         Some(_) => tr!("Start the first lesson").to_owned(),
     };
     Some(view! { <a class="hero-start" href=lesson_url(lesson)>{label}</a> })
+}
+
+fn puzzles_label(progress: &Progress) -> String {
+    match progress.lessons.values().map(|it| u32::from(it.stars)).sum() {
+        0 => tr!("Try a puzzle").to_owned(),
+        stars => trn!("Puzzles: {n} star", "Puzzles: {n} stars", stars),
+    }
 }
 
 /// Renders a bar with a segment for each lesson of the chosen path.

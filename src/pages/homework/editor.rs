@@ -1,19 +1,19 @@
 //! The teacher's page for picking items and getting the assignment's links.
 
-use faultline_homework::{Assignment, AssignmentError, Item};
+use faultline_homework::{Assignment, AssignmentError, Item, Options, file_title};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
-use web_sys::HtmlInputElement;
+use web_sys::{File, HtmlInputElement};
 
 use super::listing::{Listing, Listings, with_listings};
-use super::{absolute, alert, assignment_url, link_problem, replace_url};
+use super::{absolute, alert, assignment_url, link_problem, own, replace_url};
 use crate::checks::format_thousands;
 use crate::location::query_parameter;
 use crate::ui::*;
 use crate::visit;
-use crate::widgets::{Icon, focus_on};
+use crate::widgets::{FileButton, Icon, focus_on};
 
-/// The number of items from which the editor suggests drawing a subset. Smaller pools have at most three variants.
+/// The number of items from which the editor suggests drawing a subset. Smaller pools have at most three.
 const MIN_SUGGESTED_POOL: usize = 4;
 
 /// The assignment being edited.
@@ -24,15 +24,15 @@ struct Draft {
     items: RwSignal<Vec<Item>>,
     /// The number of items per student, as typed. Empty means all of them.
     draw: RwSignal<String>,
+    /// Every option but the draw. A weight that isn't a number is zero.
+    options: RwSignal<Options>,
     filter: RwSignal<String>,
 }
 
 pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
     with_listings(true, move |listings| {
         let from = query_parameter("from");
-        let is_preselected =
-            |item: &Item| matches!(item, Item::Challenge { lesson, .. } if Some(lesson) == from.as_ref());
-        let preselected = || listings.0.iter().filter(|listing| is_preselected(&listing.item));
+        let preselected = || listings.0.iter().filter(|listing| Some(&listing.lesson) == from.as_ref());
         let (title, items) = match &assignment {
             Ok(assignment) => (assignment.title().to_owned(), assignment.items().to_vec()),
             Err(_) => (
@@ -40,18 +40,20 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
                 preselected().map(|listing| listing.item.clone()).collect(),
             ),
         };
-        let draw = assignment.as_ref().ok().and_then(Assignment::draw);
+        let mut options = assignment.as_ref().map(|it| it.options().clone()).unwrap_or_default();
+        let draw = options.draw.take();
         let draft = Draft {
             // The URL has the title only once an item is picked.
             title: RwSignal::new(visit::take("title").unwrap_or(title)),
             items: RwSignal::new(items),
             draw: RwSignal::new(draw.map(|count| count.to_string()).unwrap_or_default()),
+            options: RwSignal::new(options),
             filter: RwSignal::new(String::new()),
         };
         view! {
             <p class="homework-kicker"><a href="teach/">{tr!("For teachers")}</a></p>
             <h1>{tr!("Create an assignment")}</h1>
-            <p class="lead">{tr!("Pick challenges and coding exercises. Each is worth one point, and the whole assignment fits in a link.")}</p>
+            <p class="lead">{tr!("Pick puzzles and coding exercises, or add your own. The whole assignment fits in a link.")}</p>
             {link_problem(&assignment).map(alert)}
             <div class="homework-editor">{draft.choices(&listings)}{draft.summary(listings.clone())}</div>
         }
@@ -66,9 +68,63 @@ impl Draft {
         });
     }
 
+    /// Returns the assignment with these options.
+    fn build(self, options: Options) -> Result<Assignment, AssignmentError> {
+        let title = self.title.get();
+        let title = if title.trim().is_empty() { tr!("Homework") } else { &title };
+        Assignment::with_options(title, self.items.get(), options)
+    }
+
+    /// Adds one of the teacher's own items, replacing an earlier version of it. The error is a clause.
+    fn add_own(self, (item, text): (Item, String)) -> Result<(), String> {
+        let (mut items, mut options) = (self.items.get_untracked(), self.options.get_untracked());
+        if !items.contains(&item) {
+            items.push(item.clone());
+        }
+        options.files.insert(item, text);
+        // A mistake in another field shouldn't keep the file out.
+        let files = Options { files: options.files.clone(), ..Options::default() };
+        Assignment::with_options(tr!("Homework"), items.clone(), files).map_err(|error| error.to_string())?;
+        self.options.set(options);
+        self.items.set(items);
+        Ok(())
+    }
+
+    /// Renders the buttons that add the teacher's own files.
+    fn own_files(self) -> View {
+        let message = RwSignal::new(Ok::<String, String>(String::new()));
+        let add = move |file: File, is_exercise: bool| {
+            message.set(Ok(tr!("Checking…").to_owned()));
+            leptos::task::spawn_local(async move {
+                let read =
+                    if is_exercise { own::read_exercise(&file).await } else { own::read_puzzle(&file).await };
+                let name = file.name();
+                message.set(match read.and_then(|own| self.add_own(own)) {
+                    Ok(()) => Ok(tr!("Added {name}.")),
+                    Err(reason) => Err(tr!("{name} can’t be added: {reason}.")),
+                });
+            });
+        };
+        view! {
+            <fieldset>
+                <legend>{tr!("Your own files")}</legend>
+                <div class="homework-card homework-id">
+                    <p>{tr!("The link carries the whole file, so students can read any solution in it.")}</p>
+                    <div class="homework-actions">
+                        <FileButton label=tr!("Add a puzzle file") accept=".md" on_select=move |file| add(file, false)/>
+                        <FileButton label=tr!("Add an exercise file") accept=".md" on_select=move |file| add(file, true)/>
+                    </div>
+                    <div class="homework-copied" role="status">{move || message.get().ok()}</div>
+                    {move || message.get().err().map(alert)}
+                </div>
+            </fieldset>
+        }
+    }
+
     fn matches(self, listing: &Listing) -> bool {
         let Listing { item, title, goal, group, source, .. } = listing;
-        let text = format!("{item} {title} {goal} {group} {source}").to_lowercase();
+        let variants = variants_label(listing).unwrap_or_default();
+        let text = format!("{item} {title} {goal} {group} {source} {variants}").to_lowercase();
         self.filter.with(|filter| filter.to_lowercase().split_whitespace().all(|word| text.contains(word)))
     }
 
@@ -100,6 +156,7 @@ impl Draft {
                     <span role="status">{matches}</span>
                 </div>
                 {groups.collect_view()}
+                {self.own_files()}
                 <button
                     type="button" class="btn p homework-jump" hidden=move || self.items.with(Vec::is_empty)
                     on:click=|_| _ = focus_on("#homework-summary")
@@ -123,6 +180,7 @@ impl Draft {
                     <span>
                         <b lang=listing.language()>{title.clone()}</b>" "
                         <small>{source}" · "{size}{listing.language_note()}</small>" "
+                        {variants_label(listing).map(|label| view! { <small class="homework-variants">{label}</small> })}" "
                         <span lang=listing.language()>{goal}</span>
                     </span>
                 </label>
@@ -131,37 +189,85 @@ impl Draft {
         }
     }
 
-    fn summary(self, listings: Listings) -> View {
-        let pool = Memo::new(move |_| {
-            let title = self.title.get();
-            Assignment::new(if title.trim().is_empty() { tr!("Homework") } else { &title }, self.items.get())
+    /// Renders a picked item, with its weight.
+    fn picked(self, item: &Item, listings: &Listings) -> View {
+        let (listed, item) = (listings.describe(item).title, StoredValue::new(item.clone()));
+        // A new version of the teacher's file can change the title.
+        let title = Memo::new(move |_| {
+            let file = self.options.with(|it| it.files.get(&item.get_value()).map(|file| file_title(file)));
+            file.flatten().unwrap_or_else(|| listed.clone())
         });
+        let weight = move || self.options.with(|it| it.weights.get(&item.get_value()).copied().unwrap_or(1));
+        let set_weight = move |text: String| {
+            self.options
+                .update(|it| _ = it.weights.insert(item.get_value(), text.trim().parse().unwrap_or(0)));
+        };
+        let remove = move |_| {
+            self.toggle(&item.get_value());
+            focus_on("#homework-summary");
+        };
+        view! {
+            <li>
+                <span>{move || title.get()}</span>
+                <input
+                    class="input" type="text" inputmode="numeric" autocomplete="off" value=untrack(weight)
+                    aria-label=move || tr!("Points for {title}", title = title.get())
+                    aria-invalid=move || (!(1..=Assignment::MAX_WEIGHT).contains(&weight())).then_some("true")
+                    on:input=move |event| set_weight(event_target_value(&event))
+                />
+                <small aria-hidden="true">{tr!("pts")}</small>
+                <button
+                    type="button" class="btn square quiet" on:click=remove
+                    aria-label=move || tr!("Remove {title}", title = title.get())
+                >
+                    {Icon::Close.view()}
+                </button>
+            </li>
+        }
+    }
+
+    /// Renders the fields for the instructions, the due date and hints.
+    fn terms(self) -> View {
+        let Options { instructions, due, hides_hints, .. } = self.options.get_untracked();
+        view! {
+            <label for="homework-instructions">{tr!("Instructions")}</label>
+            <textarea
+                id="homework-instructions" class="input" rows="2" maxlength=Assignment::MAX_INSTRUCTION_CHARS
+                placeholder=tr!("Which ID to use, and where to hand in the file") prop:value=instructions
+                on:input=move |event| self.options.update(|it| it.instructions = event_target_value(&event))
+            ></textarea>
+            <label for="homework-due">{tr!("Due date")}</label>
+            <input
+                id="homework-due" class="input" type="text" maxlength=Assignment::MAX_DUE_CHARS autocomplete="off"
+                placeholder=tr!("Shown to students, but not enforced") value=due
+                on:input=move |event| self.options.update(|it| it.due = event_target_value(&event))
+            />
+            <label class="homework-check">
+                <input
+                    type="checkbox" checked=hides_hints
+                    on:change=move |event| self.options.update(|it| it.hides_hints = event_target_checked(&event))
+                />
+                {tr!("Turn hints off")}
+            </label>
+        }
+    }
+
+    fn summary(self, listings: Listings) -> View {
         let assignment = Memo::new(move |_| {
             let text = self.draw.get();
             let draw = (!text.trim().is_empty()).then(|| text.trim().parse::<usize>().unwrap_or(0));
-            pool.get().and_then(|pool| pool.with_draw(draw))
+            self.build(Options { draw, ..self.options.get() })
         });
         effect(move |_| {
             visit::save("title", &self.title.get());
-            // An invalid draw shouldn't cost the teacher their picks on a reload.
-            let saved = assignment.get().or_else(|_| pool.get());
+            // An invalid number shouldn't cost the teacher the rest on a reload.
+            let saved = assignment.get().or_else(|_| {
+                let mut options = self.options.get();
+                options.weights.retain(|_, weight| (1..=Assignment::MAX_WEIGHT).contains(weight));
+                self.build(options)
+            });
             replace_url(&saved.map_or("homework/new/".to_owned(), |it| assignment_url("new/", &it)));
         });
-        let picked = move |item: Item| {
-            let title = listings.describe(&item).title;
-            let remove = move |_| {
-                self.toggle(&item);
-                focus_on("#homework-summary");
-            };
-            view! {
-                <li>
-                    <span>{title.clone()}</span>
-                    <button type="button" class="btn square quiet" aria-label=tr!("Remove {title}") on:click=remove>
-                        {Icon::Close.view()}
-                    </button>
-                </li>
-            }
-        };
         let links = move || match assignment.get() {
             Ok(assignment) => links(&assignment),
             Err(_) if self.items.with(Vec::is_empty) => {
@@ -178,8 +284,9 @@ impl Draft {
                     on:input=move |event| self.title.set(event_target_value(&event))
                 />
                 <ol hidden=move || self.items.with(Vec::is_empty)>
-                    <For each=move || self.items.get() key=Clone::clone let(item)>{picked(item)}</For>
+                    <For each=move || self.items.get() key=Clone::clone let(item)>{self.picked(&item, &listings)}</For>
                 </ol>
+                {self.terms()}
                 {self.draw_field(assignment)}
                 {links}
             </section>
@@ -192,7 +299,7 @@ impl Draft {
         let is_invalid = move || matches!(assignment.get(), Err(AssignmentError::InvalidDraw(_)));
         let suggestion = move || {
             let total = assignment.get().ok().filter(|it| it.draw().is_none())?.items().len();
-            // Half of the pool gives the most variants.
+            // Half of the pool gives the most subsets.
             let count = total.div_ceil(2);
             let accept = move |_| {
                 self.draw.set(count.to_string());
@@ -221,16 +328,24 @@ impl Draft {
     }
 }
 
+fn variants_label(listing: &Listing) -> Option<String> {
+    (listing.variants > 0).then(|| trn!("{n} variant", "{n} variants", listing.variants))
+}
+
 /// Describes how much the students' items will differ.
 fn draw_effect(assignment: &Assignment) -> String {
     let Some(count) = assignment.draw() else {
-        return tr!("Everyone gets the same items, so one student’s solutions work for the whole class.")
+        return tr!("Everyone gets the same items. Only puzzles with variants differ between students.")
             .to_owned();
     };
+    if assignment.items().windows(2).any(|pair| assignment.weight(&pair[0]) != assignment.weight(&pair[1])) {
+        return tr!("The items’ points differ, so students will be graded out of different totals.")
+            .to_owned();
+    }
     let total = assignment.items().len();
     tr!(
-        "{variants} variants, drawn by student ID. On average, two students have {percent}% of their items in common.",
-        variants = format_thousands(assignment.variant_count()),
+        "{sets} sets of items, drawn by student ID. On average, two students have {percent}% of their items in common.",
+        sets = format_thousands(assignment.variant_count()),
         percent = (100 * count + total / 2) / total
     )
 }

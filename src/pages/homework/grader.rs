@@ -3,12 +3,12 @@
 use std::collections::VecDeque;
 
 use faultline_chunk::chunk;
-use faultline_homework::{Gradebook, Item, Mark, Outcome, Task, mark_exercise};
-use faultline_lab::exercise::{Builtin, builtin};
+use faultline_homework::{Gradebook, Item, Mark, Outcome, Task, load_exercise, mark_exercise};
 use js_sys::Date;
 
+use crate::lab::store_assigned_exercise;
 use crate::ui::*;
-use crate::worker::{ChallengeWorker, LabError, LabWorker};
+use crate::worker::{LabError, LabWorker, PuzzleWorker};
 
 /// The shortest interval between updates of a large table, whose rendering would otherwise delay the grading.
 const REFRESH_INTERVAL_MS: f64 = 1_000.0;
@@ -26,7 +26,7 @@ pub struct Grader {
     /// Increases with every cancellation, so that a download that finishes afterward starts nothing.
     generation: StoredValue<u32>,
     refreshed_at_ms: StoredValue<f64>,
-    challenges: StoredValue<Option<ChallengeWorker>>,
+    puzzles: StoredValue<Option<PuzzleWorker>>,
     lab: LabWorker,
 }
 
@@ -38,7 +38,7 @@ impl Grader {
             queue: StoredValue::new(VecDeque::new()),
             generation: StoredValue::new(0),
             refreshed_at_ms: StoredValue::new(0.0),
-            challenges: StoredValue::new(None),
+            puzzles: StoredValue::new(None),
             lab: LabWorker::new(),
         }
     }
@@ -48,8 +48,8 @@ impl Grader {
         self.cancel();
         self.book.update(change);
         let mut tasks = self.book.with_untracked(Gradebook::tasks);
-        // Challenges take milliseconds and exercises seconds, so this order fills most of the table first.
-        tasks.sort_by_key(|task| matches!(task.item, Item::Exercise(_)));
+        // Puzzles take milliseconds and exercises seconds, so this order fills most of the table first.
+        tasks.sort_by_key(|task| task.item.is_exercise());
         self.progress.set(Some((0, tasks.len())));
         self.queue.set_value(tasks.into());
         self.start_next();
@@ -59,7 +59,7 @@ impl Grader {
     pub fn cancel(self) {
         self.generation.update_value(|generation| *generation += 1);
         self.queue.set_value(VecDeque::new());
-        self.challenges.set_value(None);
+        self.puzzles.set_value(None);
         self.lab.cancel();
         self.progress.set(None);
         // The latest marks may not have been shown yet.
@@ -69,21 +69,20 @@ impl Grader {
     fn start_next(self) {
         let Some(task) = self.queue.with_value(|queue| queue.front().cloned()) else { return self.cancel() };
         let generation = self.generation.get_value();
-        if matches!(task.item, Item::Exercise(_)) {
+        if task.item.is_exercise() {
             leptos::task::spawn_local(async move {
                 if let Err(error) = start_exercise(self, task, generation).await {
                     self.finish(generation, Mark::ungraded(&error));
                 }
             });
-        } else if !self.challenges.with_value(|worker| worker.as_ref().is_some_and(|it| it.grade_next(&task)))
-        {
+        } else if !self.puzzles.with_value(|worker| worker.as_ref().is_some_and(|it| it.grade_next(&task))) {
             let on_done = move |result: Result<Mark, String>| {
                 if result.is_err() {
-                    self.challenges.set_value(None);
+                    self.puzzles.set_value(None);
                 }
                 self.finish(generation, result.unwrap_or_else(|reason| Mark::ungraded(&reason)));
             };
-            self.challenges.set_value(Some(ChallengeWorker::start(&task, on_done)));
+            self.puzzles.set_value(Some(PuzzleWorker::start(&task, on_done)));
         }
     }
 
@@ -102,7 +101,7 @@ impl Grader {
             book.record(&task, mark);
             is_due
         });
-        // Moving the progress bar also lays out the table again, which takes longer than grading a challenge.
+        // Moving the progress bar also lays out the table again, which takes longer than grading a puzzle.
         self.progress.maybe_update(|progress| {
             *progress = Some((done + 1, total));
             is_due
@@ -110,22 +109,26 @@ impl Grader {
         self.start_next();
     }
 
-    fn judge(self, Task { student, item, answer, .. }: Task, generation: u32) {
-        let Item::Exercise(slug) = item else { return };
-        let Some(exercise) = builtin(&slug).map(Builtin::exercise) else {
-            return self
-                .finish(generation, Mark::ungraded(&tr!("this version of Faultline has no such exercise")));
+    fn judge(self, task: Task, generation: u32) {
+        let exercise = match load_exercise(&task) {
+            Ok(exercise) => exercise,
+            Err(reason) => return self.finish(generation, Mark::ungraded(&reason)),
         };
-        let (judged, code, variant) = (exercise.clone(), answer.code.clone(), student.lab_variant());
+        if let (Item::OwnExercise(slug), Some(file)) = (&task.item, &task.file) {
+            // The mark's link opens the exercise from storage. Grading works without it.
+            store_assigned_exercise(slug, file);
+        }
+        let (judged, code, variant) =
+            (exercise.clone(), task.answer.code.clone(), task.student.lab_variant());
         let on_done = move |result| {
             let mark = match result {
-                Ok(report) => mark_exercise(&judged, &student, &code, &report),
+                Ok(report) => mark_exercise(&judged, &task, &report),
                 Err(LabError::Code(error)) => Mark::new(Outcome::Unsolved, error.message),
                 Err(LabError::Other(reason)) => Mark::ungraded(&reason),
             };
             self.finish(generation, mark);
         };
-        self.lab.judge(exercise, answer.code, variant, |_, _| {}, on_done);
+        self.lab.judge(exercise, code, variant, |_, _| {}, on_done);
     }
 }
 

@@ -1,15 +1,18 @@
 //! The teacher's page for grading: drop the files, watch the table fill in, and download it.
 
 use faultline_homework::{
-    Assignment, AssignmentError, Gradebook, Item, Mark, Outcome, Row, Status, Titles, with_title,
+    Assignment, AssignmentError, FilledRoster, Gradebook, Item, Mark, Outcome, Roster, Row, Status,
+    SubmissionError, Titles, with_title,
 };
+use js_sys::Uint8Array;
 use leptos::html::Input;
+use wasm_bindgen_futures::JsFuture;
 use web_sys::File;
 
 use super::grader::Grader;
-use super::listing::{Listing, Listings, with_listings};
+use super::listing::{Listings, with_listings};
 use super::{
-    absolute, alert, assignment_url, link_problem, on_dropped_files, outcome_class, outcome_label, read_file,
+    absolute, alert, assignment_url, link_problem, on_dropped_files, outcome_class, outcome_label,
     replace_url, save_file, to_vec,
 };
 use crate::ui::*;
@@ -25,6 +28,8 @@ struct Page {
     rows: Memo<Vec<Row>>,
     /// The assignment that the files are graded against.
     assignment: Memo<Option<Assignment>>,
+    /// The LMS's gradebook and the name of its file.
+    roster: RwSignal<Option<(String, Roster)>>,
     /// The headings of the CSV's columns, once the listings have loaded.
     csv_titles: StoredValue<Titles>,
 }
@@ -37,6 +42,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         given: RwSignal::new(assignment.ok()),
         rows: Memo::new(move |_| grader.book.with(Gradebook::rows)),
         assignment: Memo::new(move |_| grader.book.with(|book| book.assignment().cloned())),
+        roster: RwSignal::new(None),
         csv_titles: StoredValue::new(Titles::new()),
     };
     grader.update(|book| book.set_assignment(page.given.get_untracked()));
@@ -47,6 +53,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         <p class="lead">{tr!("Every run is replayed and all code is judged again, here in your browser. Nothing is uploaded.")}</p>
         <div class="homework-inputs">{page.drop_zone()}{page.link_field()}</div>
         {move || page.error.get().map(alert)}
+        {move || page.roster.get().map(|(name, roster)| page.roster_card(name, roster))}
         {move || has_rows.get().then(|| view! { {page.toolbar()}{page.results()} })}
     }
 }
@@ -55,12 +62,65 @@ impl Page {
     fn add_files(self, mut files: Vec<File>) {
         files.sort_by_key(File::name);
         leptos::task::spawn_local(async move {
-            let mut texts = vec![];
+            let mut uploads = vec![];
             for file in &files {
-                texts.push((file.name(), read_file(file).await));
+                uploads.push((file.name(), read_upload(file).await));
             }
-            self.grader.update(|book| texts.into_iter().for_each(|(name, text)| book.add_file(&name, text)));
+            self.grader
+                .update(|book| uploads.into_iter().for_each(|(name, bytes)| self.add(book, name, bytes)));
         });
+    }
+
+    /// Adds a student's file, a zip or the LMS's gradebook. Anything unusable gets a row with the reason.
+    fn add(self, book: &mut Gradebook, name: String, bytes: Result<Vec<u8>, String>) {
+        match bytes {
+            Ok(bytes) if name.to_ascii_lowercase().ends_with(".csv") => match Roster::parse(&bytes) {
+                Ok(roster) => self.roster.set(Some((name, roster))),
+                Err(reason) => book.add_file(&name, Err(reason)),
+            },
+            Ok(bytes) => book.add_upload(&name, &bytes),
+            Err(reason) => book.add_file(&name, Err(reason)),
+        }
+    }
+
+    /// Renders the LMS's gradebook: who is missing or unmatched, and the button that downloads it with the scores.
+    fn roster_card(self, name: String, roster: Roster) -> View {
+        let is_busy = Memo::new(move |_| self.grader.progress.with(Option::is_some));
+        let result = Memo::new(move |_| {
+            let assignment = self.assignment.get().filter(|_| !is_busy.get())?;
+            self.rows.with(|rows| (!rows.is_empty()).then(|| roster.fill(assignment.title(), rows)))
+        });
+        let download = move |_| {
+            let Some(FilledRoster { csv, .. }) = result.get_untracked() else { return };
+            let name = self.grader.book.with_untracked(Gradebook::csv_name);
+            self.error.set(save_file(&format!("import-{name}"), &csv, "text/csv").err());
+        };
+        let list = |heading: &'static str, lines: Vec<String>| {
+            let is_empty = lines.is_empty();
+            let lines = lines.into_iter().map(|line| view! { <li>{line}</li> }).collect_view();
+            (!is_empty).then(|| view! { <h3>{heading}</h3><ul aria-label=heading tabindex="0">{lines}</ul> })
+        };
+        let details = move || match result.get() {
+            None => {
+                view! { <p>{tr!("The scores will be filled in once the students’ files are graded.")}</p> }
+            }
+            Some(FilledRoster { column, filled, missing, unmatched, .. }) => view! {
+                <p>
+                    {trn!("{n} score filled in.", "{n} scores filled in.", filled)}" "
+                    {tr!("The column is “{column}”.")}
+                </p>
+                {list(tr!("No readable file"), missing)}
+                {list(tr!("Check before importing"), unmatched)}
+            },
+        };
+        let is_pending = move || result.with(Option::is_none);
+        view! {
+            <section class="homework-card homework-roster" aria-label=tr!("Gradebook")>
+                <h2>{tr!("Gradebook")}" "<small>{name}</small></h2>
+                {details}
+                <button type="button" class="btn p" disabled=is_pending on:click=download>{tr!("Download gradebook")}</button>
+            </section>
+        }
     }
 
     fn set_link(self, link: &str) {
@@ -85,6 +145,7 @@ impl Page {
         view! {
             <div class="homework-drop" class:over=is_dragging>
                 <b>{tr!("Drop the students’ files here")}</b>
+                <p>{tr!("The zip from Canvas or Moodle works too. Add your gradebook’s CSV to get it back with the scores.")}</p>
                 <button
                     id="homework-choose" type="button" class="btn p"
                     on:click=move |_| input.get_untracked().iter().for_each(|input| input.click())
@@ -159,6 +220,7 @@ impl Page {
                 *book = Gradebook::default();
                 book.set_assignment(self.given.get_untracked());
             });
+            self.roster.set(None);
             focus_on("#homework-choose");
         };
         // One button serves both purposes, so that it keeps the focus.
@@ -184,28 +246,26 @@ impl Page {
 
     fn results(self) -> impl IntoView {
         move || {
-            let items =
-                self.assignment.get().map(|assignment| assignment.items().to_vec()).unwrap_or_default();
-            let has_exercises = items.iter().any(|item| matches!(item, Item::Exercise(_)));
-            with_listings(has_exercises, move |listings| self.table(&items, &listings))
+            let assignment = self.assignment.get();
+            let items = assignment.as_ref().map(|it| it.items().to_vec()).unwrap_or_default();
+            let has_exercises = items.iter().any(Item::is_exercise);
+            with_listings(has_exercises, move |listings| match &assignment {
+                Some(assignment) => self.table(&items, &listings.with_own(assignment)),
+                None => self.table(&items, &listings),
+            })
         }
     }
 
     fn table(self, items: &[Item], listings: &Listings) -> View {
         let described = || items.iter().map(|item| listings.describe(item));
-        // A spreadsheet outlives the page, and challenges in different lessons can share a title.
-        let csv_title = |Listing { item, title, source, .. }| {
-            (!source.is_empty()).then(|| (item, format!("{title} ({source})")))
-        };
-        self.csv_titles.set_value(described().filter_map(csv_title).collect());
+        self.csv_titles.set_value(described().map(|it| (it.item, it.title)).collect());
         let headings = described().map(|it| view! { <th scope="col" class="homework-mark">{it.title}</th> });
         let headings = headings.collect_view();
         let titles = StoredValue::new(described().map(|it| (it.item, it.title)).collect::<Titles>());
         let items = StoredValue::new(items.to_vec());
         let is_busy = Memo::new(move |_| self.grader.progress.with(Option::is_some));
         let rows = move || {
-            let is_pending =
-                |row: &Row| row.marks.iter().any(|mark| mark.outcome == Outcome::Ungraded) && is_busy.get();
+            let is_pending = |row: &Row| row.is_incomplete() && is_busy.get();
             self.rows
                 .get()
                 .into_iter()
@@ -236,7 +296,7 @@ impl Page {
                         </tr>
                     </thead>
                     <tbody>
-                        <For each=rows key=Clone::clone let(row)>
+                        <For each=rows key=row_key let(row)>
                             {titles.with_value(|titles| table_row(row.2, row.1, &items.read_value(), titles))}
                         </For>
                     </tbody>
@@ -244,6 +304,20 @@ impl Page {
             </div>
         }
     }
+}
+
+/// Returns a key that changes whenever a row has to be rendered again.
+fn row_key((index, is_pending, row): &(usize, bool, Row)) -> (usize, bool, String) {
+    (*index, *is_pending, serde_json::to_string(row).unwrap_or_default())
+}
+
+/// Reads a file unless it's too large. The error is a clause.
+async fn read_upload(file: &File) -> Result<Vec<u8>, String> {
+    if file.size() > Gradebook::max_upload_bytes(&file.name()) as f64 {
+        return Err(SubmissionError::TooLarge.to_string());
+    }
+    let buffer = JsFuture::from(file.array_buffer()).await;
+    Ok(Uint8Array::new(&buffer.map_err(|_| tr!("it’s a folder, or the browser can’t read it"))?).to_vec())
 }
 
 /// Renders a file's row. While it `is_pending`, its score and notes aren't final and are left out.
@@ -256,14 +330,15 @@ fn table_row(row: Row, is_pending: bool, items: &[Item], titles: &Titles) -> Vie
     let problem = match status {
         _ if is_pending => None,
         Status::Graded => None,
-        Status::SameCode => Some(tr!("Same code")),
+        Status::SimilarCode => Some(tr!("Similar code")),
         Status::Duplicate => Some(tr!("Duplicate file")),
         Status::OtherAssignment => Some(tr!("Other assignment")),
         Status::Incomplete => Some(tr!("Not fully graded")),
         Status::Rejected => Some(tr!("Rejected")),
         Status::Unreadable => Some(tr!("Unreadable")),
     };
-    let score = (!is_pending && student.is_some()).then(|| view! { <b>{score}</b>" / "{out_of} });
+    let score = (!is_pending && student.is_some())
+        .then(|| view! { <b>{score.to_string()}</b>" / "{out_of.to_string()} });
     let notes = notes.into_iter().map(|note| view! { <p>{with_title(&note, titles)}</p> });
     view! {
         <tr class:flagged=problem.is_some()>
@@ -276,10 +351,15 @@ fn table_row(row: Row, is_pending: bool, items: &[Item], titles: &Titles) -> Vie
 }
 
 fn mark_view(mark: &Mark, title: &str) -> View {
-    let class = format!("homework-badge {}", outcome_class(mark.outcome));
+    let is_partial = mark.outcome == Outcome::Unsolved && mark.credit > 0.0;
+    let class =
+        format!("homework-badge {}{}", outcome_class(mark.outcome), if is_partial { " partial" } else { "" });
+    let share = is_partial.then(|| format!("{}%", (100.0 * mark.credit).round() as u32));
     let (label, reason) = (format!("{title}: {}", mark.reason), mark.reason.clone());
     match mark.link.clone() {
-        Some(link) => view! { <a class=class href=link target="_blank" aria-label=label title=reason></a> },
-        None => view! { <span class=class role="img" aria-label=label title=reason></span> },
+        Some(link) => {
+            view! { <a class=class href=link target="_blank" aria-label=label title=reason>{share}</a> }
+        }
+        None => view! { <span class=class role="img" aria-label=label title=reason>{share}</span> },
     }
 }

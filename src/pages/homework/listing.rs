@@ -1,14 +1,13 @@
-//! The titles and descriptions of the challenges and exercises that can be assigned.
+//! The titles and descriptions of the puzzles and exercises that can be assigned.
 
-use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use faultline_chunk::chunk;
-use faultline_homework::Item;
+use faultline_homework::{Assignment, Item};
 use faultline_lab::exercise::BUILTINS;
-use faultline_lessons::find_lesson;
-use serde::Deserialize;
+use faultline_lessons::{PuzzleEntry, find_lesson};
 
+use super::storage;
 use crate::language;
 use crate::lesson::read_json;
 use crate::ui::*;
@@ -19,14 +18,18 @@ use crate::widgets::{LazyPane, lazy_from};
 pub struct Listing {
     pub item: Item,
     pub title: String,
-    /// The task in a sentence or two.
+    /// An exercise's task in a sentence or two. A puzzle's title says enough.
     pub goal: String,
     /// The chapter's title, or "Code lab".
     pub group: &'static str,
     /// The lesson's title, or the exercise's number.
     pub source: String,
-    /// A rough measure of the effort, such as "5 moves".
+    /// The slug of the lesson that teaches a puzzle's subject, or an empty string.
+    pub lesson: String,
+    /// A rough measure of the effort, such as "Par 5".
     pub size: String,
+    /// The number of a puzzle's variants.
+    pub variants: usize,
     /// The URL of the item outside any assignment.
     pub url: String,
     /// Whether the item is in English although the interface isn't.
@@ -34,6 +37,22 @@ pub struct Listing {
 }
 
 impl Listing {
+    /// Creates a listing that has only a title.
+    fn titled(item: Item, title: String) -> Listing {
+        Listing {
+            item,
+            title,
+            goal: String::new(),
+            group: "",
+            source: String::new(),
+            lesson: String::new(),
+            size: String::new(),
+            variants: 0,
+            url: String::new(),
+            is_untranslated: false,
+        }
+    }
+
     /// Returns the `lang` attribute for the title and the goal, if they need one.
     pub fn language(&self) -> Option<&'static str> {
         self.is_untranslated.then_some("en")
@@ -53,46 +72,46 @@ impl Listings {
     /// Returns an item's listing, or a placeholder if this version of the site doesn't have it.
     pub fn describe(&self, item: &Item) -> Listing {
         self.0.iter().find(|listing| listing.item == *item).cloned().unwrap_or_else(|| Listing {
-            item: item.clone(),
-            title: item.to_string(),
             goal: tr!("This item is no longer part of Faultline.").to_owned(),
-            group: "",
-            source: String::new(),
-            size: String::new(),
-            url: String::new(),
-            is_untranslated: false,
+            ..Listing::titled(item.clone(), item.to_string())
         })
+    }
+
+    /// Returns these listings together with those of the teacher's own items in `assignment`. It also stores their
+    /// files, which the pages that open such an item read from storage.
+    pub fn with_own(&self, assignment: &Assignment) -> Listings {
+        // If this fails, the table of grades still works, and the student's page reports it by itself.
+        storage::remember(assignment);
+        let own = assignment.items().iter().filter_map(|item| {
+            let source =
+                if item.is_exercise() { tr!("Teacher’s exercise") } else { tr!("Teacher’s puzzle") };
+            let listing = Listing::titled(item.clone(), assignment.item_title(item)?);
+            Some(Listing { source: source.to_owned(), ..listing })
+        });
+        Listings(self.0.iter().cloned().chain(own).collect())
     }
 }
 
-/// An entry of `homework/challenges.json`.
-#[derive(Deserialize)]
-struct Challenge {
-    item: Item,
-    /// The step's number, starting at 1.
-    step: u32,
-    /// The number of moves in the solution.
-    moves: u32,
-    /// The title and the goal, by language. The code for English is empty.
-    texts: BTreeMap<String, Vec<String>>,
-}
-
-impl Challenge {
-    fn into_listing(self) -> Option<Listing> {
-        let Item::Challenge { lesson, .. } = &self.item else { return None };
-        let (chapter, lesson) = find_lesson(lesson)?;
-        let texts = self.texts.get(language::active().unwrap_or("")).or(self.texts.get(""))?;
-        Some(Listing {
-            title: texts.first()?.clone(),
-            goal: texts.get(1)?.clone(),
-            group: translate(chapter.title),
-            source: translate(lesson.title).to_owned(),
-            size: trn!("{n} move", "{n} moves", self.moves),
-            url: format!("lesson/{}/?step={}", lesson.slug, self.step),
-            is_untranslated: language::active().is_some_and(|language| !self.texts.contains_key(language)),
-            item: self.item,
-        })
-    }
+/// Lists the campaign's puzzles by chapter, and within each in order of difficulty.
+fn list_puzzles(campaign: &[PuzzleEntry]) -> Vec<Listing> {
+    let language = language::active().unwrap_or_default();
+    let listing = |entry: &PuzzleEntry| {
+        let place = find_lesson(&entry.lesson);
+        let listing = Listing {
+            group: place.map_or(tr!("Puzzles"), |(chapter, _)| translate(chapter.title)),
+            source: place.map_or("", |(_, lesson)| translate(lesson.title)).to_owned(),
+            lesson: entry.lesson.clone(),
+            size: tr!("Par {par}", par = entry.par),
+            variants: entry.variants,
+            url: format!("puzzles/{}/", entry.slug),
+            is_untranslated: entry.titles.iter().all(|(code, _)| code != language),
+            ..Listing::titled(Item::Puzzle(entry.slug.clone()), entry.title(language).to_owned())
+        };
+        (place.map(|(chapter, _)| chapter.number), listing)
+    };
+    let mut listings: Vec<_> = campaign.iter().map(listing).collect();
+    listings.sort_by_key(|(chapter, _)| *chapter);
+    listings.into_iter().map(|(_, listing)| listing).collect()
 }
 
 chunk! { lab: fn exercises() -> Vec<Listing> { list_exercises() } }
@@ -101,14 +120,13 @@ fn list_exercises() -> Vec<Listing> {
     let listing = |builtin: &faultline_lab::exercise::Builtin| {
         let exercise = builtin.exercise();
         Listing {
-            item: Item::Exercise(builtin.slug.to_owned()),
-            title: translate(&exercise.title).to_owned(),
             goal: translate(&exercise.goal).replace(['`', '*'], ""),
             group: tr!("Code lab"),
             source: tr!("Exercise {number}", number = builtin.number),
             size: "JavaScript".to_owned(),
             url: format!("lab/{}/", builtin.slug),
             is_untranslated: language::active().is_some() && translate(&exercise.goal) == exercise.goal,
+            ..Listing::titled(Item::Exercise(builtin.slug.to_owned()), translate(&exercise.title).to_owned())
         }
     };
     BUILTINS.iter().map(listing).collect()
@@ -120,8 +138,8 @@ pub fn with_listings(has_exercises: bool, page: impl Fn(Listings) -> View + 'sta
     lazy_from(tr!("The page"), move || {
         let page = page.clone();
         Box::pin(async move {
-            let challenges: Vec<Challenge> = read_json("homework/challenges.json").await?;
-            let mut all: Vec<Listing> = challenges.into_iter().filter_map(Challenge::into_listing).collect();
+            let campaign: Vec<PuzzleEntry> = read_json(PuzzleEntry::CAMPAIGN_URL).await?;
+            let mut all = list_puzzles(&campaign);
             if has_exercises {
                 all.extend(exercises().await.map_err(|error| error.to_string())?);
             }

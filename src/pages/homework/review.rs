@@ -2,11 +2,11 @@
 
 use std::rc::Rc;
 
-use faultline_homework::{Item, Mark, PlayedMove, Review, StudentId, Variant, VariantError};
+use faultline_homework::{Mark, PlayedMove, Review, StudentId, grade_puzzle, played_moves, student_puzzle};
 use faultline_lessons::{Lesson, LessonPart};
-use faultline_sim::link;
 
-use super::{outcome_class, outcome_label};
+use super::own::compile_puzzle;
+use super::{outcome_class, outcome_label, storage};
 use crate::lesson::{self, ReviewPane};
 use crate::page_url::PageUrl;
 use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
@@ -18,13 +18,15 @@ use crate::{api, prerender};
 /// An answer that has been replayed against its student's variant.
 struct Replayed {
     student: StudentId,
-    variant: Variant,
+    variant: Lesson,
+    /// The keys of `moves`, one per line.
+    script: String,
     mark: Mark,
     moves: Vec<PlayedMove>,
 }
 
 pub fn view(mut url: PageUrl, review: Review) -> View {
-    url.startup = StartupOptions { run: link::decode(&review.answer.run).ok(), ..StartupOptions::default() };
+    url.startup = StartupOptions::default();
     // A tap on the stage would otherwise change the run that the mark describes.
     url.restrictions.locked.push(Feature::Faults);
     let session = shell::start_session(&url);
@@ -32,20 +34,24 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
     api::install(session);
     // The browser doesn't load another student's link by itself, because only the fragment differs.
     on_window(leptos::ev::hashchange, |_| _ = window().location().reload());
-    lazy_from(tr!("The challenge"), move || {
+    lazy_from(tr!("The puzzle"), move || {
         let Review { student, item, answer } = review.clone();
         Box::pin(async move {
-            let Item::Challenge { lesson, goal } = &item else {
-                return Err(VariantError::UnknownGoal.to_string());
+            let lesson: Lesson = if item.is_own() {
+                let missing = tr!("its file is in the assignment, so open that link in this browser first");
+                compile_puzzle(&storage::own_puzzle(&item).ok_or(missing)?).await?
+            } else {
+                lesson::read_json(&answer.lesson_url(item.slug())).await?
             };
-            let lesson: Lesson = lesson::read_json(&answer.lesson_url(lesson)).await?;
             lesson::fetch_code(&lesson, LessonPart::Steps).await?;
             session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(reason)| reason)?;
-            let variant = Variant::new(&lesson, goal, &student).map_err(|error| error.to_string())?;
-            let (mark, moves) = (variant.grade(&answer), variant.played_moves(&answer));
-            document().set_title(&format!("{student} · {} · Faultline", variant.lesson().steps[0].title));
+            let (variant, mark) =
+                (student_puzzle(&lesson, &student), grade_puzzle(&lesson, &item, &student, &answer));
+            let moves = played_moves(&variant, &answer).unwrap_or_default();
+            let script = answer.moves[..moves.len()].join("\n");
+            document().set_title(&format!("{student} · {} · Faultline", variant.title));
             prerender::hand_over();
-            let replayed = Rc::new(Replayed { student, variant, mark, moves });
+            let replayed = Rc::new(Replayed { student, variant, script, mark, moves });
             Ok(Rc::new(move || untrack(|| player(replayed.clone()))) as LazyPane)
         })
     })
@@ -53,7 +59,7 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
 
 fn player(replayed: Rc<Replayed>) -> View {
     let heading = Signal::stored(Heading {
-        title: replayed.variant.lesson().title.clone(),
+        title: replayed.variant.title.clone(),
         embed: None,
         sandbox: None,
         left_tab_label: tr!("Lesson"),
@@ -61,8 +67,8 @@ fn player(replayed: Rc<Replayed>) -> View {
     let shared = replayed.clone();
     let header = Some(Callback::new(move |_| header(&shared)));
     let left: LazyPane = Rc::new(move || {
-        let (lesson, result) = (replayed.variant.lesson().clone(), result(&replayed));
-        view! { <ReviewPane lesson result/> }
+        let (lesson, result) = (replayed.variant.clone(), result(&replayed));
+        view! { <ReviewPane lesson moves=replayed.script.clone() result/> }
     });
     view! { <Player heading first=Pane::Lesson header left/> }
 }
@@ -71,7 +77,7 @@ fn header(Replayed { student, variant, mark, .. }: &Replayed) -> View {
     view! {
         <header class="top lesson-header homework-header review">
             <p class="top-title">
-                <b>{tr!("Run by {student}")}</b><span>{translate(&variant.lesson().title).to_owned()}</span>
+                <b>{tr!("Run by {student}")}</b><span>{variant.title.clone()}</span>
             </p>
             <p role="status">
                 <span class=format!("homework-badge {}", outcome_class(mark.outcome))>{outcome_label(mark.outcome)}</span>

@@ -46,12 +46,17 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
     let content = move || {
         let Some(assignment) = assignment.get() else { return desk.welcome() };
         document().set_title(&format!("{} · Faultline", assignment.title()));
+        if !storage::remember(&assignment) {
+            desk.message.set(Some(Err(storage_error())));
+        }
         let has_exercises = assignment.items().iter().any(|item| matches!(item, Item::Exercise(_)));
         with_listings(has_exercises, move |listings| {
-            let (title, assignment) = (assignment.title().to_owned(), assignment.clone());
+            let (title, terms) = (assignment.title().to_owned(), terms(&assignment));
+            let (listings, assignment) = (listings.with_own(&assignment), assignment.clone());
             view! {
                 <p class="homework-kicker">{tr!("Homework")}</p>
                 <h1>{title}</h1>
+                {terms}
                 {move || desk.work(&assignment, student.get(), &listings)}
             }
         })
@@ -143,7 +148,7 @@ impl Desk {
 
     fn work(self, assignment: &Assignment, student: Option<StudentId>, listings: &Listings) -> View {
         let marks = Memo::new(move |_| self.grader.book.with(|book| book.rows().pop().map(|row| row.marks)));
-        let total = assignment.max_score();
+        let total = assignment.items_per_student();
         let drawn = match (&student, assignment.draw()) {
             (Some(student), _) => assignment.items_for(student),
             (None, None) => assignment.items().iter().collect(),
@@ -156,10 +161,11 @@ impl Desk {
             }
         };
         let own_items = assignment.items().iter().enumerate().filter(|(_, item)| drawn.contains(item));
+        let weights: Vec<u32> = assignment.items().iter().map(|item| assignment.weight(item)).collect();
         let items = own_items.map(|(index, item)| {
             let mark = Memo::new(move |_| marks.with(|marks| marks.as_ref()?.get(index).cloned()));
             let url = student.as_ref().map(|student| solve_url(assignment, item, student));
-            self.item(listings.describe(item), url, mark)
+            self.item(listings.describe(item), weights[index], url, mark)
         });
         let items =
             view! { <ol class="homework-items homework-card" role="list">{items.collect_view()}</ol> };
@@ -167,6 +173,11 @@ impl Desk {
         let solved = move || {
             marks.with(|it| it.iter().flatten().filter(|mark| mark.outcome == Outcome::Solved).count())
         };
+        let out_of = assignment.max_score_for(student);
+        let score = Memo::new(move |_| {
+            let earned = |(mark, weight): (&Mark, &u32)| mark.credit * f64::from(*weight);
+            marks.with(|marks| marks.iter().flatten().zip(&weights).map(earned).fold(0.0, |a, b| a + b))
+        });
         view! {
             <p class="homework-student">
                 <span>{tr!("Working as")}" "<b>{student.as_str()}</b></span>
@@ -174,8 +185,8 @@ impl Desk {
             </p>
             {items}
             <section class="homework-card homework-hand-in" aria-label=tr!("Hand in")>
-                <h2>{move || tr!("{solved} of {total} solved", solved = solved())}</h2>
-                <progress max=total value=solved aria-hidden="true"></progress>
+                <h2>{move || tr!("{solved} of {total} solved", solved = solved())}" · "{move || points(score.get(), out_of)}</h2>
+                <progress max=out_of value=move || score.get() aria-hidden="true"></progress>
                 <p>{tr!("Your work is saved in this browser only. To hand it in, download your file and send it the way your teacher asked. The same file lets you continue on another device.")}</p>
                 <p class="homework-actions">
                     <button type="button" class="btn p" on:click=move |_| self.download()>{tr!("Download my file")}</button>
@@ -216,7 +227,7 @@ impl Desk {
     }
 
     /// Renders an item. It has a `url` and a `mark` once the student has entered an ID.
-    fn item(self, listing: Listing, url: Option<String>, mark: Memo<Option<Mark>>) -> View {
+    fn item(self, listing: Listing, weight: u32, url: Option<String>, mark: Memo<Option<Mark>>) -> View {
         let outcome = move || mark.with(|mark| mark.as_ref().map(|mark| mark.outcome));
         let is_checking =
             move || outcome() == Some(Outcome::Ungraded) && self.grader.progress.with(Option::is_some);
@@ -229,12 +240,16 @@ impl Desk {
             let mark = mark.get().filter(|mark| mark.outcome != Outcome::Missing && !is_checking())?;
             Some(view! { <span>{mark.reason}</span> })
         };
+        let worth = move || match mark.with(|mark| mark.as_ref().map_or(0.0, |mark| mark.credit)) {
+            credit if credit > 0.0 => points(credit * f64::from(weight), weight),
+            _ => trn!("{n} point", "{n} points", weight),
+        };
         let (language, language_note) = (listing.language(), listing.language_note());
-        let Listing { item, title, goal, source, .. } = listing;
-        // A challenge builds on its lesson, which the student may not have taken.
-        let source = match item {
-            Item::Challenge { lesson, .. } => view! { <a href=format!("lesson/{lesson}/")>{source}</a> },
-            Item::Exercise(_) => source.into_view(),
+        let Listing { title, goal, source, lesson, .. } = listing;
+        // A puzzle builds on its lesson, which the student may not have taken.
+        let source = match lesson.is_empty() {
+            true => source.into_view(),
+            false => view! { <a href=format!("lesson/{lesson}/")>{source}</a> },
         };
         let action = url.map(|url| {
             let label = move || match outcome() {
@@ -250,7 +265,7 @@ impl Desk {
                 <div>
                     <h2><span lang=language>{title}</span>" "<small>{source}{language_note}</small></h2>
                     <p lang=language>{goal}</p>
-                    <p class="homework-result">{badge}" "{reason}</p>
+                    <p class="homework-result">{badge}" "<b>{worth}</b>" "{reason}</p>
                 </div>
                 {action}
             </li>
@@ -258,12 +273,37 @@ impl Desk {
     }
 }
 
+/// Renders the due date, the rule on hints and the instructions.
+fn terms(assignment: &Assignment) -> View {
+    let (due, instructions) = (assignment.due(), assignment.instructions());
+    let due = (!due.is_empty()).then(|| tr!("Due: {due}"));
+    let hints = (!assignment.allows_hints()).then(|| tr!("Hints are off").to_owned());
+    let facts = due.into_iter().chain(hints).collect::<Vec<_>>().join(" · ");
+    view! {
+        {(!facts.is_empty()).then(|| view! { <p class="homework-terms">{facts}</p> })}
+        {(!instructions.is_empty()).then(|| view! { <p class="homework-instructions">{instructions}</p> })}
+    }
+}
+
+/// Formats a score with at most two decimals.
+fn points(score: f64, out_of: u32) -> String {
+    let score = (score * 100.0).round() / 100.0;
+    trn!("{score} of {n} point", "{score} of {n} points", out_of)
+}
+
 fn solve_url(assignment: &Assignment, item: &Item, student: &StudentId) -> String {
-    let back = assignment_url("", assignment);
-    let Item::Exercise(slug) = item else { return format!("{back}&solve={item}") };
+    let page = match item {
+        Item::Exercise(slug) => format!("lab/{slug}/?"),
+        Item::OwnExercise(slug) => format!("lab/custom/?file={slug}&"),
+        Item::Puzzle(_) | Item::OwnPuzzle(_) => {
+            return assignment.to_link().replacen('?', &format!("?solve={item}&"), 1);
+        }
+    };
     let encode = js_sys::encode_uri_component;
     let (owner, variant) = (encode(student.as_str()), student.lab_variant());
-    format!("lab/{slug}/?owner={owner}&variant={variant}&hide=answers&back={}", encode(&back))
+    let hidden = if assignment.allows_hints() { "answers" } else { "answers,hints" };
+    let back = encode(&format!("homework/?saved={}", assignment.id()));
+    format!("{page}owner={owner}&variant={variant}&hide={hidden}&back={back}")
 }
 
 fn storage_error() -> String {

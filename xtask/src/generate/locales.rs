@@ -106,6 +106,9 @@ impl Messages {
         for text in faultline_lessons::teach_messages() {
             messages.add("crates/lessons/src/pages/teach.html", text);
         }
+        for text in faultline_lessons::puzzle_messages() {
+            messages.add("crates/lessons/content/puzzles.txt", &text);
+        }
         // gettext reserves the empty message for metadata.
         messages.0.remove("");
         Ok(messages)

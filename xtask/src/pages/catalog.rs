@@ -1,12 +1,13 @@
 //! The list of pages in the site.
 
 use anyhow::{Result, anyhow};
+use faultline_homework::Assignment;
 
 use super::{Page, guide, lab};
 
 /// Returns every page of the site. Fails if a lesson does not compile.
 pub fn all_pages() -> Result<Vec<Page>> {
-    let sources = faultline_lessons::pages().map_err(|error| anyhow!("{error}"))?;
+    let sources = faultline_lessons::pages(encode_assignment).map_err(|error| anyhow!("{error}"))?;
     let to_page = |source: faultline_lessons::PageSource| Page {
         path: source.path,
         title: source.title,
@@ -16,4 +17,43 @@ pub fn all_pages() -> Result<Vec<Page>> {
         files: source.data,
     };
     Ok(sources.into_iter().map(to_page).chain([guide::page()?]).chain(lab::pages()).collect())
+}
+
+/// Implements [`faultline_lessons::EncodeAssignment`].
+fn encode_assignment(title: &str, items: &[String]) -> Option<String> {
+    let items = items.iter().map(|item| item.parse().ok()).collect::<Option<_>>()?;
+    Some(Assignment::new(title, items).ok()?.to_link())
+}
+
+#[cfg(test)]
+mod tests {
+    use faultline_homework::Item;
+    use faultline_lab::exercise::builtin;
+
+    use super::*;
+
+    #[test]
+    fn every_week_of_the_plan_links_to_a_valid_assignment() {
+        let page = all_pages().unwrap().into_iter().find(|page| page.path == "teach/").unwrap();
+        // The weeks of each translation follow the English ones.
+        let weeks: Vec<&str> = page.body_html.split("<li id=\"week-").skip(1).collect();
+        assert!(weeks.len() >= 12);
+        for week in weeks {
+            let week = week.split("</div></li>").next().unwrap();
+            let assignment = |path: &str| {
+                let (_, rest) =
+                    week.split_once(&format!("href=\"{path}")).unwrap_or_else(|| panic!("{week}"));
+                Assignment::from_link(&rest.split('"').next().unwrap().replace("&amp;", "&")).unwrap()
+            };
+            let posted = assignment("homework/");
+            assert_eq!(posted, assignment("homework/new/"));
+            for item in posted.items() {
+                if let Item::Exercise(slug) = item {
+                    let title =
+                        builtin(slug).unwrap_or_else(|| panic!("no exercise {slug}")).exercise().title;
+                    assert!(week.contains(&format!(">{title}</a>")), "the title of {slug} is {title}");
+                }
+            }
+        }
+    }
 }

@@ -9,9 +9,10 @@ use faultline_lessons::task::solve;
 
 use super::{Page, assets};
 
-/// Adds a file of solutions to each lesson that has an open task.
+/// Adds a file of solutions to each puzzle, and to each lesson that has an open task.
 pub fn add(mut pages: Vec<Page>) -> Vec<Page> {
-    let lessons = Mutex::new(pages.iter_mut().filter(|page| page.path.starts_with("lesson/")));
+    let has_tasks = |page: &&mut Page| ["lesson/", "puzzles/"].iter().any(|it| page.path.starts_with(it));
+    let lessons = Mutex::new(pages.iter_mut().filter(has_tasks));
     let next = || lessons.lock().expect("no thread panics while it holds the lock").next();
     thread::scope(|scope| {
         for _ in 0..thread::available_parallelism().map_or(1, NonZero::get) {

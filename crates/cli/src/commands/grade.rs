@@ -1,106 +1,177 @@
 //! `faultline grade`: replays homework files and prints a row for each.
 
 use std::collections::BTreeMap;
+use std::fs;
 use std::path::{Path, PathBuf};
 
 use faultline_homework::{
-    Assignment, Gradebook, Item, Mark, Status, Submission, SubmissionError, Task, VariantError,
-    grade_challenge, grade_exercise,
+    Assignment, FilledRoster, Gradebook, Item, Mark, Roster, Status, SubmissionError, Task, Titles,
+    grade_exercise, grade_puzzle, gradescope,
 };
 use faultline_lab::exercise::builtin;
-use faultline_lessons::{Lesson, content};
-use miette::{Result, miette};
+use faultline_lessons::{Lesson, compile, content};
+use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde_json::json;
 
 use crate::input;
 use crate::outcome::{Outcome, print, print_json};
 
-/// The lessons that have been compiled so far, by slug and language.
-type Lessons = BTreeMap<(String, String), Option<Lesson>>;
+/// The puzzles that have been compiled so far, or the reasons that they can't be, by item and language.
+type Puzzles = BTreeMap<(Item, String), Result<Lesson, String>>;
 
 /// The arguments of `faultline grade`.
 #[derive(Debug, clap::Args)]
-#[command(after_help = "Exits with 1 if any file needs your attention. A low score isn't a reason.")]
+#[command(
+    after_help = "Exits with 1 if any file or student needs your attention. A low score isn't a reason."
+)]
 pub struct Args {
-    /// The files that students handed in, or `-` for standard input.
-    #[arg(required = true, value_name = "FILE")]
+    /// The files that students handed in, the zip from Canvas or Moodle, or `-` for standard input.
+    #[arg(required_unless_present = "gradescope", value_name = "FILE")]
     files: Vec<PathBuf>,
     /// The link that you gave to students (default: the assignment that most files name).
     #[arg(long, value_name = "LINK", value_parser = Assignment::from_link)]
     assignment: Option<Assignment>,
+    /// Print this gradebook from Canvas or Moodle with the scores filled in.
+    #[arg(long, value_name = "CSV")]
+    gradebook: Option<PathBuf>,
+    /// Act as a Gradescope autograder: grade DIR/submission and write DIR/results/results.json.
+    #[arg(
+        long,
+        value_name = "DIR",
+        num_args = 0..=1,
+        default_missing_value = "/autograder",
+        requires = "assignment",
+        conflicts_with_all = ["files", "gradebook"]
+    )]
+    gradescope: Option<PathBuf>,
 }
 
-/// Grades the files. Fails only if none of them can be opened.
+/// Grades the files. Fails if none of them can be opened, or if the gradebook is unusable.
 pub fn run(args: &Args, json: bool) -> Result<Outcome> {
-    let mut book = Gradebook::default();
+    let (mut book, mut puzzles) = (Gradebook::default(), Puzzles::new());
     book.set_assignment(args.assignment.clone());
-    let mut errors = vec![];
-    for path in &args.files {
-        let text = read(path).unwrap_or_else(|error| {
-            let cause = error.root_cause().to_string();
-            errors.push(error);
-            Err(cause)
-        });
-        book.add_file(&path.display().to_string(), text);
+    if let Some(directory) = &args.gradescope {
+        return autograde(book, directory);
     }
+    let roster = args.gradebook.as_deref().map(read_roster).transpose()?;
+    let mut errors: Vec<_> = args.files.iter().filter_map(|path| add(&mut book, path).err()).collect();
     if errors.len() == args.files.len() {
         return Err(errors.swap_remove(0));
     }
-    let mut lessons = Lessons::new();
-    for task in book.tasks() {
-        book.record(&task, grade(&task, &mut lessons)?);
-    }
-    let rows = book.rows();
+    grade(&mut book, &mut puzzles);
+    let (rows, title) = (book.rows(), book.assignment().map_or("", Assignment::title));
+    let filled = roster.map(|roster| roster.fill(title, &rows));
     if json {
-        print_json(&json!({ "assignment": book.assignment(), "rows": rows }))?;
+        print_json(&json!({ "assignment": book.assignment(), "rows": rows, "gradebook": filled }))?;
+    } else if let Some(filled) = &filled {
+        print(&filled.csv);
+        let notes = rows.iter().flat_map(|row| row.notes.iter().map(|note| format!("{}: {note}", row.file)));
+        report(filled, notes);
     } else {
-        let mut titles = BTreeMap::new();
-        for item in book.assignment().map_or(&[][..], Assignment::items) {
-            titles.extend(title(item, &mut lessons)?.map(|title| (item.clone(), title)));
-        }
-        print(&book.to_csv(&titles));
+        print(&book.to_csv(&titles(&book, &mut puzzles)));
     }
-    Ok(Outcome::from_passed(rows.iter().all(|row| row.status == Status::Graded)))
+    let is_matched = filled.is_none_or(|filled| filled.missing.is_empty() && filled.unmatched.is_empty());
+    Ok(Outcome::from_passed(is_matched && rows.iter().all(|row| row.status == Status::Graded)))
 }
 
-/// Returns a file's text, or the reason that it can't be a submission. Fails if the file can't be opened.
-fn read(path: &Path) -> Result<Result<String, String>> {
-    let bytes = input::read_limited(path, Submission::MAX_BYTES as u64)?;
-    let text = bytes.map(|bytes| String::from_utf8_lossy(&bytes).into_owned());
-    Ok(text.ok_or_else(|| SubmissionError::TooLarge.to_string()))
+/// Grades one upload to Gradescope. A bad file is the student's problem, so it isn't a failure.
+fn autograde(mut book: Gradebook, directory: &Path) -> Result<Outcome> {
+    let metadata = serde_json::from_str(&input::read(&directory.join("submission_metadata.json"))?);
+    let metadata = metadata.into_diagnostic().wrap_err("cannot read submission_metadata.json")?;
+    let mut folders = vec![directory.join("submission")];
+    while let Some(folder) = folders.pop() {
+        let entries = folder.read_dir().into_diagnostic();
+        for entry in entries.wrap_err_with(|| format!("cannot open {}", folder.display()))?.flatten() {
+            match entry.file_type() {
+                Ok(kind) if kind.is_dir() => folders.push(entry.path()),
+                // A file that can't be opened still gets its row.
+                Ok(kind) if kind.is_file() => drop(add(&mut book, &entry.path())),
+                _ => {}
+            }
+        }
+    }
+    let mut puzzles = Puzzles::new();
+    grade(&mut book, &mut puzzles);
+    let results = gradescope::results(&book, &titles(&book, &mut puzzles), &metadata);
+    let path = directory.join("results/results.json");
+    let written = fs::create_dir_all(directory.join("results"))
+        .and_then(|()| fs::write(&path, format!("{results:#}\n")));
+    written.into_diagnostic().wrap_err_with(|| format!("cannot write {}", path.display()))?;
+    Ok(Outcome::Pass)
 }
 
-fn grade(task: &Task, lessons: &mut Lessons) -> Result<Mark> {
-    let (slug, goal) = match &task.item {
-        Item::Exercise(slug) => return Ok(grade_exercise(slug, &task.student, &task.answer.code)),
-        Item::Challenge { lesson, goal } => (lesson, goal),
+fn read_roster(path: &Path) -> Result<Roster> {
+    Roster::parse(input::read(path)?.as_bytes())
+        .map_err(|reason| miette!("cannot use {}: {reason}", path.display()))
+}
+
+/// Adds a file or a zip to the book. If it can't be opened, it's added as unreadable and this fails.
+fn add(book: &mut Gradebook, path: &Path) -> Result<()> {
+    let name = path.display().to_string();
+    let bytes = input::read_limited(path, Gradebook::max_upload_bytes(&name) as u64);
+    match &bytes {
+        Ok(Some(bytes)) => book.add_upload(&name, bytes),
+        Ok(None) => book.add_file(&name, Err(SubmissionError::TooLarge.to_string())),
+        Err(error) => book.add_file(&name, Err(error.root_cause().to_string())),
+    }
+    bytes.map(drop)
+}
+
+fn grade(book: &mut Gradebook, puzzles: &mut Puzzles) {
+    for task in book.tasks() {
+        let Task { student, item, answer, file, .. } = &task;
+        let mark = match item.is_exercise() {
+            true => grade_exercise(&task),
+            false => match puzzle(item, file.as_deref(), &answer.language, puzzles) {
+                Ok(puzzle) => grade_puzzle(puzzle, item, student, answer),
+                Err(reason) => Mark::ungraded(reason),
+            },
+        };
+        book.record(&task, mark);
+    }
+}
+
+/// Returns a puzzle in `language`, compiling it unless it's in `puzzles` already.
+fn puzzle<'p>(
+    item: &Item,
+    file: Option<&str>,
+    language: &str,
+    puzzles: &'p mut Puzzles,
+) -> &'p Result<Lesson, String> {
+    // A teacher's own puzzle has no translations.
+    let language = if file.is_some() { "" } else { language };
+    puzzles.entry((item.clone(), language.to_owned())).or_insert_with(|| {
+        let compiled = match item {
+            Item::Puzzle(slug) => content::translated_lesson(slug, language),
+            _ => file.map(|file| compile(&item.to_string(), file)),
+        };
+        compiled.ok_or("this version of Faultline has no such puzzle")?.map_err(|error| error.to_string())
+    })
+}
+
+/// Returns the headings of the items' columns.
+fn titles(book: &Gradebook, puzzles: &mut Puzzles) -> Titles {
+    let Some(assignment) = book.assignment() else { return Titles::new() };
+    let title = |item: &Item| {
+        let title = match item {
+            Item::Exercise(slug) => builtin(slug)?.exercise().title,
+            Item::Puzzle(_) => puzzle(item, None, "", puzzles).as_ref().ok()?.title.clone(),
+            Item::OwnPuzzle(_) | Item::OwnExercise(_) => assignment.item_title(item)?,
+        };
+        Some((item.clone(), title))
     };
-    Ok(match lesson(slug, &task.answer.language, lessons)? {
-        Some(lesson) => grade_challenge(lesson, goal, &task.student, &task.answer),
-        None => Mark::ungraded(&VariantError::UnknownGoal),
-    })
+    assignment.items().iter().filter_map(title).collect()
 }
 
-/// Returns the heading of an item's column, as on the grading page, or `None` if there is no such item.
-fn title(item: &Item, lessons: &mut Lessons) -> Result<Option<String>> {
-    Ok(match item {
-        Item::Exercise(slug) => {
-            builtin(slug).map(|it| format!("{} (Exercise {})", it.exercise().title, it.number))
-        }
-        Item::Challenge { lesson: slug, goal } => lesson(slug, "", lessons)?.and_then(|lesson| {
-            let (_, step, _) = lesson.assignable_goals().find(|(_, _, other)| other.id == *goal)?;
-            Some(format!("{} ({})", step.title, lesson.title))
-        }),
-    })
-}
-
-/// Returns a lesson in `language`, compiling it unless it's in `lessons` already.
-fn lesson<'l>(slug: &str, language: &str, lessons: &'l mut Lessons) -> Result<Option<&'l Lesson>> {
-    let key = (slug.to_owned(), language.to_owned());
-    if !lessons.contains_key(&key) {
-        let lesson =
-            content::translated_lesson(slug, language).transpose().map_err(|error| miette!("{error}"))?;
-        lessons.insert(key.clone(), lesson);
+/// Lists what the gradebook's CSV can't show on standard error.
+fn report(
+    FilledRoster { column, filled, missing, unmatched, .. }: &FilledRoster,
+    notes: impl Iterator<Item = String>,
+) {
+    let missing = missing.iter().map(|name| format!("missing: {name}"));
+    let unmatched = unmatched.iter().map(|note| format!("unmatched: {note}"));
+    for line in notes.chain(missing).chain(unmatched).chain([format!("scores in “{column}”: {filled}")]) {
+        // Students choose their files' names, which must not take over the terminal.
+        eprintln!("{}", line.replace(char::is_control, " "));
     }
-    Ok(lessons[&key].as_ref())
 }

@@ -47,8 +47,8 @@ fn summarize(lesson: &Lesson) -> LessonSummary<'_> {
         title: &lesson.title,
         chapter: chapter.map_or("", |chapter| chapter.title),
         protocol: &lesson.protocol,
-        steps: lesson.main_steps().len(),
+        steps: lesson.steps.len(),
         goals: lesson.steps.iter().map(|step| step.goals.len()).sum(),
-        kinds: lesson.main_steps().iter().map(faultline_lessons::Step::kind).collect(),
+        kinds: lesson.steps.iter().map(faultline_lessons::Step::kind).collect(),
     }
 }

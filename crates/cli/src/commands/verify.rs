@@ -13,7 +13,7 @@ const MAX_LISTED_PROBLEMS: usize = 10;
 /// The arguments of `faultline verify`.
 #[derive(Debug, clap::Args)]
 pub struct Args {
-    /// The slugs or files of the lessons, playgrounds and incidents to check (default: all).
+    /// The slugs or files of the lessons, puzzles, playgrounds and incidents to check (default: all).
     lessons: Vec<String>,
     /// Skip the goals' searches, which take most of the time.
     #[arg(long)]
@@ -28,7 +28,13 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     let incidents = content::incidents().into_diagnostic()?;
     let course = if args.lessons.is_empty() { content::lessons().into_diagnostic()? } else { vec![] };
     let lessons = if args.lessons.is_empty() {
-        [course.clone(), content::playgrounds().into_diagnostic()?, incidents.clone()].concat()
+        [
+            course.clone(),
+            content::puzzles().into_diagnostic()?,
+            content::playgrounds().into_diagnostic()?,
+            incidents.clone(),
+        ]
+        .concat()
     } else {
         args.lessons.iter().map(|slug| load_lesson(slug)).collect::<Result<_>>()?
     };

@@ -48,6 +48,25 @@ builtins! {
     12 "replicated-log" in "12-replicated-log";
 }
 
+/// The solutions that take another approach than a [`Builtin::solution`].
+const OTHER_SOLUTIONS: &[&str] = &[
+    include_str!("../../exercises/02-unique-ids/solution-epochs.js"),
+    include_str!("../../exercises/02-unique-ids/solution-random.js"),
+    include_str!("../../exercises/03-broadcast/solution-anti-entropy.js"),
+    include_str!("../../exercises/05-counter/solution-acknowledged-deltas.js"),
+    include_str!("../../exercises/06-causal-chat/solution-full-history.js"),
+    include_str!("../../exercises/06-causal-chat/solution-sequencer.js"),
+    include_str!("../../exercises/08-fenced-lock/solution-polling.js"),
+    include_str!("../../exercises/09-two-phase-commit/solution-unsolicited-votes.js"),
+    include_str!("../../exercises/11-paxos/solution-rejections.js"),
+    include_str!("../../exercises/12-replicated-log/solution-no-op.js"),
+];
+
+/// Returns every published solution to every built-in exercise.
+pub fn reference_solutions() -> impl Iterator<Item = &'static str> {
+    BUILTINS.iter().map(|builtin| builtin.solution).chain(OTHER_SOLUTIONS.iter().copied())
+}
+
 impl Builtin {
     /// Parses the exercise's file.
     ///

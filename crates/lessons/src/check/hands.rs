@@ -7,7 +7,7 @@ use faultline_scene::{Node, Tone};
 use super::staging::check_stills;
 use super::{LessonCheck, Report, step_subject};
 use crate::player::{CONSEQUENCE_SECONDS, attempt, play_randomly, silent_faults, still_staging};
-use crate::task::{Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, replay_attack};
+use crate::task::{Advice, Adviser, Inquiry, MAX_POSITIONS, prepare_job, prove_par, replay_attack};
 use crate::{Lesson, RepairOutcome, Step};
 
 /// The most steps that may be answered only from a list.
@@ -22,7 +22,7 @@ pub(super) fn check_shape(lesson: &Lesson, report: &mut Report) {
     if !lesson.has_summary() {
         return;
     }
-    let steps = lesson.main_steps();
+    let steps = &lesson.steps;
     let count = |kinds: &[&str]| steps.iter().map(Step::kind).filter(|kind| kinds.contains(kind)).count();
     let (listed, watched) = (count(&["prediction", "choice"]), count(&["walkthrough"]));
     let summary =
@@ -84,15 +84,15 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
 /// Checks a step's open task, repairs or playground.
 pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
     let (step, subject) = (&lesson.steps[index], step_subject(lesson, index));
-    if step.task.is_some() {
+    if step.task.is_some() && lesson.puzzle.is_none() {
         report.record(
             LessonCheck::GoalsCanBeReached,
             &format!("{subject}, search"),
             check_search(lesson, index),
         );
     }
-    if step.rules().is_some() {
-        report.record(LessonCheck::AnyPlayWorks, &subject, check_random_play(lesson, index));
+    if step.task.is_some() && lesson.puzzle.is_some() {
+        report.record(LessonCheck::GoalsCanBeReached, &format!("{subject}, par"), check_par(lesson));
     }
     if step.has_dares() {
         report.record(
@@ -108,6 +108,17 @@ pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report
                 false => Err(format!("the outcome is {outcome:?}{detail}, not {claim:?}")),
             });
         report.record(LessonCheck::FixesHold, &format!("{subject}, repair {}", option + 1), result);
+    }
+}
+
+/// Plays a step's open task or playground at random.
+pub(super) fn check_play(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
+    if lesson.steps[index].rules().is_some() {
+        report.record(
+            LessonCheck::AnyPlayWorks,
+            &step_subject(lesson, index),
+            check_random_play(lesson, index),
+        );
     }
 }
 
@@ -136,6 +147,22 @@ fn check_search(lesson: &Arc<Lesson>, step: usize) -> Result<String, String> {
         result if result.goal_met => Ok(summary),
         _ => Err(format!("{summary}, but it doesn't win in the player")),
     }
+}
+
+/// Checks a puzzle's par and variants, and that the player agrees with the search about each shortest win.
+fn check_par(lesson: &Lesson) -> Result<String, String> {
+    let proof = prove_par(lesson)?;
+    let variants = (0..).map_while(|index| lesson.variant(index));
+    for (puzzle, moves) in [lesson.clone()].into_iter().chain(variants).zip(&proof.wins) {
+        let result = attempt(&Arc::new(puzzle), 0, &moves.join("\n")).map_err(|error| error.to_string())?;
+        if !result.goal_met || result.moves_made != moves.len() {
+            return Err(format!(
+                "the shortest win is [{}], but it doesn't win in the player",
+                moves.join("; ")
+            ));
+        }
+    }
+    Ok(proof.to_string())
 }
 
 /// Returns the outcome of the author's attack on a repair, and the evidence.

@@ -8,20 +8,23 @@ use crate::transcript::{Line, Transcript};
 /// The maximum average sentence length, in words.
 const MAX_MEAN_SENTENCE_WORDS: f64 = 20.0;
 
-/// Checks the transcript of a lesson that has a summary.
+/// Checks the transcript of a puzzle, or of a lesson that has a summary.
 pub(super) fn check_language(lesson: &Lesson, rehearsals: &[Rehearsal], report: &mut Report) {
-    if !lesson.has_summary() {
+    if !lesson.has_house_style() {
         return;
     }
     let transcript = Transcript::new(lesson, rehearsals);
-    let titles = lesson.main_steps().iter().map(|step| step.title.as_str()).chain(["the end"]);
+    let titles = lesson.steps.iter().map(|step| step.title.as_str()).chain(["the end"]);
     for (index, title) in titles.enumerate() {
         let lines = transcript.lines.iter().filter(|line| line.step == index + 1 && line.kind.is_plain());
         let subject = format!("step {} ({title})", index + 1);
         report.record(LessonCheck::LanguageIsPlain, &subject, check_plain(lines));
     }
+    if lesson.puzzle.is_some() {
+        return;
+    }
     let lines = transcript.extras.iter().filter(|line| line.kind.is_plain());
-    report.record(LessonCheck::LanguageIsPlain, "the challenges and the quiz", check_plain(lines));
+    report.record(LessonCheck::LanguageIsPlain, "the quiz", check_plain(lines));
     super::terms::check_terms(lesson, &transcript, report);
     report.record(LessonCheck::SizesAreWithinLimits, "the sentences", check_sentence_length(&transcript));
     report.record(LessonCheck::SizesAreWithinLimits, "the time", check_duration(&transcript, lesson.minutes));

@@ -65,17 +65,15 @@ pub(super) fn check_runs(lesson: &Lesson, index: usize, rehearsal: &Rehearsal, r
     let step = &lesson.steps[index];
     let subject = step_subject(lesson, index);
     report.record(LessonCheck::RunsAreWatchable, &subject, check_notes(step, rehearsal));
-    let needs_banner = lesson.has_summary()
-        && frames::is_staged(lesson, index)
-        && !step.challenge
-        && step.playground.is_none();
+    let needs_banner =
+        lesson.has_house_style() && frames::is_staged(lesson, index) && step.playground.is_none();
     if needs_banner && !rehearsal.stills.iter().any(|still| still.is_outcome) {
         report.record(LessonCheck::OutcomesAreShown, &subject, Err("no run of this step ends".to_owned()));
     }
     for run in &rehearsal.runs {
         let Some(still) = rehearsal.last_still(run) else { continue };
         let subject = format!("{subject}, {}", still.name);
-        if answers_choice(step, run.path) && !step.challenge {
+        if answers_choice(step, run.path) {
             report.record(LessonCheck::RunsAreWatchable, &subject, check_wait(still));
         }
         // A wrong path just stops, and the learner can carry on from there.

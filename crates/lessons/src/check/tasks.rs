@@ -27,13 +27,13 @@ pub(super) fn check_tasks(lesson: &Arc<Lesson>, index: usize, report: &mut Repor
                 result,
             );
         };
-        if lesson.has_summary() {
+        if lesson.has_house_style() {
             record(LessonCheck::TasksNeedThought, "doing nothing", task.check_idle(goal));
         }
         if step.task.is_none() {
             continue;
         }
-        if lesson.has_summary() && !step.predicts_moves() {
+        if lesson.has_house_style() && !step.predicts_moves() {
             record(LessonCheck::TasksNeedThought, "always taking the first move", task.check_blind(goal));
         }
         record(LessonCheck::GoalsCanBeReached, "solution", task.check_solution(goal));

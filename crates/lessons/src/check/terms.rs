@@ -20,7 +20,7 @@ pub(super) fn check_terms(lesson: &Lesson, transcript: &Transcript, report: &mut
     let number = |slug: &str| find_lesson(slug).map(|(_, entry)| entry.number);
     let Some(own_number) = number(&lesson.slug) else { return };
     let is_later = |entry: &Entry| number(&entry.lesson).is_some_and(|other| other > own_number);
-    let paragraphs: Vec<&[Inline]> = lesson.main_steps().iter().flat_map(paragraphs).collect();
+    let paragraphs: Vec<&[Inline]> = lesson.steps.iter().flat_map(paragraphs).collect();
     let is_taught = |entry: &Entry| lesson.recap.terms.iter().any(|term| entry.occurs_in(&term.name));
     for entry in glossary::entries().iter().filter(|entry| is_later(entry) && !is_taught(entry)) {
         report.record(LessonCheck::TermsAreIntroduced, &entry.term, check_borrowed(&paragraphs, entry));

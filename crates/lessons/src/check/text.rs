@@ -23,7 +23,7 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
             Err(format!("{count} {unit}; the limit is {limit}"))
         }
     };
-    report.record(check, "the lesson", check_limit("steps", lesson.main_steps().len(), MAX_STEPS));
+    report.record(check, "the lesson", check_limit("steps", lesson.steps.len(), MAX_STEPS));
     for (index, step) in lesson.steps.iter().enumerate() {
         let subject = format!("step {} ({})", index + 1, step.title);
         report.record(check, &subject, check_limit("words", word_count(&step.prose), MAX_WORDS));
@@ -63,7 +63,7 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
         }
     }
     report.record(check, "the first step", check_first_step(lesson));
-    if !lesson.is_playground() {
+    if !lesson.is_playground() && lesson.puzzle.is_none() {
         report.record(check, "the quiz", check_quiz(lesson));
     }
     report.record(check, "the goals", check_goals(lesson));
@@ -71,7 +71,7 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
 
 /// Checks that a lesson has enough steps, including a task, and at most one walkthrough.
 fn check_shape(lesson: &Lesson) -> Result<String, String> {
-    let steps = lesson.main_steps();
+    let steps = &lesson.steps;
     let is_task = |step: &Step| !step.goals.is_empty() || step.order.is_some();
     let is_walkthrough = |step: &&Step| !is_task(step) && !step.has_prediction() && step.dial.is_none();
     let walkthroughs = steps.iter().filter(is_walkthrough).count();
@@ -139,7 +139,7 @@ fn check_quiz(lesson: &Lesson) -> Result<String, String> {
 /// Checks quoted numbers and their verification status against the reference table.
 pub(super) fn check_numbers(lesson: &Lesson, report: &mut Report) {
     let check = LessonCheck::NumbersAreSourced;
-    if lesson.sources.is_empty() && !lesson.is_playground() {
+    if lesson.sources.is_empty() && !lesson.is_playground() && lesson.puzzle.is_none() {
         report.record(check, "the sources", Err("the lesson has no sources".to_owned()));
     }
     for source in &lesson.sources {

@@ -12,8 +12,6 @@ use crate::lesson::{Lesson, Step};
 
 /// The heading of the summary page.
 pub(super) const SUMMARY: &str = "Summary";
-/// The heading that introduces the optional steps.
-pub(super) const CHALLENGES: &str = "Challenges";
 
 /// The section of the file being compiled.
 #[derive(Clone, Copy, PartialEq)]
@@ -21,11 +19,9 @@ enum Section {
     Preamble,
     Step,
     Summary,
-    /// After `## Challenges`, but before the first challenge.
-    Challenges,
-    Challenge,
     Quiz,
     Sources,
+    Variants,
 }
 
 /// The state of compiling a lesson's body.
@@ -100,7 +96,7 @@ impl<'a> Body<'a> {
     }
 
     fn current_step(&self) -> Option<usize> {
-        matches!(self.section, Section::Step | Section::Challenge).then(|| self.lesson.steps.len() - 1)
+        (self.section == Section::Step).then(|| self.lesson.steps.len() - 1)
     }
 
     fn add_block(&mut self, fence: &Fence<'_>, context: &BlockContext<'_>) -> CompileResult<()> {
@@ -116,10 +112,14 @@ impl<'a> Body<'a> {
         let lesson = &mut *self.lesson;
         match (self.section, fence.info) {
             (Section::Summary, "summary") if !lesson.has_summary() => {
-                lesson.recap = context.recap(context.parse()?, lesson.main_steps())
+                lesson.recap = context.recap(context.parse()?, &lesson.steps)
             }
             (Section::Quiz, "quiz") => lesson.quiz.push(context.question(context.parse()?)),
             (Section::Sources, "source") => lesson.sources.push(context.source(context.parse()?)),
+            (Section::Variants, "variants") => match &mut lesson.puzzle {
+                Some(puzzle) => puzzle.variants.extend(context.variants(context.parse()?)),
+                None => return Diagnostic::err(fence.span.clone(), "only a `puzzle` can have variants"),
+            },
             _ => return self.misplaced(fence.span.clone()),
         }
         Ok(())
@@ -130,6 +130,7 @@ impl<'a> Body<'a> {
             Section::Summary => "the Summary section can only contain one `summary` block",
             Section::Quiz => "the Quiz section can only contain `quiz` blocks",
             Section::Sources => "the Sources section can only contain `source` blocks",
+            Section::Variants => "the Variants section can only contain a `variants` block",
             _ => "expected a step heading; write `## Title` before this",
         };
         Diagnostic::err(span, message)
@@ -137,23 +138,23 @@ impl<'a> Body<'a> {
 
     /// Starts a section, even if it's out of order, so that its content is checked as intended.
     fn start_section(&mut self, span: Range<usize>, title: String) -> CompileResult<()> {
-        use Section::{Challenge, Challenges, Preamble, Quiz, Sources, Summary};
+        use Section::{Preamble, Quiz, Sources, Summary, Variants};
         if let Some(step) = self.current_step() {
             self.draft.map.steps[step].range.end = span.start;
         }
         let previous = self.section;
         let (next, predecessors): (Section, &[Section]) = match title.as_str() {
             SUMMARY => (Summary, &[Section::Step]),
-            CHALLENGES => (Challenges, &[Section::Step, Summary]),
-            "Quiz" => (Quiz, &[Section::Step, Summary, Challenge]),
-            "Sources" => (Sources, &[Section::Step, Summary, Challenge, Quiz]),
-            _ if matches!(previous, Challenges | Challenge) => (Challenge, &[Challenges, Challenge]),
+            "Quiz" => (Quiz, &[Section::Step, Summary]),
+            "Sources" => (Sources, &[Section::Step, Summary, Quiz]),
+            "Variants" => (Variants, &[Section::Step, Sources]),
             _ => (Section::Step, &[Preamble, Section::Step]),
         };
         self.section = next;
-        let mut message = "section out of order; the order is steps, `## Summary`, `## Challenges`, `## Quiz`, `## Sources`";
-        if matches!(next, Section::Step | Challenge) {
-            self.lesson.steps.push(Step { title, challenge: next == Challenge, ..Step::default() });
+        let mut message =
+            "section out of order; the order is steps, `## Summary`, `## Quiz`, `## Sources`, `## Variants`";
+        if next == Section::Step {
+            self.lesson.steps.push(Step { title, ..Step::default() });
             self.draft.map.steps.push(StepSource { range: span.start..self.text.len(), is_damaged: false });
             message = "steps must come before `## Summary`, `## Quiz` and `## Sources`";
         }

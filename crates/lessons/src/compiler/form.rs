@@ -129,6 +129,36 @@ pub(super) struct FrontMatter {
     /// Notes for teachers on the lesson's design.
     #[serde(default)]
     pub notes: Vec<String>,
+    /// Makes this file a puzzle: one open task, which is scored, and its repair. `summary` states the weakened rule.
+    pub puzzle: Option<PuzzleForm>,
+}
+
+/// A puzzle's par and subject.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct PuzzleForm {
+    /// The fewest moves that win, which the checks prove.
+    pub par: u16,
+    /// The slug of the lesson that teaches the subject.
+    #[serde(default)]
+    pub lesson: String,
+}
+
+/// A puzzle's other starting positions, as `faultline puzzles --generate` writes them.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+pub(super) struct VariantsForm(pub Vec<VariantForm>);
+
+/// A starting position.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct VariantForm {
+    /// The fewest moves that win from this position.
+    pub par: u16,
+    /// The moves that lead to it, separated by semicolons.
+    pub opening: String,
 }
 
 /// A protocol's entry in `presentations.yaml`. The keys are those of the front matter.
@@ -422,5 +452,6 @@ pub fn schema() -> serde_json::Value {
         "goal": GoalForm,
         "quiz": QuizForm,
         "source": SourceForm,
+        "variants": VariantsForm,
     }
 }

@@ -9,7 +9,7 @@ use super::lower::{self, BlockContext};
 use super::resolve::Name;
 use super::yaml;
 use crate::find_lesson;
-use crate::lesson::{Casting, Lesson, Recap, Setting};
+use crate::lesson::{Casting, Lesson, Puzzle, Recap, Setting};
 
 /// The required keys, each with an example that is also the fallback for a missing or invalid value.
 const REQUIRED_KEYS: [(&str, &str); 10] = [
@@ -94,6 +94,12 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         let message = format!("unknown prerequisite `{slug}`; expected a lesson slug such as `message-loss`");
         context.report(context.span_of_word("prerequisites", slug), message);
     }
+    if front.puzzle.as_ref().is_some_and(|it| !it.lesson.is_empty() && find_lesson(&it.lesson).is_none()) {
+        context.report(
+            context.span_of_key("puzzle"),
+            "unknown `lesson`; expected a slug such as `message-loss`",
+        );
+    }
     if front.objectives.is_empty() {
         let message = "`objectives` must list at least one learning objective";
         context.report(context.span_of_key("objectives"), message);
@@ -139,6 +145,7 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         steps: vec![],
         quiz: vec![],
         sources: vec![],
+        puzzle: front.puzzle.map(|it| Puzzle { lesson: it.lesson, par: it.par.into(), ..Puzzle::default() }),
     }
 }
 

@@ -12,14 +12,15 @@ use serde::de::DeserializeOwned;
 use super::error::{CompileResult, Diagnostic};
 use super::form::{
     ChartForm, ChoiceForm, ContrastForm, DialForm, FollowUpForm, GoalForm, LabelsForm, MistakeForm, NoteForm,
-    OrderedMap, PredictForm, QuizForm, SideForm, SourceForm, SpannedText, TrialForm,
+    OrderedMap, PredictForm, QuizForm, SideForm, SourceForm, SpannedText, TrialForm, VariantForm,
+    VariantsForm,
 };
 use super::resolve::{Name, Reference};
 use super::{locate, markdown, yaml};
 use crate::Labels;
 use crate::lesson::{
     Casting, Chart, Choice, Contrast, ContrastSide, Dial, ExperimentSummary, Goal, Mistake, Note, NoteAnchor,
-    Prediction, Question, ScriptedRun, Setting, Settings, Source, Step, Trial,
+    Prediction, Question, ScriptedRun, Setting, Settings, Source, Step, Trial, Variant,
 };
 use crate::prose::Inline;
 
@@ -443,6 +444,12 @@ impl BlockContext<'_> {
             wrong_path: form.wrong.map(|script| self.attempt(script)).unwrap_or_default(),
             explanation: form.explain.map(|text| self.inlines(&text)).unwrap_or_default(),
         }
+    }
+
+    pub fn variants(&self, VariantsForm(forms): VariantsForm) -> Vec<Variant> {
+        let variant =
+            |VariantForm { par, opening }| Variant { par: par.into(), opening: opening.replace(';', "\n") };
+        forms.into_iter().map(variant).collect()
     }
 
     fn mistake(&self, form: MistakeForm) -> Mistake {

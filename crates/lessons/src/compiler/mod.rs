@@ -1,8 +1,8 @@
 //! The compiler from Markdown to [`Lesson`].
 //!
 //! A lesson file starts with YAML front matter, followed by one `## Title` section per step, each with prose
-//! and fenced blocks. Then come `## Summary`, optional steps under `## Challenges`, `## Quiz` and
-//! `## Sources`. Fenced blocks contain YAML, except for `before` and `script` (the script language) and
+//! and fenced blocks. Then come `## Summary`, `## Quiz` and `## Sources`, or in a puzzle,
+//! `## Variants`. Fenced blocks contain YAML, except for `before` and `script` (the script language) and
 //! `explain` (Markdown).
 //!
 //! The compiler keeps going after an error, so that an author sees all of them at once.
@@ -146,6 +146,12 @@ impl Draft {
             let message = "the lesson has no steps; add a `## Title` heading and some prose".to_owned();
             self.errors.push(Diagnostic { span: text.len()..text.len(), message });
         }
+        if lesson.puzzle.is_some() && self.errors.is_empty() && !has_puzzle_shape(&lesson) {
+            let message =
+                "a puzzle is one step with a `task` and one `goal`, followed by one with its `repair`";
+            self.errors
+                .push(Diagnostic { span: self.map.steps[0].range.clone(), message: message.to_owned() });
+        }
         // A layout may leave out the nodes that `cast` hides.
         for (_, references) in references.iter_mut().filter(|_| lost_keys.contains(&"cast")) {
             references.retain(|reference| !matches!(reference.name, Name::Layout));
@@ -156,6 +162,13 @@ impl Draft {
         }
         Ok(lesson)
     }
+}
+
+/// Returns `true` if a lesson has a puzzle's steps. The repair can be left out, since some failures have none.
+fn has_puzzle_shape(lesson: &Lesson) -> bool {
+    let [task, rest @ ..] = &lesson.steps[..] else { return false };
+    let is_plain_task = task.task.is_some() && task.goals.len() == 1 && !task.has_prediction();
+    is_plain_task && !task.has_script() && rest.len() <= 1 && rest.iter().all(|step| step.repairs().is_some())
 }
 
 /// A lesson's entry in the course outline.
@@ -176,9 +189,8 @@ pub(crate) fn outline_entry(text: &str) -> Option<OutlineEntry> {
     let titles = parts
         .iter()
         .filter_map(|part| if let markdown::Part::Heading(_, title) = part { Some(title) } else { None });
-    let steps = titles
-        .take_while(|title| !matches!(title.as_str(), body::SUMMARY | body::CHALLENGES | "Quiz" | "Sources"))
-        .count();
+    let steps =
+        titles.take_while(|title| !matches!(title.as_str(), body::SUMMARY | "Quiz" | "Sources")).count();
     let slug = slug.0.value;
     let line = format!("{slug} {minutes} {steps} {title} | {hook}");
     (steps > 0).then_some(OutlineEntry { slug, chapter, line })

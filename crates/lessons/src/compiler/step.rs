@@ -11,7 +11,7 @@ use crate::lesson::{Casting, OrderingTask, Settings, Stage, Step};
 
 const BLOCK_NAMES: &str = "stage, before, script, predict, match, until, notes, outcome, again, dial, order, \
                            task, repair, playground, \
-                           chart, map, explain, contrast, goal (in a step), summary, quiz, source";
+                           chart, map, explain, contrast, goal (in a step), summary, quiz, source, variants";
 
 /// Returns `true` if `name` is one of the format's blocks.
 pub(super) fn is_block(name: &str) -> bool {
@@ -124,6 +124,7 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
                 "`summary` blocks belong under `## Summary`, `quiz` blocks under `## Quiz`, and `source` blocks under `## Sources`",
             );
         }
+        "variants" => return Diagnostic::err(span.clone(), "a `variants` block belongs under `## Variants`"),
         other => {
             return Diagnostic::err(
                 span.clone(),

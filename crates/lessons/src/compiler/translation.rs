@@ -26,7 +26,7 @@ use crate::{Labels, glossary};
 const VALUE_CONTEXT: &str = "value";
 
 /// The keys of a lesson's JSON under which value entries apply.
-const VALUE_KEYS: [&str; 22] = [
+const VALUE_KEYS: [&str; 23] = [
     "at",
     "before",
     "by",
@@ -37,6 +37,7 @@ const VALUE_KEYS: [&str; 22] = [
     "marks",
     "node",
     "nodes",
+    "opening",
     "predicate",
     "run",
     "script",

@@ -94,11 +94,7 @@ impl Lesson {
             lesson.labels = Labels::default();
         }
         let step = lesson.steps.get_mut(index)?;
-        *step = Step {
-            challenge: step.challenge,
-            stage: Some(stage),
-            ..question.staging.as_deref().cloned().unwrap_or_default()
-        };
+        *step = Step { stage: Some(stage), ..question.staging.as_deref().cloned().unwrap_or_default() };
         Some(lesson)
     }
 }

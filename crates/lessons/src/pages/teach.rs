@@ -1,4 +1,6 @@
-//! The page for teachers: ways to use the course, a syllabus map with notes on every lesson, and handouts.
+//! The page for teachers: ways to use the course, a weekly plan, a syllabus map with notes, and handouts.
+
+mod plan;
 
 use std::fmt::Write as _;
 
@@ -6,6 +8,7 @@ use faultline_i18n::msg;
 use faultline_model::{Body, Hue};
 use faultline_scene::{Face, art};
 
+pub use self::plan::EncodeAssignment;
 use super::translated::{Messages, with_translations};
 use super::{PageSource, escape, filter_html};
 use crate::{Lesson, chapters, content};
@@ -17,25 +20,42 @@ const DRAWING_PX: u32 = 68;
 /// The heading of each column in `syllabus.txt`, and the abbreviation that precedes its numbers.
 const COLUMNS: [(&str, &str); 3] = [("DDIA", "Ch. "), ("MIT 6.5840", "Lec. "), ("Cambridge", "")];
 
-/// Returns the messages in the page's template, which may contain markup.
+/// Returns the messages in the page's template, which may contain markup, and the titles of the plan's weeks.
 pub fn teach_messages() -> impl Iterator<Item = &'static str> {
+    template_messages().chain(plan::titles())
+}
+
+fn template_messages() -> impl Iterator<Item = &'static str> {
     TEMPLATE.split("[[").skip(1).filter_map(|rest| Some(rest.split_once("]]")?.0))
 }
 
-/// Generates the page. `translated` holds every translation of a lesson.
-pub(super) fn page(lessons: &[Lesson], translated: &[Lesson]) -> PageSource {
+/// Generates the page. `translated` holds every translation of a lesson, and each element of `campaign` the
+/// versions of one puzzle, starting with English.
+pub(super) fn page(
+    lessons: &[Lesson],
+    translated: &[Lesson],
+    campaign: &[Vec<Lesson>],
+    encode: EncodeAssignment,
+) -> PageSource {
+    let body = |text: &Messages| body_html(text, lessons, translated, campaign, encode);
     PageSource {
         path: "teach/".to_owned(),
         title: "For teachers · Faultline".to_owned(),
         description: "Present lessons in a lecture, set homework that grades itself, and match the course to your syllabus."
             .to_owned(),
-        html: with_translations(msg!("For teachers"), |text| body_html(text, lessons, translated)),
+        html: with_translations(msg!("For teachers"), body),
         protocol: None,
         data: vec![],
     }
 }
 
-fn body_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson]) -> String {
+fn body_html(
+    text: &Messages,
+    lessons: &[Lesson],
+    translated: &[Lesson],
+    campaign: &[Vec<Lesson>],
+    encode: EncodeAssignment,
+) -> String {
     let [file_mb, package_mb, chapter_mb] = handout_sizes_mb().unwrap_or_default();
     let notice = text.html(msg!(
         "Section and lecture titles are in English, and so are the notes on lessons that haven’t been translated."
@@ -48,7 +68,7 @@ fn body_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson]) -> Stri
     let minutes = || lessons.iter().map(|lesson| u32::from(lesson.minutes));
     let values = [
         ("lessons", lessons.len().to_string()),
-        ("challenges", lessons.iter().flat_map(Lesson::assignable_goals).count().to_string()),
+        ("puzzles", campaign.len().to_string()),
         ("shortest", minutes().min().unwrap_or(0).to_string()),
         ("longest", minutes().max().unwrap_or(0).to_string()),
         ("hours", minutes().sum::<u32>().div_ceil(60).to_string()),
@@ -66,11 +86,12 @@ fn body_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson]) -> Stri
         ("chapter-mb", chapter_mb),
         ("language-notice", notice),
         ("filter", filter_html(text, msg!("Filter by topic, book section or lecture"))),
-        ("map", map_html(text, lessons, translated)),
+        ("plan", plan::html(text, lessons, campaign, encode)),
+        ("map", map_html(text, lessons, translated, campaign)),
     ];
     let translate = |html: String, message| html.replace(&format!("[[{message}]]"), text.get(message));
     let fill = |html: String, (name, value): &(&str, String)| html.replace(&format!("{{{name}}}"), value);
-    values.iter().fold(teach_messages().fold(TEMPLATE.to_owned(), translate), fill)
+    values.iter().fold(template_messages().fold(TEMPLATE.to_owned(), translate), fill)
 }
 
 fn cast_html(cast: &[(Body, Hue)]) -> String {
@@ -87,7 +108,7 @@ fn handout_sizes_mb() -> Option<[String; 3]> {
     numbers.map(str::to_owned).collect::<Vec<_>>().try_into().ok()
 }
 
-fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson]) -> String {
+fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson], campaign: &[Vec<Lesson>]) -> String {
     let syllabus = content::read_content_file("syllabus.txt");
     let headings: String = COLUMNS.iter().map(|(name, _)| format!("<span>{name}</span>")).collect();
     let mut html = String::new();
@@ -95,7 +116,9 @@ fn map_html(text: &Messages, lessons: &[Lesson], translated: &[Lesson]) -> Strin
         let members = lessons.iter().filter(|lesson| lesson.chapter == chapter.number);
         let row = |lesson: &Lesson| {
             let translation = translated.iter().find(|it| it.slug == lesson.slug && it.lang == text.language);
-            row_html(text, lesson, translation, &syllabus, lesson.slug == lessons[0].slug)
+            let puzzles = campaign.iter().filter_map(|versions| versions.first()?.puzzle.as_ref());
+            let puzzle_count = puzzles.filter(|puzzle| puzzle.lesson == lesson.slug).count();
+            row_html(text, lesson, translation, &syllabus, puzzle_count, lesson.slug == lessons[0].slug)
         };
         let rows: String = members.map(row).collect();
         let _ = writeln!(
@@ -121,6 +144,7 @@ fn row_html(
     lesson: &Lesson,
     translation: Option<&Lesson>,
     syllabus: &str,
+    puzzle_count: usize,
     is_open: bool,
 ) -> String {
     let (slug, title) = (escape(&lesson.slug), text.html(&lesson.title));
@@ -148,12 +172,10 @@ fn row_html(
             false => write!(html, "<div><dt>{name}</dt>{entries}</div>"),
         };
     }
-    let assign = match lesson.assignable_goals().count() {
+    let assign = match puzzle_count {
         0 => None,
-        1 => Some(text.html(msg!("Assign its challenge"))),
-        count => {
-            Some(text.html(msg!("Assign its {count} challenges")).replace("{count}", &count.to_string()))
-        }
+        1 => Some(text.html(msg!("Assign its puzzle"))),
+        count => Some(text.html(msg!("Assign its {count} puzzles")).replace("{count}", &count.to_string())),
     };
     let assign =
         assign.map(|label| format!("<a class=\"btn\" href=\"homework/new/?from={slug}\">{label}</a>"));
@@ -226,7 +248,7 @@ mod tests {
             assert_eq!(references(&syllabus, &lesson.slug).len(), COLUMNS.len(), "{}", lesson.slug);
             assert!(lesson.notes.iter().any(|note| is_misconception(note)), "{} lists none", lesson.slug);
         }
-        let html = page(&lessons, &[]).html;
+        let html = page(&lessons, &[], &[], |_, _| None).html;
         assert_eq!(html.matches("<h4>Objectives</h4>").count(), lessons.len());
         assert!(handout_sizes_mb().is_some(), "docs/exporting.md no longer gives the three sizes");
     }
@@ -235,7 +257,7 @@ mod tests {
     fn a_translation_marks_what_stays_in_english() {
         let lessons = ["message-loss", "paxos"].map(|slug| content::lesson(slug).unwrap().unwrap());
         let translated = content::translated_lesson("message-loss", "es").unwrap().unwrap();
-        let html = page(&lessons, std::slice::from_ref(&translated)).html;
+        let html = page(&lessons, std::slice::from_ref(&translated), &[], |_, _| None).html;
         let (english, spanish) = crate::pages::translated::split(&html);
         assert!(!html.contains("[[") && !english.contains("site-notice") && spanish.contains("site-notice"));
         assert!(!spanish.contains("<h1>Teach with"));

@@ -35,7 +35,7 @@ impl Player {
             // The search knows only the step's own system.
             RunId::Attempt if self.overrides == Settings::default() && self.visit.attacked.is_none() => {
                 self.step()?.task.as_ref().filter(|_| !self.visit.is_off_track)?;
-                Some(Inquiry { step, repair: None, moves: self.moves_made().map(str::to_owned).collect() })
+                Some(Inquiry { step, repair: None, moves: self.history().map(|it| it.key.clone()).collect() })
             }
             _ => None,
         }
@@ -71,7 +71,7 @@ impl Player {
     pub(super) fn backtrack(&mut self, timeline: &Timeline) -> Result<(), PrepareError> {
         let Some(count) = self.advice().and_then(|advice| advice.last_winnable) else { return Ok(()) };
         self.visit.queued_move = None;
-        self.visit.moves_made.truncate(count + 1);
+        self.visit.moves_made.truncate(count.saturating_sub(self.visit.opening.len()) + 1);
         self.undo(timeline)
     }
 
@@ -93,8 +93,8 @@ impl Player {
 
     /// Compares the winning attempt with the shortest one.
     pub fn win_summary(&self) -> Option<String> {
-        // A task that tests a prediction is an experiment, and has no shortest way.
-        self.step().filter(|step| step.prediction.is_none())?;
+        // A task that tests a prediction is an experiment, and has no shortest way. A puzzle shows its stars instead.
+        self.step().filter(|step| step.prediction.is_none() && self.lesson.puzzle.is_none())?;
         let (advice, count) =
             (self.advice().filter(|_| self.visit.result == Some(Ok(())))?, self.visit.moves_made.len());
         match advice.fewest.filter(|fewest| advice.is_exhaustive && *fewest > 1)? {

@@ -5,11 +5,11 @@
 use faultline_i18n::tr;
 use faultline_sim::{Action, Intervention, Timeline};
 
-use super::moves::{Move, add_labels, available};
+use super::moves::{Move, add_labels, available, play_opening};
 use super::{Command, Player, RunId};
 use crate::pacing::Advance;
 use crate::runner::{Phase, PrepareError, prepare_setup};
-use crate::{Inline, plain_text};
+use crate::{Inline, Settings, plain_text};
 
 /// The limit for the screen time of one move and its consequences, not counting notes.
 const MAX_MOVE_MS: f64 = 6_000.0;
@@ -32,14 +32,19 @@ impl Player {
         self.visit.moves_made.iter().map(|(made, _)| made.key.as_str())
     }
 
+    /// Returns the moves that were made before the learner took over.
+    pub fn opening(&self) -> &[Move] {
+        &self.visit.opening
+    }
+
+    /// Returns the moves that lead from the task's setup to the current position.
+    pub(super) fn history(&self) -> impl Iterator<Item = &Move> {
+        self.visit.opening.iter().chain(self.visit.moves_made.iter().map(|(made, _)| made))
+    }
+
     /// Returns the length of the run that earned a goal in this attempt, as soon as that is certain.
     pub fn winning_length(&self) -> Option<u32> {
         self.playback.as_ref()?.winning_length
-    }
-
-    /// Returns a copy of that run, with the cursor at its end.
-    pub fn winning_run(&self, timeline: &Timeline) -> Option<Timeline> {
-        Some(timeline.copy_until(self.winning_length()?))
     }
 
     /// Returns `true` if the task is paused for the learner's next move.
@@ -97,7 +102,22 @@ impl Player {
             && (self.hinted_goal().is_some() || self.has_move_hint())
     }
 
+    /// Returns the cost of a hint, between the learner's first request for one and the second.
+    pub fn hint_warning(&self) -> Option<&'static str> {
+        (self.visit.knows_hint_cost && self.runner.hint_costs_star())
+            .then(|| tr!("A hint limits this puzzle to two stars. Press Hint again to take it."))
+    }
+
+    /// Returns the stars that this attempt at a puzzle has earned, once its verdict is in.
+    pub fn stars(&self) -> Option<u8> {
+        self.visit.stars.filter(|_| self.visit.result == Some(Ok(())))
+    }
+
     pub(super) fn reveal_hint(&mut self) {
+        if self.runner.hint_costs_star() && !std::mem::replace(&mut self.visit.knows_hint_cost, true) {
+            return self.commands.extend(self.hint_warning().map(|text| Command::Conclude(text.to_owned())));
+        }
+        self.runner.record_hint();
         if let Some(index) = self.hinted_goal() {
             return self.reveal_hint_for(index);
         }
@@ -123,7 +143,13 @@ impl Player {
     }
 
     pub(super) fn begin_attempt(&mut self) -> Result<(), PrepareError> {
-        let run = prepare_setup(&self.lesson, self.runner.step_index(), &self.overrides)?;
+        let (lesson, step) = (self.lesson.clone(), self.runner.step_index());
+        let mut run = prepare_setup(&lesson, step, &self.overrides)?;
+        self.visit.opening = play_opening(&lesson, step, &mut run.timeline)?;
+        if self.runner.puzzle().is_some() {
+            self.visit.earned.clear();
+            self.runner.reopen_puzzle();
+        }
         let is_task = self.step().is_some_and(|step| step.task.is_some());
         let decision = is_task.then(|| run.timeline.copy_until(run.timeline.cursor()));
         self.visit.moves_made.clear();
@@ -143,9 +169,10 @@ impl Player {
             (playback.end, playback.has_finished) = (Some(timeline.cursor()), true);
         }
         let Some(rules) = self.step().and_then(|step| step.task.as_ref()) else { return };
-        let mut moves = available(timeline, rules, self.visit.moves_made.last().map(|(made, _)| made));
+        let mut moves = available(timeline, rules, self.history().last());
         add_labels(&mut moves, rules, &self.scene(timeline));
         (self.visit.moves, self.visit.next_moves, self.visit.wants_hint) = (moves, None, false);
+        (self.visit.knows_hint_cost, self.visit.stars) = (false, None);
     }
 
     pub(super) fn make_move(&mut self, key: &str, timeline: &Timeline) -> Result<(), PrepareError> {
@@ -199,7 +226,11 @@ impl Player {
         }
         if self.visit.earned.len() > known {
             playback.winning_length = Some(end);
-            let moves = self.moves_made().collect::<Vec<_>>().join("\n");
+            // Par says nothing about a run that the workbench or the URL has changed.
+            if !self.visit.is_off_track && self.overrides == Settings::default() {
+                self.visit.stars = self.runner.record_win(self.visit.moves_made.len() as u32);
+            }
+            let moves = self.history().map(|it| it.key.as_str()).collect::<Vec<_>>().join("\n");
             self.runner.record_attack(&self.visit.earned[known].0, moves);
             self.commands.push(Command::Save);
         }

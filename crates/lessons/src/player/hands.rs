@@ -68,7 +68,7 @@ impl Player {
 
     /// Returns the faults and requests that this attempt has used.
     pub fn spent(&self) -> Spent {
-        self.visit.moves_made.last().map(|(made, _)| made.spent).unwrap_or_default()
+        self.history().last().map(|made| made.spent).unwrap_or_default()
     }
 
     /// Returns the legal moves. While one move of a task plays out, those are the moves that will follow it.

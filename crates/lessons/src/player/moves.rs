@@ -29,7 +29,7 @@ impl Move {
 
     /// Returns `true` if an author could write `key` as `name`. Case, spacing and the spelling of signs don't matter, and
     /// the kind of a timer can be left out.
-    pub(super) fn is_named(key: &str, name: &str) -> bool {
+    pub(crate) fn is_named(key: &str, name: &str) -> bool {
         let normalize = |key: &str| key.replace([' ', '+'], "").replace('−', "-");
         let short =
             key.rsplit_once(' ').filter(|_| key.starts_with("timeout ")).map_or(key, |(short, _)| short);
@@ -110,4 +110,22 @@ pub fn replay_move(timeline: &mut Timeline, rules: &Rules, made: &mut Vec<Move>,
     *timeline = next;
     made.push(chosen);
     true
+}
+
+/// Makes the moves that the task at `step` starts with, if any, and returns them with their labels.
+pub(super) fn play_opening(
+    lesson: &Lesson,
+    step: usize,
+    timeline: &mut Timeline,
+) -> Result<Vec<Move>, PrepareError> {
+    let mut made = vec![];
+    let Some(rules) = lesson.steps.get(step).and_then(|step| step.task.as_ref()) else { return Ok(made) };
+    for (index, key) in super::move_keys(lesson.opening(step)).into_iter().enumerate() {
+        let label = move_label(lesson, step, timeline, key).unwrap_or_default();
+        if !replay_move(timeline, rules, &mut made, key) {
+            return Err(PrepareError::Script(format!("the opening move `{key}` isn't possible")));
+        }
+        made[index].label = label;
+    }
+    Ok(made)
 }

@@ -35,9 +35,9 @@ pub enum Slide {
 }
 
 impl Slide {
-    /// Returns a lesson's slides in order. Challenges are left out, because they're meant to be solved alone.
+    /// Returns a lesson's slides in order.
     pub fn all(lesson: &Lesson) -> Vec<Slide> {
-        let mut slides: Vec<Slide> = (0..lesson.main_steps().len()).map(Slide::Step).collect();
+        let mut slides: Vec<Slide> = (0..lesson.steps.len()).map(Slide::Step).collect();
         slides.extend((!lesson.is_playground()).then_some(Slide::Takeaway));
         slides.extend((!lesson.recap.code.is_empty()).then_some(Slide::Code));
         slides.extend((!lesson.recap.systems.is_empty()).then_some(Slide::Systems));
@@ -45,6 +45,14 @@ impl Slide {
         slides.extend((0..lesson.quiz.len()).map(Slide::Quiz));
         slides.push(Slide::End);
         slides
+    }
+
+    /// Returns the slide that follows the lesson's experiments, if this one is an experiment or leads to the first.
+    pub fn after_experiments(self, lesson: &Lesson) -> Option<Slide> {
+        let is_experiment = |slide: &Slide| matches!(slide, Slide::Experiment(_));
+        let mut later = Slide::all(lesson).into_iter().skip_while(|slide| *slide != self).skip(1).peekable();
+        let can_skip = is_experiment(&self) || later.peek().is_some_and(is_experiment);
+        later.find(|slide| can_skip && !is_experiment(slide))
     }
 }
 
@@ -82,6 +90,8 @@ pub enum Turn {
     Back,
     /// Opens the next slide, skipping the rest of this one.
     NextSlide,
+    /// Opens [`Slide::after_experiments`], if there is one.
+    SkipExperiments,
     /// Opens the previous slide at its start.
     PreviousSlide,
 }
@@ -201,7 +211,7 @@ impl Presenter {
         Some(Beat::Move(Move::find(player.moves(), solution.get(made.len())?)?.key))
     }
 
-    /// Moves through the presentation. Returns `None`, and changes nothing, at either end.
+    /// Moves through the presentation. Returns `None`, and changes nothing, if there's nowhere to go.
     pub fn turn(
         &mut self,
         turn: Turn,
@@ -228,6 +238,11 @@ impl Presenter {
                 self.save(player, timeline);
                 self.open(slide, player)
             }
+            Turn::SkipExperiments => {
+                let slide = self.state.slide.after_experiments(&player.lesson)?;
+                self.save(player, timeline);
+                self.open(slide, player)
+            }
             Turn::PreviousSlide => {
                 let (current, slide) = (self.state.slide, self.neighbor(&player.lesson, -1)?);
                 self.history.retain(|snapshot| ![current, slide].contains(&snapshot.state.slide));
@@ -237,13 +252,11 @@ impl Presenter {
         Some(player.take_commands(result))
     }
 
-    /// Returns the slide at `offset` from the current one. A challenge is adjacent only to the summary.
+    /// Returns the slide at `offset` from the current one.
     fn neighbor(&self, lesson: &Lesson, offset: isize) -> Option<Slide> {
         let slides = Slide::all(lesson);
-        match slides.iter().position(|slide| *slide == self.state.slide) {
-            Some(index) => slides.get(index.checked_add_signed(offset)?).copied(),
-            None => Some(Slide::Takeaway),
-        }
+        let index = slides.iter().position(|slide| *slide == self.state.slide)?;
+        slides.get(index.checked_add_signed(offset)?).copied()
     }
 
     fn open(&mut self, slide: Slide, player: &mut Player) -> Result<(), PrepareError> {

@@ -171,7 +171,7 @@ pub fn rehearse_quiz(lesson: &Lesson, question: usize) -> Option<Result<Rehearsa
 /// Returns `None` if no step ends with a banner on the stage.
 pub fn closing_still(lesson: &Arc<Lesson>) -> Option<Still> {
     let mut fallback = None;
-    for (index, step) in lesson.main_steps().iter().enumerate().rev() {
+    for (index, step) in lesson.steps.iter().enumerate().rev() {
         if step.order.is_some() || lesson.recap.picture.is_some_and(|chosen| chosen != index) {
             continue;
         }

@@ -7,7 +7,7 @@ use faultline_i18n::tr;
 use faultline_sim::{Scenario, Timeline};
 
 use super::hands::control_changes;
-use super::moves::replay_move;
+use super::moves::{play_opening, replay_move};
 use super::playback::{Playback, add_reading_time};
 use super::verdict::describe_trial;
 use super::{Command, Player, RunId};
@@ -394,10 +394,10 @@ pub(super) fn prepare_attempt(
     script: &str,
 ) -> Result<PreparedRun, PrepareError> {
     let mut run = prepare_setup(lesson, step, &Settings::default())?;
+    let mut made = play_opening(lesson, step, &mut run.timeline)?;
     let start = run.timeline.cursor();
     match lesson.steps.get(step).and_then(|step| step.task.as_ref()) {
         Some(rules) => {
-            let mut made = vec![];
             move_keys(script)
                 .into_iter()
                 .for_each(|key| _ = replay_move(&mut run.timeline, rules, &mut made, key));

@@ -438,7 +438,7 @@ fn winning_move_is_saved_before_it_plays_out() {
     assert!(commands.iter().any(|command| matches!(command, Command::Save)) && is_saved(&driver));
     driver.execute(commands).unwrap();
     assert_eq!(driver.player.runner().phase(), Phase::Solve, "the verdict still waits");
-    let run = driver.player.winning_run(&driver.timeline).unwrap().to_run();
+    let run = driver.timeline.copy_until(driver.player.winning_length().unwrap()).to_run();
     driver.play_out().unwrap();
     assert_eq!(run, driver.timeline.to_run());
 }

@@ -96,7 +96,7 @@ fn reviews_round_trip_json_and_default_to_empty() {
 #[test]
 fn review_question_keeps_the_order_of_the_lesson() {
     let lesson = |slug: &str| crate::content::lesson(slug).unwrap().unwrap();
-    let (with_prediction, with_matching) = (lesson("leases-and-fencing"), lesson("eight-fallacies"));
+    let with_prediction = lesson("leases-and-fencing");
     let review = after_wrong_answer(1).reviews.remove(0);
     let question = review.question(&with_prediction).unwrap();
     let original = &with_prediction.steps[0].prediction.as_ref().unwrap().options;
@@ -104,13 +104,15 @@ fn review_question_keeps_the_order_of_the_lesson() {
     assert_eq!(review.chosen_text(&with_prediction).unwrap(), plain_text(&original[1].text));
     assert!(review.question(&lesson(FIRST_LESSON)).is_some(), "its first step has a prediction, too");
 
-    let (step, matching) = with_matching
-        .steps
-        .iter()
-        .enumerate()
-        .find_map(|(index, step)| Some((index, step.matching.as_ref()?)))
-        .unwrap();
-    let review = Review { cause: Some(2), chosen: 5, step: step as u32, first_correct_in: None, ..review };
+    let pair = |index: u8| {
+        let line = |role: &str| vec![Inline::Text(format!("{role} {}", index * 3 % 8))];
+        let (run, expectations) = Default::default();
+        crate::Pair { cause: line("cause"), effect: line("effect"), feedback: vec![], run, expectations }
+    };
+    let matching = crate::Matching { question: vec![], pairs: (0..8).map(pair).collect() };
+    let mut with_matching = with_prediction.clone();
+    with_matching.steps = vec![crate::Step { matching: Some(matching.clone()), ..crate::Step::default() }];
+    let review = Review { cause: Some(2), chosen: 5, step: 0, first_correct_in: None, ..review };
     let question = review.question(&with_matching).unwrap();
     let correct: Vec<_> = question.options.iter().filter(|option| option.correct).collect();
     assert_eq!((question.options.len(), correct.len()), (3, 1));

@@ -32,7 +32,7 @@ impl LessonRunner {
             Screen::Step(step) if step >= self.lesson.steps.len() => return false,
             Screen::Step(step) => self.enter_step(step),
             Screen::End => {
-                self.enter_step(self.lesson.main_steps().len().saturating_sub(1));
+                self.enter_step(self.lesson.steps.len().saturating_sub(1));
                 self.screen = Screen::End;
             }
         }

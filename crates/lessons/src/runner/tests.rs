@@ -112,6 +112,7 @@ fn lesson() -> Lesson {
         quiz: vec![question.clone(), question],
         sources: vec![],
         solutions: String::new(),
+        puzzle: None,
     }
 }
 

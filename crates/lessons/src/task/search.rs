@@ -13,6 +13,7 @@ use faultline_sim::{Action, ActionCounts, ActionError, AnyWorld, Moment, Predica
 
 use super::solution::Solution;
 use super::{Board, OpenMove, Spent, clock_offset, timers};
+use crate::player::{Move, move_keys};
 use crate::runner::prepare_setup;
 use crate::{Lesson, RepairOutcome, Rules, Settings};
 
@@ -57,17 +58,17 @@ impl Advice {
 }
 
 /// The state of a task between two moves.
-struct Position {
-    world: Box<dyn AnyWorld>,
+pub(super) struct Position {
+    pub world: Box<dyn AnyWorld>,
     spent: Spent,
     counts: ActionCounts,
     goal: Rc<Predicate>,
-    progress: Progress,
-    is_won: bool,
+    pub progress: Progress,
+    pub is_won: bool,
 }
 
 impl Position {
-    fn fork(&self) -> Position {
+    pub fn fork(&self) -> Position {
         Position {
             world: self.world.fork(),
             counts: self.counts.clone(),
@@ -113,16 +114,16 @@ impl Board for Position {
 }
 
 /// The rules and the first position of a task.
-struct Task {
-    rules: Rules,
-    start: Position,
+pub(super) struct Task {
+    pub rules: Rules,
+    pub start: Position,
     /// Identifies the task's solution among a lesson's. It covers the first position, so a solution isn't used for a
     /// system that behaves differently from the one that was searched.
     id: u64,
 }
 
 impl Task {
-    fn new(lesson: &Lesson, step: usize, repair: Option<usize>) -> Option<Task> {
+    pub fn new(lesson: &Lesson, step: usize, repair: Option<usize>) -> Option<Task> {
         let repaired = match repair {
             Some(option) => Some(lesson.with_repair(step, option)?),
             None => None,
@@ -142,7 +143,7 @@ impl Task {
     }
 
     /// Hashes everything that affects which moves follow. Times matter only if time can pass.
-    fn fingerprint(&self, position: &Position) -> u64 {
+    pub fn fingerprint(&self, position: &Position) -> u64 {
         let (world, mut hasher) = (&*position.world, StableHasher::default());
         (world.fingerprint(), position.spent, &position.progress, position.is_won).hash(&mut hasher);
         for (node, _) in world.cast().iter().filter(|_| !self.rules.clocks.is_empty()) {
@@ -156,16 +157,30 @@ impl Task {
         hasher.finish()
     }
 
-    fn moves(&self, from: &Position) -> Vec<OpenMove> {
+    pub fn moves(&self, from: &Position) -> Vec<OpenMove> {
         self.rules.legal_moves(&*from.world, &from.spent)
     }
 
     /// Returns the position after a legal move.
-    fn after(&self, from: &Position, chosen: OpenMove) -> Option<Position> {
+    pub fn after(&self, from: &Position, chosen: OpenMove) -> Option<Position> {
         let spent = self.rules.spend(from.spent, &*from.world, chosen.gesture);
         let mut position = Position { spent, ..from.fork() };
         self.rules.perform(&mut position, chosen).ok()?;
         Some(position)
+    }
+
+    /// Returns the position after the move named `key`, and that move's index among the legal ones.
+    pub fn play(&self, from: &Position, key: &str) -> Option<(Position, usize)> {
+        let is_named = |(_, it): &(usize, OpenMove)| Move::is_named(&self.rules.key(&*from.world, *it), key);
+        let (index, chosen) = self.moves(from).into_iter().enumerate().find(is_named)?;
+        Some((self.after(from, chosen)?, index))
+    }
+
+    /// Returns the position after `moves`, one per line, or `None` if one of them isn't possible.
+    pub fn position_after(&self, moves: &str) -> Option<Position> {
+        move_keys(moves)
+            .into_iter()
+            .try_fold(self.start.fork(), |position, key| Some(self.play(&position, key)?.0))
     }
 
     fn advise(&self, solution: Solution<'_>, moves: &[String]) -> Advice {
@@ -178,9 +193,7 @@ impl Task {
         };
         let (mut position, mut last_winnable) = (self.start.fork(), advice.fewest.map(|_| 0));
         for (index, key) in moves.iter().enumerate() {
-            let chosen =
-                self.moves(&position).into_iter().find(|it| self.rules.key(&*position.world, *it) == *key);
-            let Some(next) = chosen.and_then(|chosen| self.after(&position, chosen)) else { return advice };
+            let Some((next, _)) = self.play(&position, key) else { return advice };
             last_winnable = distance(&next).flatten().map(|_| index + 1).or(last_winnable);
             position = next;
         }

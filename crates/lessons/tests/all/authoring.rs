@@ -204,13 +204,18 @@ fn example_blocks_compile() {
     }
 }
 
-/// Checks a lesson whose only step consists of `blocks` and the example that contains `marker`. Returns the
-/// number of findings whose subject contains `subject`, all of which must pass.
-fn check_example_step(blocks: &str, marker: &str, subject: &str) -> usize {
+/// Compiles a lesson whose only step consists of `blocks` and the example that contains `marker`.
+pub fn example_step(blocks: &str, marker: &str) -> Lesson {
     let example = examples().into_iter().find(|example| example.contains(marker)).expect("an example");
     let front = example_lesson().split("\n## ").next().expect("front matter");
     let text = format!("{front}\n## A step\n\nText.\n\n{blocks}\n{example}\n");
-    let report = check::check(&compile("docs/authoring.md", &text).unwrap_or_else(|error| panic!("{error}")));
+    compile("docs/authoring.md", &text).unwrap_or_else(|error| panic!("{error}"))
+}
+
+/// Checks an [`example_step`]. Returns the number of findings whose subject contains `subject`, all of which must
+/// pass.
+fn check_example_step(blocks: &str, marker: &str, subject: &str) -> usize {
+    let report = check::check(&example_step(blocks, marker));
     let findings = || report.findings.iter().filter(|finding| finding.subject.contains(subject));
     assert!(findings().all(|finding| finding.passed), "{report}");
     findings().count()
@@ -322,7 +327,7 @@ fn schemas_reject_invalid_blocks() {
 
 #[test]
 fn site_publishes_schemas() {
-    let pages = faultline_lessons::pages().expect("all lessons should compile");
+    let pages = faultline_lessons::pages(|_, _| None).expect("all lessons should compile");
     let home = pages.iter().find(|page| page.path.is_empty()).expect("a home page");
     for (name, schema) in schema().as_object().expect("blocks by name") {
         let file = format!("schema/{name}.json");

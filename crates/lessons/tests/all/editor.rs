@@ -168,7 +168,7 @@ fn one_mistake_causes_one_error() {
 
 #[test]
 fn every_starting_point_opens_without_errors() {
-    let pages = faultline_lessons::pages().unwrap();
+    let pages = faultline_lessons::pages(|_, _| None).unwrap();
     let files = &pages.iter().find(|page| page.path == "author/").unwrap().data;
     // The lesson checks already execute the course's runs, which is slow.
     let starters = files.iter().filter(|(name, _)| name.ends_with(".md") && !name.starts_with("lessons/"));

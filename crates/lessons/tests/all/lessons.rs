@@ -54,7 +54,7 @@ fn lessons_teach_their_required_terms() {
         let lesson = file.compile().unwrap();
         assert!(lesson.has_summary(), "{} has no summary", file.slug());
         let body = file.text.lines().skip_while(|line| !line.starts_with("## "));
-        let body = body.take_while(|line| !matches!(*line, "## Challenges" | "## Quiz"));
+        let body = body.take_while(|line| *line != "## Quiz");
         let heading =
             file.text.lines().filter(|line| line.starts_with("title:") || line.starts_with("takeaway:"));
         let source =
@@ -78,8 +78,8 @@ fn lessons_teach_their_required_terms() {
 #[test]
 fn lists_protocols_of_all_runs() {
     assert_eq!(load("leases-and-fencing").protocols(LessonPart::All), ["lease-lock", "raft"]);
-    assert_eq!(load("total-order").protocols(LessonPart::All), ["state-machine", "ben-or"]);
-    assert_eq!(load("total-order").protocols(LessonPart::FirstStep), ["state-machine"]);
+    assert_eq!(load("byzantine").protocols(LessonPart::All), ["oral-messages", "pbft"]);
+    assert_eq!(load("byzantine").protocols(LessonPart::FirstStep), ["oral-messages"]);
     let mut lesson = load("leases-and-fencing");
     lesson.quiz[0].options[0].belief.as_mut().expect("a run").settings.protocol = Some("paxos".to_owned());
     assert!(lesson.protocols(LessonPart::All).contains(&"paxos"));
@@ -163,23 +163,15 @@ fn a_repair_must_have_the_outcome_that_it_declares() {
 /// The checks fail if a wrong pair holds or a correct pair doesn't.
 #[test]
 fn checks_every_cause_effect_combination() {
-    let set_effect = |lesson: &mut Lesson, cause: usize, expectations: &str| {
-        let matching = lesson.steps.iter_mut().find_map(|step| step.matching.as_mut()).expect("a matching");
+    let failed_pairs = |cause: usize, expectations: &str| {
+        let mut lesson = crate::authoring::example_step("", "```match");
+        let matching = lesson.steps[0].matching.as_mut().expect("a matching");
         expectations.clone_into(&mut matching.pairs[cause].expectations);
+        let report = Checker::new(lesson).only_step(0).finish();
+        report.failures().filter(|finding| finding.subject.contains("” causes “")).count()
     };
-    let failed_pairs = |lesson: &Lesson| -> Vec<String> {
-        let is_pair = |finding: &&faultline_lessons::check::Finding| finding.subject.contains("” causes “");
-        let step = lesson.steps.iter().position(|step| step.matching.is_some()).expect("a matching");
-        let report = Checker::new(lesson.clone()).only_step(step).finish();
-        report.failures().filter(is_pair).map(|finding| finding.subject.clone()).collect()
-    };
-    let mut lesson = load("eight-fallacies");
-    set_effect(&mut lesson, 3, "expect holds no-errors");
-    let failures = failed_pairs(&lesson);
-    assert!(failures.len() >= 3, "several causes produce an error-free page: {failures:?}");
-    let mut lesson = load("eight-fallacies");
-    set_effect(&mut lesson, 4, "expect Ana.operation = 13 likes");
-    assert_eq!(failed_pairs(&lesson).len(), 1);
+    assert_eq!(failed_pairs(0, "expect time >= 1s"), 2, "the other two causes have this effect too");
+    assert_eq!(failed_pairs(1, "expect 3 leader"), 1, "no cause has this effect");
 }
 
 /// Returns the first goal.

@@ -6,6 +6,7 @@ mod compiler;
 mod editor;
 mod incidents;
 mod lessons;
+mod puzzles;
 mod sandbox;
 mod schema;
 mod translation;

@@ -149,6 +149,29 @@ fn back_key_opens_earlier_steps_unanswered() {
 }
 
 #[test]
+fn experiments_can_be_skipped_from_each_one_and_from_the_slide_before_them() {
+    let lesson = find("raft-elections");
+    let (mut lecture, mut origins) = (Lecture::new(lesson, lesson.steps.len() - 1), vec![]);
+    while lecture.press(Turn::NextSlide) {
+        let slide = lecture.presenter.state().slide;
+        if lecture.press(Turn::SkipExperiments) {
+            assert_eq!(
+                (lecture.presenter.state().slide, lecture.beat()),
+                (Slide::Quiz(0), Some(Beat::Reveal))
+            );
+            assert!(lecture.press(Turn::Back));
+            origins.push(slide);
+        }
+        assert_eq!(lecture.presenter.state().slide, slide);
+    }
+    let experiments = (0..lesson.experiments.len()).map(Slide::Experiment);
+    assert_eq!(origins, [Slide::Systems].into_iter().chain(experiments).collect::<Vec<_>>());
+
+    let plain = Lesson { experiments: vec![], ..Lesson::clone(lesson) };
+    assert!(Slide::all(&plain).into_iter().all(|slide| slide.after_experiments(&plain).is_none()));
+}
+
+#[test]
 fn vote_is_held_until_the_reveal() {
     let mut lecture = Lecture::at("message-loss", |step| step.prediction.is_some());
     assert!(lecture.presenter.vote(1, &lecture.driver.player));
@@ -185,7 +208,7 @@ fn play_changes_the_picture_in_every_stage_only_embed() {
     for lesson in COURSE.iter() {
         // An embed opens at the first step. Later steps that have a run of their own are left to the lesson checks.
         let has_run = |step: &Step| step.has_script() || step.dial.is_some() || !step.goals.is_empty();
-        for step in (0..lesson.main_steps().len()).filter(|&it| it == 0 || !has_run(&lesson.steps[it])) {
+        for step in (0..lesson.steps.len()).filter(|&it| it == 0 || !has_run(&lesson.steps[it])) {
             let place = format!("{} step {}", lesson.slug, step + 1);
             let mut driver = demonstration(lesson, step);
             assert!(!driver.player.shows_ordering(), "{place} starts on the stage");

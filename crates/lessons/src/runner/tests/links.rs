@@ -2,12 +2,12 @@
 
 use super::*;
 
-/// Returns a runner for three steps and a challenge. Only the second step has its own seed.
+/// Returns a runner for four steps. Only the second step has its own seed.
 fn new_runner() -> LessonRunner {
     let mut lesson = lesson();
     lesson.steps[1].stage.as_mut().unwrap().settings.seed = Some(99);
     lesson.steps[2].stage = Some(Stage::default());
-    lesson.steps.push(Step { challenge: true, ..step("Challenge") });
+    lesson.steps.push(step("Fourth"));
     LessonRunner::new(Arc::new(lesson), LessonProgress::default())
 }
 

@@ -1,90 +1,100 @@
-//! The page on which a student solves their variant of one challenge.
+//! The page on which a student solves their variant of one puzzle.
 
 use std::rc::Rc;
 
-use faultline_homework::{Answer, Assignment, Item, Outcome, StudentId, Variant, VariantError};
-use faultline_sim::Timeline;
+use faultline_homework::{Answer, Assignment, Item, Mark, Outcome, StudentId, grade_puzzle, student_puzzle};
+use faultline_lessons::{Lesson, LessonPart};
 
+use super::own::compile_puzzle;
 use super::{assignment_url, navigate, storage};
 use crate::lesson::{self, AssignedPane};
 use crate::page_url::PageUrl;
-use crate::session::{Pane, StartupOptions, use_session};
+use crate::session::{Feature, Pane, SessionError, StartupOptions, use_session};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, ThemeButton, lazy_from};
 use crate::{api, prerender};
 
-/// The state shared by the components of the challenge page.
-struct Challenge {
+/// The state shared by the components of the page.
+struct Assigned {
     assignment: Assignment,
     item: Item,
     student: StudentId,
-    variant: Variant,
+    /// The puzzle with all of its variants, as the grader gets it.
+    puzzle: Lesson,
 }
 
 pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: StudentId) -> View {
     // A seed or a run from the URL would replace the student's variant.
     url.startup = StartupOptions::default();
+    if !assignment.allows_hints() {
+        // The workbench has a model checker, which would stand in for the hints.
+        url.restrictions.hidden.extend([Feature::Hints, Feature::Details]);
+    }
     let session = shell::start_session(&url);
     session.set_details(false);
     api::install(session);
-    lazy_from(tr!("The challenge"), move || {
+    lazy_from(tr!("The puzzle"), move || {
         let (assignment, item, student) = (assignment.clone(), item.clone(), student.clone());
         Box::pin(async move {
-            let Item::Challenge { lesson, goal } = &item else {
-                return Err(VariantError::UnknownGoal.to_string());
+            let puzzle = match assignment.file(&item) {
+                Some(text) => compile_puzzle(text).await?,
+                None => lesson::read("puzzles", item.slug()).await?,
             };
-            let lesson = lesson::fetch(lesson).await?;
-            let variant = Variant::new(&lesson, goal, &student).map_err(|error| error.to_string())?;
+            lesson::fetch_code(&puzzle, LessonPart::Steps).await?;
+            session.fetch_protocols(&puzzle.protocol).await.map_err(|SessionError(reason)| reason)?;
             prerender::hand_over();
-            let challenge = Rc::new(Challenge { assignment, item, student, variant });
-            Ok(Rc::new(move || untrack(|| player(challenge.clone()))) as LazyPane)
+            let assigned = Rc::new(Assigned { assignment, item, student, puzzle });
+            Ok(Rc::new(move || untrack(|| player(assigned.clone()))) as LazyPane)
         })
     })
 }
 
-fn player(challenge: Rc<Challenge>) -> View {
-    let lesson = challenge.variant.lesson();
+fn player(assigned: Rc<Assigned>) -> View {
     let heading = Signal::stored(Heading {
-        title: lesson.title.clone(),
+        title: assigned.puzzle.title.clone(),
         embed: None,
         sandbox: None,
         left_tab_label: tr!("Lesson"),
     });
-    let saved = storage::answer(&challenge.student, &challenge.item);
-    let was_saved = saved.is_some_and(|it| challenge.variant.grade(&it).outcome == Outcome::Solved);
+    let saved = storage::answer(&assigned.student, &assigned.item);
+    // The moves of another translation can't be checked here, but the assignment's page does that.
+    let was_saved = saved.is_some_and(|it| {
+        it.language != assigned.puzzle.lang || assigned.grade(&it).outcome == Outcome::Solved
+    });
     let (is_saved, lesson) = (RwSignal::new(false), use_session().lesson);
     // A winning move is saved before it plays out, but the badge mustn't give away its outcome.
     let is_met = move || lesson.with(|it| it.as_ref().is_some_and(|it| it.goals.iter().all(|goal| goal.met)));
     let has_badge = Memo::new(move |_| was_saved || is_saved.get() && is_met());
     let problem = RwSignal::new(None::<String>);
-    let shared = challenge.clone();
+    let shared = assigned.clone();
     let header = Some(Callback::new(move |_| header(&shared, has_badge)));
     let left: LazyPane = Rc::new(move || {
-        let (solved, back) = (challenge.clone(), assignment_url("", &challenge.assignment));
-        let on_solved = move |timeline: &Timeline, moves| match solved.save(&Answer::from_run(
-            solved.variant.lesson(),
-            timeline,
-            moves,
-        )) {
+        let (solved, back) = (assigned.clone(), assignment_url("", &assigned.assignment));
+        let on_solved = move |moves| match solved.save(moves) {
             Ok(()) => is_saved.set(true),
             Err(reason) => problem.set(Some(reason)),
         };
         let notice = (move || problem.get().map(not_saved)).into_view();
-        let lesson = challenge.variant.lesson().clone();
+        let lesson = student_puzzle(&assigned.puzzle, &assigned.student);
         view! { <AssignedPane lesson on_solved on_leave=move || navigate(&back) notice/> }
     });
     view! { <Player heading first=Pane::Lesson header left/> }
 }
 
-impl Challenge {
-    /// Stores an answer if the teacher's replay will accept it, so that a grade is never a surprise.
-    fn save(&self, answer: &Answer) -> Result<(), String> {
-        let mark = self.variant.grade(answer);
+impl Assigned {
+    fn grade(&self, answer: &Answer) -> Mark {
+        grade_puzzle(&self.puzzle, &self.item, &self.student, answer)
+    }
+
+    /// Stores the moves if the teacher's replay will accept them, so that a grade is never a surprise.
+    fn save(&self, moves: Vec<String>) -> Result<(), String> {
+        let answer = Answer::from_moves(&self.student, &self.puzzle, moves);
+        let mark = self.grade(&answer);
         if mark.outcome != Outcome::Solved {
             return Err(mark.reason);
         }
-        let is_stored = storage::save_answer(&self.student, &self.item, answer);
+        let is_stored = storage::save_answer(&self.student, &self.item, &answer);
         is_stored.then_some(()).ok_or_else(|| tr!("This browser’s storage is blocked or full.").to_owned())
     }
 }
@@ -99,18 +109,18 @@ fn not_saved(reason: String) -> View {
     }
 }
 
-fn header(challenge: &Challenge, has_badge: Memo<bool>) -> View {
+fn header(assigned: &Assigned, has_badge: Memo<bool>) -> View {
     let back = tr!("Back to the assignment");
     view! {
         <header class="top lesson-header homework-header">
-            <a class="btn square quiet" href=assignment_url("", &challenge.assignment) aria-label=back title=back>
+            <a class="btn square quiet" href=assignment_url("", &assigned.assignment) aria-label=back title=back>
                 {Icon::Back.view()}
             </a>
-            <p class="top-title"><b>{challenge.assignment.title()}</b><span>{challenge.student.as_str()}</span></p>
+            <p class="top-title"><b>{assigned.assignment.title()}</b><span>{assigned.student.as_str()}</span></p>
             <p role="status">
                 {move || has_badge.get().then(|| view! { <span class="homework-badge solved">{tr!("Saved")}</span> })}
             </p>
-            {shell::details_button(|_| ())}
+            {assigned.assignment.allows_hints().then(|| shell::details_button(|_| ()))}
             <ThemeButton/>
         </header>
     }

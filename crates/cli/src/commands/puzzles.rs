@@ -1,0 +1,120 @@
+//! `faultline puzzles`: lists the puzzles, proves their pars, and generates their variants.
+
+use std::fmt::Write;
+use std::path::PathBuf;
+
+use faultline_lessons::check::{Checker, Finding};
+use faultline_lessons::player::move_keys;
+use faultline_lessons::task::generate_variants;
+use faultline_lessons::{Lesson, Variant, content};
+use miette::{IntoDiagnostic, Result, WrapErr, miette};
+use serde::Serialize;
+
+use super::verify::load_lesson;
+use crate::input;
+use crate::outcome::{Outcome, print, print_json};
+
+/// The heading of the last section of a puzzle's file.
+const VARIANTS_HEADING: &str = "\n## Variants\n";
+
+/// The arguments of `faultline puzzles`.
+#[derive(Debug, clap::Args)]
+pub struct Args {
+    /// The slugs or files of the puzzles (default: the campaign).
+    puzzles: Vec<String>,
+    /// Prove that no shorter win exists, that each repair has its stated outcome, and that the variants are fair.
+    #[arg(long)]
+    verify: bool,
+    /// Generate starting positions for homework, and write them to the end of each puzzle's file.
+    #[arg(long, requires = "puzzles", conflicts_with = "verify")]
+    generate: bool,
+}
+
+#[derive(Serialize)]
+struct Row<'a> {
+    slug: &'a str,
+    title: &'a str,
+    par: u32,
+    lesson: &'a str,
+    variants: usize,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    findings: Vec<Finding>,
+}
+
+/// Prints a line for each puzzle, followed by its proofs if they were asked for.
+pub fn run(args: &Args, json: bool) -> Result<Outcome> {
+    let mut passed = true;
+    for name in args.puzzles.iter().filter(|_| args.generate) {
+        match generate_variants(&load_puzzle(name)?) {
+            Ok(variants) => write_variants(name, &variants)?,
+            Err(reason) => {
+                eprintln!("{name}: {reason}");
+                passed = false;
+            }
+        }
+    }
+    let puzzles = match &args.puzzles[..] {
+        [] => content::puzzles().into_diagnostic()?,
+        names => names.iter().map(|name| load_puzzle(name)).collect::<Result<_>>()?,
+    };
+    let prove = |puzzle: &Lesson| match args.verify {
+        true => Checker::new(puzzle.clone()).only_searches().finish().findings,
+        false => vec![],
+    };
+    let rows: Vec<Row<'_>> =
+        puzzles.iter().zip(content::in_parallel(&puzzles, prove)).filter_map(row).collect();
+    let proven = rows.iter().filter(|row| row.findings.iter().all(|finding| finding.passed)).count();
+    if json {
+        print_json(&rows)?;
+    } else {
+        let mut text = String::new();
+        for Row { slug, title, par, variants, findings, .. } in &rows {
+            let variants = if *variants == 0 { String::new() } else { format!(", {variants} variants") };
+            let _ = writeln!(text, "{slug:<32} {title:<36} par {par}{variants}");
+            for Finding { passed, subject, detail, .. } in findings {
+                let _ = writeln!(text, "  {} {subject}: {detail}", if *passed { "✓" } else { "✗" });
+            }
+        }
+        text.extend(args.verify.then(|| format!("{proven} of {} puzzles are proven\n", rows.len())));
+        print(&text);
+    }
+    Ok(Outcome::from_passed(passed && proven == rows.len()))
+}
+
+fn row((lesson, findings): (&Lesson, Vec<Finding>)) -> Option<Row<'_>> {
+    let (puzzle, slug, title) = (lesson.puzzle.as_ref()?, &lesson.slug, &lesson.title);
+    Some(Row {
+        slug,
+        title,
+        par: puzzle.par,
+        lesson: &puzzle.lesson,
+        variants: puzzle.variants.len(),
+        findings,
+    })
+}
+
+fn load_puzzle(slug_or_path: &str) -> Result<Lesson> {
+    if !slug_or_path.ends_with(".md") && content::lesson(slug_or_path).is_none() {
+        return Err(miette!("unknown puzzle `{slug_or_path}`; `faultline puzzles` lists them"));
+    }
+    let not_a_puzzle =
+        || miette!("`{slug_or_path}` isn't a puzzle, because its front matter has no `puzzle` key");
+    Some(load_lesson(slug_or_path)?).filter(|lesson| lesson.puzzle.is_some()).ok_or_else(not_a_puzzle)
+}
+
+/// Replaces the variants at the end of a puzzle's file.
+fn write_variants(slug_or_path: &str, variants: &[Variant]) -> Result<()> {
+    let built_in =
+        content::puzzle_files().unwrap_or_default().into_iter().find(|file| file.slug() == slug_or_path);
+    let path = built_in.map_or_else(|| PathBuf::from(slug_or_path), |file| file.location());
+    let old = input::read(&path)?.replace("\r\n", "\n");
+    let puzzle = old.split(VARIANTS_HEADING).next().unwrap_or_default().trim_end();
+    let mut text = format!("{puzzle}\n{VARIANTS_HEADING}\n```variants\n");
+    for Variant { par, opening } in variants {
+        let opening = serde_json::to_string(&move_keys(opening).join("; ")).into_diagnostic()?;
+        let _ = writeln!(text, "- {{ par: {par}, opening: {opening} }}");
+    }
+    std::fs::write(&path, text + "```\n")
+        .into_diagnostic()
+        .wrap_err_with(|| format!("failed to write {}", path.display()))
+}

@@ -1,0 +1,77 @@
+//! A student's own variant of a puzzle, and the replay that grades it.
+
+use faultline_i18n::{tr, trn};
+use faultline_lessons::player::{move_keys, move_label, replay_move};
+use faultline_lessons::runner::prepare_setup;
+use faultline_lessons::task::{Referee, Ruling};
+use faultline_lessons::{Lesson, Settings};
+use faultline_sim::link::MAX_LINK_BYTES;
+
+use crate::{Answer, Item, Mark, Outcome, Review, StudentId, stable_hash};
+
+/// A move that a student made.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PlayedMove {
+    /// The move in words.
+    pub label: String,
+    /// The cursor position after the move.
+    pub end: u32,
+}
+
+/// Returns a student's variant of `puzzle`, without the repair. If it has no variants, everyone starts alike.
+///
+/// The result doesn't depend on the assignment, so a teacher can add an item without invalidating any work.
+pub fn student_puzzle(puzzle: &Lesson, student: &StudentId) -> Lesson {
+    let count = puzzle.puzzle.as_ref().map_or(0, |it| it.variants.len());
+    let index = stable_hash([student.as_str(), &puzzle.slug]).checked_rem(count as u64);
+    let mut own = index.and_then(|index| puzzle.variant(index as usize)).unwrap_or_else(|| puzzle.clone());
+    own.steps.truncate(1);
+    if let Some(puzzle) = &mut own.puzzle {
+        puzzle.is_homework = true;
+    }
+    own
+}
+
+/// Replays an untrusted answer from the student's variant of `puzzle`, which must be in the answer's language. Its
+/// protocol must have been fetched.
+pub fn grade_puzzle(puzzle: &Lesson, item: &Item, student: &StudentId, answer: &Answer) -> Mark {
+    let Some(referee) = Referee::new(&student_puzzle(puzzle, student)) else {
+        return Mark::ungraded(&tr!("the puzzle’s starting position can’t be set up"));
+    };
+    let mark = match referee.judge(answer.moves.iter().map(String::as_str)) {
+        _ if answer.variant != Some(student.lab_variant()) => {
+            Mark::new(Outcome::Rejected, tr!("The moves were saved under another ID."))
+        }
+        Ruling::Won(count) => {
+            Mark::new(Outcome::Solved, trn!("Solved in {n} move.", "Solved in {n} moves.", count))
+        }
+        Ruling::NotWon => Mark::new(Outcome::Unsolved, tr!("The run doesn’t reach the goal.")),
+        Ruling::Illegal(index) => Mark::new(
+            Outcome::Rejected,
+            tr!("Move {number} isn’t possible in this student’s variant.", number = index + 1),
+        ),
+    };
+    // A teacher may want to see a rejected answer too.
+    let link = Review { student: student.clone(), item: item.clone(), answer: answer.clone() }.to_link();
+    Mark { link: (link.len() <= MAX_LINK_BYTES).then_some(link), ..mark }
+}
+
+/// Describes the moves that count in an untrusted answer: those up to the win, or before the first impossible one.
+/// `variant` is the result of [`student_puzzle`].
+pub fn played_moves(variant: &Lesson, answer: &Answer) -> Option<Vec<PlayedMove>> {
+    let count = match Referee::new(variant)?.judge(answer.moves.iter().map(String::as_str)) {
+        Ruling::Won(count) | Ruling::Illegal(count) => count,
+        Ruling::NotWon => answer.moves.len(),
+    };
+    let rules = variant.steps.first()?.task.as_ref()?;
+    let (mut timeline, mut made) = (prepare_setup(variant, 0, &Settings::default()).ok()?.timeline, vec![]);
+    let mut play = |key: &str| {
+        let label = move_label(variant, 0, &timeline, key).unwrap_or_else(|| key.to_owned());
+        replay_move(&mut timeline, rules, &mut made, key)
+            .then(|| PlayedMove { label, end: timeline.cursor() })
+    };
+    for key in move_keys(variant.opening(0)) {
+        play(key)?;
+    }
+    answer.moves.iter().take(count).map(|key| play(key)).collect()
+}

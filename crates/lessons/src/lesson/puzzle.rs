@@ -1,0 +1,99 @@
+//! Puzzles: lessons that consist of one open task with a par, followed by its repair.
+
+use serde::{Deserialize, Serialize};
+
+use super::Lesson;
+
+/// The parts that a puzzle has beyond those of a [`Lesson`], whose `summary` states the weakened rule.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct Puzzle {
+    /// The slug of the lesson that teaches the subject. May be empty.
+    pub lesson: String,
+    /// The fewest moves that win after the `opening`.
+    pub par: u32,
+    /// The moves that have been made when the player takes over, one per line. Only a variant has any.
+    pub opening: String,
+    /// Other starting positions, so that each student can get their own.
+    pub variants: Vec<Variant>,
+    /// Whether the puzzle is played for marks instead of stars.
+    pub is_homework: bool,
+}
+
+/// A later position in a puzzle's task. Its opening uses up the same budget as the player's moves.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Variant {
+    /// The fewest moves that win from this position.
+    pub par: u32,
+    /// The moves that lead to this position, one per line.
+    pub opening: String,
+}
+
+/// A puzzle's entry in the campaign, which the site publishes as `puzzles/campaign.json`.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default)]
+pub struct PuzzleEntry {
+    pub slug: String,
+    /// The slug of the lesson that teaches the subject.
+    pub lesson: String,
+    pub par: u32,
+    /// The number of variants.
+    pub variants: usize,
+    /// The language code and the title of each version, starting with English, whose code is empty.
+    pub titles: Vec<(String, String)>,
+}
+
+impl PuzzleEntry {
+    /// The site-relative URL of the campaign, a JSON array of entries in playing order.
+    pub const CAMPAIGN_URL: &str = "puzzles/campaign.json";
+
+    /// Returns the title in `language`, or else in English.
+    pub fn title(&self, language: &str) -> &str {
+        let version = self.titles.iter().find(|(code, _)| code == language).or(self.titles.first());
+        version.map_or(&self.slug, |(_, title)| title)
+    }
+}
+
+impl Puzzle {
+    /// The most stars that a win can earn.
+    pub const MAX_STARS: u8 = 3;
+    /// The most moves over par that still earn the second star.
+    pub const SECOND_STAR_MARGIN: u32 = 2;
+
+    /// Returns the stars for a win in `moves` moves: one for winning, two for being near par, and three for par
+    /// without hints.
+    pub fn stars(&self, moves: u32, used_hint: bool) -> u8 {
+        1 + u8::from(moves <= self.par + Puzzle::SECOND_STAR_MARGIN)
+            + u8::from(moves <= self.par && !used_hint)
+    }
+}
+
+impl Lesson {
+    /// Returns this puzzle, starting from its variant at `index`, or `None` if it has no such variant.
+    pub fn variant(&self, index: usize) -> Option<Lesson> {
+        let puzzle = self.puzzle.as_ref()?;
+        let Variant { par, opening } = puzzle.variants.get(index)?.clone();
+        let puzzle = Puzzle { par, opening, variants: vec![], ..puzzle.clone() };
+        let mut variant = Lesson { puzzle: Some(puzzle), ..self.clone() };
+        // The author's explanations of mistakes assume the puzzle's own start.
+        variant.steps.first_mut()?.goals.iter_mut().for_each(|goal| goal.mistakes.clear());
+        Some(variant)
+    }
+
+    /// Returns the moves that have been made when the learner takes over at `step`, one per line.
+    pub fn opening(&self, step: usize) -> &str {
+        self.puzzle.as_ref().filter(|_| step == 0).map_or("", |puzzle| &puzzle.opening)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn stars_reward_par_without_hints() {
+        let puzzle = Puzzle { par: 4, ..Puzzle::default() };
+        assert_eq!([4, 5, 6, 7].map(|moves| puzzle.stars(moves, false)), [3, 2, 2, 1]);
+        assert_eq!([4, 6, 7].map(|moves| puzzle.stars(moves, true)), [2, 2, 1]);
+    }
+}

@@ -1,0 +1,85 @@
+//! Proves the campaign's puzzles, and tests that the proofs can fail.
+
+use std::collections::BTreeSet;
+
+use faultline_lessons::check::{Checker, check};
+use faultline_lessons::player::move_keys;
+use faultline_lessons::task::{Referee, Ruling, generate_variants};
+use faultline_lessons::{Lesson, Puzzle, RepairOutcome, content, find_lesson};
+
+fn load(slug: &str) -> Lesson {
+    content::lesson(slug).expect("the puzzle should exist").expect("the puzzle should compile")
+}
+
+/// Returns the reason why the searches reject a puzzle after `change`.
+fn objection(slug: &str, change: impl Fn(&mut Puzzle)) -> String {
+    let mut lesson = load(slug);
+    lesson.steps.truncate(1);
+    change(lesson.puzzle.as_mut().unwrap());
+    let report = Checker::new(lesson).only_searches().finish();
+    report.failures().next().expect("a check should fail").detail.clone()
+}
+
+/// To check one puzzle, run `faultline verify <slug>`.
+#[test]
+fn all_puzzles_pass_all_checks() {
+    let mut puzzles = content::puzzles().unwrap();
+    puzzles.retain(|puzzle| crate::is_selected(&puzzle.protocol));
+    let failures = content::in_parallel(&puzzles, check).into_iter().filter(|report| !report.passed());
+    let failures: Vec<String> = failures.map(|report| format!("{}\n{report}", report.slug)).collect();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+fn the_campaign_is_complete() {
+    let (mut slugs, mut repaired, mut varied) = (BTreeSet::new(), 0, 0);
+    for lesson in content::puzzles().unwrap() {
+        let (puzzle, slug) = (lesson.puzzle.as_ref().unwrap(), &lesson.slug);
+        assert!(find_lesson(&puzzle.lesson).is_some(), "{slug} has no lesson");
+        assert!(find_lesson(slug).is_none() && slugs.insert(slug.clone()), "{slug} is taken");
+        if let Some(repairs) = lesson.steps.get(1).and_then(|step| step.repairs()) {
+            assert!(repairs.options.iter().any(|(_, outcome)| *outcome == RepairOutcome::Fixed), "{slug}");
+            repaired += 1;
+        }
+        varied += usize::from(!puzzle.variants.is_empty());
+    }
+    assert!(repaired >= 40 && varied >= 15, "{repaired} have a repair, and {varied} have variants");
+}
+
+#[test]
+fn a_false_par_is_rejected() {
+    assert!(objection("charge-her-twice", |it| it.par = 5).starts_with("the par is 4, not 5"));
+    assert!(
+        objection("the-stuck-request", |it| it.variants[3].par += 1).starts_with("variant 4: its par is")
+    );
+}
+
+#[test]
+fn repeated_variants_are_rejected() {
+    let reason = objection("the-stuck-request", |it| it.variants[1] = it.variants[0].clone());
+    assert!(reason.starts_with("only 29 variants differ"), "{reason}");
+}
+
+#[test]
+fn generation_is_repeatable_and_needs_enough_positions() {
+    let lesson = load("the-stuck-request");
+    let openings = |variants: &[faultline_lessons::Variant]| -> Vec<String> {
+        variants.iter().map(|variant| move_keys(&variant.opening).join("; ")).collect()
+    };
+    assert_eq!(openings(&generate_variants(&lesson).unwrap()), openings(&lesson.puzzle.unwrap().variants));
+    assert!(generate_variants(&load("charge-her-twice")).is_err());
+}
+
+#[test]
+fn only_wins_travel_in_links() {
+    let lesson = load("charge-her-twice");
+    let (referee, moves) = (Referee::new(&lesson).unwrap(), move_keys(&lesson.steps[0].goals[0].solution));
+    assert_eq!(referee.judge(moves.clone()), Ruling::Won(4));
+    assert_eq!(referee.judge(["pay", "pay"]), Ruling::Illegal(1));
+    assert_eq!(referee.encode(["pay"]), None);
+    let code = referee.encode(moves.clone()).unwrap();
+    assert_eq!(referee.decode(&code).unwrap(), moves);
+    for damaged in ["", "x", "99", &code[..code.len() - 2]] {
+        assert_eq!(referee.decode(damaged), None, "{damaged}");
+    }
+}

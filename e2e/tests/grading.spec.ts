@@ -1,0 +1,93 @@
+// The grading page, from the LMS's zip to its gradebook. crates/homework tests the grading rules.
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { crc32 } from 'node:zlib';
+import type { Page } from '@playwright/test';
+import { expectAccessible } from '../pages/axe';
+import { Exchange } from '../pages/exchange';
+import { expect, holdRequests, test } from '../pages/fixtures';
+
+const read = (path: string) => readFileSync(join(import.meta.dirname, '../../crates', path), 'utf8');
+// Without its variants, the puzzle has the same solution for every ID.
+const PUZZLE = read('lessons/content/puzzles/charge-her-twice.md').split('## Variants')[0];
+const MOVES = ['pay', 'timeout Phone', 'deliver Phone->Bank Request', 'deliver Phone->Bank Request'];
+/** The result of `StudentId::lab_variant` for each ID. */
+const TAGS = { ana: 1659729450, bo: 4094508086 };
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+
+function submission(student: keyof typeof TAGS, item: string, answer: object, options = {}) {
+  const assignment = { title: 'Week 1', items: [item], options };
+  const answers = { [item]: { ...answer, variant: TAGS[student] } };
+  return JSON.stringify({ format: 'faultline-homework', version: 1, student, assignment, answers });
+}
+
+/** Returns an uncompressed zip. */
+function zip(files: Record<string, string>) {
+  const words = (...values: number[]) => Buffer.from(new Uint32Array(values).buffer);
+  const entries: Buffer[] = [];
+  const directory: Buffer[] = [];
+  for (const [path, text] of Object.entries(files)) {
+    const [name, data, offset] = [Buffer.from(path), Buffer.from(text), Buffer.concat(entries).length];
+    const header = Buffer.concat([Buffer.alloc(10), words(crc32(data), data.length, data.length, name.length)]);
+    entries.push(words(0x04034b50), header, name, data);
+    directory.push(words(0x02014b50), Buffer.alloc(2), header, Buffer.alloc(10), words(offset), name);
+  }
+  const [body, index, count] = [Buffer.concat(entries), Buffer.concat(directory), Object.keys(files).length];
+  return Buffer.concat([body, index, words(0x06054b50, 0, count * 0x10001, index.length, body.length), Buffer.alloc(2)]);
+}
+
+async function upload(page: Page, files: Record<string, string | Buffer>) {
+  const chooser = page.waitForEvent('filechooser');
+  await button(page, 'Choose files').click();
+  const payloads = Object.entries(files).map(([name, content]) => ({ name, mimeType: 'text/plain', buffer: Buffer.from(content) }));
+  await (await chooser).setFiles(payloads);
+}
+
+test('a zip from Canvas is graded into its gradebook', async ({ page }) => {
+  const item = 'own-puzzle/charge-her-twice';
+  const ana = submission('ana', item, { moves: MOVES }, { weights: { [item]: 2 }, files: { [item]: PUZZLE } });
+  const gradebook =
+    'Student,ID,SIS Login ID,Section,Week 1 (7)\r\n    Points Possible,,,,10\r\n"Pérez, Ana",11,ana,A,\r\n"Li, Bo",12,bo,A,\r\n"Roy, Eve",13,eve,A,\r\n';
+  await page.goto('homework/grade/');
+  await upload(page, {
+    'submissions.zip': zip({ 'perezana_11_90_a.json': ana, 'libo_12_91_b.json': ana.slice(0, 200), 'royeve_13_92_a.json': ana }),
+    'export.csv': gradebook,
+  });
+  await expect(page.getByRole('heading', { name: '3 files · 2 need attention' })).toBeVisible({ timeout: 30_000 });
+  await expect(page.getByRole('row', { name: /perezana.*2 \/ 2/ })).toHaveCount(1);
+  await expect(page.getByRole('list', { name: 'No readable file' })).toHaveText('Li, Bo');
+  await expect(page.getByRole('list', { name: 'Check before importing' })).toContainText('Roy, Eve handed in a file with the ID ana');
+  await expectAccessible(page, 'grading');
+  const { content } = await new Exchange(page).download(() => button(page, 'Download gradebook').click());
+  expect(content.toString()).toBe(gradebook.replace('ana,A,', 'ana,A,10'));
+});
+
+test('grading can be canceled and resumed, and a mark opens the run', async ({ page, context }) => {
+  // The worker can't finish without the puzzle, which leaves time to cancel.
+  const release = await holdRequests(page, '**/lesson.json');
+  await page.goto('homework/grade/');
+  await upload(page, { 'ana.json': submission('ana', 'puzzle/charge-her-twice', { moves: [] }) });
+  await button(page, 'Cancel').click();
+  await expect(page.getByText('Not fully graded')).toBeVisible();
+  release();
+  await button(page, 'Grade the rest').click();
+  await expect(page.getByRole('heading', { name: '1 file graded' })).toBeVisible({ timeout: 30_000 });
+
+  const opened = context.waitForEvent('page');
+  await page.getByRole('link', { name: 'Charge her twice: The run doesn’t reach the goal.' }).click();
+  await expect((await opened).getByRole('banner')).toContainText('Run by ana');
+});
+
+test('code earns partial credit, and a copy of the reference solution is flagged', async ({ page }) => {
+  test.slow();
+  const code = (name: string) => ({ code: read(`lab/exercises/03-broadcast/${name}.js`).replaceAll('msg', 'request') });
+  await page.goto('homework/grade/');
+  await upload(page, {
+    'ana.json': submission('ana', 'lab/broadcast', code('send-once')),
+    'bo.json': submission('bo', 'lab/broadcast', code('solution')),
+  });
+  await expect(page.getByRole('heading', { name: '2 files · 1 needs attention' })).toBeVisible({ timeout: 60_000 });
+  await expect(page.getByRole('link', { name: /Passes 2 of/ })).toHaveText(/^\d+%$/);
+  await expect(page.getByRole('row', { name: /bo\.json.*1 \/ 1/ })).toContainText('match with a reference solution');
+});

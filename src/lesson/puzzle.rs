@@ -1,0 +1,227 @@
+//! A puzzle's screens: its task, with the par and the stars, and its result, with the links to share.
+
+use std::rc::Rc;
+
+use faultline_chunk::chunk;
+use faultline_lessons::player::{Input, Player, RunId, move_keys};
+use faultline_lessons::runner::LessonRunner;
+use faultline_lessons::task::Referee;
+use faultline_lessons::{Puzzle, PuzzleEntry, find_lesson};
+
+use super::goals::Goals;
+use super::player::LessonPlayer;
+use super::prose::blocks;
+use super::read_json;
+use super::step::Explanation;
+use crate::language;
+use crate::location::{page_id, query_parameter};
+use crate::session::Severity;
+use crate::shell::copy_to_clipboard;
+use crate::ui::*;
+use crate::widgets::{LazyPane, focus_on, hand_off_focus, spawn_eager};
+
+chunk! { puzzles: pub fn show_task(player: LessonPlayer) -> LazyPane { Rc::new(move || puzzle_task(player)) } }
+chunk! { puzzles: pub fn show_result(player: LessonPlayer) -> LazyPane { Rc::new(move || result(player)) } }
+
+/// Downloads the campaign. It's empty until then, and stays so offline, which only hides some links.
+pub fn fetch_campaign() -> RwSignal<Vec<PuzzleEntry>> {
+    let campaign = RwSignal::new(vec![]);
+    spawn_eager(Box::pin(async move {
+        if let Ok(entries) = read_json(PuzzleEntry::CAMPAIGN_URL).await {
+            campaign.try_update(|it| *it = entries);
+        }
+    }));
+    campaign
+}
+
+/// Returns `true` on a page of the campaign, as opposed to homework or someone's own file.
+fn is_in_campaign() -> bool {
+    page_id().starts_with("puzzles:")
+}
+
+/// Renders the task of the player's puzzle.
+pub fn puzzle_task(player: LessonPlayer) -> View {
+    let lesson = player.lesson();
+    let (Some(puzzle), Some(step)) = (&lesson.puzzle, lesson.steps.first()) else { return ().into_view() };
+    let (par, is_homework) = (puzzle.par, puzzle.is_homework);
+    let phase = Memo::new(move |_| player.with(LessonRunner::phase));
+    let moves = Memo::new(move |_| player.read(|it| it.moves_made().count()));
+    let best = Memo::new(move |_| player.with(|runner| runner.progress().stars));
+    let (goals, explanation) = (step.goals.clone(), step.explanation.clone());
+    view! {
+        <div class="puzzle-head">
+            <h1 class="lesson-step-title" tabindex="-1">{step.title.clone()}</h1>
+            <p class="puzzle-score">
+                <b>{move || trn!("{n} move", "{n} moves", moves.get())}</b>" "
+                <span>{tr!("Par {par}")}</span>" "
+                {move || (!is_homework).then(|| stars(best.get()))}" "
+                {(!is_homework).then(|| lesson_link(puzzle)).flatten()}
+            </p>
+        </div>
+        {is_in_campaign().then(|| invitation(player, par))}
+        <p class="puzzle-rule"><b>{tr!("Weakened rule:")}</b>" "{lesson.summary.clone()}</p>
+        <div class="lesson-prose">{blocks(&step.prose)}</div>
+        {opening(player)}
+        <Goals player goals phase/>
+        {(!is_homework).then(|| win(player, par))}
+        <Explanation player explanation/>
+    }
+}
+
+fn stars(earned: u8) -> View {
+    let label = tr!("{earned} of {count} stars", count = Puzzle::MAX_STARS);
+    view! { <span class="stars" role="img" aria-label=label data-earned=earned.to_string()></span> }
+}
+
+fn lesson_link(puzzle: &Puzzle) -> Option<View> {
+    let (_, lesson) = find_lesson(&puzzle.lesson)?;
+    let label = tr!("Lesson: {title}", title = translate(lesson.title));
+    Some(view! { <a class="puzzle-lesson" href=format!("lesson/{}/", lesson.slug)>{label}</a> })
+}
+
+/// Lists the moves that led to a variant's starting position.
+fn opening(player: LessonPlayer) -> View {
+    let labels = Memo::new(move |_| {
+        player.read(|it| it.opening().iter().map(|it| it.label.clone()).collect::<Vec<_>>())
+    });
+    let list = move || {
+        let labels = Some(labels.get()).filter(|labels| !labels.is_empty())?;
+        Some(view! {
+            <details class="fold puzzle-opening">
+                <summary>{trn!("Your position starts {n} move in", "Your position starts {n} moves in", labels.len())}</summary>
+                <ol>{labels.into_iter().map(|label| view! { <li>{label}</li> }).collect_view()}</ol>
+            </details>
+        })
+    };
+    list.into_view()
+}
+
+/// Shows what a shared link brings: a friend's number of `moves`, or their `solution`, which plays only on request.
+fn invitation(player: LessonPlayer, par: u32) -> View {
+    let warn = |text: &'static str| player.session().notify(Severity::Warning, text);
+    if let Some(code) = query_parameter("solution") {
+        let Some(moves) = Referee::new(&player.lesson()).and_then(|referee| referee.decode(&code)) else {
+            warn(tr!("The solution in this link doesn’t win this puzzle. The link may have been cut off."));
+            return ().into_view();
+        };
+        let count = moves.len();
+        let text = move || match player.with(LessonRunner::hint_costs_star) {
+            true => tr!("A friend won in {count} moves. Watching them limits this puzzle to two stars."),
+            false => tr!("A friend won in {count} moves."),
+        };
+        let is_playing = move || player.read(Player::run_id) == Some(RunId::Demonstration);
+        let watch = move |_| player.send(Input::Replay(moves.join("\n")));
+        return view! {
+            <p class="puzzle-friend">
+                <span>{text}</span>" "
+                <button type="button" class="btn" on:click=watch>
+                    {move || if is_playing() { tr!("Watch it again") } else { tr!("Watch their solution") }}
+                </button>
+            </p>
+        };
+    }
+    let text = match query_parameter("moves").map(|count| count.parse::<u32>()) {
+        None => return ().into_view(),
+        Some(Ok(count)) if count > par => tr!("A friend won in {count} moves. Can you beat that?"),
+        Some(Ok(count)) if count == par => tr!("A friend won in {count} moves. Can you match that?"),
+        Some(_) => {
+            warn(tr!("The number of moves in this link is impossible."));
+            return ().into_view();
+        }
+    };
+    view! { <p class="puzzle-friend">{text}</p> }
+}
+
+/// Shows the stars for the attempt that has just won.
+fn win(player: LessonPlayer, par: u32) -> View {
+    let score = Memo::new(move |_| player.read(|it| Some((it.stars()?, it.moves_made().count() as u32))));
+    let play_again = move |event| {
+        hand_off_focus(&event, ".lesson", ".lesson-foot .btn");
+        player.send(Input::Reset);
+    };
+    let card = move || {
+        let (earned, count) = score.get()?;
+        let text = match (count > par, earned) {
+            (true, _) => tr!("You won in {count} moves. It can be done in {par}."),
+            (false, Puzzle::MAX_STARS) => tr!("Par! No shorter win exists.").to_owned(),
+            (false, _) => tr!("Par, with a hint.").to_owned(),
+        };
+        Some(view! {
+            <p class="puzzle-win" role="status">
+                {stars(earned)}" "<span>{text}</span>" "
+                {(count > par).then(|| view! { <button type="button" class="btn" on:click=play_again>{tr!("Try for par")}</button> })}
+            </p>
+        })
+    };
+    card.into_view()
+}
+
+/// Renders the last screen, which leads to the next puzzle.
+fn result(player: LessonPlayer) -> View {
+    let lesson = player.lesson();
+    let Some(puzzle) = &lesson.puzzle else { return ().into_view() };
+    let progress = untrack(|| player.with(|runner| runner.progress().clone()));
+    let attack =
+        progress.attacks.values().next().filter(|_| progress.stars > 0).map(|moves| move_keys(moves));
+    let summary = match &attack {
+        Some(moves) => {
+            tr!("Your last win took {count} moves. Par is {par}.", count = moves.len(), par = puzzle.par)
+        }
+        None => tr!("You skipped this one. Come back to it any time.").to_owned(),
+    };
+    let (campaign, slug) = (fetch_campaign(), lesson.slug.clone());
+    let next = Memo::new(move |_| {
+        let entry = campaign.get().into_iter().skip_while(|entry| entry.slug != slug).nth(1);
+        match entry.filter(|_| is_in_campaign()) {
+            Some(entry) => {
+                let title = entry.title(language::active().unwrap_or_default());
+                (format!("puzzles/{}/", entry.slug), tr!("Next: {title}"))
+            }
+            None => ("puzzles/".to_owned(), tr!("All puzzles").to_owned()),
+        }
+    });
+    request_animation_frame(|| _ = focus_on(".puzzle-result h1"));
+    view! {
+        <div class="summary puzzle-result">
+            {stars(progress.stars)}
+            <h1 class="lesson-step-title" tabindex="-1">{lesson.title.clone()}</h1>
+            <p>{summary}</p>
+            <a id="go" class="go" href=move || next.get().0>{move || next.get().1}</a>
+            {attack.filter(|_| is_in_campaign()).map(|moves| sharing(player, &moves))}
+            <p class="puzzle-links">
+                <button type="button" class="btn quiet" on:click=move |_| player.send(Input::Open(0))>{tr!("Play again")}</button>
+                <a href="puzzles/">{tr!("Map of puzzles")}</a>
+                {lesson_link(puzzle)}
+            </p>
+        </div>
+    }
+}
+
+/// Renders the buttons that copy a link with only the number of `moves`, and one with the moves themselves.
+fn sharing(player: LessonPlayer, moves: &[&str]) -> View {
+    let location = window().location();
+    let page = location.origin().unwrap_or_default() + &location.pathname().unwrap_or_default();
+    let code = Referee::new(&player.lesson()).and_then(|referee| referee.encode(moves.iter().copied()));
+    let (link, copied) = (RwSignal::new(String::new()), RwSignal::new(None));
+    let button = |label: &'static str, query: String| {
+        let url = format!("{page}?{query}");
+        let copy = move |_| {
+            link.set(url.clone());
+            copy_to_clipboard(player.session(), url.clone(), "#puzzle-link", copied);
+        };
+        view! { <button type="button" class="btn" on:click=copy>{label}</button> }
+    };
+    let status = move || match copied.get() {
+        Some(true) => tr!("Link copied."),
+        Some(false) => tr!("Copy this link."),
+        None => "",
+    };
+    view! {
+        <div class="puzzle-share">
+            {button(tr!("Challenge a friend"), format!("moves={}", moves.len()))}
+            {code.map(|code| button(tr!("Share my solution"), format!("solution={code}")))}
+            <input id="puzzle-link" readonly=true aria-label=tr!("Link") hidden=move || link.with(String::is_empty) prop:value=move || link.get()/>
+            <p>{status}</p>
+        </div>
+    }
+}

@@ -1,0 +1,91 @@
+//! A teacher's own puzzles and exercises. Their files are untrusted, since anyone can make a link.
+
+use std::cell::Cell;
+use std::rc::Rc;
+
+use faultline_chunk::chunk;
+use faultline_homework::{Assignment, AssignmentError, Item};
+use faultline_lab::exercise::Exercise;
+use faultline_lessons::player::move_keys;
+use faultline_lessons::task::{Referee, Ruling};
+use faultline_lessons::{CompileError, Lesson, LessonPart};
+use js_sys::Promise;
+use wasm_bindgen::JsValue;
+use wasm_bindgen_futures::JsFuture;
+use web_sys::File;
+
+use super::read_file;
+use crate::lesson::fetch_code;
+use crate::pages::custom::LessonCompiler;
+use crate::ui::*;
+use crate::worker::{LessonPurpose, LessonResponse};
+
+/// Compiles a puzzle in a worker, with a timeout. The error is a clause.
+pub async fn compile_puzzle(text: &str) -> Result<Lesson, String> {
+    let (owner, outcome) = (Owner::new(), Rc::new(Cell::new(None)));
+    let finished = Promise::new(&mut |resolve, _| {
+        let outcome = outcome.clone();
+        let on_result = move |response: Result<LessonResponse, String>| {
+            outcome.set(match response {
+                Ok(LessonResponse::Analyzed(analysis)) => Some(analysis.result.map_err(|it| describe(&it))),
+                Ok(_) => return,
+                Err(reason) => Some(Err(reason)),
+            });
+            let _ = resolve.call0(&JsValue::NULL);
+        };
+        owner.with(|| LessonCompiler::new(LessonPurpose::Play, on_result).compile(text.to_owned()));
+    });
+    let _ = JsFuture::from(finished).await;
+    // This terminates the worker.
+    owner.cleanup();
+    let lesson = outcome.take().expect("the promise resolves only once there is an outcome")?;
+    match lesson.puzzle {
+        Some(_) => Ok(lesson),
+        None => Err(tr!("it’s a lesson without a “puzzle” key").to_owned()),
+    }
+}
+
+/// Describes the first error. The lesson editor shows all of them.
+fn describe(errors: &[CompileError]) -> String {
+    let describe = |it: &CompileError| tr!("line {line}: {message}", line = it.line, message = it.message);
+    errors.first().map(describe).unwrap_or_default()
+}
+
+/// Reads a puzzle, and checks that its solution wins. Returns its item and its source, or else a clause.
+pub async fn read_puzzle(file: &File) -> Result<(Item, String), String> {
+    let text = read_source(file).await?;
+    let puzzle = compile_puzzle(&text).await?;
+    fetch_code(&puzzle, LessonPart::Steps).await?;
+    let referee = Referee::new(&puzzle).ok_or(tr!("the puzzle’s starting position can’t be set up"))?;
+    // The compiler has checked that a puzzle starts with a task and its goal.
+    let solution = move_keys(&puzzle.steps[0].goals[0].solution);
+    if !solution.is_empty() && !matches!(referee.judge(solution), Ruling::Won(_)) {
+        return Err(tr!("its solution doesn’t win").to_owned());
+    }
+    Ok((validated(Item::OwnPuzzle(puzzle.slug))?, text))
+}
+
+chunk! {
+    lab: fn exercise_slug(text: String) -> Result<String, String> {
+        Exercise::parse(&text).map(|exercise| exercise.slug).map_err(|error| error.to_string())
+    }
+}
+
+/// Reads an exercise. Returns its item and its source, or else a clause.
+pub async fn read_exercise(file: &File) -> Result<(Item, String), String> {
+    let text = read_source(file).await?;
+    let slug = exercise_slug(text.clone()).await.map_err(|error| error.to_string())??;
+    Ok((validated(Item::OwnExercise(slug))?, text))
+}
+
+async fn read_source(file: &File) -> Result<String, String> {
+    if file.size() > Assignment::MAX_FILE_BYTES as f64 {
+        return Err(AssignmentError::LargeFiles.to_string());
+    }
+    read_file(file).await
+}
+
+/// Checks that an item's slug can be part of a link.
+fn validated(item: Item) -> Result<Item, String> {
+    item.to_string().parse().map_err(|error: AssignmentError| error.to_string())
+}
