@@ -1,6 +1,8 @@
 #[cfg(feature = "site")]
 mod hands;
 #[cfg(feature = "site")]
+mod puzzles;
+#[cfg(feature = "site")]
 mod questions;
 #[cfg(feature = "site")]
 mod remote;
