@@ -11,7 +11,7 @@ const require = createRequire(new URL('../../e2e/', import.meta.url));
 const { gzipAsync: zopfli } = require('@gfx/zopfli');
 // Small blocks and direct codes for short distances suit WebAssembly, and save almost 1%.
 const BROTLI = { params: { [constants.BROTLI_PARAM_LGBLOCK]: 17, [constants.BROTLI_PARAM_NDIRECT]: 15 } };
-const DATA_SECTION_ID = 11;
+const [CODE_SECTION_ID, DATA_SECTION_ID] = [10, 11];
 const site = process.argv[2];
 // Only content-hashed files are compressed, so a compressed copy can never be stale.
 const names = (await readdir(site)).filter((name) => /-[0-9a-f]{16}(_bg)?\.(wasm|js|css)$/.test(name));
@@ -25,7 +25,7 @@ await Promise.all(names.map(async (name) => {
     content = (await transform(content, { loader, minify: true })).code;
     await writeFile(join(site, name), content);
   }
-  await writeFile(join(site, `${name}.br`), brotli(loader === 'wasm' ? splitAtData(content) : [content]));
+  await writeFile(join(site, `${name}.br`), brotli(loader === 'wasm' ? splitBySection(content) : [content]));
   // Zopfli saves about 5% over gzip but is slow, so it's used only for the main bundle.
   const gzipped = name.endsWith('_bg.wasm') ? zopfli(content, { numiterations: 3 }) : promisify(gzip)(content, { level: 9 });
   await writeFile(join(site, `${name}.gz`), await gzipped);
@@ -39,11 +39,14 @@ function brotli(parts) {
   return stream.end();
 }
 
-/** Splits a module before its data section, which is mostly text. Compressing it with the code costs up to 3%. */
-function splitAtData(wasm) {
+/** Splits a module before its code and its data, which is mostly text. Compressing them together costs up to 3%. */
+function splitBySection(wasm) {
   // After the header, each section is an ID, a size in LEB128, and that many bytes.
+  const starts = [0];
   let offset = 8;
-  while (offset < wasm.length && wasm[offset] !== DATA_SECTION_ID) {
+  while (offset < wasm.length) {
+    // A small module's tables aren't worth statistics of their own.
+    if (wasm[offset] === DATA_SECTION_ID || (wasm[offset] === CODE_SECTION_ID && offset > 16_384)) starts.push(offset);
     let [size, shift] = [0, 0];
     do {
       size |= (wasm[++offset] & 0x7f) << shift;
@@ -51,5 +54,5 @@ function splitAtData(wasm) {
     } while (wasm[offset] & 0x80);
     offset += 1 + size;
   }
-  return [wasm.subarray(0, offset), wasm.subarray(offset)];
+  return starts.map((start, index) => wasm.subarray(start, starts[index + 1]));
 }

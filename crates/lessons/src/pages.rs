@@ -177,7 +177,12 @@ fn data_file(lesson: &Lesson) -> (String, Vec<u8>) {
     } else {
         format!("lesson.{}.json", lesson.lang)
     };
-    (name, to_json(lesson))
+    (name, to_json(&for_learners(lesson)))
+}
+
+/// Returns a lesson without the parts that only the build reads, which would add to every learner's download.
+fn for_learners(lesson: &Lesson) -> Lesson {
+    Lesson { notes: vec![], keywords: vec![], ..lesson.clone() }
 }
 
 fn to_json(lesson: &Lesson) -> Vec<u8> {
@@ -210,29 +215,10 @@ fn lesson_html(lesson: &Lesson) -> String {
         let _ = writeln!(html, "<li>{}</li>", step_html(step));
     }
     html.push_str("</ol>\n");
-    for experiment in &lesson.experiments {
-        let (title, description) = (escape(&experiment.title), escape(&experiment.about));
-        let _ = writeln!(html, "<h2>Experiment: {title}</h2>\n<p>{description}</p>");
-    }
     html.push_str("<h2>Sources</h2>\n<ul>\n");
-    let (verified, unverified): (Vec<_>, Vec<_>) =
-        lesson.sources.iter().partition(|source| source.is_verified());
-    for source in verified {
-        let number = source.number.as_ref().map(|n| format!(" ({})", escape(&n.value))).unwrap_or_default();
-        let _ = writeln!(
-            html,
-            "<li>{} <cite>{}, {}</cite>{number}: {}</li>",
-            inlines_html(&source.claim),
-            escape(&source.citation),
-            escape(&source.section),
-            source.status.description()
-        );
-    }
-    if !unverified.is_empty() {
-        html.push_str("</ul>\n<h2>Further reading</h2>\n<ul>\n");
-        for source in unverified {
-            let _ = writeln!(html, "<li><cite>{}</cite></li>", escape(&source.citation));
-        }
+    for source in &lesson.sources {
+        let _ =
+            writeln!(html, "<li><cite>{}, {}</cite></li>", escape(&source.citation), escape(&source.section));
     }
     html.push_str("</ul>\n");
     html
@@ -338,7 +324,7 @@ mod tests {
                 let path = format!("{dir}/{}/", lesson.slug);
                 let page = pages.iter().find(|page| page.path == path).unwrap();
                 let parsed: Lesson = serde_json::from_slice(&page.data[0].1).unwrap();
-                assert_eq!(parsed, lesson);
+                assert_eq!(parsed, for_learners(&lesson));
             }
         }
         for page in &pages {

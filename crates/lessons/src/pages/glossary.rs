@@ -103,6 +103,10 @@ mod tests {
         for file in content::translations().unwrap() {
             let (original, (translated, _)) =
                 (content::lesson(file.slug()).unwrap().unwrap(), file.translate().unwrap());
+            // A puzzle's title comes from the campaign, not from the catalog.
+            if original.puzzle.is_some() {
+                continue;
+            }
             let text = Messages::all().iter().find(|text| text.language == translated.lang).unwrap();
             let mut pairs = vec![(&original.title, &translated.title), (&original.hook, &translated.hook)];
             for (english, term) in original.recap.terms.iter().zip(&translated.recap.terms) {
