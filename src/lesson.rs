@@ -40,7 +40,7 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::keys;
 use crate::language;
-use crate::location::page_id;
+use crate::location::is_puzzle_page;
 use crate::prerender;
 use crate::progress::ProgressStore;
 use crate::session::{SessionError, Severity, StepDirection, use_session};
@@ -50,13 +50,12 @@ pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
 pub use incidents::IncidentsPane;
 pub use player::LessonPlayer;
+pub use puzzle::fetch_campaign;
 pub use review_card::{ReviewHost, review_card};
 
 /// The pane for a built-in lesson.
 #[component]
 pub fn LessonPane(
-    /// The directory of the lesson's page: `lesson` or `puzzles`.
-    directory: &'static str,
     /// The lesson's slug.
     #[prop(into)]
     slug: String,
@@ -64,13 +63,13 @@ pub fn LessonPane(
     #[prop(optional_no_strip)]
     step: Option<Screen>,
 ) -> impl IntoView {
-    render_pane(&slug, load(directory, slug.clone(), step))
+    render_pane(&slug, load(slug.clone(), step))
 }
 
 /// The pane for a lesson in an embed, where Page Down and Page Up turn its steps.
 #[component]
 pub fn EmbeddedLessonPane(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
-    let (lesson, presenting) = (load("lesson", slug.clone(), step), use_session().presenting);
+    let (lesson, presenting) = (load(slug.clone(), step), use_session().presenting);
     let player = lesson.player;
     keys::on_page_key(move |direction| {
         !presenting.get()
@@ -99,7 +98,7 @@ fn render_pane(slug: &str, LoadingLesson { player, attempts }: LoadingLesson) ->
 pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
     // Saved answers would make the step open at its outcome.
     ProgressStore::provide_separate(None);
-    let player = load("lesson", slug, step).player;
+    let player = load(slug, step).player;
     keys::on_page_key(
         move |direction: StepDirection| matches!(player.get(), Some(Ok(player)) if paging::turn_demonstration(player, direction)),
     );
@@ -126,7 +125,7 @@ struct LoadingLesson {
 }
 
 /// Downloads a lesson and starts it.
-fn load(directory: &'static str, slug: String, step: Option<Screen>) -> LoadingLesson {
+fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
     let store = ProgressStore::provide();
     let session = use_session();
     let attempts = RwSignal::new(0u32);
@@ -137,7 +136,7 @@ fn load(directory: &'static str, slug: String, step: Option<Screen>) -> LoadingL
         let (name, owner) = (slug.clone(), owner.clone());
         player.set(None);
         leptos::task::spawn_local(async move {
-            let fetched = fetch_from(directory, &name).await;
+            let fetched = fetch_from(if is_puzzle_page() { "puzzles" } else { "lesson" }, &name).await;
             let ready = match &fetched {
                 Ok(lesson) => {
                     session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(why)| why)
@@ -312,7 +311,7 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
 /// Returns a notice if the player has a lesson of the course that isn't available in the interface's language.
 fn language_notice(player: LessonPlayer) -> Option<&'static str> {
     let lesson = player.lesson();
-    let is_own = find_lesson(&lesson.slug).is_some() || page_id().starts_with("puzzles:");
+    let is_own = find_lesson(&lesson.slug).is_some() || is_puzzle_page();
     let is_untranslated = language::active()? != lesson.lang && is_own;
     is_untranslated.then(|| tr!("This lesson is only available in English."))
 }

@@ -7,6 +7,11 @@ pub fn page_id() -> String {
     document().document_element().and_then(|html| html.get_attribute("data-page")).unwrap_or_default()
 }
 
+/// Returns `true` on the page of one of the campaign's puzzles, as opposed to homework or someone's own file.
+pub fn is_puzzle_page() -> bool {
+    page_id().starts_with("puzzles:")
+}
+
 /// Returns the decoded value of a query parameter, unless it is empty.
 pub fn query_parameter(name: &str) -> Option<String> {
     raw_parameter(name).map(|value| percent_decode(&value)).filter(|value| !value.is_empty())

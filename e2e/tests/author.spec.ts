@@ -118,6 +118,14 @@ test('starting points and files replace the text, and can be undone', async ({ p
   await editor(page).press('ControlOrMeta+z');
   expect(await source(page)).toBe(before);
 
+  await button(page, 'Start from…').click();
+  await page.getByRole('combobox', { name: 'A puzzle' }).selectOption('a-stubborn-primary');
+  await button(page, 'Start a puzzle').click();
+  await expect(preview(page).locator('.top')).toContainText('A stubborn primary');
+  expect(await source(page)).not.toContain('## Variants');
+  await editor(page).press('ControlOrMeta+z');
+  expect(await source(page)).toBe(before);
+
   const file = { name: 'two.md', mimeType: 'text/markdown', buffer: Buffer.from(before.replace('title: Majorities', 'title: Two of five')) };
   await page.locator('input[type=file]').setInputFiles(file);
   await expect(editor(page)).toContainText('title: Two of five');

@@ -14,7 +14,7 @@ use super::prose::blocks;
 use super::read_json;
 use super::step::Explanation;
 use crate::language;
-use crate::location::{page_id, query_parameter};
+use crate::location::{is_puzzle_page, query_parameter};
 use crate::session::Severity;
 use crate::shell::copy_to_clipboard;
 use crate::ui::*;
@@ -32,11 +32,6 @@ pub fn fetch_campaign() -> RwSignal<Vec<PuzzleEntry>> {
         }
     }));
     campaign
-}
-
-/// Returns `true` on a page of the campaign, as opposed to homework or someone's own file.
-fn is_in_campaign() -> bool {
-    page_id().starts_with("puzzles:")
 }
 
 /// Renders the task of the player's puzzle.
@@ -58,7 +53,7 @@ pub fn puzzle_task(player: LessonPlayer) -> View {
                 {(!is_homework).then(|| lesson_link(puzzle)).flatten()}
             </p>
         </div>
-        {is_in_campaign().then(|| invitation(player, par))}
+        {is_puzzle_page().then(|| invitation(player, par))}
         <p class="puzzle-rule"><b>{tr!("Weakened rule:")}</b>" "{lesson.summary.clone()}</p>
         <div class="lesson-prose">{blocks(&step.prose)}</div>
         {opening(player)}
@@ -172,7 +167,7 @@ fn result(player: LessonPlayer) -> View {
     let (campaign, slug) = (fetch_campaign(), lesson.slug.clone());
     let next = Memo::new(move |_| {
         let entry = campaign.get().into_iter().skip_while(|entry| entry.slug != slug).nth(1);
-        match entry.filter(|_| is_in_campaign()) {
+        match entry.filter(|_| is_puzzle_page()) {
             Some(entry) => {
                 let title = entry.title(language::active().unwrap_or_default());
                 (format!("puzzles/{}/", entry.slug), tr!("Next: {title}"))
@@ -187,7 +182,7 @@ fn result(player: LessonPlayer) -> View {
             <h1 class="lesson-step-title" tabindex="-1">{lesson.title.clone()}</h1>
             <p>{summary}</p>
             <a id="go" class="go" href=move || next.get().0>{move || next.get().1}</a>
-            {attack.filter(|_| is_in_campaign()).map(|moves| sharing(player, &moves))}
+            {attack.filter(|_| is_puzzle_page()).map(|moves| sharing(player, &moves))}
             <p class="puzzle-links">
                 <button type="button" class="btn quiet" on:click=move |_| player.send(Input::Open(0))>{tr!("Play again")}</button>
                 <a href="puzzles/">{tr!("Map of puzzles")}</a>

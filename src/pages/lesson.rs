@@ -7,7 +7,7 @@ use faultline_lessons::find_lesson;
 
 use crate::api;
 use crate::lesson::LessonPane;
-use crate::page_url::{PageKind, PageUrl};
+use crate::page_url::PageUrl;
 use crate::session::{Pane, Severity};
 use crate::shell::{self, Heading, Player};
 use crate::ui::*;
@@ -36,8 +36,7 @@ pub fn LessonPage(url: PageUrl, slug: String) -> impl IntoView {
             left_tab_label: tr!("Lesson"),
         }
     });
-    let (step, directory) =
-        (url.step, if matches!(url.page, PageKind::Puzzle(_)) { "puzzles" } else { "lesson" });
-    let left = Rc::new(move || view! { <LessonPane directory slug=slug.clone() step/> });
+    let step = url.step;
+    let left = Rc::new(move || view! { <LessonPane slug=slug.clone() step/> });
     view! { <Player heading first=Pane::Lesson left/> }
 }

@@ -8,7 +8,7 @@ use faultline_chunk::chunk;
 use super::Heading;
 use super::sheets::Sheet;
 use crate::language::translate_in_context;
-use crate::location::page_id;
+use crate::location::is_puzzle_page;
 use crate::session::{StepDirection, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
@@ -57,7 +57,7 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
     let progress = Memo::new(move |_| {
         session.lesson.with(|lesson| lesson.as_ref().map_or((1, 1), |lesson| (lesson.step, lesson.steps)))
     });
-    let (index, index_label) = match page_id().starts_with("puzzles:") {
+    let (index, index_label) = match is_puzzle_page() {
         true => ("puzzles/", tr!("All puzzles")),
         false => ("./", tr!("All lessons")),
     };

@@ -1,7 +1,7 @@
 //! The sheets below the header: choosing a starting point, and exporting the lesson.
 
 use faultline_catalog as catalog;
-use faultline_lessons::{Lesson, chapters};
+use faultline_lessons::{Lesson, PuzzleEntry, chapters};
 use js_sys::{Array, JSON};
 use leptos::ev::KeyboardEvent;
 use wasm_bindgen::JsCast;
@@ -10,6 +10,8 @@ use super::AuthorState;
 use super::diagnostics::CompileStatus;
 use super::preview::to_js;
 use crate::exchange::{HANDOUT_FORMATS, download};
+use crate::language;
+use crate::lesson::fetch_campaign;
 use crate::script::Script;
 use crate::ui::*;
 use crate::widgets::{Icon, focus_on};
@@ -69,6 +71,14 @@ fn start_controls(page: AuthorState, close: impl Fn() + Copy + 'static) -> View 
         view! { <optgroup label=translate(chapter.title)>{options.collect_view()}</optgroup> }
     });
     let protocols = catalog::protocols().iter().map(|protocol| option(protocol.slug, protocol.name));
+    let campaign = fetch_campaign();
+    let puzzles = move || {
+        let option = |entry: &PuzzleEntry| {
+            let title = entry.title(language::active().unwrap_or_default()).to_owned();
+            view! { <option value=entry.slug.clone()>{title}</option> }
+        };
+        campaign.with(|entries| entries.iter().map(option).collect_view())
+    };
     let picker = |label: &'static str, action: &'static str, directory: &'static str, options: View| {
         let select = NodeRef::<leptos::html::Select>::new();
         let open = move |_| {
@@ -90,6 +100,7 @@ fn start_controls(page: AuthorState, close: impl Fn() + Copy + 'static) -> View 
     view! {
         {picker(tr!("A course lesson"), tr!("Edit a copy"), "lessons", lessons.collect_view())}
         {picker(tr!("A protocol"), tr!("Start a lesson"), "protocols", protocols.collect_view())}
+        {picker(tr!("A puzzle"), tr!("Start a puzzle"), "puzzles", puzzles.into_view())}
     }
 }
 

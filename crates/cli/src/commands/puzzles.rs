@@ -6,16 +6,13 @@ use std::path::PathBuf;
 use faultline_lessons::check::{Checker, Finding};
 use faultline_lessons::player::move_keys;
 use faultline_lessons::task::generate_variants;
-use faultline_lessons::{Lesson, Variant, content};
+use faultline_lessons::{Lesson, Puzzle, Variant, content};
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde::Serialize;
 
 use super::verify::load_lesson;
 use crate::input;
 use crate::outcome::{Outcome, print, print_json};
-
-/// The heading of the last section of a puzzle's file.
-const VARIANTS_HEADING: &str = "\n## Variants\n";
 
 /// The arguments of `faultline puzzles`.
 #[derive(Debug, clap::Args)]
@@ -108,8 +105,8 @@ fn write_variants(slug_or_path: &str, variants: &[Variant]) -> Result<()> {
         content::puzzle_files().unwrap_or_default().into_iter().find(|file| file.slug() == slug_or_path);
     let path = built_in.map_or_else(|| PathBuf::from(slug_or_path), |file| file.location());
     let old = input::read(&path)?.replace("\r\n", "\n");
-    let puzzle = old.split(VARIANTS_HEADING).next().unwrap_or_default().trim_end();
-    let mut text = format!("{puzzle}\n{VARIANTS_HEADING}\n```variants\n");
+    let puzzle = old.split(Puzzle::VARIANTS_HEADING).next().unwrap_or_default().trim_end();
+    let mut text = format!("{puzzle}\n{}\n```variants\n", Puzzle::VARIANTS_HEADING);
     for Variant { par, opening } in variants {
         let opening = serde_json::to_string(&move_keys(opening).join("; ")).into_diagnostic()?;
         let _ = writeln!(text, "- {{ par: {par}, opening: {opening} }}");

@@ -55,6 +55,8 @@ impl PuzzleEntry {
 }
 
 impl Puzzle {
+    /// The heading of a puzzle file's last section, which is generated.
+    pub const VARIANTS_HEADING: &str = "\n## Variants\n";
     /// The most stars that a win can earn.
     pub const MAX_STARS: u8 = 3;
     /// The most moves over par that still earn the second star.

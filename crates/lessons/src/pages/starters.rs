@@ -1,9 +1,9 @@
-//! The starting points that the editor offers: the course's lessons, and a playground for each protocol.
+//! The starting points that the editor offers: the course's lessons and puzzles, and a playground for each protocol.
 
 use faultline_catalog as catalog;
 
 use crate::content::{self, LessonFile};
-use crate::{CompileError, sandbox};
+use crate::{CompileError, Puzzle, sandbox};
 
 /// Returns the path within `author/` and the text of every starting point.
 pub(super) fn files() -> Result<Vec<(String, String)>, CompileError> {
@@ -19,7 +19,12 @@ pub(super) fn files() -> Result<Vec<(String, String)>, CompileError> {
         Some((format!("protocols/{}.md", entry.slug), text))
     });
     let course = course.into_iter().map(|file| (format!("lessons/{}.md", file.slug()), file.text));
-    Ok(course.chain(protocols).collect())
+    let puzzles = content::puzzle_files()?.into_iter().map(|file| {
+        // Almost any edit would invalidate the variants.
+        let text = file.text.split(Puzzle::VARIANTS_HEADING).next().unwrap_or_default();
+        (format!("puzzles/{}.md", file.slug()), text.to_owned())
+    });
+    Ok(course.chain(protocols).chain(puzzles).collect())
 }
 
 /// Returns a lesson's front matter, with another slug, and the step at `index`.
