@@ -1,6 +1,5 @@
 //! Published values and the tolerances for reproducing them.
 
-use faultline_i18n::msg;
 use serde::{Deserialize, Serialize};
 
 use crate::{Results, Unit};
@@ -28,16 +27,6 @@ impl Provenance {
             Provenance::Quoted => "quoted",
             Provenance::Computed => "computed",
             Provenance::Recalled => "recalled",
-        }
-    }
-
-    /// Returns a short description for a legend.
-    pub fn description(self) -> &'static str {
-        match self {
-            Provenance::Primary => msg!("read in the primary source"),
-            Provenance::Quoted => msg!("seen as a direct quotation"),
-            Provenance::Computed => msg!("computed independently"),
-            Provenance::Recalled => msg!("from memory, not yet checked"),
         }
     }
 }

@@ -84,15 +84,12 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
 /// Checks a step's open task, repairs or playground.
 pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
     let (step, subject) = (&lesson.steps[index], step_subject(lesson, index));
-    if step.task.is_some() && lesson.puzzle.is_none() {
-        report.record(
-            LessonCheck::GoalsCanBeReached,
-            &format!("{subject}, search"),
-            check_search(lesson, index),
-        );
-    }
-    if step.task.is_some() && lesson.puzzle.is_some() {
-        report.record(LessonCheck::GoalsCanBeReached, &format!("{subject}, par"), check_par(lesson));
+    if step.task.is_some() {
+        let (name, result) = match lesson.puzzle {
+            Some(_) => ("par", check_par(lesson)),
+            None => ("search", check_search(lesson, index)),
+        };
+        report.record(LessonCheck::GoalsCanBeReached, &format!("{subject}, {name}"), result);
     }
     if step.has_dares() {
         report.record(

@@ -63,7 +63,7 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
         }
     }
     report.record(check, "the first step", check_first_step(lesson));
-    if !lesson.is_playground() && lesson.puzzle.is_none() {
+    if is_full_lesson(lesson) {
         report.record(check, "the quiz", check_quiz(lesson));
     }
     report.record(check, "the goals", check_goals(lesson));
@@ -136,10 +136,15 @@ fn check_quiz(lesson: &Lesson) -> Result<String, String> {
     }
 }
 
+/// Returns `false` for a playground or a puzzle, which needs neither a quiz nor sources.
+fn is_full_lesson(lesson: &Lesson) -> bool {
+    !lesson.is_playground() && lesson.puzzle.is_none()
+}
+
 /// Checks quoted numbers and their verification status against the reference table.
 pub(super) fn check_numbers(lesson: &Lesson, report: &mut Report) {
     let check = LessonCheck::NumbersAreSourced;
-    if lesson.sources.is_empty() && !lesson.is_playground() && lesson.puzzle.is_none() {
+    if lesson.sources.is_empty() && is_full_lesson(lesson) {
         report.record(check, "the sources", Err("the lesson has no sources".to_owned()));
     }
     for source in &lesson.sources {

@@ -11,7 +11,7 @@ use std::mem::{Discriminant, discriminant};
 use faultline_model::StableHasher;
 use faultline_scene::Gesture;
 
-use super::search::{MAX_POSITIONS, Task};
+use super::search::{MAX_POSITIONS, Search, Task, Transition};
 use crate::{Lesson, Variant};
 
 /// The number of variants that are generated, and the fewest that a puzzle with variants may have.
@@ -33,6 +33,7 @@ struct Edge {
     to: usize,
 }
 
+#[derive(Default)]
 struct Node {
     edges: Vec<Edge>,
     /// The node and the index of its edge by which the search first got here. `None` at the start.
@@ -54,43 +55,30 @@ struct Graph {
 impl Graph {
     fn new(puzzle: &Lesson) -> Result<Graph, String> {
         let task = Task::new(puzzle, 0, None).ok_or("the task can't be set up")?;
-        let mut numbers = BTreeMap::from([(task.fingerprint(&task.start), 0)]);
-        let (mut nodes, mut frontier) = (vec![], VecDeque::from([(task.start.fork(), None)]));
-        while let Some((position, parent)) = frontier.pop_front() {
-            if numbers.len() > MAX_POSITIONS {
-                return Err(format!(
-                    "the task has more than {MAX_POSITIONS} positions; shrink its budget, or start later"
-                ));
+        let (mut search, mut nodes) = (Search::default(), vec![Node::default()]);
+        search.advance(&task, usize::MAX, &mut |Transition {
+                                                    from,
+                                                    to,
+                                                    chosen,
+                                                    before,
+                                                    is_goal_under_way,
+                                                }| {
+            if to == nodes.len() {
+                let parent = Some((from, nodes[from].edges.len()));
+                nodes.push(Node { parent, is_goal_under_way, ..Node::default() });
             }
-            let mut edges = vec![];
-            for chosen in if position.is_won { vec![] } else { task.moves(&position) } {
-                let Some(next) = task.after(&position, chosen) else { continue };
-                let count = numbers.len();
-                let to = *numbers.entry(task.fingerprint(&next)).or_insert(count);
-                if to == count {
-                    frontier.push_back((next, Some((nodes.len(), edges.len()))));
-                }
-                edges.push(Edge {
-                    key: task.rules.key(&*position.world, chosen),
-                    kind: discriminant(&chosen.gesture),
-                    to,
-                });
-            }
-            let is_goal_under_way = position.progress != task.start.progress;
-            nodes.push(Node { edges, parent, distance: position.is_won.then_some(0), is_goal_under_way });
+            let (key, kind) = (task.rules.key(&*before.world, chosen), discriminant(&chosen.gesture));
+            nodes[from].edges.push(Edge { key, kind, to });
+        });
+        if !search.is_exhaustive() {
+            return Err(format!(
+                "the task has more than {MAX_POSITIONS} positions; shrink its budget, or start later"
+            ));
         }
-        for distance in 0.. {
-            let is_next = |node: &Node| {
-                node.distance.is_none()
-                    && node.edges.iter().any(|edge| nodes[edge.to].distance == Some(distance))
-            };
-            let layer: Vec<usize> = (0..nodes.len()).filter(|&index| is_next(&nodes[index])).collect();
-            if layer.is_empty() {
-                break;
-            }
-            layer.into_iter().for_each(|index| nodes[index].distance = Some(distance + 1));
+        for (node, distance) in nodes.iter_mut().zip(search.distances()) {
+            node.distance = distance.map(usize::from);
         }
-        Ok(Graph { task, nodes, numbers })
+        Ok(Graph { task, nodes, numbers: search.numbers })
     }
 
     /// Returns the moves from the start to `node`.

@@ -211,11 +211,21 @@ impl Task {
     }
 }
 
-/// An unfinished search of one task.
+/// A move that a search has tried. Positions are numbered in the order in which they're found, from 0.
+pub(super) struct Transition<'s> {
+    pub from: usize,
+    pub to: usize,
+    pub chosen: OpenMove,
+    pub before: &'s Position,
+    /// Whether the move advanced a goal that is a `then` sequence, or an earlier move did.
+    pub is_goal_under_way: bool,
+}
+
+/// A breadth-first search of one task, which can be continued.
 #[derive(Default)]
-struct Search {
+pub(super) struct Search {
     /// The number of each position, by its fingerprint.
-    numbers: BTreeMap<u64, usize>,
+    pub numbers: BTreeMap<u64, usize>,
     /// The positions that lead to each position in one move.
     predecessors: Vec<Vec<usize>>,
     frontier: VecDeque<(usize, Position)>,
@@ -235,7 +245,7 @@ impl Search {
     }
 
     /// Expands up to `effort` positions. Returns `true` once the search is over.
-    fn advance(&mut self, task: &Task, effort: usize) -> bool {
+    pub fn advance(&mut self, task: &Task, effort: usize, observe: &mut dyn FnMut(Transition<'_>)) -> bool {
         if self.numbers.is_empty() {
             self.add(task, task.start.fork());
         }
@@ -244,16 +254,24 @@ impl Search {
             let Some((number, position)) = has_room.then(|| self.frontier.pop_front()).flatten() else {
                 return true;
             };
-            for next in task.moves(&position).into_iter().filter_map(|it| task.after(&position, it)) {
-                let next = self.add(task, next);
-                self.predecessors[next].push(number);
+            for chosen in task.moves(&position) {
+                let Some(next) = task.after(&position, chosen) else { continue };
+                let is_goal_under_way = next.progress != task.start.progress;
+                let to = self.add(task, next);
+                self.predecessors[to].push(number);
+                observe(Transition { from: number, to, chosen, before: &position, is_goal_under_way });
             }
         }
         false
     }
 
-    /// Works backward from the wins, and appends the solution of the task `id` to `solutions`.
-    fn finish(self, id: u64, solutions: &mut Vec<u8>) {
+    /// Returns `true` if every position has been expanded.
+    pub fn is_exhaustive(&self) -> bool {
+        self.frontier.is_empty()
+    }
+
+    /// Returns the fewest moves from each position to a win, by working backward from the wins.
+    pub fn distances(&self) -> Vec<Option<u8>> {
         let mut distances = vec![None; self.numbers.len()];
         let mut queue: VecDeque<(usize, u8)> = self.wins.iter().map(|&win| (win, 0)).collect();
         while let Some((number, distance)) = queue.pop_front() {
@@ -262,8 +280,14 @@ impl Search {
                 queue.extend(self.predecessors[number].iter().map(|&it| (it, distance.saturating_add(1))));
             }
         }
+        distances
+    }
+
+    /// Appends the solution of the task `id` to `solutions`.
+    fn finish(self, id: u64, solutions: &mut Vec<u8>) {
+        let distances = self.distances();
         let distances = self.numbers.iter().map(|(fingerprint, number)| (*fingerprint, distances[*number]));
-        Solution::write(solutions, id, self.frontier.is_empty(), distances);
+        Solution::write(solutions, id, self.is_exhaustive(), distances);
     }
 }
 
@@ -294,7 +318,9 @@ impl Adviser {
             (self.task, self.search) = (Task::new(lesson, step, repair), Search::default());
         }
         let Some(task) = &self.task else { return Some(Advice::default()) };
-        if Solution::find(&self.solutions, task.id).is_none() && self.search.advance(task, effort) {
+        if Solution::find(&self.solutions, task.id).is_none()
+            && self.search.advance(task, effort, &mut |_| ())
+        {
             std::mem::take(&mut self.search).finish(task.id, &mut self.solutions);
         }
         Some(task.advise(Solution::find(&self.solutions, task.id)?, moves))
