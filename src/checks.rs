@@ -26,7 +26,7 @@ use crate::widgets::LazyPane;
 
 pub use budget::{BUDGETS, Budgets};
 pub use cards::Summary;
-pub use evidence::{Evidence, Highlights, use_evidence};
+pub use evidence::{Evidence, Highlights, Violation, use_evidence};
 pub use search_form::format_thousands;
 pub use search_panel::provide;
 

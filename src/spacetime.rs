@@ -33,6 +33,7 @@ pub use diagram::Diagram;
 pub use drawing::Drawing;
 pub use geometry::Frame;
 pub use model::DiagramModel;
+pub use state::RunKind;
 
 use std::rc::Rc;
 

@@ -107,6 +107,11 @@ impl Violation {
         violation
     }
 
+    /// Returns a violation that only highlights events of the first branch.
+    pub fn from_events(events: Vec<u32>) -> Violation {
+        Violation { events, ..Violation::default() }
+    }
+
     fn new(
         timeline: &Timeline,
         name: String,

@@ -6,14 +6,15 @@ mod intervals;
 mod log;
 mod open;
 mod spans;
+mod test_run;
 
 use std::rc::Rc;
 
 use faultline_check::history::Options;
-use faultline_trace::{EventRef, LogFile, Trace};
+use faultline_trace::{EventRef, LogFile, TestRun, Trace};
 use wasm_bindgen::JsCast;
 
-use crate::checks::Evidence;
+use crate::checks::{Evidence, use_evidence};
 use crate::exchange::{Exchange, ExchangeStatus, on_drop_or_paste};
 use crate::page_url::PageUrl;
 use crate::session::Session;
@@ -29,8 +30,8 @@ enum Content {
     Loading(String, Option<(u32, u32)>),
     /// An error message, and the pair of log events that contradict each other, if any.
     Error(String, Vec<EventRef>),
-    /// A summary of the open log. The session holds its events.
-    Log(String),
+    /// A summary of the open log, and the verdict if it records a test. The session holds its events.
+    Log(String, Option<Rc<TestRun>>),
     Traces(Rc<Vec<Trace>>),
     History(Rc<HistoryResult>),
 }
@@ -46,6 +47,7 @@ enum Source {
 #[derive(Clone, Copy)]
 struct PageState {
     session: Session,
+    evidence: Evidence,
     exchange: Exchange,
     content: RwSignal<Content>,
     source: RwSignal<Source>,
@@ -67,6 +69,7 @@ pub fn TracePage(url: PageUrl) -> impl IntoView {
     Evidence::provide(session);
     let page = PageState {
         session,
+        evidence: use_evidence(),
         exchange: Exchange::provide(&url.page, Some(session)),
         content: RwSignal::new(Content::Empty),
         source: RwSignal::new(Source::None),
@@ -103,7 +106,7 @@ pub fn TracePage(url: PageUrl) -> impl IntoView {
                         </div>
                     },
                     Content::Error(message, conflict) => error_view(page, &message, conflict),
-                    Content::Log(summary) => log::view(page, summary),
+                    Content::Log(summary, run) => log::view(page, summary, run),
                     Content::Traces(traces) => spans::view(traces),
                     Content::History(result) => history::view(page, &result),
                 }}
@@ -152,6 +155,8 @@ fn file_picker(page: PageState) -> View {
             </div>
             <textarea class="input" rows="2" aria-label=tr!("Paste text here") placeholder=tr!("Paste text here") on:paste=move |event| on_paste(event.into())></textarea>
             <dl>
+                <dt>{tr!("Recordings")}</dt>
+                <dd>{with_code_spans(tr!("See the messages and faults around a violation, in the `recording.log` that `faultline test` saves."))}</dd>
                 <dt>{tr!("Logs with vector clocks")}</dt>
                 <dd>{tr!("See which events caused which in a GoVector or ShiViz log.")}</dd>
                 <dt>{tr!("Traces")}</dt>
@@ -181,6 +186,16 @@ fn error_view(page: PageState, message: &str, conflict: Vec<EventRef>) -> View {
         </div>
         {is_log.then(|| log::pattern_editor(page, true))}
     }
+}
+
+/// Renders a verdict's heading. `passed` is `None` if the check was inconclusive.
+fn verdict_heading(passed: Option<bool>, text: String) -> View {
+    let (class, icon) = match passed {
+        Some(true) => ("verdict holds", "✓"),
+        Some(false) => ("verdict broken", "✕"),
+        None => ("verdict not-yet", "○"),
+    };
+    view! { <h2 class=class><span class="sign" aria-hidden="true">{icon}</span>" "{text}</h2> }
 }
 
 /// Renders the parts of `text` between backticks as code.

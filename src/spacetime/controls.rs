@@ -2,7 +2,7 @@
 
 use super::axis::Axis;
 use super::model::DiagramModel;
-use super::state::DiagramState;
+use super::state::{DiagramState, RunKind};
 use crate::session::{Session, Target};
 use crate::ui::*;
 use crate::widgets::hue_attr;
@@ -83,7 +83,7 @@ fn axis_menu(diagram: DiagramState) -> View {
     };
     view! {
         <select class="axis-choice" aria-label=tr!("Axis") on:change=on_change>
-            {Axis::ALL.into_iter().enumerate().skip(usize::from(diagram.untimed)).map(option).collect_view()}
+            {Axis::ALL.into_iter().enumerate().skip(usize::from(diagram.kind == RunKind::Log)).map(option).collect_view()}
         </select>
     }
 }

@@ -18,10 +18,10 @@ use super::gestures::{
     on_pointer_up, on_wheel,
 };
 use super::happened_before::causal_shapes;
-use super::labels::{Note, epoch_notes, local_ticks, loss_notes, vector_notes};
+use super::labels::{Note, epoch_notes, gap_notes, local_ticks, loss_notes, message_notes, vector_notes};
 use super::lanes::{HeaderState, LaneHeaders};
 use super::model::DiagramModel;
-use super::state::DiagramState;
+use super::state::{DiagramState, RunKind};
 use super::svg::{AxisTicks, HiddenLabels, Lanes, Names, Strokes};
 use crate::checks::{Highlights, use_evidence};
 use crate::session::Session;
@@ -31,11 +31,11 @@ use crate::widgets::hue_attr;
 /// The space-time diagram of the session's run.
 #[component]
 pub fn Diagram(
-    /// Whether the run records only causal order, without timestamps.
+    /// The origin of the run.
     #[prop(optional)]
-    untimed: bool,
+    kind: RunKind,
 ) -> impl IntoView {
-    let diagram = DiagramState::new(untimed);
+    let diagram = DiagramState::new(kind);
     view! {
         <section class="spacetime" aria-label=tr!("Space-time diagram")>
             <Plot diagram/>
@@ -59,6 +59,9 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
     let highlighted_lane = Memo::new(move |_| {
         session.highlighted.with(|target| target.as_ref().and_then(chain::highlighted_lane))
     });
+    if diagram.kind == RunKind::Recording {
+        scroll_to_current_lane(diagram);
+    }
     let headers = HeaderState {
         session,
         names: diagram.names,
@@ -116,6 +119,21 @@ fn Plot(diagram: DiagramState) -> impl IntoView {
             </div>
         </div>
     }
+}
+
+/// Keeps the event at the cursor in view when there are more lanes than fit.
+fn scroll_to_current_lane(diagram: DiagramState) {
+    effect(move |_| {
+        let (plot, height) = (diagram.plot.get()?, diagram.plot_height.get());
+        let (cursor, frame) = (diagram.session.cursor(), diagram.frame.get_untracked());
+        let position = |model: &DiagramModel| Some(frame.position(&model.trace, model.trace.dot(cursor)?));
+        let (_, y) = diagram.model.with_untracked(position)?;
+        let top = f64::from(plot.scroll_top());
+        if !(top + VIOLATION_RING_PX..top + height - VIOLATION_RING_PX).contains(&y) {
+            plot.set_scroll_top((y - height / 2.0) as i32);
+        }
+        Some(())
+    });
 }
 
 /// The distance that the lanes can scroll before the part that is drawn during playback has to move.
@@ -274,7 +292,7 @@ fn CausalShapes(shapes: Memo<Vec<(&'static str, String)>>) -> impl IntoView {
     }
 }
 
-/// Text annotations: local clock ticks, loss reasons, vector timestamps and epochs.
+/// Text annotations: local clock ticks, loss reasons, message labels, vector timestamps and epochs.
 #[component]
 fn Notes(diagram: DiagramState) -> impl IntoView {
     let DiagramState { model, frame, axis, .. } = diagram;
@@ -290,12 +308,25 @@ fn Notes(diagram: DiagramState) -> impl IntoView {
     });
     let vectors = Memo::new(move |_| vector_notes(diagram));
     let epochs = Memo::new(move |_| epoch_notes(diagram));
+    let evidence = use_evidence();
+    let messages = Memo::new(move |_| {
+        if diagram.kind != RunKind::Recording {
+            return vec![];
+        }
+        let (frame, window, highlights) = (frame.get(), diagram.visible(), evidence.highlights());
+        let label = |event| untrack(|| diagram.session.narrate(event)).unwrap_or_default().headline;
+        model.with(|model| {
+            let mut notes = message_notes(&model.trace, &frame, window, &highlights.events, &label);
+            notes.extend(gap_notes(&model.trace, &frame, window, &label));
+            notes
+        })
+    });
     let note = |note: Note| view! { <text class=note.class x=note.x y=note.y>{note.text}</text> };
     view! {
         <path class="local-tick" d=move || ticks.with(|ticks| ticks.0.clone())/>
         {move || {
             let tick_notes = ticks.with(|ticks| ticks.1.clone());
-            tick_notes.into_iter().chain(losses.get()).chain(vectors.get()).chain(epochs.get()).map(note).collect_view()
+            tick_notes.into_iter().chain(losses.get()).chain(vectors.get()).chain(epochs.get()).chain(messages.get()).map(note).collect_view()
         }}
     }
 }

@@ -1,4 +1,4 @@
-//! Text annotations: epochs, vector timestamps, loss reasons and local clock readings.
+//! Text annotations: epochs, vector timestamps, message labels, loss reasons and local clock readings.
 
 use faultline_i18n::tr;
 use faultline_model::Time;
@@ -6,12 +6,12 @@ use faultline_scene::Font;
 use faultline_sim::Loss;
 
 use super::drawing::push_line;
-use super::geometry::{Frame, format_seconds};
+use super::geometry::{Frame, NETWORK_Y_PX, format_seconds};
 use super::model::DiagramModel;
 use super::state::DiagramState;
-use super::trace::{Band, Condition, Dot, Outcome};
+use super::trace::{Arrow, Band, Condition, Dot, Mark, Outcome, Trace};
 
-/// The maximum number of vector timestamps or loss reasons displayed at a time.
+/// The maximum number of vector timestamps, message labels or loss reasons displayed at a time.
 const MAX_NOTES: usize = 60;
 /// Vector timestamps are omitted for runs with more nodes than this.
 const MAX_VECTOR_LEN: usize = 8;
@@ -158,6 +158,73 @@ pub fn loss_notes(model: &DiagramModel, frame: &Frame, (from, to): (Time, Time))
     notes
 }
 
+/// Returns a label on each arrow in a window, where space allows. `label` looks up the text by the event in which
+/// the arrow ends. The arrows that end in `cited` events go first, and are the only ones in a crowded window.
+pub fn message_notes(
+    trace: &Trace,
+    frame: &Frame,
+    (from, to): (Time, Time),
+    cited: &[u32],
+    label: &dyn Fn(u32) -> String,
+) -> Vec<Note> {
+    /// The places to try, as fractions of an arrow's length. Starting off center keeps replies clear of requests.
+    const POSITIONS: [f64; 5] = [0.3, 0.7, 0.5, 0.15, 0.85];
+    const LINE_HEIGHT_PX: f64 = 14.0;
+    let is_in_view = |at: Time| (from..=to).contains(&at);
+    let is_drawn = |arrow: &&Arrow| !(frame.is_folded(arrow.from) && frame.is_folded(arrow.to));
+    let cited_arrows =
+        cited.iter().filter_map(|&event| trace.arrows().get(trace.dot(event)?.arrow? as usize));
+    let other_limit = if trace.count_in(from, to) > 4 * MAX_NOTES { 0 } else { 4 * MAX_NOTES };
+    let others = trace.arrows_in(from, to).take(other_limit).filter(|arrow| !cited.contains(&arrow.event));
+    let (left, right) = (frame.x(from), frame.x(to));
+    let mut placed: Vec<(Note, f64)> = vec![];
+    for (arrow, class) in
+        cited_arrows.map(|arrow| (arrow, "note cited")).chain(others.map(|arrow| (arrow, "note message")))
+    {
+        // A label would be ambiguous on an arrow that merely passes through the window.
+        if placed.len() == MAX_NOTES
+            || !is_drawn(&arrow)
+            || !is_in_view(arrow.sent) && !is_in_view(arrow.ended)
+        {
+            continue;
+        }
+        let (text, (start, end)) = (label(arrow.event), frame.endpoints(arrow));
+        let half_width = NOTE_FONT.width(&text) / 2.0 + 3.0;
+        let points =
+            POSITIONS.iter().map(|t| (start.0 + (end.0 - start.0) * t, start.1 + (end.1 - start.1) * t));
+        let is_free = |&(x, y): &(f64, f64)| {
+            placed.iter().all(|(other, other_half_width)| {
+                (other.x - x).abs() >= half_width + other_half_width || (other.y - y).abs() >= LINE_HEIGHT_PX
+            })
+        };
+        let mut centers = points
+            .filter(|(x, _)| (left..=right).contains(x))
+            .map(|(x, y)| (x.min(right - half_width).max(left + half_width), y + 4.0));
+        if let Some((x, y)) = centers.find(is_free) {
+            placed.push((Note { class, x, y, text }, half_width));
+        }
+    }
+    placed.into_iter().map(|(note, _)| note).collect()
+}
+
+/// Returns the labels of the events above the lanes, which mark where a recording leaves messages out.
+pub fn gap_notes(
+    trace: &Trace,
+    frame: &Frame,
+    (from, to): (Time, Time),
+    label: &dyn Fn(u32) -> String,
+) -> Vec<Note> {
+    let mut layout = LabelLayout::default();
+    let note = |event: u32| {
+        let dot = trace.dot(event).filter(|dot| dot.mark == Mark::Network)?;
+        let text = Some(label(event)).filter(|text| !text.is_empty())?;
+        let width = NOTE_FONT.width(&text);
+        let (x, y) = (frame.x(dot.at) + 9.0 + width / 2.0, NETWORK_Y_PX + 6.0);
+        layout.try_reserve((x, y), width).then_some(Note { class: "note message", x, y, text })
+    };
+    trace.events_in(from, to).take(40 * MAX_NOTES).filter_map(note).collect()
+}
+
 fn loss_reason(loss: Loss) -> &'static str {
     match loss {
         Loss::Dropped | Loss::Filtered => tr!("dropped"),
@@ -200,7 +267,6 @@ mod tests {
     use faultline_model::NodeId;
     use faultline_sim::{Action, Scenario, Timeline};
 
-    use super::super::trace::Arrow;
     use super::*;
 
     fn model(actions: &[(u32, Action)]) -> DiagramModel {
@@ -242,6 +308,24 @@ mod tests {
             loss_notes(&model, &Frame::evenly_spaced(6, 38.0, 12.0), ALL_TIME).is_empty(),
             "lanes are too close"
         );
+    }
+
+    #[test]
+    fn message_labels_prefer_cited_arrows_and_never_overlap() {
+        let trace = model(&[]).trace;
+        let window = (Time(0), trace.end());
+        let frame = Frame::evenly_spaced(6, 38.0, 30.0).with_time_scale(0.0, trace.end().0 as f64 / 600.0);
+        let cited = trace.arrows().last().unwrap().event;
+        let notes = message_notes(&trace, &frame, window, &[cited], &|event| format!("message {event}"));
+        assert_eq!((notes[0].class, &notes[0].text), ("note cited", &format!("message {cited}")));
+        assert!((5..trace.arrows().len()).contains(&notes.len()), "{}", notes.len());
+        for (index, a) in notes.iter().enumerate() {
+            let half_width = |note: &Note| NOTE_FONT.width(&note.text) / 2.0;
+            assert!(a.x - half_width(a) >= 0.0 && a.x + half_width(a) <= 600.0, "{a:?}");
+            for b in &notes[..index] {
+                assert!((a.x - b.x).abs() > half_width(a) + half_width(b) || (a.y - b.y).abs() > 12.0);
+            }
+        }
     }
 
     #[test]

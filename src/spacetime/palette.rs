@@ -6,6 +6,7 @@
 use faultline_catalog as catalog;
 use faultline_model::{Hue, MsgId, SortedMap, sort};
 use faultline_sim::{InFlightMessage, Run, Timeline};
+use faultline_trace::LOG_SLUG;
 
 use super::drawing::ArrowStyle;
 use super::trace::Trace;
@@ -49,9 +50,30 @@ impl Palette {
         self.styles.get(kind).is_some_and(|style| style.hue != Hue::Red)
     }
 
+    /// Colors the kinds of a log, which has no protocol to ask. As in Maelstrom, `x_ok` is the reply to `x`.
+    fn assign_by_name(&mut self, kinds: &[&str]) {
+        const HUES: [Hue; 6] = [Hue::Teal, Hue::Violet, Hue::Amber, Hue::Blue, Hue::Pink, Hue::Green];
+        let mut requests: Vec<&str> = vec![];
+        for &kind in kinds.iter().filter(|kind| !kind.is_empty()) {
+            let request = kind.strip_suffix("_ok").unwrap_or(kind);
+            let index = requests.iter().position(|known| *known == request).unwrap_or_else(|| {
+                requests.push(request);
+                requests.len() - 1
+            });
+            let style = match kind {
+                "error" => ArrowStyle { hue: Hue::Red, reply: true },
+                _ => ArrowStyle { hue: HUES[index % HUES.len()], reply: request != kind },
+            };
+            self.styles.insert(kind.to_owned(), style);
+        }
+    }
+
     /// Resolves the unknown kinds in `trace` by replaying the run until such a message is in flight.
     /// This is cheap because most kinds first appear early in a run.
     pub fn resolve(&mut self, trace: &Trace, timeline: &Timeline) {
+        if timeline.scenario().protocol == LOG_SLUG {
+            return self.assign_by_name(trace.kinds());
+        }
         for (index, &kind) in trace.kinds().iter().enumerate() {
             let sampled = self.sample_counts.get(kind).copied().unwrap_or(0);
             if sampled >= MAX_SAMPLES || self.is_resolved(kind) {

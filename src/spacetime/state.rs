@@ -20,6 +20,18 @@ use crate::ui::*;
 /// Extra width rendered on both sides of the window, for symbols that straddle its edges.
 const MARGIN_PX: f64 = 32.0;
 
+/// The origin of a run, which determines what the diagram can show.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum RunKind {
+    /// A simulated run.
+    #[default]
+    Simulation,
+    /// A log that has only causal order, without timestamps.
+    Log,
+    /// A recording of real programs. There is no stage to show its messages, so the arrows have labels.
+    Recording,
+}
+
 /// The signals shared by the diagram's components.
 #[derive(Clone, Copy)]
 pub struct DiagramState {
@@ -27,8 +39,7 @@ pub struct DiagramState {
     pub session: Session,
     /// The selected horizontal axis.
     pub axis: RwSignal<Axis>,
-    /// Whether the run has no timestamps.
-    pub untimed: bool,
+    pub kind: RunKind,
     /// The run, indexed for drawing.
     pub model: Memo<DiagramModel>,
     /// Zoom and pan.
@@ -71,13 +82,13 @@ pub struct DiagramState {
 
 impl DiagramState {
     /// Creates the state for the session in the current context.
-    pub fn new(untimed: bool) -> DiagramState {
+    pub fn new(kind: RunKind) -> DiagramState {
         let session = use_session();
         // In lessons, the order of events matters more than their timing.
-        let axis = match untrack(|| session.is_simplified()) {
-            _ if untimed => Axis::Logical,
-            true => Axis::EventNumber,
-            false => Axis::Time,
+        let axis = match kind {
+            RunKind::Log => Axis::Logical,
+            RunKind::Simulation if !untrack(|| session.is_simplified()) => Axis::Time,
+            RunKind::Simulation | RunKind::Recording => Axis::EventNumber,
         };
         let (axis, highlight) = (RwSignal::new(axis), RwSignal::new(CausalHighlight::default()));
         sync_cones_with_selection(session, highlight);
@@ -93,7 +104,7 @@ impl DiagramState {
         let gutter = Memo::new(move |_| names.with(|names| gutter_width(names)));
         let lanes_width = Signal::derive(move || (width.get() - gutter.get()).max(0.0));
         let now = Signal::derive(move || current_position(session, model));
-        let viewport = Viewport::new(session, model, lanes_width, now, untimed);
+        let viewport = Viewport::new(session, model, lanes_width, now, kind != RunKind::Simulation);
         let left = Memo::new(move |_| viewport.left());
         // Render 1.5 times the visible width and advance in half-width steps. In between, following
         // the cursor only translates the layer.
@@ -117,7 +128,7 @@ impl DiagramState {
         DiagramState {
             session,
             axis,
-            untimed,
+            kind,
             model,
             viewport,
             names,

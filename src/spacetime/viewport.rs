@@ -48,7 +48,7 @@ impl Viewport {
         model: Memo<DiagramModel>,
         width: Signal<f64>,
         now: Signal<f64>,
-        untimed: bool,
+        is_imported: bool,
     ) -> Viewport {
         let zoom = RwSignal::new(None);
         let auto_scale = Memo::new(move |_| {
@@ -57,7 +57,7 @@ impl Viewport {
                 // Lessons and imported logs are short, so stretch them to fill the width.
                 let events = f64::from(model.with(|model| model.trace.len())) + 4.0;
                 let spacing = (width.get() / events).clamp(STEP_US as f64 / scale, MAX_EVENT_SPACING_PX);
-                return if untimed || session.is_simplified() { STEP_US as f64 / spacing } else { scale };
+                return if is_imported || session.is_simplified() { STEP_US as f64 / spacing } else { scale };
             }
             default_scale(latency.or_else(|| expected_latency(session)), width.get())
         });

@@ -143,6 +143,10 @@ impl ClockChecker<'_> {
 
     /// Finds the senders of each of a host's events.
     fn process_host(&self, host_events: &[u32], senders: &mut [Vec<u32>]) -> Result<(), Contradiction> {
+        // Any JSON object of numbers looks like a clock, so most names may not be hosts at all.
+        if host_events.is_empty() {
+            return Ok(());
+        }
         let mut previous_clock = vec![0; self.clocks.names.len()];
         let mut clock = previous_clock.clone();
         let mut previous: Option<u32> = None;

@@ -62,12 +62,12 @@ impl Clocks {
             }
             *offset = brace + 1;
             if let Some(end) = self.parse_clock(text, brace) {
-                masked.push_str(&text[*copied..brace]);
+                push_literal(masked, &text[*copied..brace]);
                 masked.push_str(&format!("{PLACEHOLDER}{}}}", self.ends.len() - 1));
                 (*copied, *offset) = (end, end);
             }
         }
-        masked.push_str(&text[*copied..]);
+        push_literal(masked, &text[*copied..]);
         *offset = text.len();
         true
     }
@@ -178,6 +178,11 @@ impl Clocks {
     }
 }
 
+/// Appends text that isn't a clock. Forged placeholders are disarmed, because each could expand to a huge clock.
+fn push_literal(masked: &mut String, text: &str) {
+    masked.extend(text.chars().map(|c| if c == '\u{1}' { char::REPLACEMENT_CHARACTER } else { c }));
+}
+
 /// Returns a host name's slot in the cache, using the djb2 hash.
 fn cache_slot(name: &str) -> usize {
     name.bytes().fold(5_381u32, |hash, byte| hash.wrapping_mul(33) ^ u32::from(byte)) as usize % CACHE_SLOTS
@@ -186,6 +191,13 @@ fn cache_slot(name: &str) -> usize {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn forged_placeholders_do_not_expand() {
+        let text = "{\u{1}0} {\"a\":1} {\u{1}0}";
+        let (clocks, masked) = Clocks::mask(text);
+        assert_eq!(clocks.unmask(&masked, text), "{\u{fffd}0} {\"a\":1} {\u{fffd}0}");
+    }
 
     #[test]
     fn mask_round_trips() {

@@ -65,6 +65,9 @@ impl Format {
         let is_edn = first_key.is_some_and(|key| key.starts_with(':'));
         if text.is_empty() || matches!(text.trim_end(), "[]" | "{}" | "()") {
             Format::Empty
+        // A line pattern settles the matter, whatever the events say.
+        } else if sample.starts_with("(?<") && sample.contains("(?<clock>") {
+            Format::Log
         } else if CONSOLE_EXPORTERS.iter().any(|markers| markers.iter().all(|marker| sample.contains(marker)))
         {
             Format::ConsoleSpans

@@ -14,7 +14,7 @@ use crate::pattern::Pattern;
 /// The maximum number of events in an execution.
 const MAX_EVENTS: usize = 1_000_000;
 /// The maximum number of hosts. Each needs a lane in the diagram.
-const MAX_HOSTS: usize = 1_000;
+pub(crate) const MAX_HOSTS: usize = 1_000;
 /// Parsing stops early once there are more malformed events than this, and more than one for every ten
 /// valid events so far.
 const MAX_MALFORMED: usize = 100;
@@ -40,6 +40,8 @@ pub struct LogEvent {
     /// The 1-based line on which the event starts.
     pub line: u32,
     pub text: String,
+    /// The text of the pattern's optional `tags` group. See [`TestRun`](crate::TestRun).
+    pub tags: String,
     /// The events that this one received a message from, as indices into [`Log::events`].
     pub senders: Vec<u32>,
 }
@@ -92,6 +94,7 @@ pub(crate) struct RawEvent {
     pub clock: usize,
     pub line: u32,
     text: Range<usize>,
+    tags: Range<usize>,
 }
 
 /// An incremental parser, so that the page can show progress. It masks the clocks with placeholders, matches
@@ -201,10 +204,10 @@ impl LogParser {
         };
         let (start, end) = (whole.start(), whole.end());
         let group = |name: &str| groups.name(name).map_or(start..start, |group| group.range());
-        let (host, clock, text) = (group("host"), group("clock"), group("event"));
+        let ranges = ["host", "clock", "event", "tags"].map(group);
         self.skip(start);
         let line = self.line_count + 1;
-        match self.parse_event(host, clock, text, line) {
+        match self.parse_event(ranges, line) {
             Ok(event) => self.raw_events.push(event),
             // Tolerate an occasional torn line.
             Err(error) => {
@@ -231,9 +234,7 @@ impl LogParser {
 
     fn parse_event(
         &self,
-        host: Range<usize>,
-        clock: Range<usize>,
-        text: Range<usize>,
+        [host, clock, text, tags]: [Range<usize>; 4],
         line: u32,
     ) -> Result<RawEvent, LogError> {
         let (name, placeholder) = (&self.masked[host], &self.masked[clock]);
@@ -247,7 +248,7 @@ impl LogParser {
             return Err(LogError::at_line(line, message));
         }
         match self.clocks.resolve(name, placeholder) {
-            Some((host, clock)) => Ok(RawEvent { host, clock, line, text }),
+            Some((host, clock)) => Ok(RawEvent { host, clock, line, text, tags }),
             None => Err(LogError::at_line(line, tr!("The clock has no entry for its own host, “{name}”."))),
         }
     }
@@ -299,6 +300,7 @@ impl LogParser {
                 host: host_index[raw.host as usize],
                 line: raw.line,
                 text: self.event_text(raw),
+                tags: self.clocks.unmask(&self.masked[raw.tags.clone()], &self.text),
                 senders,
             }
         };
@@ -310,12 +312,7 @@ impl LogParser {
     }
 
     fn event_text(&self, raw: &RawEvent) -> String {
-        let mut text = self.clocks.unmask(self.masked[raw.text.clone()].trim(), &self.text);
-        if text.len() > MAX_TEXT_BYTES {
-            text.truncate(text.floor_char_boundary(MAX_TEXT_BYTES));
-            text.push('…');
-        }
-        text
+        shorten(&self.clocks.unmask(self.masked[raw.text.clone()].trim(), &self.text), MAX_TEXT_BYTES)
     }
 
     fn contradiction(&self, first: u32, second: u32, message: String) -> LogError {
@@ -328,6 +325,12 @@ impl LogParser {
         let conflict = vec![first, second];
         LogError { line: None, message, conflict }
     }
+}
+
+/// Cuts `text` off after `max_bytes`, and marks the cut with an ellipsis.
+pub(crate) fn shorten(text: &str, max_bytes: usize) -> String {
+    let end = text.floor_char_boundary(max_bytes);
+    if end == text.len() { text.to_owned() } else { format!("{}…", &text[..end]) }
 }
 
 fn count_newlines(text: &str) -> u32 {

@@ -1,5 +1,6 @@
 //! Presents a log as a read-only run, so that the app's existing views can display it.
 
+use std::collections::BTreeMap;
 use std::rc::Rc;
 
 use faultline_i18n::tr;
@@ -11,8 +12,11 @@ use faultline_sim::{
 
 use crate::log::{Log, LogEvent};
 
+/// The protocol slug in the scenario of a log's timeline.
+pub const LOG_SLUG: &str = "log";
+
 const METADATA: Metadata = Metadata {
-    slug: "log",
+    slug: LOG_SLUG,
     name: "Recorded log",
     claim: "The events that a real system logged.",
     source: "",
@@ -20,8 +24,8 @@ const METADATA: Metadata = Metadata {
     rules: &[],
 };
 
-/// The label of every message arrow.
-const MESSAGE_LABEL: &str = "message";
+/// The kind of a message whose type is unknown.
+pub(crate) const MESSAGE_LABEL: &str = "message";
 
 /// A world that replays a log.
 #[derive(Clone)]
@@ -31,36 +35,46 @@ struct Playback {
     cursor: u32,
 }
 
-struct Recording {
-    cast: Cast,
-    events: Vec<Event>,
-    /// The line number and text of each event.
-    entries: Vec<(u32, String)>,
+/// The contents of a log, in the simulator's terms.
+#[derive(Default)]
+pub(crate) struct Recording {
+    pub cast: Cast,
+    /// The events. Their times strictly increase, so a time identifies an event.
+    pub events: Vec<Event>,
+    /// The description of each event. The headline is the diagram's label for it or its message, and may be empty.
+    pub narrations: Vec<Narration>,
 }
 
 /// Converts a log into a timeline with its cursor at the start.
 pub fn to_timeline(log: Log) -> Timeline {
-    let recording = Recording::new(log);
-    let event_count = recording.events.len();
-    let scenario = Scenario { protocol: METADATA.slug.to_owned(), ..Scenario::default() };
-    let mut timeline =
-        Timeline::new(scenario, Box::new(Playback { recording: Rc::new(recording), cursor: 0 }));
-    for _ in 0..event_count {
-        timeline.step();
-    }
-    timeline.seek(0);
-    timeline
+    Recording::new(log).into_timeline(BTreeMap::new())
 }
 
 impl Recording {
+    /// Returns a timeline with its cursor at the start. `partitions` has the groups of each partition, by event
+    /// number, because the views look for them in the timeline's interventions.
+    pub fn into_timeline(self, mut partitions: BTreeMap<u32, Action>) -> Timeline {
+        let event_count = self.events.len() as u32;
+        let scenario = Scenario { protocol: LOG_SLUG.to_owned(), ..Scenario::default() };
+        let mut timeline =
+            Timeline::new(scenario, Box::new(Playback { recording: Rc::new(self), cursor: 0 }));
+        for number in 1..=event_count {
+            if partitions.remove(&number).is_none_or(|action| timeline.act(action).is_err()) {
+                timeline.step();
+            }
+        }
+        timeline.seek(0);
+        timeline
+    }
+
     fn new(log: Log) -> Recording {
         let Log { hosts, events: log_events, .. } = log;
         let cast = hosts.iter().fold(Cast::default(), |cast, host| cast.with_node(host, "host"));
-        let mut recording = Recording { cast, events: vec![], entries: vec![] };
+        let mut recording = Recording { cast, ..Recording::default() };
         // The timeline's event number for each log event.
         let mut numbers = Vec::with_capacity(log_events.len());
         let event_hosts: Vec<u16> = log_events.iter().map(|event| event.host).collect();
-        for LogEvent { host, line, text, senders } in log_events {
+        for LogEvent { host, line, text, senders, .. } in log_events {
             let node = NodeId(host);
             // A timeline event delivers one message, so any additional senders get synthetic events.
             let (last, earlier) =
@@ -88,7 +102,8 @@ impl Recording {
                 Event { kind: EventKind::Delivered, peer, msg_id, cause, variant: MESSAGE_LABEL, ..event }
             }
         });
-        self.entries.push((line, text));
+        let text = format!("{}: {text}", self.cast.name(node));
+        self.narrations.push(Narration { text, source: format!("line {line}"), ..Narration::default() });
     }
 }
 
@@ -100,7 +115,7 @@ impl AnyWorld for Playback {
         &self.recording.cast
     }
     fn now(&self) -> Time {
-        Time(u64::from(self.cursor))
+        self.recording.events[..self.cursor as usize].last().map_or(Time::ZERO, |event| event.at)
     }
     fn event_count(&self) -> u32 {
         self.cursor
@@ -123,11 +138,8 @@ impl AnyWorld for Playback {
         self.recording.events.get(self.cursor as usize).map(|event| event.at)
     }
     fn narrate(&self, event: &Event, _: Option<&Action>) -> Narration {
-        let entry = (event.at.0 as usize).checked_sub(1).and_then(|index| self.recording.entries.get(index));
-        let Some((line, text)) = entry else { return Narration::default() };
-        let host = self.recording.cast.name(event.node);
-        let text = format!("{host}: {text}");
-        Narration { headline: text.clone(), text, source: format!("line {line}"), ..Narration::default() }
+        let index = self.recording.events.partition_point(|other| other.at < event.at);
+        self.recording.narrations.get(index).cloned().unwrap_or_default()
     }
     fn fork(&self) -> Box<dyn AnyWorld> {
         Box::new(self.clone())
@@ -135,8 +147,11 @@ impl AnyWorld for Playback {
     fn fork_for_search(&self) -> Box<dyn AnyWorld> {
         self.fork()
     }
-    fn apply(&mut self, _: &Action) -> Result<Event, ActionError> {
-        Err(ActionError(tr!("a recorded log can't be changed").to_owned()))
+    fn apply(&mut self, action: &Action) -> Result<Event, ActionError> {
+        let next = self.recording.events.get(self.cursor as usize).map(|event| event.kind);
+        let is_recorded = matches!((action, next), (Action::Partition(_), Some(EventKind::Partitioned)));
+        let event = if is_recorded { self.step() } else { None };
+        event.ok_or_else(|| ActionError(tr!("a recorded log can't be changed").to_owned()))
     }
 
     // A log has no node state, client operations, timers or properties.

@@ -7,7 +7,7 @@ use faultline_check::manual_order::simplify;
 use faultline_check::minimize::minimal_history;
 
 use super::intervals::Intervals;
-use super::{Content, PageState, capitalize, to_sentence, with_code_spans};
+use super::{Content, PageState, capitalize, to_sentence, verdict_heading, with_code_spans};
 use crate::history::ordering_exercise;
 use crate::ui::*;
 
@@ -124,10 +124,10 @@ pub fn settings(page: PageState) -> View {
 pub fn view(page: PageState, result: &HistoryResult) -> View {
     let HistoryResult { report, intervals, order, exercise } = result;
     let findings = &report.findings;
-    let (class, icon) = match findings.verdict {
-        Verdict::Valid if report.succeeded > 0 => ("verdict holds", "✓"),
-        Verdict::Invalid => ("verdict broken", "✕"),
-        Verdict::Valid | Verdict::Unknown => ("verdict not-yet", "○"),
+    let passed = match findings.verdict {
+        Verdict::Valid if report.succeeded > 0 => Some(true),
+        Verdict::Invalid => Some(false),
+        Verdict::Valid | Verdict::Unknown => None,
     };
     let initial = if let Details::Order { history, .. } = &report.details { history.initial() } else { None };
     let heading = match initial {
@@ -152,7 +152,7 @@ pub fn view(page: PageState, result: &HistoryResult) -> View {
     };
     view! {
         <div class="import-status" role="status">
-            <h2 class=class><span class="sign" aria-hidden="true">{icon}</span>" "{heading}</h2>
+            {verdict_heading(passed, heading)}
             <p class="history-workload">{workload}</p>
             <p>{with_code_spans(&to_sentence(&summary))}</p>
             {findings.warnings.iter().map(warning).collect_view()}

@@ -1,22 +1,24 @@
 //! Displays a log as a space-time diagram next to a searchable list of its events.
 
 use std::ops::Range;
+use std::rc::Rc;
 
 use faultline_sim::Timeline;
-use faultline_trace::{Execution, LogFile, PRESETS};
+use faultline_trace::{Execution, LogFile, PRESETS, TestRun};
 use leptos::html::Div;
 
-use super::PageState;
+use super::{PageState, test_run};
+use crate::checks::use_evidence;
 use crate::inspector::visible_rows;
 use crate::session::{Session, Target};
-use crate::spacetime::Diagram;
+use crate::spacetime::{Diagram, RunKind};
 use crate::ui::*;
 
 /// The height of a row in the event list.
 const ROW_PX: f64 = 28.0;
 
-/// Renders the session's log.
-pub fn view(page: PageState, summary: String) -> View {
+/// Renders the session's log, below the verdict if it records a test.
+pub fn view(page: PageState, summary: String, run: Option<Rc<TestRun>>) -> View {
     let session = page.session;
     let query = RwSignal::new(String::new());
     let matches = Memo::new(move |_| {
@@ -41,19 +43,28 @@ pub fn view(page: PageState, summary: String) -> View {
             next.into_iter().for_each(|next| select_event(session, next));
         }
     };
-    view! {
+    let toolbar = view! {
         <div class="import-toolbar">
             <input
                 class="input" type="search" aria-label=tr!("Search the log") placeholder=tr!("Search")
                 on:input=move |event| query.set(event_target_value(&event)) on:keydown=on_key
             />
             <p role="status">{status}</p>
-            {pattern_editor(page, false)}
+            {run.is_none().then(|| pattern_editor(page, false))}
         </div>
-        <div class="import-log">
-            <Diagram untimed=true/>
+    };
+    let kind = if run.is_some() { RunKind::Recording } else { RunKind::Log };
+    let panes = view! {
+        <div class="import-log" class:test-run={kind == RunKind::Recording}>
+            <Diagram kind/>
             {event_list(session, matches)}
         </div>
+    };
+    match run {
+        Some(run) => {
+            view! { {test_run::verdict(session, run)} {panes} {test_run::current_event(session)} {toolbar} }
+        }
+        None => view! { {toolbar} {panes} },
     }
 }
 
@@ -66,7 +77,8 @@ fn matching_events(timeline: &Timeline, query: &str) -> Vec<u32> {
     (1..=timeline.len()).filter(is_match).collect()
 }
 
-fn select_event(session: Session, event: u32) {
+/// Selects an event and moves the cursor to it.
+pub fn select_event(session: Session, event: u32) {
     session.selected.set(Some(Target::Event(event)));
     session.seek(event);
 }
@@ -86,7 +98,7 @@ fn event_list(session: Session, matches: Memo<Vec<u32>>) -> View {
         let row = matches.with(|matches| matches.binary_search(&session.cursor()).ok());
         if let (Some(viewport), Some(row)) = (viewport.get(), row) {
             let (row_top, scroll_top, viewport_height) =
-                (row as f64 * ROW_PX, f64::from(viewport.scroll_top()), height.get_untracked());
+                (row as f64 * ROW_PX, f64::from(viewport.scroll_top()), height.get());
             if row_top < scroll_top || row_top + ROW_PX > scroll_top + viewport_height {
                 viewport.set_scroll_top((row_top - viewport_height / 2.0).max(0.0) as i32);
             }
@@ -114,8 +126,10 @@ fn event_row(session: Session, row: usize, event: u32) -> View {
     let is_current = Memo::new(move |_| session.cursor() == event);
     let is_highlighted = Memo::new(move |_| session.highlighted.get() == Some(Target::Event(event)));
     let highlight = move |on: bool| session.highlighted.set(on.then_some(Target::Event(event)));
+    let evidence = use_evidence();
+    let in_violation = Memo::new(move |_| evidence.has_event(event));
     view! {
-        <li style:--place=row.to_string() class:highlighted=is_highlighted class:here=is_current>
+        <li style:--place=row.to_string() class:in-violation=in_violation class:highlighted=is_highlighted class:here=is_current>
             <button
                 type="button" aria-current=move || is_current.get().then_some("true") on:click=move |_| select_event(session, event)
                 on:mouseenter=move |_| highlight(true) on:mouseleave=move |_| highlight(false)

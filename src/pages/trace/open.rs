@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use faultline_check::history::{Analysis, Options, Report, Verdict};
 use faultline_trace::{
-    Execution, Format, LogError, LogFile, LogParser, Pattern, decode, parse_traces, to_timeline,
+    Execution, Format, LogError, LogFile, LogParser, Pattern, TestRun, decode, parse_traces, to_timeline,
 };
 use js_sys::{Date, Uint8Array};
 use leptos::task::spawn_local;
@@ -13,7 +13,9 @@ use web_sys::{DataTransfer, File};
 
 use super::history::HistoryResult;
 use super::{Content, PageState, Source, to_sentence};
+use crate::checks::Violation;
 use crate::exchange::yield_to_browser;
+use crate::session::Target;
 use crate::ui::*;
 
 const MAX_FILE_MB: f64 = 128.0;
@@ -177,10 +179,12 @@ impl PageState {
         let mut parser = LogParser::new(execution, pattern);
         let step = move || parser.advance(LOG_EVENTS_PER_BATCH).ok_or_else(|| Some(parser.progress()));
         let log = self.run_in_slices(task, step).await?.map_err(|error| self.show_log_error(error)).ok()?;
+        let (run, timeline) = TestRun::from_log(&log).unzip();
+        let host_count = timeline.as_ref().map_or(log.hosts.len(), |timeline| timeline.world().cast().len());
         let mut summary = tr!(
             "{events} on {hosts}.",
             events = trn!("{n} event", "{n} events", log.events.len()),
-            hosts = trn!("{n} host", "{n} hosts", log.hosts.len())
+            hosts = trn!("{n} host", "{n} hosts", host_count)
         );
         if let Some((line, count)) = log.skipped {
             summary.push(' ');
@@ -190,9 +194,14 @@ impl PageState {
                 count
             );
         }
-        self.session.open(to_timeline(log));
-        self.session.announce(summary.clone());
-        self.content.set(Content::Log(summary));
+        let timeline = timeline.unwrap_or_else(|| to_timeline(log));
+        let cursor = timeline.cursor();
+        self.session.open(timeline);
+        self.session.selected.set((cursor > 0).then_some(Target::Event(cursor)));
+        let cited = run.iter().flat_map(|run| &run.operations).flat_map(|operation| &operation.events);
+        self.evidence.select(Some(Violation::from_events(cited.copied().collect())));
+        self.session.announce(run.as_ref().map_or(&summary, |run| &run.headline).clone());
+        self.content.set(Content::Log(summary, run.map(Rc::new)));
         Some(())
     }
 
