@@ -28,7 +28,7 @@ pub fn view(mut url: PageUrl, assignment: Assignment, item: Item, student: Stude
     // A seed or a run from the URL would replace the student's variant.
     url.startup = StartupOptions::default();
     if !assignment.allows_hints() {
-        // The workbench has a model checker, which would stand in for the hints.
+        // The workbench has a model checker, which would give the answer away.
         url.restrictions.hidden.extend([Feature::Hints, Feature::Details]);
     }
     let session = shell::start_session(&url);
