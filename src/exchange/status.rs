@@ -101,7 +101,7 @@ pub fn on_drop_or_paste(dragging: RwSignal<bool>, on_data: impl Fn(&DataTransfer
     });
     on_window(ev::drop, move |event| {
         dragging.set(false);
-        if is_internal.get_value() || is_editable(event.target()) {
+        if is_internal.get_value() || event.default_prevented() || is_editable(event.target()) {
             return;
         }
         if let Some(data) = event.data_transfer() {
@@ -110,7 +110,8 @@ pub fn on_drop_or_paste(dragging: RwSignal<bool>, on_data: impl Fn(&DataTransfer
         }
     });
     on_window(ev::paste, move |event| {
-        if is_editable(event.target()) {
+        // The code editor handles the paste first, and by now may have removed the target from the page.
+        if event.default_prevented() || is_editable(event.target()) {
             return;
         }
         let event: &web_sys::ClipboardEvent = event.unchecked_ref();
