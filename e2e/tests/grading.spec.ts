@@ -56,7 +56,8 @@ test('a zip from Canvas is graded into its gradebook', async ({ page }) => {
   });
   await expect(page.getByRole('heading', { name: '3 files · 2 need attention' })).toBeVisible({ timeout: 30_000 });
   await expect(page.getByRole('row', { name: /perezana.*2 \/ 2/ })).toHaveCount(1);
-  await expect(page.getByRole('list', { name: 'No readable file' })).toHaveText('Li, Bo');
+  await expect(page.getByRole('list', { name: 'Unreadable file' })).toContainText('Li, Bo: This file can’t be graded');
+  await expect(page.getByRole('list', { name: 'No file found' })).toHaveCount(0);
   await expect(page.getByRole('list', { name: 'Check before importing' })).toContainText('Roy, Eve handed in a file with the ID ana');
   await expectAccessible(page, 'grading');
   const { content } = await new Exchange(page).download(() => button(page, 'Download gradebook').click());
@@ -89,5 +90,34 @@ test('code earns partial credit, and a copy of the reference solution is flagged
   });
   await expect(page.getByRole('heading', { name: '2 files · 1 needs attention' })).toBeVisible({ timeout: 60_000 });
   await expect(page.getByRole('link', { name: /Passes 2 of/ })).toHaveText(/^\d+%$/);
-  await expect(page.getByRole('row', { name: /bo\.json.*1 \/ 1/ })).toContainText('match with a reference solution');
+  await expect(page.getByRole('row', { name: /bo\.json.*1 \/ 1/ })).toContainText('matches a reference solution');
+});
+
+test('the starter’s stages earn nothing, and a mark shows the student’s code without touching drafts', async ({ page }) => {
+  test.slow();
+  const starter = read('lab/exercises/04-exactly-once/exercise.md').split('## Starter code')[1].split(/```(?:js)?\n/)[1];
+  await page.goto('homework/grade/');
+  await page.evaluate(() => localStorage.setItem('faultline.lab.work:exactly-once:', '{"draft":"// The teacher wrote this"}'));
+  await upload(page, {
+    'ana.json': submission('ana', 'lab/exactly-once', { code: `// ana wrote this\n${starter}` }),
+    'bo.json': submission('bo', 'lab/exactly-once', { code: `// bo wrote this\n${starter}` }),
+  });
+  await expect(page.getByRole('heading', { name: '2 files graded' })).toBeVisible({ timeout: 60_000 });
+  await expect(page.getByRole('row', { name: /\.json.*0 \/ 1/ })).toHaveCount(2);
+
+  const marks = page.getByRole('link', { name: /Passes 1 of 4.*The starter code passes 1 stage/ });
+  const links = await marks.evaluateAll((all) => all.map((link) => (link as HTMLAnchorElement).href));
+  const drafts = () => page.evaluate(() => Object.entries(localStorage).filter(([key]) => key.startsWith('faultline.lab.work')));
+  const before = await drafts();
+  const editor = page.getByRole('textbox', { name: 'Your code' });
+  for (const [index, student] of ['ana', 'bo'].entries()) {
+    await page.goto(links[index]);
+    await expect(page.getByText(`Code by ${student}`)).toBeVisible({ timeout: 30_000 });
+    await expect(editor).toContainText(`// ${student} wrote this`, { timeout: 30_000 });
+    await button(page, 'Run this code').click();
+    await expect(button(page, 'Run this code')).toBeHidden();
+    expect(await drafts()).toEqual(before);
+  }
+  await page.reload();
+  await expect(editor).toContainText('// bo wrote this', { timeout: 30_000 });
 });

@@ -32,13 +32,34 @@ async function openAsStudent(page: Page, id: string) {
   await enterId(page, id);
 }
 
-async function solveEcho(page: Page, title: string) {
-  await page.getByRole('link', { name: `Solve ${title}` }).click();
-  await page.getByRole('textbox', { name: 'Your code' }).press('ControlOrMeta+a');
-  await page.keyboard.insertText(ECHO);
-  await expect(page.getByRole('textbox', { name: 'Your code' })).not.toContainText('???');
+const editor = (page: Page) => page.getByRole('textbox', { name: 'Your code' });
+
+/** Follows a link to an exercise, replaces its code and comes back. */
+async function writeCode(page: Page, link: string, code: string) {
+  await page.getByRole('link', { name: link }).click();
+  await editor(page).press('ControlOrMeta+a');
+  await page.keyboard.insertText(code);
+  await expect(editor(page)).not.toContainText('???');
+  await expect(editor(page)).toContainText(code.trim().split('\n')[0]);
   await page.getByRole('link', { name: 'Back to the assignment' }).first().click();
 }
+
+const solveEcho = (page: Page, title: string) => writeCode(page, `Solve ${title}`, ECHO);
+
+async function downloadFile(page: Page) {
+  return (await new Exchange(page).download(() => button(page, 'Download my file').click())).content.toString();
+}
+
+/** Creates an assignment of Echo alone, and stays in the editor. */
+async function assignEcho(page: Page) {
+  await page.goto('homework/new/');
+  await page.getByRole('checkbox', { name: /^Echo/ }).check();
+  await page.getByLabel('Title', { exact: true }).fill('Week 1');
+  await expect(page.getByLabel('Link for students')).toHaveValue(/title=Week\+1&/);
+}
+
+const expectSolved = (page: Page, count: number) =>
+  expect(page.getByRole('heading', { name: `${count} of 1 solved` })).toBeVisible({ timeout: 30_000 });
 
 test('the teachers’ page finds a lesson by its lecture and shows its notes', async ({ page }) => {
   await page.goto('teach/');
@@ -67,6 +88,8 @@ test('an assignment is set, solved and moved to another browser', async ({ page,
   await page.goto('homework/new/');
   await page.getByRole('checkbox', { name: /^Charge her twice/ }).check();
   await page.getByRole('checkbox', { name: /^Echo/ }).check();
+  await page.getByLabel('Points for Echo').fill('2.5');
+  await expect(page.getByRole('listitem').getByRole('alert')).toHaveText('Enter a whole number from 1 to 100.');
   await page.getByLabel('Points for Echo').fill('4');
   await page.getByLabel('Instructions').fill('Use your username.');
   await page.getByLabel('Due date').fill('Friday');
@@ -89,7 +112,7 @@ test('an assignment is set, solved and moved to another browser', async ({ page,
   await expect(fullScore).toBeVisible({ timeout: 30_000 });
   await expect(page.getByText('Use your username.')).toBeVisible();
   await expectAccessible(page, 'student');
-  const ana = (await new Exchange(page).download(() => button(page, 'Download my file').click())).content.toString();
+  const ana = await downloadFile(page);
 
   await button(page, 'Change ID').click();
   await enterId(page, 'bo');
@@ -120,4 +143,79 @@ test('a teacher’s own files travel in the link, and hints can be off', async (
   await expect(player.handle('Pay $30')).toBeVisible({ timeout: 30_000 });
   await expect(player.lessonButton('Hint')).toBeHidden();
   await expect(button(page, 'Details')).toBeHidden();
+});
+
+test('a file neither overwrites newer code nor brings in a classmate’s', async ({ page }) => {
+  test.slow();
+  await assignEcho(page);
+  await openAsStudent(page, 'Ana');
+  await writeCode(page, 'Solve Echo', '// An early attempt');
+  await expectSolved(page, 0);
+  const early = await downloadFile(page);
+  await writeCode(page, 'Continue Echo', `// The final version\n${ECHO}`);
+  await expectSolved(page, 1);
+
+  await chooseFiles(page, 'Continue from a file', [file('early.json', early)]);
+  await button(page, 'Keep this browser’s code').click();
+  expect(await downloadFile(page)).toContain('The final version');
+  await chooseFiles(page, 'Continue from a file', [file('early.json', early)]);
+  await button(page, 'Use the file’s code').click();
+  await expectSolved(page, 0);
+  await page.getByRole('link', { name: 'Continue Echo' }).click();
+  await expect(editor(page)).toContainText('An early attempt', { timeout: 30_000 });
+  await button(page, 'Earlier draft').click();
+  await expect(editor(page)).toContainText('The final version');
+  await page.getByRole('link', { name: 'Back to the assignment' }).first().click();
+  await expectSolved(page, 1);
+
+  await chooseFiles(page, 'Continue from a file', [file('copy.json', early.replace('"ana"', '"eve"'))]);
+  await expect(page.getByRole('alert')).toContainText('saved under another ID');
+  expect(JSON.parse(await downloadFile(page))).toEqual(expect.objectContaining({ student: 'eve', answers: {} }));
+});
+
+test('work under a link with hints doesn’t count under one without', async ({ page }) => {
+  test.slow();
+  await assignEcho(page);
+  const link = page.getByLabel('Link for students');
+  const withHints = await link.inputValue();
+  await page.getByLabel('Turn hints off').check();
+  await expect(link).toHaveValue(/&hints=off&/);
+  const withoutHints = await link.inputValue();
+
+  await page.goto(withHints);
+  await enterId(page, 'Ana');
+  await solveEcho(page, 'Echo');
+  await expectSolved(page, 1);
+  await page.goto(withoutHints);
+  await expectSolved(page, 0);
+  await expect(page.getByText('doesn’t count here')).toBeVisible();
+
+  await button(page, 'Change ID').click();
+  await enterId(page, 'bo');
+  await solveEcho(page, 'Echo');
+  await expectSolved(page, 1);
+  await page.goto(withHints);
+  await expectSolved(page, 1);
+});
+
+test('an assignment’s lab page names the student, can’t be shared and accepts a paste', async ({ page }) => {
+  test.slow();
+  await assignEcho(page);
+  await openAsStudent(page, 'Ana');
+  await page.getByRole('link', { name: 'Solve Echo' }).click();
+  await editor(page).press('ControlOrMeta+a');
+  await expect(page.getByText('ana · Week 1')).toBeVisible();
+  await expect(button(page, 'Share')).toHaveCount(0);
+  await expect(button(page, 'Embed')).toHaveCount(0);
+  // The paste removes its target, a highlighted token, before the event reaches the window.
+  await page.locator('.cm-line span').last().evaluate((token) => {
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text/plain', '// pasted');
+    token.dispatchEvent(new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true }));
+  });
+  await expect(editor(page)).toContainText('// pasted');
+  // Judging takes longer than failing to open the text would.
+  await button(page, 'Try to break my code').click();
+  await expect(page.locator('.lab-result.failed').first()).toBeVisible({ timeout: 30_000 });
+  await expect(page.getByText('Pasted text')).toHaveCount(0);
 });

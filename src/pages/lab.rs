@@ -80,7 +80,7 @@ fn exercise_page(url: &PageUrl, page: String, exercise: Exercise, linked: Option
         sandbox: None,
         left_tab_label: tr!("Code"),
     });
-    let workspace = Workspace::new(session, &page, exercise);
+    let workspace = Workspace::new(session, &page, exercise, linked.is_some());
     let first = if linked.is_some() { Pane::Stage } else { Pane::Lesson };
     if let Some(run) = linked {
         workspace.offer(run);

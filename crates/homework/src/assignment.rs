@@ -3,7 +3,7 @@
 mod item;
 mod link;
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_i18n::tr;
 use serde::{Deserialize, Serialize};
@@ -33,7 +33,7 @@ pub enum AssignmentError {
     #[error("{}", tr!("the number of items per student must be from 1 to {max}", max = .0))]
     InvalidDraw(usize),
     /// A weight is zero or too large.
-    #[error("{}", tr!("an item must be worth 1 to {max} points", max = Assignment::MAX_WEIGHT))]
+    #[error("{}", tr!("points must be a whole number from 1 to {max}", max = Assignment::MAX_WEIGHT))]
     InvalidWeight,
     /// The instructions are too long.
     #[error("{}", tr!("the instructions can have at most {max} characters", max = Assignment::MAX_INSTRUCTION_CHARS))]
@@ -47,6 +47,17 @@ pub enum AssignmentError {
     /// The teacher's own files exceed [`Assignment::MAX_FILE_BYTES`].
     #[error("{}", tr!("an assignment’s files can have at most {max} KB in total", max = Assignment::MAX_FILE_BYTES / 1_024))]
     LargeFiles,
+}
+
+/// Whether hints are available. Work that was done with them doesn't count in an assignment without them.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "lowercase")]
+pub enum Hints {
+    /// The student can ask for hints.
+    #[default]
+    On,
+    /// The teacher has turned hints off.
+    Off,
 }
 
 /// The optional parts of an [`Assignment`].
@@ -226,6 +237,36 @@ impl Assignment {
     /// Returns `true` unless the teacher has turned hints off.
     pub fn allows_hints(&self) -> bool {
         !self.options.hides_hints
+    }
+
+    /// Returns the setting that work on this assignment is done under.
+    pub fn hints(&self) -> Hints {
+        if self.allows_hints() { Hints::On } else { Hints::Off }
+    }
+
+    /// Returns everything that affects a grade, which leaves out the due date, the instructions and the items' order.
+    pub(crate) fn graded_parts(&self) -> impl Ord {
+        let Options { draw, weights, hides_hints, files, instructions: _, due: _ } = &self.options;
+        (&self.title, BTreeSet::from_iter(&self.items), draw, weights, hides_hints, files)
+    }
+
+    /// Describes each way in which the [graded parts](Self::graded_parts) differ from those of `expected`.
+    pub(crate) fn differences(&self, expected: &Assignment) -> Vec<String> {
+        let shared = || self.items.iter().filter(|item| expected.items.contains(item));
+        let hints = if self.allows_hints() { tr!("hints on") } else { tr!("hints off") };
+        let title = tr!("the title “{title}”", title = self.title);
+        let checks = [
+            (self.title != expected.title, title.as_str()),
+            (BTreeSet::from_iter(&self.items) != BTreeSet::from_iter(&expected.items), tr!("other items")),
+            (self.draw() != expected.draw(), tr!("another number of items per student")),
+            (shared().any(|item| self.weight(item) != expected.weight(item)), tr!("other points")),
+            (self.hints() != expected.hints(), hints),
+            (
+                shared().any(|item| self.file(item) != expected.file(item)),
+                tr!("another version of your files"),
+            ),
+        ];
+        checks.into_iter().filter(|(differs, _)| *differs).map(|(_, text)| text.to_owned()).collect()
     }
 
     /// Returns the Markdown source of one of the teacher's own items.

@@ -1,6 +1,6 @@
 //! Grading code lab exercises by judging the submitted code again.
 
-use faultline_i18n::tr;
+use faultline_i18n::{tr, trn};
 use faultline_lab::exercise::{Builtin, Exercise, builtin, reference_solutions};
 use faultline_lab::judge::{Report, StageStatus, Verdict, judge};
 use faultline_sim::{Run, link};
@@ -26,22 +26,46 @@ pub fn load_exercise(task: &Task) -> Result<Exercise, String> {
 /// Judges a student's code on this thread, which needs a JavaScript interpreter.
 pub fn grade_exercise(task: &Task) -> Mark {
     let mark = load_exercise(task).and_then(|exercise| {
-        let report = judge(&exercise, &task.answer.code, task.student.lab_variant());
-        Ok(mark_exercise(&exercise, task, &report.map_err(|error| error.to_string())?))
+        let run =
+            |code| judge(&exercise, code, task.student.lab_variant()).map_err(|error| error.to_string());
+        let report = run(&task.answer.code)?;
+        let starter = needs_starter_report(&report).then(|| run(&exercise.starter)).transpose()?;
+        Ok(mark_exercise(&exercise, task, &report, starter.as_ref()))
     });
     mark.unwrap_or_else(|reason| Mark::ungraded(&reason))
 }
 
-/// Turns the judge's final report on a task's code into a mark, with equal credit for every stage that it passes. Its
-/// link opens the failing run, or else just the code.
-pub fn mark_exercise(exercise: &Exercise, task: &Task, report: &Report) -> Mark {
-    let passed = report.stages.iter().filter(|stage| stage.status == StageStatus::Passed).count();
+/// Returns `true` if the credit for `report` depends on how far the starter code gets with the same seed.
+pub fn needs_starter_report(report: &Report) -> bool {
+    report.verdict != Verdict::Passed && passed_stages(report) > 0
+}
+
+fn passed_stages(report: &Report) -> usize {
+    report.stages.iter().filter(|stage| stage.status == StageStatus::Passed).count()
+}
+
+/// Turns the judge's final report on a task's code into a mark, with equal credit for every stage that it passes and
+/// the starter code doesn't. Its link opens the failing run, or else just the code.
+///
+/// `starter` is the report on the starter code, if [`needs_starter_report`] asks for it.
+pub fn mark_exercise(exercise: &Exercise, task: &Task, report: &Report, starter: Option<&Report>) -> Mark {
+    let (passed, given) = (passed_stages(report), starter.map_or(0, passed_stages));
     let (total, code) = (report.stages.len(), task.answer.code.as_str());
     let mark = match (report.verdict, &report.failure, &report.error) {
         (Verdict::Passed, ..) => Mark::new(Outcome::Solved, tr!("Passes every stage.")),
         (_, Some(failure), _) => {
-            let reason = tr!("Passes {passed} of {total} stages: {evidence}.", evidence = failure.headline);
-            Mark { credit: passed as f64 / total as f64, ..Mark::new(Outcome::Unsolved, reason) }
+            let mut reason =
+                tr!("Passes {passed} of {total} stages: {evidence}.", evidence = failure.headline);
+            if given > 0 {
+                reason.push(' ');
+                reason += &trn!(
+                    "The starter code passes {n} stage, which earns no points.",
+                    "The starter code passes {n} stages, which earn no points.",
+                    given
+                );
+            }
+            let credit = if passed > given { (passed - given) as f64 / (total - given) as f64 } else { 0.0 };
+            Mark { credit, ..Mark::new(Outcome::Unsolved, reason) }
         }
         (_, _, error) => {
             let message = error.as_ref().map_or("", |error| error.message.trim_end_matches('.'));
@@ -63,9 +87,8 @@ fn review_link(exercise: &Exercise, task: &Task, report: &Report) -> Option<Stri
         length: 0,
         plan: vec![],
     });
-    // A separate owner keeps the student's code out of the teacher's own drafts.
     let author: String = form_urlencoded::byte_serialize(task.student.as_str().as_bytes()).collect();
-    let query = format!("owner=review&student={author}&variant={}", report.variant);
+    let query = format!("student={author}&variant={}&hide=share", report.variant);
     let page = match &task.item {
         Item::OwnExercise(slug) => format!("lab/custom/?file={slug}&"),
         _ => format!("lab/{}/?", exercise.slug),

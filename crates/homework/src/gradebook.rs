@@ -6,7 +6,9 @@ use faultline_i18n::{tr, trn};
 use serde::{Deserialize, Serialize};
 
 use crate::submission::file_stem;
-use crate::{Answer, Assignment, Item, Mark, Outcome, StudentId, Submission, archive, csv, round_points};
+use crate::{
+    Answer, Assignment, Hints, Item, Mark, Outcome, StudentId, Submission, archive, csv, round_points,
+};
 
 /// The title of each item, for a teacher to read. An item without one goes by its ID.
 pub type Titles = BTreeMap<Item, String>;
@@ -46,11 +48,11 @@ pub enum Status {
     SimilarCode,
     /// Another file has the same student ID.
     Duplicate,
-    /// The file was made for another assignment.
+    /// The file was made for an assignment that differs in more than its due date and instructions.
     OtherAssignment,
     /// Some answers haven't been graded.
     Incomplete,
-    /// An answer is damaged, copied or forged.
+    /// An answer is damaged, copied or forged, or was made with hints that the assignment turns off.
     Rejected,
     /// The file isn't a submission.
     Unreadable,
@@ -152,12 +154,13 @@ impl Gradebook {
     /// for more, so that leaving out an item can't raise a grade.
     pub fn assignment(&self) -> Option<&Assignment> {
         self.given.as_ref().or_else(|| {
-            let mut votes = BTreeMap::<&Assignment, usize>::new();
-            self.submissions()
-                .for_each(|(_, submission)| *votes.entry(&submission.assignment).or_default() += 1);
-            let winner = votes
-                .into_iter()
-                .max_by_key(|(it, votes)| (*votes, it.items_per_student(), it.items().len()));
+            let mut votes = BTreeMap::new();
+            for (_, Submission { assignment, .. }) in self.submissions() {
+                votes.entry(assignment.graded_parts()).or_insert((assignment, 0_usize)).1 += 1;
+            }
+            let winner = votes.into_values().max_by_key(|(it, votes)| {
+                (*votes, it.items_per_student(), it.items().len(), !it.allows_hints())
+            });
             winner.map(|(assignment, _)| assignment)
         })
     }
@@ -177,9 +180,13 @@ impl Gradebook {
     fn mark(&self, index: usize, item: &Item, assignment: &Assignment) -> Option<Mark> {
         let Entry { submission, marks, .. } = &self.entries[index];
         let Submission { student, answers, .. } = submission.as_ref().ok()?;
+        let answer = answers.get(item)?;
         // This catches a copied file whose ID has been edited. `grade_puzzle` does the same for moves.
-        if answers.get(item)?.variant != Some(student.lab_variant()) && item.is_exercise() {
+        if !answer.is_by(student) && item.is_exercise() {
             return Some(Mark::new(Outcome::Rejected, tr!("The code was saved under another ID.")));
+        }
+        if answer.hints == Hints::On && !assignment.allows_hints() {
+            return Some(Mark::new(Outcome::Rejected, tr!("The work was done under a link with hints on.")));
         }
         let is_current = self.marked_files.get(item).map(String::as_str) == assignment.file(item);
         marks.get(item).filter(|_| is_current).cloned()
@@ -240,12 +247,10 @@ impl Gradebook {
                 Err(reason) => row.flag(Status::Unreadable, tr!("This file can’t be graded: {reason}.")),
                 Ok(submission) => {
                     row.student = Some(submission.student.clone());
-                    if Some(&submission.assignment) != assignment {
-                        let title = submission.assignment.title();
-                        row.flag(
-                            Status::OtherAssignment,
-                            tr!("Made for a different assignment, titled “{title}”."),
-                        );
+                    let differences = assignment.map(|it| submission.assignment.differences(it).join(", "));
+                    if let Some(differences) = differences.filter(|it| !it.is_empty()) {
+                        let note = tr!("Made for a different assignment, which has {differences}.");
+                        row.flag(Status::OtherAssignment, note);
                     }
                     self.flag_duplicate(index, submission, &mut row);
                     if let Some(assignment) = assignment {
@@ -276,8 +281,8 @@ impl Gradebook {
     fn add_marks(&self, index: usize, submission: &Submission, assignment: &Assignment, row: &mut Row) {
         let drawn = assignment.items_for(&submission.student);
         // The student's page exports only drawn items, but an outdated link may have drawn others.
-        let status =
-            if submission.assignment == *assignment { Status::Rejected } else { Status::OtherAssignment };
+        let is_same = submission.assignment.graded_parts() == assignment.graded_parts();
+        let status = if is_same { Status::Rejected } else { Status::OtherAssignment };
         for item in assignment.items() {
             if drawn.contains(&item) {
                 self.add_mark(index, submission, item, assignment, row);
@@ -321,12 +326,12 @@ impl Gradebook {
     /// solution comes first, because it explains why those who copied it also match each other.
     fn describe_match(&self, index: usize, item: &Item, mark: &Mark) -> Option<String> {
         if let Some(percent) = mark.reference_match {
-            return Some(tr!("The code is a {percent}% match with a reference solution."));
+            return Some(tr!("The code matches a reference solution ({percent}% similar)."));
         }
         let matches = self.entries[index].matches.get(item)?;
         let (closest, percent) = matches.iter().max_by_key(|(_, percent)| **percent)?;
         let student = &self.entries[*closest].submission.as_ref().ok()?.student;
-        let note = tr!("The code is a {percent}% match with that of {student}.");
+        let note = tr!("The code matches that of {student} ({percent}% similar).");
         Some(match matches.len() - 1 {
             0 => note,
             more => format!(

@@ -23,8 +23,8 @@ mod similarity;
 mod student;
 mod submission;
 
-pub use assignment::{Assignment, AssignmentError, Item, Options, file_title};
-pub use exercise::{grade_exercise, load_exercise, mark_exercise};
+pub use assignment::{Assignment, AssignmentError, Hints, Item, Options, file_title};
+pub use exercise::{grade_exercise, load_exercise, mark_exercise, needs_starter_report};
 pub use gradebook::{Gradebook, Row, Status, Task, Titles, with_title};
 pub use mark::{Mark, Outcome};
 pub use puzzle::{PlayedMove, grade_puzzle, played_moves, student_puzzle};
@@ -32,7 +32,7 @@ pub use review::Review;
 pub use roster::{FilledRoster, Roster};
 pub use similarity::Fingerprint;
 pub use student::{StudentId, StudentIdError};
-pub use submission::{Answer, Submission, SubmissionError};
+pub use submission::{Answer, Import, Submission, SubmissionError};
 
 /// Rounds to the two decimal places that gradebooks keep.
 fn round_points(points: f64) -> f64 {

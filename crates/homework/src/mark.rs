@@ -48,6 +48,11 @@ impl Mark {
         Mark { outcome, credit, reason: reason.into(), link: None, reference_match: None, fingerprint }
     }
 
+    /// Returns `true` if the answer earns some of the points, but not all.
+    pub fn is_partial(&self) -> bool {
+        self.outcome == Outcome::Unsolved && self.credit > 0.0
+    }
+
     /// Creates the mark for an item that couldn't be graded. `reason` is a clause.
     pub fn ungraded(reason: &dyn std::fmt::Display) -> Mark {
         Mark::new(Outcome::Ungraded, faultline_i18n::tr!("Couldn’t be graded: {reason}."))

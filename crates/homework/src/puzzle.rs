@@ -7,7 +7,10 @@ use faultline_lessons::task::{Referee, Ruling};
 use faultline_lessons::{Lesson, Settings};
 use faultline_sim::link::MAX_LINK_BYTES;
 
-use crate::{Answer, Item, Mark, Outcome, Review, StudentId, stable_hash};
+use crate::{Answer, Hints, Item, Mark, Outcome, Review, StudentId, stable_hash};
+
+/// One in this many variants is for assignments with hints. Those need fewer, since a hint gives the moves away anyway.
+const HINTED_VARIANT_STRIDE: usize = 3;
 
 /// A move that a student made.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -20,11 +23,16 @@ pub struct PlayedMove {
 
 /// Returns a student's variant of `puzzle`, without the repair. If it has no variants, everyone starts alike.
 ///
-/// The result doesn't depend on the assignment, so a teacher can add an item without invalidating any work.
-pub fn student_puzzle(puzzle: &Lesson, student: &StudentId) -> Lesson {
+/// Assignments with and without hints have no variant in common, so no edited link shows hints for a position that is
+/// graded without them. Nothing else about the assignment matters, so a teacher can add an item without invalidating
+/// any work.
+pub fn student_puzzle(puzzle: &Lesson, student: &StudentId, hints: Hints) -> Lesson {
     let count = puzzle.puzzle.as_ref().map_or(0, |it| it.variants.len());
-    let index = stable_hash([student.as_str(), &puzzle.slug]).checked_rem(count as u64);
-    let mut own = index.and_then(|index| puzzle.variant(index as usize)).unwrap_or_else(|| puzzle.clone());
+    let is_eligible = |index: &usize| index.is_multiple_of(HINTED_VARIANT_STRIDE) == (hints == Hints::On);
+    let eligible: Vec<usize> = (0..count).filter(is_eligible).collect();
+    let choice = stable_hash([student.as_str(), &puzzle.slug]).checked_rem(eligible.len() as u64);
+    let variant = choice.and_then(|choice| puzzle.variant(eligible[choice as usize]));
+    let mut own = variant.unwrap_or_else(|| puzzle.clone());
     own.steps.truncate(1);
     if let Some(puzzle) = &mut own.puzzle {
         puzzle.is_homework = true;
@@ -35,11 +43,11 @@ pub fn student_puzzle(puzzle: &Lesson, student: &StudentId) -> Lesson {
 /// Replays an untrusted answer from the student's variant of `puzzle`, which must be in the answer's language. Its
 /// protocol must have been fetched.
 pub fn grade_puzzle(puzzle: &Lesson, item: &Item, student: &StudentId, answer: &Answer) -> Mark {
-    let Some(referee) = Referee::new(&student_puzzle(puzzle, student)) else {
+    let Some(referee) = Referee::new(&student_puzzle(puzzle, student, answer.hints)) else {
         return Mark::ungraded(&tr!("the puzzle’s starting position can’t be set up"));
     };
     let mark = match referee.judge(answer.moves.iter().map(String::as_str)) {
-        _ if answer.variant != Some(student.lab_variant()) => {
+        _ if !answer.is_by(student) => {
             Mark::new(Outcome::Rejected, tr!("The moves were saved under another ID."))
         }
         Ruling::Won(count) => {

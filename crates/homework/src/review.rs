@@ -1,6 +1,6 @@
 //! The link that opens a student's answer to a puzzle for their teacher.
 
-use crate::{Answer, Item, StudentId};
+use crate::{Answer, Hints, Item, StudentId};
 
 /// One student's answer to one puzzle. It has no mark, because the page that shows it replays it again.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -23,6 +23,7 @@ impl Review {
         fragment.append_pair("language", &answer.language);
         fragment.extend_pairs(answer.moves.iter().map(|key| ("move", key)));
         fragment.extend_pairs(answer.variant.map(|tag| ("variant", tag.to_string())));
+        fragment.extend_pairs((answer.hints == Hints::Off).then_some(("hints", "off")));
         format!("homework/grade/#{}", fragment.finish())
     }
 
@@ -36,6 +37,7 @@ impl Review {
             moves: values("move").collect(),
             language: values("language").next()?,
             variant: values("variant").next().and_then(|tag| tag.parse().ok()),
+            hints: if values("hints").any(|value| value == "off") { Hints::Off } else { Hints::On },
             ..Answer::default()
         };
         let (student, item) = (values("student").next()?.parse().ok()?, values("item").next()?.parse().ok()?);

@@ -6,7 +6,7 @@ use faultline_i18n::tr;
 use serde::Serialize;
 
 use crate::csv::{self, Table};
-use crate::{Row, Status, StudentId, round_points};
+use crate::{Row, Status, StudentId, Titles, round_points, with_title};
 
 // The headings are in lowercase, in English and Spanish.
 const ID_HEADINGS: [&str; 8] = [
@@ -74,8 +74,12 @@ pub struct FilledRoster {
     pub column: String,
     /// The number of students whose score was filled in.
     pub filled: usize,
-    /// The names of the students without a readable file. Their cells are unchanged.
+    /// The names of the students to whom no file can be traced. Their cells are unchanged.
     pub missing: Vec<String>,
+    /// The name of each student whose only files are unreadable, with the reason. Their cells are unchanged.
+    pub unreadable: Vec<String>,
+    /// The sender or name of every other file that isn't [`Status::Graded`], with its notes.
+    pub flagged: Vec<String>,
     /// A sentence about each file whose score wasn't filled in, or was filled in despite an unknown ID.
     pub unmatched: Vec<String>,
 }
@@ -124,16 +128,26 @@ impl Roster {
 
     /// Fills in the scores of `rows`, in the column of the assignment titled `title` or else in a new one. They're
     /// scaled to that column's maximum. No other cell changes.
-    pub fn fill(&self, title: &str, rows: &[Row]) -> FilledRoster {
+    pub fn fill(&self, title: &str, rows: &[Row], titles: &Titles) -> FilledRoster {
         let mut table = self.table.clone();
         let out_of = rows.iter().map(|row| row.out_of).max().unwrap_or(0);
         let column = self.find_column(title).unwrap_or_else(|| self.add_column(&mut table, title, out_of));
         let mut result = FilledRoster { column: table.rows[0][column].clone(), ..FilledRoster::default() };
         let (files, senders) = self.match_files(rows, &mut result.unmatched);
+        for row in rows.iter().filter(|row| row.status != Status::Graded) {
+            let sender = self.sender(&row.file);
+            let name = sender.map_or(&row.file, |sender| &self.people[sender].name);
+            let notes: Vec<String> = row.notes.iter().map(|note| with_title(note, titles)).collect();
+            let has_nothing_readable =
+                sender.is_some_and(|it| files[it].is_empty() && !senders.contains(&it));
+            let list = if has_nothing_readable { &mut result.unreadable } else { &mut result.flagged };
+            list.push(format!("{name}: {}", notes.join(" ")));
+        }
+        let uploaders: BTreeSet<usize> = rows.iter().filter_map(|row| self.sender(&row.file)).collect();
         for (index, (person, files)) in self.people.iter().zip(files).enumerate() {
             let (name, share) = (&person.name, |row: &Row| row.score / f64::from(row.out_of.max(1)));
             let Some(first) = files.first() else {
-                result.missing.extend((!senders.contains(&index)).then(|| name.clone()));
+                result.missing.extend((!uploaders.contains(&index)).then(|| name.clone()));
                 continue;
             };
             if files.iter().any(|row| row.is_incomplete()) {

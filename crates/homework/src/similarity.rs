@@ -1,4 +1,4 @@
-//! Finds JavaScript that is the same apart from comments, spacing, names and the order of its functions.
+//! Finds JavaScript that is the same apart from comments, spacing, names, aliases and the order of its functions.
 //!
 //! Code is compared by its k-grams of normalized tokens, as in Schleimer, Wilkerson and Aiken, "Winnowing: Local
 //! Algorithms for Document Fingerprinting" (2003). Solutions are short enough to keep every k-gram.
@@ -9,6 +9,8 @@ use crate::stable_hash;
 const GRAM_TOKENS: usize = 12;
 /// The fewest shared k-grams in a match. Solutions of a few lines are alike without anyone copying.
 const MIN_SHARED: usize = 50;
+/// The fewest k-grams in a match between solutions that are identical, down to their names and literals.
+const MIN_IDENTICAL: usize = 30;
 /// The lowest share of the shorter solution that makes a match.
 const MIN_PERCENT: usize = 70;
 /// The number of tokens after which the rest of a file is ignored, which bounds the time of a comparison.
@@ -21,20 +23,27 @@ const FIXED_WORDS: &str = "break case catch class continue default delete do els
     clearTimer disk emit neighbors nodeIds now peers persist random reply send setTimer state";
 /// The tokens that are a matter of style.
 const IGNORED: [&str; 9] = [";", ",", "{", "}", "const", "export", "let", "var", "="];
+const QUOTES: [char; 3] = ['\'', '"', '`'];
 
 /// The part of a solution that its author wrote, in a form that can be compared.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Fingerprint {
     /// The sorted hashes of the k-grams.
     grams: Vec<u64>,
+    /// The hash of the whole code, apart from comments and style.
+    verbatim: u64,
 }
 
 impl Fingerprint {
     /// Creates the fingerprint of `code`, without anything that is also in `starter`.
     pub(crate) fn new(code: &str, starter: &str) -> Fingerprint {
-        let (mut own, given) = (grams(code), grams(starter));
+        let lexemes = lexemes(code);
+        let (mut own, given) = (grams(&lexemes), grams(&self::lexemes(starter)));
         own.retain(|gram| given.binary_search(gram).is_err());
-        Fingerprint { grams: own }
+        Fingerprint {
+            grams: own,
+            verbatim: stable_hash(lexemes.into_iter().filter(|it| !IGNORED.contains(it))),
+        }
     }
 
     /// Returns the percentage of the shorter solution that is in the other, if it's high enough to report. Padding a
@@ -45,12 +54,13 @@ impl Fingerprint {
         let [shorter, longer] = pair;
         let shared = shorter.iter().filter(|gram| longer.binary_search(gram).is_ok()).count();
         let percent = (100 * shared).checked_div(shorter.len())?;
-        (shared >= MIN_SHARED && percent >= MIN_PERCENT).then_some(percent)
+        let min_shared = if self.verbatim == other.verbatim { MIN_IDENTICAL } else { MIN_SHARED };
+        (shared >= min_shared && percent >= MIN_PERCENT).then_some(percent)
     }
 }
 
-fn grams(code: &str) -> Vec<u64> {
-    let tokens = tokens(code);
+fn grams(lexemes: &[&str]) -> Vec<u64> {
+    let tokens = tokens(lexemes);
     // No k-gram spans two functions, so their order doesn't matter.
     let functions = tokens.split(|token| *token == "function");
     let windows = functions.flat_map(|function| function.windows(GRAM_TOKENS));
@@ -60,31 +70,73 @@ fn grams(code: &str) -> Vec<u64> {
     grams
 }
 
-/// Splits code into tokens, in which every name, number and string becomes `x`.
-fn tokens(mut code: &str) -> Vec<&str> {
-    let fixed_words: Vec<&str> = FIXED_WORDS.split(' ').collect();
-    let is_word = |c: char| c.is_alphanumeric() || c == '_' || c == '$';
-    let mut tokens = vec![];
-    while let Some(first) = code.chars().next().filter(|_| tokens.len() < MAX_TOKENS) {
-        let (length, token) = if code.starts_with("//") {
-            (code.find('\n').unwrap_or(code.len()), None)
+fn is_word(c: char) -> bool {
+    c.is_alphanumeric() || c == '_' || c == '$'
+}
+
+/// Splits code into words, strings and single punctuation marks, without comments.
+fn lexemes(mut code: &str) -> Vec<&str> {
+    let mut lexemes = vec![];
+    while let Some(first) = code.chars().next().filter(|_| lexemes.len() < MAX_TOKENS) {
+        let (length, is_kept) = if code.starts_with("//") {
+            (code.find('\n').unwrap_or(code.len()), false)
         } else if let Some(comment) = code.strip_prefix("/*") {
-            (comment.find("*/").map_or(code.len(), |end| end + 4), None)
-        } else if matches!(first, '\'' | '"' | '`') {
-            (string_length(code, first), Some("x"))
+            (comment.find("*/").map_or(code.len(), |end| end + 4), false)
+        } else if QUOTES.contains(&first) {
+            (string_length(code, first), true)
         } else if is_word(first) {
-            let word = &code[..code.find(|c| !is_word(c)).unwrap_or(code.len())];
-            (
-                word.len(),
-                Some(if fixed_words.contains(&word) || IGNORED.contains(&word) { word } else { "x" }),
-            )
+            (code.find(|c| !is_word(c)).unwrap_or(code.len()), true)
         } else {
-            (first.len_utf8(), (!first.is_whitespace()).then(|| &code[..first.len_utf8()]))
+            (first.len_utf8(), !first.is_whitespace())
         };
-        tokens.extend(token.filter(|token| !IGNORED.contains(token)));
+        lexemes.extend(is_kept.then(|| &code[..length]));
         code = &code[length..];
     }
+    lexemes
+}
+
+/// Normalizes lexemes. Every name, number and string becomes `x`, and whatever can be rewritten without understanding
+/// the code is dropped.
+fn tokens<'a>(mut lexemes: &[&'a str]) -> Vec<&'a str> {
+    let fixed_words: Vec<&str> = FIXED_WORDS.split(' ').collect();
+    let mut tokens = vec![];
+    while let Some(&first) = lexemes.first() {
+        if let Some(rest) = skip_alias(lexemes) {
+            lexemes = rest;
+            continue;
+        }
+        if !IGNORED.contains(&first) {
+            let is_free = first.starts_with(is_word) && !fixed_words.contains(&first);
+            tokens.push(if is_free || first.starts_with(QUOTES) { "x" } else { first });
+        }
+        lexemes = match lexemes {
+            ["length" | "size", ">", "0", rest @ ..]
+            | ["length" | "size", "!", "=", "=", "0", rest @ ..]
+            | ["length" | "size", "!", "=", "0", rest @ ..] => rest,
+            _ => &lexemes[1..],
+        };
+    }
     tokens
+}
+
+/// Skips a declaration that only gives a value another name, such as `const { a } = b.c` or `const a = b.c.a`. Returns
+/// `None` if `lexemes` doesn't start with one.
+fn skip_alias<'l, 'a>(lexemes: &'l [&'a str]) -> Option<&'l [&'a str]> {
+    let is_name = |it: &str| it.starts_with(|c: char| is_word(c) && !c.is_ascii_digit()) && it != "new";
+    let after_pattern = match lexemes {
+        ["const" | "let" | "var", "{", rest @ ..] => {
+            let length = rest.iter().take_while(|it| is_name(it) || matches!(**it, "," | ":")).count();
+            rest[length..].strip_prefix(&["}"])?
+        }
+        ["const" | "let" | "var", _, rest @ ..] => rest,
+        _ => return None,
+    };
+    let (root, mut rest) = after_pattern.strip_prefix(&["="])?.split_first()?;
+    while let [".", _, tail @ ..] = rest {
+        rest = tail;
+    }
+    let is_end = rest.first().is_none_or(|next| is_name(next) || matches!(*next, ";" | "}"));
+    (is_name(root) && is_end).then_some(rest)
 }
 
 /// Returns the length in bytes of the string literal that `code` starts with. A quote in a regular expression looks
@@ -102,12 +154,69 @@ fn string_length(code: &str, quote: char) -> usize {
 
 #[cfg(test)]
 mod tests {
+    use faultline_lab::exercise::{BUILTINS, builtin};
+
     use super::*;
+
+    fn normalized(code: &str) -> Vec<&str> {
+        tokens(&lexemes(code))
+    }
 
     #[test]
     fn comments_spacing_and_names_are_ignored() {
-        let plain = tokens("const a = b.get('c') + 1");
+        let plain = normalized("const a = b.get('c') + 1");
         assert_eq!(plain, ["x", "x", ".", "get", "(", "x", ")", "+", "x"]);
-        assert_eq!(tokens("let año=/* it's */ $b\n  .get(\"\\\"//\")+20; // é"), plain);
+        assert_eq!(normalized("let año=/* it's */ $b\n  .get(\"\\\"//\")+20; // é"), plain);
+    }
+
+    #[test]
+    fn rewriting_aliases_does_not_hide_a_copy() {
+        let builtin = builtin("exactly-once").unwrap();
+        let edits = [
+            ("const { charged } = node.state", "const charged = node.state.charged"),
+            ("const { waiting } = node.state", "const waiting = node.state.waiting;"),
+            ("length > 0", "length"),
+        ];
+        let copy = edits.iter().fold(builtin.solution.to_owned(), |code, (from, to)| {
+            assert!(code.contains(from), "{from}");
+            code.replace(from, to)
+        });
+        let starter = builtin.exercise().starter;
+        let [copy, reference] = [&copy, builtin.solution].map(|code| Fingerprint::new(code, &starter));
+        assert_eq!(copy.matches(&reference), Some(100));
+    }
+
+    #[test]
+    fn a_short_solution_matches_only_an_exact_copy() {
+        let starter = builtin("exactly-once").unwrap().exercise().starter;
+        let emit = "node.emit({ type: 'charge', order })";
+        let partial = starter
+            .replace("waiting: []", "waiting: [], done: {}")
+            .replace(emit, &format!("if (!node.state.done[order]) {emit}\nnode.state.done[order] = true"));
+        let compare =
+            |other: &str| Fingerprint::new(&partial, &starter).matches(&Fingerprint::new(other, &starter));
+        assert_eq!(compare(&format!("// Mine.\n{partial};")), Some(100));
+        assert_eq!(compare(&partial.replace("done", "seen")), None);
+    }
+
+    #[test]
+    fn independent_solutions_do_not_match() {
+        let mut count = 0;
+        for builtin in BUILTINS {
+            let (root, starter) = (env!("CARGO_MANIFEST_DIR"), builtin.exercise().starter);
+            let folder = format!("{root}/../lab/exercises/{:02}-{}", builtin.number, builtin.slug);
+            let mut seen: Vec<Fingerprint> = vec![];
+            for file in std::fs::read_dir(folder).unwrap().flatten() {
+                // The no-op variant is the reference solution with a few lines added.
+                let name = file.file_name().into_string().unwrap();
+                if name.ends_with(".js") && name != "solution-no-op.js" {
+                    let own = Fingerprint::new(&std::fs::read_to_string(file.path()).unwrap(), &starter);
+                    assert!(seen.iter().all(|other| other.matches(&own).is_none()), "{:?}", file.path());
+                    count += seen.len();
+                    seen.push(own);
+                }
+            }
+        }
+        assert!(count >= 10, "only {count} pairs");
     }
 }

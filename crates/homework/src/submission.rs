@@ -6,7 +6,7 @@ use faultline_i18n::tr;
 use faultline_lessons::Lesson;
 use serde::{Deserialize, Serialize};
 
-use crate::{Assignment, Item, StudentId};
+use crate::{Assignment, Hints, Item, StudentId};
 
 /// The value of `format`, which tells a submission from other JSON files.
 const FORMAT: &str = "faultline-homework";
@@ -30,6 +30,8 @@ pub struct Answer {
     /// The student's [tag](StudentId::lab_variant), which gives away a copied file in which only the ID was changed.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub variant: Option<u32>,
+    /// Whether hints were available. For a puzzle, this also selects the variant.
+    pub hints: Hints,
 }
 
 impl Answer {
@@ -42,6 +44,11 @@ impl Answer {
     /// Records a student's source code for an exercise.
     pub fn from_code(student: &StudentId, code: String) -> Answer {
         Answer { code, variant: Some(student.lab_variant()), ..Answer::default() }
+    }
+
+    /// Returns `true` if the answer has this student's tag.
+    pub fn is_by(&self, student: &StudentId) -> bool {
+        self.variant == Some(student.lab_variant())
     }
 
     /// Returns the site-relative URL of the puzzle `slug` in this answer's language.
@@ -86,6 +93,17 @@ pub struct Submission {
     pub assignment: Assignment,
     /// The work on each item that the student attempted.
     pub answers: BTreeMap<Item, Answer>,
+}
+
+/// The answers in a file, sorted by what continuing from it should do with them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Import {
+    /// The answers to items that have no saved work.
+    pub new: Vec<(Item, Answer)>,
+    /// The code that differs from the saved code. Only the student can tell which is better.
+    pub conflicts: Vec<(Item, Answer)>,
+    /// The number of answers that were saved under another ID. Loading one would give it this ID's tag.
+    pub foreign_count: usize,
 }
 
 #[derive(Deserialize)]
@@ -137,6 +155,23 @@ impl Submission {
         let Submission { student, assignment, answers } = self;
         let file = File { format: FORMAT, version: VERSION, student, assignment, answers };
         serde_json::to_string_pretty(&file).expect("items serialize as string keys") + "\n"
+    }
+
+    /// Compares the answers with the `saved` work of the same student. Saved moves are always kept, because only
+    /// wins are saved.
+    pub fn import(&self, saved: impl Fn(&Item, Hints) -> Option<Answer>) -> Import {
+        let mut import = Import::default();
+        for (item, answer) in &self.answers {
+            match saved(item, answer.hints) {
+                _ if !answer.is_by(&self.student) => import.foreign_count += 1,
+                None => import.new.push((item.clone(), answer.clone())),
+                Some(saved) if item.is_exercise() && saved.code != answer.code => {
+                    import.conflicts.push((item.clone(), answer.clone()));
+                }
+                Some(_) => {}
+            }
+        }
+        import
     }
 
     /// Returns a name for the file, such as `week-3-ana.json`.

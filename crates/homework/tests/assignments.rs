@@ -3,8 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_homework::{
-    Answer, Assignment, AssignmentError, Item, Options, Outcome, Review, StudentId, Submission, grade_puzzle,
-    played_moves, student_puzzle,
+    Answer, Assignment, AssignmentError, Hints, Import, Item, Options, Outcome, Review, StudentId,
+    Submission, grade_puzzle, played_moves, student_puzzle,
 };
 use faultline_lessons::{Lesson, Variant, content};
 
@@ -116,21 +116,40 @@ fn a_student_is_graded_out_of_the_items_that_they_draw() {
 #[test]
 fn an_id_selects_a_variant_and_only_its_moves_win() {
     let (puzzle, item) = (puzzle(&[0, 1, 2]), item("puzzle/charge-her-twice"));
-    let mut pars = BTreeSet::new();
-    for student in (0..20).map(|n| id(&format!("s{n}"))) {
-        let own = student_puzzle(&puzzle, &student);
-        let par = own.puzzle.as_ref().unwrap().par as usize;
-        pars.insert(par);
-        assert_eq!(own.steps.len(), 1);
-        for made in 0..3 {
-            let answer = answer(&puzzle, &student, &SOLUTION[made..]);
-            let is_solved = grade_puzzle(&puzzle, &item, &student, &answer).outcome == Outcome::Solved;
-            assert_eq!(is_solved, made + par == 4, "{student}, from move {made}");
+    // Each variant has its own par, and no ID gets hints for a variant that is graded without them.
+    for (hints, expected) in [(Hints::On, vec![4]), (Hints::Off, vec![2, 3])] {
+        let mut pars = BTreeSet::new();
+        for student in (0..10).map(|n| id(&format!("s{n}"))) {
+            let own = student_puzzle(&puzzle, &student, hints);
+            let par = own.puzzle.as_ref().unwrap().par as usize;
+            pars.insert(par);
+            assert_eq!(own.steps.len(), 1);
+            for made in 0..3 {
+                let answer = Answer { hints, ..answer(&puzzle, &student, &SOLUTION[made..]) };
+                let is_solved = grade_puzzle(&puzzle, &item, &student, &answer).outcome == Outcome::Solved;
+                assert_eq!(is_solved, made + par == 4, "{student}, from move {made}");
+            }
+            let played = played_moves(&own, &answer(&puzzle, &student, &SOLUTION[4 - par..])).unwrap();
+            assert!(played.len() == par && played.is_sorted_by_key(|it| it.end), "{played:?}");
         }
-        let played = played_moves(&own, &answer(&puzzle, &student, &SOLUTION[4 - par..])).unwrap();
-        assert!(played.len() == par && played.is_sorted_by_key(|it| it.end), "{played:?}");
+        assert_eq!(Vec::from_iter(pars), expected);
     }
-    assert_eq!(pars, BTreeSet::from([2, 3, 4]));
+}
+
+#[test]
+fn a_file_neither_overwrites_work_nor_brings_in_a_classmates() {
+    let code = |student: &str, code: &str| Answer::from_code(&id(student), code.to_owned());
+    let [new, same, older, copied] = ["lab/new", "lab/same", "lab/older", "lab/copied"].map(item);
+    let answers = BTreeMap::from([
+        (new.clone(), code("ana", "a")),
+        (same.clone(), code("ana", "saved")),
+        (older.clone(), code("ana", "b")),
+        (copied, code("bo", "c")),
+    ]);
+    let file = Submission { student: id("ana"), assignment: assignment(options()).unwrap(), answers };
+    let import = file.import(|item, _| [&same, &older].contains(&item).then(|| code("ana", "saved")));
+    let (new, conflicts) = (vec![(new, code("ana", "a"))], vec![(older, code("ana", "b"))]);
+    assert_eq!(import, Import { new, conflicts, foreign_count: 1 });
 }
 
 #[test]
@@ -154,7 +173,7 @@ fn a_mark_links_to_the_student_and_their_moves() {
     let (puzzle, item, student) = (puzzle(&[]), item("puzzle/charge-her-twice"), id("Ana & Bo #1"));
     let huge = answer(&puzzle, &student, &["pay"].repeat(100_000));
     assert_eq!(grade_puzzle(&puzzle, &item, &student, &huge).link, None);
-    let answer = answer(&puzzle, &student, &SOLUTION);
+    let answer = Answer { hints: Hints::Off, ..answer(&puzzle, &student, &SOLUTION) };
     let link = grade_puzzle(&puzzle, &item, &student, &answer).link.unwrap();
     assert_eq!(Review::from_link(&link), Some(Review { student, item, answer }));
 }

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::io::Write;
 
 use faultline_homework::{
-    Answer, Assignment, Gradebook, Item, Options, Outcome, Roster, Row, Status, StudentId, Submission,
-    grade_exercise, grade_puzzle,
+    Answer, Assignment, Gradebook, Hints, Item, Options, Outcome, Roster, Row, Status, StudentId, Submission,
+    Titles, grade_exercise, grade_puzzle,
 };
 use faultline_lab::exercise::{builtin, reference_solutions};
 use faultline_lessons::player::move_keys;
@@ -125,9 +125,44 @@ fn a_file_cannot_choose_its_own_assignment() {
     let (ana, bo) = (file("ana", &week, &[PUZZLE]), file("bo", &shorter, &[PUZZLE]));
     for book in [grade(None, &[&bo, &ana]), grade(Some(&week), &[&bo])] {
         assert_eq!(book.assignment(), Some(&week));
-        assert_row(&book.rows()[0], Status::OtherAssignment, 1, "different assignment");
+        assert_row(
+            &book.rows()[0],
+            Status::OtherAssignment,
+            1,
+            "different assignment, which has other items.",
+        );
         assert_eq!(book.rows()[0].marks[1].outcome, Outcome::Missing);
     }
+}
+
+#[test]
+fn only_changes_that_affect_a_grade_make_another_assignment() {
+    let week = |title: &str, options| Assignment::with_options(title, vec![item(PUZZLE)], options).unwrap();
+    let due = |due: &str| Options { due: due.to_owned(), instructions: due.to_owned(), ..Options::default() };
+    let other = week("Week 2", Options { weights: [(item(PUZZLE), 2)].into(), ..Options::default() });
+    let (first, extended) = (week("Week 1", due("Monday")), week("Week 1", due("Friday")));
+    let files = [file("ana", &first, &[PUZZLE]), file("bo", &extended, &[PUZZLE]), file("eve", &other, &[])];
+    for given in [Some(&extended), None] {
+        let rows = grade(given, &files.each_ref().map(String::as_str)).rows();
+        assert_row(&rows[0], Status::Graded, 1, "");
+        assert_row(&rows[1], Status::Graded, 1, "");
+        assert_row(&rows[2], Status::OtherAssignment, 0, "which has the title “Week 2”, other points.");
+    }
+}
+
+#[test]
+fn work_with_hints_does_not_count_without_them() {
+    let with_hints = assignment("Week 1", &[PUZZLE, ECHO]);
+    let options = Options { hides_hints: true, ..Options::default() };
+    let without = Assignment::with_options("Week 1", with_hints.items().to_vec(), options).unwrap();
+    let hinted = file("ana", &without, &[PUZZLE, ECHO]);
+    assert_row(&grade(Some(&without), &[&hinted]).rows()[0], Status::Rejected, 0, "with hints on");
+
+    let mut unaided = Submission::parse(&hinted).unwrap();
+    unaided.answers.values_mut().for_each(|answer| answer.hints = Hints::Off);
+    let row = |given| grade(Some(given), &[&unaided.to_json()]).rows().remove(0);
+    assert_row(&row(&without), Status::Graded, 2, "");
+    assert_row(&row(&with_hints), Status::OtherAssignment, 2, "which has hints off");
 }
 
 #[test]
@@ -169,7 +204,24 @@ fn code_earns_credit_for_each_stage_that_it_passes() {
         assert_eq!((row.status, row.score > 0.0), (Status::Graded, reason == "Passes 2 of"));
         assert!(row.marks[0].reason.contains(reason), "{}", row.marks[0].reason);
     }
-    assert!(rows[1].marks[0].link.as_ref().unwrap().contains("&student=bo&"));
+    assert!(rows[1].marks[0].link.as_ref().unwrap().contains("?student=bo&"));
+}
+
+#[test]
+fn stages_that_the_starter_code_passes_earn_nothing() {
+    let week = assignment("Week 1", &["lab/exactly-once"]);
+    let starter = builtin("exactly-once").unwrap().exercise().starter;
+    let deduplicating = starter
+        .replace("waiting: []", "waiting: [], done: new Set()")
+        .replace("node.emit(", "if (!node.state.done.has(order) && node.state.done.add(order)) node.emit(");
+    let files =
+        [code_file("ana", &week, &format!("{starter}// Mine.")), code_file("bo", &week, &deduplicating)];
+    let rows = grade(None, &files.each_ref().map(String::as_str)).rows();
+    for (row, (credit, reason)) in rows.iter().zip([(0.0, "Passes 1 of 4"), (1.0 / 3.0, "Passes 2 of 4")]) {
+        let mark = &row.marks[0];
+        assert!(mark.credit == credit && mark.reason.starts_with(reason), "{mark:?}");
+        assert!(mark.reason.contains("The starter code passes 1 stage,"), "{}", mark.reason);
+    }
 }
 
 /// Renames things, changes the layout and reorders the functions.
@@ -194,9 +246,9 @@ fn disguised_copies_are_flagged_and_keep_their_score() {
         (0..).zip(extras).map(|(n, extra)| code_file(&format!("s{n}"), &week, &format!("{echo}{extra}")));
     let files: Vec<String> = files.collect();
     let rows = grade(None, &Vec::from_iter(files.iter().map(String::as_str))).rows();
-    assert_row(&rows[0], Status::SimilarCode, 1, "100% match with that of s1");
-    assert_row(&rows[1], Status::SimilarCode, 1, "100% match with that of s0");
-    assert_row(&rows[2], Status::SimilarCode, 1, "match with a reference solution");
+    assert_row(&rows[0], Status::SimilarCode, 1, "matches that of s1 (100% similar)");
+    assert_row(&rows[1], Status::SimilarCode, 1, "matches that of s0 (100% similar)");
+    assert_row(&rows[2], Status::SimilarCode, 1, "matches a reference solution");
     assert_row(&rows[3], Status::Graded, 1, "");
     assert_row(&rows[4], Status::Graded, 1, "");
 }
@@ -294,15 +346,30 @@ fn a_canvas_gradebook_gets_the_scores_of_those_who_handed_them_in() {
         Points Possible,,,,,15.00,(read only)\r\n\"Pérez, Ana\",11,007,ana@example.edu,A,,\r\n\
         \"Li, Bo\",12,008,bo,A,,\r\n\"Roy, Cleo\",13,009,cleo,A,EX,\r\n\"Student, Test\",14,,f00,A,,\r\n";
     let roster = Roster::parse(csv.as_bytes()).unwrap();
-    let filled = roster.fill("Week 1", &rows);
+    let filled = roster.fill("Week 1", &rows, &Titles::new());
     assert_eq!(filled.csv, csv.replace(".edu,A,,", ".edu,A,7.5,"));
     assert_eq!((filled.missing, filled.unmatched.len()), (vec!["Roy, Cleo".to_owned()], 2));
     assert!(filled.unmatched[0].starts_with("Li, Bo handed in") && filled.unmatched[1].contains("ID zed"));
 
-    let added = roster.fill("Week 2", &rows).csv;
+    let added = roster.fill("Week 2", &rows, &Titles::new()).csv;
     for part in ["(77),Week 2,Current Score", "15.00,2,(read only)", ".edu,A,,1,\r\n"] {
         assert!(added.contains(part), "{added}");
     }
+}
+
+#[test]
+fn a_gradebook_tells_flagged_unreadable_and_missing_files_apart() {
+    let week = assignment("Week 1", &[PUZZLE]);
+    let copied = file("zed", &week, &[PUZZLE]).replace("\"zed\"", "\"ana\"");
+    let rows =
+        grade_zip(&zip(&[("ana_11_900_a.json", &copied), ("bo_12_901_b.json", "{"), ("c.pdf", "%PDF")]));
+    let csv = "Student,ID,SIS Login ID,Section\r\nAna,11,ana,A\r\nBo,12,bo,A\r\nCleo,13,cleo,A\r\n";
+    let titles = [(item(PUZZLE), "Twice".to_owned())].into();
+    let filled = Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &titles);
+    assert_eq!(filled.missing, ["Cleo"]);
+    assert_eq!(filled.unreadable, ["Bo: This file can’t be graded: it’s cut off."]);
+    assert_eq!(filled.flagged[0], "Ana: Twice: The moves were saved under another ID.");
+    assert!(filled.flagged.len() == 2 && filled.flagged[1].starts_with("c.pdf: "), "{:?}", filled.flagged);
 }
 
 #[test]
@@ -313,7 +380,7 @@ fn moodle_worksheets_and_gradebooks_get_the_scores() {
         ("Bo Li_502_assignsubmission_file_first.json", &file("bo", &week, &[])),
         ("Bo Li_502_assignsubmission_file_second.json", &file("bo", &week, &[PUZZLE])),
     ]));
-    let fill = |csv: &str| Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows);
+    let fill = |csv: &str| Roster::parse(csv.as_bytes()).unwrap().fill("Week 1", &rows, &Titles::new());
     let worksheet = fill(
         "\u{feff}Identifier,\"Full name\",\"Email address\",Status,Grade,\"Maximum Grade\"\n\
          \"Participant 501\",\"Ana Pérez\",ana@example.edu,Submitted,,\"5,00\"\n\

@@ -198,6 +198,8 @@ impl Draft {
             file.flatten().unwrap_or_else(|| listed.clone())
         });
         let weight = move || self.options.with(|it| it.weights.get(&item.get_value()).copied().unwrap_or(1));
+        let is_invalid = Memo::new(move |_| !(1..=Assignment::MAX_WEIGHT).contains(&weight()));
+        let error = || alert(tr!("Enter a whole number from 1 to {max}.", max = Assignment::MAX_WEIGHT));
         let set_weight = move |text: String| {
             self.options
                 .update(|it| _ = it.weights.insert(item.get_value(), text.trim().parse().unwrap_or(0)));
@@ -212,7 +214,7 @@ impl Draft {
                 <input
                     class="input" type="text" inputmode="numeric" autocomplete="off" value=untrack(weight)
                     aria-label=move || tr!("Points for {title}", title = title.get())
-                    aria-invalid=move || (!(1..=Assignment::MAX_WEIGHT).contains(&weight())).then_some("true")
+                    aria-invalid=move || is_invalid.get().then_some("true")
                     on:input=move |event| set_weight(event_target_value(&event))
                 />
                 <small aria-hidden="true">{tr!("pts")}</small>
@@ -222,6 +224,7 @@ impl Draft {
                 >
                     {Icon::Close.view()}
                 </button>
+                {move || is_invalid.get().then(error)}
             </li>
         }
     }
@@ -272,6 +275,10 @@ impl Draft {
             Ok(assignment) => links(&assignment),
             Err(_) if self.items.with(Vec::is_empty) => {
                 view! { <p class="homework-empty">{tr!("Pick at least one item to get a link.")}</p> }
+            }
+            // The field has an alert of its own.
+            Err(reason @ AssignmentError::InvalidWeight) => {
+                view! { <p class="homework-empty">{tr!("There’s no link yet: {reason}.")}</p> }
             }
             Err(reason) => alert(tr!("There’s no link yet: {reason}.")),
         };

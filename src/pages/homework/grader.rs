@@ -3,7 +3,11 @@
 use std::collections::VecDeque;
 
 use faultline_chunk::chunk;
-use faultline_homework::{Gradebook, Item, Mark, Outcome, Task, load_exercise, mark_exercise};
+use faultline_homework::{
+    Gradebook, Item, Mark, Outcome, Task, load_exercise, mark_exercise, needs_starter_report,
+};
+use faultline_lab::exercise::Exercise;
+use faultline_lab::judge::Report;
 use js_sys::Date;
 
 use crate::lab::store_assigned_exercise;
@@ -122,8 +126,32 @@ impl Grader {
             (exercise.clone(), task.answer.code.clone(), task.student.lab_variant());
         let on_done = move |result| {
             let mark = match result {
-                Ok(report) => mark_exercise(&judged, &task, &report),
+                Ok(report) if needs_starter_report(&report) => {
+                    let (exercise, task) = (judged.clone(), task.clone());
+                    // The worker that has just answered must be gone before the next one starts.
+                    return leptos::task::spawn_local(async move {
+                        self.judge_starter(exercise, task, report, generation);
+                    });
+                }
+                Ok(report) => mark_exercise(&judged, &task, &report, None),
                 Err(LabError::Code(error)) => Mark::new(Outcome::Unsolved, error.message),
+                Err(LabError::Other(reason)) => Mark::ungraded(&reason),
+            };
+            self.finish(generation, mark);
+        };
+        self.lab.judge(exercise, code, variant, |_, _| {}, on_done);
+    }
+
+    /// Finds out which stages the starter code passes, and then marks the student's `report`.
+    fn judge_starter(self, exercise: Exercise, task: Task, report: Report, generation: u32) {
+        if self.generation.get_value() != generation {
+            return;
+        }
+        let (judged, code, variant) = (exercise.clone(), exercise.starter.clone(), report.variant);
+        let on_done = move |result| {
+            let mark = match result {
+                Ok(starter) => mark_exercise(&judged, &task, &report, Some(&starter)),
+                Err(LabError::Code(_)) => mark_exercise(&judged, &task, &report, None),
                 Err(LabError::Other(reason)) => Mark::ungraded(&reason),
             };
             self.finish(generation, mark);

@@ -30,8 +30,8 @@ struct Page {
     assignment: Memo<Option<Assignment>>,
     /// The LMS's gradebook and the name of its file.
     roster: RwSignal<Option<(String, Roster)>>,
-    /// The headings of the CSV's columns, once the listings have loaded.
-    csv_titles: StoredValue<Titles>,
+    /// The items' titles, once the listings have loaded.
+    titles: RwSignal<Titles>,
 }
 
 pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
@@ -43,7 +43,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         rows: Memo::new(move |_| grader.book.with(Gradebook::rows)),
         assignment: Memo::new(move |_| grader.book.with(|book| book.assignment().cloned())),
         roster: RwSignal::new(None),
-        csv_titles: StoredValue::new(Titles::new()),
+        titles: RwSignal::new(Titles::new()),
     };
     grader.update(|book| book.set_assignment(page.given.get_untracked()));
     let has_rows = Memo::new(move |_| page.rows.with(|rows| !rows.is_empty()));
@@ -88,7 +88,8 @@ impl Page {
         let is_busy = Memo::new(move |_| self.grader.progress.with(Option::is_some));
         let result = Memo::new(move |_| {
             let assignment = self.assignment.get().filter(|_| !is_busy.get())?;
-            self.rows.with(|rows| (!rows.is_empty()).then(|| roster.fill(assignment.title(), rows)))
+            let titles = self.titles.get();
+            self.rows.with(|rows| (!rows.is_empty()).then(|| roster.fill(assignment.title(), rows, &titles)))
         });
         let download = move |_| {
             let Some(FilledRoster { csv, .. }) = result.get_untracked() else { return };
@@ -104,13 +105,14 @@ impl Page {
             None => {
                 view! { <p>{tr!("The scores will be filled in once the students’ files are graded.")}</p> }
             }
-            Some(FilledRoster { column, filled, missing, unmatched, .. }) => view! {
+            Some(FilledRoster { column, filled, missing, unreadable, flagged, unmatched, .. }) => view! {
                 <p>
                     {trn!("{n} score filled in.", "{n} scores filled in.", filled)}" "
                     {tr!("The column is “{column}”.")}
                 </p>
-                {list(tr!("No readable file"), missing)}
-                {list(tr!("Check before importing"), unmatched)}
+                {list(tr!("No file found"), missing)}
+                {list(tr!("Unreadable file"), unreadable)}
+                {list(tr!("Check before importing"), [unmatched, flagged].concat())}
             },
         };
         let is_pending = move || result.with(Option::is_none);
@@ -210,7 +212,7 @@ impl Page {
         let download = move |_| {
             // Excel needs the byte order mark to read the file as UTF-8.
             let saved = book.with_untracked(|book| {
-                let csv = book.to_csv(&self.csv_titles.get_value());
+                let csv = book.to_csv(&self.titles.get_untracked());
                 save_file(&book.csv_name(), &format!("\u{feff}{csv}"), "text/csv")
             });
             self.error.set(saved.err());
@@ -258,7 +260,7 @@ impl Page {
 
     fn table(self, items: &[Item], listings: &Listings) -> View {
         let described = || items.iter().map(|item| listings.describe(item));
-        self.csv_titles.set_value(described().map(|it| (it.item, it.title)).collect());
+        self.titles.set(described().map(|it| (it.item, it.title)).collect());
         let headings = described().map(|it| view! { <th scope="col" class="homework-mark">{it.title}</th> });
         let headings = headings.collect_view();
         let titles = StoredValue::new(described().map(|it| (it.item, it.title)).collect::<Titles>());
@@ -351,7 +353,7 @@ fn table_row(row: Row, is_pending: bool, items: &[Item], titles: &Titles) -> Vie
 }
 
 fn mark_view(mark: &Mark, title: &str) -> View {
-    let is_partial = mark.outcome == Outcome::Unsolved && mark.credit > 0.0;
+    let is_partial = mark.is_partial();
     let class =
         format!("homework-badge {}{}", outcome_class(mark.outcome), if is_partial { " partial" } else { "" });
     let share = is_partial.then(|| format!("{}%", (100.0 * mark.credit).round() as u32));

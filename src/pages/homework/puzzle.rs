@@ -57,7 +57,7 @@ fn player(assigned: Rc<Assigned>) -> View {
         sandbox: None,
         left_tab_label: tr!("Lesson"),
     });
-    let saved = storage::answer(&assigned.student, &assigned.item);
+    let saved = storage::answer(&assigned.student, &assigned.item, assigned.assignment.hints());
     // The moves of another translation can't be checked here, but the assignment's page does that.
     let was_saved = saved.is_some_and(|it| {
         it.language != assigned.puzzle.lang || assigned.grade(&it).outcome == Outcome::Solved
@@ -76,7 +76,7 @@ fn player(assigned: Rc<Assigned>) -> View {
             Err(reason) => problem.set(Some(reason)),
         };
         let notice = (move || problem.get().map(not_saved)).into_view();
-        let lesson = student_puzzle(&assigned.puzzle, &assigned.student);
+        let lesson = student_puzzle(&assigned.puzzle, &assigned.student, assigned.assignment.hints());
         view! { <AssignedPane lesson on_solved on_leave=move || navigate(&back) notice/> }
     });
     view! { <Player heading first=Pane::Lesson header left/> }
@@ -89,12 +89,13 @@ impl Assigned {
 
     /// Stores the moves if the teacher's replay will accept them, so that a grade is never a surprise.
     fn save(&self, moves: Vec<String>) -> Result<(), String> {
-        let answer = Answer::from_moves(&self.student, &self.puzzle, moves);
+        let hints = self.assignment.hints();
+        let answer = Answer { hints, ..Answer::from_moves(&self.student, &self.puzzle, moves) };
         let mark = self.grade(&answer);
         if mark.outcome != Outcome::Solved {
             return Err(mark.reason);
         }
-        let is_stored = storage::save_answer(&self.student, &self.item, &answer);
+        let is_stored = storage::save_answer(&self.student, &self.item, hints, &answer);
         is_stored.then_some(()).ok_or_else(|| tr!("This browser’s storage is blocked or full.").to_owned())
     }
 }

@@ -45,8 +45,10 @@ pub fn view(mut url: PageUrl, review: Review) -> View {
             };
             lesson::fetch_code(&lesson, LessonPart::Steps).await?;
             session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(reason)| reason)?;
-            let (variant, mark) =
-                (student_puzzle(&lesson, &student), grade_puzzle(&lesson, &item, &student, &answer));
+            let (variant, mark) = (
+                student_puzzle(&lesson, &student, answer.hints),
+                grade_puzzle(&lesson, &item, &student, &answer),
+            );
             let moves = played_moves(&variant, &answer).unwrap_or_default();
             let script = answer.moves[..moves.len()].join("\n");
             document().set_title(&format!("{student} · {} · Faultline", variant.title));

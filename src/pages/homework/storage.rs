@@ -1,7 +1,8 @@
 //! Students' work in local storage. It's kept per ID, because students may share a browser, and not per
-//! assignment, so that a corrected link loses nothing.
+//! assignment, so that a corrected link loses nothing. Work with and without hints is kept apart, because anyone can
+//! edit a link to turn them on.
 
-use faultline_homework::{Answer, Assignment, Item, StudentId, Submission};
+use faultline_homework::{Answer, Assignment, Hints, Import, Item, StudentId, Submission};
 use web_sys::Storage;
 
 use crate::lab::{SavedWork, store_assigned_exercise};
@@ -14,8 +15,16 @@ fn storage() -> Option<Storage> {
     window().local_storage().ok().flatten()
 }
 
-fn answer_key(student: &StudentId, item: &Item) -> String {
-    format!("faultline.homework:{student}:{item}")
+/// Returns the name under which a student's work is stored. An ID has no capitals, so it can't imitate the suffix.
+pub fn owner(student: &StudentId, hints: Hints) -> String {
+    match hints {
+        Hints::On => student.to_string(),
+        Hints::Off => format!("{student}:NO-HINTS"),
+    }
+}
+
+fn answer_key(owner: &str, item: &Item) -> String {
+    format!("faultline.homework:{owner}:{item}")
 }
 
 fn link_key(id: &str) -> String {
@@ -69,46 +78,63 @@ pub fn set_current_student(student: Option<&StudentId>) -> bool {
 }
 
 /// Returns the answer to hand in. For an exercise, that's the last code that passed, or else the draft.
-pub fn answer(student: &StudentId, item: &Item) -> Option<Answer> {
+pub fn answer(student: &StudentId, item: &Item, hints: Hints) -> Option<Answer> {
+    let owner = owner(student, hints);
     match lab_slug(item) {
-        None => serde_json::from_str(&storage()?.get_item(&answer_key(student, item)).ok()??).ok(),
+        None => serde_json::from_str(&storage()?.get_item(&answer_key(&owner, item)).ok()??).ok(),
         Some(slug) => {
-            let work = SavedWork::load(Some(student.as_str()), &slug);
-            work.passed.or(work.draft).map(|code| Answer::from_code(student, code))
+            let work = SavedWork::load(Some(&owner), &slug);
+            work.passed.or(work.draft).map(|code| Answer { hints, ..Answer::from_code(student, code) })
         }
     }
 }
 
-/// Stores an answer. Code becomes the exercise's draft, and the lab keeps the previous draft. Returns `false` if
-/// storage is blocked or full.
-pub fn save_answer(student: &StudentId, item: &Item, answer: &Answer) -> bool {
+/// Stores an answer as the one to hand in under links with these `hints`. Any code that it replaces becomes an earlier
+/// draft in the lab. Returns `false` if storage is blocked or full.
+pub fn save_answer(student: &StudentId, item: &Item, hints: Hints, answer: &Answer) -> bool {
+    let owner = owner(student, hints);
     match lab_slug(item) {
         None => {
             let (Some(storage), Ok(json)) = (storage(), serde_json::to_string(answer)) else { return false };
-            storage.set_item(&answer_key(student, item), &json).is_ok()
+            storage.set_item(&answer_key(&owner, item), &json).is_ok()
         }
         Some(slug) => {
-            let mut work = SavedWork::load(Some(student.as_str()), &slug);
-            if let Some(draft) = work.draft.replace(answer.code.clone()).filter(|draft| *draft != answer.code)
-            {
-                work.set_aside(&draft);
+            let mut work = SavedWork::load(Some(&owner), &slug);
+            // `set_aside` might forget an older draft to make room.
+            for code in [work.passed.take(), work.draft.replace(answer.code.clone())].into_iter().flatten() {
+                work.earlier_drafts.retain(|earlier| *earlier != code);
+                work.earlier_drafts.push(code);
             }
-            work.save(Some(student.as_str()), &slug)
+            work.save(Some(&owner), &slug)
         }
     }
 }
 
 /// Collects a student's work on the items that they drew. Any other work stays in storage.
+///
+/// If a teacher turns hints on, the work so far carries over. It never does in the other direction.
 pub fn submission(student: &StudentId, assignment: &Assignment) -> Submission {
-    let items = assignment.items_for(student);
-    let answers = items.into_iter().filter_map(|item| Some((item.clone(), answer(student, item)?)));
-    Submission { student: student.clone(), assignment: assignment.clone(), answers: answers.collect() }
+    let hints = assignment.hints();
+    let carry_over = |item: &Item| {
+        let unaided = answer(student, item, Hints::Off)?;
+        // If this fails, the answer is still handed in, and only the lab's editor lacks it.
+        save_answer(student, item, hints, &unaided);
+        Some(unaided)
+    };
+    let find = |item: &Item| Some((item.clone(), answer(student, item, hints).or_else(|| carry_over(item))?));
+    let answers = assignment.items_for(student).into_iter().filter_map(find).collect();
+    Submission { student: student.clone(), assignment: assignment.clone(), answers }
 }
 
-/// Adds the work in a file to this browser's, and switches to its ID. Puzzles that were solved here keep their
-/// moves. Returns `false` if storage is blocked or full.
-pub fn restore(Submission { student, answers, .. }: &Submission) -> bool {
-    let is_kept = |item: &Item| !item.is_exercise() && answer(student, item).is_some();
-    answers.iter().all(|(item, answer)| is_kept(item) || save_answer(student, item, answer))
-        && set_current_student(Some(student))
+/// Stores each answer under the hints that it was made with. Returns `false` if storage is blocked or full.
+pub fn save_answers(student: &StudentId, answers: &[(Item, Answer)]) -> bool {
+    answers.iter().all(|(item, answer)| save_answer(student, item, answer.hints, answer))
+}
+
+/// Adds a file's answers to the items that have no work in this browser, and switches to its ID. Returns `None` if
+/// storage is blocked or full.
+pub fn restore(submission: &Submission) -> Option<Import> {
+    let student = &submission.student;
+    let import = submission.import(|item, hints| answer(student, item, hints));
+    (save_answers(student, &import.new) && set_current_student(Some(student))).then_some(import)
 }

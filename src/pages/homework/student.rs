@@ -1,7 +1,7 @@
 //! The student's page: their ID, the state of each item, and the file to hand in.
 
 use faultline_homework::{
-    Assignment, AssignmentError, Gradebook, Item, Mark, Outcome, StudentId, Submission,
+    Answer, Assignment, AssignmentError, Gradebook, Hints, Import, Item, Mark, Outcome, StudentId, Submission,
 };
 use leptos::ev;
 use web_sys::File;
@@ -24,6 +24,8 @@ struct Desk {
     grader: Grader,
     /// The result of the last action: a confirmation or an error.
     message: RwSignal<Option<Result<String, String>>>,
+    /// The code in the last opened file that differs from this browser's, until the student chooses between them.
+    conflicts: RwSignal<Vec<(Item, Answer)>>,
     /// The submission that `grader` holds.
     checked: StoredValue<Option<Submission>>,
 }
@@ -34,6 +36,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         assignment: RwSignal::new(assignment.ok()),
         student: RwSignal::new(storage::current_student()),
         grader: Grader::new(),
+        conflicts: RwSignal::new(vec![]),
         checked: StoredValue::new(None),
     };
     desk.check_work();
@@ -70,7 +73,11 @@ impl Desk {
     }
 
     fn reload(self) {
-        self.student.set(storage::current_student());
+        let student = storage::current_student();
+        if self.student.with_untracked(|shown| *shown != student) {
+            self.conflicts.set(vec![]);
+        }
+        self.student.set(student);
         self.check_work();
     }
 
@@ -101,18 +108,74 @@ impl Desk {
             let restored = parsed
                 .map_err(|reason| tr!("{name} can’t be opened: {reason}.", name = file.name()))
                 .and_then(|submission| {
-                    storage::restore(&submission).then_some(submission).ok_or_else(storage_error)
+                    Ok((storage::restore(&submission).ok_or_else(storage_error)?, submission))
                 });
-            self.message.set(Some(restored.map(|Submission { student, assignment, .. }| {
-                let message = tr!("Loaded the work of {student} on “{title}”.", title = assignment.title());
-                if self.assignment.with_untracked(Option::is_none) {
-                    replace_url(&assignment_url("", &assignment));
-                    self.assignment.set(Some(assignment));
-                }
-                message
-            })));
+            let (Import { conflicts, foreign_count, .. }, Submission { student, assignment, .. }) =
+                match restored {
+                    Ok(restored) => restored,
+                    Err(reason) => return self.message.set(Some(Err(reason))),
+                };
+            self.message.set(match foreign_count {
+                0 => conflicts.is_empty().then(|| {
+                    Ok(tr!("Loaded the work of {student} on “{title}”.", title = assignment.title()))
+                }),
+                count => Some(Err(trn!(
+                    "{n} answer in the file was saved under another ID, so it wasn’t loaded.",
+                    "{n} answers in the file were saved under another ID, so they weren’t loaded.",
+                    count
+                ))),
+            });
+            if self.assignment.with_untracked(Option::is_none) {
+                replace_url(&assignment_url("", &assignment));
+                self.assignment.set(Some(assignment));
+            }
             self.reload();
+            self.conflicts.set(conflicts);
         });
+    }
+
+    /// Renders the choice between this browser's code and a file's, if they differ.
+    fn conflict_view(self, listings: Listings) -> View {
+        let resolve = move |item: &Item, answer: Option<&Answer>| {
+            if let (Some(answer), Some(student)) = (answer, self.student.get_untracked()) {
+                let is_saved = storage::save_answer(&student, item, answer.hints, answer);
+                let done = tr!(
+                    "Loaded the file’s code. To get your other code back, open the exercise and choose Earlier draft."
+                );
+                self.message.set(Some(is_saved.then(|| done.to_owned()).ok_or_else(storage_error)));
+            }
+            self.conflicts.update(|conflicts| conflicts.retain(|(other, _)| other != item));
+            self.check_work();
+            focus_on(".homework-hand-in .btn.p");
+        };
+        let question = move |(item, answer): (Item, Answer)| {
+            let (title, kept) = (listings.describe(&item).title, item.clone());
+            view! {
+                <div class="homework-notice unsolved" role="alert">
+                    <p>{tr!("The file’s code for “{title}” differs from the code in this browser, which hasn’t been changed.")}</p>
+                    <div class="homework-actions">
+                        <button type="button" class="btn" on:click=move |_| resolve(&kept, None)>{tr!("Keep this browser’s code")}</button>
+                        <button type="button" class="btn" on:click=move |_| resolve(&item, Some(&answer))>{tr!("Use the file’s code")}</button>
+                    </div>
+                </div>
+            }
+        };
+        (move || self.conflicts.get().into_iter().map(&question).collect_view()).into_view()
+    }
+
+    /// Renders a note if the student has work that doesn't count, because it was done with hints.
+    fn hinted_work_view(self, assignment: &Assignment, student: &StudentId) -> View {
+        let (assignment, student) = (assignment.clone(), student.clone());
+        let note = move || {
+            // Opening a file changes the saved work, and always sets this signal.
+            self.conflicts.track();
+            let has = |item, hints| storage::answer(&student, item, hints).is_some();
+            let is_hinted = |item| has(item, Hints::On) && !has(item, Hints::Off);
+            (!assignment.allows_hints() && assignment.items_for(&student).into_iter().any(is_hinted)).then(|| view! {
+                <p class="homework-notice unsolved">{tr!("Work that you did under a link with hints is still saved there, but doesn’t count here.")}</p>
+            })
+        };
+        note.into_view()
     }
 
     fn download(self) {
@@ -178,20 +241,30 @@ impl Desk {
             let earned = |(mark, weight): (&Mark, &u32)| mark.credit * f64::from(*weight);
             marks.with(|marks| marks.iter().flatten().zip(&weights).map(earned).fold(0.0, |a, b| a + b))
         });
+        let summary = move || match self.grader.progress.with(Option::is_some) {
+            true => tr!("Checking your work…").to_owned(),
+            false => format!(
+                "{} · {}",
+                tr!("{solved} of {total} solved", solved = solved()),
+                points(score.get(), out_of)
+            ),
+        };
         view! {
             <p class="homework-student">
                 <span>{tr!("Working as")}" "<b>{student.as_str()}</b></span>
                 <button type="button" class="btn" on:click=move |_| self.set_student(None)>{tr!("Change ID")}</button>
             </p>
+            {self.hinted_work_view(assignment, student)}
             {items}
             <section class="homework-card homework-hand-in" aria-label=tr!("Hand in")>
-                <h2>{move || tr!("{solved} of {total} solved", solved = solved())}" · "{move || points(score.get(), out_of)}</h2>
+                <h2>{summary}</h2>
                 <progress max=out_of value=move || score.get() aria-hidden="true"></progress>
                 <p>{tr!("Your work is saved in this browser only. To hand it in, download your file and send it the way your teacher asked. The same file lets you continue on another device.")}</p>
                 <p class="homework-actions">
                     <button type="button" class="btn p" on:click=move |_| self.download()>{tr!("Download my file")}</button>
                     {self.open_button()}
                 </p>
+                {self.conflict_view(listings.clone())}
                 {self.message_view()}
             </section>
         }
@@ -233,6 +306,11 @@ impl Desk {
             move || outcome() == Some(Outcome::Ungraded) && self.grader.progress.with(Option::is_some);
         let badge = move || {
             let outcome = outcome()?;
+            if mark.with(|mark| mark.as_ref().is_some_and(Mark::is_partial)) {
+                return Some(
+                    view! { <span class="homework-badge unsolved partial">{tr!("Partial credit")}</span> },
+                );
+            }
             let label = if is_checking() { tr!("Checking…") } else { outcome_label(outcome) };
             Some(view! { <span class=format!("homework-badge {}", outcome_class(outcome))>{label}</span> })
         };
@@ -300,10 +378,13 @@ fn solve_url(assignment: &Assignment, item: &Item, student: &StudentId) -> Strin
         }
     };
     let encode = js_sys::encode_uri_component;
-    let (owner, variant) = (encode(student.as_str()), student.lab_variant());
-    let hidden = if assignment.allows_hints() { "answers" } else { "answers,hints" };
+    let (owner, variant) = (encode(&storage::owner(student, assignment.hints())), student.lab_variant());
+    let hidden = if assignment.allows_hints() { "answers,share" } else { "answers,share,hints" };
     let back = encode(&format!("homework/?saved={}", assignment.id()));
-    format!("{page}owner={owner}&variant={variant}&hide={hidden}&back={back}")
+    let (student, title) = (encode(student.as_str()), encode(assignment.title()));
+    format!(
+        "{page}owner={owner}&student={student}&assignment={title}&variant={variant}&hide={hidden}&back={back}"
+    )
 }
 
 fn storage_error() -> String {

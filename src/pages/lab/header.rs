@@ -17,10 +17,12 @@ pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
         Some(url) => (url, tr!("Back to the assignment")),
         None => ("lab/".to_owned(), tr!("All exercises")),
     };
-    // The grading page names the student whose code it opens.
-    let kicker = match query_parameter("student") {
-        Some(student) => view! { <b class="lab-student">{tr!("Code by {student}")}</b> },
-        None => view! { <b>{tr!("Code lab")}</b> },
+    let kicker = match (query_parameter("student"), query_parameter("assignment")) {
+        (Some(student), _) if workspace.is_review => {
+            view! { <b class="lab-student">{tr!("Code by {student}")}</b> }
+        }
+        (Some(student), Some(assignment)) => view! { <b class="lab-student">{student}" · "{assignment}</b> },
+        _ => view! { <b>{tr!("Code lab")}</b> },
     };
     let sheet_button = move |target: Sheet, icon: Icon, label: &'static str| {
         let is_open = move || sheet.get() == Some(target);
@@ -40,8 +42,10 @@ pub fn view(workspace: Workspace, sheet: RwSignal<Option<Sheet>>) -> View {
             <a class="btn square quiet" href=back aria-label=back_label title=back_label>{Icon::Back.view()}</a>
             <div class="top-title">{kicker}<h1>{title}</h1></div>
             {tabs(workspace)}
-            {sheet_button(Sheet::Share, Icon::Share, tr!("Share"))}
-            <span class="lab-wide">{sheet_button(Sheet::Embed, Icon::Embed, tr!("Embed"))}</span>
+            {workspace.allows(Feature::Share).then(|| view! {
+                {sheet_button(Sheet::Share, Icon::Share, tr!("Share"))}
+                <span class="lab-wide">{sheet_button(Sheet::Embed, Icon::Embed, tr!("Embed"))}</span>
+            })}
             <button
                 type="button" class="btn quiet details" aria-label=tr!("Details")
                 aria-pressed=move || session.details.get().to_string()

@@ -89,12 +89,13 @@ fn solution(workspace: Workspace) -> View {
 
 fn offer(workspace: Workspace, run: Rc<Run>) -> View {
     let code = consent::describe(&run);
+    let decline = if workspace.is_review { tr!("Cancel") } else { tr!("Keep my draft") };
     view! {
         {code}
-        <p>{tr!("It will replace your draft in the editor. You can undo that.")}</p>
+        <p hidden=workspace.is_review>{tr!("It will replace your draft in the editor. You can undo that.")}</p>
         <div class="lab-actions">
             <button type="button" class="btn p" on:click=move |_| workspace.accept(Run::clone(&run))>{tr!("Run this code")}</button>
-            <button type="button" class="btn" on:click=move |_| workspace.close_panel()>{tr!("Keep my draft")}</button>
+            <button type="button" class="btn" on:click=move |_| workspace.close_panel()>{decline}</button>
         </div>
     }
 }

@@ -60,6 +60,8 @@ pub struct WorkspaceSignals {
     pub problem: RwSignal<Option<LabError>>,
     /// The panel that covers the stage.
     pub panel: RwSignal<Option<Panel>>,
+    /// Whether a teacher is reading a student's code. Nothing is then loaded from storage or saved to it.
+    pub is_review: bool,
     /// The owner and slug under which `work` is stored.
     storage_key: StoredValue<(Option<String>, String)>,
     /// Whether the code may run without a click. A teacher's starter code may not, until the first one.
@@ -70,12 +72,15 @@ pub struct WorkspaceSignals {
 
 impl Workspace {
     /// Restores the saved work on the exercise at `lab/<page>/`.
-    pub fn new(session: Session, page: &str, exercise: Exercise) -> Workspace {
+    pub fn new(session: Session, page: &str, exercise: Exercise, has_linked_run: bool) -> Workspace {
         let slug = if page == CUSTOM { format!("{CUSTOM}/{}", exercise.slug) } else { page.to_owned() };
         let owner = query_parameter("owner");
+        let is_review = has_linked_run && owner.is_none() && query_parameter("student").is_some();
         let unsaved = visit::take(UNSAVED_KEY);
         let is_saved = unsaved.is_none();
-        let work = unsaved.unwrap_or_else(|| SavedWork::load(owner.as_deref(), &slug));
+        let work = unsaved
+            .or_else(|| (!is_review).then(|| SavedWork::load(owner.as_deref(), &slug)))
+            .unwrap_or_default();
         let chosen = work.workload.as_deref().filter(|_| page == BLANK);
         let exercise = chosen.and_then(|workload| exercise::blank(Some(workload))).unwrap_or(exercise);
         let workspace = Workspace::from_signals(WorkspaceSignals {
@@ -84,7 +89,8 @@ impl Workspace {
             editor: Editor::new(work.draft.as_ref().unwrap_or(&exercise.starter)),
             exercise: RwSignal::new(exercise),
             builtin: exercise::builtin(page),
-            is_trusted: StoredValue::new(page != CUSTOM),
+            is_trusted: StoredValue::new(page != CUSTOM && !is_review),
+            is_review,
             work: RwSignal::new(work),
             is_saved: RwSignal::new(is_saved),
             replacement: RwSignal::new(None),
@@ -148,6 +154,9 @@ impl Workspace {
     /// Changes the saved work. Storage is read first, so that another tab's changes to other fields are kept.
     pub fn save(self, change: impl Fn(&mut SavedWork)) {
         self.work.update(&change);
+        if self.is_review {
+            return;
+        }
         let (owner, slug) = self.storage_key.get_value();
         let mut stored = self.work.get_untracked();
         if self.is_saved.get_untracked() {
@@ -271,6 +280,10 @@ impl Workspace {
 
     /// Asks whether to run the code in a run from a link or a file.
     pub fn offer(self, run: Run) {
+        if let Some(config) = Config::from_scenario(&run.scenario).filter(|_| self.is_review) {
+            self.is_trusted.set_value(false);
+            self.editor.reset(&config.source);
+        }
         self.show(Some(Panel::Consent(Rc::new(run))));
         request_animation_frame(|| _ = focus_on(".lab-panel h2"));
     }
@@ -346,7 +359,7 @@ impl Workspace {
     /// Shows `panel`, or else the stage. Leaving the question about shared code declines it.
     pub fn show(self, panel: Option<Panel>) {
         let is_consent = |panel: &Option<Panel>| matches!(panel, Some(Panel::Consent(_)));
-        if self.panel.with_untracked(is_consent) && !is_consent(&panel) {
+        if self.panel.with_untracked(is_consent) && !is_consent(&panel) && !self.is_review {
             super::consent::clear_fragment();
         }
         if panel.is_some() {

@@ -1,7 +1,7 @@
 //! The list of pages in the site.
 
 use anyhow::{Result, anyhow};
-use faultline_homework::Assignment;
+use faultline_homework::{Assignment, Item, Options};
 
 use super::{Page, guide, lab};
 
@@ -20,14 +20,16 @@ pub fn all_pages() -> Result<Vec<Page>> {
 }
 
 /// Implements [`faultline_lessons::EncodeAssignment`].
-fn encode_assignment(title: &str, items: &[String]) -> Option<String> {
-    let items = items.iter().map(|item| item.parse().ok()).collect::<Option<_>>()?;
-    Some(Assignment::new(title, items).ok()?.to_link())
+fn encode_assignment(title: &str, items: &[(String, u32)]) -> Option<String> {
+    let parse = |(item, points): &(String, u32)| Some((item.parse::<Item>().ok()?, *points));
+    let weighted: Vec<_> = items.iter().map(parse).collect::<Option<_>>()?;
+    let items = weighted.iter().map(|(item, _)| item.clone()).collect();
+    let options = Options { weights: weighted.into_iter().collect(), ..Options::default() };
+    Some(Assignment::with_options(title, items, options).ok()?.to_link())
 }
 
 #[cfg(test)]
 mod tests {
-    use faultline_homework::Item;
     use faultline_lab::exercise::builtin;
 
     use super::*;
@@ -48,6 +50,14 @@ mod tests {
             let posted = assignment("homework/");
             assert_eq!(posted, assignment("homework/new/"));
             for item in posted.items() {
+                let line = week
+                    .split("<li>")
+                    .find(|line| line.contains(&format!("/{}/\"", item.slug())) && line.contains(" pt"));
+                assert!(
+                    line.unwrap().contains(&format!(" · {} pt", posted.weight(item))),
+                    "{item}: {line:?}"
+                );
+                assert_eq!(item.is_exercise(), posted.weight(item) > 2, "{item}");
                 if let Item::Exercise(slug) = item {
                     let title =
                         builtin(slug).unwrap_or_else(|| panic!("no exercise {slug}")).exercise().title;

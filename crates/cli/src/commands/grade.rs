@@ -34,7 +34,8 @@ pub struct Args {
     /// Print this gradebook from Canvas or Moodle with the scores filled in.
     #[arg(long, value_name = "CSV")]
     gradebook: Option<PathBuf>,
-    /// Act as a Gradescope autograder: grade DIR/submission and write DIR/results/results.json.
+    /// Act as a Gradescope autograder: grade DIR/submission for the uploader in DIR/submission_metadata.json,
+    /// and write DIR/results/results.json.
     #[arg(
         long,
         value_name = "DIR",
@@ -60,15 +61,15 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
     }
     grade(&mut book, &mut puzzles);
     let (rows, title) = (book.rows(), book.assignment().map_or("", Assignment::title));
-    let filled = roster.map(|roster| roster.fill(title, &rows));
+    let titles = titles(&book, &mut puzzles);
+    let filled = roster.map(|roster| roster.fill(title, &rows, &titles));
     if json {
         print_json(&json!({ "assignment": book.assignment(), "rows": rows, "gradebook": filled }))?;
     } else if let Some(filled) = &filled {
         print(&filled.csv);
-        let notes = rows.iter().flat_map(|row| row.notes.iter().map(|note| format!("{}: {note}", row.file)));
-        report(filled, notes);
+        report(filled);
     } else {
-        print(&book.to_csv(&titles(&book, &mut puzzles)));
+        print(&book.to_csv(&titles));
     }
     let is_matched = filled.is_none_or(|filled| filled.missing.is_empty() && filled.unmatched.is_empty());
     Ok(Outcome::from_passed(is_matched && rows.iter().all(|row| row.status == Status::Graded)))
@@ -164,13 +165,12 @@ fn titles(book: &Gradebook, puzzles: &mut Puzzles) -> Titles {
 }
 
 /// Lists what the gradebook's CSV can't show on standard error.
-fn report(
-    FilledRoster { column, filled, missing, unmatched, .. }: &FilledRoster,
-    notes: impl Iterator<Item = String>,
-) {
-    let missing = missing.iter().map(|name| format!("missing: {name}"));
-    let unmatched = unmatched.iter().map(|note| format!("unmatched: {note}"));
-    for line in notes.chain(missing).chain(unmatched).chain([format!("scores in “{column}”: {filled}")]) {
+fn report(FilledRoster { column, filled, missing, unreadable, flagged, unmatched, .. }: &FilledRoster) {
+    let lists =
+        [("flagged", flagged), ("unreadable", unreadable), ("missing", missing), ("unmatched", unmatched)];
+    let lines =
+        lists.into_iter().flat_map(|(label, list)| list.iter().map(move |it| format!("{label}: {it}")));
+    for line in lines.chain([format!("scores in “{column}”: {filled}")]) {
         // Students choose their files' names, which must not take over the terminal.
         eprintln!("{}", line.replace(char::is_control, " "));
     }

@@ -12,12 +12,18 @@ use crate::{Lesson, content};
 const PLAN: &str = include_str!("../../../content/plan.txt");
 /// The most puzzles in one week's assignment.
 const MAX_PUZZLES: usize = 5;
+/// The number of puzzles up to which a week is filled with those that have no variants.
+const MIN_PUZZLES: usize = 3;
+/// The points for a puzzle that is the same for everyone, whose moves can be copied.
+const PUZZLE_POINTS: u32 = 1;
+const VARIANT_PUZZLE_POINTS: u32 = 2;
+const EXERCISE_POINTS: u32 = 10;
 
-/// A function that encodes an assignment's title and items, such as `puzzle/<slug>` and `lab/<slug>`, as a link to
-/// `homework/`. It returns `None` if they aren't a valid assignment.
+/// A function that encodes an assignment's title and items, such as `puzzle/<slug>` and `lab/<slug>`, with their points,
+/// as a link to `homework/`. It returns `None` if they aren't a valid assignment.
 ///
 /// The caller supplies it because the homework crate, which owns the format, depends on this one.
-pub type EncodeAssignment = fn(title: &str, items: &[String]) -> Option<String>;
+pub type EncodeAssignment = fn(title: &str, items: &[(String, u32)]) -> Option<String>;
 
 /// One block of `content/plan.txt`.
 struct Week {
@@ -121,7 +127,8 @@ impl Week {
         });
         let mut ranked: Vec<(bool, usize)> = candidates.collect();
         ranked.sort_unstable();
-        ranked.truncate(MAX_PUZZLES);
+        let with_variants = ranked.partition_point(|(is_fixed, _)| !is_fixed);
+        ranked.truncate(with_variants.clamp(MIN_PUZZLES, MAX_PUZZLES));
         ranked.sort_unstable_by_key(|(_, index)| *index);
         ranked.into_iter().map(|(_, index)| campaign[index].as_slice()).collect()
     }
@@ -134,19 +141,31 @@ impl Week {
         encode: EncodeAssignment,
     ) -> String {
         let (mut items, mut list) = (vec![], vec![]);
+        let details = |kind: &str, points: u32| {
+            format!(
+                "<small>{} · {points} {}</small>",
+                text.html(kind),
+                text.html(if points == 1 { msg!("pt") } else { msg!("pts") })
+            )
+        };
         for versions in self.puzzles(campaign) {
             let puzzle = versions.iter().find(|it| it.lang == text.language).unwrap_or(&versions[0]);
             let language = if puzzle.lang.is_empty() { "en" } else { &puzzle.lang };
             let (slug, name) = (escape(&puzzle.slug), escape(&puzzle.title));
-            items.push(format!("puzzle/{}", puzzle.slug));
-            list.push(format!("<li><a href=\"puzzles/{slug}/\" lang=\"{language}\">{name}</a></li>"));
+            let (kind, points) = match versions[0].puzzle.as_ref().is_some_and(|it| !it.variants.is_empty()) {
+                true => (msg!("Has variants"), VARIANT_PUZZLE_POINTS),
+                false => (msg!("Same for everyone"), PUZZLE_POINTS),
+            };
+            let details = details(kind, points);
+            items.push((format!("puzzle/{}", puzzle.slug), points));
+            list.push(format!(
+                "<li><a href=\"puzzles/{slug}/\" lang=\"{language}\">{name}</a> {details}</li>"
+            ));
         }
         if let Some((slug, name)) = self.exercise {
-            let (name, kind) = (escape(name), text.html(msg!("Code lab")));
-            items.push(format!("lab/{slug}"));
-            list.push(format!(
-                "<li><a href=\"lab/{slug}/\" lang=\"en\">{name}</a> <small>{kind}</small></li>"
-            ));
+            let (name, details) = (escape(name), details(msg!("Code lab"), EXERCISE_POINTS));
+            items.push((format!("lab/{slug}"), EXERCISE_POINTS));
+            list.push(format!("<li><a href=\"lab/{slug}/\" lang=\"en\">{name}</a> {details}</li>"));
         }
         let actions = encode(title, &items).map(|link| {
             let student = escape(&link);
@@ -208,9 +227,6 @@ mod tests {
         };
         let campaign: Vec<_> = (0..8).map(puzzle).collect();
         let picked = weeks().next().unwrap().puzzles(&campaign);
-        assert_eq!(
-            picked.iter().map(|versions| &*versions[0].slug).collect::<Vec<_>>(),
-            ["1", "2", "3", "4", "7"]
-        );
+        assert_eq!(picked.iter().map(|versions| &*versions[0].slug).collect::<Vec<_>>(), ["1", "2", "7"]);
     }
 }
