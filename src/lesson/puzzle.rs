@@ -15,6 +15,7 @@ use super::read_json;
 use super::step::Explanation;
 use crate::language;
 use crate::location::{is_puzzle_page, query_parameter};
+use crate::progress::ProgressStore;
 use crate::session::Severity;
 use crate::shell::copy_to_clipboard;
 use crate::ui::*;
@@ -158,12 +159,15 @@ fn result(player: LessonPlayer) -> View {
     let progress = untrack(|| player.with(|runner| runner.progress().clone()));
     let attack =
         progress.attacks.values().next().filter(|_| progress.stars > 0).map(|moves| move_keys(moves));
-    let summary = match &attack {
-        Some(moves) => {
-            tr!("Your last win took {count} moves. Par is {par}.", count = moves.len(), par = puzzle.par)
+    let summary = match attack.as_ref().map(Vec::len) {
+        Some(count) if count == puzzle.par as usize => {
+            tr!("You won in {count} moves. No shorter win exists.")
         }
+        Some(count) => tr!("You won in {count} moves. It can be done in {par}.", par = puzzle.par),
         None => tr!("You skipped this one. Come back to it any time.").to_owned(),
     };
+    let takeaway = lesson.steps.last().filter(|_| attack.is_some()).map(|step| blocks(&step.explanation));
+    let store = ProgressStore::provide();
     let (campaign, slug) = (fetch_campaign(), lesson.slug.clone());
     let next = Memo::new(move |_| {
         let entry = campaign.get().into_iter().skip_while(|entry| entry.slug != slug).nth(1);
@@ -175,14 +179,22 @@ fn result(player: LessonPlayer) -> View {
             None => ("puzzles/".to_owned(), tr!("All puzzles").to_owned()),
         }
     });
+    let tally = move || {
+        let entries = Some(campaign.get()).filter(|entries| is_puzzle_page() && !entries.is_empty())?;
+        let won = entries.iter().filter(|entry| store.lesson(&entry.slug).stars > 0).count();
+        let text = tr!("{won} of {count} puzzles won", count = entries.len());
+        Some(view! { <p class="lesson-quiet">{text}</p> })
+    };
     request_animation_frame(|| _ = focus_on(".puzzle-result h1"));
     view! {
         <div class="summary puzzle-result">
             {stars(progress.stars)}
             <h1 class="lesson-step-title" tabindex="-1">{lesson.title.clone()}</h1>
             <p>{summary}</p>
+            {takeaway.map(|text| view! { <div class="lesson-why lesson-prose">{text}</div> })}
             <a id="go" class="go" href=move || next.get().0>{move || next.get().1}</a>
             {attack.filter(|_| is_puzzle_page()).map(|moves| sharing(player, &moves))}
+            {tally}
             <p class="puzzle-links">
                 <button type="button" class="btn quiet" on:click=move |_| player.send(Input::Open(0))>{tr!("Play again")}</button>
                 <a href="puzzles/">{tr!("Map of puzzles")}</a>
@@ -207,7 +219,10 @@ fn sharing(player: LessonPlayer, moves: &[&str]) -> View {
         view! { <button type="button" class="btn" on:click=copy>{label}</button> }
     };
     let status = move || match copied.get() {
-        Some(true) => tr!("Link copied."),
+        Some(true) if link.with(|url| url.contains("?solution=")) => {
+            tr!("Copied a link that plays your moves.")
+        }
+        Some(true) => tr!("Copied a link with your score, but not your moves."),
         Some(false) => tr!("Copy this link."),
         None => "",
     };
