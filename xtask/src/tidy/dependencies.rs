@@ -54,6 +54,10 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-lab",
         ],
     ),
+    (
+        "faultline-maelstrom",
+        &["faultline-i18n", "faultline-model", "faultline-sim", "faultline-check", "faultline-trace"],
+    ),
     ("faultline", LIBRARIES),
     ("faultline-cli", LIBRARIES),
     ("xtask", LIBRARIES),
@@ -75,6 +79,7 @@ const LIBRARIES: &[&str] = &[
     "faultline-lessons",
     "faultline-lab",
     "faultline-homework",
+    "faultline-maelstrom",
 ];
 
 /// Browser-only dependencies. They are banned in `crates/` because that code also runs natively.
