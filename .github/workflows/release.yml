@@ -1,0 +1,82 @@
+# Builds the `faultline` command for each platform. Pushing a tag such as v0.2.0 attaches the archives and their
+# checksums to a draft release, which a maintainer then publishes. A manual run only builds and tests them.
+name: Release
+
+on:
+  push:
+    tags: ["v*"]
+  workflow_dispatch:
+
+permissions:
+  contents: read
+
+defaults:
+  run:
+    shell: bash
+
+jobs:
+  build:
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each target is built on its own platform, so that the job can run the result. The Linux binaries need
+        # a glibc at least as new as the builder's, so they use the oldest image.
+        include:
+          - { os: ubuntu-22.04, target: x86_64-unknown-linux-gnu }
+          - { os: ubuntu-22.04-arm, target: aarch64-unknown-linux-gnu }
+          - { os: macos-15, target: aarch64-apple-darwin }
+          - { os: macos-15-intel, target: x86_64-apple-darwin }
+          - { os: windows-2025, target: x86_64-pc-windows-msvc }
+    runs-on: ${{ matrix.os }}
+    timeout-minutes: 90
+    env:
+      NAME: faultline-${{ matrix.target }}
+      CARGO_PROFILE_NATIVE_STRIP: symbols
+      # Windows users then don't need the Visual C++ runtime.
+      CARGO_TARGET_X86_64_PC_WINDOWS_MSVC_RUSTFLAGS: -C target-feature=+crt-static
+    steps:
+      # Lessons and exercises are compiled into the binary, and must have the same bytes everywhere.
+      - run: git config --global core.autocrlf false
+      - uses: actions/checkout@v5
+      - uses: actions/setup-python@v6
+        with:
+          python-version: "3.13"
+      - run: cargo build --locked --profile native --package faultline-cli
+      - name: Collect the files
+        run: |
+          mkdir -p "$NAME/docs"
+          cp "target/native/faultline$SUFFIX" LICENSE-APACHE LICENSE-MIT README.md "$NAME"
+          cp docs/*.md "$NAME/docs"
+          cp -R examples "$NAME"
+        env:
+          SUFFIX: ${{ runner.os == 'Windows' && '.exe' || '' }}
+      - name: Test an example node
+        run: >
+          "$NAME/faultline" test -w broadcast --time-limit 10 --nemesis partition --nemesis-interval 2
+          --bin python examples/python/broadcast.py
+      - if: runner.os != 'Windows'
+        run: tar -czf "$NAME.tar.gz" "$NAME"
+      - if: runner.os == 'Windows'
+        run: 7z a "$NAME.zip" "$NAME"
+      - uses: actions/upload-artifact@v4
+        with:
+          name: ${{ env.NAME }}
+          path: ${{ env.NAME }}.${{ runner.os == 'Windows' && 'zip' || 'tar.gz' }}
+          if-no-files-found: error
+
+  release:
+    if: github.event_name == 'push'
+    needs: build
+    runs-on: ubuntu-latest
+    timeout-minutes: 10
+    permissions:
+      contents: write
+    steps:
+      - uses: actions/download-artifact@v5
+        with:
+          merge-multiple: true
+      - run: sha256sum faultline-* > SHA256SUMS
+      - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes faultline-* SHA256SUMS
+        env:
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
