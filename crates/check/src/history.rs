@@ -8,6 +8,7 @@ pub(crate) mod edn;
 pub(crate) mod entry;
 mod error;
 mod eventual;
+mod kafka;
 mod operations;
 pub(crate) mod record;
 mod simulated;
@@ -18,7 +19,7 @@ use serde::Serialize;
 
 use crate::spec::{Atom, Call, Model, Output};
 
-pub use analysis::{Analysis, Details, Findings, Options, Report, Verdict};
+pub use analysis::{Analysis, Details, Findings, Options, Report, Verdict, Witness};
 pub use error::{HistoryError, HistoryErrorKind};
 pub use workload::Workload;
 

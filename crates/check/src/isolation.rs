@@ -70,6 +70,9 @@ pub enum Isolation {
     ReadUncommitted,
     /// Also forbids aborted reads, intermediate reads and circular information flow (G1).
     ReadCommitted,
+    /// Also forbids lost updates, and cycles in which no two anti-dependencies are adjacent (Cerone and
+    /// Gotsman, *Analysing Snapshot Isolation*, 2016).
+    SnapshotIsolation,
     /// Forbids all dependency cycles.
     Serializable,
     /// Also requires the serial order to respect real time.
@@ -78,9 +81,10 @@ pub enum Isolation {
 
 impl Isolation {
     /// Every level, from weakest to strongest.
-    pub const ALL: [Isolation; 4] = [
+    pub const ALL: [Isolation; 5] = [
         Isolation::ReadUncommitted,
         Isolation::ReadCommitted,
+        Isolation::SnapshotIsolation,
         Isolation::Serializable,
         Isolation::StrictSerializable,
     ];
@@ -90,6 +94,7 @@ impl Isolation {
         match self {
             Isolation::ReadUncommitted => "read-uncommitted",
             Isolation::ReadCommitted => "read-committed",
+            Isolation::SnapshotIsolation => "snapshot-isolation",
             Isolation::Serializable => "serializable",
             Isolation::StrictSerializable => "strict-serializable",
         }
@@ -100,11 +105,42 @@ impl Isolation {
         Isolation::ALL.into_iter().find(|level| level.name() == name)
     }
 
+    /// Returns the strongest level that one of Elle's consistency models implies, so that checking it never
+    /// reports an anomaly that the model permits. Returns `None` if the model is unknown or isn't transactional.
+    pub fn implied_by(model: &str) -> Option<Isolation> {
+        if matches!(model, "strong-serializable" | "PL-SS") {
+            return Some(Isolation::StrictSerializable);
+        }
+        // These prefixes add session or real-time order to a level.
+        Some(match model.trim_start_matches("strong-").trim_start_matches("session-") {
+            "PL-1" => Isolation::ReadUncommitted,
+            "PL-2"
+            | "cursor-stability"
+            | "monotonic-view"
+            | "monotonic-atomic-view"
+            | "monotonic-snapshot-read"
+            | "consistent-view"
+            | "forward-consistent-view"
+            | "read-atomic"
+            | "update-atomic"
+            | "causal-cerone"
+            | "prefix"
+            | "parallel-snapshot-isolation"
+            | "update-serializable"
+            | "view-serializable" => Isolation::ReadCommitted,
+            "PL-SI" => Isolation::SnapshotIsolation,
+            // Adya's repeatable read differs from serializability only in predicate reads.
+            "PL-3" | "conflict-serializable" | "PL-2.99" | "repeatable-read" => Isolation::Serializable,
+            other => return Isolation::from_name(other),
+        })
+    }
+
     /// Returns the level's display name, such as "strictly serializable".
     pub fn description(self) -> &'static str {
         match self {
             Isolation::ReadUncommitted => tr!("read uncommitted"),
             Isolation::ReadCommitted => tr!("read committed"),
+            Isolation::SnapshotIsolation => tr!("snapshot isolation"),
             Isolation::Serializable => tr!("serializable"),
             Isolation::StrictSerializable => tr!("strictly serializable"),
         }
@@ -123,6 +159,9 @@ pub struct Anomaly {
     pub violates: Isolation,
     /// A description of each transaction involved, with its line number.
     pub transactions: Vec<String>,
+    /// The position of each of those transactions in the history, in invocation order from 0.
+    #[serde(skip)]
+    pub indices: Vec<usize>,
     /// The explanation. For a cycle, there is one entry per edge.
     #[serde(rename = "because")]
     pub reasons: Vec<String>,

@@ -36,7 +36,7 @@ fn names_the_recognized_workload() {
 
 #[test]
 fn exits_with_2_when_there_is_no_verdict() {
-    history("-", "0 :invoke :poll [[:poll]]\n").code(2).stdout("").stderr(contains("unknown workload"));
+    history("-", "0 :invoke :subscribe [1]\n").code(2).stdout("").stderr(contains("unknown workload"));
     history("-", "0 :invoke :broadcast 1\n0 :ok :broadcast 1\n").code(2).stdout(starts_with("-: no verdict"));
     history("--model register -", format!("{WRITE}1 :invoke :reed nil\n")).code(2).stderr(contains("-:3:"));
     history("--model tree -", WRITE).code(2).stderr(contains("expected one of register, cas-register"));

@@ -8,13 +8,13 @@ use super::entry::EntryType;
 use super::error::{HistoryError, shorten};
 use super::record::{Record, Recording};
 use super::workload::{Workload, recognize};
-use super::{History, eventual, operations};
+use super::{History, Operation, eventual, kafka, operations};
 use crate::isolation::{Anomaly, DataType, Isolation, Transactions};
 use crate::linear::{Consistency, OrderChecker, OrderVerdict};
 use crate::spec::{Atom, Model};
 
 /// The maximum number of violations listed after the first.
-const MAX_EVIDENCE: usize = 10;
+pub(super) const MAX_EVIDENCE: usize = 3;
 
 /// Settings for an [`Analysis`].
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -65,6 +65,28 @@ pub struct Findings {
     pub evidence: Vec<String>,
     /// Caveats that make the verdict less meaningful than it appears.
     pub warnings: Vec<String>,
+    /// The operations that show the violation in `summary`, in invocation order.
+    pub witnesses: Vec<Witness>,
+    /// For a set or broadcast with timestamps, how long each value took from being known to exist until
+    /// reads stopped missing it, in nanoseconds and ascending order. Jepsen calls this the stable latency.
+    pub stable_latencies: Vec<u64>,
+}
+
+/// The source lines of an operation.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct Witness {
+    /// The line of the invocation.
+    pub invoked: u32,
+    /// The line of the completion, if the operation has one.
+    pub completed: Option<u32>,
+}
+
+impl Witness {
+    /// Returns the lines of an operation, if `history` was parsed from text.
+    pub fn of(operation: &Operation, history: &History) -> Option<Witness> {
+        let completed = operation.returned.and_then(|event| history.line(event));
+        Some(Witness { invoked: history.line(operation.invoked)?, completed })
+    }
 }
 
 impl Findings {
@@ -74,13 +96,19 @@ impl Findings {
         }
     }
 
-    /// Records a violation. The first becomes the summary, and later ones are evidence.
-    pub(super) fn violation(&mut self, record: &Record<'_>, message: String) {
+    /// Records that `record` is wrong, given `causes`. The first violation becomes the summary, and its
+    /// operations the witnesses. Later ones are only listed.
+    pub(super) fn violation(&mut self, record: &Record<'_>, causes: &[&Record<'_>], message: String) {
         let line = record.last_entry().line;
         if self.verdict != Verdict::Invalid {
             (self.verdict, self.summary, self.line) = (Verdict::Invalid, message, Some(line));
-        } else if self.evidence.len() < MAX_EVIDENCE {
-            self.evidence.push(tr!("line {line}: {error}", error = message));
+            let mut operations: Vec<&Record<'_>> = causes.iter().copied().chain([record]).collect();
+            operations.sort_by_key(|operation| operation.invoked);
+            operations.dedup_by_key(|operation| operation.invoked);
+            self.witnesses = operations.iter().map(|operation| operation.witness()).collect();
+            self.evidence = operations.iter().map(|operation| operation.describe()).collect();
+        } else if self.evidence.len() < self.witnesses.len() + MAX_EVIDENCE {
+            self.evidence.push(tr!("also on line {line}: {error}", error = message));
         }
     }
 
@@ -139,6 +167,7 @@ impl Report {
                     (_, Isolation::StrictSerializable) => tr!("not strictly serializable"),
                     (Isolation::ReadUncommitted, _) => tr!("violates read uncommitted"),
                     (Isolation::ReadCommitted, _) => tr!("violates read committed"),
+                    (Isolation::SnapshotIsolation, _) => tr!("violates snapshot isolation"),
                     _ => tr!("not serializable"),
                 }
             }
@@ -175,7 +204,7 @@ impl Analysis {
         if !recording
             .records
             .iter()
-            .any(|record| matches!(record.function(), "txn" | "" | "echo" | "send" | "poll"))
+            .any(|record| matches!(record.function(), "txn" | "" | "echo" | "send" | "poll" | "assign"))
         {
             recording.split_keys()?;
         }
@@ -204,6 +233,7 @@ impl Analysis {
             }
             Workload::UniqueIds => check_per_key(&recording, &["generate"], |ops| Ok(check_unique_ids(ops)))?,
             Workload::Echo => check_per_key(&recording, &["echo"], |ops| Ok(check_echo(ops)))?,
+            Workload::Kafka => kafka::check(&recording.records)?,
         };
         let records = &recording.records;
         let succeeded = records.iter().filter(|record| record.is_ok()).count();
@@ -241,8 +271,11 @@ fn record_order_verdict(report: &mut Report, search: &OrderChecker, verdict: Ord
             findings.line = violation.blamed.and_then(|index| history.line(operations[index].returned?));
             let involved = violation.involved.iter().filter(|index| Some(**index) != violation.blamed);
             let indices = violation.blamed.iter().chain(involved);
+            let shown = indices.map(|&index| &operations[index]);
             findings.evidence =
-                indices.map(|&index| history.describe_with_lines(&operations[index])).collect();
+                shown.clone().map(|operation| history.describe_with_lines(operation)).collect();
+            findings.witnesses = shown.filter_map(|operation| Witness::of(operation, history)).collect();
+            findings.witnesses.sort_unstable();
             if !violation.shortest {
                 findings.warn(tr!(
                     "this may not be the earliest violation, because that search reached its limit"
@@ -265,7 +298,7 @@ fn warn_about_failures(records: &[Record<'_>], succeeded: usize, findings: &mut 
         return;
     }
     let mut has_succeeded: BTreeMap<&str, bool> = BTreeMap::new();
-    for record in records.iter().filter(|record| !record.function().is_empty()) {
+    for record in records.iter().filter(|record| !matches!(record.function(), "" | "crash")) {
         *has_succeeded.entry(record.function()).or_default() |= record.is_ok();
     }
     for (name, _) in has_succeeded.into_iter().filter(|(_, succeeded)| !succeeded) {
@@ -302,22 +335,24 @@ fn check_per_key(
 
 fn check_unique_ids(records: &[&Record<'_>]) -> Findings {
     let mut findings = Findings::default();
-    let mut first_lines = BTreeMap::new();
+    let mut first_uses: BTreeMap<_, &Record<'_>> = BTreeMap::new();
     for (record, id) in records.iter().filter_map(|record| Some((record, record.output()?))) {
-        if let Some(line) = first_lines.get(&id.canonical()) {
+        if let Some(&first) = first_uses.get(&id.canonical()) {
+            let line = first.last_entry().line;
             let (process, id) = (&record.call.process, shorten(&id.to_string()));
             findings.violation(
                 record,
+                &[first],
                 tr!("process {process} got the duplicate ID {id}, also returned on line {line}"),
             );
         } else {
-            first_lines.insert(id.canonical(), record.last_entry().line);
+            first_uses.insert(id.canonical(), record);
         }
     }
     findings.conclude(trn!(
         "no duplicates in {n} generated ID",
         "no duplicates in {n} generated IDs",
-        first_lines.len()
+        first_uses.len()
     ));
     findings
 }
@@ -334,7 +369,7 @@ fn check_echo(records: &[&Record<'_>]) -> Findings {
                 sent = shorten(&sent.to_string()),
                 received = shorten(&received.to_string())
             );
-            findings.violation(record, message);
+            findings.violation(record, &[], message);
         }
     }
     if records.iter().any(|record| record.status() != EntryType::Ok) {
@@ -344,25 +379,13 @@ fn check_echo(records: &[&Record<'_>]) -> Findings {
     findings
 }
 
-/// Finds the `--consistency-models` setting in the command line or test map at the top of `jepsen.log`.
-///
-/// A level that has no checker is replaced by the strongest supported level that it implies, so that
-/// anomalies it permits aren't reported.
+/// Finds the `--consistency-models` setting in the command line or test map at the top of `jepsen.log`, or in
+/// the first entry of a history that `faultline test` saved.
 fn logged_isolation(text: &str) -> Option<Isolation> {
     let (_, rest) = text.split_once("consistency-models")?;
     let mut tokens =
         rest.split(|c: char| !c.is_ascii_alphabetic() && c != '-').filter(|word| !word.is_empty());
-    let name = tokens.next()?;
-    match name.trim_start_matches("strong-session-") {
-        "snapshot-isolation"
-        | "strong-snapshot-isolation"
-        | "parallel-snapshot-isolation"
-        | "repeatable-read"
-        | "cursor-stability"
-        | "read-atomic"
-        | "monotonic-atomic-view" => Some(Isolation::ReadCommitted),
-        other => Isolation::from_name(other),
-    }
+    Isolation::implied_by(tokens.next()?)
 }
 
 fn check_transactions(
@@ -385,6 +408,10 @@ fn check_transactions(
     if let Some(anomaly) = &anomaly {
         findings.verdict = Verdict::Invalid;
         findings.summary = format!("{}: {}", anomaly.name, anomaly.meaning);
+        findings.witnesses =
+            anomaly.indices.iter().map(|&index| recording.records[index].witness()).collect();
+        findings.witnesses.sort_unstable();
+        findings.witnesses.dedup();
         let numbered = (1..).zip(&anomaly.transactions).map(|(number, text)| format!("T{number}: {text}"));
         findings.evidence = numbered.chain(anomaly.reasons.iter().cloned()).collect();
         if let Some(weaker) = Isolation::ALL.into_iter().rfind(|level| *level < anomaly.violates) {

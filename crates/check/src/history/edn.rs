@@ -15,6 +15,9 @@ use crate::spec::Atom;
 /// Nesting limit, which keeps the recursive descent from overflowing the stack.
 const MAX_DEPTH: usize = 100;
 
+/// The length from which a list of integers is kept as text, in bytes.
+const MIN_UNPARSED_BYTES: usize = 256;
+
 /// A parsed value. Tags are dropped, and lists and vectors are the same, as they are for Clojure's `=`.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum Edn<'a> {
@@ -26,6 +29,9 @@ pub(crate) enum Edn<'a> {
     Symbol(&'a str),
     String(Cow<'a, str>),
     List(Vec<Edn<'a>>),
+    /// A long list of unsigned integers that is an entry's value, as the text between its brackets. A
+    /// broadcast history holds millions of these integers, which would take 32 bytes each once parsed.
+    Integers(&'a str),
     Set(Vec<Edn<'a>>),
     Map(Vec<(Edn<'a>, Edn<'a>)>),
 }
@@ -45,8 +51,14 @@ impl<'a> Edn<'a> {
     }
 
     /// Returns the elements of a list or set.
-    pub fn elements(&self) -> Option<&[Edn<'a>]> {
-        if let Edn::List(items) | Edn::Set(items) = self { Some(items) } else { None }
+    pub fn elements(&self) -> Option<impl Iterator<Item = Cow<'_, Edn<'a>>>> {
+        let (items, text): (&[Edn<'a>], &'a str) = match self {
+            Edn::List(items) | Edn::Set(items) => (items, ""),
+            Edn::Integers(text) => (&[], text),
+            _ => return None,
+        };
+        let integers = text.split([',', ' ']).filter(|digits| !digits.is_empty());
+        Some(items.iter().map(Cow::Borrowed).chain(integers.map(|digits| Cow::Owned(Edn::Number(digits)))))
     }
 
     /// Returns the value of an integer. `5.0` counts as 5, since JSON has only one number type.
@@ -90,7 +102,9 @@ impl fmt::Display for Edn<'_> {
             Edn::Nil => return f.write_str("nil"),
             Edn::Number(text) | Edn::Symbol(text) => return f.write_str(text),
             Edn::String(text) => return write!(f, "{text:?}"),
-            Edn::List(items) => ("[", items.iter().map(Edn::to_string).collect(), "]"),
+            Edn::List(_) | Edn::Integers(_) => {
+                ("[", self.elements().into_iter().flatten().map(|item| item.to_string()).collect(), "]")
+            }
             Edn::Set(items) => ("#{", items.iter().map(Edn::to_string).collect(), "}"),
             Edn::Map(entries) => ("{", entries.iter().map(|(k, v)| format!("{k} {v}")).collect(), "}"),
         };
@@ -163,6 +177,11 @@ impl<'a> Reader<'a> {
 
     fn read_nested(&mut self, depth: usize) -> Result<Edn<'a>, SyntaxError> {
         match self.peek().filter(|_| depth < MAX_DEPTH).ok_or_else(SyntaxError::unclosed)? {
+            b'[' if depth <= 1
+                && let Some(text) = self.read_integers() =>
+            {
+                Ok(Edn::Integers(text))
+            }
             b'[' => self.read_items(b']', depth).map(Edn::List),
             b'(' => self.read_items(b')', depth).map(Edn::List),
             b'{' => {
@@ -188,6 +207,16 @@ impl<'a> Reader<'a> {
             }
             _ => self.read_scalar(),
         }
+    }
+
+    /// Consumes a vector if it's long and holds only unsigned integers.
+    fn read_integers(&mut self) -> Option<&'a str> {
+        let body = &self.rest()[1..];
+        let length = body.bytes().position(|byte| !matches!(byte, b'0'..=b'9' | b',' | b' '))?;
+        (length >= MIN_UNPARSED_BYTES && body.as_bytes()[length] == b']').then(|| {
+            self.offset += length + 2;
+            &body[..length]
+        })
     }
 
     fn read_items(&mut self, close: u8, depth: usize) -> Result<Vec<Edn<'a>>, SyntaxError> {
@@ -287,6 +316,18 @@ mod tests {
         assert_eq!(
             canonical(r#"{"b" 2, "a" "é😀"}"#, false),
             canonical(r#"{"a":"\u00e9\ud83d\ude00","b":2}"#, true)
+        );
+    }
+
+    #[test]
+    fn long_lists_of_integers_stay_unparsed_but_equal() {
+        let integers = (0..200).map(|i| i.to_string()).collect::<Vec<_>>().join(", ");
+        let vector = format!("[{integers}]");
+        assert!(matches!(Reader::new(&vector, true).read(), Ok(Edn::Integers(_))));
+        assert_eq!(canonical(&vector, true), canonical(&format!("({integers})"), false));
+        assert_eq!(
+            Reader::new(&format!("[{integers} -1]"), true).read().unwrap().as_list().unwrap().len(),
+            201
         );
     }
 

@@ -45,7 +45,7 @@ pub(crate) struct Entry<'a> {
     pub value: Edn<'a>,
     /// Whether a value was given, which distinguishes an explicit nil from a missing field.
     pub has_value: bool,
-    /// Whether the entry is marked `:final? true`.
+    /// Whether the entry is marked `:final? true`, or is the rewind that begins Kafka's final polls.
     pub is_final: bool,
     /// Nanoseconds since the test began.
     pub time: Option<i64>,
@@ -187,7 +187,7 @@ fn parse_map(map: Edn<'_>, line: u32) -> Result<Option<Entry<'_>>, HistoryError>
         key: take("key").to_atom(),
         value: take("value"),
         has_value,
-        is_final: [take("final?"), take("final")].contains(&Edn::Symbol("true")),
+        is_final: [take("final?"), take("final"), take("seek-to-beginning?")].contains(&Edn::Symbol("true")),
         time: take("time").as_integer(),
         line,
     }))

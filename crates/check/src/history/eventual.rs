@@ -3,11 +3,12 @@
 //! Reads may be stale while a test runs. The guarantee applies to the *final reads*, which Maelstrom issues
 //! after it has stopped all updates, healed the network and waited for the nodes to converge.
 
+use std::borrow::Cow;
 use std::collections::{BTreeMap, BTreeSet};
 
 use faultline_i18n::{tr, trn};
 
-use super::analysis::{Findings, Verdict};
+use super::analysis::{Findings, MAX_EVIDENCE, Verdict};
 use super::edn::Edn;
 use super::entry::{Entry, EntryType, Syntax};
 use super::error::{HistoryError, shorten};
@@ -110,10 +111,13 @@ pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<F
     let is_correct = |read: &&Record<'_>| !incorrect.contains_key(&read.invoked);
     match &counter.final_reads {
         Some(reads) if !reads.is_empty() => {
+            let correct_read = reads.iter().copied().find(is_correct);
             for read in reads {
                 let Some((value, expected)) = incorrect.get(&read.invoked) else { continue };
                 let process = &read.call.process;
-                findings.violation(read, tr!("process {process}'s final read is {value}, not {expected}"));
+                // A correct read elsewhere shows that the nodes diverged, and that no add was lost entirely.
+                let message = tr!("process {process}'s final read is {value}, not {expected}");
+                findings.violation(read, correct_read.as_slice(), message);
             }
             findings.conclude(tr!("every final read equals the sum of the adds, {total}"));
         }
@@ -137,7 +141,7 @@ pub(super) fn check_counter(records: &[&Record<'_>], syntax: Syntax) -> Result<F
         let message = tr!("a read returned {value}, which no combination of the adds can produce");
         // Maelstrom judges only final reads. Jepsen's counter workload has none, and judges every read.
         if counter.final_reads.is_none() {
-            findings.violation(read, message);
+            findings.violation(read, &[], message);
         } else if findings.verdict != Verdict::Invalid {
             findings.warn(message);
         }
@@ -251,13 +255,9 @@ pub(super) fn check_set(
 ) -> Result<Findings, HistoryError> {
     let mut findings = Findings::default();
     let set = ObjectHistory::new(records, syntax, &mut findings);
-    let elements = Elements::new(records);
-    let mut stale = BTreeSet::new();
-    for read in &set.reads {
-        if elements.is_stale(read, &mut findings)? {
-            stale.insert(read.invoked);
-        }
-    }
+    let mut elements = Elements::new(records);
+    let stale = elements.check_reads(&set.reads, &mut findings)?;
+    findings.stable_latencies = elements.stable_latencies();
     let is_complete = |read: &&Record<'_>| !stale.contains(&read.invoked);
     let reads_only_at_end =
         records.iter().all(|record| !record.is_read() || record.invoked > set.last_update);
@@ -268,8 +268,8 @@ pub(super) fn check_set(
         Some(reads) => reads.clone(),
         None => set.reads.last().copied().filter(|_| is_jepsen_set).into_iter().collect(),
     };
-    for read in final_reads.iter().filter(|read| !is_complete(read)) {
-        findings.violation(read, elements.describe_missing(read));
+    for read in final_reads.iter().filter(|read| !is_complete(read)).take(MAX_EVIDENCE + 1) {
+        elements.report_missing(read, &mut findings);
     }
     if !final_reads.is_empty() {
         if set.final_reads.is_none() && !set.trailing_reads.iter().all(is_complete) {
@@ -291,69 +291,143 @@ pub(super) fn check_set(
     Ok(findings)
 }
 
-/// The elements that clients tried to add to a set.
-struct Elements {
-    /// The status of each element's most successful add, and the event at which that add completed.
-    adds: BTreeMap<String, (EntryType, u32)>,
-    /// The acknowledged elements with their events, in event order.
-    acknowledged: Vec<(u32, String)>,
+/// A value that a client tried to add to a set. Times are in nanoseconds.
+struct Element<'r, 'a> {
+    /// The most successful attempt.
+    add: &'r Record<'a>,
+    /// The invocation event of the read that most recently marked this element as present, or 0.
+    seen_by: u32,
+    /// When the add was acknowledged or a read first returned the element, whichever came first.
+    known_at: Option<i64>,
+    /// When the last read that missed the element began.
+    missed_at: Option<i64>,
+    /// Whether the last read returned the element.
+    is_stable: bool,
 }
 
-impl Elements {
-    fn new(records: &[&Record<'_>]) -> Elements {
-        let mut adds: BTreeMap<String, (EntryType, u32)> = BTreeMap::new();
-        for add in records.iter().filter(|record| !record.is_read()) {
-            let attempt = (add.status(), add.last_event);
-            let best = adds.entry(add.call.value.canonical().into_owned()).or_insert(attempt);
-            if best.0 == EntryType::Fail || add.is_ok() && best.0 != EntryType::Ok {
-                *best = attempt;
+/// The elements that clients tried to add to a set.
+struct Elements<'r, 'a> {
+    list: Vec<Element<'r, 'a>>,
+    /// Indexes into `list`, by canonical text.
+    by_text: BTreeMap<Cow<'r, str>, usize>,
+    /// The same for small integers, which are nearly all that reads contain, and much faster to look up.
+    by_integer: Vec<Option<usize>>,
+    /// The acknowledged elements' indexes with their events, in event order.
+    acknowledged: Vec<(u32, usize)>,
+}
+
+fn as_index(value: &Edn<'_>) -> Option<usize> {
+    if let Edn::Number(digits) = value { digits.parse().ok() } else { None }
+}
+
+impl<'r, 'a> Elements<'r, 'a> {
+    fn new(records: &[&'r Record<'a>]) -> Elements<'r, 'a> {
+        let (mut list, mut by_text) = (Vec::<Element<'r, 'a>>::new(), BTreeMap::new());
+        let mut by_integer = vec![None; records.len()];
+        for &add in records.iter().filter(|record| !record.is_read()) {
+            let known_at = add.last_entry().time.filter(|_| add.is_ok());
+            let element = Element { add, seen_by: 0, known_at, missed_at: None, is_stable: false };
+            let index = *by_text.entry(add.call.value.canonical()).or_insert(list.len());
+            match list.get_mut(index) {
+                None => list.push(element),
+                Some(best) if best.add.status() == EntryType::Fail || add.is_ok() && !best.add.is_ok() => {
+                    *best = element;
+                }
+                Some(_) => {}
+            }
+            if let Some(slot) = as_index(&add.call.value).and_then(|value| by_integer.get_mut(value)) {
+                *slot = Some(index);
             }
         }
-        let acknowledged = adds.iter().filter(|(_, (status, _))| *status == EntryType::Ok);
+        let acknowledged = list.iter().enumerate().filter(|(_, element)| element.add.is_ok());
         let mut acknowledged: Vec<_> =
-            acknowledged.map(|(value, (_, event))| (*event, value.clone())).collect();
+            acknowledged.map(|(index, element)| (element.add.last_event, index)).collect();
         acknowledged.sort_unstable();
-        Elements { adds, acknowledged }
+        Elements { list, by_text, by_integer, acknowledged }
     }
 
-    fn acknowledged_before(&self, read: &Record<'_>) -> &[(u32, String)] {
+    fn find(&self, value: &Edn<'_>) -> Option<usize> {
+        let small = as_index(value).and_then(|value| *self.by_integer.get(value)?);
+        small.or_else(|| self.by_text.get(&*value.canonical()).copied())
+    }
+
+    fn acknowledged_before(&self, read: &Record<'_>) -> &[(u32, usize)] {
         &self.acknowledged[..self.acknowledged.partition_point(|(event, _)| *event < read.invoked)]
     }
 
-    /// Returns `true` if `read` misses an acknowledged element. Reports any elements it shouldn't have.
-    fn is_stale(&self, read: &Record<'_>, findings: &mut Findings) -> Result<bool, HistoryError> {
-        let mut observed = vec![];
-        let mut unexpected = None;
-        for element in read_elements(read.last_entry())? {
-            match self.adds.get(&*element.canonical()) {
-                Some(&(EntryType::Ok, event)) if event < read.invoked => observed.push(event),
-                Some((EntryType::Fail, _)) => {
-                    findings.warn(tr!("a read returned a value whose add was reported as failed"))
+    /// Returns the invocation events of the reads that miss an acknowledged element, and reports elements
+    /// that reads shouldn't have. Takes time linear in the size of the reads.
+    fn check_reads(
+        &mut self,
+        reads: &[&Record<'_>],
+        findings: &mut Findings,
+    ) -> Result<BTreeSet<u32>, HistoryError> {
+        let (mut stale, mut unexpected, mut has_failed_add) = (BTreeSet::new(), vec![], false);
+        // Going backward, these are the elements that every later read returned.
+        let mut never_missed: Vec<usize> = (0..self.list.len()).collect();
+        for (position, &read) in reads.iter().rev().enumerate() {
+            let (mut observed, mut first_unexpected) = (0, None);
+            for value in read_elements(read.last_entry())? {
+                let Some(index) = self.find(&value) else {
+                    first_unexpected.get_or_insert(value);
+                    continue;
+                };
+                let element = &mut self.list[index];
+                let is_new = std::mem::replace(&mut element.seen_by, read.invoked) != read.invoked;
+                observed +=
+                    usize::from(is_new && element.add.is_ok() && element.add.last_event < read.invoked);
+                has_failed_add |= element.add.status() == EntryType::Fail;
+                element.is_stable |= position == 0;
+                if let Some(time) = read.last_entry().time {
+                    element.known_at = Some(element.known_at.map_or(time, |known| known.min(time)));
                 }
-                Some(_) => {}
-                None => unexpected = unexpected.or(Some(element)),
+            }
+            never_missed.retain(|&index| {
+                let element = &mut self.list[index];
+                let is_present = element.seen_by == read.invoked;
+                element.missed_at = read.call.time.filter(|_| !is_present);
+                is_present
+            });
+            unexpected.extend(first_unexpected.map(|value| (read, shorten(&value.to_string()))));
+            if observed < self.acknowledged_before(read).len() {
+                stale.insert(read.invoked);
             }
         }
-        if let Some(element) = unexpected {
-            let (process, value) = (&read.call.process, shorten(&element.to_string()));
-            findings.violation(read, tr!("process {process} read {value}, which was never added"));
+        for (read, value) in unexpected.into_iter().rev() {
+            let process = &read.call.process;
+            findings.violation(read, &[], tr!("process {process} read {value}, which was never added"));
         }
-        observed.sort_unstable();
-        observed.dedup();
-        Ok(observed.len() < self.acknowledged_before(read).len())
+        if has_failed_add {
+            findings.warn(tr!("a read returned a value whose add was reported as failed"));
+        }
+        Ok(stale)
     }
 
-    fn describe_missing(&self, read: &Record<'_>) -> String {
-        let elements = read.last_entry().value.elements().unwrap_or_default();
-        let observed: BTreeSet<_> = elements.iter().map(|element| element.canonical()).collect();
-        let expected = self.acknowledged_before(read).iter().map(|(_, value)| value.as_str());
-        let missing: Vec<&str> = expected.filter(|value| !observed.contains(*value)).collect();
-        trn!(
+    /// Returns [`Findings::stable_latencies`]. The reads must have been checked.
+    fn stable_latencies(&self) -> Vec<u64> {
+        let stable = self.list.iter().filter(|element| element.is_stable);
+        let latencies = stable.filter_map(|element| {
+            let known_at = element.known_at?;
+            Some(element.missed_at.map_or(0, |missed_at| missed_at.saturating_sub(known_at).max(0) as u64))
+        });
+        let mut latencies: Vec<u64> = latencies.collect();
+        latencies.sort_unstable();
+        latencies
+    }
+
+    fn report_missing(&self, read: &Record<'_>, findings: &mut Findings) {
+        let values = read.last_entry().value.elements().into_iter().flatten();
+        let observed: BTreeSet<usize> = values.filter_map(|value| self.find(&value)).collect();
+        let missing = self.acknowledged_before(read).iter().filter(|(_, index)| !observed.contains(index));
+        let adds: Vec<&Record<'_>> = missing.map(|&(_, index)| self.list[index].add).collect();
+        let values: Vec<_> = adds.iter().map(|add| add.call.value.canonical()).collect();
+        let message = trn!(
             "process {process}'s final read is missing {n} acknowledged value: {values}",
             "process {process}'s final read is missing {n} acknowledged values: {values}",
-            missing.len(),
+            adds.len(),
             process = read.call.process,
-            values = shorten(&missing.join(", "))
-        )
+            values = shorten(&values.join(", "))
+        );
+        findings.violation(read, adds.first().copied().as_slice(), message);
     }
 }

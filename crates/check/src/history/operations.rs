@@ -1,5 +1,7 @@
 //! Interprets recorded operations as calls on a sequential object, for the linearizability checker.
 
+use std::borrow::Cow;
+
 use faultline_i18n::tr;
 
 use super::edn::Edn;
@@ -82,15 +84,18 @@ fn parse_operation(record: &Record<'_>, encoding: Encoding) -> Result<Operation,
 /// Encodes the result of reading a set as a state of [`crate::spec::Model::Set`].
 fn set_state(read: &Entry<'_>) -> Result<Option<Atom>, HistoryError> {
     let mut elements: Vec<Atom> =
-        read_elements(read)?.iter().filter_map(|element| Encoding::Element.encode(element)).collect();
+        read_elements(read)?.filter_map(|element| Encoding::Element.encode(&element)).collect();
     elements.sort_unstable();
     elements.dedup();
     Ok((!elements.is_empty()).then(|| elements.join(" ").into()))
 }
 
 /// Returns the elements that a read of a set returned. Nil is the empty set.
-pub(super) fn read_elements<'e, 'a>(read: &'e Entry<'a>) -> Result<&'e [Edn<'a>], HistoryError> {
-    read.value.elements().or((read.value == Edn::Nil).then_some(&[])).ok_or_else(|| {
+pub(super) fn read_elements<'e, 'a>(
+    read: &'e Entry<'a>,
+) -> Result<impl Iterator<Item = Cow<'e, Edn<'a>>>, HistoryError> {
+    let elements = read.value.elements();
+    (elements.is_some() || read.value == Edn::Nil).then(|| elements.into_iter().flatten()).ok_or_else(|| {
         let found = shorten(&read.value.to_string());
         HistoryError::invalid(read.line, tr!("expected the read to return a collection, found `{found}`"))
     })

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use faultline_i18n::tr;
 
 use super::MAX_OPERATIONS;
+use super::analysis::Witness;
 use super::edn::Edn;
 use super::entry::{self, Entry, EntryType, Syntax};
 use super::error::{HistoryError, HistoryErrorKind, shorten};
@@ -52,6 +53,35 @@ impl<'a> Record<'a> {
     /// Returns the completion, or the invocation if there is none.
     pub fn last_entry(&self) -> &Entry<'a> {
         self.completion.as_ref().unwrap_or(&self.call)
+    }
+
+    pub fn witness(&self) -> Witness {
+        Witness { invoked: self.call.line, completed: self.completion.as_ref().map(|entry| entry.line) }
+    }
+
+    /// Describes the operation with its source lines, for example "lines 3–4, process 1: read = [2]".
+    pub fn describe(&self) -> String {
+        let (process, function) = (&self.call.process, self.function());
+        let (input, output) = (&self.call.value, self.output().unwrap_or(&self.call.value));
+        let show = |value: &Edn<'_>| shorten(&value.to_string());
+        let call = match output.as_list() {
+            // Kafka's values repeat the function and the arguments, as in `[[:send k [0 5]]]`.
+            Some([Edn::List(op)]) if op.first().and_then(Edn::name) == Some(function) => {
+                op[1..].iter().fold(function.to_owned(), |text, argument| text + " " + &show(argument))
+            }
+            _ if *input == Edn::Nil => format!("{function} = {}", show(output)),
+            _ if input == output => format!("{function} {}", show(input)),
+            _ => format!("{function} {} = {}", show(input), show(output)),
+        };
+        let operation = match self.status() {
+            EntryType::Ok => tr!("process {process}: {call}"),
+            EntryType::Fail => tr!("process {process}: {call} (failed)"),
+            EntryType::Info | EntryType::Invoke => tr!("process {process}: {call} (outcome unknown)"),
+        };
+        match (self.call.line, self.last_entry().line) {
+            (first, last) if first != last => tr!("lines {first}–{last}, {operation}"),
+            (line, _) => tr!("line {line}, {operation}"),
+        }
     }
 }
 

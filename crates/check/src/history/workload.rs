@@ -6,6 +6,7 @@ use faultline_i18n::tr;
 
 use super::edn::Edn;
 use super::error::{HistoryError, HistoryErrorKind, shorten};
+use super::kafka;
 use super::record::{Record, Recording, is_transaction};
 use crate::isolation::DataType;
 use crate::spec::Model;
@@ -27,11 +28,13 @@ pub enum Workload {
     UniqueIds,
     /// A server that must return what it was sent.
     Echo,
+    /// Append-only logs with offsets: Maelstrom's `kafka`.
+    Kafka,
 }
 
 impl Workload {
     /// Every supported workload.
-    pub const ALL: [Workload; 13] = [
+    pub const ALL: [Workload; 14] = [
         Workload::Linearizable(Model::Register),
         Workload::Linearizable(Model::CasRegister),
         Workload::Linearizable(Model::Kv),
@@ -45,6 +48,7 @@ impl Workload {
         Workload::Broadcast,
         Workload::UniqueIds,
         Workload::Echo,
+        Workload::Kafka,
     ];
 
     /// Returns the name used on the command line and in JSON output.
@@ -58,6 +62,7 @@ impl Workload {
             Workload::Broadcast => "broadcast",
             Workload::UniqueIds => "unique-ids",
             Workload::Echo => "echo",
+            Workload::Kafka => "kafka",
         }
     }
 
@@ -90,6 +95,7 @@ impl Workload {
             Workload::Broadcast => tr!("broadcast"),
             Workload::UniqueIds => tr!("unique ID generation"),
             Workload::Echo => tr!("echo"),
+            Workload::Kafka => tr!("Kafka-style log"),
         }
     }
 }
@@ -138,9 +144,10 @@ pub(super) fn recognize(recording: &Recording<'_>) -> Result<Workload, HistoryEr
         _ if has_only(&["read", "write", "get", "put", "cas", "append", "delete"]) => {
             Workload::Linearizable(recognize_register(records, &functions, &reads)?)
         }
+        _ if has_only(&kafka::FUNCTIONS) => Workload::Kafka,
         _ if functions.contains("poll") || functions.contains("send") => {
             return Err(unknown_workload(tr!(
-                "this looks like a Kafka-style log, which has no checker here"
+                "this looks like a Kafka-style log with transactions or subscriptions, which has no checker here"
             )));
         }
         _ if functions.contains("transfer") => {
@@ -163,7 +170,7 @@ fn recognize_register(
     functions: &BTreeSet<&str>,
     reads: &[&Edn<'_>],
 ) -> Result<Model, HistoryError> {
-    let is_compound = |value: &Edn<'_>| matches!(value, Edn::List(_) | Edn::Set(_) | Edn::Map(_));
+    let is_compound = |value: &Edn<'_>| matches!(value, Edn::Map(_)) || value.elements().is_some();
     let inputs = |names: &'static [&str]| {
         records
             .iter()

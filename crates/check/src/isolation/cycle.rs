@@ -189,6 +189,12 @@ pub(super) fn find(txns: &Transactions, edges: &Edges, level: Isolation) -> Opti
     let filters = match level {
         Isolation::ReadUncommitted => &FILTERS[..1],
         Isolation::ReadCommitted => &FILTERS[1..2],
+        Isolation::SnapshotIsolation => {
+            let edges_without_pairs = separate_anti_dependencies(edges);
+            let cycle = Graph { edges: &edges_without_pairs, ..graph }.find_cycle(|_| true)?;
+            let cycle: Vec<usize> = cycle.into_iter().map(|node| node % edges.len()).collect();
+            return Some(explain(txns, edges, &cycle, level));
+        }
         Isolation::Serializable => &FILTERS[2..],
         Isolation::StrictSerializable => {
             graph.invoked_at = vec![None; txns.events];
@@ -205,6 +211,18 @@ pub(super) fn find(txns: &Transactions, edges: &Edges, level: Isolation) -> Opti
         .iter()
         .find_map(|&filter| graph.find_cycle(filter))
         .map(|cycle| explain(txns, edges, &cycle, level))
+}
+
+/// Returns a graph whose cycles are those with no two anti-dependencies in a row. Anti-dependencies lead to a
+/// second copy of their target, `edges.len()` nodes later, which has none of its own.
+fn separate_anti_dependencies(edges: &Edges) -> Edges {
+    let is_anti = |edge: &Edge| edge.kind == Dependency::ReadWrite;
+    let redirect =
+        |edge: &Edge| Edge { to: edge.to + usize::from(is_anti(edge)) * edges.len(), ..edge.clone() };
+    let originals = edges.iter().map(|outgoing| outgoing.iter().map(redirect).collect());
+    let copies =
+        edges.iter().map(|outgoing| outgoing.iter().filter(|edge| !is_anti(edge)).cloned().collect());
+    originals.chain(copies).collect()
 }
 
 fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation) -> Anomaly {
@@ -233,6 +251,9 @@ fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation
         0 if kinds.contains(&Dependency::WriteRead) => ("G1c", tr!("circular information flow")),
         0 => ("G0", tr!("a cycle of writes")),
         1 => ("G-single", tr!("a read missed a write that must precede it")),
+        _ if level == Isolation::SnapshotIsolation => {
+            ("G-nonadjacent", tr!("transactions observed writes in incompatible orders"))
+        }
         _ => ("G2-item", tr!("transactions missed each other's writes")),
     };
     Anomaly {
@@ -240,6 +261,7 @@ fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation
         meaning,
         violates: level,
         transactions: indices.iter().map(|&index| txns.describe(index)).collect(),
+        indices,
         reasons,
     }
 }

@@ -57,7 +57,7 @@ pub(super) fn dependencies(
     for index in 0..txns.list.len() {
         // Weaker levels allow non-repeatable reads.
         if let Some(anomaly) =
-            index_reads(txns, index, &mut keys).filter(|_| level >= Isolation::Serializable)
+            index_reads(txns, index, &mut keys).filter(|_| level >= Isolation::SnapshotIsolation)
         {
             return Ok(Err(anomaly));
         }
@@ -68,6 +68,11 @@ pub(super) fn dependencies(
             .reads
             .iter()
             .find_map(|(reader, values, _)| key.check_read(txns, name, *reader, values, level))
+        {
+            return Ok(Err(anomaly));
+        }
+        if let Some(anomaly) =
+            key.find_lost_update(txns, name).filter(|_| level >= Isolation::SnapshotIsolation)
         {
             return Ok(Err(anomaly));
         }
@@ -82,7 +87,7 @@ pub(super) fn dependencies(
             DataType::ListAppend if key.reads.iter().any(|(_, values, _)| !key.order.starts_with(values)) => {
             }
             DataType::ListAppend => key.add_list_edges(txns, &mut add),
-            DataType::RwRegister => key.add_register_edges(txns, level, &mut add),
+            DataType::RwRegister => key.add_register_edges(txns, name, level, &mut add),
         }
     }
     Ok(Ok(edges))
@@ -100,6 +105,7 @@ fn anomaly(
         meaning,
         violates: Isolation::ReadUncommitted,
         transactions: indices.iter().map(|&index| txns.describe(index)).collect(),
+        indices: indices.to_vec(),
         reasons: vec![reason],
     }
 }
@@ -243,6 +249,24 @@ impl KeyHistory {
         None
     }
 
+    /// Finds two transactions that read the same version and then both wrote the key.
+    fn find_lost_update(&self, txns: &Transactions, key: &Atom) -> Option<Anomaly> {
+        let mut updaters = BTreeMap::new();
+        self.reads.iter().filter(|(_, _, then_writes)| *then_writes).find_map(|(reader, values, _)| {
+            let first = *updaters.entry(values.last()).or_insert(*reader);
+            (first != *reader).then(|| {
+                let reason = tr!("T1 and T2 read the same version of {key}, and then both wrote to it");
+                anomaly(
+                    txns,
+                    "lost-update",
+                    tr!("concurrent updates both committed"),
+                    &[first, *reader],
+                    reason,
+                )
+            })
+        })
+    }
+
     fn writer(&self, value: &Atom) -> usize {
         self.writes[value].writer
     }
@@ -282,14 +306,16 @@ impl KeyHistory {
 
     /// Adds the edges implied by a register: the empty state precedes every write, and a transaction that
     /// reads and then writes a key installs the next version.
-    fn add_register_edges(&self, txns: &Transactions, level: Isolation, add: AddEdge<'_>) {
+    fn add_register_edges(&self, txns: &Transactions, name: &Atom, level: Isolation, add: AddEdge<'_>) {
         let mut successors: BTreeMap<Option<&Atom>, Vec<(&Atom, usize)>> = BTreeMap::new();
         let committed_writes: Vec<(&Atom, usize)> = self.unobserved(txns).collect();
         for (reader, values, then_writes) in &self.reads {
-            let mut own_writes =
-                self.writes.iter().filter(|(_, write)| write.writer == *reader && write.is_final);
-            if let Some((value, write)) = own_writes.next().filter(|_| *then_writes) {
-                successors.entry(values.last()).or_default().push((value, write.writer));
+            let final_write = txns.list[*reader].ops.iter().rev().find_map(|op| match op {
+                MicroOp::Write(key, value) if key == name => Some(value),
+                _ => None,
+            });
+            if let Some(value) = final_write.filter(|_| *then_writes) {
+                successors.entry(values.last()).or_default().push((value, *reader));
             }
         }
         for (reader, values, _) in &self.reads {

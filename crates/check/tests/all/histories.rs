@@ -254,9 +254,106 @@ fn checks_unique_ids_and_echo() {
 }
 
 #[test]
+fn a_lost_broadcast_is_shown_by_two_operations() {
+    let adds: String = (0..200).map(|value| format!("0 broadcast {value} ok {value};")).collect();
+    let others: Vec<String> = (0..200).filter(|value| *value != 3).map(|value| value.to_string()).collect();
+    let findings = analyze(&edn(&format!("{adds} 1 read! nil ok [{}]", others.join("_")))).findings;
+    assert_eq!(findings.summary, "process 1's final read is missing 1 acknowledged value: 3");
+    assert_eq!(findings.witnesses.iter().map(|witness| witness.invoked).collect::<Vec<_>>(), [7, 401]);
+    assert_eq!(findings.evidence[0], "lines 7–8, process 0: broadcast 3");
+}
+
+#[test]
+fn stable_latency_ends_with_the_last_read_that_misses_a_value() {
+    let operations = [
+        (10, "0 broadcast 1 ok 1"),
+        (20, "0 broadcast 2 ok 2"),
+        (25, "0 broadcast 3 info 3"),
+        (26, "3 broadcast 4 info 4"),
+        (30, "1 read nil ok [1_2_3]"),
+        (45, "2 read nil ok [2]"),
+        (60, "2 read! nil ok [1_2_3]"),
+    ];
+    let text =
+        operations.map(|(time, operation)| edn(operation).replace(":f ", &format!(":time {time}, :f ")));
+    assert_eq!(analyze(&text.concat()).findings.stable_latencies, [0, 15, 35]);
+}
+
+/// Analyzes operations on one log: `process send message offset`, where the offset may be `fail` or `info`,
+/// `process poll offset:message…`, and `process assign keys…`. A final assignment is `assign!`.
+fn analyze_log(operations: &str) -> Report {
+    let expand = |operation: &str| match operation.split_whitespace().collect::<Vec<_>>()[..] {
+        [process, "send", message, kind @ ("fail" | "info")] => {
+            format!("{process} send [[:send_k_{message}]] {kind} nil")
+        }
+        [process, "send", message, offset] => {
+            format!("{process} send [[:send_k_{message}]] ok [[:send_k_[{offset}_{message}]]]")
+        }
+        [process, "poll", ref pairs @ ..] => {
+            let pairs: String = pairs.iter().map(|pair| format!("[{}]", pair.replace(':', "_"))).collect();
+            format!("{process} poll [[:poll]] ok [[:poll_{{k_[{pairs}]}}]]")
+        }
+        [process, f, ref keys @ ..] => format!("{process} {f} [{0}] ok [{0}]", keys.join("_")),
+        _ => panic!("{operation}"),
+    };
+    analyze(&edn(&operations.split(';').map(expand).collect::<Vec<_>>().join(";")))
+}
+
+#[test]
+fn logs_may_have_sparse_offsets_and_indeterminate_sends() {
+    for operations in [
+        "0 send a 5; 1 send b 90; 0 poll 5:a; 0 poll; 0 poll 90:b",
+        "0 send a info; 1 send b info; 2 send c 2; 2 poll 1:b 2:c",
+        "0 send a 0; 0 send b 1; 1 poll 1:b; 2 poll 0:a",
+        "0 send a 0; 0 poll 0:a; 0 assign j; 0 assign k; 0 poll 0:a; 0 assign! k; 0 poll 0:a",
+        "0 send a 1; 1 send b 0; 1 assign! k; 1 poll; 1 poll 0:b 1:a",
+    ] {
+        let Report { workload, findings, .. } = analyze_log(operations);
+        assert_eq!((workload, findings.verdict), (Workload::Kafka, Valid), "{operations}: {findings:?}");
+    }
+    // Until a final poll comes back empty, the message may just be late.
+    for operations in ["0 send a 0; 0 assign k; 0 poll", "0 send a 0; 0 send b 1; 0 assign! k; 0 poll 0:a"] {
+        assert_eq!(analyze_log(operations).findings.verdict, Unknown, "{operations}");
+    }
+}
+
+#[test]
+fn names_log_anomalies_and_the_operations_that_show_them() {
+    let sends = "0 send a 0; 0 send b 5; 0 send c 9";
+    let cases: [(&str, &str, &[u32]); 12] = [
+        ("1 send d 5", "inconsistent offsets", &[1, 3]),
+        ("1 poll 0:b", "inconsistent offsets", &[0, 3]),
+        ("1 poll 10:c", "duplicate", &[2, 3]),
+        ("1 poll 10:z", "a poll of key k returned z, which was never sent", &[3]),
+        ("1 send d fail; 1 poll 10:d", "aborted read", &[3, 4]),
+        ("0 send d 7", "nonmonotonic send", &[2, 3]),
+        ("1 poll 5:b 0:a", "nonmonotonic poll", &[3]),
+        ("1 poll 0:a; 1 assign k; 1 poll 0:a", "nonmonotonic poll", &[3, 5]),
+        ("1 poll 0:a 9:c", "poll skip", &[1, 3]),
+        ("1 poll 0:a; 1 poll 9:c", "poll skip", &[1, 3, 4]),
+        ("1 poll 5:b 9:c", "lost write", &[0, 3]),
+        ("1 assign! k; 1 poll 0:a 5:b; 1 poll", "unseen write", &[2, 5]),
+    ];
+    for (operations, summary, expected) in cases {
+        let findings = analyze_log(&format!("{sends}; {operations}")).findings;
+        let witnesses: Vec<u32> = findings.witnesses.iter().map(|witness| witness.invoked / 2).collect();
+        assert!(findings.summary.starts_with(summary), "{operations}: {}", findings.summary);
+        assert_eq!((findings.verdict, &witnesses[..]), (Invalid, expected), "{operations}");
+    }
+}
+
+#[test]
+fn an_impossible_committed_offset_is_a_warning() {
+    let log = "0 send [[:send_k_7]] ok [[:send_k_[3_7]]]; 0 poll [[:poll]] ok [[:poll_{k_[[3_7]]}]]";
+    let findings = |offset: u32| analyze(&edn(&format!("{log}; 1 assign [k] ok {{k_{offset}}}"))).findings;
+    assert!(findings(4).warnings.is_empty());
+    assert_eq!((findings(5).verdict, findings(5).warnings.len()), (Valid, 1));
+}
+
+#[test]
 fn unknown_workloads_get_no_verdict() {
     let cases = [
-        "0 send [[:send_1_2]] ok [[:send_1_[0_2]]]; 0 poll [[:poll]] ok [[:poll_{}]]",
+        "0 subscribe [1] ok [1]; 0 poll [[:poll]] ok [[:poll_{}]]",
         "0 transfer {:from_0_:to_1} ok {:from_0_:to_1}; 0 read nil ok {0_5_1_5}",
         "0 read nil ok {0_5_1_5}",
         "0 write 1 ok 1; 0 write 2 ok 2; 0 read nil ok #{1_2}",
@@ -343,7 +440,8 @@ fn checks_transactions_at_the_requested_level() {
     let log = format!("lein run test --consistency-models read-uncommitted\n{}", to_log(&write_skew));
     assert_eq!(analyze(&log).headline(), "read uncommitted");
     let at_level = |level: &str| analyze(&log.replace("read-uncommitted", level)).headline();
-    assert_eq!(at_level("snapshot-isolation"), "read committed", "snapshot isolation permits write skew");
+    assert_eq!(at_level("snapshot-isolation"), "snapshot isolation", "it permits write skew");
+    assert_eq!(at_level("read-atomic"), "read committed");
     assert_eq!(at_level("strong-session-serializable"), "not serializable");
     let completions_only = "{:type :ok, :value [[:append 1 1]]} {:type :ok, :value [[:r 1 []]]}";
     assert_eq!(analyze(completions_only).headline(), "serializable");

@@ -1,8 +1,9 @@
 //! Small transaction histories with one anomaly each, named as in Elle.
 
 use faultline_check::isolation::{Anomaly, DataType, Isolation, Transactions};
+use faultline_model::{Purpose, Rng};
 
-use Isolation::{ReadCommitted, ReadUncommitted, Serializable, StrictSerializable};
+use Isolation::{ReadCommitted, ReadUncommitted, Serializable, SnapshotIsolation, StrictSerializable};
 
 /// Checks transactions that run either serially or all concurrently. A leading `!` marks one as aborted.
 fn find_anomaly(
@@ -71,8 +72,7 @@ fn names_register_anomalies() {
     assert_eq!(register_anomaly(&["[:r x nil] [:w x 1] [:w x 2] [:r x 2]"]), None);
     let cases: [(&[&str], &str); 6] = [
         (&["[:w x 1] [:r y 1]", "[:w y 1] [:r x 1]"], "G1c"),
-        // A lost update: both replace what they read.
-        (&["[:w x 1]", "[:r x 1] [:w x 2]", "[:r x 1] [:w x 3]"], "G2-item"),
+        (&["[:w x 1]", "[:r x 1] [:w x 2]", "[:r x 1] [:w x 3]"], "lost-update"),
         (&["[:r x nil] [:r y 1]", "[:w x 1] [:w y 1]"], "G-single"),
         (&["![:w x 1]", "[:r x 1]"], "G1a"),
         (&["[:w x 1] [:w x 2]", "[:r x 1]"], "G1b"),
@@ -119,6 +119,80 @@ fn weaker_levels_allow_more_anomalies() {
     assert!(holds(&rolled_back, ReadUncommitted));
     let non_repeatable_read = ["[:append x 1]", "[:r x nil] [:r x [1]]"];
     assert!(holds(&non_repeatable_read, ReadCommitted) && !holds(&non_repeatable_read, Serializable));
+}
+
+#[test]
+fn snapshot_isolation_allows_write_skew_but_not_long_forks() {
+    let check = |transactions: &[&str], level| {
+        let anomaly = find_anomaly(DataType::ListAppend, transactions, true, level)?;
+        assert_eq!(anomaly.violates, level);
+        Some((anomaly.name, anomaly.indices.len()))
+    };
+    let write_skew = ["[:r x nil] [:append y 1]", "[:r y nil] [:append x 1]"];
+    assert_eq!(check(&write_skew, SnapshotIsolation), None);
+    assert_eq!(check(&write_skew, Serializable), Some(("G2-item".into(), 2)));
+    let cases: [(&[&str], &str, usize); 3] = [
+        (
+            &["[:append x 1]", "[:append y 1]", "[:r x [1]] [:r y nil]", "[:r x nil] [:r y [1]]"],
+            "G-nonadjacent",
+            4,
+        ),
+        (&["[:append x 1] [:append y 1]", "[:r x [1]] [:r y nil]"], "G-single", 2),
+        (&["[:r x nil] [:append x 1]", "[:r x nil] [:append x 2]"], "lost-update", 2),
+    ];
+    for (transactions, name, length) in cases {
+        assert_eq!(check(transactions, ReadCommitted), None);
+        assert_eq!(check(transactions, SnapshotIsolation), Some((name.into(), length)));
+    }
+}
+
+/// Records a database that gives each transaction a snapshot, and aborts it if another has since written one
+/// of the same keys. Some clients never learn the outcome.
+fn snapshot_isolated_history(data_type: DataType, seed: u64) -> String {
+    let mut rng = Rng::new(seed, Purpose::new("snapshots"), 0, 0);
+    let (mut database, mut text) = (vec![Vec::<usize>::new(); 4], String::new());
+    let mut running = [const { None }; 4];
+    for step in 0..80 {
+        let process = rng.between(0, 3) as usize;
+        let Some((ops, writes)) = running[process].take() else {
+            let (mut view, mut ops, mut writes) = (database.clone(), String::new(), vec![]);
+            for value in 3 * step..3 * step + rng.between(1, 3) as usize {
+                let (key, is_write) = (rng.between(0, 3) as usize, rng.between(0, 2) == 0);
+                ops += &match (is_write, data_type) {
+                    (true, DataType::ListAppend) => format!("[:append {key} {value}]"),
+                    (true, DataType::RwRegister) => format!("[:w {key} {value}]"),
+                    (false, DataType::ListAppend) => format!("[:r {key} {:?}]", view[key]),
+                    (false, DataType::RwRegister) => {
+                        format!("[:r {key} {}]", view[key].last().map_or("nil".into(), usize::to_string))
+                    }
+                };
+                if is_write {
+                    view[key].push(value);
+                    writes.push((key, database[key].len(), value));
+                }
+            }
+            text += &format!("{process} :invoke :txn [{ops}]\n");
+            running[process] = Some((ops, writes));
+            continue;
+        };
+        let commits = writes.iter().all(|&(key, version, _)| database[key].len() == version);
+        writes.iter().filter(|_| commits).for_each(|&(key, _, value)| database[key].push(value));
+        let outcome = if commits { "ok" } else { "fail" };
+        let outcome = if rng.between(0, 9) == 0 { "info" } else { outcome };
+        text += &format!("{process} :{outcome} :txn [{ops}]\n");
+    }
+    text
+}
+
+#[test]
+fn a_snapshot_isolated_database_violates_only_stronger_levels() {
+    for data_type in [DataType::ListAppend, DataType::RwRegister] {
+        let weakest_violation = |seed| {
+            let history = Transactions::parse(&snapshot_isolated_history(data_type, seed), data_type);
+            Some(history.unwrap().check(Serializable).unwrap()?.violates)
+        };
+        assert_eq!((0..100).filter_map(weakest_violation).min(), Some(Serializable), "{data_type:?}");
+    }
 }
 
 /// The opening example of the Elle paper, whose entries have neither `:process` nor `:f`.

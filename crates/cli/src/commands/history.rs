@@ -21,14 +21,14 @@ const MEMORY_LIMIT: usize = 1 << 30;
 #[derive(Debug, clap::Args)]
 pub struct Args {
     /// The workload to check, if it shouldn't be recognized automatically: register, cas-register, kv, mutex,
-    /// queue, linearizable-set, list-append, rw-register, counter, set, broadcast, unique-ids or echo.
+    /// queue, linearizable-set, list-append, rw-register, counter, set, broadcast, unique-ids, echo or kafka.
     #[arg(long, value_parser = parse_workload)]
     model: Option<Workload>,
     /// The initial value of every register. By default, registers start empty.
     #[arg(long, value_name = "VALUE")]
     initial: Option<String>,
-    /// The isolation level for transactions: read-uncommitted, read-committed, serializable or
-    /// strict-serializable. Defaults to the level named in the log, or else strict-serializable.
+    /// The isolation level for transactions: read-uncommitted, read-committed, snapshot-isolation,
+    /// serializable or strict-serializable. Defaults to the level named in the log, or else strict-serializable.
     #[arg(long, value_name = "LEVEL", value_parser = parse_isolation)]
     isolation: Option<Isolation>,
     /// Ignore real-time order between transactions. Same as `--isolation serializable`.
