@@ -1,0 +1,149 @@
+//! Judges a saved history with the checkers behind `faultline history`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use faultline_check::history::{self, Analysis, Details, Findings, Report, Verdict, Workload};
+use faultline_check::isolation::Isolation;
+use faultline_check::linear::OrderVerdict;
+use faultline_check::minimize::minimal_history;
+use serde::Deserialize;
+
+use crate::workload::{Assessment, Options, Witness};
+
+/// The memory limit of the linearizability search, in bytes.
+const MEMORY_LIMIT: usize = 128 << 20;
+/// The number of attempts that shows that a kind of operation never succeeds. With fewer, a correct program
+/// could be unlucky: a compare-and-set may find another value, and a read may find no key.
+const MIN_ATTEMPTS: usize = 20;
+
+/// The fields of a history entry other than its value.
+#[derive(Deserialize)]
+struct Entry<'a> {
+    #[serde(rename = "type")]
+    kind: &'a str,
+    f: &'a str,
+    process: serde_json::Value,
+    node: Option<&'a str>,
+}
+
+/// Checks a history in JSON Lines against the workload's guarantee.
+///
+/// Any safety property holds for a program that does nothing, so the verdict is unknown instead of valid if
+/// some kind of operation never succeeded.
+pub fn check(options: &Options, history: &str) -> Assessment {
+    let settings = history::Options {
+        workload: Workload::from_name(options.kind.name()),
+        isolation: Some(options.isolation()),
+        memory_limit: MEMORY_LIMIT,
+        ..history::Options::default()
+    };
+    let no_verdict = |summary: String| Assessment {
+        verdict: Verdict::Unknown,
+        headline: "no verdict".to_owned(),
+        summary,
+        ..Assessment::default()
+    };
+    let mut report = match Analysis::new(history, &settings) {
+        Ok(analysis) => analysis.finish(),
+        Err(error) if error.kind == history::HistoryErrorKind::Empty => {
+            return no_verdict("the run ended before any client sent a request".to_owned());
+        }
+        Err(error) => return no_verdict(format!("the history can't be checked: {error}")),
+    };
+    if report.findings.verdict != Verdict::Invalid
+        && let Some(reason) = never_succeeded(&report, history)
+    {
+        return no_verdict(reason);
+    }
+    minimize(&mut report);
+    let headline = report.headline().to_owned();
+    let Findings { verdict, summary, line, mut evidence, mut warnings, witnesses, stable_latencies } =
+        report.findings;
+    evidence.extend(describe_clients(history, &witnesses));
+    if let Details::Transactions { isolation, .. } = report.details {
+        warnings.extend(unchecked_models(options, isolation));
+    }
+    let index = |line: u32| line as usize - 1;
+    let last_line = witnesses.iter().map(|lines| lines.completed.unwrap_or(lines.invoked)).max();
+    let to_indexes = |lines: history::Witness| Witness {
+        invocation: index(lines.invoked),
+        completion: lines.completed.map(index),
+    };
+    Assessment {
+        verdict,
+        headline,
+        summary,
+        evidence,
+        warnings,
+        witnesses: witnesses.into_iter().map(to_indexes).collect(),
+        violation: line.or(last_line).map(index),
+        figures: format_latencies(&stable_latencies)
+            .map(|text| ("stable latency", text))
+            .into_iter()
+            .collect(),
+    }
+}
+
+fn never_succeeded(report: &Report, history: &str) -> Option<String> {
+    if report.succeeded == 0 {
+        return Some(
+            "no operation succeeded, so the run says nothing about the program's correctness".into(),
+        );
+    }
+    if report.succeeded == report.operations {
+        return None;
+    }
+    let mut counts: BTreeMap<&str, (usize, bool)> = BTreeMap::new();
+    for entry in history.lines().filter_map(|line| serde_json::from_str::<Entry<'_>>(line).ok()) {
+        let (attempts, has_succeeded) = counts.entry(entry.f).or_default();
+        *attempts += usize::from(entry.kind == "invoke");
+        *has_succeeded |= entry.kind == "ok";
+    }
+    let minimum = if matches!(report.workload, Workload::Linearizable(_)) { MIN_ATTEMPTS } else { 1 };
+    let (f, (attempts, _)) = counts.into_iter().find(|(_, (attempts, ok))| *attempts >= minimum && !ok)?;
+    Some(format!(
+        "no `{f}` operation succeeded ({attempts} attempted), so the run doesn't show that it works"
+    ))
+}
+
+/// Replaces the operations around a linearizability violation with a minimal set that has no valid order.
+fn minimize(report: &mut Report) {
+    if let Workload::Linearizable(model) = report.workload
+        && let Details::Order { history, verdict: OrderVerdict::Violated(violation) } = &report.details
+        && let Some(minimal) = minimal_history(history, model, violation)
+    {
+        let operations = minimal.operations().iter();
+        report.findings.evidence = operations.clone().map(|op| minimal.describe_with_lines(op)).collect();
+        report.findings.witnesses = operations.filter_map(|op| history::Witness::of(op, &minimal)).collect();
+    }
+}
+
+/// Says which node each witness's process talked to.
+fn describe_clients(history: &str, witnesses: &[history::Witness]) -> Option<String> {
+    let lines: Vec<&str> = history.lines().collect();
+    let describe = |witness: &history::Witness| {
+        let entry: Entry<'_> = serde_json::from_str(lines.get(witness.invoked as usize - 1)?).ok()?;
+        Some((entry.process.as_u64()?, entry.node?))
+    };
+    let clients: BTreeSet<_> = witnesses.iter().filter_map(describe).collect();
+    let mut clients = clients.into_iter();
+    let first = clients.next().map(|(process, node)| format!("process {process} is a client of {node}"))?;
+    Some(clients.fold(first, |text, (process, node)| format!("{text}, process {process} of {node}")))
+}
+
+fn unchecked_models(options: &Options, checked: Isolation) -> impl Iterator<Item = String> {
+    let is_unchecked = move |model: &&String| {
+        checked < Isolation::StrictSerializable && Isolation::from_name(model).is_none()
+    };
+    let warn =
+        move |model| format!("{model} has no checker of its own, so only {} was checked", checked.name());
+    options.consistency_models.iter().filter(is_unchecked).map(warn)
+}
+
+/// Formats the quantiles that Maelstrom reports, given ascending latencies in nanoseconds.
+fn format_latencies(latencies: &[u64]) -> Option<String> {
+    let max = latencies.last()? / 1_000_000;
+    let [median, p95, p99] =
+        [50, 95, 99].map(|percent| latencies[latencies.len() * percent / 100] / 1_000_000);
+    Some(format!("median {median} ms, p95 {p95} ms, p99 {p99} ms, max {max} ms"))
+}
