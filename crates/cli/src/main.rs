@@ -59,6 +59,8 @@ enum Command {
     /// List the code lab's exercises, or judge a solution written in JavaScript.
     #[command(subcommand)]
     Lab(commands::lab::Command),
+    /// Test a program that speaks Maelstrom's protocol, with Maelstrom's options.
+    Test(Box<faultline_maelstrom::Options>),
     /// Reproduce a published figure or table and compare it with the source.
     Experiment(commands::experiment::Args),
     /// Benchmark the simulator on this machine.
@@ -83,6 +85,7 @@ fn main() -> ExitCode {
         Command::History(args) => commands::history::run(args, cli.json),
         Command::Search(args) => commands::search::run(args, cli.json),
         Command::Lab(command) => commands::lab::run(command, cli.json),
+        Command::Test(options) => commands::test::run(options, cli.json),
         Command::Experiment(args) => commands::experiment::run(args, cli.json),
         Command::Bench(args) => commands::bench::run(args, cli.json),
     };

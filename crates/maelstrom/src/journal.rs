@@ -94,9 +94,13 @@ impl Journal {
 
     /// Sets the fate of a message, unless it has been forgotten.
     pub fn settle(&mut self, number: u64, fate: Fate) {
-        if let Some(index) = number.checked_sub(self.forgotten) {
-            self.messages[index as usize].fate = fate;
+        if let Some(message) = self.get_mut(number) {
+            message.fate = fate;
         }
+    }
+
+    pub(crate) fn get_mut(&mut self, number: u64) -> Option<&mut MessageRecord> {
+        self.messages.get_mut(number.checked_sub(self.forgotten)? as usize)
     }
 }
 
