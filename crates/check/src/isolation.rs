@@ -196,6 +196,23 @@ impl Transactions {
         Ok(None)
     }
 
+    /// If no transaction writes 0 to a register, treats reads of 0 as reads of the empty state. Returns `true`
+    /// if there were any. Go's maps return 0 for a missing key, and Elle accepts programs that pass that on.
+    pub(crate) fn treat_zero_as_empty(&mut self) -> bool {
+        let mut ops = self.list.iter().flat_map(|transaction| &transaction.ops);
+        let writes_zero = ops.any(|op| matches!(op, MicroOp::Write(_, value) if &**value == "0"));
+        if writes_zero || self.data_type != DataType::RwRegister {
+            return false;
+        }
+        let mut reads_zero = false;
+        for op in self.list.iter_mut().flat_map(|transaction| &mut transaction.ops) {
+            if let MicroOp::Read(_, Some(values)) = op {
+                reads_zero |= values.pop_if(|value| &**value == "0").is_some();
+            }
+        }
+        reads_zero
+    }
+
     fn describe(&self, index: usize) -> String {
         let Transaction { process, ops, line, .. } = &self.list[index];
         let ops = ops.iter().map(|op| self.describe_op(op)).collect::<Vec<_>>().join(", ");

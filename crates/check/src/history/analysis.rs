@@ -400,7 +400,10 @@ fn check_transactions(
         isolation = Isolation::Serializable;
         findings.warn(tr!("the history has no invocations, so real-time order wasn't checked"));
     }
-    let transactions = Transactions::from_recording(recording, data_type)?;
+    let mut transactions = Transactions::from_recording(recording, data_type)?;
+    if transactions.treat_zero_as_empty() {
+        findings.warn(tr!("reads of 0 were treated as nil; a key that has no value yet should read as null"));
+    }
     let anomaly = transactions.check(isolation)?;
     let count = recording.records.len();
     findings.summary =

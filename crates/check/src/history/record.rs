@@ -66,9 +66,14 @@ impl<'a> Record<'a> {
         let show = |value: &Edn<'_>| shorten(&value.to_string());
         let call = match output.as_list() {
             // Kafka's values repeat the function and the arguments, as in `[[:send k [0 5]]]`.
-            Some([Edn::List(op)]) if op.first().and_then(Edn::name) == Some(function) => {
-                op[1..].iter().fold(function.to_owned(), |text, argument| text + " " + &show(argument))
-            }
+            Some([Edn::List(op)]) if op.first().and_then(Edn::name) == Some(function) => match &op[1..] {
+                [key, Edn::List(pair)] if let [offset, message] = &pair[..] => {
+                    format!("{function} {} to {} = offset {}", show(message), show(key), show(offset))
+                }
+                [key, message] => format!("{function} {} to {}", show(message), show(key)),
+                [messages] => format!("{function} = {}", show(messages)),
+                _ => function.to_owned(),
+            },
             _ if *input == Edn::Nil => format!("{function} = {}", show(output)),
             _ if input == output => format!("{function} {}", show(input)),
             _ => format!("{function} {} = {}", show(input), show(output)),

@@ -343,6 +343,14 @@ fn names_log_anomalies_and_the_operations_that_show_them() {
 }
 
 #[test]
+fn describes_sends_and_polls() {
+    assert_eq!(
+        analyze_log("0 send a 5; 1 poll 6:a").findings.evidence,
+        ["lines 1–2, process 0: send a to k = offset 5", "lines 3–4, process 1: poll = {k [[6 a]]}"]
+    );
+}
+
+#[test]
 fn an_impossible_committed_offset_is_a_warning() {
     let log = "0 send [[:send_k_7]] ok [[:send_k_[3_7]]]; 0 poll [[:poll]] ok [[:poll_{k_[[3_7]]}]]";
     let findings = |offset: u32| analyze(&edn(&format!("{log}; 1 assign [k] ok {{k_{offset}}}"))).findings;
@@ -445,6 +453,16 @@ fn checks_transactions_at_the_requested_level() {
     assert_eq!(at_level("strong-session-serializable"), "not serializable");
     let completions_only = "{:type :ok, :value [[:append 1 1]]} {:type :ok, :value [[:r 1 []]]}";
     assert_eq!(analyze(completions_only).headline(), "serializable");
+}
+
+#[test]
+fn a_register_that_starts_at_zero_gets_a_warning() {
+    let txn = |op: &str| format!("0 txn [[{op}]] ok [[{op}]]");
+    let findings = |ops: [&str; 2]| analyze(&edn(&ops.map(txn).join(";"))).findings;
+    assert_eq!(findings([":r_x_0", ":w_x_1"]).verdict, Valid);
+    assert!(findings([":r_x_0", ":w_x_1"]).warnings[0].starts_with("reads of 0"));
+    assert_eq!(findings([":w_x_1", ":r_x_0"]).verdict, Invalid, "the read is stale");
+    assert!(findings([":w_y_0", ":r_x_0"]).summary.starts_with("garbage-read"));
 }
 
 #[test]
