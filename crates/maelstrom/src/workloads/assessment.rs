@@ -15,6 +15,8 @@ const MEMORY_LIMIT: usize = 128 << 20;
 /// The number of attempts that shows that a kind of operation never succeeds. With fewer, a correct program
 /// could be unlucky: a compare-and-set may find another value, and a read may find no key.
 const MIN_ATTEMPTS: usize = 20;
+/// The number of faults and repairs that an explanation lists.
+const MAX_FAULTS: usize = 4;
 
 /// The fields of a history entry other than its value.
 #[derive(Deserialize)]
@@ -24,12 +26,16 @@ struct Entry<'a> {
     f: &'a str,
     process: serde_json::Value,
     node: Option<&'a str>,
+    #[serde(rename = "final?", default)]
+    is_final: bool,
+    #[serde(rename = "final?", default)]
+    is_final: bool,
 }
 
 /// Checks a history in JSON Lines against the workload's guarantee.
 ///
 /// Any safety property holds for a program that does nothing, so the verdict is unknown instead of valid if
-/// some kind of operation never succeeded.
+/// some kind of operation never succeeded, or if a node's final state was never read.
 pub fn check(options: &Options, history: &str) -> Assessment {
     let settings = history::Options {
         workload: Workload::from_name(options.kind.name()),
@@ -51,7 +57,7 @@ pub fn check(options: &Options, history: &str) -> Assessment {
         Err(error) => return no_verdict(format!("the history can't be checked: {error}")),
     };
     if report.findings.verdict != Verdict::Invalid
-        && let Some(reason) = never_succeeded(&report, history)
+        && let Some(reason) = never_succeeded(&report, history).or_else(|| never_read(history))
     {
         return no_verdict(reason);
     }
@@ -60,6 +66,7 @@ pub fn check(options: &Options, history: &str) -> Assessment {
     let Findings { verdict, summary, line, mut evidence, mut warnings, witnesses, stable_latencies } =
         report.findings;
     evidence.extend(describe_clients(history, &witnesses));
+    evidence.extend(describe_faults(history, &witnesses));
     if let Details::Transactions { isolation, .. } = report.details {
         warnings.extend(unchecked_models(options, isolation));
     }
@@ -94,7 +101,9 @@ fn never_succeeded(report: &Report, history: &str) -> Option<String> {
         return None;
     }
     let mut counts: BTreeMap<&str, (usize, bool)> = BTreeMap::new();
-    for entry in history.lines().filter_map(|line| serde_json::from_str::<Entry<'_>>(line).ok()) {
+    let entries = history.lines().filter_map(|line| serde_json::from_str::<Entry<'_>>(line).ok());
+    // Kafka's final `assign` sends no request, so its success says nothing about the program.
+    for entry in entries.filter(|entry| !(entry.is_final && entry.f == "assign")) {
         let (attempts, has_succeeded) = counts.entry(entry.f).or_default();
         *attempts += usize::from(entry.kind == "invoke");
         *has_succeeded |= entry.kind == "ok";
@@ -104,6 +113,20 @@ fn never_succeeded(report: &Report, history: &str) -> Option<String> {
     Some(format!(
         "no `{f}` operation succeeded ({attempts} attempted), so the run doesn't show that it works"
     ))
+}
+
+/// Names the nodes whose final reads all failed. They could have lost anything.
+fn never_read(history: &str) -> Option<String> {
+    let mut was_read: BTreeMap<&str, bool> = BTreeMap::new();
+    let entries = history.lines().rev().filter_map(|line| serde_json::from_str::<Entry<'_>>(line).ok());
+    for entry in entries.take_while(|entry| entry.is_final).filter(|entry| entry.f == "read") {
+        *was_read.entry(entry.node?).or_default() |= entry.kind == "ok";
+    }
+    let unread: Vec<&str> = was_read.into_iter().filter(|(_, ok)| !ok).map(|(node, _)| node).collect();
+    (!unread.is_empty()).then(|| {
+        let nodes = unread.join(", ");
+        format!("no final read succeeded on {nodes}, so the run doesn't show that every node converged")
+    })
 }
 
 /// Replaces the operations around a linearizability violation with a minimal set that has no valid order.
@@ -129,6 +152,24 @@ fn describe_clients(history: &str, witnesses: &[history::Witness]) -> Option<Str
     let mut clients = clients.into_iter();
     let first = clients.next().map(|(process, node)| format!("process {process} is a client of {node}"))?;
     Some(clients.fold(first, |text, (process, node)| format!("{text}, process {process} of {node}")))
+}
+
+/// Lists the last fault or repair before the witnesses, and those that follow until the last witness ends.
+fn describe_faults(history: &str, witnesses: &[history::Witness]) -> Option<String> {
+    let start = witnesses.iter().map(|lines| lines.invoked).min()?;
+    let end = witnesses.iter().map(|lines| lines.completed.unwrap_or(lines.invoked)).max()?;
+    let describe = |(number, line): (u32, &str)| {
+        serde_json::from_str::<Entry<'_>>(line).ok().filter(|entry| entry.f == "fault")?;
+        let entry: serde_json::Value = serde_json::from_str(line).ok()?;
+        Some((number, format!("{} (line {number})", entry["value"].as_str()?)))
+    };
+    let faults: Vec<_> = (1..=end).zip(history.lines()).filter_map(describe).collect();
+    let first = faults.partition_point(|(number, _)| *number < start).saturating_sub(1);
+    let mut listed: Vec<&str> = faults[first..].iter().map(|(_, text)| text.as_str()).collect();
+    if listed.len() > MAX_FAULTS {
+        listed.splice(MAX_FAULTS.., ["…"]);
+    }
+    (!listed.is_empty()).then(|| format!("faults around then: {}", listed.join(", ")))
 }
 
 fn unchecked_models(options: &Options, checked: Isolation) -> impl Iterator<Item = String> {

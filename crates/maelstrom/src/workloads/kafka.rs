@@ -95,13 +95,13 @@ impl Kafka {
         Ok(Step::Done(json!(committed)))
     }
 
-    fn resume_poll(&mut self, client: usize, poll: &Operation, reply: Value) -> Result<Step, String> {
+    fn resume_poll(&mut self, client: usize, reply: Value) -> Result<Step, String> {
         let client = &mut self.clients[client];
         let (messages, highest) = match client.uncommitted.take() {
             Some(committed) => committed,
             None => {
                 let (messages, highest) = parse_poll(reply)?;
-                if !highest.is_empty() && !poll.is_final {
+                if !highest.is_empty() {
                     let request = json!({ "type": "commit_offsets", "offsets": highest });
                     client.uncommitted = Some((messages, highest));
                     return Ok(Step::Send(request));
@@ -193,7 +193,7 @@ impl Workload for Kafka {
                 raise(&mut self.sent, key.as_str().unwrap_or_default(), offset);
                 Ok(Step::Done(json!([["send", key, [offset, message]]])))
             }
-            "poll" => self.resume_poll(client, operation, reply),
+            "poll" => self.resume_poll(client, reply),
             _ => self.finish_assign(client, operation, reply),
         }
     }

@@ -185,6 +185,41 @@ fn nodes_that_share_nothing_fail_with_a_few_witnesses() {
 }
 
 #[test]
+fn an_explanation_names_nearby_faults() {
+    let fault = |value| json!({ "type": "info", "process": "nemesis", "f": "fault", "value": value });
+    let txn = |kind, value| json!({ "type": kind, "process": 0, "f": "txn", "value": [["r", 1, value]] });
+    let (invoke, ok) = (txn("invoke", Value::Null), txn("ok", json!(7)));
+    let history = [fault("pause n1"), fault("kill n2"), invoke, fault("resume n1"), ok, fault("restart n2")];
+    let assessment =
+        check(&options(Kind::TxnRwRegister), &history.map(|entry| format!("{entry}\n")).concat());
+    let expected = "faults around then: kill n2 (line 2), resume n1 (line 4)";
+    assert!(assessment.evidence.iter().any(|line| line == expected), "{assessment:?}");
+}
+
+#[test]
+fn a_node_whose_final_reads_all_fail_is_not_a_pass() {
+    let options = options(Kind::Broadcast);
+    let history = run(&options, Bug::None, 20);
+    let fail_final_reads = |processes: &[u64]| {
+        let entries = history.lines().map(|line| {
+            let mut entry: Value = serde_json::from_str(line).unwrap();
+            if entry["final?"] == true
+                && entry["type"] == "ok"
+                && processes.iter().any(|p| entry["process"] == *p)
+            {
+                entry["type"] = "fail".into();
+            }
+            format!("{entry}\n")
+        });
+        check(&options, &entries.collect::<String>())
+    };
+    assert_eq!(fail_final_reads(&[1]).verdict, Verdict::Valid);
+    let assessment = fail_final_reads(&[1, 3]);
+    assert_eq!(assessment.verdict, Verdict::Unknown);
+    assert!(assessment.summary.starts_with("no final read succeeded on n1,"), "{assessment:?}");
+}
+
+#[test]
 fn totally_available_transactions_pass_only_the_weak_levels() {
     let assess = |models: &str| {
         let options = parse_options(&format!("-w txn-rw-register --consistency-models {models}")).unwrap();
@@ -204,13 +239,14 @@ fn a_kind_of_operation_that_never_succeeds_is_not_a_pass() {
         (Kind::Broadcast, "broadcast"),
         (Kind::LinKv, "cas"),
         (Kind::Kafka, "poll"),
-        (Kind::Kafka, "commit_offsets"),
         (Kind::Kafka, "list_committed_offsets"),
     ] {
         let assessment = check(&options(kind), &run(&options(kind), Bug::Ignores(name), 300));
         assert_eq!(assessment.verdict, Verdict::Unknown, "{name}: {assessment:?}");
         assert!(assessment.summary.contains("operation succeeded"), "{name}: {assessment:?}");
     }
+    // Polls that return nothing still succeed, because they have nothing to commit.
+    assert_eq!(assess(&options(Kind::Kafka), Bug::Ignores("commit_offsets")).0.verdict, Verdict::Unknown);
     assert_eq!(check(&options(Kind::Echo), &options(Kind::Echo).history_header()).verdict, Verdict::Unknown);
 }
 
