@@ -28,8 +28,6 @@ struct Entry<'a> {
     node: Option<&'a str>,
     #[serde(rename = "final?", default)]
     is_final: bool,
-    #[serde(rename = "final?", default)]
-    is_final: bool,
 }
 
 /// Checks a history in JSON Lines against the workload's guarantee.
