@@ -155,6 +155,10 @@ fn your_own() -> View {
                     <p class="error" role="alert">{move || error.get()}</p>
                 </div>
             </div>
+            <p>
+                {tr!("Prefer another language? The Faultline command-line tool tests any program written for Maelstrom or Gossip Glomers:")}
+                " "<code>"faultline test"</code>
+            </p>
         </section>
     }
 }
