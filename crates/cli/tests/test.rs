@@ -80,3 +80,17 @@ fn no_descendant_survives_a_signal() {
         assert_eq!(output, "started\n", "SIG{name}");
     }
 }
+
+#[test]
+#[cfg(target_os = "linux")]
+fn no_daemon_survives_a_run() {
+    let daemon = "setsid sh -c 'touch ready; sleep 300; touch survived' </dev/null >/dev/null 2>&1 &";
+    let directory = scratch("daemon");
+    Command::new("mkfifo").arg(directory.join("pipe")).assert().success();
+    let script = format!("exec 3>pipe; {daemon} until [ -e ready ]; do sleep 0.05; done; {NODE}");
+    let mut runner =
+        test(&directory, "", &script).stdout(Stdio::null()).stderr(Stdio::null()).spawn().unwrap();
+    File::open(directory.join("pipe")).unwrap().read_to_end(&mut Vec::new()).unwrap();
+    assert!(runner.wait().unwrap().success());
+    assert!(!directory.join("survived").exists());
+}

@@ -1,7 +1,7 @@
 //! The nodes: it starts, initializes, pauses and kills them, and notices when one misbehaves.
 
 use std::sync::mpsc::{self, Receiver, SyncSender};
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use serde_json::{Value, json};
 
@@ -27,6 +27,9 @@ const MAX_PAUSED_BACKLOG: usize = 1 << 20;
 /// How long to wait for an exit status after stdout closes, or for the rest of stdout after an exit.
 const EXIT_GRACE: Duration = Duration::from_secs(1);
 
+/// How long to wait for the pipes of killed nodes to close. They stay open only if a descendant has left its group.
+const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
+
 #[derive(Clone, Debug, Default, PartialEq)]
 enum State {
     #[default]
@@ -47,6 +50,8 @@ struct Node {
     /// The number of times that the node has been killed.
     incarnation: u32,
     last_setup_id: u64,
+    /// Lines from other nodes that wait until this one has printed its first message.
+    held_lines: String,
     /// When the process was first seen to have exited or closed its stdout.
     ended: Option<Duration>,
     is_stdout_closed: bool,
@@ -148,8 +153,9 @@ impl<'a> Cluster<'a> {
     }
 
     /// Writes a message to a node's stdin. Returns `false` if the node can't take it.
-    pub fn deliver(&self, node: usize, packet: &Packet) -> bool {
-        let Node { state, process: Some(process), incarnation, .. } = &self.nodes[node] else { return false };
+    pub fn deliver(&mut self, node: usize, packet: &Packet) -> bool {
+        let node = &mut self.nodes[node];
+        let Node { state, process: Some(process), incarnation, .. } = &*node else { return false };
         let accepts = match state {
             // A restarted node isn't asked to serve anyone until it knows its name and its neighbors.
             State::Starting { .. } if *incarnation > 0 => {
@@ -159,7 +165,14 @@ impl<'a> Cluster<'a> {
             _ => true,
         };
         if accepts {
-            process.write(packet.message.to_line(packet.number));
+            let line = packet.message.to_line(packet.number);
+            // Most libraries handle each message in its own thread, so one that came right behind `init` could
+            // be handled before the node knows its name.
+            if node.messages_sent == 0 && matches!(packet.from, Address::Node(_)) {
+                node.held_lines += &line;
+            } else {
+                process.write(line);
+            }
         }
         accepts
     }
@@ -174,6 +187,9 @@ impl<'a> Cluster<'a> {
             Output::Message(message) => {
                 (node.last_output, node.ignored_count) = (now, 0);
                 node.messages_sent += 1;
+                if let Some(process) = node.process.as_ref().filter(|_| !node.held_lines.is_empty()) {
+                    process.write(std::mem::take(&mut node.held_lines));
+                }
                 node.bytes_sent += message.body.len();
                 node.last_message = Some(message.clone());
                 Ok(Some(message))
@@ -217,7 +233,8 @@ impl<'a> Cluster<'a> {
                 let (kind, id) = (request["type"].as_str().unwrap_or_default(), &request["msg_id"]);
                 format!(
                     "didn't answer `{kind}` within {:?}. It must print a message of type `{kind}_ok` with `\"in_reply_to\": {id}` \
-                     to the request's `src`, end it with a newline, and flush stdout",
+                     to the request's `src`, end it with a newline, and flush stdout. If it's just slow to start, \
+                     raise --init-timeout",
                     self.options.init_timeout
                 )
             } else {
@@ -252,7 +269,8 @@ impl<'a> Cluster<'a> {
     }
 
     fn backlog(&self, node: usize) -> usize {
-        self.nodes[node].process.as_ref().map_or(0, Process::backlog)
+        let node = &self.nodes[node];
+        node.held_lines.len() + node.process.as_ref().map_or(0, Process::backlog)
     }
 
     /// Describes a node's silence, if it has let at least `threshold` requests time out since it last printed anything.
@@ -288,6 +306,10 @@ impl<'a> Cluster<'a> {
     pub fn stop(mut self) -> Vec<Tail> {
         self.nodes.iter_mut().filter_map(|node| node.process.as_mut()).for_each(Process::kill);
         drop(self.events);
-        self.nodes.into_iter().map(|node| node.process.map(Process::finish).unwrap_or_default()).collect()
+        let deadline = Instant::now() + DRAIN_TIMEOUT;
+        self.nodes
+            .into_iter()
+            .map(|node| node.process.map(|process| process.finish(deadline)).unwrap_or_default())
+            .collect()
     }
 }

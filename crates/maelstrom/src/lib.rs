@@ -11,10 +11,10 @@
     reason = "real processes run in real time, and nothing here reaches a digest"
 )]
 
+mod cleanup;
 mod clients;
 mod cluster;
 mod error_code;
-mod interrupt;
 pub mod journal;
 mod message;
 mod nemesis;
@@ -33,7 +33,7 @@ use std::hash::{BuildHasher, RandomState};
 use std::path::{Path, PathBuf};
 use std::{fs, io};
 
-pub use interrupt::Interrupt;
+pub use cleanup::Cleanup;
 pub use network::MessageCounts;
 pub use options::{Concurrency, FaultKind, FaultOptions, LatencyDistribution, Options, OutputOptions};
 pub use report::{Latencies, Misbehavior, OperationStats, Report};
@@ -75,14 +75,14 @@ pub enum Error {
 /// # Errors
 ///
 /// Fails if the options are unusable, the program can't be started or the results can't be saved.
-pub fn run(options: &Options, interrupt: &Interrupt, observer: Observer<'_>) -> Result<Report, Error> {
+pub fn run(options: &Options, cleanup: &Cleanup, observer: Observer<'_>) -> Result<Report, Error> {
     options.validate()?;
     let program = process::Program::find(&options.bin, &options.args)?;
     let files = Files::create(&options.output.store, options.workload.kind.name())?;
     // 32 bits survive tools that read JSON numbers as floats.
     let seed = options.seed.unwrap_or_else(|| RandomState::new().hash_one(()) >> 32);
-    let run = interrupt
-        .postpone(|| runner::Runner::new(options, &program, &files, seed, interrupt, observer).run())?;
+    let run =
+        cleanup.around(|| runner::Runner::new(options, &program, &files, seed, cleanup, observer).run())?;
 
     let save = |path: &Path, text: &str| fs::write(path, text).map_err(store::failed(path));
     let history = &run.clients.history;

@@ -11,7 +11,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::mpsc::{self, Receiver, Sender, SyncSender};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::thread;
-use std::time::Duration;
+use std::time::Instant;
 
 use group::Group;
 
@@ -26,9 +26,6 @@ pub(crate) const MAX_LOG_BYTES: u64 = 32 << 20;
 
 /// The number of stderr lines that are quoted in a report.
 const TAIL_LINES: usize = 20;
-
-/// How long to wait for a killed process's pipes to close. They stay open only if a descendant has escaped.
-const DRAIN_TIMEOUT: Duration = Duration::from_secs(5);
 
 /// The program under test.
 pub(crate) struct Program {
@@ -187,10 +184,11 @@ impl Process {
         let _ = self.child.kill();
     }
 
-    /// Kills the process, and returns its last output. The receiver of its events must have been dropped.
-    pub fn finish(mut self) -> Tail {
+    /// Kills the process, waits until `deadline` for its pipes to close, and returns its last output. The receiver of
+    /// its events must have been dropped.
+    pub fn finish(mut self, deadline: Instant) -> Tail {
         self.kill();
-        let _ = self.readers.recv_timeout(DRAIN_TIMEOUT);
+        let _ = self.readers.recv_timeout(deadline.saturating_duration_since(Instant::now()));
         lock(&self.tail).clone()
     }
 }
@@ -266,6 +264,8 @@ fn copy_stderr(stderr: ChildStderr, log: Log, tail: &Mutex<Tail>) {
 
 #[cfg(all(test, unix))]
 mod tests {
+    use std::time::Duration;
+
     use super::*;
 
     #[test]

@@ -19,7 +19,7 @@ use crate::process::{Event, MAX_LOG_BYTES, Program};
 use crate::report::Misbehavior;
 use crate::services::Services;
 use crate::store::Files;
-use crate::{Error, Interrupt, workload};
+use crate::{Cleanup, Error, workload};
 
 /// How often to look for timeouts, faults that are due, exited nodes and signals.
 const TICK: Duration = Duration::from_millis(20);
@@ -87,7 +87,7 @@ pub(crate) struct Run {
 
 pub(crate) struct Runner<'a> {
     options: &'a Options,
-    interrupt: &'a Interrupt,
+    cleanup: &'a Cleanup,
     observer: Observer<'a>,
     seed: u64,
     start: Instant,
@@ -115,14 +115,14 @@ impl<'a> Runner<'a> {
         program: &'a Program,
         files: &'a Files,
         seed: u64,
-        interrupt: &'a Interrupt,
+        cleanup: &'a Cleanup,
         observer: Observer<'a>,
     ) -> Runner<'a> {
         let clients = Clients::new(options, seed);
         let cluster = Cluster::new(options, program, files, clients.setup_request());
         Runner {
             options,
-            interrupt,
+            cleanup,
             observer,
             seed,
             start: Instant::now(),
@@ -262,7 +262,7 @@ impl<'a> Runner<'a> {
     }
 
     fn tick(&mut self) -> Result<(), Stop> {
-        if self.interrupt.is_pending() {
+        if self.cleanup.is_interrupted() {
             return Err(Error::Interrupted.into());
         }
         let now = self.now();

@@ -11,7 +11,7 @@ use std::time::Duration;
 
 use clap::{Args, Command, FromArgMatches};
 use faultline_maelstrom::workload::Verdict;
-use faultline_maelstrom::{Error, Interrupt, Observer, Options, Progress, Report};
+use faultline_maelstrom::{Cleanup, Error, Observer, Options, Progress, Report};
 
 /// `receive` reads a message into variables, `reply` answers it, and `init` does both for the first message.
 const PRELUDE: &str = r#"
@@ -44,7 +44,7 @@ fn try_run(store: &Path, flags: &str, program: &[&str], observer: Observer<'_>) 
     let words = words.chain(DEFAULTS.split(' ')).chain(flags.split_whitespace()).chain(["--"]);
     let matches = Options::augment_args(Command::new("test"))
         .get_matches_from(words.chain(program[1..].iter().copied()));
-    faultline_maelstrom::run(&Options::from_arg_matches(&matches).unwrap(), &Interrupt::default(), observer)
+    faultline_maelstrom::run(&Options::from_arg_matches(&matches).unwrap(), &Cleanup::default(), observer)
 }
 
 fn run(name: &str, flags: &str, script: &str) -> Report {
@@ -144,6 +144,18 @@ fn a_flood_is_stopped() {
     assert_report(&report, Verdict::Valid, &["n0 flooded stderr"]);
     assert!(fs::metadata(report.files.node_logs.join("n0.log")).unwrap().len() <= 32 << 20);
     fs::remove_dir_all(report.files.directory).unwrap();
+}
+
+#[test]
+fn an_early_message_waits_until_its_receiver_is_initialized() {
+    let script = r#"
+        receive
+        if [ $me = n0 ]; then reply; send n1 '"type":"hello"'; serve; fi
+        [ -z "$(timeout 0.3 head -n 1)" ] || exit 3
+        reply
+        receive
+        [ $type = hello ] && serve"#;
+    assert_report(&run("early", "--node-count 2", script), Verdict::Valid, &[]);
 }
 
 #[test]

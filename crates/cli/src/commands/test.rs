@@ -4,18 +4,18 @@ use std::io::{IsTerminal, Write};
 use std::time::Duration;
 
 use faultline_maelstrom::workload::Verdict;
-use faultline_maelstrom::{Interrupt, Options, Progress};
+use faultline_maelstrom::{Cleanup, Options, Progress};
 use miette::{Result, miette};
 
 use crate::outcome::{Outcome, print, print_json};
 
 /// Runs the test `--test-count` times or until one doesn't pass. With `--json`, only the last report is printed.
 pub fn run(options: &Options, json: bool) -> Result<Outcome> {
-    let interrupt = Interrupt::install().map_err(|error| miette!("{error}"))?;
+    let cleanup = Cleanup::install().map_err(|error| miette!("{error}"))?;
     for number in 1..=options.test_count {
         let mut display = ProgressDisplay::new(options);
         let report =
-            faultline_maelstrom::run(options, &interrupt, &mut |time, progress| display.show(time, progress));
+            faultline_maelstrom::run(options, &cleanup, &mut |time, progress| display.show(time, progress));
         display.write("");
         let report = report.map_err(|error| miette!("{error}"))?;
         let verdict = report.assessment.verdict;

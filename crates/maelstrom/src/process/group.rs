@@ -17,8 +17,8 @@ mod platform {
     /// A process group, which is killed when this value is dropped.
     ///
     /// Destructors don't run after SIGKILL or an aborting panic, so the group's leader is a shell that reads a pipe
-    /// from the runner. The leader also keeps the group's ID from being reused. A process can still escape on
-    /// purpose, with `setsid` or `setpgid`.
+    /// from the runner. The leader also keeps the group's ID from being reused. A process that leaves the group
+    /// is left to [`Cleanup`](crate::Cleanup).
     pub struct Group {
         guard: Child,
     }
