@@ -20,6 +20,7 @@ pub(crate) struct Nemesis {
     node_count: usize,
     interval: Duration,
     schedules: Vec<Schedule>,
+    has_partitioned: bool,
 }
 
 impl Nemesis {
@@ -34,7 +35,7 @@ impl Nemesis {
                 Schedule { kind, next_change: now + delay, repairs: Vec::new() }
             })
             .collect();
-        Nemesis { rng, node_count, interval, schedules }
+        Nemesis { rng, node_count, interval, schedules, has_partitioned: false }
     }
 
     /// Returns the faults and repairs that are due. Only nodes in `healthy` are paused or killed.
@@ -45,7 +46,9 @@ impl Nemesis {
             if !schedule.repairs.is_empty() {
                 faults.append(&mut schedule.repairs);
             } else if schedule.kind == FaultKind::Partition {
-                faults.push(Fault::Partition(random_partition(self.node_count, &mut self.rng)));
+                // Flooding gets around a ring without any retries, and a short test has only one partition.
+                let allows_ring = std::mem::replace(&mut self.has_partitioned, true);
+                faults.push(Fault::Partition(random_partition(self.node_count, allows_ring, &mut self.rng)));
                 schedule.repairs.push(Fault::Heal);
             } else {
                 shuffle(&mut healthy, &mut self.rng);
@@ -77,10 +80,10 @@ fn shuffle(nodes: &mut [usize], rng: &mut Rng) {
 
 /// Returns the links to cut among at least two nodes. As in Jepsen, a partition isolates one node, splits the nodes in
 /// half, or leaves a ring in which every node reaches a different majority.
-fn random_partition(count: usize, rng: &mut Rng) -> Vec<(usize, usize)> {
+fn random_partition(count: usize, allows_ring: bool, rng: &mut Rng) -> Vec<(usize, usize)> {
     let mut position: Vec<usize> = (0..count).collect();
     shuffle(&mut position, rng);
-    let shape = rng.between(0, if count > 3 { 2 } else { 1 });
+    let shape = rng.between(0, if allows_ring && count > 3 { 2 } else { 1 });
     let is_cut = |a: usize, b: usize| match shape {
         0 => a == 0 || b == 0,
         1 => (a < count / 2) != (b < count / 2),
@@ -129,7 +132,7 @@ mod tests {
     fn every_partition_cuts_a_link_and_a_ring_leaves_majorities() {
         let mut rings = 0;
         for (count, seed) in (2..10).flat_map(|count| (0..12).map(move |seed| (count, seed))) {
-            let links = random_partition(count, &mut rng(seed));
+            let links = random_partition(count, true, &mut rng(seed));
             assert!(!links.is_empty());
             let names: Vec<_> = (0..count).map(|node| node.to_string()).collect();
             if describe(&Fault::Partition(links.clone()), &names).contains("ring") {
@@ -139,6 +142,15 @@ mod tests {
             }
         }
         assert!(rings > 0);
+    }
+
+    #[test]
+    fn the_first_partition_disconnects_the_cluster() {
+        let options = parse("--nemesis partition");
+        for seed in 0..30 {
+            let faults = Nemesis::new(&options, Duration::ZERO, rng(seed)).poll(options.time_limit, vec![]);
+            assert!(describe(&faults[0], &options.node_names()).contains(" | "), "{faults:?}");
+        }
     }
 
     #[test]
