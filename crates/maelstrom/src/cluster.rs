@@ -62,6 +62,7 @@ struct Node {
     /// The number of requests that were sent after `last_output` and timed out.
     ignored_count: usize,
     first_ignored: Value,
+    has_timed_out: bool,
 }
 
 pub(crate) struct Cluster<'a> {
@@ -178,7 +179,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Takes note of a node's output, and returns the message in it, unless that process has since been killed.
-    pub fn observe(&mut self, now: Duration, event: Event) -> Result<Option<Message>, Misbehavior> {
+    pub fn observe(&mut self, now: Duration, event: Event) -> Result<Option<Message>, Box<Misbehavior>> {
         let node = &mut self.nodes[event.node];
         if event.incarnation != node.incarnation {
             return Ok(None);
@@ -194,7 +195,7 @@ impl<'a> Cluster<'a> {
                 node.last_message = Some(message.clone());
                 Ok(Some(message))
             }
-            Output::Invalid { problem, line } => Err(self.blame_line(event.node, &problem, &line)),
+            Output::Invalid { problem, line } => Err(self.blame_line(event.node, &problem, &line).into()),
             Output::Closed => {
                 node.is_stdout_closed = true;
                 Ok(None)
@@ -205,6 +206,7 @@ impl<'a> Cluster<'a> {
     /// Notes that a request which was sent at `sent` has timed out.
     pub fn note_timeout(&mut self, node: usize, sent: Duration, request: Value) {
         let node = &mut self.nodes[node];
+        node.has_timed_out = true;
         if node.state == State::Ready && node.last_output < sent {
             if node.ignored_count == 0 {
                 node.first_ignored = request;
@@ -214,7 +216,7 @@ impl<'a> Cluster<'a> {
     }
 
     /// Checks for nodes that have exited or are overdue with their setup.
-    pub fn check_health(&mut self, now: Duration) -> Result<(), Misbehavior> {
+    pub fn check_health(&mut self, now: Duration) -> Result<(), Box<Misbehavior>> {
         for (index, node) in self.nodes.iter_mut().enumerate() {
             let status = node.process.as_mut().and_then(Process::exit_status);
             let problem = if status.is_some() || node.is_stdout_closed {
@@ -240,20 +242,20 @@ impl<'a> Cluster<'a> {
             } else {
                 continue;
             };
-            return Err(self.blame(index, problem));
+            return Err(self.blame(index, problem).into());
         }
         Ok(())
     }
 
     /// Checks that undelivered messages fit in memory, given the size of those still in the network.
-    pub fn check_backlog(&self, now: Duration, bytes_in_flight: usize) -> Result<(), Misbehavior> {
+    pub fn check_backlog(&self, now: Duration, bytes_in_flight: usize) -> Result<(), Box<Misbehavior>> {
         let unread: usize = (0..self.nodes.len()).map(|node| self.backlog(node)).sum();
         if bytes_in_flight + unread <= MAX_BACKLOG {
             return Ok(());
         }
         let reader = (0..self.nodes.len()).max_by_key(|&node| self.backlog(node)).unwrap_or(0);
         if let Some(hang) = self.hang(reader, 1) {
-            return Err(hang);
+            return Err(hang.into());
         }
         let sender = (0..self.nodes.len()).max_by_key(|&node| self.nodes[node].bytes_sent).unwrap_or(0);
         let place = if unread > bytes_in_flight {
@@ -265,7 +267,7 @@ impl<'a> Cluster<'a> {
         let problem = format!(
             "flooded the network with {count} messages in {now:.1?}. {limit} MB are undelivered, {place}"
         );
-        Err(self.blame(sender, problem))
+        Err(self.blame(sender, problem).into())
     }
 
     fn backlog(&self, node: usize) -> usize {
@@ -287,6 +289,13 @@ impl<'a> Cluster<'a> {
             }
             self.blame(index, problem)
         })
+    }
+
+    /// Describes a node that let a request time out, for a run in which no operation succeeded.
+    pub fn unresponsive(&self) -> Option<Misbehavior> {
+        let node = self.nodes.iter().position(|node| node.has_timed_out)?;
+        let count = self.nodes[node].messages_sent;
+        Some(self.blame(node, format!("printed {count} messages, but left its clients' requests unanswered")))
     }
 
     /// Blames a node, quoting its last message. `problem` completes a sentence that starts with the node's name.

@@ -21,11 +21,17 @@ use crate::message::Message;
 /// The longest line accepted on stdout, in bytes.
 const MAX_LINE_BYTES: usize = 4 << 20;
 
+/// The approximate memory used by a queued line, apart from its text, in bytes.
+const LINE_OVERHEAD: usize = 48;
+
 /// The size at which a node's log stops growing, in bytes.
 pub(crate) const MAX_LOG_BYTES: u64 = 32 << 20;
 
 /// The number of stderr lines that are quoted in a report.
 const TAIL_LINES: usize = 20;
+
+/// The error code `ERROR_BAD_EXE_FORMAT` on Windows, and `ENOEXEC` elsewhere.
+const BAD_EXECUTABLE_FORMAT: i32 = if cfg!(windows) { 193 } else { 8 };
 
 /// The program under test.
 pub(crate) struct Program {
@@ -61,7 +67,10 @@ impl Program {
                     .to_owned()
             }
             ErrorKind::NotFound => "it isn't in the current directory or in PATH".to_owned(),
-            _ => format!("{error}. To run a script, name its interpreter, as in `--bin python3 node.py`"),
+            _ if error.raw_os_error() == Some(BAD_EXECUTABLE_FORMAT) => {
+                "it isn't a program for this system. To run a script, name its interpreter, as in `--bin python3 node.py`".to_owned()
+            }
+            _ => error.to_string(),
         };
         Error::Spawn { program: self.path.clone(), reason }
     }
@@ -140,7 +149,7 @@ impl Process {
         spawn_thread(move || {
             for line in lines {
                 if stdin.write_all(line.as_bytes()).is_ok() {
-                    backlog.fetch_sub(line.len(), Ordering::Relaxed);
+                    backlog.fetch_sub(line.capacity() + LINE_OVERHEAD, Ordering::Relaxed);
                 }
             }
         })?;
@@ -161,11 +170,11 @@ impl Process {
 
     /// Queues a line for stdin.
     pub fn write(&self, line: String) {
-        self.backlog.fetch_add(line.len(), Ordering::Relaxed);
+        self.backlog.fetch_add(line.capacity() + LINE_OVERHEAD, Ordering::Relaxed);
         let _ = self.stdin.send(line);
     }
 
-    /// Returns the number of queued bytes that haven't fit into the pipe yet.
+    /// Returns the memory used by lines that haven't fit into the pipe yet, in bytes.
     pub fn backlog(&self) -> usize {
         self.backlog.load(Ordering::Relaxed)
     }

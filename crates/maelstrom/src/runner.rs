@@ -53,9 +53,9 @@ enum Stop {
     Error(Error),
 }
 
-impl From<Misbehavior> for Stop {
-    fn from(misbehavior: Misbehavior) -> Stop {
-        Stop::Misbehavior(Box::new(misbehavior))
+impl From<Box<Misbehavior>> for Stop {
+    fn from(misbehavior: Box<Misbehavior>) -> Stop {
+        Stop::Misbehavior(misbehavior)
     }
 }
 
@@ -149,9 +149,13 @@ impl<'a> Runner<'a> {
         let mut oddities = Vec::from_iter(self.stray_reply);
         let names = self.cluster.names.clone();
         // One lost request isn't a hang, unless nothing else worked either.
-        let threshold = if self.clients.stats.values().any(|stats| stats.ok > 0) { 2 } else { 1 };
+        let has_succeeded = self.clients.stats.values().any(|stats| stats.ok > 0);
+        let threshold = if has_succeeded { 2 } else { 1 };
         if misbehavior.is_none() {
             let hang = (0..names.len()).find_map(|node| self.cluster.hang(node, threshold));
+            if hang.is_none() && !has_succeeded {
+                oddities.extend(self.cluster.unresponsive());
+            }
             // A node may wait forever for a message that a fault dropped. That only costs availability.
             if self.options.faults.nemesis.is_empty() { misbehavior = hang } else { oddities.extend(hang) }
         }
@@ -291,7 +295,7 @@ impl<'a> Runner<'a> {
         let (now, node) = (self.now(), event.node);
         let Some(message) = self.cluster.observe(now, event)? else { return Ok(()) };
         self.send(Address::Node(node), &message, None)
-            .map_err(|problem| self.cluster.blame_line(node, &problem, &message.to_json()))?;
+            .map_err(|problem| Box::new(self.cluster.blame_line(node, &problem, &message.to_json())))?;
         Ok(self.cluster.check_backlog(now, self.network.bytes_in_flight())?)
     }
 
@@ -330,7 +334,7 @@ impl<'a> Runner<'a> {
             }
             if let Address::Node(sender) = packet.from {
                 self.handle(now, sender, &packet).map_err(|problem| {
-                    self.cluster.blame_line(sender, &problem, &packet.message.to_json())
+                    Box::new(self.cluster.blame_line(sender, &problem, &packet.message.to_json()))
                 })?;
             }
         }

@@ -130,6 +130,14 @@ fn a_hang_is_explained() {
 }
 
 #[test]
+fn a_node_that_talks_but_never_answers_is_pointed_out() {
+    let report = run("chatter", "--timeout 0.2", "echo stuck >&2; init; while receive; do send c0; done");
+    // If the machine is too slow for the node to print anything in time, this is reported as a hang.
+    assert_ne!(report.assessment.verdict, Verdict::Valid);
+    assert!(report.to_string().contains("| stuck"), "{report}");
+}
+
+#[test]
 fn a_flood_is_stopped() {
     let report = run("client-flood", "--time-limit 600 --rate 0", "init; yes \"$(send c1)\"");
     assert_report(&report, Verdict::Invalid, &["a flood of messages", r#""dest":"c1""#]);

@@ -54,10 +54,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-lab",
         ],
     ),
-    (
-        "faultline-maelstrom",
-        &["faultline-i18n", "faultline-model", "faultline-sim", "faultline-check", "faultline-trace"],
-    ),
+    ("faultline-maelstrom", &["faultline-model", "faultline-check"]),
     ("faultline", LIBRARIES),
     ("faultline-cli", LIBRARIES),
     ("xtask", LIBRARIES),
