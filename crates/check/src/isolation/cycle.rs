@@ -237,13 +237,13 @@ fn explain(txns: &Transactions, edges: &Edges, cycle: &[usize], level: Isolation
         reasons.push(match edge {
             None => tr!("{a} precedes {b}: {a} committed before {b} began"),
             Some(Edge { kind: Dependency::WriteWrite, key, value, .. }) => {
-                tr!("{a} precedes {b}: {b} wrote {value} to {key} after {a}'s write")
+                tr!("{a} precedes {b}: {b} wrote {value} to key {key} after {a}'s write")
             }
             Some(Edge { kind: Dependency::WriteRead, key, value, .. }) => {
-                tr!("{a} precedes {b}: {b} observed {a}'s write of {value} to {key}")
+                tr!("{a} precedes {b}: {b} observed {a}'s write of {value} to key {key}")
             }
             Some(Edge { key, value, .. }) => {
-                tr!("{a} precedes {b}: {a} didn't observe {b}'s write of {value} to {key}")
+                tr!("{a} precedes {b}: {a} didn't observe {b}'s write of {value} to key {key}")
             }
         });
     }

@@ -204,7 +204,7 @@ impl KeyHistory {
         let mut distinct = BTreeSet::new();
         for value in values {
             let Some(write) = self.writes.get(value) else {
-                let reason = tr!("T1 read {value} from {key}, but no transaction wrote it");
+                let reason = tr!("T1 read {value} from key {key}, but no transaction wrote it");
                 return report(
                     "garbage-read",
                     tr!("a read of a value that was never written"),
@@ -213,7 +213,7 @@ impl KeyHistory {
                 );
             };
             if !distinct.insert(value) {
-                let reason = tr!("T1 read {value} from {key} twice, but it was appended only once");
+                let reason = tr!("T1 read {value} from key {key} twice, but it was appended only once");
                 return report(
                     "duplicate-elements",
                     tr!("an append that took effect twice"),
@@ -222,11 +222,11 @@ impl KeyHistory {
                 );
             }
             if forbids_dirty_reads && txns.list[write.writer].outcome == Outcome::Aborted {
-                let reason = tr!("T1 read {value} from {key}, but its writer T2 aborted");
+                let reason = tr!("T1 read {value} from key {key}, but its writer T2 aborted");
                 return report("G1a", tr!("aborted read"), &[reader, write.writer], reason);
             }
             if forbids_dirty_reads && write.writer == reader {
-                let reason = tr!("T1 read {value} from {key} before writing it");
+                let reason = tr!("T1 read {value} from key {key} before writing it");
                 return report(
                     "future-read",
                     tr!("a read of the transaction's own later write"),
@@ -236,14 +236,14 @@ impl KeyHistory {
             }
         }
         if forbids_dirty_reads && txns.data_type == DataType::ListAppend && !self.order.starts_with(values) {
-            let reason = tr!("neither read of {key} is a prefix of the other");
+            let reason = tr!("neither read of key {key} is a prefix of the other");
             let meaning = tr!("reads disagree about the order of a list");
             return report("incompatible-order", meaning, &[self.longest_reader, reader], reason);
         }
         let value = values.last()?;
         let write = self.writes[value];
         if forbids_dirty_reads && !write.is_final {
-            let reason = tr!("T1 read {value} from {key}, which wasn't T2's final write to that key");
+            let reason = tr!("T1 read {value} from key {key}, which wasn't T2's final write to it");
             return report("G1b", tr!("intermediate read"), &[reader, write.writer], reason);
         }
         None
@@ -255,7 +255,7 @@ impl KeyHistory {
         self.reads.iter().filter(|(_, _, then_writes)| *then_writes).find_map(|(reader, values, _)| {
             let first = *updaters.entry(values.last()).or_insert(*reader);
             (first != *reader).then(|| {
-                let reason = tr!("T1 and T2 read the same version of {key}, and then both wrote to it");
+                let reason = tr!("T1 and T2 read the same version of key {key}, and then both wrote to it");
                 anomaly(
                     txns,
                     "lost-update",

@@ -210,7 +210,7 @@ fn explains_the_elle_paper_example() {
     let history = Transactions::parse(&entries.concat(), DataType::ListAppend).unwrap();
     let anomaly = history.check(Serializable).unwrap().expect("a cycle");
     assert_eq!((anomaly.name.as_str(), anomaly.transactions.len()), ("G-single", 3));
-    assert!(anomaly.reasons.iter().any(|reason| reason.contains("write of 8 to 255")), "{anomaly:?}");
+    assert!(anomaly.reasons.iter().any(|reason| reason.contains("write of 8 to key 255")), "{anomaly:?}");
 }
 
 #[test]
