@@ -54,6 +54,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-lab",
         ],
     ),
+    ("faultline-maelstrom", &["faultline-model", "faultline-check"]),
     ("faultline", LIBRARIES),
     ("faultline-cli", LIBRARIES),
     ("xtask", LIBRARIES),
@@ -75,6 +76,7 @@ const LIBRARIES: &[&str] = &[
     "faultline-lessons",
     "faultline-lab",
     "faultline-homework",
+    "faultline-maelstrom",
 ];
 
 /// Browser-only dependencies. They are banned in `crates/` because that code also runs natively.

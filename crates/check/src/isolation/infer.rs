@@ -57,7 +57,7 @@ pub(super) fn dependencies(
     for index in 0..txns.list.len() {
         // Weaker levels allow non-repeatable reads.
         if let Some(anomaly) =
-            index_reads(txns, index, &mut keys).filter(|_| level >= Isolation::Serializable)
+            index_reads(txns, index, &mut keys).filter(|_| level >= Isolation::SnapshotIsolation)
         {
             return Ok(Err(anomaly));
         }
@@ -68,6 +68,11 @@ pub(super) fn dependencies(
             .reads
             .iter()
             .find_map(|(reader, values, _)| key.check_read(txns, name, *reader, values, level))
+        {
+            return Ok(Err(anomaly));
+        }
+        if let Some(anomaly) =
+            key.find_lost_update(txns, name).filter(|_| level >= Isolation::SnapshotIsolation)
         {
             return Ok(Err(anomaly));
         }
@@ -82,7 +87,7 @@ pub(super) fn dependencies(
             DataType::ListAppend if key.reads.iter().any(|(_, values, _)| !key.order.starts_with(values)) => {
             }
             DataType::ListAppend => key.add_list_edges(txns, &mut add),
-            DataType::RwRegister => key.add_register_edges(txns, level, &mut add),
+            DataType::RwRegister => key.add_register_edges(txns, name, level, &mut add),
         }
     }
     Ok(Ok(edges))
@@ -100,6 +105,7 @@ fn anomaly(
         meaning,
         violates: Isolation::ReadUncommitted,
         transactions: indices.iter().map(|&index| txns.describe(index)).collect(),
+        indices: indices.to_vec(),
         reasons: vec![reason],
     }
 }
@@ -198,7 +204,7 @@ impl KeyHistory {
         let mut distinct = BTreeSet::new();
         for value in values {
             let Some(write) = self.writes.get(value) else {
-                let reason = tr!("T1 read {value} from {key}, but no transaction wrote it");
+                let reason = tr!("T1 read {value} from key {key}, but no transaction wrote it");
                 return report(
                     "garbage-read",
                     tr!("a read of a value that was never written"),
@@ -207,7 +213,7 @@ impl KeyHistory {
                 );
             };
             if !distinct.insert(value) {
-                let reason = tr!("T1 read {value} from {key} twice, but it was appended only once");
+                let reason = tr!("T1 read {value} from key {key} twice, but it was appended only once");
                 return report(
                     "duplicate-elements",
                     tr!("an append that took effect twice"),
@@ -216,11 +222,11 @@ impl KeyHistory {
                 );
             }
             if forbids_dirty_reads && txns.list[write.writer].outcome == Outcome::Aborted {
-                let reason = tr!("T1 read {value} from {key}, but its writer T2 aborted");
+                let reason = tr!("T1 read {value} from key {key}, but its writer T2 aborted");
                 return report("G1a", tr!("aborted read"), &[reader, write.writer], reason);
             }
             if forbids_dirty_reads && write.writer == reader {
-                let reason = tr!("T1 read {value} from {key} before writing it");
+                let reason = tr!("T1 read {value} from key {key} before writing it");
                 return report(
                     "future-read",
                     tr!("a read of the transaction's own later write"),
@@ -230,17 +236,35 @@ impl KeyHistory {
             }
         }
         if forbids_dirty_reads && txns.data_type == DataType::ListAppend && !self.order.starts_with(values) {
-            let reason = tr!("neither read of {key} is a prefix of the other");
+            let reason = tr!("neither read of key {key} is a prefix of the other");
             let meaning = tr!("reads disagree about the order of a list");
             return report("incompatible-order", meaning, &[self.longest_reader, reader], reason);
         }
         let value = values.last()?;
         let write = self.writes[value];
         if forbids_dirty_reads && !write.is_final {
-            let reason = tr!("T1 read {value} from {key}, which wasn't T2's final write to that key");
+            let reason = tr!("T1 read {value} from key {key}, which wasn't T2's final write to it");
             return report("G1b", tr!("intermediate read"), &[reader, write.writer], reason);
         }
         None
+    }
+
+    /// Finds two transactions that read the same version and then both wrote the key.
+    fn find_lost_update(&self, txns: &Transactions, key: &Atom) -> Option<Anomaly> {
+        let mut updaters = BTreeMap::new();
+        self.reads.iter().filter(|(_, _, then_writes)| *then_writes).find_map(|(reader, values, _)| {
+            let first = *updaters.entry(values.last()).or_insert(*reader);
+            (first != *reader).then(|| {
+                let reason = tr!("T1 and T2 read the same version of key {key}, and then both wrote to it");
+                anomaly(
+                    txns,
+                    "lost-update",
+                    tr!("concurrent updates both committed"),
+                    &[first, *reader],
+                    reason,
+                )
+            })
+        })
     }
 
     fn writer(&self, value: &Atom) -> usize {
@@ -282,14 +306,16 @@ impl KeyHistory {
 
     /// Adds the edges implied by a register: the empty state precedes every write, and a transaction that
     /// reads and then writes a key installs the next version.
-    fn add_register_edges(&self, txns: &Transactions, level: Isolation, add: AddEdge<'_>) {
+    fn add_register_edges(&self, txns: &Transactions, name: &Atom, level: Isolation, add: AddEdge<'_>) {
         let mut successors: BTreeMap<Option<&Atom>, Vec<(&Atom, usize)>> = BTreeMap::new();
         let committed_writes: Vec<(&Atom, usize)> = self.unobserved(txns).collect();
         for (reader, values, then_writes) in &self.reads {
-            let mut own_writes =
-                self.writes.iter().filter(|(_, write)| write.writer == *reader && write.is_final);
-            if let Some((value, write)) = own_writes.next().filter(|_| *then_writes) {
-                successors.entry(values.last()).or_default().push((value, write.writer));
+            let final_write = txns.list[*reader].ops.iter().rev().find_map(|op| match op {
+                MicroOp::Write(key, value) if key == name => Some(value),
+                _ => None,
+            });
+            if let Some(value) = final_write.filter(|_| *then_writes) {
+                successors.entry(values.last()).or_default().push((value, *reader));
             }
         }
         for (reader, values, _) in &self.reads {
