@@ -18,7 +18,7 @@ fn is_installed(tool: &str, version_argument: &str) -> bool {
     let is_installed = output.is_ok_and(|output| output.status.success());
     if !is_installed {
         // Unlike `eprintln!`, this isn't captured when the test passes.
-        writeln!(std::io::stderr(), "skipped: {tool} isn't installed").unwrap();
+        std::io::stderr().write_all(format!("skipped: {tool} isn't installed\n").as_bytes()).unwrap();
     }
     is_installed
 }
