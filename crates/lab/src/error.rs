@@ -107,7 +107,9 @@ impl From<Failure> for CodeError {
 
 /// Returns the category and the message for a failure code and its arguments.
 fn explain(code: &str, name: &str, detail: &str) -> (ErrorKind, String) {
-    explain_language(code, name)
+    explain_habit(code, name)
+        .map(|message| (ErrorKind::Unsupported, message))
+        .or_else(|| explain_language(code, name))
         .or_else(|| explain_limit(code, name))
         .or_else(|| explain_hidden_state(code, name).map(|message| (ErrorKind::HiddenState, message)))
         .or_else(|| explain_data(code, name, detail).map(|message| (ErrorKind::NotPlainData, message)))
@@ -115,6 +117,48 @@ fn explain(code: &str, name: &str, detail: &str) -> (ErrorKind, String) {
         .unwrap_or_else(|| {
             (ErrorKind::Internal, tr!("The JavaScript interpreter failed: {reason}", reason = name))
         })
+}
+
+/// Says what to write in place of something from another language or from one of Maelstrom's libraries.
+fn explain_habit(code: &str, name: &str) -> Option<String> {
+    let instead = |replacement: &str| {
+        let name = if code == "member" { format!("node.{name}") } else { name.to_owned() };
+        tr!("There is no `{name}` here. Write `{replacement}` instead")
+    };
+    Some(match (code, name) {
+        ("other-language", language) => tr!(
+            "This looks like {language}, but the lab runs JavaScript. Write each handler as in `export function echo(node, msg)`. To test a Maelstrom program in any language, use `faultline test`"
+        ),
+        ("typescript", _) => tr!(
+            "This looks like TypeScript, but the lab runs plain JavaScript. Remove the types: write `(node, msg)` for `(node: Node, msg: Message)`, and delete every `interface`, `type`, `as` and `<T>`"
+        )
+        .into(),
+        ("callback", _) | ("member", "rpc" | "RPC" | "syncRPC" | "retryRPC" | "call" | "request") => tr!(
+            "There are no RPCs or callbacks, because a handler can’t wait. Call `node.send(dest, body)`, answer with `node.reply`, and export a handler named after the reply’s type. Keep what it needs in `node.state`"
+        )
+        .into(),
+        ("member", "on" | "handle" | "handler" | "main" | "run") | ("undefined-name", "node" | "Node" | "maelstrom") => tr!(
+            "`node` is each handler’s first parameter, and there is nothing to create, register or start. Export a function named after the message’s type, as in `export function echo(node, msg)`"
+        )
+        .into(),
+        ("member", "nodeId" | "nodeID" | "node_id" | "ID" | "name") => instead("node.id"),
+        ("member", "node_ids" | "nodeIDs" | "NodeIDs" | "nodes") => instead("node.nodeIds"),
+        ("member", "neighbours" | "topology") => instead("node.neighbors"),
+        ("member", "broadcast") => instead("for (const peer of node.peers) node.send(peer, body)"),
+        ("member", "set_timer" | "setTimeout" | "setInterval" | "every") | ("undefined-name", "sleep") => {
+            instead("node.setTimer('retry', 100)")
+        }
+        ("member", "log") | ("undefined-name", "print") => instead("console.log(…)"),
+        ("member", "body" | "src" | "type" | "msg_id") => {
+            tr!("A handler’s first parameter is the node, and the message comes second: `(node, msg)`").into()
+        }
+        ("member", _) => tr!("There is no `node.{name}`. Your own data belongs in `node.state`, and the message’s in `msg`"),
+        ("undefined-name", "True" | "False") => instead(&name.to_lowercase()),
+        ("undefined-name", "None" | "nil") => instead("null"),
+        ("undefined-name", "len") => instead("array.length"),
+        ("undefined-name", "self") => instead("node.state"),
+        _ => return None,
+    })
 }
 
 fn explain_language(code: &str, name: &str) -> Option<(ErrorKind, String)> {
@@ -130,13 +174,13 @@ fn explain_language(code: &str, name: &str) -> Option<(ErrorKind, String)> {
             tr!("Handlers can’t wait, so there is no `async`, `await` or `Promise`. Send a message, and continue in the handler for its reply").into(),
         ),
         ("import", _) | ("undefined-name", "require") => {
-            (Unsupported, tr!("The lab can’t import modules. Put all the code in this file").into())
+            (Unsupported, tr!("The lab can’t import modules, and needs no Maelstrom library. Put all the code in this file, and export each handler, as in `export function echo(node, msg)`").into())
         }
         ("export-default", _) | ("undefined-name", "module" | "exports") => {
             (Unsupported, tr!("Export each handler by name, as in `export function read(node, msg)`").into())
         }
         ("undefined-name", "setTimeout" | "setInterval" | "clearTimeout" | "clearInterval") => {
-            (Unsupported, tr!("There is no `{name}` here. Use `node.setTimer` and `node.clearTimer`"))
+            (Unsupported, tr!("There is no `{name}` here. Export the callback as a handler, such as `retry`, and call `node.setTimer('retry', 100)` or `node.clearTimer('retry')`. To repeat it, set the timer again in the handler"))
         }
         ("date", _) | ("undefined-name", "performance") => {
             (Unsupported, tr!("Time is simulated here. Use `node.now()` to read this node’s clock").into())
@@ -213,7 +257,7 @@ fn explain_misuse(code: &str, name: &str) -> Option<String> {
             tr!("To reply, pass the message that you’re answering, with its `src` and `msg_id`: `node.reply(msg, body)`").into()
         }
         "timer-arguments" => {
-            tr!("A timer needs a handler’s name and a delay of up to a day in milliseconds, as in `node.setTimer('retry', 100)`").into()
+            tr!("A timer needs a handler’s name and a delay in milliseconds, as in `node.setTimer('retry', 100)`").into()
         }
         "persist-nothing" => tr!("`node.persist` needs the value to write, as in `node.persist(node.state)`").into(),
         _ => return None,

@@ -18,6 +18,8 @@ pub const RUNTIME: &str = concat!(
     include_str!("runtime/sandbox.js"),
     include_str!("runtime/program.js"),
     include_str!("runtime/node.js"),
+    include_str!("runtime/trace.js"),
+    include_str!("runtime/dialects.js"),
     include_str!("runtime/serve.js"),
     "return serve;})()"
 );

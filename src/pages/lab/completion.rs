@@ -16,7 +16,10 @@ const NODE_MEMBERS: [(&str, &str); 15] = [
     ("peers", msg!("The names of all other nodes.")),
     ("neighbors", msg!("The names of the nodes that this one can send to.")),
     ("role", msg!("This node’s role in the workload.")),
-    ("setTimer('${name}', ${ms})", msg!("Runs the handler with this name after a delay in milliseconds.")),
+    (
+        "setTimer('${name}', ${ms})",
+        msg!("Runs the handler with this name after a delay in milliseconds, of at most a day."),
+    ),
     ("clearTimer('${name}')", msg!("Cancels the timers with this name.")),
     ("persist(${value})", msg!("Writes a value to disk. Later messages wait for the write.")),
     ("disk", msg!("The last value persisted, which survives a crash.")),

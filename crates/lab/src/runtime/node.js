@@ -10,6 +10,8 @@ const CLIENT_NAME = /^c\d+$/;
 class Call {
   /** The lines of the response. */
   output = [];
+  /** The line of an effect that happens after the handler has returned. */
+  defaultLine = 0;
   #effectCount = 0;
   #logCount = 0;
   #millis;
@@ -23,7 +25,7 @@ class Call {
 
   effect(kind, ...fields) {
     if (++this.#effectCount > MAX_EFFECTS) fail('too-many-effects', MAX_EFFECTS);
-    this.output.push([kind, currentLine(), ...fields].join('\t'));
+    this.output.push([kind, currentLine() || this.defaultLine, ...fields].join('\t'));
   }
 
   log(values) {
@@ -69,9 +71,15 @@ function timerFields(name, data) {
   return [encode(name, 'name'), data === undefined ? '' : encode(data, 'data')];
 }
 
+/** The prototype of `node`, which reports a member that doesn't exist. It would otherwise be silently `undefined`. */
+const UNKNOWN_MEMBERS = new Proxy(Object.freeze({}), {
+  get: (target, key) => (typeof key === 'symbol' || key in target || key === 'toJSON' ? target[key] : fail('member', key)),
+});
+
 /** Creates the `node` object. `identity` holds its constant fields, and `disk` is encoded or empty. */
 function createNode(call, identity, state, disk) {
   return Object.preventExtensions({
+    __proto__: UNKNOWN_MEMBERS,
     ...identity,
     state,
     get disk() {
@@ -81,7 +89,8 @@ function createNode(call, identity, state, disk) {
       if (value === undefined) fail('persist-nothing');
       call.effect('persist', (disk = encode(value, 'value')));
     },
-    send(dest, body) {
+    send(dest, body, callback) {
+      if (typeof callback === 'function') fail('callback');
       checkBody(body, "node.send(dest, { type: 'ping' })");
       send(call, dest, body);
     },
@@ -95,9 +104,9 @@ function createNode(call, identity, state, disk) {
       call.effect('emit', encode(event, 'event', { isPublic: true }));
     },
     setTimer(name, millis, data) {
-      if (typeof millis !== 'number' || !(millis >= 0 && millis <= MAX_DELAY_MILLIS)) fail('timer-arguments');
+      if (typeof millis !== 'number' || !(millis >= 0)) fail('timer-arguments');
       // Without a minimum, a timer that sets itself again would keep time from advancing.
-      call.effect('set-timer', ...timerFields(name, data), Math.round(Math.max(millis, 1) * 1000));
+      call.effect('set-timer', ...timerFields(name, data), Math.round(Math.min(Math.max(millis, 1), MAX_DELAY_MILLIS) * 1000));
     },
     clearTimer(name, data) {
       call.effect('clear-timer', ...timerFields(name, data));

@@ -68,10 +68,13 @@ class Program {
   #opaque;
   /** The binding of each exported function, by its exported name. */
   handlers = new Map();
+  /** Whether the code has anything named `body`. Other code doesn't pay for `msg.body`. */
+  mentionsBody;
 
   constructor(source) {
     const [tokens, edits] = [tokenize(source), new Edits()];
     this.#lines = source.split('\n');
+    this.mentionsBody = tokens.some(({ text }) => /^['"]?body['"]?$/.test(text));
     rejectUnsupported(tokens);
     const { bindings, exported } = findDeclarations(tokens, edits);
     compile(edits.apply(source), [], this.#lines.length);

@@ -32,6 +32,9 @@ class Edits {
 function rejectUnsupported(tokens) {
   const power = tokens.find((token) => token.text === '**=');
   if (power) failAt(power.line, 'power-assignment');
+  // This comes first, because the trouble with `var node = require('./node')` isn't the `var`.
+  const required = tokens.find(({ word, index }) => word === 'require' && tokens[index - 1]?.text === '=');
+  if (required && tokens[required.index + 2]?.type === 'string') failAt(required.line, 'import');
   for (const { word, index, line, depth } of tokens.filter((token) => token.word)) {
     const next = tokens[index + 1];
     if (next?.text === ':') continue;

@@ -1,6 +1,6 @@
 // Removes everything from the global scope that is nondeterministic or could carry state from one call to the next.
 
-const evaluate = globalThis.eval;
+const { eval: evaluate, Proxy } = globalThis;
 
 const ALLOWED_GLOBALS = `Array ArrayBuffer BigInt Boolean DataView Error Float32Array Float64Array Infinity Int16Array
   Int32Array Int8Array Iterator JSON Map Math NaN Number Object RangeError ReferenceError Reflect RegExp Set String

@@ -16,13 +16,19 @@ lockDown({
 });
 
 function load(key, source) {
-  const program = new Program(source);
+  let program;
+  try {
+    program = new Program(source);
+  } catch (error) {
+    if (failure !== null) recognizeLanguage(source);
+    throw error;
+  }
   if (programs.size >= MAX_PROGRAMS) programs.delete(programs.keys().next().value);
   programs.set(key, program);
   return Array.from(program.handlers, ([name, { first, last }]) => `handler\t${name}\t${first}\t${last}`).join('\n');
 }
 
-function runHandler(program, [name, millis, seed, identity, state, disk, input, src, msgId]) {
+function runHandler(program, [name, millis, seed, identity, state, disk, input, src, msgId], isTraced) {
   const locate = (keys) => program.lineMentioning(keys.findLast((key) => typeof key === 'string') ?? 'state', name);
   return program.withExport(name, (handler) => {
     const call = (currentCall = new Call(Number(millis), seed === '' ? undefined : BigInt(seed)));
@@ -30,7 +36,15 @@ function runHandler(program, [name, millis, seed, identity, state, disk, input, 
     const message = decode(input);
     if (src !== '') message.src = src;
     if (msgId !== '') message.msg_id = Number(msgId);
-    handler?.(node, message);
+    // Maelstrom's libraries pass the envelope, with the fields in `body`.
+    if (src !== '' && program.mentionsBody && !('body' in message)) {
+      Object.defineProperty(message, 'body', { value: { ...message, src: undefined }, writable: true });
+    }
+    const result = handler?.(isTraced ? traceNode(call, node) : node, message);
+    if (src !== '' && typeof result?.type === 'string' && result.type !== name) {
+      call.defaultLine = program.lineMentioning('return', name);
+      node.reply({ src, msg_id: msgId === '' ? message.msg_id : Number(msgId) }, result);
+    }
 
     const newState = encode(node.state, 'node.state', { locate });
     if (newState !== state) call.output.push(`state\t${newState}`);
@@ -59,7 +73,7 @@ function serve(request) {
     const response =
       verb === 'load'
         ? load(key, fields.join('\t'))
-        : (verb === 'call' ? runHandler : checkInvariant)(programs.get(key), fields);
+        : (verb === 'check' ? checkInvariant : runHandler)(programs.get(key), fields, verb === 'trace');
     if (failure === null) return response;
   } catch (error) {
     try {
