@@ -74,8 +74,20 @@ pub(crate) struct Invocation<'a> {
     pub sender: Sender,
 }
 
+/// All the arguments of a handler call that has been made.
+#[derive(Clone, Debug)]
+pub(crate) struct Arguments {
+    node: NodeId,
+    pub state: Value,
+    pub disk: Option<Value>,
+    pub input: Option<Value>,
+    pub sender: Sender,
+    now: Time,
+    seed: Option<u64>,
+}
+
 /// The origin of a handler's input.
-#[derive(Clone, Copy, Hash)]
+#[derive(Clone, Copy, Debug, Hash)]
 pub(crate) enum Sender {
     /// A boot or a timer.
     Nobody,
@@ -202,7 +214,8 @@ impl Cluster {
         let mut fresh: Option<(Rc<Outcome>, usize)> = None;
         loop {
             let cached = CALLS.with_borrow(|calls| calls.get(key)).unwrap_or_else(|| {
-                let (outcome, text_len) = fresh.get_or_insert_with(|| self.execute(invocation, now, seed));
+                let (outcome, text_len) =
+                    fresh.get_or_insert_with(|| self.execute("call", invocation, now, seed));
                 let (cached, text_len) = match &**outcome {
                     Outcome { reads_clock: true, .. } if !has_clock => (Cached::ReadsClock, 0),
                     Outcome { needs_seed: true, .. } if seed.is_none() => (Cached::NeedsSeed, 0),
@@ -224,8 +237,23 @@ impl Cluster {
         }
     }
 
+    /// Makes the call that led to `outcome` again, starting from `state`, and traces it. Returns `None` if it fails.
+    pub fn repeat(&self, outcome: &Outcome, state: &Value) -> Option<Rc<Outcome>> {
+        let Arguments { node, ref disk, ref input, sender, now, seed, .. } = *outcome.arguments.as_ref()?;
+        let (handler, disk, input) = (&*outcome.handler.as_ref()?.name, disk.as_ref(), input.as_ref());
+        let invocation = Invocation { node, handler, state, disk, input, sender };
+        let (repeated, _) = self.execute("trace", invocation, now, seed.or(Some(0)));
+        repeated.error.is_none().then_some(repeated)
+    }
+
     /// Runs a handler in the interpreter. Also returns the length of the response.
-    fn execute(&self, invocation: Invocation<'_>, now: Time, seed: Option<u64>) -> (Rc<Outcome>, usize) {
+    fn execute(
+        &self,
+        verb: &str,
+        invocation: Invocation<'_>,
+        now: Time,
+        seed: Option<u64>,
+    ) -> (Rc<Outcome>, usize) {
         let Invocation { node, handler, state, disk, input, sender } = invocation;
         let Peer { program, identity, .. } = self.peer(node);
         let (src, msg_id) = match sender {
@@ -248,10 +276,12 @@ impl Cluster {
             let message = missing_handler(handler, program.exports().iter().map(|export| &*export.name));
             Err(CodeError::new(ErrorKind::Misuse, message, None))
         } else {
-            program.request("call", handler, &fields)
+            program.request(verb, handler, &fields)
         };
         let text_len = response.as_ref().map_or(0, String::len);
-        (Rc::new(Outcome::parse(self, node, handler, response)), text_len)
+        let (state, disk, input) = (state.clone(), disk.cloned(), input.cloned());
+        let arguments = Some(Arguments { node, state, disk, input, sender, now, seed });
+        (Rc::new(Outcome { arguments, ..Outcome::parse(self, node, handler, response) }), text_len)
     }
 }
 

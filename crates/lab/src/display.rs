@@ -16,6 +16,8 @@ const MAX_KEY_CHARS: usize = 12;
 const MAX_CARD_CHARS: usize = 22;
 const MAX_LABEL_CHARS: usize = 24;
 const MAX_PAYLOAD_CHARS: usize = 60;
+/// The length of one value in an explanation, which has room for about six entries of a log.
+const MAX_EXCERPT_CHARS: usize = 140;
 
 /// The fields that route a message, as opposed to its payload.
 const ENVELOPE: [&str; 4] = ["type", "src", "msg_id", "in_reply_to"];
@@ -150,6 +152,37 @@ pub(crate) fn headline(body: &Json) -> String {
     format!("{kind} {}", arguments(body, MAX_PAYLOAD_CHARS)).trim().to_owned()
 }
 
+/// Formats a body like [`headline`], but leaves out none of its fields. The result has no backticks.
+pub(crate) fn in_full(body: &Json) -> String {
+    let arguments = match payload_fields(body).as_slice() {
+        [] => String::new(),
+        [(key, value)] if CONTENT_FIELDS.contains(&key.as_str()) => excerpt(value),
+        fields => {
+            let fields: Vec<String> =
+                fields.iter().map(|(key, value)| format!("{key}: {}", excerpt(value))).collect();
+            truncate(&format!("{{{}}}", fields.join(", ")), 3 * MAX_EXCERPT_CHARS)
+        }
+    };
+    format!("{} {arguments}", body["type"].as_str().unwrap_or_default()).trim().replace('`', "'")
+}
+
+/// Formats a value for an explanation, without backticks. A long array keeps its first item and its last ones, where
+/// logs tend to differ, and says how many are between them.
+pub(crate) fn excerpt(json: &Json) -> String {
+    let text = compact(json);
+    let text = match Shape::of(json) {
+        Shape::Array([first, rest @ ..]) if rest.len() > 2 && !fits(&text, MAX_EXCERPT_CHARS) => {
+            let shorten = |omitted: usize| {
+                let last: Vec<String> = rest[omitted..].iter().map(compact).collect();
+                format!("[{}, {}, {}]", compact(first), tr!("{omitted} more"), last.join(", "))
+            };
+            (2..rest.len()).map(shorten).find(|text| fits(text, MAX_EXCERPT_CHARS))
+        }
+        _ => None,
+    };
+    text.unwrap_or_else(|| brief(json, MAX_EXCERPT_CHARS)).replace('`', "'")
+}
+
 /// Formats the result in a reply to a client. The request says what a single value means, so it gets no name.
 pub(crate) fn payload(body: &Json) -> String {
     match payload_fields(body).as_slice() {
@@ -219,7 +252,7 @@ fn strike_out(cell: Cell) -> Cell {
 }
 
 /// Returns `true` for a plain object.
-fn is_record(json: &Json) -> bool {
+pub(crate) fn is_record(json: &Json) -> bool {
     matches!(Shape::of(json), Shape::Entries(_)) && json.get("$map").is_none()
 }
 
@@ -325,6 +358,21 @@ mod tests {
             chips(&json!([{ "type": "propose", "src": "c1", "msg_id": 1, "value": 4 }])),
             ["propose 4"]
         );
+    }
+
+    #[test]
+    fn explanations_keep_every_field_and_the_ends_of_a_long_log() {
+        let body = |length: u32| {
+            let entries: Vec<Json> = (1..=length).map(|value| json!({ "term": 1, "value": value })).collect();
+            in_full(
+                &json!({ "type": "replicate", "commit": 0, "entries": entries, "prevIndex": 0, "prevTerm": 0 }),
+            )
+        };
+        assert_eq!(
+            body(1),
+            "replicate {commit: 0, entries: [{term: 1, value: 1}], prevIndex: 0, prevTerm: 0}"
+        );
+        assert!(body(20).contains("[{term: 1, value: 1}, 14 more, {term: 1, value: 16}, "), "{}", body(20));
     }
 
     #[test]

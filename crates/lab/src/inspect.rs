@@ -4,11 +4,13 @@
 //! a workload provides.
 
 use std::any::Any;
+use std::rc::Rc;
 
 use faultline_model::{MsgId, NodeId};
 use faultline_sim::{AnyWorld, Event, EventKind, Events, Loss, Status, Timeline, World, WorldView};
 
-use crate::outcome::Effect;
+use crate::cluster::Cluster;
+use crate::outcome::{Effect, Outcome};
 use crate::{CodeError, Handler, Message, Node, Value, display, properties};
 
 /// One call of a handler.
@@ -55,6 +57,15 @@ fn lab_world(world: &dyn AnyWorld) -> Option<&World<Node>> {
     world.downcast_ref()
 }
 
+pub(crate) fn cluster(world: &dyn AnyWorld) -> Option<&Rc<Cluster>> {
+    Some(&lab_world(world)?.state(NodeId(0)).cluster)
+}
+
+/// Returns the full result of the most recent handler call at `node`.
+pub(crate) fn last_outcome(world: &dyn AnyWorld, node: NodeId) -> Option<&Rc<Outcome>> {
+    lab_world(world)?.state(node).last_outcome()
+}
+
 /// Returns the handler call that `event` made, if any. `world` must be the state right after the event.
 pub fn activity(world: &dyn AnyWorld, event: &Event) -> Option<Activity> {
     use EventKind::{Delivered, Fired, Invoked, Restarted, RestartedEmpty};
@@ -64,7 +75,7 @@ pub fn activity(world: &dyn AnyWorld, event: &Event) -> Option<Activity> {
 
 /// Returns the most recent handler call at `node`. At the start of a run, that's `init`.
 pub fn last_activity(world: &dyn AnyWorld, node: NodeId) -> Option<Activity> {
-    let outcome = lab_world(world)?.state(node).last_outcome()?;
+    let outcome = last_outcome(world, node)?;
     let action = |(effect, line): &(Effect, Option<u32>)| {
         let kind = match effect {
             Effect::Send(to, message) => ActionKind::Send(*to, message.body.clone()),

@@ -24,6 +24,7 @@ mod outcome;
 mod program;
 pub mod properties;
 mod protocol;
+mod trace;
 mod value;
 pub mod workload;
 pub mod workloads;

@@ -6,10 +6,11 @@ use std::sync::Arc;
 use faultline_i18n::tr;
 use faultline_model::{Duration, NodeId, OpId};
 
-use crate::cluster::{Cluster, client_name};
+use crate::cluster::{Arguments, Cluster, client_name};
 use crate::error::missing_handler;
 use crate::names::{KINDS, MAX_NAME_BYTES};
 use crate::program::parse_failure;
+use crate::trace::Access;
 use crate::{CodeError, ErrorKind, Handler, Message, Timer, Value};
 
 /// A call of the node API.
@@ -40,6 +41,10 @@ pub(crate) struct Outcome {
     pub reads_clock: bool,
     /// Whether the handler stopped because it draws random numbers and was given no seed.
     pub needs_seed: bool,
+    /// The arguments of the call, with which [`Cluster::repeat`] can make it again.
+    pub arguments: Option<Arguments>,
+    /// The handler's uses of its state. Only a repeated call has any.
+    pub accesses: Vec<Access>,
 }
 
 impl Outcome {
@@ -89,6 +94,7 @@ impl Parser<'_> {
             "clock" => outcome.reads_clock = true,
             _ if outcome.error.is_some() => {}
             "log" => outcome.logs.push(unquote(rest).into()),
+            "access" => outcome.accesses.extend(serde_json::from_str::<Access>(rest).ok()),
             "state" => outcome.state = Some(Value::from_canonical(rest)),
             "fields" => outcome.fields = serde_json::from_str::<Vec<String>>(rest).unwrap_or_default().into(),
             "error" => match parse_failure(rest) {

@@ -31,7 +31,7 @@ const FLOOD_WINDOW: Duration = Duration::millis(100);
 #[derive(Clone, Debug)]
 pub struct Node {
     id: NodeId,
-    cluster: Rc<Cluster>,
+    pub(crate) cluster: Rc<Cluster>,
     pub(crate) state: Value,
     /// The last value passed to `node.persist`, which may not be durable yet.
     pub(crate) disk: Option<Value>,
@@ -62,8 +62,8 @@ impl Node {
         &self.cluster.peer(self.id).member
     }
 
-    pub(crate) fn last_outcome(&self) -> Option<&Outcome> {
-        self.last_outcome.as_deref()
+    pub(crate) fn last_outcome(&self) -> Option<&Rc<Outcome>> {
+        self.last_outcome.as_ref()
     }
 
     fn invocation<'a>(

@@ -49,8 +49,8 @@ pub fn view(workspace: Workspace) -> View {
     }
 }
 
-/// Renders the steps of the judge's run as buttons that seek to them.
-fn step_list(workspace: Workspace, steps: &[Step]) -> View {
+/// Renders the steps of the judge's run as buttons that seek to them, and marks the one at index `cause`.
+fn step_list(workspace: Workspace, steps: &[Step], cause: Option<usize>) -> View {
     let session = workspace.session;
     let current = Memo::new(move |_| workspace.player.position().map_or(0, |(step, _)| step));
     effect(move |_| {
@@ -64,7 +64,7 @@ fn step_list(workspace: Workspace, steps: &[Step]) -> View {
             session.seek(event);
         };
         view! {
-            <li>
+            <li class=if cause == Some(number - 1) { "lab-cause" } else { "" }>
                 <button type="button" aria-current=move || (current.get() == number).then_some("step") on:click=seek>
                     <b>{number}</b>" "<span>{step_text(step)}</span>
                 </button>
@@ -76,8 +76,8 @@ fn step_list(workspace: Workspace, steps: &[Step]) -> View {
 
 fn explanation(workspace: Workspace, failure: &Failure) -> View {
     let session = workspace.session;
-    // The banner has room only for the first sentence.
-    let detail = failure.headline.contains(". ").then_some(&failure.headline);
+    // The banner has room only for the first sentence, and can't show code.
+    let detail = (failure.cause.is_some() || failure.headline.contains(". ")).then_some(&failure.headline);
     let conclusion = Some(&failure.conclusion).filter(|text| !text.is_empty());
     view! {
         <section class="lab-card" aria-label=tr!("Shortest failing run") tabindex="0">
@@ -86,7 +86,7 @@ fn explanation(workspace: Workspace, failure: &Failure) -> View {
                 <Show when=move || !workspace.is_run_current()>" "<small>{tr!("before your latest edits")}</small></Show>
             </h2>
             {detail.map(|text| view! { <p class="lab-result failed">{markdown::sentence(text)}</p> })}
-            {step_list(workspace, &failure.steps)}
+            {step_list(workspace, &failure.steps, failure.cause)}
             {conclusion.map(|text| view! { <p>{markdown::sentence(text)}</p> })}
             {move || output(session)}
         </section>
@@ -125,7 +125,7 @@ fn success(workspace: Workspace, steps: &[Step]) -> View {
                     {tr!("Faultline found no violation within these bounds. That’s strong evidence, but not a proof.")}" "
                     <button type="button" class="lab-line" on:click=move |_| workspace.run_by_hand()>{tr!("Try to break it by hand")}</button>
                 </p>
-                {(!steps.is_empty()).then(|| step_list(workspace, steps))}
+                {(!steps.is_empty()).then(|| step_list(workspace, steps, None))}
             </div>
         </section>
     }

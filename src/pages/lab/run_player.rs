@@ -345,8 +345,11 @@ impl RunPlayer {
         };
         let concluded = self.judged.get().filter(|judged| self.session.cursor() >= judged.last_step());
         let (handler, sender) = self.session.with_timeline(lines_at_cursor).flatten().unwrap_or_default();
-        let blamed = match &concluded {
-            Some(JudgedRun::Failing(failure)) => failure.line,
+        let is_at_cause = |failure: &Failure| {
+            failure.cause.is_some_and(|step| failure.steps[step].event == self.session.cursor())
+        };
+        let blamed = match self.judged.get() {
+            Some(JudgedRun::Failing(failure)) if concluded.is_some() || is_at_cause(&failure) => failure.line,
             _ => None,
         };
         // The events that trail an explanation aren't part of it.

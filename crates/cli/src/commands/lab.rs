@@ -159,7 +159,8 @@ fn format_failure(failure: &Failure, location: &str) -> String {
     for (number, step) in (1..).zip(&failure.steps) {
         let handler = step.handler.as_ref().zip(step.line);
         let source = handler.map_or(String::new(), |(name, line)| format!("  [{name}, line {line}]"));
-        let _ = writeln!(text, "{number:>4}. {}{source}", step.text);
+        let mark = if failure.cause == Some(number - 1) { '>' } else { ' ' };
+        let _ = writeln!(text, "{mark}{number:>3}. {}{source}", step.text);
     }
     if !failure.conclusion.is_empty() {
         let _ = writeln!(text, "      {}", failure.conclusion);

@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use faultline_i18n::{tr, trn};
 use faultline_sim::{AnyWorld, EventKind, Loss, Scenario, Timeline, VerdictView};
 
+use super::diagnosis::{diagnose, diagnose_stuck};
 use super::execution::{Execution, MAX_IN_FLIGHT, Violation};
 use super::narrator::{Scene, first_line, scenes};
 use super::plan::Plan;
@@ -12,6 +13,7 @@ use super::replay::replay;
 use super::settle::{message_budget, unmet_goal};
 use super::{Failure, Step};
 use crate::inspect::{self, ActionKind};
+use crate::properties::SAFETY;
 
 /// The property that a run breaks by sending more messages than its stage allows.
 const MESSAGE_BUDGET: &str = "message-budget";
@@ -42,8 +44,28 @@ pub(super) fn explain(execution: &Execution, scenario: Scenario, plan: &Plan) ->
         (finding, timeline.to_run());
     run.truncate_at_cursor();
     // An error in the code is more to the point than any other line.
-    let line = inspect::error(&execution.world).map_or(line, |(_, error)| error.line);
-    Failure { property, headline, nodes, line, steps, conclusion, run, trace: timeline.digest_hex() }
+    let error = inspect::error(&execution.world).map(|(_, error)| error);
+    let line = error.as_ref().map_or(line, |error| error.line);
+    let (evidence, trace) = (headline.clone(), timeline.digest_hex());
+    let mut failure =
+        Failure { property, headline, evidence, cause: None, nodes, line, steps, conclusion, run, trace };
+    let cause = match execution.violation {
+        _ if error.is_some() => None,
+        Some(Violation::Safety(SAFETY)) => diagnose(&timeline, &scenes, &failure.steps),
+        Some(Violation::Liveness) => diagnose_stuck(&timeline, &scenes, &mut failure.steps),
+        _ => None,
+    };
+    if let Some(cause) = cause {
+        failure.conclusion = tr!(
+            "The run goes wrong in step {step}. {detail} In the end, {evidence}.",
+            step = cause.step + 1,
+            detail = cause.detail,
+            evidence = failure.evidence
+        );
+        failure.steps[cause.step].line = cause.line;
+        (failure.headline, failure.cause, failure.line) = (cause.headline, Some(cause.step), cause.line);
+    }
+    failure
 }
 
 /// Returns the rest of a failed stage's line in the report.

@@ -1,12 +1,15 @@
 //! Describes the events of a lab run in terms of the learner's code.
 
+use std::rc::Rc;
+
 use faultline_i18n::tr;
 use faultline_model::{Cast, NodeId};
 use faultline_sim::{Action, Event, EventKind, Loss, Timeline};
 
 use super::{LATENCY, Step};
 use crate::inspect::{self, ActionKind, Activity};
-use crate::{Handler, Message, Value};
+use crate::outcome::Outcome;
+use crate::{Handler, Message, Value, display};
 
 /// The number of a handler's effects that a step lists.
 const MAX_EFFECTS: usize = 4;
@@ -18,6 +21,8 @@ pub(super) struct Scene {
     /// The message that the event involves.
     pub message: Option<Message>,
     pub activity: Option<Activity>,
+    /// The full result of the handler call that `activity` summarizes.
+    pub outcome: Option<Rc<Outcome>>,
     /// Whether the event's node had a write in progress.
     was_writing: bool,
     /// Whether the event fired a timer before it was due.
@@ -53,7 +58,18 @@ pub(super) fn scenes(timeline: &mut Timeline) -> Vec<Scene> {
         });
         timeline.step();
         let activity = inspect::activity(timeline.world(), &event);
-        scenes.push(Scene { number, event, message, activity, was_writing, is_early, was_just_sent });
+        let outcome =
+            activity.as_ref().and_then(|_| inspect::last_outcome(timeline.world(), event.node)).cloned();
+        scenes.push(Scene {
+            number,
+            event,
+            message,
+            activity,
+            outcome,
+            was_writing,
+            is_early,
+            was_just_sent,
+        });
     }
     scenes
 }
@@ -197,12 +213,13 @@ pub(super) fn first_line(handler: &Handler) -> Option<u32> {
     handler.lines.map(|(first, _)| first)
 }
 
-fn quote(body: &Value) -> String {
-    format!("`{}`", body.label().replace('`', "'"))
+/// Formats a message, reply or event as code, with all its fields.
+pub(super) fn quote(body: &Value) -> String {
+    format!("`{}`", display::in_full(body))
 }
 
 /// Joins phrases as in "a, b and c".
-fn join(mut phrases: Vec<String>) -> String {
+pub(super) fn join(mut phrases: Vec<String>) -> String {
     match phrases.pop() {
         Some(last) if !phrases.is_empty() => tr!("{first} and {last}", first = phrases.join(", ")),
         last => last.unwrap_or_default(),

@@ -55,6 +55,8 @@ pub struct StageReport {
     pub scripts: u32,
     /// The number of random runs that have passed.
     pub runs: u32,
+    /// The number of handler calls that guided exploration has made.
+    pub explored: u32,
     /// The number of distinct states that the search has visited.
     pub states: u32,
 }
@@ -79,15 +81,20 @@ pub enum StageStatus {
 pub struct Failure {
     /// The ID of the violated property.
     pub property: String,
-    /// The evidence, such as "n2 never receives 7".
+    /// The mistake, such as "n1 votes twice in term 2", or else the evidence. Backticks enclose code.
     pub headline: String,
+    /// The reason that the property is violated, such as "n2 never receives 7".
+    pub evidence: String,
+    /// The index of the step that made the mistake, if the judge could tell.
+    pub cause: Option<usize>,
     /// The names of the nodes that the evidence is about.
     pub nodes: Vec<String>,
-    /// The 1-based source line to highlight: the one that threw, sent a lost message or broke the property.
+    /// The 1-based source line to highlight: the one that made the mistake, or else the one that threw, sent a lost
+    /// message or broke the property.
     pub line: Option<u32>,
     /// The explanation, in order. Events that changed nothing are left out.
     pub steps: Vec<Step>,
-    /// A closing sentence, such as why the system is stuck. May be empty.
+    /// Closing sentences, such as why the system is stuck or what shows the mistake. May be empty.
     pub conclusion: String,
     /// The run, with its cursor at the end. It may continue past the last step's event.
     pub run: Run,
@@ -105,7 +112,8 @@ pub struct Step {
     pub event: u32,
     /// The name of the handler that ran, if any.
     pub handler: Option<String>,
-    /// The 1-based source line of that handler, or of the call that sent a lost or duplicated message.
+    /// The 1-based source line of that handler, of the mistake in it, or of the call that sent a lost or duplicated
+    /// message.
     pub line: Option<u32>,
     /// Whether the step is a fault, such as a lost message or a crash.
     pub is_fault: bool,

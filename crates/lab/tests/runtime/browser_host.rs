@@ -3,7 +3,9 @@
 use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, ChildStdout, Command, Stdio};
 
+use faultline_lab::exercise::{Stage, builtin};
 use faultline_lab::interpreter::{self, HEAP_BYTES, Interpreter, MAX_POLLS, RUNTIME};
+use faultline_lab::judge::judge;
 use serde_json::json;
 
 use crate::{api, boot, cache_aside, errors, on_read, read, settle};
@@ -62,6 +64,17 @@ fn results() -> impl PartialEq + std::fmt::Debug + Send {
     (world.digest(), world.fingerprint(), search)
 }
 
+/// Returns the code that the judge blames for a second vote, which it finds by tracing a handler.
+fn blamed_line() -> String {
+    let election = builtin("leader-election").unwrap();
+    let source = election.solution.replace("state.votedFor !== null", "false");
+    let mut exercise = election.exercise();
+    let scripts = vec!["fire n0\nfire n2\nrun 100ms".to_owned()];
+    exercise.stages = vec![Stage { name: "Test".to_owned(), scripts, ..Stage::default() }];
+    let line = judge(&exercise, &source, 0).unwrap().failure.unwrap().line.unwrap();
+    source.lines().nth(line as usize - 1).unwrap().trim().to_owned()
+}
+
 #[test]
 fn browser_host_agrees_with_the_native_host() {
     let Some(host) = NodeJs::start() else {
@@ -73,4 +86,5 @@ fn browser_host_agrees_with_the_native_host() {
     errors::check_all();
     api::check_expressions();
     assert_eq!(results(), native);
+    assert_eq!(blamed_line(), "node.state.votedFor = candidate");
 }
