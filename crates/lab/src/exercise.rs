@@ -64,7 +64,7 @@ pub struct Exercise {
     pub invariant: Option<String>,
 }
 
-/// One level of hostility. The judge runs its scripts, then its random runs, then its search.
+/// One level of hostility. The judge runs its scripts, its random runs, its exploration and then its search.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default, rename_all = "kebab-case", deny_unknown_fields)]
 pub struct Stage {
@@ -86,6 +86,8 @@ pub struct Stage {
     pub requests: u32,
     /// The maximum number of events in a random run, before it settles.
     pub steps: u32,
+    /// The number of handler calls to spend on guided exploration, which needs the fault [`Fault::Reorder`].
+    pub explore: u32,
     /// Request templates that replace the exercise's.
     pub operations: Vec<String>,
     /// Whether a run fails if the workload's liveness properties don't hold once it has settled.
@@ -97,6 +99,8 @@ pub struct Stage {
     pub stay_down: u16,
     /// Requests that are sent one at a time after a run has settled, such as `n0 read`.
     pub finally: Vec<String>,
+    /// A script that is played after a run has settled, and after which it must settle again.
+    pub epilogue: Option<String>,
     /// The maximum number of messages between nodes per client request, averaged over a run.
     pub messages_per_request: Option<u32>,
     /// The bounds of an exhaustive search for safety violations.
@@ -115,11 +119,13 @@ impl Default for Stage {
             runs: 0,
             requests: 4,
             steps: 60,
+            explore: 0,
             operations: vec![],
             liveness: true,
             settle: Duration::secs(10),
             stay_down: 0,
             finally: vec![],
+            epilogue: None,
             messages_per_request: None,
             search: None,
         }

@@ -1,7 +1,7 @@
 //! Judges a solution to an exercise by trying to break it.
 //!
-//! Each stage runs its hostile scripts, then seeded random runs, then a bounded search. The first failure is shrunk,
-//! replayed as an ordinary run and explained step by step. Every bound is a count of events or states, so the report
+//! Each stage runs its hostile scripts, seeded random runs, a guided exploration and a bounded search. The first
+//! failure is shrunk, replayed as an ordinary run and explained step by step. Every bound is a count of events or states, so the report
 //! depends only on the exercise, the code and the variant, and not on the machine or on how the work is sliced.
 //!
 //! ```
@@ -13,9 +13,12 @@
 //! ```
 
 mod adversary;
+mod coverage;
+mod diagnosis;
 mod example;
 mod execution;
 mod explain;
+mod explorer;
 mod narrator;
 pub(crate) mod plan;
 mod replay;
@@ -35,6 +38,7 @@ use faultline_sim::{Run, Scenario, World};
 pub use self::example::{Example, example};
 pub(crate) use self::execution::LATENCY;
 use self::execution::{Execution, Timing};
+use self::explorer::Explorer;
 use self::plan::Plan;
 pub use self::report::{Failure, Report, StageReport, StageStatus, Step, Verdict};
 use self::shrinker::Shrinker;
@@ -43,6 +47,7 @@ use crate::exercise::{Exercise, ExerciseError, Fault};
 use crate::{ErrorKind, Node};
 
 const ADVERSARY: Purpose = Purpose::new("lab adversary");
+const EXPLORER: Purpose = Purpose::new("lab explorer");
 /// The number of seeds for `node.random()` that a stage's random runs take turns with. Runs that share a seed also
 /// share cached handler calls.
 const SEEDS_PER_STAGE: u32 = 4;
@@ -73,6 +78,8 @@ pub struct Judge {
 enum Phase {
     /// Running the stage's scripts and random runs.
     Testing,
+    /// Extending the most unusual runs so far.
+    Exploring(Box<Explorer>),
     /// Searching from the end of the given setup.
     Searching(Box<Search>, Box<Execution>),
     /// Shrinking a failure that occurred with the given seed index.
@@ -95,6 +102,7 @@ impl Judge {
             bounds: None,
             scripts: 0,
             runs: 0,
+            explored: 0,
             states: 0,
         };
         let error = load_error(source);
@@ -128,12 +136,12 @@ impl Judge {
         let (mut done, mut total) = (0, 0);
         for (plan, report) in self.plans.iter().zip(&self.report.stages) {
             let max_states = plan.search.as_ref().map_or(0, |(_, bounds)| bounds.states);
-            let all = plan.work(plan.scripts.len() as u32, plan.stage.runs, max_states);
+            let all = plan.work(plan.scripts.len() as u32, plan.stage.runs, plan.stage.explore, max_states);
             let is_finished = report.status == StageStatus::Passed || self.report.verdict != Verdict::Running;
             done += if is_finished {
                 all
             } else {
-                plan.work(report.scripts, report.runs, report.states).min(all)
+                plan.work(report.scripts, report.runs, report.explored, report.states).min(all)
             };
             total += all;
         }
@@ -150,6 +158,22 @@ impl Judge {
         let plan = &self.plans[self.stage];
         match &mut self.phase {
             Phase::Testing => self.test(),
+            Phase::Exploring(explorer) if explorer.calls >= plan.stage.explore as usize => {
+                self.phase = Phase::Testing;
+                self.start_search();
+                0
+            }
+            Phase::Exploring(explorer) => {
+                let (before, result) = (explorer.calls, explorer.step(plan));
+                let (work, report) = (explorer.calls - before, &mut self.report.stages[self.stage]);
+                report.explored = (explorer.calls as u32).min(plan.stage.explore);
+                self.digest.write_word(work as u64);
+                match result {
+                    Err(failed) => self.start_shrinking(*failed, 0),
+                    Ok(()) => self.show_status(tr!("searching…")),
+                }
+                work
+            }
             Phase::Searching(search, _) => {
                 let before = search.transition_count();
                 let outcome = search.run_for(SEARCH_SLICE).cloned();
@@ -196,7 +220,9 @@ impl Judge {
         let StageReport { scripts, runs, .. } = self.report.stages[self.stage];
         let is_scripted = (scripts as usize) < self.plans[self.stage].scripts.len();
         if !is_scripted && runs == self.plans[self.stage].stage.runs {
-            self.start_search();
+            let rng = Rng::new(self.report.variant.into(), EXPLORER, self.stage as u64, 0);
+            let explorer = Explorer::new(self.start(0), &self.plans[self.stage], rng);
+            self.phase = Phase::Exploring(Box::new(explorer));
             return 0;
         }
         self.show_status(tr!("testing…"));
@@ -281,7 +307,7 @@ impl Judge {
     }
 
     fn start_shrinking(&mut self, failed: Execution, seed_index: u32) {
-        let shrinker = Shrinker::new(self.start(seed_index), failed, &self.plans[self.stage]);
+        let shrinker = Shrinker::new(self.start(seed_index), failed);
         self.phase = Phase::Shrinking(Box::new(shrinker), seed_index);
         self.show_status(tr!("broken; shrinking the run…"));
     }
@@ -297,6 +323,9 @@ impl Judge {
         let report = &mut self.report.stages[self.stage];
         report.status = StageStatus::Passed;
         report.summary = search_summary.unwrap_or_else(|| match report.runs {
+            _ if report.explored > 0 => {
+                tr!("no violation in {events} explored events", events = report.explored)
+            }
             0 => trn!("{n} scripted run passed", "{n} scripted runs passed", report.scripts),
             runs => trn!("{n} random run passed", "{n} random runs passed", runs),
         });

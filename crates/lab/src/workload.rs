@@ -88,9 +88,10 @@ pub trait Workload: Sync {
         false
     }
 
-    /// Returns `true` if a liveness failure still shows a bug after events are removed from its run.
-    fn can_shrink_liveness_failures(&self) -> bool {
-        true
+    /// Returns `true` if `operation` is owed progress only because of the events before it. A liveness failure in a
+    /// run with such an operation isn't shrunk.
+    fn assumes_history(&self, _operation: &str) -> bool {
+        false
     }
 }
 

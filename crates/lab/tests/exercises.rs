@@ -3,6 +3,7 @@
 //! A file named `solution*.js` must pass. Each entry in `wrong-solutions.diff` must fail in the way that its comment says:
 //! `// Breaks <property> in <stage>: <reason>`, where ` in <stage>` is optional. The stages before that one are skipped.
 
+mod causes;
 mod wrong_solutions;
 
 use std::fs;
@@ -59,6 +60,11 @@ fn check(builtin: &Builtin) {
     expect_failure(&exercise, "the starter code", &exercise.starter);
     let folder = format!("{:02}-{}", builtin.number, builtin.slug);
     for (name, source) in solutions(&folder) {
+        let mut exercise = exercise.clone();
+        // Exploring is what takes time, so only the reference solution gets all of it.
+        if name != "solution.js" {
+            exercise.stages.iter_mut().for_each(|stage| stage.explore /= 5);
+        }
         let report = judge(&exercise, &source, 0).unwrap();
         assert_eq!(report.verdict, Verdict::Passed, "{name}: {}", describe(&report));
     }
@@ -73,6 +79,7 @@ fn check(builtin: &Builtin) {
         let stage = &report.stages.iter().find(|stage| stage.status == StageStatus::Failed).unwrap().name;
         let found = if claim.contains(" in ") { format!("{property} in {stage}") } else { property.clone() };
         assert_eq!(found, claim, "{name}: {}", describe(&report));
+        causes::check(builtin.slug, &name, &source, report.failure.as_ref().unwrap());
     }
 }
 
@@ -112,7 +119,7 @@ fn check_replay(name: &str, failure: &Failure) {
     if !failure.property.starts_with("message-") {
         let verdicts = timeline.world().verdicts();
         let verdict = verdicts.iter().find(|verdict| verdict.property == failure.property).unwrap();
-        assert_eq!((verdict.holds, &verdict.reason), (false, &failure.headline), "{name}");
+        assert_eq!((verdict.holds, &verdict.reason), (false, &failure.evidence), "{name}");
     }
 }
 

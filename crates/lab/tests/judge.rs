@@ -83,6 +83,66 @@ fn random_runs_find_a_bug_that_needs_two_quorums_and_a_restart() {
     assert!(failure.steps.len() < 30, "{:#?}", failure.steps);
 }
 
+/// Returns the replicated log's last stage without its random runs, so that only exploration can find a bug.
+fn log_exploration(calls: u32) -> Exercise {
+    let mut exercise = builtin("replicated-log").unwrap().exercise();
+    exercise.stages.drain(..exercise.stages.len() - 1);
+    (exercise.stages[0].runs, exercise.stages[0].explore) = (0, calls);
+    assert_eq!(exercise.stages[0].scripts, [""; 0]);
+    exercise
+}
+
+fn edit(source: &str, old: &str, new: &str) -> String {
+    assert!(source.contains(old), "{old}");
+    source.replace(old, new)
+}
+
+#[test]
+fn exploration_finds_a_deep_bug_at_any_heartbeat_interval() {
+    let source = &wrong_solutions::load("12-replicated-log")["uses-old-replies"];
+    for interval in [20, 1_000] {
+        let source = edit(source, "BEAT = 100", &format!("BEAT = {interval}"));
+        assert_eq!(failure(&log_exploration(22_000), &source).property, "safety", "{interval} ms");
+    }
+}
+
+#[test]
+fn a_log_that_replicates_only_on_heartbeats_passes_at_any_interval() {
+    let log = builtin("replicated-log").unwrap();
+    let mut exercise = log.exercise();
+    let last = exercise.stages.last_mut().unwrap();
+    (last.runs, last.explore) = (2, 500);
+    let lazy = edit(log.solution, "  save(node)\n  heartbeat(node)\n", "  save(node)\n");
+    for interval in [30, 2_000] {
+        let source = edit(&lazy, "HEARTBEAT_MS = 200", &format!("HEARTBEAT_MS = {interval}"));
+        assert_eq!(judge(&exercise, &source, 0).unwrap().failure, None, "{interval} ms");
+    }
+}
+
+#[test]
+fn a_no_op_may_be_applied_but_an_invented_value_may_not() {
+    let mut exercise = builtin("replicated-log").unwrap().exercise();
+    exercise.stages.truncate(2);
+    let with_no_op = |value: &str| {
+        let source = include_str!("../exercises/12-replicated-log/solution-backtracking.js");
+        let no_op = format!("  s.log.push({{ term: s.term, value: {value} }})\n  save(node)\n  beat(node)\n");
+        judge(&exercise, &edit(source, "  beat(node)\n", &no_op), 0).unwrap().verdict
+    };
+    assert_eq!(["null", "'noop'", "99"].map(with_no_op), [Verdict::Passed, Verdict::Passed, Verdict::Failed]);
+}
+
+#[test]
+fn exploration_reports_progress_and_does_not_depend_on_slicing() {
+    let (exercise, source) = (log_exploration(1_000), builtin("replicated-log").unwrap().solution);
+    let mut sliced = Judge::new(&exercise, source, 0).unwrap();
+    let mut progress = vec![];
+    while !sliced.advance(1) {
+        progress.push(sliced.progress());
+    }
+    assert!(progress.is_sorted() && progress.iter().any(|done| (0.3..0.7).contains(done)), "{progress:?}");
+    assert_eq!(*sliced.report(), judge(&exercise, source, 0).unwrap());
+}
+
 #[test]
 fn a_stage_injects_only_its_own_faults() {
     let exercise = broadcast("faults: [duplicate, reorder, pause, early-timers, clock-jumps], runs: 100");
@@ -130,7 +190,7 @@ fn errors_in_the_code_are_reported_at_their_line() {
     let echo = builtin("echo").unwrap().exercise();
     let report = judge(&echo, "export function echo(node, msg) {\n  let = = 1\n}", 0).unwrap();
     assert_eq!((report.verdict, report.error.unwrap().line), (Verdict::Invalid, Some(2)));
-    let failure = failure(&echo, "export function echo(node, msg) {\n\n  msg.body.echo\n}");
+    let failure = failure(&echo, "export function echo(node, msg) {\n\n  msg.missing.echo\n}");
     assert_eq!((failure.line, failure.steps.len()), (Some(3), 1));
 }
 
@@ -161,7 +221,8 @@ fn the_documented_exercise_works() {
 fn mistakes_in_an_exercise_say_where_and_what_was_expected() {
     let mistakes = [
         ("runz: 1", "line 6: unknown field `runz`"),
-        ("faults: [drop]", "stage “A”: expected `scripts`, `runs` or `search`"),
+        ("faults: [drop]", "stage “A”: expected `scripts`, `runs`, `explore` or `search`"),
+        ("explore: 100", "`explore` needs the fault `reorder`"),
         ("scripts: [crash n3]", "script 1, line 1: unknown node `n3`; expected one of: n0, n1, n2"),
         ("scripts: [drop n0->n1 gossip]", "message types depend on the solution"),
         ("runs: 1, finally: [n0 write 1]", "unknown operation `write 1`; expected one of: echo {echo}"),
@@ -174,5 +235,76 @@ fn mistakes_in_an_exercise_say_where_and_what_was_expected() {
             Exercise::parse(&file(&format!("workload: echo\nnodes: 3\nstages: [{{ name: A, {stage} }}]")));
         let error = error.unwrap_err().to_string();
         assert!(error.contains(expected), "{stage}: {error}");
+    }
+}
+
+#[test]
+fn an_append_that_never_succeeds_is_traced_to_where_it_stalls() {
+    let log = builtin("replicated-log").unwrap();
+    let script = r#""invoke n0 campaign\nrun 100ms\ninvoke n0 append 7 expecting success""#;
+    let settings = format!(
+        "workload: replicated-log\nnodes: 3\nstages: [{{ name: Test, settle: 1s, scripts: [{script}] }}]"
+    );
+    let exercise = Exercise::parse(&file(&settings)).unwrap();
+    let cases = [
+        ("lastIndex >= log.length", "false", "request_vote", "doesn’t vote for n0"),
+        (
+            "node.reply(msg, { type: 'vote', term: state.term, granted })",
+            "",
+            "request_vote",
+            "doesn’t tell it",
+        ),
+        ("state.role = 'candidate'", "", "vote", "has a majority of the votes, but doesn’t lead"),
+        (
+            "if (entries.every(isKnown)) return log",
+            "if (entries.length) return null",
+            "replicate",
+            "never stores it",
+        ),
+        (
+            "state.match[peer] = 0",
+            "",
+            "replicated",
+            "never commits `{term: 1, value: 7}`, although a majority",
+        ),
+        ("waiting[msg.value] = msg", "", "replicated", "never answers the client"),
+    ];
+    for (code, bug, handler, headline) in cases {
+        let failure = failure(&exercise, &log.solution.replace(code, bug));
+        assert!(failure.headline.contains(headline), "{code}: {}", failure.headline);
+        assert_eq!(failure.steps[failure.cause.unwrap()].handler.as_deref(), Some(handler), "{code}");
+    }
+}
+
+#[test]
+fn accepts_the_habits_of_maelstroms_libraries() {
+    let verdict = |exercise: &Exercise, source| judge(exercise, source, 0).unwrap().verdict;
+    assert_eq!(
+        verdict(&broadcast("faults: [drop], runs: 5"), include_str!("styles/msg-body.js")),
+        Verdict::Passed
+    );
+    let echo = builtin("echo").unwrap().exercise();
+    let sources = [
+        include_str!("styles/return-reply.js"),
+        "export const echo = (node, { body }) => ({ ...body, type: 'echo_ok' })",
+        "export function echo(node, msg) { msg.body.type = 'echo_ok'; return node.reply(msg, msg.body) }",
+    ];
+    for source in sources {
+        assert_eq!(verdict(&echo, source), Verdict::Passed, "{source}");
+    }
+}
+
+#[test]
+fn says_what_to_write_instead_of_other_styles() {
+    let cases = [
+        (include_str!("styles/python.js"), 2, "This looks like Python"),
+        (include_str!("styles/typescript.js"), 2, "This looks like TypeScript"),
+        (include_str!("styles/rpc-callback.js"), 7, "Call `node.send(dest, body)`"),
+    ];
+    for (source, expected_line, advice) in cases {
+        let report = judge(&broadcast("runs: 1"), source, 0).unwrap();
+        let failure = report.failure.map(|failure| (failure.line, failure.headline));
+        let (line, message) = failure.or(report.error.map(|error| (error.line, error.message))).unwrap();
+        assert!(line == Some(expected_line) && message.contains(advice), "{line:?}: {message}");
     }
 }

@@ -53,13 +53,19 @@ const OTHER_SOLUTIONS: &[&str] = &[
     include_str!("../../exercises/02-unique-ids/solution-epochs.js"),
     include_str!("../../exercises/02-unique-ids/solution-random.js"),
     include_str!("../../exercises/03-broadcast/solution-anti-entropy.js"),
+    include_str!("../../exercises/03-broadcast/solution-backoff.js"),
     include_str!("../../exercises/05-counter/solution-acknowledged-deltas.js"),
     include_str!("../../exercises/06-causal-chat/solution-full-history.js"),
     include_str!("../../exercises/06-causal-chat/solution-sequencer.js"),
     include_str!("../../exercises/08-fenced-lock/solution-polling.js"),
     include_str!("../../exercises/09-two-phase-commit/solution-unsolicited-votes.js"),
+    include_str!("../../exercises/10-leader-election/solution-pre-vote.js"),
+    include_str!("../../exercises/10-leader-election/solution-roles.js"),
+    include_str!("../../exercises/11-paxos/solution-pseudocode.js"),
     include_str!("../../exercises/11-paxos/solution-rejections.js"),
+    include_str!("../../exercises/12-replicated-log/solution-backtracking.js"),
     include_str!("../../exercises/12-replicated-log/solution-no-op.js"),
+    include_str!("../../exercises/12-replicated-log/solution-pipelined.js"),
 ];
 
 /// Returns every published solution to every built-in exercise.

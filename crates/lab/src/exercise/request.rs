@@ -103,6 +103,11 @@ impl RequestTemplate {
         Ok(template)
     }
 
+    /// Returns `true` if each request has a value that is new to the run.
+    pub fn is_unique(&self) -> bool {
+        self.parts.contains(&Part::Unique)
+    }
+
     /// Fills in the placeholders. `last_unique` holds the latest value of `{n}`.
     pub fn instantiate(&self, rng: &mut Rng, last_unique: &mut u32) -> String {
         let fill = |part: &Part| match part {

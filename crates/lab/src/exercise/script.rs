@@ -18,6 +18,8 @@ pub(crate) enum Instruction {
     RunEvents(u32),
     /// Runs until a node emits an event of this type.
     RunUntilEmitted(String),
+    /// Runs until the nodes only repeat themselves.
+    RunUntilStable,
     /// Acts on every message on a link, or only on the one at the given 1-based position.
     Messages {
         action: MessageAction,
@@ -58,9 +60,12 @@ pub(crate) fn compile_script(text: &str, roster: &Roster) -> Result<Vec<Instruct
             Command::RunFor(duration) => Ok(vec![Instruction::RunFor(*duration)]),
             Command::RunEvents(count) => Ok(vec![Instruction::RunEvents(*count)]),
             Command::RunUntil(Condition { negated: false, test: Test::Role(None, kind) }) => {
-                Ok(vec![Instruction::RunUntilEmitted(kind.clone())])
+                let emitted = Instruction::RunUntilEmitted(kind.clone());
+                Ok(vec![if kind == "stable" { Instruction::RunUntilStable } else { emitted }])
             }
-            Command::RunUntil(_) => Err("`run until` takes the type of an emitted event".to_owned()),
+            Command::RunUntil(_) => {
+                Err("`run until` takes `stable` or the type of an emitted event".to_owned())
+            }
             _ => Err(SUPPORTED.to_owned()),
         };
         instructions.extend(compiled.map_err(|message| format!("line {line}: {message}"))?);

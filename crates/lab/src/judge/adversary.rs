@@ -5,19 +5,22 @@
 //!
 //! - *Chaos* lets events happen, in order or not, and injects faults between them. It often strikes a node right
 //!   after it has replied, emitted an event or started a write, because that's when a protocol is most exposed.
-//! - *Rounds* gives one node at a time a quorum to talk to, and cuts it off partway. Bugs in quorum protocols need
-//!   several such rounds in a row, as in Figure 8 of the Raft paper (Ongaro and Ousterhout 2014).
-//!   In some runs, the replies that a node missed reach it in a later round, where they must not be counted.
+//! - *Rounds* gives one node at a time a quorum to talk to, and cuts it off partway. See [`round`].
 
-use faultline_model::{Duration, MsgId, NodeId, Reply, Rng};
-use faultline_sim::{Action, Disk, PendingTimer};
+mod round;
 
-use super::execution::{Execution, Message, MessageKey, Move};
+use faultline_model::{Duration, NodeId, Rng, Time};
+use faultline_sim::{Action, Disk};
+
+pub(super) use self::round::{Observer, Round, Tactic};
+use super::execution::{Execution, Message, MessageKey, Move, is_last_request_refused};
 use super::plan::Plan;
 use crate::exercise::{Fault, MessageAction, RequestTemplate};
 
 /// The number of messages in flight at which held links are released, so that retries don't pile up.
 const MAX_BACKLOG: usize = 80;
+/// The time at which faults stop. Retries with exponential backoff would otherwise stretch a run over days.
+const MAX_TIME: Time = Time(Duration::secs(300).0);
 
 /// Drives `execution` through one random run, up to the point where it should settle.
 pub(super) fn attack(execution: &mut Execution, plan: &Plan, rng: Rng) {
@@ -29,21 +32,26 @@ pub(super) fn attack(execution: &mut Execution, plan: &Plan, rng: Rng) {
     }
     let uses_rounds = stage.allows(Fault::Reorder) && plan.nodes.len() > 1 && dice.chance(50);
     let requests_left = if plan.templates.is_empty() { 0 } else { stage.requests };
-    // Fruitless turns count too, so that a run always ends.
-    let turns_left = 4 * stage.steps;
-    let mut adversary =
-        Adversary { execution, plan, dice, faults, requests_left, turns_left, last_unique: 0, held: vec![] };
+    let mut adversary = Adversary {
+        faults,
+        requests_left,
+        // Fruitless turns count too, so that a run always ends.
+        turns_left: 4 * stage.steps,
+        max_events: stage.steps as usize,
+        ..Adversary::unlimited(execution, plan, &mut dice, 0)
+    };
     if uses_rounds { adversary.rounds() } else { adversary.chaos() }
 }
 
-struct Dice(Rng);
+/// A source of random choices.
+pub(super) struct Dice(pub Rng);
 
 impl Dice {
-    fn chance(&mut self, percent: u32) -> bool {
+    pub fn chance(&mut self, percent: u32) -> bool {
         self.0.bernoulli(percent * 10_000)
     }
 
-    fn pick<T: Copy>(&mut self, items: &[T]) -> Option<T> {
+    pub fn pick<T: Copy>(&mut self, items: &[T]) -> Option<T> {
         let last = items.len().checked_sub(1)?;
         Some(items[self.0.between(0, last as u64) as usize])
     }
@@ -51,40 +59,70 @@ impl Dice {
     fn one_of<const N: usize>(&mut self, items: [u32; N]) -> u32 {
         self.pick(&items).unwrap_or_default()
     }
+
+    fn shuffle<T>(&mut self, items: &mut [T]) {
+        for index in 1..items.len() {
+            items.swap(index, self.0.between(0, index as u64) as usize);
+        }
+    }
 }
 
-/// The settings that all the rounds of a run share.
-#[derive(Clone, Copy)]
-struct RoundStyle {
-    /// The percentage of rounds in which the leader is cut off.
-    cutoff_rate: u32,
-    /// Whether requests follow the exercise's list, as in “campaign, then append.”
-    in_order: bool,
-    /// Whether a leader gets the messages that it missed in earlier rounds, even from outside its group.
-    has_stragglers: bool,
-}
-
-struct Adversary<'a> {
-    execution: &'a mut Execution,
+/// Makes the random moves of a run.
+pub(super) struct Adversary<'a> {
+    pub execution: &'a mut Execution,
     plan: &'a Plan,
-    dice: Dice,
+    dice: &'a mut Dice,
     /// The subset of the stage's faults that this run uses.
     faults: Vec<Fault>,
     requests_left: u32,
     turns_left: u32,
+    max_events: usize,
     /// The latest value of `{n}` in a request.
-    last_unique: u32,
+    pub last_unique: u32,
     /// The links whose messages are being held back.
     held: Vec<(NodeId, NodeId)>,
 }
 
-impl Adversary<'_> {
+impl<'a> Adversary<'a> {
+    /// Creates an adversary with all of the stage's faults, and with more turns and requests than a round needs.
+    pub fn unlimited(
+        execution: &'a mut Execution,
+        plan: &'a Plan,
+        dice: &'a mut Dice,
+        last_unique: u32,
+    ) -> Self {
+        Adversary {
+            execution,
+            plan,
+            dice,
+            faults: plan.stage.faults.clone(),
+            requests_left: u32::MAX,
+            turns_left: 200,
+            max_events: usize::MAX,
+            last_unique,
+            held: vec![],
+        }
+    }
+
+    /// Injects a run's final faults: it may lose everything in flight, and may crash a node that then stays down.
+    pub fn strike_last(&mut self) {
+        if self.faults.contains(&Fault::Drop) && self.dice.chance(70) {
+            let keys = self.messages(|message| message.key.from != message.key.to);
+            keys.into_iter().for_each(|key| self.act_on(MessageAction::Drop, key));
+        }
+        if self.faults.contains(&Fault::Crash) && self.dice.chance(50) {
+            let target = self.dice.pick(&self.plan.targets);
+            self.execution.apply_all(target.map(Action::Crash));
+        }
+    }
+
     /// Returns `false` once the run is long enough.
     fn take_turn(&mut self) -> bool {
         self.turns_left = self.turns_left.saturating_sub(1);
         self.turns_left > 0
             && !self.execution.is_over()
-            && self.execution.trace.len() < self.plan.stage.steps as usize
+            && self.execution.trace.len() < self.max_events
+            && self.execution.now() < MAX_TIME
     }
 
     fn chaos(&mut self) {
@@ -94,13 +132,13 @@ impl Adversary<'_> {
         let repair_rate = self.dice.one_of([2, 10, 30]);
         let ambush_rate = self.dice.one_of([0, 20, 50]);
         let disorder = if self.faults.contains(&Fault::Reorder) { self.dice.one_of([0, 20, 95]) } else { 0 };
-        self.request(None);
+        self.request();
         while self.take_turn() {
             let exposed = self.execution.last_speaker.take().or(self.execution.last_writer.take());
             if exposed.is_some() && self.dice.chance(ambush_rate) {
                 self.inject_fault(exposed);
             } else if self.requests_left > 0 && self.dice.chance(request_rate) {
-                self.request(None);
+                self.request();
             } else if self.dice.chance(fault_rate) {
                 self.inject_fault(None);
             } else if self.dice.chance(repair_rate) {
@@ -109,7 +147,7 @@ impl Adversary<'_> {
                 // Nothing can happen by itself.
                 let pause = Duration::millis(self.dice.one_of([0, 1, 20, 300]).into());
                 self.execution.make(&Move::Wait(pause));
-                if !self.request(None) && !self.repair() {
+                if !self.request() && !self.repair() {
                     return;
                 }
             }
@@ -128,7 +166,7 @@ impl Adversary<'_> {
     /// Delivers a random message, or sometimes fires a random timer. Returns `false` if there's none.
     fn jump_the_queue(&mut self) -> bool {
         if self.faults.contains(&Fault::EarlyTimers) && self.dice.chance(15) {
-            return self.fire_timer(None);
+            return self.fire_timer();
         }
         let moving = self.messages(|message| !self.is_held(message));
         self.dice.pick(&moving).map(|key| self.act_on(MessageAction::Deliver, key)).is_some()
@@ -172,7 +210,7 @@ impl Adversary<'_> {
             }
             Fault::Pause => self.execution.apply_all(target.map(Action::Pause)),
             Fault::EarlyTimers => {
-                self.fire_timer(None);
+                self.fire_timer();
             }
             Fault::ClockJumps => {
                 let micros = 1_000 * i64::from(self.dice.one_of([1, 5, 20, 300, 5_000]));
@@ -207,152 +245,52 @@ impl Adversary<'_> {
     }
 
     fn rounds(&mut self) {
-        let (min_prods, max_prods) =
-            self.dice.pick(&[(1, 1), (1, 1), (1, 2), (2, 2), (1, 3)]).unwrap_or((1, 1));
-        let cutoff_rate = self.dice.one_of([20, 40, 60]);
-        let restart_rate = if self.faults.contains(&Fault::Crash) { self.dice.one_of([20, 70]) } else { 0 };
-        let has_stragglers = self.dice.chance(40);
-        // The previous round's group, starting with its leader.
-        let mut previous: Vec<NodeId> = vec![];
         while self.take_turn() {
-            let group = self.next_group(previous.first().copied());
-            // Only the nodes in both quorums can carry knowledge from one round to the next.
-            let witnesses =
-                group.iter().filter(|node| previous.contains(node) && self.plan.targets.contains(node));
-            if let Some(node) = self.dice.pick(&Vec::from_iter(witnesses.copied()))
-                && self.dice.chance(restart_rate)
-            {
-                self.execution.apply_all([Action::Crash(node), restart(node)]);
-            }
-            let prods = self.dice.0.between(min_prods, max_prods);
-            self.round(&group, prods, RoundStyle { cutoff_rate, in_order: max_prods > 1, has_stragglers });
+            let group = self.random_group();
+            let leader = group[0];
+            Round::new(self, &mut (), group).play(false);
             if self.dice.chance(10) {
-                self.inject_fault(Some(group[0]));
+                self.inject_fault(Some(leader));
             } else {
                 self.repair();
             }
-            previous = group;
         }
     }
 
     /// Picks a leader, followed by the nodes that it can talk to. They're usually a bare majority.
-    fn next_group(&mut self, previous_leader: Option<NodeId>) -> Vec<NodeId> {
+    pub fn random_group(&mut self) -> Vec<NodeId> {
         let mut group = self.plan.nodes.clone();
-        for index in 1..group.len() {
-            group.swap(index, self.dice.0.between(0, index as u64) as usize);
-        }
-        if Some(group[0]) == previous_leader && self.dice.chance(70) {
-            group.rotate_left(1);
-        }
-        if self.dice.chance(85) {
-            group.truncate(group.len() / 2 + 1);
+        self.dice.shuffle(&mut group);
+        let majority = group.len() / 2 + 1;
+        match self.dice.0.between(1, 10) {
+            1 => {}
+            2 if majority > 2 => group.truncate(majority - 1),
+            _ => group.truncate(majority),
         }
         group
     }
 
-    /// Prods the group's leader with timeouts and requests, and lets the group deal with each. It may be cut off
-    /// during the last.
-    fn round(&mut self, group: &[NodeId], prods: u64, style: RoundStyle) {
-        /// Enough one-way trips for a few phases.
-        const ALL_HOPS: u32 = 8;
-        let RoundStyle { cutoff_rate, in_order, has_stragglers } = style;
-        let leader = group[0];
-        let stale_up_to = (has_stragglers || self.dice.chance(80)).then_some(self.execution.last_id);
-        for prod in 1..=prods {
-            let template = in_order.then_some(prod as usize - 1);
-            let prefers_timer = (template.is_none() || prod == 3) && self.dice.chance(50);
-            if !(prefers_timer && self.fire_timer(Some(leader)) || self.request_nth(Some(leader), template)) {
-                self.fire_timer(Some(leader));
-            }
-            self.execution.last_speaker = None;
-            let is_cut_off = prod == prods && self.dice.chance(cutoff_rate);
-            // After an even number of hops, the leader has started a phase that nobody else knows about. After an odd
-            // number, replies are on their way to it.
-            let cutoffs = if has_stragglers { [0, 1, 1, 1, 1, 2, 3, 3] } else { [0, 0, 1, 2, 2, 2, 3, 4] };
-            let hops = if is_cut_off { self.dice.one_of(cutoffs) } else { ALL_HOPS };
-            let straggler_hop = has_stragglers.then(|| self.dice.one_of([0, 0, 1, 2]));
-            for hop in 0..hops {
-                if straggler_hop == Some(hop) {
-                    let late =
-                        self.messages(|message| Some(message.id) <= stale_up_to && message.key.to == leader);
-                    self.deliver_all(late);
-                }
-                self.deliver_where(stale_up_to, |key| group.contains(&key.from) && group.contains(&key.to));
-                if self.execution.last_speaker.take() == Some(leader) && self.dice.chance(cutoff_rate) {
-                    // The leader has just achieved something, which the others may never hear about.
-                    if self.execution.timers.iter().any(|timer| timer.node == leader) && self.dice.chance(50)
-                    {
-                        self.request(Some(leader));
-                    }
-                    return;
-                }
-            }
-            self.deliver_where(stale_up_to, |key| key.from == leader && key.to == leader);
-        }
+    /// Sends a random request to a random node. Returns `false` if the run has had them all.
+    fn request(&mut self) -> bool {
+        let Some(template) = self.dice.pick(&Vec::from_iter(&self.plan.templates)) else { return false };
+        self.dice.pick(&template.nodes).is_some_and(|node| self.invoke(template, node))
     }
 
-    /// Completes pending writes, then delivers the newer messages that satisfy `filter`, but not their replies.
-    fn deliver_where(&mut self, stale_up_to: Option<MsgId>, filter: impl Fn(&MessageKey) -> bool) {
-        self.finish_writes();
-        let mut keys = self.messages(|message| Some(message.id) > stale_up_to && filter(&message.key));
-        if self.dice.chance(15) {
-            keys.reverse();
-        }
-        self.deliver_all(keys);
-    }
-
-    /// Delivers messages, and completes the writes that they start.
-    fn deliver_all(&mut self, keys: Vec<MessageKey>) {
-        for key in keys {
-            if self.take_turn() {
-                self.act_on(MessageAction::Deliver, key);
-            }
-        }
-        self.finish_writes();
-    }
-
-    fn finish_writes(&mut self) {
-        while let Some(&(_, writer)) = self.execution.writes.first().filter(|_| !self.execution.is_over()) {
-            self.execution.apply_all([Action::Sync(writer)]);
-        }
-    }
-
-    /// Sends a random request, to `preferred` if it accepts any. Returns `false` if the run has had them all.
-    fn request(&mut self, preferred: Option<NodeId>) -> bool {
-        self.request_nth(preferred, None)
-    }
-
-    /// Like [`Adversary::request`], but uses the template at `index` if there is one.
-    fn request_nth(&mut self, preferred: Option<NodeId>, index: Option<usize>) -> bool {
-        let accepts =
-            |template: &RequestTemplate| preferred.is_some_and(|node| template.nodes.contains(&node));
-        let mut templates: Vec<&RequestTemplate> = self.plan.templates.iter().collect();
-        if templates.iter().any(|template| accepts(template)) {
-            templates.retain(|template| accepts(template));
-        }
-        let Some(template) = index
-            .and_then(|index| templates.get(index).copied())
-            .or_else(|| self.dice.pick(&templates))
-            .filter(|_| self.requests_left > 0)
-        else {
+    /// Sends a request to `node`. Returns `false` if the run has had them all.
+    fn invoke(&mut self, template: &RequestTemplate, node: NodeId) -> bool {
+        if self.requests_left == 0 {
             return false;
-        };
-        let node = preferred.filter(|_| accepts(template)).or_else(|| self.dice.pick(&template.nodes));
+        }
         let operation = template.instantiate(&mut self.dice.0, &mut self.last_unique);
-        self.execution.apply_all(node.map(|node| Action::Invoke(node, operation)));
+        self.execution.apply_all([Action::Invoke(node, operation)]);
         // A request that is turned down at once, as by a node that isn't the leader, doesn't count.
-        let last = self.execution.world.operations().iter().next_back();
-        let is_refused =
-            last.and_then(|record| record.returned.as_ref()).is_some_and(|(reply, _)| reply.is_failure());
-        self.requests_left -= u32::from(!is_refused);
+        self.requests_left -= u32::from(!is_last_request_refused(&self.execution.world));
         true
     }
 
-    /// Fires a random timer, on `node` if given. Returns `false` if there's none.
-    fn fire_timer(&mut self, node: Option<NodeId>) -> bool {
-        let timers = self.execution.timers.iter().filter(|timer| node.is_none_or(|node| timer.node == node));
-        let timers: Vec<PendingTimer> = timers.copied().collect();
-        let Some(timer) = self.dice.pick(&timers) else { return false };
+    /// Fires a random timer. Returns `false` if there's none.
+    fn fire_timer(&mut self) -> bool {
+        let Some(timer) = self.dice.pick(&self.execution.timers) else { return false };
         let early = self.plan.stage.allows(Fault::EarlyTimers);
         self.execution.make(&Move::Fire { timer: self.execution.timer_key(&timer), early });
         true

@@ -10,7 +10,7 @@
 
 use std::hash::{Hash, Hasher};
 
-use faultline_model::{Duration, MsgId, NodeId, StableHasher, Time};
+use faultline_model::{Duration, MsgId, NodeId, Reply, StableHasher, Time};
 use faultline_sim::{Action, AnyWorld, Event, PendingTimer, World};
 
 use crate::exercise::MessageAction;
@@ -47,7 +47,7 @@ pub(super) enum Move {
 pub(super) struct MessageKey {
     pub from: NodeId,
     pub to: NodeId,
-    kind: &'static str,
+    pub kind: &'static str,
     body_hash: u64,
 }
 
@@ -69,6 +69,8 @@ pub(super) struct Message {
     pub due: Time,
     /// Whether it was sent on a cut link.
     pub is_doomed: bool,
+    /// Whether the network made it by duplicating another.
+    pub is_copy: bool,
 }
 
 /// The way that messages move in time.
@@ -97,6 +99,12 @@ pub(super) enum Pending {
     Write(NodeId),
     Message(MsgId),
     Timer(NodeId, u32),
+}
+
+/// Returns `true` if the latest request has been answered with an error.
+pub(super) fn is_last_request_refused(world: &World<Node>) -> bool {
+    let last = world.operations().iter().next_back();
+    last.and_then(|record| record.returned.as_ref()).is_some_and(|(reply, _)| reply.is_failure())
 }
 
 /// A run in progress. It stops at its first violation.
@@ -168,8 +176,22 @@ impl Execution {
         self.violation.is_some() || self.settle_start.is_none() && self.trace.len() >= MAX_EVENTS
     }
 
+    /// Returns the number of events that have run a handler, which is what takes time.
+    pub fn call_count(&self) -> usize {
+        let is_call = |action: &Action| {
+            matches!(action, Action::Deliver(_) | Action::Fire(..) | Action::Invoke(..) | Action::Restart(..))
+        };
+        self.trace.iter().filter(|(_, action)| is_call(action)).count()
+    }
+
     pub fn has_cut_links(&self) -> bool {
         !self.cut_links.is_empty()
+    }
+
+    /// Returns `true` if `node` would turn down a request at once. The run is left unchanged.
+    pub fn refuses(&self, node: NodeId, operation: String) -> bool {
+        let mut world = self.world.clone();
+        world.apply(&Action::Invoke(node, operation)).is_err() || is_last_request_refused(&world)
     }
 
     pub fn apply_all(&mut self, actions: impl IntoIterator<Item = Action>) {
@@ -416,7 +438,11 @@ impl Execution {
         }
         let now = self.now();
         let is_flooded = self.messages.len() > MAX_IN_FLIGHT
-            && self.messages.iter().filter(|message| message.due >= now).count() > MAX_IN_FLIGHT;
+            && self.messages.iter().filter(|it| it.due >= now && !it.is_copy).count() > MAX_IN_FLIGHT;
+        if matches!(action, Some(Action::Duplicate(_))) {
+            // No property can tell how many copies of a message are in flight.
+            return backlog;
+        }
         self.violation = match self.world.violation(None) {
             Some(properties::NOT_STUCK) => Some(Violation::Liveness),
             Some(property) => Some(Violation::Safety(property)),
@@ -437,7 +463,7 @@ impl Execution {
                 (false, true) => HALF_LATENCY,
                 (false, false) => LATENCY,
             };
-            self.messages.push(Message { id, key, due: now + latency, is_doomed });
+            self.messages.push(Message { id, key, due: now + latency, is_doomed, is_copy: is_duplicate });
             self.sent_count += u32::from(from != to && !is_duplicate);
         }
         faultline_model::sort_by_key(&mut self.messages[known..], |message| message.id);

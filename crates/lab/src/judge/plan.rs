@@ -23,6 +23,7 @@ pub(crate) struct Plan {
     pub templates: Vec<RequestTemplate>,
     pub scripts: Vec<Vec<Instruction>>,
     pub final_requests: Vec<Request>,
+    pub epilogue: Vec<Instruction>,
     /// The script that precedes the search, and the search's bounds.
     pub search: Option<(Vec<Instruction>, Bounds)>,
 }
@@ -61,11 +62,15 @@ pub(super) fn scenario(exercise: &Exercise, stage: &Stage, source: &str, seed: u
 }
 
 fn check_stage(exercise: &Exercise, stage: &Stage) -> Result<(), String> {
-    if stage.scripts.is_empty() && stage.runs == 0 && stage.search.is_none() {
-        return Err("expected `scripts`, `runs` or `search`".to_owned());
+    if stage.scripts.is_empty() && stage.runs == 0 && stage.explore == 0 && stage.search.is_none() {
+        return Err("expected `scripts`, `runs`, `explore` or `search`".to_owned());
     }
     check_range("`nodes`", stage.nodes.unwrap_or(1).into(), 1, Config::MAX_NODES as u64)?;
     check_range("`runs`", stage.runs.into(), 0, 100_000)?;
+    check_range("`explore`", stage.explore.into(), 0, 5_000_000)?;
+    if stage.explore > 0 && !stage.allows(Fault::Reorder) {
+        return Err("`explore` needs the fault `reorder`".to_owned());
+    }
     check_range("`requests`", stage.requests.into(), 0, 200)?;
     check_range("`steps`", stage.steps.into(), 1, 2_000)?;
     check_range("`settle`, in seconds,", stage.settle.0 / Duration::secs(1).0, 0, 3_600)?;
@@ -106,15 +111,24 @@ impl Plan {
                 .iter()
                 .map(|text| roster.request(text))
                 .collect::<Result<_, _>>()?,
+            epilogue: compile_script(stage.epilogue.as_deref().unwrap_or_default(), roster)
+                .map_err(|message| format!("the epilogue, {message}"))?,
             search: stage.search.as_ref().map(|search| compile_search(search, stage, roster)).transpose()?,
         })
     }
 
+    /// Returns `true` if there are both requests with a new value and others, such as `append {n}` and `campaign`.
+    pub fn has_campaigns(&self) -> bool {
+        [false, true].iter().all(|has_value| self.templates.iter().any(|it| it.is_unique() == *has_value))
+    }
+
     /// Returns a rough count of the events that the stage simulates, for reporting progress.
-    pub fn work(&self, scripts: u32, runs: u32, states: u32) -> u64 {
+    pub fn work(&self, scripts: u32, runs: u32, explored: u32, states: u32) -> u64 {
         /// A state has a few transitions, and most of them lead to known states.
         const EVENTS_PER_STATE: u64 = 3;
-        u64::from(scripts + runs) * u64::from(self.stage.steps) + u64::from(states) * EVENTS_PER_STATE
+        u64::from(scripts + runs) * u64::from(self.stage.steps)
+            + u64::from(explored)
+            + u64::from(states) * EVENTS_PER_STATE
     }
 }
 

@@ -1,13 +1,20 @@
 //! Plays an exercise's hand-written script.
 
+use std::collections::BTreeSet;
+
 use faultline_model::{Duration, MsgId, NodeId, Time};
-use faultline_sim::Action;
+use faultline_sim::{Action, AnyWorld};
 
 use super::execution::{Execution, LATENCY, Message, Move, Timing};
 use crate::exercise::{Instruction, MessageAction};
+use crate::value::stable_hash;
 
 /// The time after which `run until` gives up, and the script goes on.
 const MAX_WAIT: Duration = Duration::secs(5);
+/// The number of events that `run until stable` allows even after [`MAX_WAIT`], for the sake of slow timers.
+const MIN_STABILIZING_EVENTS: usize = 200;
+/// The time that it takes for the effects of a timer to show: a few messages and disk writes.
+const REACTION_TIME: Duration = Duration(5 * LATENCY.0);
 
 /// Plays a script. Messages on links that it leaves on hold stay in flight.
 pub(super) fn play(execution: &mut Execution, script: &[Instruction]) {
@@ -50,6 +57,7 @@ impl Player<'_> {
                     execution.emitted[earlier..].iter().any(|event| event.kind() == kind)
                 });
             }
+            Instruction::RunUntilStable => self.run_until_stable(),
             Instruction::Messages { action, from, to, ordinal } => {
                 let messages = self.execution.messages.iter().map(|message| message.key);
                 let on_link = (1..).zip(messages.filter(|key| (key.from, key.to) == (from, to)));
@@ -77,8 +85,31 @@ impl Player<'_> {
         self.execution.wait_until(time);
     }
 
+    /// Runs until every timer has had its turn without bringing any node into a new state. Unlike a fixed time,
+    /// that suits any heartbeat interval.
+    fn run_until_stable(&mut self) {
+        let (give_up, first_event) = (self.execution.now() + MAX_WAIT, self.execution.trace.len());
+        let mut seen = BTreeSet::new();
+        let mut is_changing = true;
+        while std::mem::take(&mut is_changing) {
+            let Execution { timers, trace, .. } = &*self.execution;
+            let now = self.execution.now();
+            let deadline = timers.last().map_or(now, |timer| timer.due) + REACTION_TIME;
+            let is_patient = trace.len() - first_event < MIN_STABILIZING_EVENTS;
+            self.run_until(if is_patient { deadline } else { deadline.min(give_up) }, |execution| {
+                for (id, _) in execution.world.cast().iter() {
+                    let node = execution.world.state(id);
+                    // A node that watches the clock may be waiting for a deadline.
+                    let time = node.last_outcome().is_some_and(|it| it.reads_clock).then(|| execution.now());
+                    is_changing |= seen.insert(stable_hash(&(id, node, time)));
+                }
+                is_changing
+            });
+        }
+    }
+
     /// Runs events in order until `is_done`, or until none is due by `deadline`.
-    fn run_until(&mut self, deadline: Time, is_done: impl Fn(&Execution) -> bool) {
+    fn run_until(&mut self, deadline: Time, mut is_done: impl FnMut(&Execution) -> bool) {
         while !self.execution.is_over() && !is_done(self.execution) {
             let now = self.execution.now();
             let next = self.execution.next_pending(|message| self.blocked_until(message) <= now);

@@ -5,6 +5,7 @@ use faultline_sim::{Action, AnyWorld, Disk, VerdictView};
 
 use super::execution::{Execution, Timing, Violation};
 use super::plan::Plan;
+use super::scripted;
 
 /// How often liveness is checked while the network is never idle.
 const CHECK_INTERVAL: Duration = Duration::millis(250);
@@ -17,7 +18,7 @@ const MAX_TIME: Duration = Duration::secs(3_600);
 const MAX_EVENTS: usize = 5_000;
 
 /// Repairs all faults, runs until the liveness condition holds, and does so again after each of the stage's final
-/// requests. Sets the execution's violation if it gets stuck or exceeds the message budget.
+/// requests and its epilogue. Sets the execution's violation if it gets stuck or exceeds the message budget.
 pub(super) fn settle(execution: &mut Execution, plan: &Plan) {
     if execution.violation.is_some() {
         return;
@@ -35,6 +36,10 @@ pub(super) fn settle(execution: &mut Execution, plan: &Plan) {
     run_fairly(execution, plan);
     for request in &plan.final_requests {
         execution.apply_all([Action::Invoke(request.node, request.op.clone())]);
+        run_fairly(execution, plan);
+    }
+    if !plan.epilogue.is_empty() {
+        scripted::play(execution, &plan.epilogue);
         run_fairly(execution, plan);
     }
     execution.timing = timing;
@@ -58,11 +63,13 @@ pub(super) fn unmet_goal(world: &dyn AnyWorld) -> Option<VerdictView> {
 fn run_fairly(execution: &mut Execution, plan: &Plan) {
     let (start, first_event) = (execution.now(), execution.trace.len());
     let mut next_check = start + CHECK_INTERVAL;
+    // A node may have backed off during the faults, so the time to settle starts once its timer has fired.
+    let last_timer = execution.timers.last().map_or(start, |timer| timer.due);
     while !execution.is_over() {
         let events = execution.trace.len() - first_event;
         let time_limit = if events < MIN_EVENTS { MAX_TIME } else { plan.stage.settle };
         let next = execution.next_pending(|_| true);
-        let next = next.filter(|(due, _)| due.since(start) <= time_limit && events < MAX_EVENTS);
+        let next = next.filter(|(due, _)| *due <= last_timer + time_limit && events < MAX_EVENTS);
         let is_idle = execution.messages.is_empty() && execution.writes.is_empty();
         if next.is_none() || is_idle || execution.now() >= next_check {
             if !plan.stage.liveness || unmet_goal(&execution.world).is_none() {

@@ -3,10 +3,12 @@
 //!
 //! Unlike [`faultline_check::shrink`], this handles timed runs and liveness failures, and works in small slices.
 
+use faultline_sim::Action;
+
 use super::execution::{Execution, Move, Violation};
 use super::plan::Plan;
 use super::settle::settle;
-use crate::exercise::Fault;
+use crate::exercise::{Fault, MessageAction};
 use crate::properties::NOT_STUCK;
 
 /// The number of events after which shrinking stops, even if more could be removed.
@@ -28,6 +30,8 @@ pub(super) struct Shrinker {
 /// A kind of edit, which is tried at every position.
 #[derive(Clone, Copy)]
 enum Pass {
+    /// Removes every duplication whose copy never arrives.
+    Prune,
     /// Fires every timer right away, so that the timers due before it can be removed.
     Hasten,
     /// Removes this many consecutive moves.
@@ -39,16 +43,17 @@ enum Pass {
 
 impl Shrinker {
     /// Starts shrinking `failed`, a run that began at `start`.
-    pub fn new(mut start: Execution, failed: Execution, plan: &Plan) -> Shrinker {
+    pub fn new(mut start: Execution, failed: Execution) -> Shrinker {
         start.timing = failed.timing;
         let position = essential_moves(&failed).len();
-        let can_shrink_liveness = failed.world.params().workload.can_shrink_liveness_failures();
+        let workload = failed.world.params().workload;
+        let is_fragile = |step: &Move| matches!(step, Move::Apply(Action::Invoke(_, text)) if workload.assumes_history(text));
+        let can_shrink_liveness = !essential_moves(&failed).iter().any(is_fragile);
         let pass = match failed.violation {
             // The budget is an average, which a shorter run would misrepresent.
             Some(Violation::OverBudget) => Pass::Done,
             Some(Violation::Liveness | Violation::Safety(NOT_STUCK)) if !can_shrink_liveness => Pass::Done,
-            _ if plan.stage.allows(Fault::EarlyTimers) => Pass::Hasten,
-            _ => Pass::Remove(position.div_ceil(2).max(1)),
+            _ => Pass::Prune,
         };
         Shrinker { start, best: failed, pass, position, fruitless_passes: 0, work: 0 }
     }
@@ -64,7 +69,17 @@ impl Shrinker {
         let work_before = self.work;
         match self.pass {
             Pass::Done => {}
-            _ if end == 0 => self.start_next_pass(length),
+            _ if end == 0 => self.start_next_pass(length, plan),
+            Pass::Prune => {
+                let is_unused = |index: usize| {
+                    let Move::Message(MessageAction::Duplicate, key) = moves[index] else { return false };
+                    let delivery = Move::Message(MessageAction::Deliver, key);
+                    moves[index..].iter().filter(|step| **step == delivery).count() < 2
+                };
+                let used = (0..length).filter(|index| !is_unused(*index)).map(|index| moves[index].clone());
+                self.try_moves(&used.collect::<Vec<_>>(), length, plan);
+                self.position = 0;
+            }
             Pass::Hasten => {
                 moves.iter_mut().for_each(|step| set_early(step, true));
                 self.try_moves(&moves, length, plan);
@@ -88,10 +103,11 @@ impl Shrinker {
         self.work - work_before
     }
 
-    fn start_next_pass(&mut self, length: usize) {
+    fn start_next_pass(&mut self, length: usize, plan: &Plan) {
         self.position = length;
         self.pass = match self.pass {
-            Pass::Hasten => Pass::Remove(length.div_ceil(2).max(1)),
+            Pass::Prune if plan.stage.allows(Fault::EarlyTimers) => Pass::Hasten,
+            Pass::Prune | Pass::Hasten => Pass::Remove(length.div_ceil(2).max(1)),
             Pass::Remove(1) if self.fruitless_passes >= 2 => Pass::Relax,
             Pass::Remove(1) => {
                 // Removing a move can change the terms or sequence numbers in later messages, which calls for loose

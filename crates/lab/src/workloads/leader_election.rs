@@ -16,7 +16,7 @@ thread_local! {
 /// that the run has no faults that would justify an election.
 const STATUS_UNCHANGED: &str = "status expecting no change";
 
-/// Requires at most one leader per term, elected by a majority, and eventual agreement on a live leader.
+/// Requires at most one leader per term, elected by a majority, and eventual agreement on the latest one.
 pub struct LeaderElection;
 
 impl Workload for LeaderElection {
@@ -71,6 +71,7 @@ impl Workload for LeaderElection {
         if !pending::is_majority_up(view) {
             return Ok(());
         }
+        let last_term = events(view, "leader").map(term).max();
         let mut agreed: Option<(NodeId, NodeId)> = None;
         for node in view.live_nodes() {
             let name = view.name(node);
@@ -88,6 +89,8 @@ impl Workload for LeaderElection {
                 tr!("{name} keeps following {leader}, which has crashed")
             } else if !events(view, "leader").any(|won| won.node == id) {
                 tr!("{name} follows {leader}, which was never elected")
+            } else if !events(view, "leader").any(|won| won.node == id && Some(term(won)) == last_term) {
+                tr!("{name} keeps following {leader}, although another node has won a later term")
             } else if first_choice != id {
                 tr!("{other} and {name} never agree on a leader", other = view.name(first))
             } else {

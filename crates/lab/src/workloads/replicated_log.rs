@@ -75,10 +75,13 @@ impl Workload for ReplicatedLog {
     }
 
     fn check_safety(&self, view: &View<'_>) -> Verdict {
-        let log = agreed_log(view)?;
+        let mut log = agreed_log(view)?;
+        let appends: Vec<(&Json, bool)> =
+            view.calls().filter_map(|call| Some((call.request.get("value")?, has_failed(&call)))).collect();
+        // A leader's no-op may be applied or skipped. Its value can be anything that no client would send.
+        log.retain(|_, (_, value)| value.is_number() || appends.iter().any(|append| append.0 == *value));
         for (index, &(node, value)) in &log {
-            let appends =
-                view.calls().filter(|call| call.request.get("value") == Some(value) && !has_failed(call));
+            let appends = appends.iter().filter(|append| **append == (value, false));
             let copies = log.range(..=index).filter(|(_, entry)| entry.1 == value).count();
             let reason = match appends.count() {
                 0 => {
@@ -93,11 +96,20 @@ impl Workload for ReplicatedLog {
     }
 
     fn check_liveness(&self, view: &View<'_>) -> Verdict {
-        for call in view.calls().filter(|call| call.text.ends_with("expecting success")) {
+        for call in view.calls().filter(|call| self.assumes_history(call.text)) {
             let value = &call.request["value"];
             if call.ok().is_none() {
                 let (node, value) = (view.name(call.node), compact(value));
                 return violation(tr!("{node} should be leader, but never commits {value}"), &[call.node]);
+            }
+            let campaigns = || view.calls().filter(|it| it.node == call.node && it.text == "campaign");
+            if campaigns().next().is_some() && campaigns().all(|campaign| campaign.reply.is_none()) {
+                let reason = tr!(
+                    "{node} never answers “{request}”",
+                    node = view.name(call.node),
+                    request = "campaign"
+                );
+                return violation(reason, &[call.node]);
             }
             let has_applied = |node| {
                 view.ghost().iter().any(|record| record.node == node && record.value["value"] == *value)
@@ -112,8 +124,8 @@ impl Workload for ReplicatedLog {
     }
 
     /// A shorter run might lack the election that justified `expecting success`.
-    fn can_shrink_liveness_failures(&self) -> bool {
-        false
+    fn assumes_history(&self, operation: &str) -> bool {
+        operation.ends_with("expecting success")
     }
 }
 
