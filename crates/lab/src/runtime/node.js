@@ -73,7 +73,9 @@ function timerFields(name, data) {
 
 /** The prototype of `node`, which reports a member that doesn't exist. It would otherwise be silently `undefined`. */
 const UNKNOWN_MEMBERS = new Proxy(Object.freeze({}), {
-  get: (target, key) => (typeof key === 'symbol' || key in target || key === 'toJSON' ? target[key] : fail('member', key)),
+  get(target, key) {
+    return typeof key === 'symbol' || key in target || key === 'toJSON' ? target[key] : fail('member', key);
+  },
 });
 
 /** Creates the `node` object. `identity` holds its constant fields, and `disk` is encoded or empty. */
@@ -106,7 +108,8 @@ function createNode(call, identity, state, disk) {
     setTimer(name, millis, data) {
       if (typeof millis !== 'number' || !(millis >= 0)) fail('timer-arguments');
       // Without a minimum, a timer that sets itself again would keep time from advancing.
-      call.effect('set-timer', ...timerFields(name, data), Math.round(Math.min(Math.max(millis, 1), MAX_DELAY_MILLIS) * 1000));
+      const delay = Math.min(Math.max(millis, 1), MAX_DELAY_MILLIS);
+      call.effect('set-timer', ...timerFields(name, data), Math.round(delay * 1000));
     },
     clearTimer(name, data) {
       call.effect('clear-timer', ...timerFields(name, data));

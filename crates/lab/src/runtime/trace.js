@@ -33,7 +33,8 @@ function traceNode(call, node) {
     const value = target[key];
     if (isPaused && typeof value !== 'function') return value;
     if (target === node) {
-      if (typeof value !== 'function' || key === 'now' || key === 'random') return key === 'state' ? watch(value, [key]) : value;
+      if (key === 'state') return watch(value, [key]);
+      if (typeof value !== 'function' || key === 'now' || key === 'random') return value;
       return (...args) => {
         record('effect', ['node', key]);
         paused(() => value(...args));
@@ -46,7 +47,8 @@ function traceNode(call, node) {
     // The methods of sets and maps don't work on a proxy.
     return (...args) => {
       const result = value.apply(target, args);
-      return MUTATORS.includes(key) ? changed(path, result) : key === 'get' ? watch(result, [...path, String(args[0])]) : result;
+      if (MUTATORS.includes(key)) return changed(path, result);
+      return key === 'get' ? watch(result, [...path, String(args[0])]) : result;
     };
   }
 

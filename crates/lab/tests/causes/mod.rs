@@ -8,6 +8,7 @@ type Case = (&'static str, &'static str, &'static str);
 const LEADER_ELECTION: &[Case] = &[
     ("counts-old-votes", "counts `vote` for `term: ", "votes.add(src)"),
     ("forgets-vote", "loses `votedFor` in a restart", "votedFor = candidate"),
+    ("leader-stays", "doesn’t step down", "votedFor: null"),
     ("no-heartbeats", "leads, but sends", "type: 'heartbeat'"),
     ("votes-before-saving", "` is on disk", "node.send(src"),
 ];
@@ -18,7 +19,7 @@ const PAXOS: &[Case] = &[
     ("counts-duplicate-accepts", "counts the same `accept_ok`", "accepts.push"),
     ("counts-duplicate-promises", "counts the same `promise`", "promises.push"),
     ("counts-old-accepts", "counts `accept_ok` for", "accepts.add"),
-    ("counts-old-promises", "counts `promise` for", "promises[src] ="),
+    ("counts-old-promises", "ballot", "promises[src] ="),
     ("first-value", "although the highest ballot", "return accepted[0]"),
     ("forgets-accepted", "loses `accepted` in a restart", "state.accepted ="),
     ("forgets-promise", "loses `promised` in a restart", "state.promised ="),
@@ -36,10 +37,12 @@ const REPLICATED_LOG: &[Case] = &[
     ("counts-old-votes", "counts `vote` for", "votes.add(src)"),
     ("figure-8", "from an earlier term, by counting its copies", "if (canCommit("),
     ("forgets-vote", "loses `votedFor` in a restart", "votedFor = msg.src"),
+    ("heartbeat-truncates", "has no entries", "log.slice(0, prevIndex)"),
     ("leader-forgets-entry", "loses `log` in a restart", "log.push("),
     ("longest-log", "ends in an older term", "lastIndex >= log.length"),
     ("never-truncates", "but keeps `{term: ", "log.slice(0, prevIndex)"),
     ("no-consistency-check", "the leader’s", "log"),
+    ("uses-old-replies", "counts `result` for", "s.match[msg.src] ="),
 ];
 
 /// Checks the headline, the step and the line of a wrong solution's failure, if it's listed above.

@@ -313,7 +313,14 @@ impl<'a> Logs<'a> {
     /// Counts the numbers in `call`'s message, other than terms, that are at least `entry`'s index.
     fn indexes_reaching(&self, call: &Call, entry: &Entry<'_>) -> usize {
         let index = entry.commit.map_or(entry.position as u64 + 1, |(_, index)| index);
-        let is_term = |name: &str| name.to_lowercase().contains(&self.history.round_field.to_lowercase());
+        let history = self.history;
+        // An answer may repeat its request's term under any name.
+        let is_echo = |name: &str| {
+            let mut alike = history.calls.iter().filter(|it| it.input.kind() == call.input.kind());
+            history.is_answer(call) && alike.all(|it| it.input.get(name).map(Round::new) == history.round(it))
+        };
+        let is_term =
+            |name: &str| name.to_lowercase().contains(&history.round_field.to_lowercase()) || is_echo(name);
         let fields = call.input.as_object().into_iter().flatten();
         fields.filter(|(name, value)| !is_term(name) && value.as_u64() >= Some(index)).count()
     }
