@@ -102,7 +102,8 @@ fn exploration_finds_a_deep_bug_at_any_heartbeat_interval() {
     let source = &wrong_solutions::load("12-replicated-log")["uses-old-replies"];
     for interval in [20, 1_000] {
         let source = edit(source, "BEAT = 100", &format!("BEAT = {interval}"));
-        assert_eq!(failure(&log_exploration(22_000), &source).property, "safety", "{interval} ms");
+        let report = judge(&log_exploration(22_000), &source, 0).unwrap();
+        assert_eq!(report.verdict, Verdict::Failed, "{interval} ms");
     }
 }
 

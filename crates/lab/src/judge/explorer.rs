@@ -130,13 +130,15 @@ impl Explorer {
             _ if !plan.has_campaigns() => &[Stall(2), Stall(6), Reach(0), Reach(1), Delegate],
             // Two rival batches of values are enough for Figure 8 of the Raft paper.
             0 => &[Hoard(FIRST_BATCH), Mislead, Trickle],
-            FIRST_BATCH => &[Spread, Hoard(1), Mislead, Usurp],
+            FIRST_BATCH => {
+                &[Spread, Hoard(1), Mislead, Usurp { after_restart: true }, Usurp { after_restart: false }]
+            }
             _ => &[Spread, Mislead],
         };
         for &tactic in tactics {
             let Some(branch) = self.try_tactic(parent, group, tactic, plan)? else { break };
             self.keep(&branch, plan);
-            let is_dead_end = matches!(tactic, Mislead | Trickle | Usurp);
+            let is_dead_end = matches!(tactic, Mislead | Trickle | Usurp { .. });
             if is_dead_end || !self.layouts.insert(branch.coverage.layout(&branch.execution, plan)) {
                 continue;
             }

@@ -17,8 +17,9 @@ pub(in crate::judge) enum Tactic {
     Mislead,
     /// The leader is elected and takes a burst of values, which are acknowledged one message at a time.
     Trickle,
-    /// The group restarts and commits a value, and then earlier leaders carry on where they were cut off.
-    Usurp,
+    /// The group commits a value, and then earlier leaders carry on where they were cut off. Beforehand, it gets a
+    /// chance to forget its votes: it either restarts or hears once more from the last leader.
+    Usurp { after_restart: bool },
     /// The leader starts a ballot, and is cut off after this many hops.
     Stall(u32),
     /// The leader starts a ballot, whose second phase reaches only the group's node at this position.
@@ -61,7 +62,7 @@ impl Round<'_, '_> {
                     self.exchange(2);
                 }
             }
-            Tactic::Usurp => {
+            Tactic::Usurp { .. } => {
                 self.write();
                 self.finish_work();
                 self.release(everyone);
@@ -100,7 +101,14 @@ impl Round<'_, '_> {
         let (leader, group) = (self.leader, self.group.clone());
         match tactic {
             Tactic::Hoard(_) | Tactic::Spread | Tactic::Mislead | Tactic::Trickle => self.take_over(),
-            Tactic::Usurp => {
+            Tactic::Usurp { after_restart: false } => {
+                for voter in &group[1..] {
+                    let unheard = self.adversary.messages(|it| !it.is_copy && it.key.to == *voter);
+                    unheard.first().into_iter().for_each(|key| self.deliver(*key, true));
+                }
+                self.take_over()
+            }
+            Tactic::Usurp { after_restart: true } => {
                 group.into_iter().for_each(|node| self.restart(node));
                 self.take_over()
             }
