@@ -83,12 +83,12 @@ fn random_runs_find_a_bug_that_needs_two_quorums_and_a_restart() {
     assert!(failure.steps.len() < 30, "{:#?}", failure.steps);
 }
 
-/// Returns the replicated log's last stage without its random runs, so that only exploration can find a bug.
+/// Returns the replicated log's last stage without scripts or random runs, which leaves only exploration.
 fn log_exploration(calls: u32) -> Exercise {
     let mut exercise = builtin("replicated-log").unwrap().exercise();
     exercise.stages.drain(..exercise.stages.len() - 1);
     (exercise.stages[0].runs, exercise.stages[0].explore) = (0, calls);
-    assert_eq!(exercise.stages[0].scripts, [""; 0]);
+    exercise.stages[0].scripts.clear();
     exercise
 }
 
