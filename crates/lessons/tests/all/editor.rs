@@ -173,7 +173,8 @@ fn every_starting_point_opens_without_errors() {
     // The lesson checks already execute the course's runs, which is slow.
     let starters = files.iter().filter(|(name, _)| name.ends_with(".md") && !name.starts_with("lessons/"));
     assert!(files.iter().any(|(name, _)| name == "lessons/message-loss.md"));
-    assert_eq!(starters.clone().count(), faultline_catalog::protocols().len() + 2);
+    let puzzle_count = faultline_lessons::content::puzzle_files().unwrap().len();
+    assert_eq!(starters.clone().count(), faultline_catalog::protocols().len() + puzzle_count + 2);
     for (name, text) in starters {
         let analysis = analyze(std::str::from_utf8(text).unwrap());
         assert_eq!(analysis.result.err(), None, "{name}");
