@@ -87,6 +87,7 @@ pub struct Stage {
     /// The maximum number of events in a random run, before it settles.
     pub steps: u32,
     /// The number of handler calls to spend on guided exploration, which needs the fault [`Fault::Reorder`].
+    /// The drills that follow it add up to 20%.
     pub explore: u32,
     /// Request templates that replace the exercise's.
     pub operations: Vec<String>,

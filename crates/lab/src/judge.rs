@@ -158,7 +158,7 @@ impl Judge {
         let plan = &self.plans[self.stage];
         match &mut self.phase {
             Phase::Testing => self.test(),
-            Phase::Exploring(explorer) if explorer.calls >= plan.stage.explore as usize => {
+            Phase::Exploring(explorer) if explorer.is_done(plan) => {
                 self.phase = Phase::Testing;
                 self.start_search();
                 0

@@ -12,7 +12,7 @@ mod round;
 use faultline_model::{Duration, NodeId, Rng, Time};
 use faultline_sim::{Action, Disk};
 
-pub(super) use self::round::{Observer, Round, Tactic};
+pub(super) use self::round::{Observer, Phase, Round, Tactic, drills};
 use super::execution::{Execution, Message, MessageKey, Move, is_last_request_refused};
 use super::plan::Plan;
 use crate::exercise::{Fault, MessageAction, RequestTemplate};
@@ -107,13 +107,18 @@ impl<'a> Adversary<'a> {
     /// Injects a run's final faults: it may lose everything in flight, and may crash a node that then stays down.
     pub fn strike_last(&mut self) {
         if self.faults.contains(&Fault::Drop) && self.dice.chance(70) {
-            let keys = self.messages(|message| message.key.from != message.key.to);
-            keys.into_iter().for_each(|key| self.act_on(MessageAction::Drop, key));
+            self.drop_all();
         }
         if self.faults.contains(&Fault::Crash) && self.dice.chance(50) {
             let target = self.dice.pick(&self.plan.targets);
             self.execution.apply_all(target.map(Action::Crash));
         }
+    }
+
+    /// Loses every message that is on its way from one node to another.
+    fn drop_all(&mut self) {
+        let keys = self.messages(|message| message.key.from != message.key.to);
+        keys.into_iter().for_each(|key| self.act_on(MessageAction::Drop, key));
     }
 
     /// Returns `false` once the run is long enough.

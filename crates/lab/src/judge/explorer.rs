@@ -7,6 +7,8 @@
 //! attention, forks one of its runs and adds a random round. Progress toward an unusual state therefore accumulates,
 //! as in a coverage-guided fuzzer (Böhme et al., *Coverage-Based Greybox Fuzzing as Markov Chain*, 2016; Ecoffet et
 //! al., *First Return, Then Explore*, 2021).
+//!
+//! It ends with the *drills*, whose runs are too long to compete with the others for attention.
 
 use std::cell::Cell;
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
@@ -14,7 +16,7 @@ use std::rc::Rc;
 
 use faultline_model::{NodeId, Rng};
 
-use super::adversary::{Adversary, Dice, Round, Tactic};
+use super::adversary::{Adversary, Dice, Phase, Round, Tactic, drills};
 use super::coverage::{Coverage, FIRST_VALUE, Kind};
 use super::execution::Execution;
 use super::plan::Plan;
@@ -32,6 +34,8 @@ const SETTLING_SHARE: usize = 12;
 const SETTLING_SHARE_WITHOUT_REQUESTS: usize = 45;
 /// The percentage of calls after which an unfinished survey stops.
 const SURVEY_SHARE: usize = 65;
+/// The most calls that drills add to the exploration, as a percentage.
+const DRILL_SHARE: usize = 20;
 /// The number of values that the survey's first leader takes. Its rival takes one, so a log can become shorter.
 const FIRST_BATCH: u32 = 3;
 
@@ -68,6 +72,8 @@ pub(super) struct Explorer {
     frontier: VecDeque<(Rc<Branch>, Vec<NodeId>)>,
     /// The layouts of values that the survey has reached.
     layouts: BTreeSet<u64>,
+    /// A stack of the runs that drills have yet to extend, each with its remaining phases.
+    drills: Vec<(Rc<Branch>, Vec<Phase>)>,
     dice: Dice,
     /// The number of handler calls so far.
     pub calls: usize,
@@ -92,6 +98,7 @@ impl Explorer {
             niches: BTreeMap::new(),
             frontier: VecDeque::new(),
             layouts: BTreeSet::new(),
+            drills: drills(plan).into_iter().rev().map(|phases| (Rc::clone(&root), phases)).collect(),
             dice: Dice(rng),
             calls: 0,
             settling_calls: 0,
@@ -100,12 +107,21 @@ impl Explorer {
         explorer
     }
 
+    /// Returns `true` once the stage's calls are spent, and the drills are over or have had their share.
+    pub fn is_done(&self, plan: &Plan) -> bool {
+        let share = if self.drills.is_empty() { 100 } else { 100 + DRILL_SHARE };
+        100 * self.calls >= share * plan.stage.explore as usize
+    }
+
     /// Extends one run.
     ///
     /// # Errors
     ///
     /// Returns a run that fails, if it finds one.
     pub fn step(&mut self, plan: &Plan) -> Result<(), Failed> {
+        if self.calls >= plan.stage.explore as usize {
+            return self.drill(plan);
+        }
         if 100 * self.calls < SURVEY_SHARE * plan.stage.explore as usize
             && let Some((parent, group)) = self.frontier.pop_front()
         {
@@ -118,6 +134,24 @@ impl Explorer {
         })?;
         if self.keep(&branch, plan) {
             self.test_liveness(&branch, plan)?;
+        }
+        Ok(())
+    }
+
+    /// Plays the next alternative of a drill's current phase.
+    fn drill(&mut self, plan: &Plan) -> Result<(), Failed> {
+        let Some((mut branch, mut phases)) = self.drills.pop() else { return Ok(()) };
+        let (turns, later) = (phases[0].remove(0), phases[1..].to_vec());
+        if !phases[0].is_empty() {
+            self.drills.push((Rc::clone(&branch), phases));
+        }
+        for (group, steps) in turns {
+            branch = self.extend(&branch, plan, |adversary, coverage| {
+                Round::new(adversary, coverage, group).play_steps(&steps);
+            })?;
+        }
+        if !later.is_empty() {
+            self.drills.push((branch, later));
         }
         Ok(())
     }

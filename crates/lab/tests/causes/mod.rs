@@ -33,6 +33,7 @@ const REPLICATED_LOG: &[Case] = &[
     ("acknowledges-whole-log", "acknowledges more than the leader has sent", "type: 'replicated'"),
     ("always-truncates", "erases `{term: ", "log.slice(0, prevIndex)"),
     ("checks-first-entry", "without storing it", "isKnown(entries[0], 0)"),
+    ("commits-past-batch", "which the leader doesn’t have", "s.commit = Math.max("),
     ("counts-old-acknowledgments", "counts `replicated` for", "state.match[src] ="),
     ("counts-old-votes", "counts `vote` for", "votes.add(src)"),
     ("figure-8", "from an earlier term, by counting its copies", "if (canCommit("),
@@ -42,6 +43,7 @@ const REPLICATED_LOG: &[Case] = &[
     ("longest-log", "ends in an older term", "lastIndex >= log.length"),
     ("never-truncates", "but keeps `{term: ", "log.slice(0, prevIndex)"),
     ("no-consistency-check", "the leader’s", "log"),
+    ("saves-when-length-changes", "loses `log` in a restart", "state.log = log"),
     ("uses-old-replies", "counts `result` for", "s.match[msg.src] ="),
 ];
 

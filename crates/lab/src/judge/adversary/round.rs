@@ -7,11 +7,13 @@
 //! Progress is measured in *hops*, each of which delivers the messages that the previous one caused, so a round does
 //! the same whatever the intervals of a solution's timers.
 
+mod drill;
 mod tactic;
 
 use faultline_model::{MsgId, NodeId};
 use faultline_sim::Action;
 
+pub(in crate::judge) use self::drill::{Phase, drills};
 pub(in crate::judge) use self::tactic::Tactic;
 use super::{Adversary, restart};
 use crate::exercise::{Fault, MessageAction, RequestTemplate};
