@@ -10,7 +10,7 @@ const CAPACITY: usize = 150_000;
 /// The length at which a body is cut off, in bytes.
 const MAX_BODY_BYTES: usize = 240;
 
-/// A message and what became of it. The second copy of a duplicated message has a record of its own.
+/// A message and its outcome. The second copy of a duplicated message has a record of its own.
 #[derive(Clone, Debug)]
 pub struct MessageRecord {
     /// The sender: a node (`n0`), a client (`c3`) or a service (`lin-kv`).
@@ -29,7 +29,7 @@ pub struct MessageRecord {
     pub fate: Fate,
 }
 
-/// What became of a message.
+/// The outcome of sending a message.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Fate {
     /// It was still on its way when the run ended.

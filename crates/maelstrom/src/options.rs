@@ -66,7 +66,7 @@ pub struct Options {
     /// The network's behavior and the faults to inject.
     #[command(flatten, next_help_heading = "Faults")]
     pub faults: FaultOptions,
-    /// What to print and where to save the results.
+    /// Options for logging and for saving the results.
     #[command(flatten, next_help_heading = "Output")]
     pub output: OutputOptions,
 }
@@ -97,7 +97,7 @@ pub struct FaultOptions {
     pub recovery_time: Duration,
 }
 
-/// What to print and where to save the results.
+/// Options for logging and for saving the results.
 #[derive(Clone, Debug, Args)]
 pub struct OutputOptions {
     /// The directory for histories, recordings and the nodes' logs.

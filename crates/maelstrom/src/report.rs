@@ -116,7 +116,7 @@ pub struct Report {
     pub seed: u64,
     /// The verdict and its explanation, which take misbehavior and availability into account.
     pub assessment: Assessment,
-    /// What a node did that failed the test. If this is set, the history wasn't checked.
+    /// The misbehavior that failed the test. If this is set, the history wasn't checked.
     pub misbehavior: Option<Misbehavior>,
     /// Suspicious behavior that didn't fail the test by itself.
     pub oddities: Vec<Misbehavior>,

@@ -78,7 +78,7 @@ enum Pace {
 pub(crate) struct Run {
     pub clients: Clients,
     pub network: Network,
-    /// What a node did that fails the test regardless of the history.
+    /// Misbehavior that fails the test regardless of the history.
     pub misbehavior: Option<Misbehavior>,
     /// Suspicious behavior that doesn't fail the test.
     pub oddities: Vec<Misbehavior>,
