@@ -56,13 +56,8 @@ impl Graph {
     fn new(puzzle: &Lesson) -> Result<Graph, String> {
         let task = Task::new(puzzle, 0, None).ok_or("the task can't be set up")?;
         let (mut search, mut nodes) = (Search::default(), vec![Node::default()]);
-        search.advance(&task, usize::MAX, &mut |Transition {
-                                                    from,
-                                                    to,
-                                                    chosen,
-                                                    before,
-                                                    is_goal_under_way,
-                                                }| {
+        search.advance(&task, usize::MAX, &mut |transition| {
+            let Transition { from, to, chosen, before, is_goal_under_way } = transition;
             if to == nodes.len() {
                 let parent = Some((from, nodes[from].edges.len()));
                 nodes.push(Node { parent, is_goal_under_way, ..Node::default() });
