@@ -83,6 +83,8 @@ pub struct NodeEnv<'a> {
     pub draw_count: &'a mut u64,
     /// The state of the node's inbox.
     pub queue: QueueStats,
+    /// The node's processing time as a percentage of normal.
+    pub slowdown_percent: u32,
 }
 
 /// The context passed to every handler. It is a node's only interface to the outside world.
@@ -264,6 +266,12 @@ impl<'a, P: Protocol> Cx<'a, P> {
         if duration > Duration::ZERO {
             self.outbox.effects.push(Effect::Work(duration));
         }
+    }
+
+    /// Returns the node's processing time as a percentage of normal. [`Cx::work`] already applies it, so only a
+    /// protocol that schedules its own workers needs this.
+    pub fn slowdown_percent(&self) -> u32 {
+        self.env.slowdown_percent
     }
 
     /// Returns the number of inputs waiting in this node's inbox.

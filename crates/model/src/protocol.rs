@@ -7,8 +7,8 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use crate::{
-    ByzantineBehavior, Cast, Cx, Environment, Kind, Membership, Metadata, NodeId, OpId, Operation, Params,
-    Property, Reply, Rng, SearchHints, Time,
+    ByzantineBehavior, Cast, Cx, Environment, Kind, Latency, Membership, Metadata, NodeId, OpId, Operation,
+    Params, Property, Reply, Rng, SearchHints, Time,
 };
 
 /// The bounds shared by messages, timers, operations and durable state.
@@ -92,6 +92,18 @@ pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
     fn is_colocated(cast: &Cast, from: NodeId, to: NodeId) -> bool {
         let _ = (cast, from, to);
         false
+    }
+
+    /// Narrows [`Protocol::is_linked`], for protocols whose topology is a knob. No live knob may affect it.
+    fn allows_link(params: &Self::Params, from: NodeId, to: NodeId) -> bool {
+        let _ = (params, from, to);
+        true
+    }
+
+    /// Returns the latency of a link, or `None` for the environment's. An intervention on the link overrides both.
+    fn latency(params: &Self::Params, from: NodeId, to: NodeId) -> Option<Latency> {
+        let _ = (params, from, to);
+        None
     }
 
     /// Returns `true` if servers accept the operations that are declared for the role "administrator". Menus

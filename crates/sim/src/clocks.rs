@@ -66,7 +66,8 @@ impl System {
         let ordinal = u64::from(slot.last_sync.map_or(0, |sync| sync.count));
         let latency = |from: NodeId, to: NodeId, purpose| {
             let link_key = u64::from(from.0) << 16 | u64::from(to.0);
-            let latency = self.links.get(from, to).latency.unwrap_or(self.cluster.environment.latency);
+            let latency = self.links.get(from, to).latency.or_else(|| self.protocol.latency(from, to));
+            let latency = latency.unwrap_or(self.cluster.environment.latency);
             latency.sample(&mut Rng::new(self.cluster.seed, purpose, link_key, ordinal))
         };
         let (outbound, inbound) =

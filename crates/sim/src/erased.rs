@@ -128,6 +128,7 @@ pub(crate) trait AnyProtocol: Any {
     fn metadata(&self) -> &'static Metadata;
     fn is_linked(&self, cast: &Cast, from: NodeId, to: NodeId) -> bool;
     fn is_colocated(&self, cast: &Cast, from: NodeId, to: NodeId) -> bool;
+    fn latency(&self, from: NodeId, to: NodeId) -> Option<faultline_model::Latency>;
     fn needs_worker(&self, msg: Option<&dyn Message>) -> bool;
     fn summary(&self, state: &dyn State, cast: &Cast) -> NodeSummary;
 

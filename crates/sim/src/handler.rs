@@ -123,6 +123,7 @@ impl System {
             incarnation: slot.incarnation,
             draw_count: &mut slot.draw_count,
             queue: QueueStats { len: slot.inbox.len(), delay: queue_delay },
+            slowdown_percent: slot.slowdown_percent,
         };
         handler(&mut *self.protocol, &mut slot.state, env, &mut outbox);
         let rule = outbox.rule;
@@ -149,6 +150,7 @@ impl System {
             incarnation: 0,
             draw_count: &mut draw_count,
             queue: QueueStats::default(),
+            slowdown_percent: 100,
         };
         let state = self.protocol.boot(disk.as_deref(), joins, env, &mut outbox);
         let slot = Slot::new(state, disk, self.cluster.cast.inbox_config(node));
@@ -371,6 +373,7 @@ impl System {
         MessageAttributes {
             bytes: if limited { wire_size(msg) } else { 0 },
             is_filtered: !link.dropped_kinds.is_empty() && link.drops(msg.kind()),
+            latency: self.protocol.latency(from, to),
         }
     }
 

@@ -56,6 +56,8 @@ pub(crate) struct MessageAttributes {
     pub bytes: u32,
     /// Whether the link drops messages of this kind.
     pub is_filtered: bool,
+    /// The latency that the protocol gives the link, if any.
+    pub latency: Option<Latency>,
 }
 
 /// Per-message overhead: Ethernet II (14 bytes), IPv4 (20; RFC 791) and TCP with timestamps (32; RFC 9293
@@ -190,7 +192,8 @@ impl Links {
         let link = self.get(from, to);
         let link_key = u64::from(from.0) << 16 | u64::from(to.0);
         let rng = |purpose| Rng::new(seed, purpose, link_key, ordinal);
-        let latency = link.latency.unwrap_or(environment.latency).sample(&mut rng(LATENCY));
+        let distribution = link.latency.or(attributes.latency).unwrap_or(environment.latency);
+        let latency = distribution.sample(&mut rng(LATENCY));
         let loss_rate = link.loss.unwrap_or(environment.loss);
         let lost = loss_rate.0 > 0 && rng(LOSS).bernoulli(loss_rate.0);
         // A message consumes bandwidth even if it is later lost.
@@ -225,7 +228,7 @@ impl Links {
         let duplication = link.duplication.unwrap_or(environment.duplication);
         let duplicated = duplication.0 > 0 && rng(DUPLICATION).bernoulli(duplication.0);
         let duplicate_due = duplicated.then(|| {
-            let latency = link.latency.unwrap_or(environment.latency).sample(&mut rng(DUPLICATE_LATENCY));
+            let latency = distribution.sample(&mut rng(DUPLICATE_LATENCY));
             if !fifo {
                 return now + latency;
             }

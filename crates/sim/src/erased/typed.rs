@@ -262,10 +262,13 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         &P::METADATA
     }
     fn is_linked(&self, cast: &Cast, from: NodeId, to: NodeId) -> bool {
-        P::is_linked(cast, from, to)
+        P::is_linked(cast, from, to) && P::allows_link(&self.definition.params, from, to)
     }
     fn is_colocated(&self, cast: &Cast, from: NodeId, to: NodeId) -> bool {
         P::is_colocated(cast, from, to)
+    }
+    fn latency(&self, from: NodeId, to: NodeId) -> Option<model::Latency> {
+        P::latency(&self.definition.params, from, to)
     }
     fn needs_worker(&self, msg: Option<&dyn Message>) -> bool {
         P::needs_worker(msg.map(message::<P>))

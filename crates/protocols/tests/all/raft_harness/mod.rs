@@ -153,6 +153,7 @@ impl Harness {
             incarnation: 0,
             draw_count: &mut draw_count,
             queue: faultline_model::QueueStats::default(),
+            slowdown_percent: 100,
         };
         let raft = Raft::boot(disk.clone(), &mut Cx::new(env, &params, &mut outbox));
         let mut harness = Harness {
@@ -214,6 +215,7 @@ impl Harness {
             incarnation: 0,
             draw_count: &mut self.draw_count,
             queue: faultline_model::QueueStats::default(),
+            slowdown_percent: 100,
         };
         handler(&mut self.raft, &mut Cx::new(env, &self.params, &mut outbox));
         self.apply_outbox(outbox);
