@@ -21,6 +21,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("faultline-check", &["faultline-i18n", "faultline-model", "faultline-sim"]),
     ("faultline-scene", &["faultline-chunk", "faultline-i18n", "faultline-model", "faultline-sim"]),
     ("faultline-trace", &["faultline-i18n", "faultline-model", "faultline-sim"]),
+    ("faultline-system", &["faultline-model", "faultline-sim", "faultline-trace"]),
     ("faultline-experiments", &["faultline-i18n", "faultline-model", "faultline-sim"]),
     (
         "faultline-catalog",
@@ -68,6 +69,7 @@ const LIBRARIES: &[&str] = &[
     "faultline-check",
     "faultline-scene",
     "faultline-trace",
+    "faultline-system",
     "faultline-experiments",
     "faultline-chunk",
     "faultline-markup",

@@ -1,0 +1,23 @@
+title: A flash sale
+brief: >-
+  Every order updates the same stock count with an optimistic write, so concurrent orders conflict and retry.
+lessons: [optimistic-concurrency, queueing]
+system:
+  duration: 12s
+  clients:
+    buyers:
+      rate: 20
+      profile: [{ at: 2s, times: 1 }, { at: 3s, times: 10 }, { at: 9s, times: 10 }, { at: 10s, times: 1 }]
+      mix: { write: 1 }
+      keys: 1
+      calls: [{ to: web, timeout: 2s }]
+  services:
+    web: { instances: 2, time: exponential 1ms, calls: [{ to: db, retries: 2 }] }
+  databases:
+    db: { time: 1500us, optimistic: true }
+  objectives: { success: 99.9%, p99: 150ms, queue-delay: 1s, lost-writes: 0, duplicate-effects: 0, machines: 4 }
+solutions:
+  - idea: Put the orders in a queue with a single worker.
+    changes: ["queues.orders={ workers: 1, calls: [{ to: db }] }", "web.calls=[{ to: orders }]"]
+  - idea: Send every order through one connection, so that they take turns.
+    changes: [web.instances=1, "web.calls=[{ to: db, pool: 1 }]"]

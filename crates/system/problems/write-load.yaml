@@ -1,0 +1,24 @@
+title: Too many writes
+brief: >-
+  Devices report in bursts that are twice what one database can write. Every report must be stored once, within ten
+  seconds.
+lessons: [consistent-hashing, queueing]
+system:
+  duration: 16s
+  clients:
+    devices:
+      rate: 40
+      profile: [{ at: 2s, times: 1 }, { at: 2s, times: 5 }, { at: 7s, times: 5 }, { at: 7s, times: 1 }]
+      mix: { write: 1 }
+      keys: 100000
+      calls: [{ to: ingest, timeout: 1s }]
+  services:
+    ingest: { time: exponential 1ms, calls: [{ to: db }] }
+  databases:
+    db: { time: exponential 10ms }
+  objectives: { success: 99.9%, p99: 250ms, queue-delay: 10s, lost-writes: 0, duplicate-effects: 0, machines: 5 }
+solutions:
+  - idea: Shard the database.
+    changes: [db.shards=4]
+  - idea: Absorb the burst in a queue.
+    changes: ["queues.reports={ workers: 2, calls: [{ to: db }] }", ingest.calls.db.to=reports]

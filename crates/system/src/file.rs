@@ -1,0 +1,238 @@
+//! The system file. These types are its schema, and their doc comments are the schema's descriptions.
+
+mod components;
+mod error;
+mod values;
+
+use std::collections::BTreeMap;
+
+use faultline_model::{Duration, Latency, Probability};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+pub use self::components::*;
+pub use self::error::FileError;
+pub(crate) use self::error::from_yaml;
+pub use self::values::{Int, Number, Period, Text};
+
+/// Declares a mapping of the file. Either every field has a default after `=`, or all are required.
+macro_rules! mapping {
+    ($(#[$meta:meta])* pub struct $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty = $default:expr,)+ }) => {
+        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+        $(#[$meta])*
+        #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
+        pub struct $name { $($(#[$doc])* pub $field: $type,)+ }
+
+        impl Default for $name {
+            fn default() -> $name {
+                $name { $($field: $default,)+ }
+            }
+        }
+    };
+    ($(#[$meta:meta])* pub struct $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty,)+ }) => {
+        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+        $(#[$meta])*
+        #[serde(rename_all = "kebab-case", deny_unknown_fields)]
+        pub struct $name { $($(#[$doc])* pub $field: $type,)+ }
+    };
+}
+use mapping;
+
+mapping! {
+    /// A system of components, with its traffic, faults and objectives.
+    pub struct SystemFile {
+        /// How long `faultline simulate` sends traffic.
+        duration: Period = Period(Duration::secs(60)),
+        /// The time at the start of the run that the figures ignore.
+        warmup: Text<Duration> = Text(Duration::ZERO),
+        /// The names of the zones. By default, a component's instances are spread over all of them in turn.
+        zones: Vec<String> = vec![],
+        /// The latencies between machines.
+        network: Network = Network::default(),
+        /// The sources of traffic, by name.
+        clients: BTreeMap<String, Clients> = BTreeMap::new(),
+        /// The load balancers, by name.
+        balancers: BTreeMap<String, Balancer> = BTreeMap::new(),
+        /// The services, by name.
+        services: BTreeMap<String, Service> = BTreeMap::new(),
+        /// The caches, by name.
+        caches: BTreeMap<String, Cache> = BTreeMap::new(),
+        /// The message queues, by name.
+        queues: BTreeMap<String, Queue> = BTreeMap::new(),
+        /// The databases, by name.
+        databases: BTreeMap<String, Database> = BTreeMap::new(),
+        /// The schedule of faults.
+        faults: Vec<Fault> = vec![],
+        /// The conditions that a run must meet.
+        objectives: Objectives = Objectives::default(),
+    }
+}
+
+mapping! {
+    /// One-way network latencies.
+    pub struct Network {
+        /// The latency within a zone, and to machines that aren't in one.
+        latency: Text<Latency> = Text(Latency::Constant(Duration::micros(250))),
+        /// The latency between different zones.
+        between_zones: Text<Latency> = Text(Latency::Constant(Duration::millis(1))),
+        /// Exceptions for particular pairs of zones.
+        links: Vec<ZoneLink> = vec![],
+    }
+}
+
+mapping! {
+    /// The latency between two zones, in both directions.
+    pub struct ZoneLink {
+        /// The two zones.
+        between: [String; 2],
+        /// The one-way latency.
+        latency: Text<Latency>,
+    }
+}
+
+mapping! {
+    /// A scheduled fault, with exactly one action. A target is a component, an instance such as `web-2`, or a zone.
+    pub struct Fault {
+        /// The time at which the fault starts.
+        at: Text<Duration> = Text(Duration::ZERO),
+        /// How long it lasts. By default, it never ends.
+        r#for: Option<Period> = None,
+        /// Crashes the target, which then doesn't respond at all. Only databases and queues keep their data.
+        crash: Option<String> = None,
+        /// Freezes the target. Its messages wait.
+        pause: Option<String> = None,
+        /// Cuts the target off from every other machine.
+        isolate: Option<String> = None,
+        /// Makes the target reject every request at once.
+        fail: Option<String> = None,
+        /// Multiplies the target's service times by `times`.
+        slow: Option<String> = None,
+        /// The factor for `slow`.
+        times: Int<2, 1_000> = Int(10),
+        /// Empties a cache.
+        flush: Option<String> = None,
+        /// Changes a setting, as in `web.time=exponential 20ms`.
+        set: Option<String> = None,
+    }
+}
+
+mapping! {
+    /// The conditions that a run must meet.
+    pub struct Objectives {
+        /// The minimum share of requests that succeed.
+        success: Option<Text<Probability>> = None,
+        /// The maximum median latency of successful requests.
+        p50: Option<Text<Duration>> = None,
+        /// The maximum 99th percentile latency of successful requests.
+        p99: Option<Text<Duration>> = None,
+        /// The latency beyond which a success doesn't count toward goodput. Defaults to `p99`.
+        late_after: Option<Text<Duration>> = None,
+        /// The minimum number of timely successes per second.
+        goodput: Option<Number> = None,
+        /// The maximum share of reads that miss a write which was acknowledged before they began.
+        stale_reads: Option<Text<Probability>> = None,
+        /// The maximum number of acknowledged writes that a failover discards or a queue gives up on.
+        lost_writes: Option<Int<0, 1_000_000_000>> = None,
+        /// The maximum number of times that a write is applied again.
+        duplicate_effects: Option<Int<0, 1_000_000_000>> = None,
+        /// The maximum time from queueing a message to finishing it.
+        queue_delay: Option<Text<Duration>> = None,
+        /// The maximum number of machines, counting an autoscaled service at its largest.
+        machines: Option<Int<1, 2_000>> = None,
+    }
+}
+
+/// The keys that hold components.
+const SECTIONS: [&str; 6] = ["clients", "balancers", "services", "caches", "queues", "databases"];
+
+impl SystemFile {
+    /// The maximum size of a file, which is what a share link can hold.
+    pub const MAX_BYTES: usize = faultline_sim::Run::MAX_VALUE_BYTES;
+
+    /// Returns the file format's JSON Schema.
+    pub fn schema() -> Value {
+        schemars::schema_for!(SystemFile).to_value()
+    }
+
+    /// Parses the syntax and checks each value's range. [`crate::System`] checks how the parts fit together.
+    pub(crate) fn parse(text: &str) -> Result<SystemFile, FileError> {
+        if text.len() > SystemFile::MAX_BYTES {
+            return Err(FileError::new(format!("a system can be at most {} bytes", SystemFile::MAX_BYTES)));
+        }
+        from_yaml(text)
+    }
+
+    /// Returns a copy with the setting at `path` replaced by `value`, which is YAML.
+    ///
+    /// A path is keys joined by dots. It can start at a component, and name a call by its target, as in
+    /// `web.calls.db.retries`.
+    pub(crate) fn with(&self, path: &str, value: &str) -> Result<SystemFile, FileError> {
+        let invalid =
+            |reason: &dyn std::fmt::Display| FileError::new(format!("cannot set `{path}`: {reason}"));
+        let mut document = self.to_value();
+        let slot = lookup(&mut document, path).ok_or_else(|| invalid(&"there is no such setting"))?;
+        *slot = from_yaml(value).map_err(|error| invalid(&error.message))?;
+        serde_json::from_value(document).map_err(|error| invalid(&error))
+    }
+
+    /// Returns the setting at `path` in the form that [`SystemFile::with`] accepts.
+    pub(crate) fn get(&self, path: &str) -> Option<String> {
+        lookup(&mut self.to_value(), path).map(|value| value.to_string())
+    }
+
+    /// Returns the file as YAML, without the settings that have their default values.
+    pub fn to_yaml(&self) -> String {
+        let mut document = self.to_value();
+        let defaults = [
+            json(Clients::default()),
+            json(Balancer::default()),
+            json(Service::default()),
+            json(Cache::default()),
+            json(Queue::default()),
+            json(Database::default()),
+        ];
+        let (call, fault) = (json(Call::default()), json(Fault::default()));
+        let items = |list: Option<&mut Value>, default: &Value| {
+            list.and_then(Value::as_array_mut).into_iter().flatten().for_each(|item| prune(item, default));
+        };
+        for (section, default) in SECTIONS.into_iter().zip(&defaults) {
+            for component in document[section].as_object_mut().into_iter().flat_map(|map| map.values_mut()) {
+                items(component.get_mut("calls"), &call);
+                prune(component, default);
+            }
+        }
+        items(document.get_mut("faults"), &fault);
+        prune(&mut document, &SystemFile::default().to_value());
+        serde_saphyr::to_string(&document).expect("JSON is valid YAML")
+    }
+
+    fn to_value(&self) -> Value {
+        json(self)
+    }
+}
+
+fn json(value: impl Serialize) -> Value {
+    serde_json::to_value(value).expect("every key is a string")
+}
+
+/// Removes the entries of a mapping that equal those of `default`, at any depth.
+fn prune(value: &mut Value, default: &Value) {
+    let Some(entries) = value.as_object_mut() else { return };
+    entries.retain(|key, value| default.get(key) != Some(value));
+    entries.iter_mut().for_each(|(key, value)| prune(value, &default[key]));
+}
+
+/// Finds the value at `path`. A missing key is added, so that deserializing reports the valid ones.
+fn lookup<'a>(document: &'a mut Value, path: &str) -> Option<&'a mut Value> {
+    let first = path.split('.').next()?;
+    let section = SECTIONS.into_iter().find(|section| document[section].get(first).is_some());
+    section.into_iter().chain(path.split('.')).take(16).try_fold(document, |value, key| match value {
+        Value::Array(items) => {
+            let index = key.parse().ok().or_else(|| items.iter().position(|item| item["to"] == key))?;
+            items.get_mut(index)
+        }
+        Value::Object(_) | Value::Null => Some(&mut value[key]),
+        _ => None,
+    })
+}

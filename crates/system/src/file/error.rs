@@ -1,0 +1,103 @@
+//! Errors in a system file, and the lines that they belong to.
+
+use std::fmt;
+
+use serde::de::{DeserializeOwned, MapAccess, SeqAccess, Visitor};
+use serde::{Deserialize, Deserializer, Serialize};
+use serde_saphyr::Spanned;
+
+/// An error in a system file or a setting.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize)]
+pub struct FileError {
+    /// The 1-based line, if the error belongs to one.
+    pub line: Option<u64>,
+    /// The problem, without its location.
+    pub message: String,
+    /// The keys that lead to the problem, joined by dots, until they're resolved to a line.
+    #[serde(skip)]
+    path: String,
+}
+
+impl FileError {
+    pub(crate) fn new(message: impl Into<String>) -> FileError {
+        FileError::at("", message)
+    }
+
+    pub(crate) fn at(path: impl Into<String>, message: impl Into<String>) -> FileError {
+        FileError { line: None, message: message.into(), path: path.into() }
+    }
+
+    /// Sets the line to that of the longest prefix of the path that `text` has.
+    pub(crate) fn locate(mut self, text: &str) -> FileError {
+        let outline: Outline = from_yaml(text).unwrap_or_default();
+        let mut current = &outline;
+        for key in self.path.split('.') {
+            let Some((_, line, child)) = current.0.iter().find(|(other, ..)| other == key) else { break };
+            (self.line, current) = (Some(*line), child);
+        }
+        self
+    }
+}
+
+impl fmt::Display for FileError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self.line {
+            Some(line) => write!(f, "line {line}: {}", self.message),
+            None => f.write_str(&self.message),
+        }
+    }
+}
+
+impl std::error::Error for FileError {}
+
+pub(crate) fn from_yaml<T: DeserializeOwned>(text: &str) -> Result<T, FileError> {
+    let options = serde_saphyr::options! { with_snippet: false };
+    serde_saphyr::from_str_with_options(text, options).map_err(|error| {
+        let rendered = error.to_string();
+        let message = rendered.rsplit_once(" at line ").map_or(&*rendered, |(message, _)| message);
+        FileError { line: error.location().map(|location| location.line()), ..FileError::new(message) }
+    })
+}
+
+/// The key or index, line and contents of each entry of a YAML collection. Empty for a scalar.
+#[derive(Default)]
+struct Outline(Vec<(String, u64, Outline)>);
+
+impl<'de> Deserialize<'de> for Outline {
+    fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Outline, D::Error> {
+        input.deserialize_any(Outline::default())
+    }
+}
+
+macro_rules! ignore_scalars {
+    ($($method:ident($($type:ty)?)),+) => {$(
+        fn $method<E>(self $(, _: $type)?) -> Result<Outline, E> {
+            Ok(self)
+        }
+    )+};
+}
+
+impl<'de> Visitor<'de> for Outline {
+    type Value = Outline;
+
+    fn expecting(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str("any value")
+    }
+
+    ignore_scalars!(visit_bool(bool), visit_i64(i64), visit_u64(u64), visit_f64(f64), visit_str(&str));
+    ignore_scalars!(visit_unit(), visit_none());
+
+    fn visit_seq<A: SeqAccess<'de>>(mut self, mut items: A) -> Result<Outline, A::Error> {
+        while let Some(item) = items.next_element::<Spanned<Outline>>()? {
+            self.0.push((self.0.len().to_string(), item.referenced.line(), item.value));
+        }
+        Ok(self)
+    }
+
+    fn visit_map<A: MapAccess<'de>>(mut self, mut entries: A) -> Result<Outline, A::Error> {
+        while let Some((key, value)) = entries.next_entry::<Spanned<String>, Outline>()? {
+            self.0.push((key.value, key.referenced.line(), value));
+        }
+        Ok(self)
+    }
+}

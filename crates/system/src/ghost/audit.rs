@@ -1,0 +1,111 @@
+//! Counts the anomalies that no single node can see: stale reads, lost writes and duplicate effects.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::ops::Range;
+
+use faultline_model::{NodeId, Time};
+use serde::Serialize;
+
+use crate::message::{Context, Stamp};
+
+/// The number of recent writes that are checked for loss and repetition, and that a shard deduplicates.
+pub const REMEMBERED_WRITES: usize = 50_000;
+
+/// The identity of a write, which its retries and redeliveries share. Older requests sort first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Effect {
+    pub started: Time,
+    pub path: u64,
+}
+
+#[derive(Clone, Debug, Default, Hash)]
+struct Shard {
+    acknowledged: BTreeSet<u64>,
+    /// The versions that each failover discarded.
+    discarded: Vec<Range<u64>>,
+}
+
+impl Shard {
+    fn is_lost(&self, version: u64) -> bool {
+        self.discarded.iter().any(|range| range.contains(&version))
+    }
+}
+
+#[derive(Clone, Debug, Default, Hash, Serialize)]
+pub struct Audit {
+    /// The number of measured requests that returned a row.
+    pub reads: u64,
+    pub stale_reads: u64,
+    pub lost_writes: u64,
+    pub duplicate_effects: u64,
+    /// The newest version that a client has seen acknowledged, by key and database.
+    #[serde(skip)]
+    newest: BTreeMap<(u32, u16), u64>,
+    /// The entries of `newest` for each pending read's key when it began, by request and database.
+    #[serde(skip)]
+    floors: BTreeMap<(u64, u16), u64>,
+    /// The version with which each recent write was last committed.
+    #[serde(skip)]
+    effects: BTreeMap<Effect, u64>,
+    #[serde(skip)]
+    shards: BTreeMap<NodeId, Shard>,
+}
+
+impl Audit {
+    pub(super) fn start(&mut self, context: &Context) {
+        for (&(_, database), &version) in self.newest.range((context.key, 0)..=(context.key, u16::MAX)) {
+            self.floors.insert((context.request, database), version);
+        }
+    }
+
+    pub(super) fn finish(&mut self, context: &Context, stamp: Option<Stamp>, is_measured: bool) {
+        let mut floor = 0;
+        let floors = (context.request, 0)..=(context.request, u16::MAX);
+        for ((_, database), version) in self.floors.extract_if(floors, |_, _| true) {
+            if stamp.is_some_and(|stamp| stamp.database == database) {
+                floor = version;
+            }
+        }
+        match stamp {
+            Some(Stamp { database, version, is_write: true }) => {
+                let newest = self.newest.entry((context.key, database)).or_default();
+                *newest = version.max(*newest);
+            }
+            Some(Stamp { version, .. }) if is_measured => {
+                self.reads += 1;
+                self.stale_reads += u64::from(version < floor);
+            }
+            _ => {}
+        }
+    }
+
+    pub(super) fn commit(&mut self, shard: NodeId, version: u64, effect: Effect) {
+        // Repeating a write that a failover discarded leaves it applied once.
+        let survives = |version| self.shards.get(&shard).is_none_or(|shard| !shard.is_lost(version));
+        if survives(version) && self.effects.insert(effect, version).is_some_and(survives) {
+            self.duplicate_effects += 1;
+        }
+        if self.effects.len() > REMEMBERED_WRITES {
+            self.effects.pop_first();
+        }
+    }
+
+    pub(super) fn acknowledge(&mut self, shard: NodeId, version: u64) {
+        let shard = self.shards.entry(shard).or_default();
+        // A deposed primary can still acknowledge writes.
+        if shard.acknowledged.insert(version) && shard.is_lost(version) {
+            self.lost_writes += 1;
+        }
+        if shard.acknowledged.len() > REMEMBERED_WRITES {
+            shard.acknowledged.pop_first();
+        }
+    }
+
+    pub(super) fn promote(&mut self, shard: NodeId, survived: u64, start: u64) {
+        let (shard, discarded) = (self.shards.entry(shard).or_default(), (survived + 1).min(start)..start);
+        let newly_lost =
+            shard.acknowledged.range(discarded.clone()).filter(|&&version| !shard.is_lost(version));
+        self.lost_writes += newly_lost.count() as u64;
+        shard.discarded.push(discarded);
+    }
+}

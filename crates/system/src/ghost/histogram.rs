@@ -1,0 +1,59 @@
+//! Percentiles in bounded memory, with the bucket layout of HdrHistogram.
+
+use faultline_model::Duration;
+use serde::Serialize;
+
+/// Each power of two has 2⁷ buckets, so a bucket's midpoint is within 0.4% of its values.
+const PRECISION: u32 = 7;
+
+#[derive(Clone, Debug, Default, Hash, Serialize)]
+pub struct Histogram {
+    #[serde(skip)]
+    buckets: Vec<u64>,
+    count: u64,
+    sum: Duration,
+    max: Duration,
+}
+
+impl Histogram {
+    pub fn record(&mut self, value: Duration) {
+        let shift = (value.0 | 1).ilog2().saturating_sub(PRECISION);
+        let index = (u64::from(shift << PRECISION) + (value.0 >> shift)) as usize;
+        self.buckets.resize(self.buckets.len().max(index + 1), 0);
+        self.buckets[index] += 1;
+        (self.count, self.sum, self.max) = (self.count + 1, self.sum + value, self.max.max(value));
+    }
+
+    pub fn mean(&self) -> Option<Duration> {
+        self.sum.0.checked_div(self.count).map(Duration)
+    }
+
+    /// Returns the nearest-rank percentile, given in thousandths, or `None` if there are no values.
+    pub fn percentile(&self, per_mille: u64) -> Option<Duration> {
+        let (rank, mut seen) = ((self.count * per_mille).div_ceil(1_000).max(1), 0);
+        if rank == self.count {
+            return Some(self.max);
+        }
+        let index = self.buckets.iter().position(|count| {
+            seen += count;
+            seen >= rank
+        })? as u64;
+        let shift = (index >> PRECISION).saturating_sub(1);
+        let low = (index - (shift << PRECISION)) << shift;
+        Some(Duration(low + (1 << shift) / 2).min(self.max))
+    }
+}
+
+#[test]
+fn percentiles_are_within_half_a_percent() {
+    let values: Vec<u64> = (0..3_000).map(|n| n * n * n).collect();
+    let mut histogram = Histogram::default();
+    assert_eq!(histogram.percentile(500), None);
+    values.iter().for_each(|&value| histogram.record(Duration(value)));
+    for per_mille in 1..=1_000 {
+        let exact = faultline_sim::stats::percentile(&values, per_mille).unwrap();
+        let estimate = histogram.percentile(per_mille.into()).unwrap().0;
+        assert!(estimate.abs_diff(exact) * 200 <= exact, "{per_mille}: {estimate} for {exact}");
+    }
+    assert!(histogram.buckets.len() < 4_000);
+}

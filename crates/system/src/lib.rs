@@ -1,0 +1,50 @@
+//! Simulates an architecture that a YAML file describes: clients, load balancers, services, caches, queues and
+//! databases, with the calls between them, a schedule of faults, and objectives. See `docs/systems.md`.
+//!
+//! [`System::parse`] checks a file. [`simulate`] runs it and returns a [`Report`], and [`sweep`] finds the value of a
+//! setting at which it first misses an objective. [`Node`] is an ordinary protocol whose knob is the file, so
+//! [`System::scenario`] and [`System::plan`] also give a run that can be drawn, rewound and shared.
+//!
+//! ```
+//! use faultline_system::{System, simulate};
+//! let system = System::parse(
+//!     "duration: 10s
+//! clients:
+//!   users: { rate: 150, calls: [{ to: web, timeout: 1s }] }
+//! services:
+//!   web: { time: 10ms }
+//! objectives: { success: 99% }",
+//! )?;
+//! let report = simulate(&system, 1);
+//! assert!(!report.passed);
+//! assert_eq!(report.bottleneck.unwrap().component, "web");
+//! assert!(simulate(&system.with("web.instances=2")?, 1).passed);
+//! # Ok::<(), faultline_system::FileError>(())
+//! ```
+
+mod display;
+pub mod file;
+mod ghost;
+mod import;
+mod message;
+mod node;
+mod problem;
+mod protocol;
+pub mod report;
+mod schedule;
+mod simulation;
+mod sweep;
+mod system;
+
+pub use file::{FileError, SystemFile};
+pub use import::{Import, import};
+pub use node::Node;
+pub use problem::{Problem, Solution};
+pub use protocol::{Config, SLUG};
+pub use report::Report;
+pub use simulation::{Simulation, simulate};
+pub use sweep::{Sweep, sweep};
+pub use system::System;
+
+/// An online store with a load balancer, two services, a cache, a queue and a replicated database.
+pub const EXAMPLE: &str = include_str!("../systems/store.yaml");

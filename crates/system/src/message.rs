@@ -1,0 +1,217 @@
+//! The messages, timers and operations that all kinds of node share.
+
+use faultline_model::prelude::*;
+
+use crate::node::{LogEntry, Store, View};
+
+/// The description of a request that every call on its behalf carries.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Context {
+    /// A random ID of the client's request.
+    pub request: u64,
+    /// The time at which the client started it.
+    pub started: Time,
+    /// The index of its type.
+    pub kind: u16,
+    pub key: u32,
+    pub is_write: bool,
+    /// A hash of the calls that led here. Retries and redeliveries share it, so it serves as an idempotency key.
+    pub path: u64,
+    /// Like `path`, but different for each attempt. It seeds the attempt's service time.
+    pub draw: u64,
+    /// The number of calls that led here.
+    pub depth: u8,
+    pub is_traced: bool,
+}
+
+/// One attempt at a call.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Request {
+    /// The caller's ID for the attempt.
+    pub id: u64,
+    pub context: Context,
+    /// The time at which the caller stops waiting.
+    pub deadline: Option<Time>,
+    /// Whether this is a retry or a hedged request.
+    pub is_retry: bool,
+    /// Whether the caller wants to know when work starts.
+    pub is_tied: bool,
+    /// The row version that an optimistic write is conditional on, once the row has been read.
+    pub expected: Option<u64>,
+}
+
+/// The version of a row that a request read or wrote.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub struct Stamp {
+    /// The index of the database.
+    pub database: u16,
+    pub version: u64,
+    pub is_write: bool,
+}
+
+/// The reason that a request failed.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[serde(rename_all = "kebab-case")]
+pub enum Cause {
+    /// The component didn't reply in time.
+    Timeout,
+    /// The component's caller had no free connection in time.
+    PoolExhausted,
+    /// The component is failing.
+    Error,
+    /// The component's queue was full.
+    QueueFull,
+    /// The component shed the request.
+    Shed,
+    /// The component's rate limit rejected the request.
+    RateLimited,
+    /// The caller's circuit breaker for the component was open.
+    BreakerOpen,
+    /// The caller throttled its own calls to the component.
+    Throttled,
+    /// An optimistic write found that its row had changed.
+    Conflict,
+    /// A write reached a replica.
+    NotPrimary,
+}
+
+impl Cause {
+    /// Returns a phrase that follows the component's name.
+    pub fn phrase(self) -> &'static str {
+        match self {
+            Cause::Timeout => "didn't reply in time",
+            Cause::PoolExhausted => "had no free connection in its caller's pool",
+            Cause::Error => "returned an error",
+            Cause::QueueFull => "had a full queue",
+            Cause::Shed => "shed load",
+            Cause::RateLimited => "was over its rate limit",
+            Cause::BreakerOpen => "was behind an open circuit breaker",
+            Cause::Throttled => "was throttled by its caller",
+            Cause::Conflict => "found a conflicting write",
+            Cause::NotPrimary => "was failing over",
+        }
+    }
+}
+
+/// A cause and the index of the component that it concerns. Callers pass it on unchanged.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+pub struct Failure {
+    pub component: u16,
+    pub cause: Cause,
+}
+
+/// The result of a call.
+pub type Outcome = Result<Option<Stamp>, Failure>;
+
+/// A message. Variants with a `u64` ID refer to a [`Request::id`].
+#[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Msg {
+    Request(Request),
+    Reply(u64, Outcome),
+    /// The first step of an optimistic write: an ID and the row's version.
+    Version(u64, u64),
+    /// Reports that a tied request has left the queue.
+    Started(u64),
+    Cancel(u64),
+    /// A health check.
+    Ping,
+    Pong,
+    /// Asks the recipient to route future requests to the sender.
+    RouteHere,
+    /// Removes a key from a cache.
+    Invalidate(u32),
+    Replicate(LogEntry),
+    /// The latest version that a primary has sent to its replicas.
+    Heartbeat(u64),
+    /// The version that a replica has reached, for its primary or its monitor.
+    Ack(u64),
+    /// Asks a primary for a snapshot.
+    CatchUp,
+    Snapshot(Store),
+    /// A monitor's announcement of a shard's primary. The shard's members reply with an `Ack`.
+    View(u16, View),
+    /// Asks an instance for its `Load`.
+    Poll,
+    /// The core time that an instance has used since the last poll.
+    Load(Duration),
+    /// A monitor's announcement of the number of instances in service.
+    Scale(u16),
+}
+
+/// A kind of timer. See [`crate::node::Agenda`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize)]
+pub enum Timer {
+    Arrival,
+    Think,
+    Work,
+    Io,
+    Timeout,
+    Hedge,
+    Retry,
+    HealthCheck,
+    Fail,
+    Recover,
+    Redeliver,
+    Ship,
+    Tick,
+    Decide,
+    Launch,
+}
+
+impl Timer {
+    /// All kinds, in declaration order.
+    pub const ALL: [Timer; 15] = {
+        use Timer::*;
+        [
+            Arrival,
+            Think,
+            Work,
+            Io,
+            Timeout,
+            Hedge,
+            Retry,
+            HealthCheck,
+            Fail,
+            Recover,
+            Redeliver,
+            Ship,
+            Tick,
+            Decide,
+            Launch,
+        ]
+    };
+}
+
+operations! {
+    /// An operation on a node.
+    pub enum Op for "clients" {
+        Send(requests: u64[1..=10_000]) = "ask {requests}", "ask 1", "Send requests";
+        Stop = "stop", "stop", "Stop sending requests";
+        Take = "take", "take", "Route requests here" for "service";
+        Flush = "flush", "flush", "Flush the cache" for "cache";
+        Fail = "fail", "fail" for "balancer" | "service" | "cache" | "queue" | "database";
+        Recover = "recover", "recover" for "balancer" | "service" | "cache" | "queue" | "database";
+    }
+}
+
+rules! {
+    ARRIVE = "arrive", "sends a new request", "Kleinrock 1975, ch. 1";
+    ENQUEUE = "enqueue", "queues the request until a worker is free", "Kleinrock 1975, ch. 1";
+    WORK = "work", "starts working on a request", "Kleinrock 1975, ch. 1";
+    CALL = "call", "calls another component", "SRE ch. 22";
+    REPLY = "reply", "replies to its caller", "SRE ch. 22";
+    REJECT = "reject", "rejects the request", "SRE ch. 22";
+    COMPLETE = "complete", "completes the request", "Kleinrock 1975, ch. 1";
+    GIVE_UP = "give-up", "gives up because no more retries are allowed", "SRE ch. 22";
+    RETRY = "retry", "retries the request", "SRE ch. 22";
+    BACK_OFF = "back-off", "backs off before retrying", "Brooker 2015";
+    HEDGE = "hedge", "sends a hedged request to another instance", "Tail at Scale, hedged requests";
+    IGNORE = "ignore", "ignores the message because its request is no longer pending", "SRE ch. 22";
+    HIT = "hit", "replies from the cache", "Nishtala et al. 2013, §3.2.1";
+    COALESCE = "coalesce", "adds the request to a fetch that is already in progress for that key",
+        "Nishtala et al. 2013, §3.2.1";
+    FAIL = "fail", "starts failing", "Gray and Siewiorek 1991";
+    RECOVER = "recover", "recovers", "Gray and Siewiorek 1991";
+    PROMOTE = "promote", "promotes the most up-to-date replica that it can reach", "Kleppmann 2017, ch. 5";
+    SCALE = "scale", "changes the number of instances in service", "SRE Workbook ch. 11";
+}

@@ -1,0 +1,62 @@
+//! A service: it spends its service time, makes its calls, and replies.
+
+use std::collections::BTreeSet;
+
+use faultline_model::NodeId;
+use serde::Serialize;
+
+use super::caller::{Caller, Origin};
+use super::{Behavior, Env, Task, settings};
+use crate::ghost::{Counter, Gauges};
+use crate::message::Msg;
+
+#[derive(Clone, Debug, Hash, Serialize)]
+pub(super) struct Service {
+    /// Whether the autoscaler has this instance in service.
+    is_active: bool,
+    /// Whether it still has the sessions that it began the run with, which are those that `sticky` sends here.
+    has_first_sessions: bool,
+    /// The users who have started a session here since.
+    sessions: BTreeSet<u32>,
+}
+
+impl Service {
+    pub fn boot(env: &Env<'_, '_>) -> Service {
+        Service {
+            is_active: env.instance < env.component.initial_count(),
+            has_first_sessions: env.cx.incarnation() == 0,
+            sessions: BTreeSet::new(),
+        }
+    }
+
+    pub fn forget_sessions(&mut self) {
+        self.has_first_sessions = false;
+        self.sessions.clear();
+    }
+}
+
+impl Behavior for Service {
+    fn serve(&mut self, task: Task, caller: &mut Caller, env: &mut Env<'_, '_>) -> bool {
+        let (settings, context) = (settings!(env, Service), task.request.context);
+        let is_home =
+            self.has_first_sessions && context.key % settings.instances.0 == u32::from(env.instance);
+        if settings.sessions && !is_home && self.sessions.insert(context.key) {
+            env.count(Counter::SessionMisses);
+        }
+        let origin = Origin::Remote { to: task.reply_to(), holds_worker: settings.blocking };
+        caller.start(origin, context, task.request.deadline.filter(|_| settings.propagate_deadline), env);
+        settings.blocking
+    }
+
+    fn on_message(&mut self, _: NodeId, msg: Msg, env: &mut Env<'_, '_>) {
+        if let Msg::Scale(count) = msg {
+            self.is_active = env.instance < count;
+        }
+    }
+
+    fn measure(&self, gauges: &mut Gauges, _: &Env<'_, '_>) {
+        if !self.is_active && gauges.busy_workers == 0 {
+            (gauges.cores, gauges.workers) = (0, 0);
+        }
+    }
+}

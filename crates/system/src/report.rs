@@ -1,0 +1,365 @@
+//! The figures of a run. Times are in milliseconds, rates are per second, and shares are from 0 to 1.
+
+mod bottleneck;
+mod text;
+
+use std::cmp::Reverse;
+
+use faultline_model::{Duration, GlobalState, NodeId, ParamField, Probability, Time, format};
+use serde::Serialize;
+
+pub(crate) use self::bottleneck::find_bottleneck;
+pub use self::bottleneck::{Bottleneck, Resource};
+pub(crate) use self::text::percent;
+use crate::file::{Objectives, Text};
+pub use crate::ghost::Tally;
+use crate::ghost::{self, Counter, SpanKind, Usage};
+pub use crate::message::Cause;
+use crate::message::Failure;
+use crate::system::Component;
+use crate::{Node, System};
+
+/// The result of a run. Its `Display` is the text that `faultline simulate` prints.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Report {
+    /// Whether the run reached its end and met every objective.
+    pub passed: bool,
+    /// The seed.
+    pub seed: u64,
+    /// The digest of the run's events, in hexadecimal.
+    pub digest: String,
+    /// The number of events.
+    pub events: u32,
+    /// The limit that stopped the run early, if one did, and when.
+    pub stopped: Option<String>,
+    /// The length of the measured time, which runs from the end of the warmup to the end of the traffic.
+    pub seconds: f64,
+    /// The requests that started in that time. Those that never finished count as neither succeeded nor failed.
+    #[serde(flatten)]
+    pub totals: Tally,
+    /// The share of them that succeeded.
+    pub success_rate: f64,
+    /// The rate of successes within the latency objective.
+    pub goodput: f64,
+    /// The latencies of the successes, if there were any.
+    pub latency_ms: Option<Latencies>,
+    /// The number of requests that returned a row.
+    pub reads: u64,
+    /// The number of those that missed a write which a client had seen acknowledged before they began.
+    pub stale_reads: u64,
+    /// The number of acknowledged writes that a failover discarded or a queue gave up on, including in the warmup.
+    pub lost_writes: u64,
+    /// The number of times that a database applied a write again, including in the warmup.
+    pub duplicate_effects: u64,
+    /// The longest time that a message has spent in a queue.
+    pub queue_delay_ms: f64,
+    /// See [`System::machine_count`].
+    pub machines: usize,
+    /// The components, callers first.
+    pub components: Vec<ComponentFigures>,
+    /// The root causes of failed requests, most common first.
+    pub failures: Vec<FailureCount>,
+    /// The resource that is closest to its capacity.
+    pub bottleneck: Option<Bottleneck>,
+    /// The file's objectives.
+    pub objectives: Vec<Objective>,
+    /// The length of each of `windows`.
+    pub window_seconds: u64,
+    /// The requests that started or ended in each window of the whole run.
+    pub windows: Vec<Tally>,
+    /// Of the sampled requests, the latest failures and then the slowest successes.
+    pub traces: Vec<Trace>,
+}
+
+/// A summary of a distribution. Percentiles are within 0.4%.
+#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[allow(missing_docs, reason = "each field is named after its statistic")]
+pub struct Latencies {
+    pub mean: f64,
+    pub p50: f64,
+    pub p90: f64,
+    pub p99: f64,
+    pub p999: f64,
+    pub max: f64,
+}
+
+/// The figures of one component, over all of its instances.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct ComponentFigures {
+    /// The component's name.
+    pub name: String,
+    /// Its kind, such as "cache".
+    pub kind: &'static str,
+    /// The number of requests that it received, including retries.
+    pub requests: u64,
+    /// The number that it rejected or dropped.
+    pub rejected: u64,
+    /// The number of retries that it made.
+    pub retries: u64,
+    /// The number of hedged requests that it sent.
+    pub hedges: u64,
+    /// The share of time that its cores were busy while in service.
+    pub utilization: Option<f64>,
+    /// The same for its busiest instance.
+    pub busiest_instance: Option<f64>,
+    /// The share of time that its workers were occupied.
+    pub occupancy: Option<f64>,
+    /// The mean number of requests in its queues.
+    pub mean_queued: f64,
+    /// The share of a cache's reads that were hits.
+    pub hit_rate: Option<f64>,
+    /// The number of users who had to start a new session.
+    pub session_misses: u64,
+}
+
+/// The number of requests that failed for one reason.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct FailureCount {
+    /// The component that the failure concerns.
+    pub component: String,
+    /// The reason.
+    pub cause: Cause,
+    /// The number of requests.
+    pub count: u64,
+}
+
+/// An objective and how the run did.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Objective {
+    /// Its key in the file.
+    pub name: &'static str,
+    /// The requirement, such as "at most 200 ms".
+    pub target: String,
+    /// The measured value.
+    pub actual: String,
+    /// Whether it was met.
+    pub is_met: bool,
+}
+
+/// The spans of one request.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Trace {
+    /// The request's type.
+    pub kind: String,
+    /// Its key.
+    pub key: u32,
+    /// The time at which it started.
+    pub start_ms: f64,
+    /// Its latency.
+    pub duration_ms: f64,
+    /// The reason that it failed, if it did.
+    pub failure: Option<String>,
+    /// The spans, by start time.
+    pub spans: Vec<Span>,
+}
+
+/// An attempt at a call, or the work that one caused.
+#[derive(Clone, Debug, PartialEq, Serialize)]
+pub struct Span {
+    /// The machine that made the call or did the work.
+    pub machine: String,
+    /// The number of calls between the client and the span's target or machine.
+    pub depth: u8,
+    /// The time since the request started.
+    pub start_ms: f64,
+    /// The span's length.
+    pub duration_ms: f64,
+    /// A description, such as "calls db-1, retry 2: db didn't reply in time".
+    pub text: String,
+}
+
+/// The facts about a run that its state doesn't hold.
+pub(crate) struct Run {
+    pub seed: u64,
+    pub digest: u64,
+    pub events: u32,
+    pub limit: Option<String>,
+}
+
+fn millis(duration: Duration) -> f64 {
+    duration.0 as f64 / 1e3
+}
+
+fn share(part: u64, whole: u64) -> f64 {
+    part as f64 / whole.max(1) as f64
+}
+
+/// Returns each node's usage since the start of the run.
+pub(crate) fn usage(state: &GlobalState<'_, Node>) -> Vec<Usage> {
+    state.nodes().map(|(id, _, is_up)| state.ghost.meters[id.index()].total(state.now, is_up)).collect()
+}
+
+impl Report {
+    pub(crate) fn new(state: &GlobalState<'_, Node>, usage: &[Usage], run: Run) -> Report {
+        let (system, ghost) = (&*state.params.system, state.ghost);
+        let end = if run.limit.is_some() {
+            state.now.0.min(system.file.duration.0.0)
+        } else {
+            system.file.duration.0.0
+        };
+        let seconds = end.saturating_sub(system.file.warmup.0.0).max(1) as f64 / 1e6;
+        let percentile = |per_mille| ghost.latency.percentile(per_mille).map_or(0.0, millis);
+        let oldest =
+            state.nodes().filter_map(|(_, node, _)| node.oldest_message()).min().unwrap_or(Time(u64::MAX));
+        let count = |(failure, &count): (&Failure, &u64)| FailureCount {
+            component: system.component(failure.component).name.clone(),
+            cause: failure.cause,
+            count,
+        };
+        let mut report = Report {
+            passed: false,
+            seed: run.seed,
+            digest: format!("{:016x}", run.digest),
+            events: run.events,
+            stopped: run
+                .limit
+                .map(|limit| format!("The run stopped at {}: {limit}", format::duration(state.now.0))),
+            seconds,
+            totals: ghost.totals,
+            success_rate: share(ghost.totals.succeeded, ghost.totals.requests),
+            goodput: ghost.totals.timely as f64 / seconds,
+            latency_ms: ghost.latency.mean().map(|mean| {
+                let [p50, p90, p99, p999, max] = [500, 900, 990, 999, 1_000].map(percentile);
+                Latencies { mean: millis(mean), p50, p90, p99, p999, max }
+            }),
+            reads: ghost.audit.reads,
+            stale_reads: ghost.audit.stale_reads,
+            lost_writes: ghost.audit.lost_writes,
+            duplicate_effects: ghost.audit.duplicate_effects,
+            queue_delay_ms: millis(ghost.longest_queue_delay.max(state.now.since(oldest))),
+            machines: system.machine_count(),
+            components: system
+                .components
+                .iter()
+                .map(|it| ComponentFigures::new(it, usage, seconds))
+                .collect(),
+            failures: ghost.failures.iter().map(count).collect(),
+            bottleneck: find_bottleneck(system, ghost, usage),
+            objectives: vec![],
+            window_seconds: ghost.window_length().0 / 1_000_000,
+            windows: ghost.windows.clone(),
+            traces: ghost.traces.finished().map(|trace| Trace::new(trace, system)).collect(),
+        };
+        report.failures.sort_by_key(|failure| Reverse(failure.count));
+        report.objectives = report.judge(&system.file.objectives);
+        report.passed =
+            report.stopped.is_none() && report.objectives.iter().all(|objective| objective.is_met);
+        report
+    }
+
+    /// Returns the figures of the component with this name.
+    pub fn component(&self, name: &str) -> Option<&ComponentFigures> {
+        self.components.iter().find(|component| component.name == name)
+    }
+
+    fn judge(&self, objectives: &Objectives) -> Vec<Objective> {
+        let mut results = vec![];
+        let mut add = |name, target: String, actual: String, is_met| {
+            results.push(Objective { name, target, actual, is_met })
+        };
+        // Shares are compared as integers, so that exactly 99% meets 99%.
+        let scaled = |Text(Probability(ppm)), whole: u64| u64::from(ppm) * whole;
+        if let Some(target) = objectives.success {
+            let Tally { requests, succeeded, .. } = self.totals;
+            let is_met = requests > 0 && succeeded * 1_000_000 >= scaled(target, requests);
+            add("success", format!("at least {}", target.0.format()), percent(self.success_rate), is_met);
+        }
+        for (name, target, actual) in [
+            ("p50", objectives.p50, self.latency_ms.map(|latency| latency.p50)),
+            ("p99", objectives.p99, self.latency_ms.map(|latency| latency.p99)),
+            ("queue-delay", objectives.queue_delay, Some(self.queue_delay_ms)),
+        ] {
+            if let Some(Text(target)) = target {
+                let is_met = actual.is_some_and(|actual| actual <= millis(target));
+                let actual = actual.map_or("no successes".to_owned(), text::time);
+                add(name, format!("at most {}", format::duration(target.0)), actual, is_met);
+            }
+        }
+        if let Some(target) = objectives.goodput {
+            add(
+                "goodput",
+                format!("at least {}/s", target.0),
+                format!("{:.1}/s", self.goodput),
+                self.goodput >= target.0,
+            );
+        }
+        if let Some(target) = objectives.stale_reads {
+            let actual = format!("{} ({})", percent(share(self.stale_reads, self.reads)), self.stale_reads);
+            let is_met = self.stale_reads * 1_000_000 <= scaled(target, self.reads);
+            add("stale-reads", format!("at most {}", target.0.format()), actual, is_met);
+        }
+        for (name, target, actual) in [
+            ("lost-writes", objectives.lost_writes.map(|it| it.0), self.lost_writes),
+            ("duplicate-effects", objectives.duplicate_effects.map(|it| it.0), self.duplicate_effects),
+            ("machines", objectives.machines.map(|it| it.0), self.machines as u64),
+        ] {
+            if let Some(target) = target {
+                add(name, format!("at most {target}"), actual.to_string(), actual <= target.into());
+            }
+        }
+        results
+    }
+}
+
+impl ComponentFigures {
+    fn new(component: &Component, usage: &[Usage], seconds: f64) -> ComponentFigures {
+        let instances = || component.instances().map(|node| &usage[node.index()]);
+        let total = instances().fold(Usage::default(), Usage::plus);
+        let utilization = |usage: &Usage| usage.ratio(Counter::BusyCores, Counter::Cores);
+        let lookups = total.get(Counter::Hits) + total.get(Counter::Misses);
+        ComponentFigures {
+            name: component.name.clone(),
+            kind: component.kind.names().1,
+            requests: total.get(Counter::Requests),
+            rejected: total.get(Counter::Rejected),
+            retries: total.get(Counter::Retries),
+            hedges: total.get(Counter::Hedges),
+            utilization: utilization(&total),
+            busiest_instance: instances().filter_map(utilization).reduce(f64::max),
+            occupancy: total.ratio(Counter::BusyWorkers, Counter::Workers),
+            mean_queued: total.get(Counter::Queued) as f64 / 1e6 / seconds,
+            hit_rate: (lookups > 0).then(|| share(total.get(Counter::Hits), lookups)),
+            session_misses: total.get(Counter::SessionMisses),
+        }
+    }
+}
+
+impl Trace {
+    fn new(trace: &ghost::Trace, system: &System) -> Trace {
+        let name = |node: NodeId| system.machines[node.index()].name.clone();
+        let explain = |failure: Failure| {
+            format!("{} {}", system.component(failure.component).name, failure.cause.phrase())
+        };
+        let describe = |kind| match kind {
+            SpanKind::Work { queued: Duration::ZERO } => "works".to_owned(),
+            SpanKind::Work { queued } => format!("works, after {} in the queue", format::duration(queued.0)),
+            SpanKind::Call { target, instance, retries, result } => {
+                let target = system.component(target);
+                let target = instance.map_or(target.name.clone(), |instance| name(target.node(instance)));
+                let retry = if retries > 0 { format!(", retry {retries}") } else { String::new() };
+                match result {
+                    Some(Ok(())) => format!("calls {target}{retry}"),
+                    Some(Err(failure)) => format!("calls {target}{retry}: {}", explain(failure)),
+                    None => format!("calls {target}{retry}: canceled"),
+                }
+            }
+        };
+        let mut spans = trace.spans.clone();
+        spans.sort_by_key(|span| (span.start, span.depth));
+        let convert = |span: ghost::Span| Span {
+            machine: name(span.node),
+            depth: span.depth,
+            start_ms: millis(span.start.since(trace.context.started)),
+            duration_ms: millis(span.end.since(span.start)),
+            text: describe(span.kind),
+        };
+        Trace {
+            kind: system.types[usize::from(trace.context.kind)].clone(),
+            key: trace.context.key,
+            start_ms: millis(trace.context.started.since(Time::ZERO)),
+            duration_ms: millis(trace.elapsed),
+            failure: trace.failure.map(explain),
+            spans: spans.into_iter().map(convert).collect(),
+        }
+    }
+}

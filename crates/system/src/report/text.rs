@@ -1,0 +1,125 @@
+//! The text form of a report.
+
+use std::fmt::{self, Display, Formatter};
+
+use faultline_model::format;
+
+use super::{Report, Trace};
+
+/// Formats a share, with more decimals near 0% and 100% so that neither is claimed by rounding.
+pub(crate) fn percent(share: f64) -> String {
+    let decimals = match share.min(1.0 - share) {
+        ..=0.0 | 0.05.. => 0,
+        0.005.. => 1,
+        0.0005.. => 2,
+        _ => 4,
+    };
+    format!("{:.decimals$}%", 100.0 * share)
+}
+
+pub(super) fn time(millis: f64) -> String {
+    format::duration((millis * 1e3 + 0.5) as u64)
+}
+
+impl Report {
+    fn write_components(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let width = self.components.iter().map(|component| component.name.len()).fold(9, usize::max);
+        let mut row = |name: &str, cells: [String; 8]| {
+            let cells = cells.map(|cell| format!("{cell:>10}")).concat();
+            writeln!(f, "{}", format!("{name:width$}{cells}").trim_end())
+        };
+        row(
+            "component",
+            ["req/s", "cores", "busiest", "workers", "queued", "rejected", "retries", "hits"]
+                .map(String::from),
+        )?;
+        for it in &self.components {
+            let share = |share: Option<f64>| share.map(percent).unwrap_or_default();
+            let requests = if it.kind == "clients" {
+                String::new()
+            } else {
+                format!("{:.1}", it.requests as f64 / self.seconds)
+            };
+            let (queued, rejected, retries) =
+                (format!("{:.1}", it.mean_queued), it.rejected.to_string(), it.retries.to_string());
+            let [cores, busiest, workers, hits] =
+                [it.utilization, it.busiest_instance, it.occupancy, it.hit_rate].map(share);
+            row(&it.name, [requests, cores, busiest, workers, queued, rejected, retries, hits])?;
+        }
+        Ok(())
+    }
+}
+
+impl Display for Report {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        if let Some(stopped) = &self.stopped {
+            writeln!(f, "{stopped}.\n")?;
+        }
+        let Report { totals, seconds, seed, machines, .. } = self;
+        writeln!(f, "{} requests in {seconds:.1} s on {machines} machines, seed {seed}\n", totals.requests)?;
+        writeln!(f, "success     {}", percent(self.success_rate))?;
+        writeln!(f, "goodput     {:.1}/s", self.goodput)?;
+        if let Some(it) = self.latency_ms {
+            let [p50, p90, p99, p999, max] = [it.p50, it.p90, it.p99, it.p999, it.max].map(time);
+            writeln!(f, "latency     p50 {p50}, p90 {p90}, p99 {p99}, p99.9 {p999}, max {max}")?;
+        }
+        let Report { stale_reads, lost_writes, duplicate_effects, .. } = self;
+        writeln!(
+            f,
+            "anomalies   stale reads {stale_reads}, lost writes {lost_writes}, duplicate effects {duplicate_effects}"
+        )?;
+        if let Some(bottleneck) = &self.bottleneck {
+            writeln!(
+                f,
+                "{:12}{}",
+                if bottleneck.is_saturated { "bottleneck" } else { "busiest" },
+                bottleneck.reason
+            )?;
+        }
+        for failure in &self.failures {
+            writeln!(
+                f,
+                "failed      {} because {} {}",
+                failure.count,
+                failure.component,
+                failure.cause.phrase()
+            )?;
+        }
+        if let unfinished @ 1.. = totals.requests - totals.succeeded - totals.failed {
+            writeln!(f, "unfinished  {unfinished} were still waiting at the end")?;
+        }
+        writeln!(f)?;
+        self.write_components(f)?;
+        f.write_str(if self.objectives.is_empty() { "" } else { "\n" })?;
+        self.objectives.iter().try_for_each(|it| {
+            writeln!(
+                f,
+                "{:8}{} {}: {}",
+                if it.is_met { "met" } else { "MISSED" },
+                it.name,
+                it.target,
+                it.actual
+            )
+        })
+    }
+}
+
+impl Display for Trace {
+    fn fmt(&self, f: &mut Formatter<'_>) -> fmt::Result {
+        let result =
+            self.failure.as_ref().map_or("succeeded".to_owned(), |reason| format!("failed because {reason}"));
+        writeln!(
+            f,
+            "{} of key {} at {}, {}: {result}",
+            self.kind,
+            self.key,
+            time(self.start_ms),
+            time(self.duration_ms)
+        )?;
+        self.spans.iter().try_for_each(|span| {
+            let (start, length, indent) =
+                (time(span.start_ms), time(span.duration_ms), 2 * usize::from(span.depth));
+            writeln!(f, "{start:>9} {length:>9}{:indent$}{} {}", "", span.machine, span.text)
+        })
+    }
+}

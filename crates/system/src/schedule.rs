@@ -1,0 +1,108 @@
+//! Turns a file's faults into the engine's actions, so that they're the same as those a user injects.
+
+use faultline_model::{NodeId, Time};
+use faultline_sim::{Act, Disk, Plan, PlanError};
+
+use crate::System;
+use crate::file::{Fault, FileError};
+use crate::system::split_assignment;
+
+/// Actions with their times.
+type Schedule<N, P, M, T> = Vec<(Time, Act<N, P, M, T>)>;
+/// An action, and the one that undoes it.
+type Pair<N, P, M, T> = (Act<N, P, M, T>, Option<Act<N, P, M, T>>);
+
+impl System {
+    /// Returns the faults as a plan for a [`faultline_sim::Timeline`].
+    ///
+    /// # Errors
+    ///
+    /// Fails if the plan is too large for a share link.
+    pub fn plan(&self) -> Result<Plan, PlanError> {
+        let mut plan = Plan::default();
+        let schedule = self.schedule(&|node| self.machines[node.index()].name.clone());
+        for (at, act) in schedule.expect("the schedule was checked") {
+            plan.add(at, act)?;
+        }
+        Ok(plan)
+    }
+
+    /// Returns the faults' actions in time order, referring to nodes by `name`.
+    pub(crate) fn schedule<N, P, M, T>(
+        &self,
+        name: &dyn Fn(NodeId) -> N,
+    ) -> Result<Schedule<N, P, M, T>, FileError> {
+        let mut schedule = vec![];
+        for (number, fault) in self.file.faults.iter().enumerate() {
+            let invalid = |message: String| FileError::at(format!("faults.{number}"), message);
+            let start = Time::ZERO + fault.at.0;
+            for (action, undo) in self.actions(fault, name).map_err(|error| invalid(error.message))? {
+                schedule.push((start, action));
+                schedule.extend(fault.r#for.map(|length| start + length.0).zip(undo));
+            }
+            if schedule.len() > Plan::MAX_ENTRIES {
+                return Err(invalid("the faults affect too many machines".to_owned()));
+            }
+        }
+        schedule.sort_by_key(|(at, _)| *at);
+        Ok(schedule)
+    }
+
+    fn actions<N, P, M, T>(
+        &self,
+        fault: &Fault,
+        name: &dyn Fn(NodeId) -> N,
+    ) -> Result<Vec<Pair<N, P, M, T>>, FileError> {
+        let Fault { crash, pause, isolate, fail, slow, flush, set, .. } = fault;
+        let [target] =
+            [crash, pause, isolate, fail, slow, flush, set].into_iter().flatten().collect::<Vec<_>>()[..]
+        else {
+            return Err(FileError::new(
+                "a fault needs exactly one of: crash, pause, isolate, fail, slow, flush, set",
+            ));
+        };
+        if set.is_some() {
+            self.with_live(target)?;
+            let path = split_assignment(target)?.0;
+            let tune = |assignment| Act::Tune("set".to_owned(), assignment);
+            let undo = self.file.get(path).map(|value| tune(format!("{path}={value}")));
+            return Ok(vec![(tune(target.clone()), undo)]);
+        }
+        let nodes = self.targets(target)?;
+        if isolate.is_some() {
+            let others = (0..self.machines.len() as u16).map(NodeId).filter(|node| !nodes.contains(node));
+            let groups = vec![nodes.iter().copied().map(name).collect(), others.map(name).collect()];
+            return Ok(vec![(Act::Partition(groups), Some(Act::HealAll))]);
+        }
+        let invoke = |node, operation: &str| Act::Invoke(name(node), operation.to_owned());
+        let pair = |node: NodeId| match self.machines[node.index()].role {
+            _ if crash.is_some() => Ok((Act::Crash(name(node)), Some(Act::Restart(name(node), Disk::Kept)))),
+            _ if pause.is_some() => Ok((Act::Pause(name(node)), Some(Act::Resume(name(node))))),
+            _ if slow.is_some() => {
+                Ok((Act::Slow(name(node), 100 * fault.times.0), Some(Act::Slow(name(node), 100))))
+            }
+            _ if fail.is_some() => Ok((invoke(node, "fail"), Some(invoke(node, "recover")))),
+            "cache" => Ok((invoke(node, "flush"), None)),
+            _ => Err(FileError::new("only a cache can be flushed")),
+        };
+        nodes.into_iter().map(pair).collect()
+    }
+
+    /// Returns the machines that a zone, a component or an instance stands for.
+    fn targets(&self, target: &str) -> Result<Vec<NodeId>, FileError> {
+        let zone = self.file.zones.iter().position(|zone| zone == target).map(|zone| zone as u16);
+        let machines = self.machines.iter().zip(0..).filter(|(machine, _)| {
+            !matches!(machine.role, "clients" | "monitor")
+                && (machine.name == target
+                    || self.component(machine.component).name == target
+                    || zone.is_some() && machine.zone == zone)
+        });
+        let nodes: Vec<NodeId> = machines.map(|(_, id)| NodeId(id)).collect();
+        if nodes.is_empty() {
+            return Err(FileError::new(format!(
+                "`{target}` isn't a server, a component or a zone with servers"
+            )));
+        }
+        Ok(nodes)
+    }
+}

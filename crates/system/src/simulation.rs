@@ -1,0 +1,126 @@
+//! Runs a system on the engine without a timeline, so that memory doesn't grow with the length of the run.
+
+use std::collections::VecDeque;
+
+use faultline_model::{Duration, Time};
+use faultline_sim::{Action, AnyWorld, World};
+
+use crate::ghost::{MAX_HELD, Usage};
+use crate::report::{Report, usage};
+use crate::{Node, System};
+
+/// The number of events at which a run stops.
+const MAX_EVENTS: u32 = 500_000_000;
+/// The time that requests have to finish once the traffic has stopped.
+const DRAIN: Duration = Duration::secs(30);
+/// The number of events between checks of the limits. One event can start thousands of calls.
+const BATCH: u32 = 16;
+
+/// Runs a system for its `duration` with its faults, and lets the last requests finish.
+pub fn simulate(system: &System, seed: u64) -> Report {
+    let mut simulation = Simulation::new(system, seed);
+    loop {
+        if let Some(report) = simulation.advance(u32::MAX) {
+            return report;
+        }
+    }
+}
+
+#[derive(Debug)]
+enum Milestone {
+    Fault(Action),
+    EndOfWarmup,
+    EndOfTraffic,
+    EndOfRun,
+}
+
+/// A run of [`simulate`] that proceeds in slices, so that a page can stay responsive.
+#[derive(Debug)]
+pub struct Simulation {
+    world: World<Node>,
+    seed: u64,
+    milestones: VecDeque<(Time, Milestone)>,
+    /// Each node's usage at the end of the warmup.
+    baseline: Vec<Usage>,
+    /// Each node's usage from then to the end of the traffic, once that has come.
+    measured: Option<Vec<Usage>>,
+}
+
+impl Simulation {
+    /// Boots the system's nodes.
+    pub fn new(system: &System, seed: u64) -> Simulation {
+        let end = Time::ZERO + system.file.duration.0;
+        let faults = system.schedule(&|node| node).expect("the schedule was checked");
+        let mut milestones = vec![(Time::ZERO + system.file.warmup.0, Milestone::EndOfWarmup)];
+        milestones.extend([(end, Milestone::EndOfTraffic), (end + DRAIN, Milestone::EndOfRun)]);
+        milestones.extend(faults.into_iter().map(|(at, action)| (at, Milestone::Fault(action))));
+        milestones.sort_by_key(|(at, _)| *at);
+        Simulation {
+            world: system.world(seed),
+            seed,
+            milestones: milestones.into(),
+            baseline: vec![],
+            measured: None,
+        }
+    }
+
+    /// Runs about `events` more events. Returns the report if the run has ended or reached a limit.
+    pub fn advance(&mut self, events: u32) -> Option<Report> {
+        for _ in 0..events.div_ceil(BATCH) {
+            let limit = if self.world.observe(|state| state.ghost.is_over_limit()) {
+                Some(format!("more than {MAX_HELD} requests were in progress at once"))
+            } else {
+                (self.world.event_count() >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
+            };
+            if limit.is_some() || self.run_batch() {
+                let usage = self.measured.clone().unwrap_or_else(|| self.usage_since_warmup());
+                let digest = self.world.digest();
+                let run =
+                    crate::report::Run { seed: self.seed, digest, events: self.world.event_count(), limit };
+                return Some(self.world.observe(|state| Report::new(state, &usage, run)));
+            }
+        }
+        None
+    }
+
+    /// Runs a few events or passes a milestone. Returns `true` if the run has ended.
+    fn run_batch(&mut self) -> bool {
+        let Some(&(at, _)) = self.milestones.front() else { return true };
+        if self.measured.is_some() && self.is_drained() {
+            return true;
+        }
+        for _ in 0..BATCH {
+            if self.world.next_due().is_some_and(|due| due <= at) {
+                self.world.step();
+                continue;
+            }
+            self.world.wait(at);
+            match self.milestones.pop_front().map(|(_, milestone)| milestone) {
+                // Faults can overlap, and crashing a node that is already down does nothing.
+                Some(Milestone::Fault(action)) => drop(self.world.apply(&action)),
+                Some(Milestone::EndOfWarmup) => self.baseline = self.world.observe(usage),
+                Some(Milestone::EndOfTraffic) => {
+                    self.measured = Some(self.usage_since_warmup());
+                    for client in self.world.cast().of_role("clients").collect::<Vec<_>>() {
+                        self.world
+                            .apply(&Action::Invoke(client, "stop".to_owned()))
+                            .expect("faults spare clients");
+                    }
+                }
+                Some(Milestone::EndOfRun) | None => self.milestones.clear(),
+            }
+            break;
+        }
+        false
+    }
+
+    fn is_drained(&self) -> bool {
+        self.world.observe(|state| state.ghost.is_idle())
+    }
+
+    fn usage_since_warmup(&self) -> Vec<Usage> {
+        let mut totals = self.world.observe(usage);
+        totals.iter_mut().zip(&self.baseline).for_each(|(total, baseline)| *total = total.since(baseline));
+        totals
+    }
+}

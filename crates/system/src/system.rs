@@ -1,0 +1,590 @@
+//! A checked system: the file with its names resolved, and the machines that run it.
+
+use std::cell::OnceCell;
+use std::collections::{BTreeMap, BTreeSet};
+use std::hash::{Hash, Hasher};
+use std::ops::Range;
+use std::rc::Rc;
+
+use faultline_model::{Cast, Latency, Member, NodeId, StableHasher, Zipf};
+
+use crate::file::{self, Balancing, FileError, Server, SystemFile};
+
+/// The maximum number of nodes in a run.
+const MAX_NODES: usize = 2_000;
+const MAX_COMPONENTS: usize = 100;
+/// The maximum number of calls that one request can cause without any retries.
+const MAX_CALLS_PER_REQUEST: u64 = 100_000;
+/// The maximum number of Zipf keys over all clients, since each has an entry in a table.
+const MAX_ZIPF_KEYS: u32 = 2_000_000;
+/// The maximum number of entries that caches start with.
+const MAX_WARM_ENTRIES: u64 = 2_000_000;
+
+/// The settings that are particular to a kind of component.
+#[derive(Clone, Debug)]
+pub(crate) enum Kind {
+    Clients(file::Clients),
+    Balancer(file::Balancer),
+    Service(file::Service),
+    Cache(file::Cache),
+    Queue(file::Queue),
+    Database(file::Database),
+}
+
+impl Kind {
+    /// Returns the file's section for this kind, and the role of its nodes.
+    pub fn names(&self) -> (&'static str, &'static str) {
+        match self {
+            Kind::Clients(_) => ("clients", "clients"),
+            Kind::Balancer(_) => ("balancers", "balancer"),
+            Kind::Service(_) => ("services", "service"),
+            Kind::Cache(_) => ("caches", "cache"),
+            Kind::Queue(_) => ("queues", "queue"),
+            Kind::Database(_) => ("databases", "database"),
+        }
+    }
+
+    /// Returns the number of machines, their zones, and the calls.
+    fn shape(&self) -> (u32, &[String], &[file::Call]) {
+        match self {
+            Kind::Clients(it) => (it.instances.0, &it.zones, &it.calls),
+            Kind::Balancer(it) => (it.instances.0, &it.zones, &it.calls),
+            Kind::Service(it) => {
+                (it.autoscale.as_ref().map_or(it.instances.0, |scale| scale.max.0), &it.zones, &it.calls)
+            }
+            Kind::Cache(it) => (it.instances.0, &it.zones, &it.calls),
+            Kind::Queue(it) => (it.instances.0, &it.zones, &it.calls),
+            Kind::Database(it) => (it.shards.0 * (it.replicas.0 + 1), &it.zones, &[]),
+        }
+    }
+
+    fn server(&self) -> Option<Server> {
+        match self {
+            Kind::Service(it) => Some(it.server()),
+            Kind::Cache(it) => Some(it.server()),
+            Kind::Database(it) => Some(it.server()),
+            _ => None,
+        }
+    }
+
+    /// Returns `true` if an extra node makes the component's scaling or failover decisions.
+    fn has_monitor(&self) -> bool {
+        match self {
+            Kind::Service(it) => it.autoscale.is_some(),
+            Kind::Database(it) => it.failover.is_some(),
+            _ => false,
+        }
+    }
+}
+
+/// A named group of identical machines.
+#[derive(Clone, Debug)]
+pub(crate) struct Component {
+    pub name: String,
+    /// A hash of the name. Random draws use it instead of an index, so that they survive edits to the design.
+    pub salt: u64,
+    pub kind: Kind,
+    pub server: Option<Server>,
+    pub calls: Vec<Call>,
+    /// The node IDs of its machines. A database lists each shard's members together.
+    pub nodes: Range<u16>,
+    pub monitor: Option<NodeId>,
+    /// The popularity of a client's keys. It's built on first use, because checking a file never needs it.
+    pub zipf: Rc<OnceCell<Zipf>>,
+}
+
+impl Component {
+    pub fn node(&self, instance: u16) -> NodeId {
+        NodeId(self.nodes.start + instance)
+    }
+
+    pub fn instances(&self) -> impl Iterator<Item = NodeId> + use<> {
+        self.nodes.clone().map(NodeId)
+    }
+
+    pub fn instance_count(&self) -> u16 {
+        self.nodes.end - self.nodes.start
+    }
+
+    /// Returns the number of instances that serve requests at the start of a run.
+    pub fn initial_count(&self) -> u16 {
+        if let Kind::Service(service) = &self.kind {
+            service.instances.0 as u16
+        } else {
+            self.instance_count()
+        }
+    }
+
+    /// Returns the number of members of each shard of a database, or `None` for any other component.
+    pub fn shard_size(&self) -> Option<u16> {
+        if let Kind::Database(database) = &self.kind { Some(database.replicas.0 as u16 + 1) } else { None }
+    }
+
+    /// Returns the keys that lead to it in the file, joined by a dot.
+    pub fn path(&self) -> String {
+        format!("{}.{}", self.kind.names().0, self.name)
+    }
+}
+
+/// A call whose target has been resolved.
+#[derive(Clone, Debug)]
+pub(crate) struct Call {
+    pub target: u16,
+    /// Identifies the call among its component's, by its target's name and the number of earlier calls to it.
+    pub salt: u64,
+    pub balancing: Balancing,
+    pub policy: file::Call,
+}
+
+/// The place of one node in the system.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Machine {
+    pub name: String,
+    pub role: &'static str,
+    pub component: u16,
+    pub zone: Option<u16>,
+}
+
+/// A system that is ready to run.
+///
+/// ```
+/// let text = "clients:\n  users: { rate: 50, calls: [{ to: wbe }] }\nservices:\n  web: {}";
+/// let error = faultline_system::System::parse(text).unwrap_err();
+/// assert_eq!(error.to_string(), "line 2: unknown component `wbe`; expected one of: users, web");
+/// ```
+#[derive(Clone, Debug)]
+pub struct System {
+    pub(crate) file: SystemFile,
+    /// The components, with callers before their targets. Clients come first, so that their node IDs, and with them
+    /// their arrivals, don't depend on the rest of the design.
+    pub(crate) components: Vec<Component>,
+    pub(crate) machines: Vec<Machine>,
+    /// The names of the request types, sorted.
+    pub(crate) types: Vec<String>,
+    /// The latency between each pair of zones, row by row.
+    zone_latencies: Vec<Latency>,
+}
+
+impl System {
+    /// Parses and checks a system file.
+    ///
+    /// # Errors
+    ///
+    /// Fails on the first syntax error, value out of range, unknown name or cycle of calls.
+    pub fn parse(text: &str) -> Result<System, FileError> {
+        System::new(SystemFile::parse(text)?).map_err(|error| error.locate(text))
+    }
+
+    /// Checks a file that was built in memory. Errors have no line.
+    ///
+    /// # Errors
+    ///
+    /// Fails on the first unknown name or cycle of calls.
+    pub fn new(file: SystemFile) -> Result<System, FileError> {
+        let system = System::resolve(file)?;
+        system.schedule::<NodeId, NodeId, (), ()>(&|node| node)?;
+        Ok(system)
+    }
+
+    /// Returns the file's contents.
+    pub fn file(&self) -> &SystemFile {
+        &self.file
+    }
+
+    /// Returns a copy with one setting changed, as in `web.instances=4` or `web.calls.db.timeout=1s`.
+    ///
+    /// # Errors
+    ///
+    /// Fails if there is no such setting, or the result is invalid.
+    pub fn with(&self, assignment: &str) -> Result<System, FileError> {
+        let (path, value) = split_assignment(assignment)?;
+        System::new(self.file.with(path, value)?)
+    }
+
+    /// Like [`System::with`], but fails unless a running system can take the change.
+    pub(crate) fn with_live(&self, assignment: &str) -> Result<System, FileError> {
+        let (path, value) = split_assignment(assignment)?;
+        let changed = System::resolve(self.file.with(path, value)?)?;
+        if !self.has_same_structure(&changed) {
+            return Err(FileError::new(format!("`{path}` can't change during a run")));
+        }
+        Ok(changed)
+    }
+
+    /// Returns `true` if both systems have the same machines, calls and request types, and differ only in settings
+    /// that can change during a run.
+    pub fn has_same_structure(&self, other: &System) -> bool {
+        // These settings start timers when a node boots, or size its tables.
+        let outline = |component: &Component| {
+            let calls = component.calls.iter().map(|call| (call.target, call.policy.health_check.is_some()));
+            let modes = match &component.kind {
+                Kind::Clients(clients) => [clients.rate.is_some(), clients.users.is_some()],
+                _ => [component.server.as_ref().is_some_and(|server| server.outages.every.is_some()), false],
+            };
+            (calls.collect::<Vec<_>>(), modes, component.shard_size(), component.initial_count())
+        };
+        self.machines == other.machines
+            && self.types == other.types
+            && self.components.iter().map(outline).eq(other.components.iter().map(outline))
+    }
+
+    /// Returns the number of machines besides clients and monitors, with every autoscaled service at its largest.
+    pub fn machine_count(&self) -> usize {
+        self.machines.iter().filter(|machine| !matches!(machine.role, "clients" | "monitor")).count()
+    }
+
+    /// Checks everything but the schedule, which itself needs to resolve the settings that it changes.
+    fn resolve(file: SystemFile) -> Result<System, FileError> {
+        let mut components = declared_components(&file)?;
+        link(&mut components)?;
+        let depths = depths(&components)?;
+        let mut ranked: Vec<_> = depths.into_iter().zip(components).collect();
+        ranked.sort_by_key(|(depth, component)| (!matches!(component.kind, Kind::Clients(_)), *depth));
+        let mut components: Vec<_> = ranked.into_iter().map(|(_, component)| component).collect();
+        link(&mut components)?;
+
+        let mut types: Vec<String> = file.clients.values().flat_map(|it| it.mix.keys().cloned()).collect();
+        types.extend(file.clients.values().any(|it| it.mix.is_empty()).then(|| "read".to_owned()));
+        types.sort();
+        types.dedup();
+        let zone_latencies = zone_latencies(&file)?;
+        let mut system = System { file, components, machines: vec![], types, zone_latencies };
+        system.check_settings()?;
+        system.check_amplification()?;
+        system.place_machines()?;
+        Ok(system)
+    }
+
+    fn check_settings(&self) -> Result<(), FileError> {
+        let require = |holds: bool, path: String, message: &str| {
+            if holds { Ok(()) } else { Err(FileError::at(path, message)) }
+        };
+        let (file, mut warm_entries) = (&self.file, 0);
+        require(!file.clients.is_empty(), "clients".into(), "a system needs `clients` to send it traffic")?;
+        require(
+            file.warmup.0 < file.duration.0,
+            "warmup".into(),
+            "`warmup` must be shorter than `duration`",
+        )?;
+        for component in &self.components {
+            let at = |key: &str| format!("{}.{key}", component.path());
+            let check_types = |key: &str, names: &mut dyn Iterator<Item = &String>| {
+                names
+                    .map(|name| find(&self.types, name, "request type", at(key)))
+                    .collect::<Result<Vec<_>, _>>()
+            };
+            for (index, call) in component.calls.iter().enumerate() {
+                check_types(&format!("calls.{index}.only"), &mut call.policy.only.iter())?;
+                let is_hedged = call.policy.hedge_after.is_some();
+                require(
+                    is_hedged || !call.policy.tied,
+                    at(&format!("calls.{index}.tied")),
+                    "`tied` needs `hedge-after`",
+                )?;
+            }
+            if let Some(server) = &component.server {
+                check_types("times", &mut server.times.keys())?;
+                check_types("queue.shed", &mut server.queue.shed.keys())?;
+            }
+            match &component.kind {
+                Kind::Clients(it) => {
+                    check_types("writes", &mut it.writes.iter())?;
+                    require(
+                        it.rate.is_none() || it.users.is_none(),
+                        at("users"),
+                        "give `rate` or `users`, not both",
+                    )?;
+                    require(
+                        it.profile.is_empty() || it.rate.is_some(),
+                        at("profile"),
+                        "`profile` needs a `rate`",
+                    )?;
+                    require(
+                        it.profile.is_sorted_by_key(|point| point.at.0),
+                        at("profile"),
+                        "times must increase",
+                    )?;
+                    let has_weight = it.mix.is_empty() || it.mix.values().any(|weight| weight.0 > 0);
+                    require(has_weight, at("mix"), "at least one frequency must be above 0")?;
+                    require(it.zipf.0 <= 5.0, at("zipf"), "the exponent can be at most 5")?;
+                }
+                Kind::Cache(it) if it.warm => {
+                    let entries = u64::from(it.instances.0) * u64::from(it.capacity.0.min(self.key_count()));
+                    warm_entries += entries;
+                    require(
+                        warm_entries <= MAX_WARM_ENTRIES,
+                        at("warm"),
+                        "warm caches would hold too many keys",
+                    )?;
+                }
+                Kind::Balancer(it) => drop(check_types("limit-only", &mut it.limit_only.iter())?),
+                Kind::Service(file::Service { autoscale: Some(scale), instances, .. }) => {
+                    require(
+                        scale.max.0 >= instances.0,
+                        at("autoscale.max"),
+                        "`max` is less than `instances`",
+                    )?;
+                    require(scale.target.0.0 > 0, at("autoscale.target"), "the target must be above 0%")?;
+                }
+                Kind::Database(it) if it.replicas.0 == 0 => {
+                    require(it.failover.is_none(), at("failover"), "`failover` needs `replicas`")?;
+                    let is_async = it.replication == file::Replication::Async;
+                    require(is_async, at("replication"), "synchronous replication needs `replicas`")?;
+                }
+                _ => {}
+            }
+            let is_leaf = matches!(component.kind, Kind::Service(_) | Kind::Database(_));
+            require(is_leaf || !component.calls.is_empty(), at("calls"), "this component needs `calls`")?;
+        }
+        Ok(())
+    }
+
+    /// Rejects fan-outs that multiply beyond what any run could hold. Retries are limited at run time.
+    fn check_amplification(&self) -> Result<(), FileError> {
+        let mut totals = vec![0; self.components.len()];
+        for (index, component) in self.components.iter().enumerate().rev() {
+            for (number, call) in component.calls.iter().enumerate() {
+                totals[index] += u64::from(call.policy.fan_out.0) * (1 + totals[usize::from(call.target)]);
+                if totals[index] > MAX_CALLS_PER_REQUEST {
+                    let message = format!("one request would cause more than {MAX_CALLS_PER_REQUEST} calls");
+                    return Err(FileError::at(format!("{}.calls.{number}", component.path()), message));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn place_machines(&mut self) -> Result<(), FileError> {
+        let mut zipf_keys = 0;
+        let mut taken: BTreeSet<String> = self.file.zones.iter().cloned().collect();
+        for (component, index) in self.components.iter_mut().zip(0..) {
+            let (path, (count, zones, _)) = (component.path(), component.kind.shape());
+            let is_client = matches!(component.kind, Kind::Clients(_));
+            let zones = if zones.is_empty() && !is_client { &self.file.zones } else { zones };
+            let find_zone = |zone| find(&self.file.zones, zone, "zone", format!("{path}.zones"));
+            let zones = zones.iter().map(|zone| find_zone(zone)).collect::<Result<Vec<_>, _>>()?;
+            let (first, name) = (self.machines.len(), &component.name);
+            for instance in 0..count as usize {
+                let position = component.shard_size().map_or(instance, |size| instance % usize::from(size));
+                self.machines.push(Machine {
+                    name: if count == 1 { name.clone() } else { format!("{name}-{}", instance + 1) },
+                    role: component.kind.names().1,
+                    component: index,
+                    zone: position.checked_rem(zones.len()).map(|zone| zones[zone]),
+                });
+            }
+            component.nodes = first as u16..self.machines.len() as u16;
+            if component.kind.has_monitor() {
+                component.monitor = Some(NodeId(component.nodes.end));
+                let name = format!("{name}-monitor");
+                self.machines.push(Machine { name, role: "monitor", component: index, zone: None });
+            }
+            if self.machines.len() > MAX_NODES {
+                return Err(FileError::at(path, format!("a system can have at most {MAX_NODES} machines")));
+            }
+            let names = self.machines[first..].iter().map(|machine| &machine.name);
+            if let Some(name) =
+                names.chain((count > 1).then_some(name)).find(|name| !taken.insert((*name).clone()))
+            {
+                return Err(FileError::at(
+                    path,
+                    format!("`{name}` is already the name of a zone or a machine"),
+                ));
+            }
+            if let Kind::Clients(clients) = &component.kind
+                && clients.zipf.0 > 0.0
+            {
+                zipf_keys += clients.keys.0;
+                if zipf_keys > MAX_ZIPF_KEYS {
+                    return Err(FileError::at(
+                        path,
+                        format!("clients can have {MAX_ZIPF_KEYS} Zipf keys in all"),
+                    ));
+                }
+            }
+        }
+        Ok(())
+    }
+
+    /// Returns the highest key that any client uses.
+    pub(crate) fn key_count(&self) -> u32 {
+        self.file.clients.values().map(|clients| clients.keys.0).max().unwrap_or_default()
+    }
+
+    pub(crate) fn cast(&self) -> Cast {
+        let member = |machine: &Machine| match machine.role {
+            "clients" => Member::client(&machine.name, machine.role),
+            role => Member::new(&machine.name, role),
+        };
+        self.machines.iter().map(member).collect()
+    }
+
+    pub(crate) fn component(&self, index: u16) -> &Component {
+        &self.components[usize::from(index)]
+    }
+
+    pub(crate) fn latency(&self, from: NodeId, to: NodeId) -> Latency {
+        match (self.machines[from.index()].zone, self.machines[to.index()].zone) {
+            (Some(a), Some(b)) => {
+                self.zone_latencies[usize::from(a) * self.file.zones.len() + usize::from(b)]
+            }
+            _ => self.file.network.latency.0,
+        }
+    }
+
+    /// Returns the nodes that call the given component.
+    pub(crate) fn callers(&self, target: u16) -> impl Iterator<Item = NodeId> {
+        let is_caller =
+            move |component: &&Component| component.calls.iter().any(|call| call.target == target);
+        self.components.iter().filter(is_caller).flat_map(Component::instances)
+    }
+}
+
+pub(crate) fn split_assignment(assignment: &str) -> Result<(&str, &str), FileError> {
+    let parts = assignment.split_once('=').map(|(path, value)| (path.trim(), value.trim()));
+    parts.ok_or_else(|| FileError::new("expected a setting and a value, as in `web.cores=4`"))
+}
+
+/// Returns the index of `name`, or an error at `path` that lists the alternatives.
+fn find(names: &[String], name: &str, noun: &str, path: String) -> Result<u16, FileError> {
+    let index = names.iter().position(|other| other == name).map(|index| index as u16);
+    index.ok_or_else(|| match names {
+        [] => FileError::at(path, format!("unknown {noun} `{name}`; none are declared")),
+        _ => FileError::at(path, format!("unknown {noun} `{name}`; expected one of: {}", names.join(", "))),
+    })
+}
+
+fn hash(value: impl Hash) -> u64 {
+    let mut hasher = StableHasher::new();
+    value.hash(&mut hasher);
+    hasher.finish()
+}
+
+/// Returns the components in order of their names, without calls or machines.
+fn declared_components(file: &SystemFile) -> Result<Vec<Component>, FileError> {
+    fn section<T: Clone>(
+        map: &BTreeMap<String, T>,
+        kind: fn(T) -> Kind,
+    ) -> impl Iterator<Item = (&String, Kind)> {
+        map.iter().map(move |(name, settings)| (name, kind(settings.clone())))
+    }
+    let declared = section(&file.clients, Kind::Clients)
+        .chain(section(&file.balancers, Kind::Balancer))
+        .chain(section(&file.services, Kind::Service))
+        .chain(section(&file.caches, Kind::Cache))
+        .chain(section(&file.queues, Kind::Queue))
+        .chain(section(&file.databases, Kind::Database));
+    let mut components = BTreeMap::new();
+    for (name, kind) in declared {
+        let (server, salt) = (kind.server(), hash(name));
+        let component = Component {
+            name: name.clone(),
+            salt,
+            kind,
+            server,
+            calls: vec![],
+            nodes: 0..0,
+            monitor: None,
+            zipf: Rc::default(),
+        };
+        let path = component.path();
+        let is_valid = name.len() <= 32
+            && name.starts_with(|c: char| c.is_ascii_lowercase())
+            && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
+        if !is_valid {
+            let message =
+                "a name starts with a letter, and has at most 32 lowercase letters, digits and hyphens";
+            return Err(FileError::at(path, message));
+        }
+        if components.insert(name, component).is_some() {
+            return Err(FileError::at(path, format!("there is already a component named `{name}`")));
+        }
+        if components.len() > MAX_COMPONENTS {
+            return Err(FileError::at(
+                path,
+                format!("a system can have at most {MAX_COMPONENTS} components"),
+            ));
+        }
+    }
+    Ok(components.into_values().collect())
+}
+
+/// Resolves every call to an index into `components`.
+fn link(components: &mut [Component]) -> Result<(), FileError> {
+    let names: Vec<String> = components.iter().map(|component| component.name.clone()).collect();
+    for index in 0..components.len() {
+        let (mut calls, policies) = (vec![], components[index].kind.shape().2);
+        for (number, policy) in policies.iter().enumerate() {
+            let path = format!("{}.calls.{number}.to", components[index].path());
+            if policy.to.is_empty() {
+                return Err(FileError::at(path, "a call needs `to`"));
+            }
+            let target = find(&names, &policy.to, "component", path.clone())?;
+            let default = match components[usize::from(target)].kind {
+                Kind::Clients(_) => return Err(FileError::at(path, "clients can't be called")),
+                Kind::Cache(_) => Balancing::Sticky,
+                _ => Balancing::RoundRobin,
+            };
+            let salt =
+                hash((&policy.to, policies[..number].iter().filter(|other| other.to == policy.to).count()));
+            calls.push(Call {
+                target,
+                salt,
+                balancing: policy.balancing.unwrap_or(default),
+                policy: policy.clone(),
+            });
+        }
+        components[index].calls = calls;
+    }
+    Ok(())
+}
+
+/// Returns the length of the longest chain of calls that leads to each component, or fails on a cycle.
+fn depths(components: &[Component]) -> Result<Vec<usize>, FileError> {
+    fn visit(
+        components: &[Component],
+        chain: &mut Vec<usize>,
+        depths: &mut [usize],
+    ) -> Result<(), FileError> {
+        let caller = &components[chain[chain.len() - 1]];
+        for (number, call) in caller.calls.iter().enumerate() {
+            let target = usize::from(call.target);
+            if let Some(start) = chain.iter().position(|&other| other == target) {
+                let names: Vec<&str> =
+                    chain[start..].iter().chain([&target]).map(|&i| &*components[i].name).collect();
+                let message = format!("the calls form a cycle: {}", names.join(" → "));
+                return Err(FileError::at(format!("{}.calls.{number}.to", caller.path()), message));
+            }
+            if depths[target] < chain.len() {
+                depths[target] = chain.len();
+                chain.push(target);
+                visit(components, chain, depths)?;
+                chain.pop();
+            }
+        }
+        Ok(())
+    }
+    let mut depths = vec![0; components.len()];
+    // Starting at the clients reports the call that points back toward them.
+    let mut roots: Vec<usize> = (0..components.len()).collect();
+    roots.sort_by_key(|&root| !matches!(components[root].kind, Kind::Clients(_)));
+    roots.into_iter().try_for_each(|root| visit(components, &mut vec![root], &mut depths))?;
+    Ok(depths)
+}
+
+fn zone_latencies(file: &SystemFile) -> Result<Vec<Latency>, FileError> {
+    let (network, count) = (&file.network, file.zones.len());
+    if count > 16 {
+        return Err(FileError::at("zones", "a system can have at most 16 zones"));
+    }
+    let default =
+        |cell| if cell / count == cell % count { network.latency.0 } else { network.between_zones.0 };
+    let mut latencies: Vec<Latency> = (0..count * count).map(default).collect();
+    for (number, link) in network.links.iter().enumerate() {
+        let zone =
+            |end: usize| find(&file.zones, &link.between[end], "zone", format!("network.links.{number}"));
+        let (a, b) = (usize::from(zone(0)?), usize::from(zone(1)?));
+        (latencies[a * count + b], latencies[b * count + a]) = (link.latency.0, link.latency.0);
+    }
+    Ok(latencies)
+}

@@ -1,0 +1,121 @@
+//! Parsing, errors and the schema.
+
+use faultline_system::{EXAMPLE, System, SystemFile, sweep};
+
+use crate::{run, system};
+
+const FILE: &str = "clients:
+  users:
+    rate: 50
+    calls:
+      - to: web
+        timeout: 1s
+services:
+  web:
+    time: 10ms
+    calls:
+      - to: api
+  api:
+    cores: 2
+    calls: []
+faults:
+  - { at: 1s, slow: api, times: 2 }
+objectives:
+  p99: 200ms
+duration: 10s
+";
+
+#[test]
+fn errors_are_at_their_line() {
+    for (from, to, line, message) in [
+        ("to: api", "to: apy", 11, "unknown component `apy`; expected one of: api, users, web"),
+        ("to: api", "to: users", 11, "clients can't be called"),
+        ("calls: []", "calls:\n      - { to: web }", 15, "the calls form a cycle: web → api → web"),
+        ("calls: []", "calls: [{ to: api }]", 14, "the calls form a cycle: api → api"),
+        ("cores: 2", "cores: 0", 13, "expected an integer from 1 to 1000"),
+        ("cores: 2", "cores: -2", 13, "expected an integer from 1 to 1000"),
+        ("cores: 2", "coers: 2", 13, "unknown field `coers`"),
+        ("cores: 2", "zones: [mars]", 13, "unknown zone `mars`"),
+        ("cores: 2", "times: { buy: 1s }", 13, "unknown request type `buy`"),
+        ("cores: 2", "instances: 3\n    autoscale: { max: 2 }", 14, "`max` is less than `instances`"),
+        ("rate: 50", "rate: -5", 3, "expected a number"),
+        ("rate: 50", "rate: 50\n    users: 3", 4, "not both"),
+        ("timeout: 1s", "timeout: 0s", 6, "must be between 1ms"),
+        ("timeout: 1s", "timeout: 5", 6, "expected a duration"),
+        ("time: 10ms", "time: gaussian 10ms", 9, "`exponential 5ms`"),
+        ("slow: api", "slow: nobody", 16, "`nobody` isn't a server"),
+        ("slow: api", "flush: api", 16, "only a cache"),
+        ("slow: api", "slow: api, crash: api", 16, "exactly one"),
+        ("slow: api", "set: api.instances=2", 16, "can't change during a run"),
+        ("  api:", "  Api:", 12, "a name starts with a letter"),
+        ("  api:", "  users:", 12, "already a component named `users`"),
+        ("- to: api", "- { to: api, fan-out: 1000 }\n      - to: [", 12, ""),
+    ] {
+        let error = System::parse(&FILE.replace(from, to)).expect_err(to);
+        assert!(error.line == Some(line) && error.message.contains(message), "{to}: {error}");
+    }
+}
+
+#[test]
+fn fan_outs_that_multiply_are_rejected() {
+    let text = FILE.replace("timeout: 1s", "fan-out: 1000").replace("to: api", "{ to: api, fan-out: 1000 }");
+    let error = System::parse(&text).unwrap_err().to_string();
+    assert_eq!(error, "line 5: one request would cause more than 100000 calls");
+}
+
+#[test]
+fn a_growing_backlog_stops_at_the_limit() {
+    let report =
+        run(FILE, &["users.calls=[{ to: web, fan-out: 1000 }]", "users.rate=1000", "duration=60min"]);
+    assert!(!report.passed && report.seconds < 1.0);
+    assert!(report.stopped.unwrap().ends_with("more than 250000 requests were in progress at once"));
+}
+
+#[test]
+fn yaml_round_trips_without_defaults() {
+    for text in [EXAMPLE, FILE] {
+        let yaml = system(text).file().to_yaml();
+        assert_eq!(system(&yaml).file(), system(text).file());
+        assert!(!yaml.contains("max-backoff"), "{yaml}");
+    }
+}
+
+#[test]
+fn settings_are_found_by_path() {
+    let changed = system(FILE).with("web.calls.api.retries=3").unwrap();
+    assert_eq!(changed.file().services["web"].calls[0].retries.0, 3);
+    for (change, message) in [
+        ("web.coers=1", "unknown field"),
+        ("web.cores=0", "from 1"),
+        ("web.time.x=1", "no such"),
+        ("web", "as in"),
+    ] {
+        let error = system(FILE).with(change).unwrap_err().to_string();
+        assert!(error.contains(message), "{change}: {error}");
+    }
+}
+
+#[test]
+fn a_sweep_finds_the_capacity() {
+    // With even arrivals, nothing queues until the rate exceeds 100 a second.
+    let system = system(FILE).with("users.arrivals=even").unwrap().with("web.calls=[]").unwrap();
+    let result = sweep(&system.with("objectives.p99=20ms").unwrap(), "users.rate=10..250", 1).unwrap();
+    assert_eq!((result.last_met.as_deref(), result.first_missed.as_deref()), (Some("100"), Some("101")));
+    assert!(
+        result.to_string().ends_with("first missed at users.rate=101, where web's cores are 99.90% busy.\n"),
+        "{result}"
+    );
+    assert_eq!(sweep(&system, "web.time=1ms..3ms", 1).unwrap().first_missed, None);
+    assert!(sweep(&system, "web.time=1ms..3s", 1).is_err());
+}
+
+#[test]
+#[allow(clippy::disallowed_methods, reason = "the variable only selects whether to rewrite the file")]
+fn the_committed_schema_is_current() {
+    let (path, schema) = (concat!(env!("CARGO_MANIFEST_DIR"), "/system.schema.json"), SystemFile::schema());
+    if std::env::var("UPDATE_EXPECT").is_ok() {
+        std::fs::write(path, format!("{schema:#}\n")).unwrap();
+    }
+    let committed: serde_json::Value = serde_json::from_str(&std::fs::read_to_string(path).unwrap()).unwrap();
+    assert!(committed == schema, "run this test with UPDATE_EXPECT=1");
+}
