@@ -204,11 +204,31 @@ impl SystemFile {
         }
         items(document.get_mut("faults"), &fault);
         prune(&mut document, &SystemFile::default().to_value());
-        serde_saphyr::to_string(&document).expect("JSON is valid YAML")
+        serde_saphyr::to_string(&ReadingOrder(&document)).expect("JSON is valid YAML")
     }
 
     fn to_value(&self) -> Value {
         json(self)
+    }
+}
+
+/// Serializes a document with its mappings in the order that a person would write them.
+struct ReadingOrder<'a>(&'a Value);
+
+impl Serialize for ReadingOrder<'_> {
+    fn serialize<S: serde::Serializer>(&self, output: S) -> Result<S::Ok, S::Error> {
+        let first = ["to", "at", "duration", "warmup", "zones", "network"].into_iter().chain(SECTIONS);
+        let rank = |key: &str| (key == "calls", first.clone().take_while(|&other| other != key).count());
+        match self.0 {
+            Value::Array(items) => output.collect_seq(items.iter().map(ReadingOrder)),
+            Value::Object(entries) => {
+                let mut entries: Vec<_> =
+                    entries.iter().map(|(key, value)| (key, ReadingOrder(value))).collect();
+                entries.sort_by_key(|(key, _)| rank(key));
+                output.collect_map(entries)
+            }
+            scalar => scalar.serialize(output),
+        }
     }
 }
 

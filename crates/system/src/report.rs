@@ -262,7 +262,14 @@ impl Report {
         if let Some(target) = objectives.success {
             let Tally { requests, succeeded, .. } = self.totals;
             let is_met = requests > 0 && succeeded * 1_000_000 >= scaled(target, requests);
-            add("success", format!("at least {}", target.0.format()), percent(self.success_rate), is_met);
+            // Rounding down keeps a near miss from looking like the target.
+            let actual = Probability((succeeded * 10_000 / requests.max(1) * 100) as u32).format();
+            add(
+                "success",
+                format!("at least {}", target.0.format()),
+                if is_met { percent(self.success_rate) } else { actual },
+                is_met,
+            );
         }
         for (name, target, actual) in [
             ("p50", objectives.p50, self.latency_ms.map(|latency| latency.p50)),

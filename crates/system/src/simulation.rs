@@ -11,6 +11,10 @@ use crate::{Node, System};
 
 /// The number of events at which a run stops.
 const MAX_EVENTS: u32 = 500_000_000;
+/// The number of undelivered messages at which a run stops. Nothing may be waiting for them any more.
+const MAX_MESSAGES: u32 = 500_000;
+/// Counting messages takes time linear in their number, so it's done less often than the other checks.
+const EVENTS_PER_MESSAGE_COUNT: u32 = 1_000;
 /// The time that requests have to finish once the traffic has stopped.
 const DRAIN: Duration = Duration::secs(30);
 /// The number of events between checks of the limits. One event can start thousands of calls.
@@ -44,6 +48,8 @@ pub struct Simulation {
     baseline: Vec<Usage>,
     /// Each node's usage from then to the end of the traffic, once that has come.
     measured: Option<Vec<Usage>>,
+    /// The event at which the undelivered messages are next counted.
+    next_message_count: u32,
 }
 
 impl Simulation {
@@ -61,17 +67,14 @@ impl Simulation {
             milestones: milestones.into(),
             baseline: vec![],
             measured: None,
+            next_message_count: 0,
         }
     }
 
     /// Runs about `events` more events. Returns the report if the run has ended or reached a limit.
     pub fn advance(&mut self, events: u32) -> Option<Report> {
         for _ in 0..events.div_ceil(BATCH) {
-            let limit = if self.world.observe(|state| state.ghost.is_over_limit()) {
-                Some(format!("more than {MAX_HELD} requests were in progress at once"))
-            } else {
-                (self.world.event_count() >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
-            };
+            let limit = self.exceeded_limit();
             if limit.is_some() || self.run_batch() {
                 let usage = self.measured.clone().unwrap_or_else(|| self.usage_since_warmup());
                 let digest = self.world.digest();
@@ -81,6 +84,21 @@ impl Simulation {
             }
         }
         None
+    }
+
+    fn exceeded_limit(&mut self) -> Option<String> {
+        let events = self.world.event_count();
+        if self.world.observe(|state| state.ghost.is_over_limit()) {
+            return Some(format!("more than {MAX_HELD} requests were in progress at once"));
+        }
+        if events >= self.next_message_count {
+            self.next_message_count = events + EVENTS_PER_MESSAGE_COUNT;
+            let load = self.world.load();
+            if load.in_flight + load.queued_inputs > MAX_MESSAGES {
+                return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
+            }
+        }
+        (events >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
     }
 
     /// Runs a few events or passes a milestone. Returns `true` if the run has ended.

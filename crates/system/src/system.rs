@@ -1,24 +1,22 @@
 //! A checked system: the file with its names resolved, and the machines that run it.
 
+mod check;
+mod graph;
+
 use std::cell::OnceCell;
-use std::collections::{BTreeMap, BTreeSet};
-use std::hash::{Hash, Hasher};
+use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
-use faultline_model::{Cast, Latency, Member, NodeId, StableHasher, Zipf};
+use faultline_model::{Cast, Latency, Member, NodeId, Zipf};
 
+use self::graph::{declared_components, depths, link};
 use crate::file::{self, Balancing, FileError, Server, SystemFile};
 
 /// The maximum number of nodes in a run.
 const MAX_NODES: usize = 2_000;
-const MAX_COMPONENTS: usize = 100;
-/// The maximum number of calls that one request can cause without any retries.
-const MAX_CALLS_PER_REQUEST: u64 = 100_000;
 /// The maximum number of Zipf keys over all clients, since each has an entry in a table.
 const MAX_ZIPF_KEYS: u32 = 2_000_000;
-/// The maximum number of entries that caches start with.
-const MAX_WARM_ENTRIES: u64 = 2_000_000;
 
 /// The settings that are particular to a kind of component.
 #[derive(Clone, Debug)]
@@ -255,105 +253,6 @@ impl System {
         Ok(system)
     }
 
-    fn check_settings(&self) -> Result<(), FileError> {
-        let require = |holds: bool, path: String, message: &str| {
-            if holds { Ok(()) } else { Err(FileError::at(path, message)) }
-        };
-        let (file, mut warm_entries) = (&self.file, 0);
-        require(!file.clients.is_empty(), "clients".into(), "a system needs `clients` to send it traffic")?;
-        require(
-            file.warmup.0 < file.duration.0,
-            "warmup".into(),
-            "`warmup` must be shorter than `duration`",
-        )?;
-        for component in &self.components {
-            let at = |key: &str| format!("{}.{key}", component.path());
-            let check_types = |key: &str, names: &mut dyn Iterator<Item = &String>| {
-                names
-                    .map(|name| find(&self.types, name, "request type", at(key)))
-                    .collect::<Result<Vec<_>, _>>()
-            };
-            for (index, call) in component.calls.iter().enumerate() {
-                check_types(&format!("calls.{index}.only"), &mut call.policy.only.iter())?;
-                let is_hedged = call.policy.hedge_after.is_some();
-                require(
-                    is_hedged || !call.policy.tied,
-                    at(&format!("calls.{index}.tied")),
-                    "`tied` needs `hedge-after`",
-                )?;
-            }
-            if let Some(server) = &component.server {
-                check_types("times", &mut server.times.keys())?;
-                check_types("queue.shed", &mut server.queue.shed.keys())?;
-            }
-            match &component.kind {
-                Kind::Clients(it) => {
-                    check_types("writes", &mut it.writes.iter())?;
-                    require(
-                        it.rate.is_none() || it.users.is_none(),
-                        at("users"),
-                        "give `rate` or `users`, not both",
-                    )?;
-                    require(
-                        it.profile.is_empty() || it.rate.is_some(),
-                        at("profile"),
-                        "`profile` needs a `rate`",
-                    )?;
-                    require(
-                        it.profile.is_sorted_by_key(|point| point.at.0),
-                        at("profile"),
-                        "times must increase",
-                    )?;
-                    let has_weight = it.mix.is_empty() || it.mix.values().any(|weight| weight.0 > 0);
-                    require(has_weight, at("mix"), "at least one frequency must be above 0")?;
-                    require(it.zipf.0 <= 5.0, at("zipf"), "the exponent can be at most 5")?;
-                }
-                Kind::Cache(it) if it.warm => {
-                    let entries = u64::from(it.instances.0) * u64::from(it.capacity.0.min(self.key_count()));
-                    warm_entries += entries;
-                    require(
-                        warm_entries <= MAX_WARM_ENTRIES,
-                        at("warm"),
-                        "warm caches would hold too many keys",
-                    )?;
-                }
-                Kind::Balancer(it) => drop(check_types("limit-only", &mut it.limit_only.iter())?),
-                Kind::Service(file::Service { autoscale: Some(scale), instances, .. }) => {
-                    require(
-                        scale.max.0 >= instances.0,
-                        at("autoscale.max"),
-                        "`max` is less than `instances`",
-                    )?;
-                    require(scale.target.0.0 > 0, at("autoscale.target"), "the target must be above 0%")?;
-                }
-                Kind::Database(it) if it.replicas.0 == 0 => {
-                    require(it.failover.is_none(), at("failover"), "`failover` needs `replicas`")?;
-                    let is_async = it.replication == file::Replication::Async;
-                    require(is_async, at("replication"), "synchronous replication needs `replicas`")?;
-                }
-                _ => {}
-            }
-            let is_leaf = matches!(component.kind, Kind::Service(_) | Kind::Database(_));
-            require(is_leaf || !component.calls.is_empty(), at("calls"), "this component needs `calls`")?;
-        }
-        Ok(())
-    }
-
-    /// Rejects fan-outs that multiply beyond what any run could hold. Retries are limited at run time.
-    fn check_amplification(&self) -> Result<(), FileError> {
-        let mut totals = vec![0; self.components.len()];
-        for (index, component) in self.components.iter().enumerate().rev() {
-            for (number, call) in component.calls.iter().enumerate() {
-                totals[index] += u64::from(call.policy.fan_out.0) * (1 + totals[usize::from(call.target)]);
-                if totals[index] > MAX_CALLS_PER_REQUEST {
-                    let message = format!("one request would cause more than {MAX_CALLS_PER_REQUEST} calls");
-                    return Err(FileError::at(format!("{}.calls.{number}", component.path()), message));
-                }
-            }
-        }
-        Ok(())
-    }
-
     fn place_machines(&mut self) -> Result<(), FileError> {
         let mut zipf_keys = 0;
         let mut taken: BTreeSet<String> = self.file.zones.iter().cloned().collect();
@@ -452,124 +351,6 @@ fn find(names: &[String], name: &str, noun: &str, path: String) -> Result<u16, F
         [] => FileError::at(path, format!("unknown {noun} `{name}`; none are declared")),
         _ => FileError::at(path, format!("unknown {noun} `{name}`; expected one of: {}", names.join(", "))),
     })
-}
-
-fn hash(value: impl Hash) -> u64 {
-    let mut hasher = StableHasher::new();
-    value.hash(&mut hasher);
-    hasher.finish()
-}
-
-/// Returns the components in order of their names, without calls or machines.
-fn declared_components(file: &SystemFile) -> Result<Vec<Component>, FileError> {
-    fn section<T: Clone>(
-        map: &BTreeMap<String, T>,
-        kind: fn(T) -> Kind,
-    ) -> impl Iterator<Item = (&String, Kind)> {
-        map.iter().map(move |(name, settings)| (name, kind(settings.clone())))
-    }
-    let declared = section(&file.clients, Kind::Clients)
-        .chain(section(&file.balancers, Kind::Balancer))
-        .chain(section(&file.services, Kind::Service))
-        .chain(section(&file.caches, Kind::Cache))
-        .chain(section(&file.queues, Kind::Queue))
-        .chain(section(&file.databases, Kind::Database));
-    let mut components = BTreeMap::new();
-    for (name, kind) in declared {
-        let (server, salt) = (kind.server(), hash(name));
-        let component = Component {
-            name: name.clone(),
-            salt,
-            kind,
-            server,
-            calls: vec![],
-            nodes: 0..0,
-            monitor: None,
-            zipf: Rc::default(),
-        };
-        let path = component.path();
-        let is_valid = name.len() <= 32
-            && name.starts_with(|c: char| c.is_ascii_lowercase())
-            && name.chars().all(|c| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-');
-        if !is_valid {
-            let message =
-                "a name starts with a letter, and has at most 32 lowercase letters, digits and hyphens";
-            return Err(FileError::at(path, message));
-        }
-        if components.insert(name, component).is_some() {
-            return Err(FileError::at(path, format!("there is already a component named `{name}`")));
-        }
-        if components.len() > MAX_COMPONENTS {
-            return Err(FileError::at(
-                path,
-                format!("a system can have at most {MAX_COMPONENTS} components"),
-            ));
-        }
-    }
-    Ok(components.into_values().collect())
-}
-
-/// Resolves every call to an index into `components`.
-fn link(components: &mut [Component]) -> Result<(), FileError> {
-    let names: Vec<String> = components.iter().map(|component| component.name.clone()).collect();
-    for index in 0..components.len() {
-        let (mut calls, policies) = (vec![], components[index].kind.shape().2);
-        for (number, policy) in policies.iter().enumerate() {
-            let path = format!("{}.calls.{number}.to", components[index].path());
-            if policy.to.is_empty() {
-                return Err(FileError::at(path, "a call needs `to`"));
-            }
-            let target = find(&names, &policy.to, "component", path.clone())?;
-            let default = match components[usize::from(target)].kind {
-                Kind::Clients(_) => return Err(FileError::at(path, "clients can't be called")),
-                Kind::Cache(_) => Balancing::Sticky,
-                _ => Balancing::RoundRobin,
-            };
-            let salt =
-                hash((&policy.to, policies[..number].iter().filter(|other| other.to == policy.to).count()));
-            calls.push(Call {
-                target,
-                salt,
-                balancing: policy.balancing.unwrap_or(default),
-                policy: policy.clone(),
-            });
-        }
-        components[index].calls = calls;
-    }
-    Ok(())
-}
-
-/// Returns the length of the longest chain of calls that leads to each component, or fails on a cycle.
-fn depths(components: &[Component]) -> Result<Vec<usize>, FileError> {
-    fn visit(
-        components: &[Component],
-        chain: &mut Vec<usize>,
-        depths: &mut [usize],
-    ) -> Result<(), FileError> {
-        let caller = &components[chain[chain.len() - 1]];
-        for (number, call) in caller.calls.iter().enumerate() {
-            let target = usize::from(call.target);
-            if let Some(start) = chain.iter().position(|&other| other == target) {
-                let names: Vec<&str> =
-                    chain[start..].iter().chain([&target]).map(|&i| &*components[i].name).collect();
-                let message = format!("the calls form a cycle: {}", names.join(" → "));
-                return Err(FileError::at(format!("{}.calls.{number}.to", caller.path()), message));
-            }
-            if depths[target] < chain.len() {
-                depths[target] = chain.len();
-                chain.push(target);
-                visit(components, chain, depths)?;
-                chain.pop();
-            }
-        }
-        Ok(())
-    }
-    let mut depths = vec![0; components.len()];
-    // Starting at the clients reports the call that points back toward them.
-    let mut roots: Vec<usize> = (0..components.len()).collect();
-    roots.sort_by_key(|&root| !matches!(components[root].kind, Kind::Clients(_)));
-    roots.into_iter().try_for_each(|root| visit(components, &mut vec![root], &mut depths))?;
-    Ok(depths)
 }
 
 fn zone_latencies(file: &SystemFile) -> Result<Vec<Latency>, FileError> {

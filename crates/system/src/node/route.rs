@@ -137,7 +137,11 @@ impl Route {
                     .collect()
             }
             None if self.active == 1 => return 0,
-            None if policy.fan_out.0 > 1 && avoid.is_none() && policy.health_check.is_none() => {
+            None if policy.fan_out.0 > 1
+                && avoid.is_none()
+                && policy.health_check.is_none()
+                && !policy.prefer_zone =>
+            {
                 return ((context.request % u64::from(self.active)) as u16 + part) % self.active;
             }
             None => (0..self.active).collect(),
@@ -198,8 +202,10 @@ impl Route {
             Balancing::LeastLoaded => {
                 (0..count).map(|offset| nth(self.turns - 1 + offset)).min_by_key(load).unwrap_or_default()
             }
+            // The remainder of the key has already chosen the shard.
+            Balancing::Sticky if !self.views.is_empty() => nth(u64::from(key) / self.views.len() as u64),
             Balancing::Sticky => from(avoid.map_or((key % u32::from(self.active)) as u16, |last| last + 1)),
-            Balancing::Manual => self.last_choice,
+            Balancing::Manual => from(self.last_choice),
         }
     }
 }

@@ -56,7 +56,8 @@ impl Display for Report {
             writeln!(f, "{stopped}.\n")?;
         }
         let Report { totals, seconds, seed, machines, .. } = self;
-        writeln!(f, "{} requests in {seconds:.1} s on {machines} machines, seed {seed}\n", totals.requests)?;
+        let noun = if *machines == 1 { "machine" } else { "machines" };
+        writeln!(f, "{} requests in {seconds:.1} s on {machines} {noun}, seed {seed}\n", totals.requests)?;
         writeln!(f, "success     {}", percent(self.success_rate))?;
         writeln!(f, "goodput     {:.1}/s", self.goodput)?;
         if let Some(it) = self.latency_ms {

@@ -248,6 +248,16 @@ fn stale_reads_come_from_caches_and_lagging_replicas() {
 }
 
 #[test]
+fn every_policy_reads_from_the_shard_that_has_the_key() {
+    for policy in ["manual", "sticky", "random"] {
+        let call = format!("web.calls.db={{ to: db, read-from: any, balancing: {policy} }}");
+        let sharded =
+            ["users.mix={ read: 3, write: 1 }", "users.keys=8", "db.shards=2", "db.replicas=1", &call];
+        assert_eq!(run(CHAIN, &sharded).stale_reads, 0, "{policy}");
+    }
+}
+
+#[test]
 fn failover_loses_the_writes_that_were_still_on_the_primary() {
     let failover = [
         "users.mix={ write: 1 }",

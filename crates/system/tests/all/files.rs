@@ -72,11 +72,30 @@ fn a_growing_backlog_stops_at_the_limit() {
 }
 
 #[test]
+fn messages_that_nothing_waits_for_stop_at_the_limit() {
+    let report =
+        run(FILE, &["network.latency=60min", "api.instances=1000", "web.calls.api.health-check=1ms"]);
+    assert!(report.stopped.unwrap().ends_with("messages were waiting to be delivered"));
+}
+
+#[test]
+fn a_near_miss_is_not_rounded_to_its_target() {
+    let changes = [
+        "users.arrivals=even",
+        "duration=20s",
+        "objectives.success=90%",
+        "faults=[{ at: 1001ms, fail: web, for: 2020ms }]",
+    ];
+    let objective = run(FILE, &changes).objectives.remove(0);
+    assert_eq!((&*objective.actual, objective.is_met), ("89.9%", false));
+}
+
+#[test]
 fn yaml_round_trips_without_defaults() {
     for text in [EXAMPLE, FILE] {
         let yaml = system(text).file().to_yaml();
         assert_eq!(system(&yaml).file(), system(text).file());
-        assert!(!yaml.contains("max-backoff"), "{yaml}");
+        assert!(!yaml.contains("max-backoff") && yaml.contains("- to: web"), "{yaml}");
     }
 }
 

@@ -1,0 +1,111 @@
+//! The checks of a file that involve more than one value.
+
+use super::{Kind, System, find};
+use crate::file::{self, FileError};
+
+/// The maximum number of calls that one request can cause without any retries.
+const MAX_CALLS_PER_REQUEST: u64 = 100_000;
+/// The maximum number of entries that caches start with.
+const MAX_WARM_ENTRIES: u64 = 2_000_000;
+
+impl System {
+    /// Checks the names of request types, and the settings that depend on each other.
+    pub(super) fn check_settings(&self) -> Result<(), FileError> {
+        let require = |holds: bool, path: String, message: &str| {
+            if holds { Ok(()) } else { Err(FileError::at(path, message)) }
+        };
+        let (file, mut warm_entries) = (&self.file, 0);
+        require(!file.clients.is_empty(), "clients".into(), "a system needs `clients` to send it traffic")?;
+        require(
+            file.warmup.0 < file.duration.0,
+            "warmup".into(),
+            "`warmup` must be shorter than `duration`",
+        )?;
+        for component in &self.components {
+            let at = |key: &str| format!("{}.{key}", component.path());
+            let check_types = |key: &str, names: &mut dyn Iterator<Item = &String>| {
+                names
+                    .map(|name| find(&self.types, name, "request type", at(key)))
+                    .collect::<Result<Vec<_>, _>>()
+            };
+            for (index, call) in component.calls.iter().enumerate() {
+                check_types(&format!("calls.{index}.only"), &mut call.policy.only.iter())?;
+                let is_hedged = call.policy.hedge_after.is_some();
+                require(
+                    is_hedged || !call.policy.tied,
+                    at(&format!("calls.{index}.tied")),
+                    "`tied` needs `hedge-after`",
+                )?;
+            }
+            if let Some(server) = &component.server {
+                check_types("times", &mut server.times.keys())?;
+                check_types("queue.shed", &mut server.queue.shed.keys())?;
+            }
+            match &component.kind {
+                Kind::Clients(it) => {
+                    check_types("writes", &mut it.writes.iter())?;
+                    require(
+                        it.rate.is_none() || it.users.is_none(),
+                        at("users"),
+                        "give `rate` or `users`, not both",
+                    )?;
+                    require(
+                        it.profile.is_empty() || it.rate.is_some(),
+                        at("profile"),
+                        "`profile` needs a `rate`",
+                    )?;
+                    require(
+                        it.profile.is_sorted_by_key(|point| point.at.0),
+                        at("profile"),
+                        "times must increase",
+                    )?;
+                    let has_weight = it.mix.is_empty() || it.mix.values().any(|weight| weight.0 > 0);
+                    require(has_weight, at("mix"), "at least one frequency must be above 0")?;
+                    require(it.zipf.0 <= 5.0, at("zipf"), "the exponent can be at most 5")?;
+                }
+                Kind::Cache(it) if it.warm => {
+                    let entries = u64::from(it.instances.0) * u64::from(it.capacity.0.min(self.key_count()));
+                    warm_entries += entries;
+                    require(
+                        warm_entries <= MAX_WARM_ENTRIES,
+                        at("warm"),
+                        "warm caches would hold too many keys",
+                    )?;
+                }
+                Kind::Balancer(it) => drop(check_types("limit-only", &mut it.limit_only.iter())?),
+                Kind::Service(file::Service { autoscale: Some(scale), instances, .. }) => {
+                    require(
+                        scale.max.0 >= instances.0,
+                        at("autoscale.max"),
+                        "`max` is less than `instances`",
+                    )?;
+                    require(scale.target.0.0 > 0, at("autoscale.target"), "the target must be above 0%")?;
+                }
+                Kind::Database(it) if it.replicas.0 == 0 => {
+                    require(it.failover.is_none(), at("failover"), "`failover` needs `replicas`")?;
+                    let is_async = it.replication == file::Replication::Async;
+                    require(is_async, at("replication"), "synchronous replication needs `replicas`")?;
+                }
+                _ => {}
+            }
+            let is_leaf = matches!(component.kind, Kind::Service(_) | Kind::Database(_));
+            require(is_leaf || !component.calls.is_empty(), at("calls"), "this component needs `calls`")?;
+        }
+        Ok(())
+    }
+
+    /// Rejects fan-outs that multiply beyond what any run could hold. Retries are limited at run time.
+    pub(super) fn check_amplification(&self) -> Result<(), FileError> {
+        let mut totals = vec![0; self.components.len()];
+        for (index, component) in self.components.iter().enumerate().rev() {
+            for (number, call) in component.calls.iter().enumerate() {
+                totals[index] += u64::from(call.policy.fan_out.0) * (1 + totals[usize::from(call.target)]);
+                if totals[index] > MAX_CALLS_PER_REQUEST {
+                    let message = format!("one request would cause more than {MAX_CALLS_PER_REQUEST} calls");
+                    return Err(FileError::at(format!("{}.calls.{number}", component.path()), message));
+                }
+            }
+        }
+        Ok(())
+    }
+}
