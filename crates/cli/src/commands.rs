@@ -12,6 +12,7 @@ pub mod puzzles;
 pub mod read;
 pub mod run;
 pub mod search;
+pub mod simulate;
 pub mod translate;
 pub mod validate;
 pub mod verify;

@@ -59,6 +59,8 @@ enum Command {
     /// List the code lab's exercises, or judge a solution written in JavaScript.
     #[command(subcommand)]
     Lab(commands::lab::Command),
+    /// Simulate your own system, described in a YAML file, and check its objectives.
+    Simulate(commands::simulate::Args),
     /// Reproduce a published figure or table and compare it with the source.
     Experiment(commands::experiment::Args),
     /// Benchmark the simulator on this machine.
@@ -83,6 +85,7 @@ fn main() -> ExitCode {
         Command::History(args) => commands::history::run(args, cli.json),
         Command::Search(args) => commands::search::run(args, cli.json),
         Command::Lab(command) => commands::lab::run(command, cli.json),
+        Command::Simulate(args) => commands::simulate::run(args, cli.json),
         Command::Experiment(args) => commands::experiment::run(args, cli.json),
         Command::Bench(args) => commands::bench::run(args, cli.json),
     };
