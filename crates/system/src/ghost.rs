@@ -1,5 +1,7 @@
 //! The measurements of a run. They are ghost state, so they survive crashes, rewind with the timeline, and can't
 //! affect any node. Their size doesn't grow with the length of the run.
+//!
+//! A timeline takes a checkpoint every few dozen events, so the large collections here and in nodes share structure.
 
 mod audit;
 mod histogram;

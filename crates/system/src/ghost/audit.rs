@@ -1,9 +1,10 @@
 //! Counts the anomalies that no single node can see: stale reads, lost writes and duplicate effects.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeMap;
 use std::ops::Range;
 
 use faultline_model::{NodeId, Time};
+use rpds::{RedBlackTreeMap, RedBlackTreeSet};
 use serde::Serialize;
 
 use crate::message::{Context, Stamp};
@@ -20,7 +21,7 @@ pub struct Effect {
 
 #[derive(Clone, Debug, Default, Hash)]
 struct Shard {
-    acknowledged: BTreeSet<u64>,
+    acknowledged: RedBlackTreeSet<u64>,
     /// The versions that each failover discarded.
     discarded: Vec<Range<u64>>,
 }
@@ -38,23 +39,23 @@ pub struct Audit {
     pub stale_reads: u64,
     pub lost_writes: u64,
     pub duplicate_effects: u64,
-    /// The newest version that a client has seen acknowledged, by key and database.
+    /// The newest version that a client has seen acknowledged, by database and key.
     #[serde(skip)]
-    newest: BTreeMap<(u32, u16), u64>,
+    newest: BTreeMap<u16, RedBlackTreeMap<u32, u64>>,
     /// The entries of `newest` for each pending read's key when it began, by request and database.
     #[serde(skip)]
     floors: BTreeMap<(u64, u16), u64>,
     /// The version with which each recent write was last committed.
     #[serde(skip)]
-    effects: BTreeMap<Effect, u64>,
+    effects: RedBlackTreeMap<Effect, u64>,
     #[serde(skip)]
     shards: BTreeMap<NodeId, Shard>,
 }
 
 impl Audit {
     pub(super) fn start(&mut self, context: &Context) {
-        for (&(_, database), &version) in self.newest.range((context.key, 0)..=(context.key, u16::MAX)) {
-            self.floors.insert((context.request, database), version);
+        for (&database, rows) in &self.newest {
+            self.floors.extend(rows.get(&context.key).map(|&version| ((context.request, database), version)));
         }
     }
 
@@ -68,8 +69,8 @@ impl Audit {
         }
         match stamp {
             Some(Stamp { database, version, is_write: true }) => {
-                let newest = self.newest.entry((context.key, database)).or_default();
-                *newest = version.max(*newest);
+                let rows = self.newest.entry(database).or_default();
+                rows.insert_mut(context.key, rows.get(&context.key).map_or(version, |&it| it.max(version)));
             }
             Some(Stamp { version, .. }) if is_measured => {
                 self.reads += 1;
@@ -82,22 +83,28 @@ impl Audit {
     pub(super) fn commit(&mut self, shard: NodeId, version: u64, effect: Effect) {
         // Repeating a write that a failover discarded leaves it applied once.
         let survives = |version| self.shards.get(&shard).is_none_or(|shard| !shard.is_lost(version));
-        if survives(version) && self.effects.insert(effect, version).is_some_and(survives) {
-            self.duplicate_effects += 1;
+        if survives(version) {
+            self.duplicate_effects += u64::from(self.effects.get(&effect).copied().is_some_and(survives));
+            self.effects.insert_mut(effect, version);
         }
-        if self.effects.len() > REMEMBERED_WRITES {
-            self.effects.pop_first();
+        if self.effects.size() > REMEMBERED_WRITES
+            && let Some((&oldest, _)) = self.effects.first()
+        {
+            self.effects.remove_mut(&oldest);
         }
     }
 
     pub(super) fn acknowledge(&mut self, shard: NodeId, version: u64) {
         let shard = self.shards.entry(shard).or_default();
         // A deposed primary can still acknowledge writes.
-        if shard.acknowledged.insert(version) && shard.is_lost(version) {
+        if shard.is_lost(version) && !shard.acknowledged.contains(&version) {
             self.lost_writes += 1;
         }
-        if shard.acknowledged.len() > REMEMBERED_WRITES {
-            shard.acknowledged.pop_first();
+        shard.acknowledged.insert_mut(version);
+        if shard.acknowledged.size() > REMEMBERED_WRITES
+            && let Some(&oldest) = shard.acknowledged.first()
+        {
+            shard.acknowledged.remove_mut(&oldest);
         }
     }
 

@@ -5,6 +5,7 @@
 use std::collections::BTreeMap;
 
 use faultline_model::{NodeId, Purpose, Time};
+use rpds::RedBlackTreeMap;
 use serde::Serialize;
 
 use super::caller::{Caller, Finished, Origin};
@@ -21,17 +22,19 @@ const TTL: Purpose = Purpose::new("lifetime of an entry");
 struct Entry {
     stamp: Option<Stamp>,
     expires: Option<Time>,
-    /// Its key in [`Cache::recency`].
+    /// The number of its latest use.
     used: u64,
+    /// Its key in [`Cache::recency`], which is the number of that use or an earlier one.
+    filed: u64,
 }
 
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub(super) struct Cache {
     #[serde(skip)]
-    entries: BTreeMap<u32, Entry>,
-    /// The keys, least recently used first.
+    entries: RedBlackTreeMap<u32, Entry>,
+    /// The keys in the order that eviction considers them. A hit moves a key only once eviction reaches it.
     #[serde(skip)]
-    recency: BTreeMap<u64, u32>,
+    recency: RedBlackTreeMap<u64, u32>,
     uses: u64,
     /// The requests that wait for another's fetch, by key.
     fetches: BTreeMap<u32, Vec<ReplyTo>>,
@@ -56,35 +59,43 @@ impl Cache {
     }
 
     pub fn flush(&mut self) {
-        self.entries.clear();
-        self.recency.clear();
+        (self.entries, self.recency) = Default::default();
     }
 
     fn remove(&mut self, key: u32) {
-        self.entries.remove(&key).map(|entry| self.recency.remove(&entry.used));
+        if let Some(entry) = self.entries.get(&key) {
+            self.recency.remove_mut(&entry.filed);
+            self.entries.remove_mut(&key);
+        }
     }
 
     fn insert(&mut self, key: u32, stamp: Option<Stamp>, env: &Env<'_, '_>) {
         let settings = settings!(env, Cache);
         self.remove(key);
-        while self.entries.len() >= settings.capacity.0 as usize
-            && let Some((_, victim)) = self.recency.pop_first()
+        while self.entries.size() >= settings.capacity.0 as usize
+            && let Some((_, &victim)) = self.recency.first()
         {
-            self.entries.remove(&victim);
+            let entry = self.entries.get_mut(&victim).expect("every filed key has an entry");
+            self.recency.remove_mut(&entry.filed);
+            if entry.filed == entry.used {
+                self.entries.remove_mut(&victim);
+            } else {
+                entry.filed = entry.used;
+                self.recency.insert_mut(entry.used, victim);
+            }
         }
         self.uses += 1;
         let expires = settings.ttl.map(|ttl| env.now + ttl.0.sample(&mut env.cx.rng(TTL, self.uses)));
         let stamp = stamp.map(|stamp| Stamp { is_write: false, ..stamp });
-        self.entries.insert(key, Entry { stamp, expires, used: self.uses });
-        self.recency.insert(self.uses, key);
+        self.entries.insert_mut(key, Entry { stamp, expires, used: self.uses, filed: self.uses });
+        self.recency.insert_mut(self.uses, key);
     }
 
     fn lookup(&mut self, key: u32, now: Time) -> Option<Entry> {
         let entry =
             self.entries.get_mut(&key).filter(|entry| entry.expires.is_none_or(|expiry| expiry > now))?;
         self.uses += 1;
-        self.recency.remove(&std::mem::replace(&mut entry.used, self.uses));
-        self.recency.insert(self.uses, key);
+        entry.used = self.uses;
         Some(*entry)
     }
 }

@@ -1,8 +1,7 @@
 //! A service: it spends its service time, makes its calls, and replies.
 
-use std::collections::BTreeSet;
-
 use faultline_model::NodeId;
+use rpds::RedBlackTreeSet;
 use serde::Serialize;
 
 use super::caller::{Caller, Origin};
@@ -17,7 +16,8 @@ pub(super) struct Service {
     /// Whether it still has the sessions that it began the run with, which are those that `sticky` sends here.
     has_first_sessions: bool,
     /// The users who have started a session here since.
-    sessions: BTreeSet<u32>,
+    #[serde(skip)]
+    sessions: RedBlackTreeSet<u32>,
 }
 
 impl Service {
@@ -25,13 +25,13 @@ impl Service {
         Service {
             is_active: env.instance < env.component.initial_count(),
             has_first_sessions: env.cx.incarnation() == 0,
-            sessions: BTreeSet::new(),
+            sessions: RedBlackTreeSet::new(),
         }
     }
 
     pub fn forget_sessions(&mut self) {
         self.has_first_sessions = false;
-        self.sessions.clear();
+        self.sessions = RedBlackTreeSet::new();
     }
 }
 
@@ -40,7 +40,8 @@ impl Behavior for Service {
         let (settings, context) = (settings!(env, Service), task.request.context);
         let is_home =
             self.has_first_sessions && context.key % settings.instances.0 == u32::from(env.instance);
-        if settings.sessions && !is_home && self.sessions.insert(context.key) {
+        if settings.sessions && !is_home && !self.sessions.contains(&context.key) {
+            self.sessions.insert_mut(context.key);
             env.count(Counter::SessionMisses);
         }
         let origin = Origin::Remote { to: task.reply_to(), holds_worker: settings.blocking };
