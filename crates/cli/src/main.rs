@@ -61,6 +61,8 @@ enum Command {
     Lab(commands::lab::Command),
     /// Test a program that speaks Maelstrom's protocol, with Maelstrom's options.
     Test(Box<faultline_maelstrom::Options>),
+    /// Simulate your own system, described in a YAML file, and check its objectives.
+    Simulate(commands::simulate::Args),
     /// Reproduce a published figure or table and compare it with the source.
     Experiment(commands::experiment::Args),
     /// Benchmark the simulator on this machine.
@@ -86,6 +88,7 @@ fn main() -> ExitCode {
         Command::Search(args) => commands::search::run(args, cli.json),
         Command::Lab(command) => commands::lab::run(command, cli.json),
         Command::Test(options) => commands::test::run(options, cli.json),
+        Command::Simulate(args) => commands::simulate::run(args, cli.json),
         Command::Experiment(args) => commands::experiment::run(args, cli.json),
         Command::Bench(args) => commands::bench::run(args, cli.json),
     };
