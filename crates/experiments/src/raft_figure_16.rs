@@ -165,7 +165,7 @@ fn downtime(trial: &Trial<'_>) -> Vec<f64> {
             break;
         }
         if world.measurements().iter().any(|measure| measure.series == "leader") {
-            debug_assert!(event.node.0 <= 2, "the logs of S4 and S5 are too short to win");
+            assert!(event.node.0 <= 2, "the logs of S4 and S5 are too short to win");
             return vec![(event.at.0 - crash_us) as f64 / 1_000.0];
         }
     }

@@ -87,7 +87,7 @@ impl Plan {
             protocol: self.experiment.protocol,
             build: &self.build,
         });
-        debug_assert_eq!(values.len(), self.experiment.measures.len(), "{}", self.experiment.slug);
+        assert_eq!(values.len(), self.experiment.measures.len(), "{}", self.experiment.slug);
         values
     }
 }

@@ -35,7 +35,7 @@ impl Trial<'_> {
     }
 
     fn build_world(&self, scenario: &Scenario) -> Box<dyn AnyWorld> {
-        debug_assert_eq!(scenario.protocol, self.protocol, "trial uses an undeclared protocol");
+        assert_eq!(scenario.protocol, self.protocol, "trial uses an undeclared protocol");
         (self.build)(scenario).unwrap_or_else(|error| panic!("{}: {error}", scenario.protocol))
     }
 

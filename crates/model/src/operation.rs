@@ -50,7 +50,7 @@ impl OpForm {
     #[doc(hidden)]
     pub fn from_syntax(name: &'static str, syntax: &str, example: &str) -> OpForm {
         let values = match_syntax(syntax, example).unwrap_or_default();
-        debug_assert!(!values.is_empty() || !syntax.contains('{'), "`{example}` does not match `{syntax}`");
+        assert!(!values.is_empty() || !syntax.contains('{'), "`{example}` does not match `{syntax}`");
         let mut values = values.into_iter();
         let template = fill_slots(syntax, |slot| match (slot, values.next()) {
             ("key" | "value" | "old", _) => format!("{{{slot}}}"),

@@ -51,7 +51,7 @@ impl Rng {
     /// Returns a uniform integer in `low..=high`. Each value's probability is within 2⁻⁶⁴ of exact.
     #[inline]
     pub fn between(&mut self, low: u64, high: u64) -> u64 {
-        debug_assert!(low <= high, "empty range: {low}..={high}");
+        assert!(low <= high, "empty range: {low}..={high}");
         let (bits, max_offset) = (self.next_u64(), high.saturating_sub(low));
         // Take the high 64 bits of `bits * width`. WebAssembly has no widening multiply, so use two partial
         // products when the width fits in 32 bits.

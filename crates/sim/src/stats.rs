@@ -9,7 +9,6 @@ use faultline_model::Time;
 ///
 /// This is the nearest-rank method (Hyndman and Fan 1996, definition 1), which never interpolates.
 pub fn percentile(sorted: &[u64], per_mille: u32) -> Option<u64> {
-    debug_assert!(sorted.is_sorted(), "the values must be sorted");
     let count = sorted.len() as u64;
     let rank = (count * u64::from(per_mille.min(1_000))).div_ceil(1_000).max(1);
     sorted.get(rank as usize - 1).copied()

@@ -175,7 +175,7 @@ impl System {
 
     /// Advances true time to `time`. No event may be due earlier.
     pub fn wait(&mut self, time: Time) {
-        debug_assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
+        assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
         self.now = self.now.max(time);
     }
 

@@ -115,7 +115,7 @@ pub struct Timeline {
 impl Timeline {
     /// Creates an empty timeline. `world` must not have run any events.
     pub fn new(scenario: Scenario, world: Box<dyn AnyWorld>) -> Timeline {
-        debug_assert_eq!(world.event_count(), 0, "a timeline must start from a fresh world");
+        assert_eq!(world.event_count(), 0, "a timeline must start from a fresh world");
         let origin: Rc<dyn AnyWorld> = Rc::from(world.fork());
         let root = Branch {
             checkpoints: vec![Rc::clone(&origin)],
@@ -282,7 +282,7 @@ impl Timeline {
 
     /// Advances true time to `time`. No event may be due earlier.
     pub fn wait(&mut self, time: Time) {
-        debug_assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
+        assert!(self.next_due().is_none_or(|due| due >= time), "an event is due before {time}");
         self.world.wait(time);
     }
 

@@ -108,7 +108,7 @@ impl System {
         let (number, arrival) = (running.number(), running.arrival(session));
         let node = arrival.client;
         let op = self.protocol.parse_operation(&arrival.text);
-        debug_assert!(op.is_ok(), "template produced an invalid operation: `{}`", arrival.text);
+        assert!(op.is_ok(), "template produced an invalid operation: `{}`", arrival.text);
         let op = op.ok().filter(|_| self.slots[node.index()].is_up());
         // Register the operation first, because the handler may reply immediately.
         let id = op.is_some().then(|| self.protocol.next_op_id());

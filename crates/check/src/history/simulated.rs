@@ -43,7 +43,7 @@ pub(super) fn build_history(operations: &[faultline_sim::Operation]) -> Result<H
             order.push(index);
         }
     }
-    debug_assert!(order.is_sorted(), "a run lists operations in invocation order");
+    assert!(order.is_sorted(), "a run lists operations in invocation order");
     Ok(History { operations: converted, events: events.len() as u32, ..History::default() })
 }
 

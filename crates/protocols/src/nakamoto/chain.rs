@@ -189,7 +189,7 @@ impl Chain {
     /// Appends a block, which must link to the tip. The result may lack work or spend a coin twice.
     #[must_use]
     pub fn with_block(&self, block: Block) -> Chain {
-        debug_assert!(self.is_parent_of(&block));
+        assert!(self.is_parent_of(&block));
         let (mut ledger, mut spends_twice) = (Rc::clone(&self.0.ledger), self.0.spends_twice);
         for payment in &block.payments {
             let entry = (payment.clone(), block.height);

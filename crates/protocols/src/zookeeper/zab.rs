@@ -505,7 +505,7 @@ impl Peer {
 
     /// Logs a request and proposes it to the followers. Only an established leader may call this.
     pub(super) fn propose(&mut self, origin: NodeId, request: Request, cx: &mut Ctx<'_>) {
-        debug_assert!(self.is_leading());
+        assert!(self.is_leading());
         let State::Leading(leader) = &self.state else { return };
         let txn = Txn { zxid: self.stable.last_zxid().next(self.stable.current_epoch), origin, request };
         self.stable.history.push(txn.clone());
