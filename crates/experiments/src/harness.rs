@@ -3,7 +3,7 @@
 //! A missing node or field indicates a bug in the experiment, so most of these functions panic in that case.
 
 use faultline_model::{Duration, NodeId};
-use faultline_sim::{Action, AnyWorld, Event};
+use faultline_sim::{Action, AnyWorld, Event, run_to};
 
 use crate::Trial;
 
@@ -66,4 +66,31 @@ pub(crate) fn read_observable(world: &dyn AnyWorld, name: &str) -> f64 {
     observable
         .and_then(|it| it.value.parse().ok())
         .unwrap_or_else(|| panic!("{name} isn't a numeric observable"))
+}
+
+/// Builds the world of a system file in YAML's flow style, with the `settings` at some paths changed. Its traffic goes
+/// on until it's stopped. Panics if the file or a setting is invalid.
+pub(crate) fn start_system(trial: &Trial<'_>, file: &str, settings: &[(&str, &str)]) -> Box<dyn AnyWorld> {
+    trial.world("service", 0, &[&[("system", file), ("figures", "off")], settings].concat())
+}
+
+/// Invokes `operation` on the node called `name`. Panics if the node doesn't exist or rejects it.
+pub(crate) fn invoke_on(world: &mut dyn AnyWorld, name: &str, operation: &str) {
+    let node = node_id(world, name);
+    invoke(world, node, operation);
+}
+
+/// Runs the events of the next `length` of time.
+pub(crate) fn run_for(world: &mut dyn AnyWorld, length: Duration) {
+    let end = world.now() + length;
+    run_to(world, end);
+}
+
+/// Runs a system for `length`, stops its `users`, and lets their last requests finish. Returns the mean latency after
+/// the file's warmup, in milliseconds.
+pub(crate) fn mean_latency_ms(world: &mut dyn AnyWorld, length: Duration) -> f64 {
+    run_for(world, length);
+    invoke_on(world, "users", "stop");
+    while world.step().is_some() {}
+    read_observable(world, "latency.mean-us") / 1e3
 }

@@ -1,20 +1,20 @@
 //! Metastable failure: retries sustain an overload long after its trigger has ended.
 
 use faultline_model::Duration;
-use faultline_sim::{Action, AnyWorld, run_to};
+use faultline_sim::{Action, AnyWorld};
 
-use crate::harness::{node_id, read_count};
+use crate::harness::{node_id, read_observable, run_for, start_system};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
 
-/// For each arm: requests per second, outage length in seconds, retry budget, and the number of seconds to
-/// wait after the outage before measuring.
+/// For each arm: requests per second, outage length in seconds, retry budget (`null` for none), and the number of
+/// seconds to wait after the outage before measuring.
 const ARMS: [(u64, u64, &str, u64); 6] = [
-    (140, 10, "100%", 250),
-    (155, 10, "100%", 250),
-    (280, 10, "100%", 250),
-    (280, 0, "100%", 60),
+    (140, 10, "null", 250),
+    (155, 10, "null", 250),
+    (280, 10, "null", 250),
+    (280, 0, "null", 60),
     (270, 2, "10%", 200),
     (280, 2, "10%", 200),
 ];
@@ -75,42 +75,27 @@ const BUDGET: ClaimTemplate =
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let (rate, outage_secs, budget, settle_secs) = ARMS[trial.arm];
-    let interval = format!("constant {}us", 1_000_000 / rate);
-    let knobs = [
-        ("arrival-interval", &*interval),
-        ("layers", "0"),
-        ("database-work", "constant 3333us"),
-        ("latency", "constant 0ms"),
-        ("timeout", "1s"),
-        ("retries", "1"),
-        ("retry-budget", budget),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    let [client, database] = ["C1", "D"].map(|name| node_id(world.as_ref(), name));
-    let advance = |world: &mut dyn AnyWorld, seconds: u64| {
-        let until = world.now() + Duration::secs(seconds);
-        run_to(world, until);
-    };
-    advance(world.as_mut(), 5);
-    if outage_secs > 0 {
-        apply(world.as_mut(), Action::Hold(client, database));
-        advance(world.as_mut(), outage_secs);
-        apply(world.as_mut(), Action::Release(client, database));
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { arrivals: even, calls: [{ to: db, timeout: 1s, retries: 1 }] } },
+        databases: { db: { time: 3333us } },
+    }";
+    let settings = [("users.rate", &*rate.to_string()), ("users.calls.db.budget", budget)];
+    let world = &mut *start_system(trial, file, &settings);
+    let [users, db] = ["users", "db"].map(|name| node_id(world, name));
+    for (secs, action) in [(5, Action::Hold(users, db)), (outage_secs, Action::Release(users, db))] {
+        run_for(world, Duration::secs(secs));
+        world.apply(&action).unwrap_or_else(|error| panic!("{action:?}: {error}"));
     }
-    advance(world.as_mut(), settle_secs);
-    let counters = |world: &dyn AnyWorld| ["requests", "succeeded"].map(|path| read_count(world, "C1", path));
-    let last_id_before = read_count(world.as_ref(), "C1", "lastId");
-    let [requests_before, successes_before] = counters(world.as_ref());
-    advance(world.as_mut(), 1);
-    let [requests_after, successes_after] = counters(world.as_ref());
-    // The client allocates one ID per request and one per attempt. Count only the attempts.
-    let attempts =
-        read_count(world.as_ref(), "C1", "lastId") - last_id_before - (requests_after - requests_before);
-    vec![(successes_after - successes_before) / (requests_after - requests_before), attempts]
-}
-
-fn apply(world: &mut dyn AnyWorld, action: Action) {
-    world.apply(&action).unwrap_or_else(|error| panic!("{action:?}: {error}"));
+    run_for(world, Duration::secs(settle_secs));
+    let counters = |world: &dyn AnyWorld| {
+        ["requests.started", "requests.succeeded", "db.received"].map(|name| read_observable(world, name))
+    };
+    let before = counters(world);
+    run_for(world, Duration::secs(1));
+    let after = counters(world);
+    let [requests, successes, queries] = std::array::from_fn(|index| after[index] - before[index]);
+    vec![successes / requests, queries]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

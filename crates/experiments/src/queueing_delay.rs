@@ -1,9 +1,8 @@
 //! Response time versus utilization in an M/M/1 queue, and Little's law.
 
-use faultline_model::{Duration, Time};
-use faultline_sim::run_to;
+use faultline_model::Duration;
 
-use crate::harness::{read_count, read_millis};
+use crate::harness::{mean_latency_ms, read_observable, run_for, start_system};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -71,39 +70,36 @@ const RESPONSE_TIME: ClaimTemplate = ClaimTemplate {
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let Some(utilization) = UTILIZATIONS.get(trial.arm) else { return vec![mean_concurrency(trial)] };
-    let interval_us = (SERVICE_TIME_MS * 1e3 / utilization).round();
-    let knobs = [
-        ("arrival-interval", &*format!("exponential {interval_us}us")),
-        ("work", "exponential 10ms"),
-        ("latency", "constant 0ms"),
+    let rate = utilization * 1e3 / SERVICE_TIME_MS;
+    let time_of = |requests: f64| Duration((requests / rate * 1e6) as u64);
+    let (warmup, duration) = (time_of(WARMUP_REQUESTS), time_of(WARMUP_REQUESTS + MEASURED_REQUESTS));
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { calls: [{ to: server }] } },
+        services: { server: { time: exponential 10ms } },
+    }";
+    let settings = [
+        ("users.rate", &*rate.to_string()),
+        ("duration", &*duration.to_string()),
+        ("warmup", &*warmup.to_string()),
     ];
-    let mut world = trial.world("service", 1, &knobs);
-    let time_of = |requests: f64| Time((requests * interval_us) as u64);
-    run_to(world.as_mut(), time_of(WARMUP_REQUESTS));
-    let totals = |world: &dyn faultline_sim::AnyWorld| {
-        (read_millis(world, "C1", "totalResponseTime"), read_count(world, "C1", "succeeded"))
-    };
-    let (time_before, count_before) = totals(world.as_ref());
-    run_to(world.as_mut(), time_of(WARMUP_REQUESTS + MEASURED_REQUESTS));
-    let (time_after, count_after) = totals(world.as_ref());
-    vec![(time_after - time_before) / (count_after - count_before) / SERVICE_TIME_MS]
+    vec![mean_latency_ms(&mut *start_system(trial, file, &settings), duration) / SERVICE_TIME_MS]
 }
 
 /// Returns the mean number of requests in the system, sampled four times per second for 15 minutes.
 fn mean_concurrency(trial: &Trial<'_>) -> f64 {
-    const SAMPLES: u64 = 3_600;
-    let knobs = [
-        ("arrival-interval", "exponential 10ms"),
-        ("work", "constant 250ms"),
-        ("workers", "1000"),
-        ("latency", "constant 0ms"),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    let sample = |index: u64| {
-        run_to(world.as_mut(), Time::ZERO + Duration::millis(1_000 + 250 * index));
-        read_count(world.as_ref(), "C1", "jobs.len")
+    const SAMPLES: u32 = 3_600;
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { rate: 100, calls: [{ to: server }] } },
+        services: { server: { time: 250ms, cores: 1000 } },
+    }";
+    let world = &mut *start_system(trial, file, &[]);
+    let sample = |_| {
+        run_for(world, Duration::millis(250));
+        read_observable(world, "requests.pending")
     };
-    (0..SAMPLES).map(sample).sum::<f64>() / SAMPLES as f64
+    (0..SAMPLES).map(sample).sum::<f64>() / f64::from(SAMPLES)
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

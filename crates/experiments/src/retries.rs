@@ -1,9 +1,6 @@
 //! The effect of exponential backoff and jitter under contention, and retry amplification across layers.
 
-use faultline_model::{Duration, Time};
-use faultline_sim::run_to;
-
-use crate::harness::{invoke, node_id, read_count};
+use crate::harness::{invoke, invoke_on, read_observable, start_system};
 use crate::{
     Arm, Axis, Claim, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -86,32 +83,31 @@ const fn time_within(margin_ms: f64) -> ClaimTemplate {
 }
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
-    let Some((backoff, jitter)) = BACKOFFS.get(trial.arm) else { return vec![layered_retries(trial), 0.0] };
-    let knobs = [
-        ("arrival-interval", "constant 0ms"),
-        ("layers", "0"),
-        ("hot-row", "on"),
-        ("database-work", "constant 0ms"),
-        ("latency", "normal 10ms 2ms"),
-        ("fifo", "off"),
-        ("retries", "100"),
-        ("backoff", backoff),
-        ("jitter", jitter),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    let client = node_id(world.as_ref(), "C1");
-    invoke(world.as_mut(), client, "ask 100");
+    let Some(&(backoff, jitter)) = BACKOFFS.get(trial.arm) else { return vec![layered_retries(trial), 0.0] };
+    let file = "{
+        network: { latency: normal 10ms 2ms },
+        clients: { users: { instances: 100, mix: { write: 1 }, keys: 1, calls: [{ to: db, retries: 100 }] } },
+        databases: { db: { time: 0ms, optimistic: true } },
+    }";
+    let settings = [("users.calls.db.backoff", backoff), ("users.calls.db.jitter", jitter)];
+    let world = &mut *start_system(trial, file, &settings);
+    let clients: Vec<_> = world.cast().of_role("clients").collect();
+    clients.iter().for_each(|&client| invoke(world, client, "ask 1"));
     while world.step().is_some() {}
-    vec![read_count(world.as_ref(), "D", "requests"), world.now().0 as f64 / 1e3]
+    vec![clients.len() as f64 + read_observable(world, "users.retries"), world.now().0 as f64 / 1e3]
 }
 
 fn layered_retries(trial: &Trial<'_>) -> f64 {
-    let knobs = [("arrival-interval", "constant 0ms"), ("layers", "2"), ("database", "on"), ("retries", "3")];
-    let mut world = trial.world("service", 1, &knobs);
-    for (node, operation) in [("D", "fail"), ("C1", "ask 1")] {
-        let node = node_id(world.as_ref(), node);
-        invoke(world.as_mut(), node, operation);
-    }
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(1));
-    read_count(world.as_ref(), "D", "requests")
+    let file = "{
+        clients: { users: { calls: [{ to: frontend, retries: 3 }] } },
+        services: {
+            frontend: { calls: [{ to: backend, retries: 3 }] },
+            backend: { calls: [{ to: db, retries: 3 }] },
+        },
+        databases: { db: { errors: 100% } },
+    }";
+    let world = &mut *start_system(trial, file, &[]);
+    invoke_on(world, "users", "ask 1");
+    while world.step().is_some() {}
+    read_observable(world, "db.received")
 }

@@ -1,9 +1,9 @@
 //! Load amplification from retries, and client-side adaptive throttling.
 
-use faultline_model::{Duration, Probability, Time};
-use faultline_sim::{Action, run_to};
+use faultline_model::Probability;
+use faultline_sim::{Action, AnyWorld};
 
-use crate::harness::{invoke, node_id, read_count};
+use crate::harness::{invoke, invoke_on, node_id, read_observable, start_system};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -58,41 +58,37 @@ const LOAD: ClaimTemplate = ClaimTemplate {
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let Some(&loss_percent) = LOSS_PERCENT.get(trial.arm) else { return vec![throttling_trial(trial)] };
-    let knobs =
-        [("arrival-interval", "constant 0ms"), ("timeout", "100ms"), ("retries", "3"), ("workers", "1000")];
-    let mut world = trial.world("service", 1, &knobs);
-    let [client, server] = ["C1", "S1"].map(|name| node_id(world.as_ref(), name));
-    let loss = Action::SetLoss(client, server, Probability(loss_percent * 10_000));
+    let file = "{
+        clients: { users: { calls: [{ to: server, timeout: 100ms, retries: 3 }] } },
+        services: { server: { time: 0ms } },
+    }";
+    let world = &mut *start_system(trial, file, &[]);
+    let [users, server] = ["users", "server"].map(|name| node_id(world, name));
+    let loss = Action::SetLoss(users, server, Probability(loss_percent * 10_000));
     world.apply(&loss).unwrap_or_else(|error| panic!("{error}"));
-    invoke(world.as_mut(), client, &format!("ask {REQUESTS}"));
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(2));
-    // The client allocates one ID per request and one per attempt. Count only the attempts.
-    vec![read_count(world.as_ref(), "C1", "lastId") / REQUESTS - 1.0]
+    invoke(world, users, &format!("ask {REQUESTS}"));
+    while world.step().is_some() {}
+    vec![1.0 + read_observable(world, "users.retries") / REQUESTS]
 }
 
 /// Returns 1 if the client throttles a request after 10 successes and 30 failures, and 0 otherwise.
 fn throttling_trial(trial: &Trial<'_>) -> f64 {
-    let knobs = [
-        ("arrival-interval", "constant 0ms"),
-        ("layers", "0"),
-        ("database-work", "constant 0ms"),
-        ("throttle", "2"),
-        ("time-to-recovery", "constant 3600s"),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    let [client, database] = ["C1", "D"].map(|name| node_id(world.as_ref(), name));
-    let mut execute = |node, operation| {
-        invoke(world.as_mut(), node, operation);
-        let until = world.now() + Duration::millis(10);
-        run_to(world.as_mut(), until);
-        read_count(world.as_ref(), "D", "requests")
+    let file = "{
+        clients: { users: { calls: [{ to: backend, throttle: 2 }] } },
+        services: { backend: { time: 0ms } },
+    }";
+    let world = &mut *start_system(trial, file, &[]);
+    let ask = |world: &mut dyn AnyWorld, count: u32| {
+        invoke_on(world, "users", &format!("ask {count}"));
+        while world.step().is_some() {}
     };
-    (0..10).for_each(|_| {
-        execute(client, "ask 1");
-    });
-    execute(database, "fail");
-    let before = execute(client, "ask 30");
-    f64::from(u8::from(execute(client, "ask 1") == before))
+    // One at a time, because a request counts against the client until it succeeds.
+    (0..10).for_each(|_| ask(world, 1));
+    invoke_on(world, "backend", "fail");
+    ask(world, 30);
+    let before = read_observable(world, "backend.received");
+    ask(world, 1);
+    f64::from(read_observable(world, "backend.received") == before)
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

@@ -1,6 +1,6 @@
 //! Throughput under the Universal Scalability Law, with contention and coherency costs.
 
-use crate::harness::{invoke, node_id, read_count};
+use crate::harness::{invoke_on, read_observable, start_system};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
@@ -52,19 +52,16 @@ const FORMULA: &str = "N / (1 + σ(N − 1) + κN(N − 1))";
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let workers = WORKERS[trial.arm];
-    let knobs = [
-        ("workers", &*workers.to_string()),
-        ("contention", "3%"),
-        ("coherence", "0.1%"),
-        ("arrival-interval", "constant 0ms"),
-        ("work", "constant 1s"),
-        ("latency", "constant 0ms"),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    let client = node_id(world.as_ref(), "C1");
-    invoke(world.as_mut(), client, &format!("ask {}", workers * REQUESTS_PER_WORKER));
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { calls: [{ to: server }] } },
+        services: { server: { time: 1s, contention: 3%, coherence: 0.1% } },
+    }";
+    let settings = [("server.cores", &*workers.to_string())];
+    let world = &mut *start_system(trial, file, &settings);
+    invoke_on(world, "users", &format!("ask {}", workers * REQUESTS_PER_WORKER));
     while world.step().is_some() {}
-    vec![read_count(world.as_ref(), "C1", "succeeded") / (world.now().0 as f64 / 1e6)]
+    vec![read_observable(world, "requests.succeeded") / (world.now().0 as f64 / 1e6)]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

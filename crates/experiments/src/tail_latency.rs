@@ -1,17 +1,12 @@
 //! Tail latency amplification under fan-out, with and without hedged requests.
 
-use faultline_model::{Duration, Time};
-use faultline_sim::run_to;
-
-use crate::harness::{invoke, node_id, read_count, read_millis};
+use crate::harness::{invoke_on, read_observable, start_system};
 use crate::{
     Arm, Axis, ClaimTemplate, Curve, CurveStyle, Experiment, Provenance, Results, Tolerance, Trial, Unit,
 };
 
-/// The fan-out and the hedging delay in each arm. A delay of zero disables hedging.
-const ARMS: [(u16, &str); 4] = [(1, "0ms"), (10, "0ms"), (100, "0ms"), (100, "12ms")];
-/// The response time above which a page counts as slow.
-const SLOW_MS: f64 = 500.0;
+/// The fan-out and the hedging delay (`null` for none) in each arm.
+const ARMS: [(u16, &str); 4] = [(1, "null"), (10, "null"), (100, "null"), (100, "12ms")];
 
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "slowest-of-many",
@@ -62,24 +57,20 @@ const SLOW: ClaimTemplate = ClaimTemplate {
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
     let (servers, hedge) = ARMS[trial.arm];
-    let fan_out = servers.to_string();
-    let knobs = [
-        ("arrival-interval", "constant 0ms"),
-        ("work", "mixture 99% constant 10ms else constant 1s"),
-        ("latency", "constant 0ms"),
-        ("fan-out", &*fan_out),
-        ("hedge-after", hedge),
-        // Use enough workers that a hedged request never queues behind a slow one.
-        ("workers", "100"),
-    ];
-    let mut world = trial.world("service", servers, &knobs);
-    let client = node_id(world.as_ref(), "C1");
-    invoke(world.as_mut(), client, "ask 1");
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(5));
-    let slow = read_millis(world.as_ref(), "C1", "totalResponseTime") > SLOW_MS;
-    // The client allocates one ID for the page and one per request. Count only the requests.
-    let requests_per_server = (read_count(world.as_ref(), "C1", "lastId") - 1.0) / f64::from(servers);
-    vec![f64::from(u8::from(slow)), requests_per_server]
+    // There are enough cores that a hedged request never queues behind a slow one.
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { calls: [{ to: server }] } },
+        services: { server: { cores: 100, time: mixture 99% 10ms else 1s } },
+        objectives: { late-after: 500ms },
+    }";
+    let call = format!("{{ to: server, fan-out: {servers}, hedge-after: {hedge} }}");
+    let settings = [("users.calls.server", &*call), ("server.instances", &*servers.to_string())];
+    let world = &mut *start_system(trial, file, &settings);
+    invoke_on(world, "users", "ask 1");
+    while world.step().is_some() {}
+    let [timely, requests] = ["requests.timely", "server.received"].map(|name| read_observable(world, name));
+    vec![1.0 - timely, requests / f64::from(servers)]
 }
 
 fn curves(results: &Results) -> Vec<Curve> {

@@ -1,13 +1,12 @@
 //! The thundering herd of database queries that follows a cache miss on a hot key.
 
-use faultline_model::{Duration, Time};
-use faultline_sim::run_to;
+use faultline_model::Duration;
 
-use crate::harness::read_count;
+use crate::harness::{read_observable, run_for, start_system};
 use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
-/// The `single-flight` setting in each arm.
-const ARMS: [&str; 2] = ["off", "on"];
+/// The cache's `coalesce` setting in each arm.
+const ARMS: [&str; 2] = ["false", "true"];
 
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "herd",
@@ -46,17 +45,14 @@ const QUERIES: ClaimTemplate = ClaimTemplate {
 };
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
-    let knobs = [
-        ("arrival-interval", "exponential 1ms"),
-        ("layers", "0"),
-        ("cache", "on"),
-        ("database", "on"),
-        ("database-work", "constant 200ms"),
-        ("latency", "constant 0ms"),
-        ("single-flight", ARMS[trial.arm]),
-    ];
-    let mut world = trial.world("service", 1, &knobs);
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(10));
-    // The cache allocates two IDs per fetch: one for the missed request and one for the database query.
-    vec![read_count(world.as_ref(), "K", "lastId") / 2.0]
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { rate: 1000, keys: 1, calls: [{ to: cache }] } },
+        caches: { cache: { time: 0ms, ttl: 10s, calls: [{ to: db }] } },
+        databases: { db: { time: 200ms } },
+    }";
+    let settings = [("cache.coalesce", ARMS[trial.arm])];
+    let world = &mut *start_system(trial, file, &settings);
+    run_for(world, Duration::secs(10));
+    vec![read_observable(world, "db.received")]
 }

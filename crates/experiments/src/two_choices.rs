@@ -1,14 +1,12 @@
 //! The power of two choices: sending each request to the less loaded of two random servers.
 
-use faultline_model::{Duration, Time};
-use faultline_sim::{Tree, run_to};
+use faultline_model::Duration;
 
-use crate::harness::{invoke, node_id, read_count, read_millis};
+use crate::harness::{invoke_on, mean_latency_ms, start_system};
 use crate::{Arm, Axis, ClaimTemplate, Curve, Experiment, Provenance, Results, Tolerance, Trial, Unit};
 
-/// The load-balancing policy and the number of servers in each arm.
-const ARMS: [(&str, u16); 4] =
-    [("random", 1_000), ("two-choices", 1_000), ("random", 100), ("two-choices", 100)];
+/// The load-balancing policies that the arms alternate between.
+const POLICIES: [&str; 2] = ["random", "two-choices"];
 
 pub static EXPERIMENT: Experiment = Experiment {
     slug: "two-choices",
@@ -63,42 +61,37 @@ const RESPONSE_TIME: ClaimTemplate =
     ClaimTemplate { reference: "two-choices-response-time", tolerance: Tolerance::Within(0.3), ..MAX_LOAD };
 
 fn run_trial(trial: &Trial<'_>) -> Vec<f64> {
-    let (policy, servers) = ARMS[trial.arm];
-    if trial.arm < 2 {
-        let knobs = [("balancing", policy), ("arrival-interval", "constant 0ms"), ("work", "constant 1s")];
-        let mut world = trial.world("service", servers, &knobs);
-        let client = node_id(world.as_ref(), "C1");
-        invoke(world.as_mut(), client, &format!("ask {servers}"));
-        run_to(world.as_mut(), Time::ZERO + Duration::millis(10));
-        // Serializing the client's state visits every backend, so do it once rather than once per backend.
-        let state = world.node_state(client).expect("the client should exist");
-        let loads = (1..=servers).map(|server| {
-            match state.get(&format!("backends.{server}.outstanding"), world.cast()).as_deref() {
-                Ok(&Tree::Int(load)) => load as f64,
-                other => panic!("expected the load of backend {server}, found {other:?}"),
-            }
-        });
-        return vec![loads.fold(0.0, f64::max)];
-    }
-    // 90 requests per second gives 90% utilization. Under random assignment, queue lengths fluctuate slowly,
-    // so that arm needs a longer warm-up and measurement window.
-    let (start_secs, end_secs) = if policy == "random" { (600, 1_800) } else { (100, 400) };
-    let knobs = [
-        ("balancing", policy),
-        ("arrival-interval", "exponential 11111us"),
-        ("work", "exponential 1s"),
-        ("latency", "constant 0ms"),
+    let policy = POLICIES[trial.arm % 2];
+    vec![if trial.arm < 2 { max_load(trial, policy) } else { response_time(trial, policy) }]
+}
+
+/// Returns the number of requests at the busiest server, when all arrive before any has finished.
+fn max_load(trial: &Trial<'_>, policy: &str) -> f64 {
+    let file = "{
+        clients: { users: { calls: [{ to: server }] } },
+        services: { server: { instances: 1000, time: 1s } },
+    }";
+    let settings = [("users.calls.server.balancing", policy)];
+    let world = &mut *start_system(trial, file, &settings);
+    invoke_on(world, "users", "ask 1000");
+    // Each server then needs a second for each of its requests.
+    while world.step().is_some() {}
+    (world.now().0 / 1_000_000) as f64
+}
+
+/// Returns the mean response time at 90% utilization, in service times.
+fn response_time(trial: &Trial<'_>, policy: &str) -> f64 {
+    // Under random assignment, queue lengths fluctuate slowly, so that arm needs a longer warm-up and run.
+    let [warmup, duration] = if policy == "random" { [600, 1_800] } else { [100, 400] }.map(Duration::secs);
+    let file = "{
+        network: { latency: 0ms },
+        clients: { users: { rate: 90, calls: [{ to: server }] } },
+        services: { server: { instances: 100, time: exponential 1s } },
+    }";
+    let settings = [
+        ("users.calls.server.balancing", policy),
+        ("duration", &*duration.to_string()),
+        ("warmup", &*warmup.to_string()),
     ];
-    let mut world = trial.world("service", servers, &knobs);
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(start_secs));
-    let (time_before, count_before) = (
-        read_millis(world.as_ref(), "C1", "totalResponseTime"),
-        read_count(world.as_ref(), "C1", "succeeded"),
-    );
-    run_to(world.as_mut(), Time::ZERO + Duration::secs(end_secs));
-    let (time_after, count_after) = (
-        read_millis(world.as_ref(), "C1", "totalResponseTime"),
-        read_count(world.as_ref(), "C1", "succeeded"),
-    );
-    vec![(time_after - time_before) / (count_after - count_before) / 1_000.0]
+    mean_latency_ms(&mut *start_system(trial, file, &settings), duration) / 1_000.0
 }
