@@ -5,10 +5,10 @@ use std::fmt::Write;
 use std::time::Duration;
 
 use faultline_model::Rng;
+use faultline_model::text::shorten;
 use serde_json::{Value, json};
 
 use crate::error_code;
-use crate::journal::shorten;
 use crate::options::Options;
 use crate::report::OperationStats;
 use crate::workload::{self, Operation, Step, Workload};

@@ -3,11 +3,12 @@
 use std::sync::mpsc::{self, Receiver, SyncSender};
 use std::time::{Duration, Instant};
 
+use faultline_model::text::shorten;
 use serde_json::{Value, json};
 
 use crate::Error;
 use crate::clients::check_reply_type;
-use crate::journal::{Fault, shorten};
+use crate::journal::Fault;
 use crate::message::Message;
 use crate::network::{Address, Packet};
 use crate::options::Options;

@@ -4,6 +4,8 @@ use std::collections::VecDeque;
 use std::sync::Arc;
 use std::time::Duration;
 
+use faultline_model::text::shorten;
+
 /// The number of messages kept, which limits a journal to about 60 MB.
 const CAPACITY: usize = 150_000;
 
@@ -102,10 +104,4 @@ impl Journal {
     pub(crate) fn get_mut(&mut self, number: u64) -> Option<&mut MessageRecord> {
         self.messages.get_mut(number.checked_sub(self.forgotten)? as usize)
     }
-}
-
-/// Cuts `text` off after `max_bytes`, and marks the cut with `…`.
-pub(crate) fn shorten(text: &str, max_bytes: usize) -> String {
-    let end = text.floor_char_boundary(max_bytes);
-    if end == text.len() { text.to_owned() } else { format!("{}…", &text[..end]) }
 }

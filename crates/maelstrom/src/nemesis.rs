@@ -51,7 +51,7 @@ impl Nemesis {
                 faults.push(Fault::Partition(random_partition(self.node_count, allows_ring, &mut self.rng)));
                 schedule.repairs.push(Fault::Heal);
             } else {
-                shuffle(&mut healthy, &mut self.rng);
+                self.rng.shuffle(&mut healthy);
                 let minority = self.rng.between(1, ((self.node_count as u64 - 1) / 2).max(1)) as usize;
                 for node in healthy.drain(..minority.min(healthy.len())) {
                     let (fault, repair) = match schedule.kind {
@@ -72,17 +72,11 @@ impl Nemesis {
     }
 }
 
-fn shuffle(nodes: &mut [usize], rng: &mut Rng) {
-    for index in 1..nodes.len() {
-        nodes.swap(index, rng.between(0, index as u64) as usize);
-    }
-}
-
 /// Returns the links to cut among at least two nodes. As in Jepsen, a partition isolates one node, splits the nodes in
 /// half, or leaves a ring in which every node reaches a different majority.
 fn random_partition(count: usize, allows_ring: bool, rng: &mut Rng) -> Vec<(usize, usize)> {
     let mut position: Vec<usize> = (0..count).collect();
-    shuffle(&mut position, rng);
+    rng.shuffle(&mut position);
     let shape = rng.between(0, if allows_ring && count > 3 { 2 } else { 1 });
     let is_cut = |a: usize, b: usize| match shape {
         0 => a == 0 || b == 0,

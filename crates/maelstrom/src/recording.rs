@@ -10,12 +10,13 @@ use std::collections::BTreeMap;
 use std::fmt::Write as _;
 use std::time::Duration;
 
+use faultline_model::text::shorten;
 use faultline_model::{Time, format};
 use serde_json::{Value, json};
 
 use self::excerpt::{Excerpt, Gap};
 use self::witnesses::CitedOperation;
-use crate::journal::{DropReason, Fate, Fault, Journal, MessageRecord, shorten};
+use crate::journal::{DropReason, Fate, Fault, Journal, MessageRecord};
 use crate::workload::{Assessment, Verdict};
 
 /// The line pattern, and the empty line on which ShiViz expects a delimiter between executions.

@@ -4,10 +4,11 @@ use std::collections::BTreeMap;
 use std::fmt::{self, Display, Formatter};
 use std::time::Duration;
 
+use faultline_model::text::shorten;
+use faultline_sim::stats::percentile;
 use serde::{Serialize, Serializer};
 use serde_json::{Value, json};
 
-use crate::journal::shorten;
 use crate::network::MessageCounts;
 use crate::options::Options;
 use crate::process::Tail;
@@ -92,11 +93,10 @@ pub struct Latencies(pub Vec<Duration>);
 impl Latencies {
     /// Returns the median, the 95th and 99th percentiles and the maximum in milliseconds, by the nearest-rank method.
     fn quantiles(&self) -> Option<[f64; 4]> {
-        let mut sorted = self.0.clone();
+        let mut sorted: Vec<u64> = self.0.iter().map(|latency| latency.as_micros() as u64).collect();
         sorted.sort_unstable();
-        let at =
-            |percent: usize| sorted[(sorted.len() * percent).div_ceil(100) - 1].as_micros() as f64 / 1000.0;
-        (!sorted.is_empty()).then(|| [50, 95, 99, 100].map(at))
+        let at = |per_mille| Some(percentile(&sorted, per_mille)? as f64 / 1000.0);
+        Some([at(500)?, at(950)?, at(990)?, at(1_000)?])
     }
 }
 

@@ -14,10 +14,10 @@ mod topology;
 mod txn;
 
 use faultline_check::isolation::DataType;
+use faultline_model::text::shorten;
 use faultline_model::{Purpose, Rng};
 use serde_json::Value;
 
-use crate::journal::shorten;
 use crate::workload::{Kind, Operation, Options, Workload};
 
 pub use assessment::check;

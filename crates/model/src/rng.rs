@@ -62,6 +62,13 @@ impl Rng {
         low + ((u128::from(bits) * (u128::from(max_offset) + 1)) >> 64) as u64
     }
 
+    /// Puts `items` in a uniformly random order (Fisher–Yates), with one draw for each item after the first.
+    pub fn shuffle<T>(&mut self, items: &mut [T]) {
+        for index in 1..items.len() {
+            items.swap(index, self.between(0, index as u64) as usize);
+        }
+    }
+
     /// Returns `true` with probability `per_million / 1_000_000`.
     #[inline]
     pub fn bernoulli(&mut self, per_million: u32) -> bool {
@@ -121,6 +128,18 @@ mod tests {
             ],
             "these values are part of the run format; changing them breaks every shared link"
         );
+    }
+
+    #[test]
+    fn shuffles_are_uniform() {
+        let mut counts = std::collections::BTreeMap::<_, u32>::new();
+        for ordinal in 0..6_000 {
+            let mut items = [1, 2, 3];
+            Rng::new(1, TEST, 0, ordinal).shuffle(&mut items);
+            *counts.entry(items).or_default() += 1;
+        }
+        // Each count has a standard deviation of 29.
+        assert!(counts.len() == 6 && counts.values().all(|count| count.abs_diff(1_000) < 100), "{counts:?}");
     }
 
     #[test]

@@ -1,4 +1,10 @@
-//! Writing text into HTML, XML and CSV.
+//! Shortening text, and writing it into HTML, XML and CSV.
+
+/// Cuts `text` off at the last character boundary within `max_bytes`, and marks the cut with `…`.
+pub fn shorten(text: &str, max_bytes: usize) -> String {
+    let end = text.floor_char_boundary(max_bytes);
+    if end == text.len() { text.to_owned() } else { format!("{}…", &text[..end]) }
+}
 
 /// Escapes text for the content of an HTML or XML element, or for a double-quoted attribute.
 pub fn escape(text: &str) -> String {
@@ -23,6 +29,11 @@ pub fn write_csv_row(csv: &mut String, fields: &[impl AsRef<str>]) {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn shortens_at_character_boundaries() {
+        assert_eq!([0, 2, 3, 4].map(|max_bytes| shorten("aéb", max_bytes)), ["…", "a…", "aé…", "aéb"]);
+    }
 
     #[test]
     fn escapes_markup() {

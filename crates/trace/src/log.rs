@@ -5,6 +5,7 @@ use std::ops::Range;
 use std::rc::Rc;
 
 use faultline_i18n::tr;
+use faultline_model::text::shorten;
 
 use crate::causality::{CausalOrder, Sorter};
 use crate::clocks::{Clocks, MaskState};
@@ -325,12 +326,6 @@ impl LogParser {
         let conflict = vec![first, second];
         LogError { line: None, message, conflict }
     }
-}
-
-/// Cuts `text` off after `max_bytes`, and marks the cut with an ellipsis.
-pub(crate) fn shorten(text: &str, max_bytes: usize) -> String {
-    let end = text.floor_char_boundary(max_bytes);
-    if end == text.len() { text.to_owned() } else { format!("{}…", &text[..end]) }
 }
 
 fn count_newlines(text: &str) -> u32 {

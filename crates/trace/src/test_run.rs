@@ -7,11 +7,12 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
+use faultline_model::text::shorten;
 use faultline_model::{Cast, MsgId, NodeId, Time, format};
 use faultline_sim::{Action, Event, EventKind, Loss, Narration, Timeline};
 use serde_json::Value;
 
-use crate::log::{Log, LogEvent, MAX_HOSTS, shorten};
+use crate::log::{Log, LogEvent, MAX_HOSTS};
 use crate::playback::{MESSAGE_LABEL, Recording};
 
 /// Longer tags are ignored.

@@ -59,12 +59,6 @@ impl Dice {
     fn one_of<const N: usize>(&mut self, items: [u32; N]) -> u32 {
         self.pick(&items).unwrap_or_default()
     }
-
-    fn shuffle<T>(&mut self, items: &mut [T]) {
-        for index in 1..items.len() {
-            items.swap(index, self.0.between(0, index as u64) as usize);
-        }
-    }
 }
 
 /// Makes the random moves of a run.
@@ -265,7 +259,7 @@ impl<'a> Adversary<'a> {
     /// Picks a leader, followed by the nodes that it can talk to. They're usually a bare majority.
     pub fn random_group(&mut self) -> Vec<NodeId> {
         let mut group = self.plan.nodes.clone();
-        self.dice.shuffle(&mut group);
+        self.dice.0.shuffle(&mut group);
         let majority = group.len() / 2 + 1;
         match self.dice.0.between(1, 10) {
             1 => {}

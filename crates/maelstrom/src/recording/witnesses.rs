@@ -2,10 +2,11 @@
 
 use std::time::Duration;
 
+use faultline_model::text::shorten;
 use serde_json::Value;
 
 use super::lane_name;
-use crate::journal::{Journal, MessageRecord, shorten};
+use crate::journal::{Journal, MessageRecord};
 use crate::workload::{Assessment, Witness};
 
 /// The maximum number of operations cited, not counting the violation itself.

@@ -6,6 +6,7 @@ use faultline_check::history::{self, Analysis, Details, Findings, Report, Verdic
 use faultline_check::isolation::Isolation;
 use faultline_check::linear::OrderVerdict;
 use faultline_check::minimize::minimal_history;
+use faultline_sim::stats::percentile;
 use serde::Deserialize;
 
 use crate::workload::{Assessment, Options, Witness};
@@ -181,8 +182,7 @@ fn unchecked_models(options: &Options, checked: Isolation) -> impl Iterator<Item
 
 /// Formats the quantiles that Maelstrom reports, given ascending latencies in nanoseconds.
 fn format_latencies(latencies: &[u64]) -> Option<String> {
-    let max = latencies.last()? / 1_000_000;
-    let [median, p95, p99] =
-        [50, 95, 99].map(|percent| latencies[latencies.len() * percent / 100] / 1_000_000);
+    let at = |per_mille| Some(percentile(latencies, per_mille)? / 1_000_000);
+    let [median, p95, p99, max] = [at(500)?, at(950)?, at(990)?, at(1_000)?];
     Some(format!("median {median} ms, p95 {p95} ms, p99 {p99} ms, max {max} ms"))
 }

@@ -233,7 +233,7 @@ impl<'a, 'b> Round<'a, 'b> {
             let mut keys = std::mem::take(&mut self.queue);
             keys.retain(|key| self.group.contains(&key.from) && self.group.contains(&key.to));
             if keys.len() > 1 && self.chance(self.style.disorder_rate) {
-                self.adversary.dice.shuffle(&mut keys);
+                self.adversary.dice.0.shuffle(&mut keys);
                 keys.truncate(self.adversary.dice.0.between(1, keys.len() as u64) as usize);
             }
             keys.into_iter().for_each(|key| self.deliver(key, false));
@@ -252,7 +252,7 @@ impl<'a, 'b> Round<'a, 'b> {
         if dice.chance(30) {
             keys.reverse();
         } else {
-            dice.shuffle(&mut keys);
+            dice.0.shuffle(&mut keys);
         }
         keys.truncate(dice.pick(&[1, 3, MAX_LATE, MAX_LATE]).unwrap_or_default());
         keys.into_iter().for_each(|key| self.deliver(key, true));
