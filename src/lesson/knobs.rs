@@ -13,16 +13,24 @@ use crate::ui::*;
 #[component]
 pub fn Knobs(player: LessonPlayer) -> impl IntoView {
     let lesson = player.lesson();
-    let info = catalog::describe(&lesson.protocol).map(|info| info.knobs).unwrap_or_default();
-    let adjustable =
-        lesson.knobs.iter().filter_map(|name| info.iter().find(|knob| knob.knob.name == name).cloned());
-    let knobs = StoredValue::new(adjustable.collect::<Vec<_>>());
+    let step = Memo::new(move |_| player.with(LessonRunner::step_index));
     let open = Memo::new(move |_| player.with(LessonRunner::phase) > Phase::Watch);
     move || {
-        if !open.get() || knobs.with_value(Vec::is_empty) {
+        if !open.get() || lesson.knobs.is_empty() {
             return ().into_view();
         }
-        let fields = knobs.get_value().into_iter().map(|knob| view! { <Field player knob/> }).collect_view();
+        // Each step can run a different system, and so have different knobs.
+        let scenario = lesson.scenario(&lesson.settings_at(step.get()));
+        let info = catalog::describe_scenario(&scenario).map(|info| info.knobs).unwrap_or_default();
+        let knobs: Vec<_> = lesson
+            .knobs
+            .iter()
+            .filter_map(|name| info.iter().find(|knob| knob.knob.name == name).cloned())
+            .collect();
+        if knobs.is_empty() {
+            return ().into_view();
+        }
+        let fields = knobs.into_iter().map(|knob| view! { <Field player knob/> }).collect_view();
         view! {
             <details class="lesson-knobs">
                 <summary>{tr!("Turn the knobs")}</summary>

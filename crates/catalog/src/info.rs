@@ -71,14 +71,28 @@ pub struct OperationInfo {
     pub example: String,
 }
 
-pub(crate) fn describe<P: ProtocolDisplay>() -> ProtocolInfo {
+pub(crate) fn describe<P: ProtocolDisplay>(overrides: &[(String, String)]) -> ProtocolInfo {
     let (params, environment) = (P::Params::default(), P::environment());
     let knob_info = |knob: &Knob, default: Option<String>, environment| KnobInfo {
         knob: *knob,
         default: default.unwrap_or_default(),
         environment,
     };
-    let protocol_knobs = P::Params::knobs().iter().map(|k| knob_info(k, params.get(k.name), false));
+    let (mut base, mut current) = (params.clone(), params.clone());
+    // Errors are ignored, because some of the overrides are the environment's.
+    for (name, value) in overrides {
+        let _ = current.set(name, value);
+        if name == "system" {
+            base = current.clone();
+        }
+    }
+    // A knob's default is the value that it would have without an override of its own.
+    let default = |name: &str| {
+        let is_overridden = overrides.iter().any(|(other, _)| other == name);
+        if is_overridden { &base } else { &current }.get(name)
+    };
+    let knobs = current.current_knobs();
+    let protocol_knobs = knobs.iter().map(|k| knob_info(k, default(k.name), false));
     let environment_knobs = Environment::knobs().iter().map(|k| knob_info(k, environment.get(k.name), true));
     let cast = P::cast(&params, P::METADATA.default_servers);
     let mut operations: Vec<OperationInfo> = vec![];

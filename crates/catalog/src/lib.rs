@@ -23,15 +23,25 @@ use faultline_sim::{Scenario, Setup};
 
 pub use info::{KnobInfo, OperationInfo, PropertyInfo, ProtocolInfo, RuleInfo};
 
+/// The type of each protocol, at the path that [`faultline_protocols::every_protocol!`] gives it.
+pub mod definitions {
+    pub use faultline_protocols::*;
+
+    /// The system model, which has a crate of its own.
+    pub mod service {
+        pub use faultline_system::Node as Service;
+    }
+}
+
 /// Defines `PROTOCOLS` and one chunk per protocol. Each chunk is named after the protocol's module.
 macro_rules! catalog {
     ($($module:ident $protocol:ident $slug:literal;)+) => {
         static PROTOCOLS: [Entry; [$($slug),+].len()] =
-            [$(entry::<faultline_protocols::$module::$protocol>($module)),+];
+            [$(entry::<definitions::$module::$protocol>($module)),+];
 
         $(chunk! {
             $module: fn $module() -> &'static ProtocolFns {
-                const { &functions::<faultline_protocols::$module::$protocol>() }
+                const { &functions::<definitions::$module::$protocol>() }
             }
         })+
     };
@@ -65,7 +75,7 @@ struct ProtocolFns {
     cast: fn(&Scenario) -> Result<Cast, KnobError>,
     #[cfg(feature = "worlds")]
     build: fn(&Scenario) -> Result<Box<dyn AnyWorld>, KnobError>,
-    describe: fn() -> ProtocolInfo,
+    describe: fn(&[(String, String)]) -> ProtocolInfo,
 }
 
 impl Entry {
@@ -157,7 +167,12 @@ pub fn metadata(slug: &str) -> Result<&'static Metadata, ScenarioError> {
 
 /// Returns a full description of a protocol, including its knobs, properties and operations.
 pub fn describe(slug: &str) -> Result<ProtocolInfo, ScenarioError> {
-    Ok((find(slug)?.functions()?.describe)())
+    Ok((find(slug)?.functions()?.describe)(&[]))
+}
+
+/// Like [`describe`], but with the knobs that a scenario has: one for each setting of its system, if it runs one.
+pub fn describe_scenario(scenario: &Scenario) -> Result<ProtocolInfo, ScenarioError> {
+    Ok((find(&scenario.protocol)?.functions()?.describe)(&scenario.overrides))
 }
 
 const fn entry<P: ProtocolDisplay>(fetch: FetchFn) -> Entry {

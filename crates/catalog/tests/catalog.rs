@@ -2,7 +2,7 @@
 //!
 //! These are integration tests because unit tests would compile the whole crate a second time.
 
-use faultline_catalog::{build, cast, describe, find, protocols};
+use faultline_catalog::{build, cast, describe, describe_scenario, find, protocols};
 use faultline_sim::Scenario;
 
 macro_rules! modules_and_slugs {
@@ -52,6 +52,16 @@ fn every_knob_accepts_its_default() {
             cast(&scenario(info.slug, info.nodes as u16, &settings)).unwrap();
         }
     }
+}
+
+#[test]
+fn a_system_has_the_knobs_of_its_own_components() {
+    let system = "{clients: {fans: {calls: [{to: api}]}}, services: {api: {cores: 2}}}";
+    let settings = [("system", system), ("api.cores", "8"), ("api.queue", "{limit: 5}"), ("loss", "1%")];
+    let knobs = describe_scenario(&scenario("service", 0, &settings)).unwrap().knobs;
+    let default = |name: &str| knobs.iter().find(|it| it.knob.name == name).map(|it| it.default.as_str());
+    let names = ["api.cores", "api.queue.limit", "fans.calls.api.retries", "web.cores"];
+    assert_eq!(names.map(default), [Some("2"), Some("5"), Some("0"), None]);
 }
 
 #[test]

@@ -28,7 +28,7 @@ pub use outcome::OutcomeRule;
 pub use panel::{CodeLine, Panel};
 pub use puzzle::{Puzzle, PuzzleEntry, Variant};
 pub use question::{Choice, Prediction, Question, QuestionKind};
-pub use recap::{DefinedTerm, Recap};
+pub use recap::{DefinedTerm, Postmortem, Recap};
 pub use rules::{ClientRequest, Control, Fault, Playground, RepairOutcome, Repairs, Rules};
 pub use scene::{Dial, Note, NoteAnchor, OrderingTask, ScriptedRun, StepPane};
 pub use source::{Provenance, QuotedNumber, Source};
@@ -313,15 +313,24 @@ impl Lesson {
         !self.recap.omits.is_empty()
     }
 
+    /// Returns `true` if the lesson is a real outage that the learner handles on call, and ends with its postmortem.
+    pub fn is_outage(&self) -> bool {
+        self.recap.postmortem.is_some()
+    }
+
     /// Returns `true` if the checks of wording and of tasks that need thought apply.
     pub fn has_house_style(&self) -> bool {
-        self.has_summary() || self.puzzle.is_some()
+        self.has_summary() || self.puzzle.is_some() || self.is_outage()
     }
 
     /// Returns the scenario for a run with the given overrides.
     pub fn scenario(&self, settings: &Settings) -> Scenario {
         let inherited: &[Setting] = if settings.protocol.is_none() { &self.set } else { &[] };
-        let set = inherited.iter().chain(&settings.set).map(|s| (s.knob.clone(), s.value.clone()));
+        let all = || inherited.iter().chain(&settings.set).enumerate();
+        // A system replaces any earlier one, along with the changes that paths made to it.
+        let start = all().filter(|(_, it)| it.knob == Setting::SYSTEM).last().map_or(0, |(index, _)| index);
+        let set = all().filter(|(index, it)| *index >= start || !Setting::describes_system(&it.knob));
+        let set = set.map(|(_, it)| (it.knob.clone(), it.value.clone()));
         Scenario {
             protocol: settings.protocol.clone().unwrap_or_else(|| self.protocol.clone()),
             lesson: (!self.slug.is_empty()).then(|| self.slug.clone()),
@@ -368,11 +377,18 @@ impl Lesson {
         (0..self.steps_in(part).len()).filter_map(|step| self.casting_at(step).figure).chain(in_quiz)
     }
 
-    /// Returns the distinct protocols of the runs in `scope`, starting with the lesson's default.
+    /// Returns the protocol of the first step's stage.
+    pub fn first_protocol(&self) -> &str {
+        self.stage_at(0).and_then(|(_, stage)| stage.settings.protocol.as_deref()).unwrap_or(&self.protocol)
+    }
+
+    /// Returns the distinct protocols of the runs in `scope`, starting with the lesson's default. If `scope` is the first
+    /// step, it starts with [`Lesson::first_protocol`] instead.
     pub fn protocols(&self, scope: LessonPart) -> Vec<&str> {
         let (steps, quiz) =
             (self.steps_in(scope), if scope == LessonPart::All { &self.quiz[..] } else { &[] });
-        let mut protocols = vec![self.protocol.as_str()];
+        let mut protocols =
+            vec![if scope == LessonPart::FirstStep { self.first_protocol() } else { &self.protocol }];
         let trials = steps.iter().flat_map(Step::trials).chain(quiz.iter().flat_map(Question::trials));
         let stages = steps.iter().filter_map(|step| Some(&step.stage.as_ref()?.settings));
         let dials = steps.iter().filter_map(|step| Some(&step.dial.as_ref()?.scene));
@@ -426,6 +442,16 @@ impl Step {
             self.contrast.iter().flat_map(|contrast| [&contrast.failing.trial, &contrast.fixed.trial]);
         let pair_runs = self.matching.iter().flat_map(|matching| &matching.pairs).map(|pair| &pair.run);
         options.filter_map(|option| option.belief.as_ref()).chain(pair_runs).chain(sides)
+    }
+}
+
+impl Setting {
+    /// The knob that holds a whole system file.
+    pub const SYSTEM: &str = "system";
+
+    /// Returns `true` if a knob is a system or a path into one, such as `web.cores`.
+    pub fn describes_system(knob: &str) -> bool {
+        knob == Setting::SYSTEM || knob.contains('.')
     }
 }
 

@@ -150,7 +150,8 @@ impl Rules {
     }
 
     fn visible_nodes(&self, cast: &Cast) -> Vec<NodeId> {
-        let is_hidden = |id| is_listed(&self.hidden, cast.name(id)) || is_listed(&self.hidden, cast.role(id));
+        let is_hidden =
+            |id| self.hidden.iter().any(|key| crate::Casting::selects(key, cast.name(id), cast.role(id)));
         cast.iter().map(|(id, _)| id).filter(|&id| !is_hidden(id) && !cast.has_left(id)).collect()
     }
 

@@ -111,6 +111,12 @@ pub trait Params: Clone + Debug + Default + PartialEq + Serialize + 'static {
     /// Returns all knobs in display order.
     fn knobs() -> &'static [Knob];
 
+    /// Returns the knobs to offer with the current values. This differs from [`Params::knobs`] only if one knob's value
+    /// brings others into being.
+    fn current_knobs(&self) -> Vec<Knob> {
+        Self::knobs().to_vec()
+    }
+
     /// Returns a knob's value in the format that [`Params::set`] accepts, or `None` for an unknown name.
     fn get(&self, name: &str) -> Option<String>;
 

@@ -7,8 +7,8 @@ use std::rc::Rc;
 use serde::Serialize;
 
 use crate::{
-    ByzantineBehavior, Cast, Cx, Environment, Kind, Latency, Membership, Metadata, NodeId, OpId, Operation,
-    Params, Property, Reply, Rng, SearchHints, Time,
+    ByzantineBehavior, Cast, Cx, Environment, Kind, KnobError, Latency, Membership, Metadata, NodeId, OpId,
+    Operation, Params, Property, Reply, Rng, SearchHints, Time,
 };
 
 /// The bounds shared by messages, timers, operations and durable state.
@@ -47,6 +47,17 @@ pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
     /// The names of the knobs that may change during a run. Handlers must read them afresh at each event, and
     /// neither the cast nor any stored state may depend on them.
     const LIVE_KNOBS: &'static [&'static str] = &[];
+
+    /// Returns the knobs with one of them changed during a run, or `None` if it can't change then. The default allows
+    /// the [`Protocol::LIVE_KNOBS`].
+    fn tune(params: &Self::Params, knob: &str, value: &str) -> Option<Result<Self::Params, KnobError>> {
+        // The `const` check leaves the rest out of protocols that have no live knobs.
+        if const { Self::LIVE_KNOBS.is_empty() } || !Self::LIVE_KNOBS.contains(&knob) {
+            return None;
+        }
+        let mut params = params.clone();
+        Some(params.set(knob, value).map(|()| params))
+    }
 
     /// Creates a node at the start of the run or on restart. `durable` holds the contents of its disk.
     fn boot(durable: Option<Self::Durable>, cx: &mut Cx<'_, Self>) -> Self;

@@ -150,7 +150,7 @@ pub enum Drawing {
         /// The end of the countdown.
         until: Time,
     },
-    /// The node's inbox. See [`Cell::queue`].
+    /// The node's inbox, behind any entries that the protocol has filled in from its own queue. See [`Cell::queue`].
     Queue {
         /// The number of entries.
         len: u32,

@@ -53,7 +53,6 @@ pub mod replica_lag;
 pub mod replicated_log;
 pub mod request_chain;
 pub mod sagas;
-pub mod service;
 pub mod snapshot;
 pub mod spanner;
 pub mod spark;
@@ -69,7 +68,8 @@ pub mod zookeeper;
 
 /// Invokes the given macro with a `module Type "slug";` entry for every protocol, in course order.
 ///
-/// The catalog, the digest tests and the golden script tests are all generated from this list.
+/// The catalog, the digest tests and the golden script tests are all generated from this list. `service` is
+/// defined in `faultline-system`, so look types up in `faultline_catalog::definitions`.
 #[macro_export]
 macro_rules! every_protocol {
     ($with:ident) => {

@@ -101,8 +101,17 @@ impl Casting {
         self.part_of(&node.id, node.cast_role)
     }
 
+    /// Returns `true` if the key of a part applies to a node. A key is a role, a name, or a name without its number:
+    /// `web` applies to `web-2`.
+    pub fn selects(key: &str, name: &str, role: &str) -> bool {
+        let number = name.strip_prefix(key).and_then(|rest| rest.strip_prefix('-'));
+        key == name
+            || key == role
+            || number.is_some_and(|number| number.bytes().all(|it| it.is_ascii_digit()))
+    }
+
     fn part_of(&self, name: &str, role: &str) -> Part {
-        let applies = |(key, _): &&(String, Part)| key == name || key == role;
+        let applies = |(key, _): &&(String, Part)| Casting::selects(key, name, role);
         self.parts.iter().filter(applies).fold(Part::default(), |base, (_, part)| Part {
             drawing: part.drawing.or(base.drawing),
             color: part.color.or(base.color),

@@ -14,8 +14,8 @@ use self::views::LinkViewCache;
 use crate::erased::typed::{self, Typed};
 use crate::system::Cluster;
 use crate::{
-    Action, ActionError, AnnotationRecord, Event, Load, Measurement, Narration, NodeView, Operation,
-    PendingTimer, Setup, System, Tree, VerdictView, WorldView,
+    Action, ActionError, AnnotationRecord, Event, InFlightMessage, Load, Measurement, Narration, NodeView,
+    Operation, PendingTimer, Setup, System, Tree, VerdictView, WorldView,
 };
 
 /// A running simulation of any protocol. [`World`] implements this for every [`ProtocolDisplay`].
@@ -37,6 +37,10 @@ pub trait AnyWorld: Any {
     /// This is several times cheaper, because it checks no properties and describes no events.
     fn stage_view(&self) -> WorldView {
         self.view()
+    }
+    /// Returns the messages of [`AnyWorld::stage_view`], without the cost of describing the nodes.
+    fn in_flight(&self) -> Vec<InFlightMessage> {
+        self.stage_view().in_flight
     }
     /// Returns the protocol's figure of the given kind, if it has one.
     fn figure(&self, kind: FigureKind) -> Option<Figure> {
@@ -259,6 +263,9 @@ impl<P: ProtocolDisplay> AnyWorld for World<P> {
     }
     fn stage_view(&self) -> WorldView {
         self.system.stage_view(&self.link_cache)
+    }
+    fn in_flight(&self) -> Vec<InFlightMessage> {
+        self.system.message_views(&self.system.named_nodes())
     }
     fn figure(&self, kind: FigureKind) -> Option<Figure> {
         self.observe(|state| P::figure(state, kind))

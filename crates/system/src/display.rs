@@ -1,138 +1,210 @@
-//! The appearance of a system on the stage.
+//! The appearance of a system on the stage, and the values that lessons read from it.
+//!
+//! The figures follow the *main path*: the first client's first call, then its target's first call, and so on.
 
+mod attempts;
+mod cells;
+mod fan_out;
+mod goodput;
+mod observables;
+mod queues;
+mod sampled;
+mod verdict;
+
+use faultline_model::Bar;
 use faultline_model::prelude::*;
 
-use crate::ghost::{Counter, MAX_HELD, Tally, Usage};
-use crate::message::Msg;
-use crate::report::{find_bottleneck, percent, usage};
-use crate::{Config, Node};
+use crate::file::{self, Server};
+use crate::message::{Msg, Request};
+use crate::node::{History, Route, rate_at};
+use crate::system::{Call, Component, Kind};
+use crate::{Config, Node, System};
+
+type State<'a> = GlobalState<'a, Node>;
 
 impl ProtocolDisplay for Node {
     fn summary(&self, config: &Config, _: &Cast) -> NodeSummary {
-        let (role, gauges) = (config.system.machines[self.id.index()].role, self.gauges);
-        let (body, hue) = match role {
-            "clients" => (Body::Crowd, Hue::Blue),
-            "balancer" => (Body::Balancer, Hue::Violet),
-            "cache" => (Body::Cache, Hue::Violet),
-            "queue" => (Body::Disk, Hue::Amber),
-            "database" => (Body::Database, Hue::Teal),
-            "monitor" => (Body::Monitor, Hue::Slate),
-            _ => (Body::Server, Hue::Blue),
-        };
-        let (label, hue) = match self.is_primary() {
-            _ if self.is_failing() => ("failing", Hue::Gray),
-            _ if role == "service" && gauges.workers == 0 => ("spare", Hue::Gray),
-            Some(is_primary) => (if is_primary { "primary" } else { "replica" }, hue),
-            None => (role, hue),
-        };
-        let mood = match gauges.queued / gauges.workers.max(1) {
-            _ if self.is_failing() => Mood::Worried,
-            0..2 => Mood::Fine,
-            2..6 => Mood::Busy,
-            _ => Mood::Overloaded,
-        };
-        let summary = NodeSummary::new(label, body, hue).mood(mood);
-        match role {
-            "monitor" => summary,
-            "clients" | "balancer" => summary.cell("waiting", gauges.pending),
-            _ => summary.cells([
-                Cell::waiting("queue", gauges.queued),
-                Cell::level("workers", gauges.busy_workers.into(), gauges.workers.max(1).into()),
-            ]),
-        }
+        cells::summary(self, config)
     }
 
     fn label(msg: &Msg, _: &Cast) -> MessageLabel {
         let label = |verb, hue| MessageLabel::new(verb, "", hue);
         match msg {
-            Msg::Request(request) if request.is_retry => label("retry", Hue::Amber),
-            Msg::Request(request) if request.context.is_write => label("write", Hue::Pink),
-            Msg::Request(_) => label("request", Hue::Blue),
-            Msg::Reply(_, Ok(_)) => label("response", Hue::Green).reply(),
-            Msg::Reply(_, Err(_)) => label("error", Hue::Red).reply(),
-            Msg::Version(..) => label("version", Hue::Violet).reply(),
-            Msg::Started(_) => label("started", Hue::Violet).reply(),
-            Msg::Cancel(_) => label("cancel", Hue::Violet),
-            Msg::RouteHere => label("route here", Hue::Gray),
-            Msg::Invalidate(_) => label("invalidate", Hue::Violet),
-            Msg::Replicate(_) => label("replicate", Hue::Teal),
-            Msg::CatchUp => label("catch up", Hue::Teal),
-            Msg::Snapshot(_) => label("snapshot", Hue::Teal).reply(),
+            Msg::Request(request) => request_label(request),
+            Msg::Reply { outcome: Err(_), .. } => label(msg!("error"), Hue::Red).reply(),
+            Msg::Reply { is_late: true, .. } => label(msg!("late response"), Hue::Gray).reply(),
+            Msg::Reply { .. } => label(msg!("response"), Hue::Green).reply(),
+            Msg::Version(_, version) => MessageLabel::new(msg!("version"), version, Hue::Violet).reply(),
+            Msg::Started(_) => label(msg!("started"), Hue::Violet).reply(),
+            Msg::Cancel(_) => label(msg!("cancel"), Hue::Violet),
+            Msg::RouteHere => label(msg!("route here"), Hue::Gray),
+            Msg::Invalidate(_) => label(msg!("invalidate"), Hue::Violet),
+            Msg::Replicate(_) => label(msg!("replicate"), Hue::Teal),
+            Msg::CatchUp => label(msg!("catch up"), Hue::Teal),
+            Msg::Snapshot(_) => label(msg!("snapshot"), Hue::Teal).reply(),
             Msg::Ping | Msg::Heartbeat(_) | Msg::View(..) | Msg::Poll | Msg::Scale(_) => {
-                label("check", Hue::Gray).pulse()
+                label(msg!("check"), Hue::Gray).pulse()
             }
-            Msg::Pong | Msg::Ack(_) | Msg::Load(_) => label("status", Hue::Gray).pulse().reply(),
+            Msg::Pong | Msg::Ack(_) | Msg::Load(_) => label(msg!("status"), Hue::Gray).pulse().reply(),
         }
     }
 
-    /// Judges the last few seconds.
-    fn verdict(state: &GlobalState<'_, Node>, _: &dyn Conditions) -> Option<SystemVerdict> {
-        let ghost = state.ghost;
-        if ghost.is_over_limit() {
-            return Some(SystemVerdict::new(
-                Tone::Bad,
-                format!("More than {MAX_HELD} requests have piled up"),
-                &[],
-            ));
+    fn verdict(state: &State<'_>, conditions: &dyn Conditions) -> Option<SystemVerdict> {
+        if state.params.has_figures && !state.ghost.is_over_limit() {
+            verdict::of_first_client(state, conditions)
+        } else {
+            Some(verdict::of_whole_system(state))
         }
-        let current = (state.now.0 / ghost.window_length().0) as usize;
-        let recent =
-            ghost.windows.iter().skip(current.saturating_sub(2)).copied().fold(Tally::default(), Tally::plus);
-        let usage: Vec<Usage> =
-            state.nodes().map(|(id, _, is_up)| ghost.meters[id.index()].recent(state.now, is_up)).collect();
-        let bottleneck = find_bottleneck(&state.params.system, ghost, &usage).filter(|it| it.is_saturated);
-        let finished = recent.succeeded + recent.failed;
-        let pending: u32 = state.cast.of_role("clients").map(|id| (state.node)(id).0.gauges.pending).sum();
-        let bad = (finished - recent.timely) as f64 / finished.max(1) as f64;
-        let (tone, text) = match finished {
-            0 if pending == 0 => (Tone::Neutral, "There is no traffic".to_owned()),
-            0 => (Tone::Warn, "Requests are waiting, and none have finished".to_owned()),
-            _ if bad > 0.01 => (
-                if bad > 0.1 { Tone::Bad } else { Tone::Warn },
-                format!("{} of requests fail or are late", percent(bad)),
-            ),
-            _ => (
-                if bottleneck.is_some() { Tone::Warn } else { Tone::Good },
-                format!("{} of requests succeed in time", percent(1.0 - bad)),
-            ),
+    }
+
+    fn figure(state: &State<'_>, kind: FigureKind) -> Option<Figure> {
+        let Some(client) = Hop::first(state) else {
+            return (kind == FigureKind::Lanes)
+                .then(|| Figure::Lanes(sampled::trace(state).unwrap_or_default()));
         };
-        Some(match bottleneck {
-            Some(bottleneck) => {
-                SystemVerdict::new(tone, format!("{text}: {}", bottleneck.reason), &[bottleneck.node])
-            }
-            None => SystemVerdict::new(tone, text, &[]),
-        })
+        // The system decides which chart fits the run, and the most specific one comes first.
+        let lanes = || {
+            goodput::rates(client)
+                .or_else(|| fan_out::lanes(client))
+                .or_else(|| queues::completions(client))
+                .or_else(|| attempts::lanes(client))
+                .or_else(|| goodput::server_loads(client))
+                .or_else(|| queues::workers(client))
+                .or_else(|| queues::waits(client))
+                .unwrap_or_else(|| queues::backlogs(client))
+        };
+        match kind {
+            FigureKind::Lanes => Some(Figure::Lanes(lanes())),
+            FigureKind::Tree => attempts::call_tree(client).map(Figure::Tree),
+            FigureKind::Breaker => attempts::breaker(client).map(Figure::Breaker),
+            FigureKind::Network => fan_out::network(client).map(Figure::Network),
+            FigureKind::Histogram => Some(Figure::Histogram(fan_out::histogram(client))),
+            _ => None,
+        }
     }
 
-    fn observables(state: &GlobalState<'_, Node>) -> Vec<Observable> {
-        let (totals, audit, usage) = (state.ghost.totals, &state.ghost.audit, usage(state));
-        let mut observables = Vec::from(
-            [
-                ("requests.started", totals.requests),
-                ("requests.succeeded", totals.succeeded),
-                ("requests.timely", totals.timely),
-                ("requests.failed", totals.failed),
-                ("requests.pending", totals.requests - totals.succeeded - totals.failed),
-                ("reads.stale", audit.stale_reads),
-                ("writes.lost", audit.lost_writes),
-                ("writes.duplicated", audit.duplicate_effects),
-            ]
-            .map(|(name, value)| Observable::new(name, value)),
-        );
-        for component in &state.params.system.components {
-            let total =
-                component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus);
-            let queued =
-                component.instances().map(|node| u64::from((state.node)(node).0.gauges.queued)).sum();
-            let counts = [
-                ("received", total.get(Counter::Requests)),
-                ("retries", total.get(Counter::Retries)),
-                ("queued", queued),
-            ];
-            observables.extend(
-                counts.map(|(name, value)| Observable::new(format!("{}.{name}", component.name), value)),
-            );
-        }
-        observables
+    fn observables(state: &State<'_>) -> Vec<Observable> {
+        observables::all(state)
+    }
+}
+
+fn request_label(request: &Request) -> MessageLabel {
+    let (verb, hue) = match request {
+        Request { is_retry: true, .. } => (msg!("retry"), Hue::Amber),
+        _ if request.context.is_write => (msg!("write"), Hue::Pink),
+        Request { is_refill: true, .. } => (msg!("query"), Hue::Violet),
+        _ => (msg!("request"), Hue::Blue),
+    };
+    MessageLabel::new(verb, "", hue)
+}
+
+/// A node that keeps a history, and its first call.
+#[derive(Clone, Copy)]
+struct Hop<'a, 's> {
+    state: &'a State<'s>,
+    node: &'a Node,
+    history: &'a History,
+    component: &'a Component,
+    call: &'a Call,
+    policy: &'a file::Call,
+    route: &'a Route,
+    target: &'a Component,
+}
+
+impl<'a, 's> Hop<'a, 's> {
+    /// Returns the start of the main path.
+    fn first(state: &'a State<'s>) -> Option<Hop<'a, 's>> {
+        Hop::at(state, NodeId(0))
+    }
+
+    fn at(state: &'a State<'s>, id: NodeId) -> Option<Hop<'a, 's>> {
+        let (node, system) = ((state.node)(id).0, &*state.params.system);
+        let component = system.component(system.machines[id.index()].component);
+        let (history, route, call) =
+            (node.history.as_deref()?, node.routes().first()?, component.calls.first()?);
+        let (policy, target) = (&call.policy, system.component(call.target));
+        Some(Hop { state, node, history, component, call, policy, route, target })
+    }
+
+    /// Returns this hop and those after it, each at the first instance of its component.
+    fn path(self) -> impl Iterator<Item = Hop<'a, 's>> {
+        std::iter::successors(Some(self), |hop| Hop::at(hop.state, hop.target.node(0)))
+    }
+
+    /// Returns the hop that spreads requests across the servers: the first balancer, or else this one.
+    fn dispatcher(self) -> Hop<'a, 's> {
+        self.path().find(|hop| matches!(hop.component.kind, Kind::Balancer(_))).unwrap_or(self)
+    }
+
+    /// Returns each of the target's nodes with its instance number.
+    fn backends(self) -> impl Iterator<Item = (NodeId, u16)> + use<> {
+        self.target.instances().zip(0..)
+    }
+
+    fn callee(self, backend: u16) -> &'a Node {
+        (self.state.node)(self.target.node(backend)).0
+    }
+
+    /// Returns `true` if this client sends requests only when asked to.
+    fn is_manual(self) -> bool {
+        matches!(&self.component.kind, Kind::Clients(it) if it.users.is_none() && it.rate.is_none_or(|rate| rate.0 == 0.0))
+    }
+
+    fn longest_wait(self) -> Duration {
+        self.node.oldest_request(false).map_or(Duration::ZERO, |start| self.state.now.since(start))
+    }
+}
+
+/// Returns the response time beyond which a request is displayed as late.
+fn latency_objective(system: &System) -> Duration {
+    let objectives = &system.file.objectives;
+    objectives.late_after.or(objectives.p99).map_or(Duration::millis(100), |limit| limit.0)
+}
+
+/// Returns a component's new requests per second, which is zero unless it's an open loop of clients.
+fn arrival_rate(component: &Component, now: Time) -> f64 {
+    if let Kind::Clients(clients) = &component.kind { rate_at(clients, now) } else { 0.0 }
+}
+
+/// Returns the requests per second that one machine can serve, if its service time is constant.
+fn capacity(server: &Server) -> Option<u64> {
+    let Latency::Constant(time) = server.time else { return None };
+    (1_000_000 * u64::from(server.cores.min(server.workers))).checked_div(time.0)
+}
+
+/// Returns the first service on the main path and the demand on its cores, as a percentage of their capacity. Returns
+/// `None` unless only balancers come before it, and the file states its mean service time.
+fn offered_load(system: &System, now: Time) -> Option<(&Component, u64)> {
+    let mut component = system.component(0);
+    let mut rate = Some(arrival_rate(component, now)).filter(|&rate| rate > 0.0)?;
+    while matches!(component.kind, Kind::Clients(_) | Kind::Balancer(_)) {
+        let call = component.calls.first()?;
+        (rate, component) = (rate * f64::from(call.policy.fan_out.0), system.component(call.target));
+    }
+    let server = component.server.as_ref().filter(|_| matches!(component.kind, Kind::Service(_)))?;
+    let (Latency::Constant(mean) | Latency::Exponential(mean)) = server.time else { return None };
+    let cores = f64::from(component.initial_count()) * f64::from(server.cores.min(server.workers));
+    Some((component, (rate * mean.0 as f64 / 1e4 / cores + 0.5) as u64))
+}
+
+/// Returns `true` if a service's threads are set apart from its cores.
+fn has_thread_pool(component: &Component) -> bool {
+    matches!(&component.kind, Kind::Service(service) if service.workers.is_some())
+}
+
+fn card(text: impl ToString, hue: Hue) -> Card {
+    Card::new(text).hue(hue).solid(true)
+}
+
+fn bar(start: Time, end: Option<Time>, card: Card) -> Bar {
+    Bar { start: start.0, end: end.map(|end| end.0), card }
+}
+
+/// Returns the style of an attempt with the given [`crate::node::CallRecord::result`].
+fn result_style(result: Option<bool>) -> Card {
+    match result {
+        Some(true) => card(tr!("succeeded"), Hue::Green),
+        Some(false) => card(tr!("failed"), Hue::Red),
+        None => card(tr!("waiting"), Hue::Blue),
     }
 }

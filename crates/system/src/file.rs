@@ -15,6 +15,7 @@ pub use self::components::*;
 pub use self::error::FileError;
 pub(crate) use self::error::from_yaml;
 pub use self::values::{Int, Number, Period, Text};
+use crate::flow;
 
 /// Declares a mapping of the file. Either every field has a default after `=`, or all are required.
 macro_rules! mapping {
@@ -163,7 +164,13 @@ impl SystemFile {
         from_yaml(text)
     }
 
-    /// Returns a copy with the setting at `path` replaced by `value`, which is YAML.
+    /// Like [`SystemFile::parse`], but for a file in flow style. Errors have no line.
+    pub(crate) fn from_flow(text: &str) -> Result<SystemFile, FileError> {
+        let document = flow::parse(text).map_err(FileError::new)?;
+        serde_json::from_value(document).map_err(|error| FileError::new(error.to_string()))
+    }
+
+    /// Returns a copy with the setting at `path` replaced by `value`, which is YAML in flow style.
     ///
     /// A path is keys joined by dots. It can start at a component, and name a call by its target, as in
     /// `web.calls.db.retries`.
@@ -171,18 +178,36 @@ impl SystemFile {
         let invalid =
             |reason: &dyn std::fmt::Display| FileError::new(format!("cannot set `{path}`: {reason}"));
         let mut document = self.to_value();
+        let first = path.split('.').next().unwrap_or_default();
+        let sections = SECTIONS.into_iter().filter_map(|section| document[section].as_object());
+        let names: Vec<&str> = sections.flat_map(|section| section.keys()).map(String::as_str).collect();
+        if first != path && document.get(first).is_none() && !names.contains(&first) {
+            return Err(invalid(&format!(
+                "unknown component `{first}`; expected one of: {}",
+                names.join(", ")
+            )));
+        }
         let slot = lookup(&mut document, path).ok_or_else(|| invalid(&"there is no such setting"))?;
-        *slot = from_yaml(value).map_err(|error| invalid(&error.message))?;
+        *slot = flow::parse(value).map_err(|error| invalid(&error))?;
         serde_json::from_value(document).map_err(|error| invalid(&error))
     }
 
     /// Returns the setting at `path` in the form that [`SystemFile::with`] accepts.
     pub(crate) fn get(&self, path: &str) -> Option<String> {
-        lookup(&mut self.to_value(), path).map(|value| value.to_string())
+        lookup(&mut self.to_value(), path).map(|value| flow::print(value))
     }
 
     /// Returns the file as YAML, without the settings that have their default values.
     pub fn to_yaml(&self) -> String {
+        serde_saphyr::to_string(&ReadingOrder(&self.without_defaults())).expect("JSON is valid YAML")
+    }
+
+    /// Like [`SystemFile::to_yaml`], but on one line, as the `system` knob takes it.
+    pub fn to_flow(&self) -> String {
+        flow::print(&self.without_defaults())
+    }
+
+    fn without_defaults(&self) -> Value {
         let mut document = self.to_value();
         let defaults = [
             json(Clients::default()),
@@ -204,7 +229,7 @@ impl SystemFile {
         }
         items(document.get_mut("faults"), &fault);
         prune(&mut document, &SystemFile::default().to_value());
-        serde_saphyr::to_string(&ReadingOrder(&document)).expect("JSON is valid YAML")
+        document
     }
 
     fn to_value(&self) -> Value {

@@ -9,6 +9,7 @@ mod traces;
 mod usage;
 
 use std::collections::BTreeMap;
+use std::hash::{Hash, Hasher};
 
 use faultline_model::{Duration, NodeId, Time};
 use serde::Serialize;
@@ -90,7 +91,7 @@ impl Tally {
 }
 
 /// Everything measured so far.
-#[derive(Clone, Debug, Default, Hash, Serialize)]
+#[derive(Clone, Debug, Default, Serialize)]
 pub struct Ghost {
     /// The requests that started after the warmup.
     pub(crate) totals: Tally,
@@ -109,6 +110,13 @@ pub struct Ghost {
     pub(crate) audit: Audit,
     #[serde(skip)]
     pub(crate) traces: Traces,
+}
+
+impl Hash for Ghost {
+    /// Leaves out the statistics, so that a search doesn't tell apart states that differ only in their timing.
+    fn hash<H: Hasher>(&self, hasher: &mut H) {
+        (self.totals, &self.audit).hash(hasher);
+    }
 }
 
 impl Ghost {

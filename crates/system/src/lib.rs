@@ -2,7 +2,7 @@
 //! databases, with the calls between them, a schedule of faults, and objectives. See `docs/systems.md`.
 //!
 //! [`System::parse`] checks a file. [`simulate`] runs it and returns a [`Report`], and [`sweep`] finds the value of a
-//! setting at which it first misses an objective. [`Node`] is an ordinary protocol whose knob is the file, so
+//! setting at which it first misses an objective. [`Node`] is the catalog's `service` protocol, so
 //! [`System::scenario`] and [`System::plan`] also give a run that can be drawn, rewound and shared.
 //!
 //! ```
@@ -22,8 +22,10 @@
 //! # Ok::<(), faultline_system::FileError>(())
 //! ```
 
+mod config;
 mod display;
 pub mod file;
+pub mod flow;
 mod ghost;
 mod import;
 mod message;
@@ -36,11 +38,12 @@ mod simulation;
 mod sweep;
 mod system;
 
+pub use config::Config;
 pub use file::{FileError, SystemFile};
 pub use import::{Import, import};
 pub use node::Node;
 pub use problem::{Problem, Solution};
-pub use protocol::{Config, SLUG};
+pub use protocol::SLUG;
 pub use report::Report;
 pub use simulation::{Simulation, simulate};
 pub use sweep::{Sweep, sweep};

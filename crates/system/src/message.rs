@@ -1,5 +1,6 @@
 //! The messages, timers and operations that all kinds of node share.
 
+use faultline_model::RuleId;
 use faultline_model::prelude::*;
 
 use crate::node::{LogEntry, Store, View};
@@ -34,6 +35,8 @@ pub struct Request {
     pub deadline: Option<Time>,
     /// Whether this is a retry or a hedged request.
     pub is_retry: bool,
+    /// Whether a cache sent it after a miss.
+    pub is_refill: bool,
     /// Whether the caller wants to know when work starts.
     pub is_tied: bool,
     /// The row version that an optimistic write is conditional on, once the row has been read.
@@ -106,20 +109,25 @@ pub type Outcome = Result<Option<Stamp>, Failure>;
 /// A message. Variants with a `u64` ID refer to a [`Request::id`].
 #[derive(Clone, Debug, PartialEq, Eq, Hash, Serialize)]
 pub enum Msg {
+    /// One attempt at a call.
     Request(Request),
-    Reply(u64, Outcome),
+    /// The result of an attempt. It's late if its caller's deadline had passed when it was sent.
+    Reply { id: u64, outcome: Outcome, is_late: bool },
     /// The first step of an optimistic write: an ID and the row's version.
     Version(u64, u64),
     /// Reports that a tied request has left the queue.
     Started(u64),
+    /// Withdraws a tied request from the queue.
     Cancel(u64),
     /// A health check.
     Ping,
+    /// The answer to a health check.
     Pong,
     /// Asks the recipient to route future requests to the sender.
     RouteHere,
     /// Removes a key from a cache.
     Invalidate(u32),
+    /// A write that a primary has committed.
     Replicate(LogEntry),
     /// The latest version that a primary has sent to its replicas.
     Heartbeat(u64),
@@ -127,6 +135,7 @@ pub enum Msg {
     Ack(u64),
     /// Asks a primary for a snapshot.
     CatchUp,
+    /// All the data of a primary.
     Snapshot(Store),
     /// A monitor's announcement of a shard's primary. The shard's members reply with an `Ack`.
     View(u16, View),
@@ -136,6 +145,25 @@ pub enum Msg {
     Load(Duration),
     /// A monitor's announcement of the number of instances in service.
     Scale(u16),
+}
+
+impl Msg {
+    /// Returns the rule that its recipient follows, unless a handler cites a more specific one.
+    pub(crate) fn rule(&self) -> RuleId {
+        match self {
+            Msg::Request(_) => ENQUEUE,
+            Msg::Reply { .. } => PARTIAL_REPLY,
+            Msg::Version(..) => WRITE,
+            Msg::Started(_) => CANCEL_TWIN,
+            Msg::Cancel(_) => CANCELED,
+            Msg::RouteHere => ROUTE,
+            Msg::Invalidate(_) => INVALIDATE,
+            Msg::Replicate(_) | Msg::Heartbeat(_) | Msg::Ack(_) | Msg::CatchUp | Msg::Snapshot(_) => {
+                REPLICATE
+            }
+            Msg::Ping | Msg::Pong | Msg::View(..) | Msg::Poll | Msg::Load(_) | Msg::Scale(_) => MONITOR,
+        }
+    }
 }
 
 /// A kind of timer. See [`crate::node::Agenda`].
@@ -159,6 +187,22 @@ pub enum Timer {
 }
 
 impl Timer {
+    /// Returns the rule that a node follows when it fires, unless a handler cites a more specific one.
+    pub(crate) fn rule(self) -> RuleId {
+        match self {
+            Timer::Arrival | Timer::Think => IDLE,
+            Timer::Work | Timer::Io => WORK,
+            Timer::Timeout => TIMEOUT,
+            Timer::Hedge => HEDGE,
+            Timer::Retry => RETRY,
+            Timer::Fail => FAIL,
+            Timer::Recover => RECOVER,
+            Timer::Redeliver => REDELIVER,
+            Timer::Ship => REPLICATE,
+            Timer::HealthCheck | Timer::Tick | Timer::Decide | Timer::Launch => MONITOR,
+        }
+    }
+
     /// All kinds, in declaration order.
     pub const ALL: [Timer; 15] = {
         use Timer::*;
@@ -190,6 +234,7 @@ operations! {
         Take = "take", "take", "Route requests here" for "service";
         Flush = "flush", "flush", "Flush the cache" for "cache";
         Fail = "fail", "fail" for "balancer" | "service" | "cache" | "queue" | "database";
+        Outage = "outage", "outage", "Fail for a while" for "service" | "cache" | "database";
         Recover = "recover", "recover" for "balancer" | "service" | "cache" | "queue" | "database";
     }
 }
@@ -210,6 +255,34 @@ rules! {
     HIT = "hit", "replies from the cache", "Nishtala et al. 2013, §3.2.1";
     COALESCE = "coalesce", "adds the request to a fetch that is already in progress for that key",
         "Nishtala et al. 2013, §3.2.1";
+    WAIT_FOR_IO = "wait-for-io", "frees its core and waits for I/O", "Kleinrock 1975, ch. 1";
+    IDLE = "idle", "has nothing to send yet", "Kleinrock 1975, ch. 1";
+    PARTIAL_REPLY = "partial-reply", "has one of the replies it needs and waits for the rest",
+        "Tail at Scale, p. 75";
+    TIMEOUT = "timeout", "stops waiting for a reply because the request timed out", "SRE ch. 22";
+    THROTTLE = "throttle", "rejects the request locally because too many earlier ones failed", "SRE ch. 21";
+    BREAKER_OPEN = "breaker-open", "fails fast because its circuit breaker is open", "Nygard 2007, §5.2";
+    DROP = "drop", "drops the request because its queue is full", "SRE ch. 22";
+    DROP_EXPIRED = "drop-expired", "drops the request because its deadline has passed",
+        "SRE ch. 22, deadline propagation";
+    OUT_OF_MEMORY = "out-of-memory", "runs out of memory and fails because its queue is too long",
+        "SRE ch. 22, cascading failures";
+    SESSION_MISS = "session-miss", "has no session for this user, who has to start over",
+        "Tanenbaum and van Steen, §3.4";
+    CANCEL_TWIN = "cancel-twin", "cancels any duplicate of the request now that a server has started it",
+        "Tail at Scale, tied requests";
+    CANCELED = "canceled", "skips the request because another server has started it",
+        "Tail at Scale, tied requests";
+    READ = "read", "replies with the row's current version", "Brooker 2015";
+    WRITE = "write", "sends a write conditional on the version it read", "Brooker 2015";
+    CONFLICT = "conflict", "rejects the write because the row has changed since it was read", "Brooker 2015";
+    ROUTE = "route", "updates the manual choice of server", "user action";
+    FLUSH = "flush", "flushes the cache", "user action";
+    STOP = "stop", "stops sending requests", "user action";
+    INVALIDATE = "invalidate", "removes a key that has been written", "Nishtala et al. 2013, §2";
+    REDELIVER = "redeliver", "takes back a message whose delivery hasn't succeeded", "Kleppmann 2017, ch. 11";
+    REPLICATE = "replicate", "keeps the replicas up to date", "Kleppmann 2017, ch. 5";
+    MONITOR = "monitor", "keeps track of which machines are healthy and how busy they are", "SRE ch. 20";
     FAIL = "fail", "starts failing", "Gray and Siewiorek 1991";
     RECOVER = "recover", "recovers", "Gray and Siewiorek 1991";
     PROMOTE = "promote", "promotes the most up-to-date replica that it can reach", "Kleppmann 2017, ch. 5";

@@ -12,6 +12,8 @@ mod caller;
 mod clients;
 mod database;
 mod failover;
+mod history;
+mod inspect;
 mod queue;
 mod route;
 mod service;
@@ -21,12 +23,15 @@ use std::cell::RefCell;
 use std::hash::{Hash, Hasher};
 
 use faultline_model::prelude::*;
-use faultline_model::{Purpose, Rng};
+use faultline_model::{Purpose, Rng, RuleId};
 
 pub(crate) use self::agenda::Agenda;
 use self::caller::{Caller, Finished, Origin};
+pub(crate) use self::clients::rate_at;
 pub(crate) use self::database::{LogEntry, Store};
 pub(crate) use self::failover::View;
+pub(crate) use self::history::{CallRecord, History, MAX_ENTRIES, Periods, Traffic};
+pub(crate) use self::route::{RETRY_COST, Route};
 use self::workers::Workers;
 use crate::System;
 use crate::ghost::{Counter, Gauges, Ghost, Observation};
@@ -59,6 +64,9 @@ pub(crate) struct Env<'a, 'cx> {
     now: Time,
     agenda: &'a mut Agenda,
     observations: &'a mut Vec<Observation>,
+    history: Option<&'a mut History>,
+    /// The rule to cite for this event, whatever else the node goes on to do in it.
+    headline: Option<RuleId>,
 }
 
 impl<'a, 'cx> Env<'a, 'cx> {
@@ -66,12 +74,13 @@ impl<'a, 'cx> Env<'a, 'cx> {
         cx: &'a mut Cx<'cx, Node>,
         agenda: &'a mut Agenda,
         observations: &'a mut Vec<Observation>,
+        history: Option<&'a mut History>,
     ) -> Self {
         let system = &*cx.params().system;
         let index = system.machines[cx.me().index()].component;
         let component = system.component(index);
         let (instance, now) = (cx.me().0 - component.nodes.start, cx.monotonic_time());
-        Env { cx, system, component, index, instance, now, agenda, observations }
+        Env { cx, system, component, index, instance, now, agenda, observations, history, headline: None }
     }
 
     /// Sets a timer of the given kind, and returns its due time.
@@ -86,7 +95,24 @@ impl<'a, 'cx> Env<'a, 'cx> {
     }
 
     fn observe(&mut self, observation: Observation) {
+        match observation {
+            Observation::Started { .. } => self.cx.measure("requests", 1),
+            Observation::Finished { outcome: Err(_), .. } => self.cx.measure("given up", 1),
+            Observation::Finished { context, .. } => {
+                self.cx.measure("response time, µs", self.now.since(context.started).0 as i64);
+            }
+            Observation::Count(Counter::SessionMisses) => self.cx.measure("sessions lost", 1),
+            _ => {}
+        }
+        self.record(|history, now| history.observe(&observation, now));
         self.observations.push(observation);
+    }
+
+    /// Updates the node's history, if it keeps one.
+    fn record(&mut self, update: impl FnOnce(&mut History, Time)) {
+        if let Some(history) = &mut self.history {
+            update(history, self.now);
+        }
     }
 
     fn count(&mut self, counter: Counter) {
@@ -94,7 +120,8 @@ impl<'a, 'cx> Env<'a, 'cx> {
     }
 
     fn reply(&mut self, to: ReplyTo, outcome: Outcome) {
-        self.cx.send_because(message::REPLY, to.node, Msg::Reply(to.id, outcome));
+        let is_late = to.deadline.is_some_and(|deadline| deadline < self.now);
+        self.cx.send_because(message::REPLY, to.node, Msg::Reply { id: to.id, outcome, is_late });
     }
 
     fn reject(&mut self, to: ReplyTo, cause: Cause) {
@@ -109,6 +136,7 @@ impl<'a, 'cx> Env<'a, 'cx> {
 struct ReplyTo {
     node: NodeId,
     id: u64,
+    deadline: Option<Time>,
 }
 
 /// A request that has arrived.
@@ -121,7 +149,7 @@ struct Task {
 
 impl Task {
     fn reply_to(&self) -> ReplyTo {
-        ReplyTo { node: self.from, id: self.request.id }
+        ReplyTo { node: self.from, id: self.request.id, deadline: self.request.deadline }
     }
 
     fn origin(&self) -> Origin {
@@ -214,12 +242,13 @@ pub(crate) struct Machine {
 
 impl Machine {
     pub fn on_message(&mut self, from: NodeId, msg: Msg, env: &mut Env<'_, '_>) {
+        env.cx.because(msg.rule());
         match msg {
             Msg::Request(request) => self.admit(Task { from, request, arrived: env.now }, env),
-            Msg::Cancel(id) => self.workers.cancel(ReplyTo { node: from, id }),
+            Msg::Cancel(id) => self.workers.cancel(from, id),
             Msg::Ping if !self.is_failing => env.cx.send(from, Msg::Pong),
             Msg::Poll => env.cx.send(from, Msg::Load(self.workers.take_core_time())),
-            Msg::Reply(..) | Msg::Version(..) | Msg::Started(_) | Msg::Pong | Msg::RouteHere => {
+            Msg::Reply { .. } | Msg::Version(..) | Msg::Started(_) | Msg::Pong | Msg::RouteHere => {
                 self.caller.on_message(from, msg, env);
             }
             Msg::View(..) | Msg::Scale(_) if env.component.monitor != Some(from) => {
@@ -233,10 +262,14 @@ impl Machine {
 
     fn admit(&mut self, task: Task, env: &mut Env<'_, '_>) {
         env.count(Counter::Requests);
+        if let Kind::Database(_) = env.component.kind {
+            env.cx.measure("requests at the database", 1);
+        }
         let server = env.component.server.as_ref();
         let memory = server.and_then(|server| server.queue.memory);
         if memory.is_some_and(|limit| self.workers.queue_len() >= limit.0) && !self.is_failing {
             self.start_outage(env);
+            env.headline = Some(message::OUT_OF_MEMORY);
         }
         let errors = server.map_or(0, |server| server.errors.0);
         if self.is_failing || errors > 0 && env.rng(ERROR, &task.request).bernoulli(errors) {
@@ -249,6 +282,7 @@ impl Machine {
     }
 
     pub fn on_timer(&mut self, timer: Timer, env: &mut Env<'_, '_>) {
+        env.cx.because(timer.rule());
         let Some(id) = env.agenda.pop(timer) else { return };
         match timer {
             Timer::Work | Timer::Io => self.workers.on_timer(timer, id, env),
@@ -262,6 +296,14 @@ impl Machine {
     }
 
     pub fn on_operation(&mut self, id: OpId, op: &Op, env: &mut Env<'_, '_>) {
+        env.cx.because(match op {
+            Op::Send(_) => message::ARRIVE,
+            Op::Stop => message::STOP,
+            Op::Take => message::ROUTE,
+            Op::Flush => message::FLUSH,
+            Op::Fail | Op::Outage => message::FAIL,
+            Op::Recover => message::RECOVER,
+        });
         match (op, &mut self.role) {
             (Op::Send(count), Role::Clients(clients)) => {
                 return clients.ask(id, *count, &mut self.caller, env);
@@ -270,6 +312,7 @@ impl Machine {
             (Op::Flush, Role::Cache(cache)) => cache.flush(),
             (Op::Take, _) => env.system.callers(env.index).for_each(|node| env.cx.send(node, Msg::RouteHere)),
             (Op::Fail, _) => self.fail(env),
+            (Op::Outage, _) => self.start_outage(env),
             (Op::Recover, _) => self.recover(env),
             _ => return env.cx.reply(id, Response::Refused),
         }
@@ -279,6 +322,7 @@ impl Machine {
     /// Rejects every request until [`Machine::recover`], starting with those in the queue.
     fn fail(&mut self, env: &mut Env<'_, '_>) {
         self.is_failing = true;
+        env.record(|history, now| history.outages.update(true, now));
         self.workers.reject_queue(env);
         if let Role::Service(service) = &mut self.role {
             service.forget_sessions();
@@ -300,7 +344,7 @@ impl Machine {
     fn recover(&mut self, env: &mut Env<'_, '_>) {
         if std::mem::take(&mut self.is_failing) {
             env.agenda.clear(Timer::Recover);
-            env.cx.because(message::RECOVER);
+            env.record(|history, now| history.outages.update(false, now));
             schedule_outage(env);
         }
     }
@@ -352,7 +396,9 @@ pub struct Node {
     pub(crate) gauges: Gauges,
     /// The time of the last event.
     #[serde(skip)]
-    now: Time,
+    pub(crate) now: Time,
+    #[serde(skip)]
+    pub(crate) history: Option<Box<History>>,
     /// The observations of the current event, until [`Protocol::update_ghost`] takes them.
     #[serde(skip)]
     observations: RefCell<Vec<Observation>>,
@@ -367,13 +413,21 @@ impl Hash for Node {
 impl Node {
     pub(crate) fn new(disk: Option<Durable>, cx: &mut Cx<'_, Node>) -> Node {
         let (mut agenda, mut observations) = (Agenda::default(), vec![Observation::Boot]);
-        let env = &mut Env::new(cx, &mut agenda, &mut observations);
+        let history = cx.params().has_figures.then(|| Box::new(History::new(cx.monotonic_time())));
+        let env = &mut Env::new(cx, &mut agenda, &mut observations, None);
         let (role, caller) = (Role::boot(disk, env), Caller::boot(env));
         schedule_outage(env);
         let machine = Machine { role, workers: Workers::default(), caller, is_failing: false };
         let observations = RefCell::new(observations);
-        let mut node =
-            Node { id: cx.me(), machine, agenda, gauges: Gauges::default(), now: Time::ZERO, observations };
+        let mut node = Node {
+            id: cx.me(),
+            machine,
+            agenda,
+            gauges: Gauges::default(),
+            now: Time::ZERO,
+            history,
+            observations,
+        };
         node.handle(cx, |_, _| {});
         node
     }
@@ -383,9 +437,13 @@ impl Node {
         cx: &mut Cx<'_, Node>,
         handler: impl FnOnce(&mut Machine, &mut Env<'_, '_>),
     ) {
-        let env = &mut Env::new(cx, &mut self.agenda, self.observations.get_mut());
+        let env =
+            &mut Env::new(cx, &mut self.agenda, self.observations.get_mut(), self.history.as_deref_mut());
         handler(&mut self.machine, env);
         (self.gauges, self.now) = (self.machine.settle(env), env.now);
+        if let Some(rule) = env.headline {
+            cx.because(rule);
+        }
         self.agenda.arm(cx);
     }
 

@@ -1,104 +1,32 @@
-//! The [`Protocol`] that runs a system, and the knobs that carry its file into links and scripts.
+//! The [`Protocol`] that runs a system.
 
 use std::rc::Rc;
 
 use faultline_model::prelude::*;
 use faultline_model::{KnobError, Params};
 use faultline_sim::{Scenario, Setup, World};
-use serde::Serializer;
 
+use crate::file::Network;
 use crate::ghost::{Ghost, MAX_HELD};
 use crate::message::{Msg, Op, RULES, Timer};
 use crate::node::{Durable, Node};
-use crate::{EXAMPLE, System};
+use crate::{Config, System};
 
 /// The protocol's identifier in scenarios and links.
-pub const SLUG: &str = "system";
-
-/// The knobs: a system file, and the settings that have been changed since.
-#[derive(Clone, Debug)]
-pub struct Config {
-    source: Rc<str>,
-    /// Assignments in the order that they were made, with only the latest for each path.
-    changes: Vec<String>,
-    pub(crate) system: Rc<System>,
-}
+pub const SLUG: &str = "service";
 
 impl System {
     /// Returns a scenario that runs this system. Its faults are separate; see [`System::plan`].
     pub fn scenario(&self, seed: u64) -> Scenario {
-        let overrides = vec![("system".to_owned(), self.file.to_yaml())];
+        let overrides = [("system", self.file.to_flow()), ("figures", "off".to_owned())];
+        let overrides = overrides.map(|(knob, value)| (knob.to_owned(), value)).to_vec();
         Scenario { protocol: SLUG.to_owned(), lesson: None, nodes: 0, seed, overrides }
     }
 
     /// Boots the system's nodes.
     pub fn world(&self, seed: u64) -> World<Node> {
-        let params =
-            Config { source: self.file.to_yaml().into(), changes: vec![], system: Rc::new(self.clone()) };
+        let params = Config::without_figures(self.clone());
         World::new(Setup { cast: self.cast(), params, environment: Node::environment(), seed })
-    }
-}
-
-impl Default for Config {
-    fn default() -> Config {
-        let system = Rc::new(System::parse(EXAMPLE).expect("the example is valid"));
-        Config { source: EXAMPLE.into(), changes: vec![], system }
-    }
-}
-
-impl PartialEq for Config {
-    fn eq(&self, other: &Config) -> bool {
-        self.system.file == other.system.file
-    }
-}
-
-impl Serialize for Config {
-    fn serialize<S: Serializer>(&self, serializer: S) -> Result<S::Ok, S::Error> {
-        serializer.collect_map(Config::knobs().iter().map(|knob| (knob.name, self.get(knob.name))))
-    }
-}
-
-impl Params for Config {
-    fn knobs() -> &'static [Knob] {
-        const fn knob(name: &'static str, description: &'static str) -> Knob {
-            Knob { name, description, group: "", kind: KnobKind::StringList }
-        }
-        const KNOBS: &[Knob] = &[
-            knob("system", "The system file, in YAML."),
-            knob("set", "Settings to change, as in `web.cores=4|users.rate=500`. Earlier changes remain."),
-        ];
-        KNOBS
-    }
-
-    fn get(&self, name: &str) -> Option<String> {
-        match name {
-            "system" => Some(self.source.to_string()),
-            "set" => Some(self.changes.join("|")),
-            _ => None,
-        }
-    }
-
-    fn set(&mut self, name: &str, text: &str) -> Result<(), KnobError> {
-        let invalid = |error: crate::FileError| KnobError::InvalidValue {
-            name: name.to_owned(),
-            text: text.chars().take(60).collect(),
-            expected: error.to_string(),
-        };
-        match name {
-            "system" => {
-                let system = Rc::new(System::parse(text).map_err(invalid)?);
-                *self = Config { source: text.into(), changes: vec![], system };
-            }
-            "set" => {
-                for assignment in text.split('|').filter(|assignment| !assignment.is_empty()) {
-                    self.system = Rc::new(self.system.with_live(assignment).map_err(invalid)?);
-                    self.changes.retain(|earlier| earlier.split('=').next() != assignment.split('=').next());
-                    self.changes.push(assignment.to_owned());
-                }
-            }
-            _ => return Err(Config::unknown_knob(name)),
-        }
-        Ok(())
     }
 }
 
@@ -113,21 +41,31 @@ impl Protocol for Node {
 
     const METADATA: Metadata = Metadata {
         slug: SLUG,
-        name: "Your own system",
-        claim: "Runs the services, caches, queues and databases that a file describes.",
+        name: "Service under load",
+        claim: "Every request gets a reply, as long as capacity exceeds demand.",
         source: "Kleinrock: Queueing Systems. 1975. Beyer et al.: Site Reliability Engineering. 2016.",
         default_servers: 1,
         rules: RULES,
     };
 
-    const LIVE_KNOBS: &'static [&'static str] = &["set"];
+    /// Any setting can change, or the whole system at once, as long as its structure stays the same.
+    fn tune(config: &Config, knob: &str, value: &str) -> Option<Result<Config, KnobError>> {
+        let mut tuned = config.clone();
+        match tuned.set(knob, value) {
+            Err(KnobError::Unknown { .. }) => None,
+            Err(error) => Some(Err(error)),
+            Ok(()) => {
+                (knob != "figures" && config.system.has_same_structure(&tuned.system)).then_some(Ok(tuned))
+            }
+        }
+    }
 
     fn cast(config: &Config, _: usize) -> Cast {
         config.system.cast()
     }
 
     fn environment() -> Environment {
-        Environment { fifo: true, ..Environment::default() }
+        Environment { latency: Network::default().latency.0, fifo: true, ..Environment::default() }
     }
 
     fn allows_link(config: &Config, from: NodeId, to: NodeId) -> bool {
@@ -141,7 +79,12 @@ impl Protocol for Node {
     }
 
     fn latency(config: &Config, from: NodeId, to: NodeId) -> Option<Latency> {
-        Some(config.system.latency(from, to))
+        // Where the file leaves the latency at its default, the environment's knob decides.
+        Some(config.system.latency(from, to)).filter(|&latency| latency != Network::default().latency.0)
+    }
+
+    fn deadline(msg: &Msg) -> Option<Time> {
+        if let Msg::Request(request) = msg { request.deadline } else { None }
     }
 
     fn boot(disk: Option<Durable>, cx: &mut Cx<'_, Node>) -> Node {
@@ -168,11 +111,17 @@ impl Protocol for Node {
         let require = Property::<Node>::always;
         vec![
             require(
+                "accounted",
+                "Every request is counted as pending, succeeded or failed",
+                "Kleinrock 1975, ch. 1",
+                check_accounting,
+            ),
+            require(
                 "bounded-backlog",
                 "The work in progress stays within the limit",
                 "SRE ch. 22",
                 |global| {
-                    let reason = || format!("more than {MAX_HELD} requests are in progress at once");
+                    let reason = || tr!("More than {limit} requests have piled up", limit = MAX_HELD);
                     if global.ghost.is_over_limit() { violation(reason(), &[]) } else { Ok(()) }
                 },
             )
@@ -183,9 +132,33 @@ impl Protocol for Node {
                 "Kleppmann 2017, ch. 5",
                 |global| match global.ghost.audit.lost_writes {
                     0 => Ok(()),
-                    count => violation(format!("acknowledged writes lost: {count}"), &[]),
+                    count => violation(
+                        trn!("{n} acknowledged write is lost", "{n} acknowledged writes are lost", count),
+                        &[],
+                    ),
+                },
+            ),
+            Property::eventually(
+                "all-succeed",
+                "Every request eventually succeeds",
+                "SRE ch. 22",
+                |global| match global.ghost.totals.failed {
+                    0 => Ok(()),
+                    count => violation(trn!("{n} request failed", "{n} requests failed", count), &[]),
                 },
             ),
         ]
     }
+}
+
+/// Checks that each client that keeps a history has an outcome or an open call for every request it has sent.
+fn check_accounting(global: &GlobalState<'_, Node>) -> Verdict {
+    // Clients are the first nodes.
+    for (id, node, _) in global.nodes().take_while(|(id, ..)| global.cast.role(*id) == "clients") {
+        let Some(tally) = node.history.as_ref().map(|history| history.tally) else { break };
+        if tally.requests != tally.succeeded + tally.failed + u64::from(node.gauges.pending) {
+            return violation(tr!("{node} has lost track of a request", node = global.name(id)), &[id]);
+        }
+    }
+    Ok(())
 }

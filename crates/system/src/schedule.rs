@@ -63,10 +63,9 @@ impl System {
         };
         if set.is_some() {
             self.with_live(target)?;
-            let path = split_assignment(target)?.0;
-            let tune = |assignment| Act::Tune("set".to_owned(), assignment);
-            let undo = self.file.get(path).map(|value| tune(format!("{path}={value}")));
-            return Ok(vec![(tune(target.clone()), undo)]);
+            let (path, value) = split_assignment(target)?;
+            let tune = |value| Act::Tune(path.to_owned(), value);
+            return Ok(vec![(tune(value.to_owned()), self.file.get(path).map(tune))]);
         }
         let nodes = self.targets(target)?;
         if isolate.is_some() {

@@ -5,16 +5,22 @@ use std::collections::VecDeque;
 use faultline_model::{Duration, Time};
 use faultline_sim::{Action, AnyWorld, World};
 
-use crate::ghost::{MAX_HELD, Usage};
+use crate::ghost::{Counter, Ghost, MAX_HELD, Usage};
 use crate::report::{Report, usage};
 use crate::{Node, System};
 
 /// The number of events at which a run stops.
 const MAX_EVENTS: u32 = 500_000_000;
+/// The number of events by which a run can be ahead of the pace that would just reach [`MAX_EVENTS`]. Otherwise, a loop
+/// in which hardly any time passes would run for minutes before it stopped.
+const MAX_EVENTS_AHEAD: u32 = 2_000_000;
+/// The number of retries for each request at which a run stops, once it has had [`MIN_STORM`] in all.
+const MAX_RETRIES_PER_REQUEST: u64 = 1_000;
+const MIN_STORM: u64 = 250_000;
 /// The number of undelivered messages at which a run stops. Nothing may be waiting for them any more.
 const MAX_MESSAGES: u32 = 500_000;
-/// Counting messages takes time linear in their number, so it's done less often than the other checks.
-const EVENTS_PER_MESSAGE_COUNT: u32 = 1_000;
+/// Counting messages and retries takes linear time, so it's done less often than the other checks.
+const EVENTS_PER_COUNT: u32 = 1_000;
 /// The time that requests have to finish once the traffic has stopped.
 const DRAIN: Duration = Duration::secs(30);
 /// The number of events between checks of the limits. One event can start thousands of calls.
@@ -48,8 +54,10 @@ pub struct Simulation {
     baseline: Vec<Usage>,
     /// Each node's usage from then to the end of the traffic, once that has come.
     measured: Option<Vec<Usage>>,
-    /// The event at which the undelivered messages are next counted.
-    next_message_count: u32,
+    /// The event at which the undelivered messages and the retries are next counted.
+    next_count: u32,
+    /// The length of the traffic.
+    duration: Duration,
 }
 
 impl Simulation {
@@ -67,7 +75,8 @@ impl Simulation {
             milestones: milestones.into(),
             baseline: vec![],
             measured: None,
-            next_message_count: 0,
+            next_count: 0,
+            duration: system.file.duration.0,
         }
     }
 
@@ -91,11 +100,21 @@ impl Simulation {
         if self.world.observe(|state| state.ghost.is_over_limit()) {
             return Some(format!("more than {MAX_HELD} requests were in progress at once"));
         }
-        if events >= self.next_message_count {
-            self.next_message_count = events + EVENTS_PER_MESSAGE_COUNT;
+        if events >= self.next_count {
+            self.next_count = events + EVENTS_PER_COUNT;
             let load = self.world.load();
             if load.in_flight + load.queued_inputs > MAX_MESSAGES {
                 return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
+            }
+            if self.world.observe(|state| is_retry_storm(state.ghost)) {
+                return Some(format!(
+                    "there were more than {MAX_RETRIES_PER_REQUEST} retries for each request"
+                ));
+            }
+            let paced = u64::from(MAX_EVENTS) * self.world.now().0.min(self.duration.0).div_ceil(1_000)
+                / self.duration.0.div_ceil(1_000);
+            if u64::from(events) > paced + u64::from(MAX_EVENTS_AHEAD) {
+                return Some(format!("it was on course to take more than {MAX_EVENTS} events"));
             }
         }
         (events >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
@@ -141,4 +160,10 @@ impl Simulation {
         totals.iter_mut().zip(&self.baseline).for_each(|(total, baseline)| *total = total.since(baseline));
         totals
     }
+}
+
+fn is_retry_storm(ghost: &Ghost) -> bool {
+    let retries: u64 = ghost.meters.iter().map(|meter| meter.counted(Counter::Retries)).sum();
+    let requests: u64 = ghost.windows.iter().map(|window| window.requests).sum();
+    retries > MIN_STORM.max(MAX_RETRIES_PER_REQUEST * requests)
 }

@@ -40,6 +40,9 @@ pub fn sweep(system: &System, range: &str, seed: u64) -> Result<Sweep, FileError
     let (from, to, unit) = parse_range(range)
         .ok_or_else(|| FileError::new("expected two whole numbers with the same unit, as in `100..5000`"))?;
     let label = |value: i64| format!("{value}{unit}");
+    let at = |value: i64| system.with(&format!("{setting}={}", label(value)));
+    // An invalid end is reported before any time is spent on runs.
+    at(to)?;
     let mut runs: Vec<(i64, Report)> = vec![];
     let (mut met, mut missed) = (None, None);
     for step in 0..=STEPS + i64::from(BISECTIONS) {
@@ -49,7 +52,7 @@ pub fn sweep(system: &System, range: &str, seed: u64) -> Result<Sweep, FileError
             _ => break,
         };
         if runs.iter().all(|(tried, _)| *tried != value) {
-            let report = simulate(&system.with(&format!("{setting}={}", label(value)))?, seed);
+            let report = simulate(&at(value)?, seed);
             *(if report.passed { &mut met } else { &mut missed }) = Some(value);
             runs.push((value, report));
         }
@@ -90,6 +93,13 @@ impl fmt::Display for Sweep {
             .as_ref()
             .filter(|it| it.is_saturated)
             .map(|it| format!(", where {}", it.reason));
-        writeln!(f, "\nAn objective is first missed at {setting}={value}{}.", reason.unwrap_or_default())
+        writeln!(f, "\nAn objective is first missed at {setting}={value}{}.", reason.unwrap_or_default())?;
+        if self.last_met.is_none() {
+            writeln!(
+                f,
+                "Start the range at a value that meets the objectives. It can count down, as in `10..1`."
+            )?;
+        }
+        Ok(())
     }
 }

@@ -203,7 +203,9 @@ impl System {
     pub(crate) fn with_live(&self, assignment: &str) -> Result<System, FileError> {
         let (path, value) = split_assignment(assignment)?;
         let changed = System::resolve(self.file.with(path, value)?)?;
-        if !self.has_same_structure(&changed) {
+        let is_about_run =
+            ["duration", "faults", "objectives"].iter().any(|&key| path.split('.').next() == Some(key));
+        if is_about_run || !self.has_same_structure(&changed) {
             return Err(FileError::new(format!("`{path}` can't change during a run")));
         }
         Ok(changed)
@@ -223,6 +225,8 @@ impl System {
         };
         self.machines == other.machines
             && self.types == other.types
+            // A request must be measured when it ends exactly if it was when it started.
+            && self.file.warmup == other.file.warmup
             && self.components.iter().map(outline).eq(other.components.iter().map(outline))
     }
 
@@ -232,7 +236,7 @@ impl System {
     }
 
     /// Checks everything but the schedule, which itself needs to resolve the settings that it changes.
-    fn resolve(file: SystemFile) -> Result<System, FileError> {
+    pub(crate) fn resolve(file: SystemFile) -> Result<System, FileError> {
         let mut components = declared_components(&file)?;
         link(&mut components)?;
         let depths = depths(&components)?;
@@ -250,6 +254,7 @@ impl System {
         system.check_settings()?;
         system.check_amplification()?;
         system.place_machines()?;
+        system.check_memory()?;
         Ok(system)
     }
 

@@ -148,7 +148,7 @@ fn zero_length_run_has_one_window() {
 
 #[test]
 fn duration_metrics_come_first_with_percentiles() {
-    let overrides = vec![("arrival-interval".to_owned(), "exponential 10ms".to_owned())];
+    let overrides = vec![("users.rate".to_owned(), "100".to_owned())];
     let scenario = Scenario { protocol: "service".to_owned(), seed: 1, overrides, ..Scenario::default() };
     let mut timeline = Timeline::new(scenario.clone(), catalog::build(&scenario).unwrap());
     (0..400).for_each(|_| assert!(timeline.step().is_some()));

@@ -1,6 +1,6 @@
 //! The sandbox's settings, which restart the run.
 
-use faultline_catalog::{KnobInfo, ProtocolInfo};
+use faultline_catalog::{self as catalog, KnobInfo, ProtocolInfo};
 use faultline_model::{Kind, KnobKind};
 use faultline_sim::Scenario;
 
@@ -12,12 +12,16 @@ use crate::widgets::Icon;
 /// Renders the controls for the run's seed, cluster size and knobs.
 #[component]
 pub fn Knobs(sandbox: Sandbox, info: ProtocolInfo) -> impl IntoView {
+    let scenario = untrack(|| use_session().scenario()).unwrap_or_default();
+    // A system has a knob for each of its settings, including the number of each component's machines.
+    let is_system = info.knobs.iter().any(|info| info.knob.name.contains('.'));
+    let own = catalog::describe_scenario(&scenario).ok().filter(|own| is_system && own.slug == info.slug);
+    let info = own.unwrap_or(info);
     let (protocol_knobs, environment_knobs): (Vec<KnobInfo>, Vec<KnobInfo>) =
         info.knobs.into_iter().partition(|knob| !knob.environment);
     let (rules, parameters): (Vec<KnobInfo>, Vec<KnobInfo>) =
         protocol_knobs.into_iter().partition(|knob| matches!(knob.knob.kind, KnobKind::Rule { .. }));
-    let overrides =
-        untrack(|| use_session().scenario()).map(|scenario| scenario.overrides).unwrap_or_default();
+    let overrides = scenario.overrides;
     let group = |name: &'static str, open: bool, knobs: Vec<KnobInfo>| {
         // Expand any group in which the loaded run overrides a knob.
         let open = open || knobs.iter().any(|info| overrides.iter().any(|(name, _)| name == info.knob.name));
@@ -39,7 +43,7 @@ pub fn Knobs(sandbox: Sandbox, info: ProtocolInfo) -> impl IntoView {
         <section class="sandbox" aria-label=tr!("Knobs")>
             <h2>{tr!("Knobs")}</h2>
             <SeedField sandbox/>
-            <NodesField sandbox/>
+            {(!is_system).then(|| view! { <NodesField sandbox/> })}
             <RestartNotice sandbox/>
             {group(msg!("Protocol rules"), true, rules)}
             {groups.collect_view()}
@@ -198,8 +202,11 @@ fn text_field(
     }
 }
 
-/// Converts a knob name such as "election-min" to a label such as "Election min".
+/// Converts a knob name such as "election-min" to a label such as "Election min". A path is its own label.
 fn knob_label(name: &str) -> String {
+    if name.contains('.') {
+        return name.to_owned();
+    }
     let mut label = name.replace('-', " ");
     if let Some(first) = label.get(..1) {
         let upper = first.to_uppercase();

@@ -64,7 +64,7 @@ impl Messages {
             messages.scan(file, tokens);
         }
         for protocol in protocols()? {
-            let file = format!("crates/protocols/src/{}.rs", protocol.slug.replace('-', "_"));
+            let file = super::reference::source_file(protocol.slug);
             let rules = protocol.rules.iter().map(|rule| rule.sentence);
             let properties = protocol.properties.iter().map(|property| property.sentence);
             let operations =
@@ -74,7 +74,8 @@ impl Messages {
             {
                 messages.add(&file, text);
             }
-            for info in &protocol.knobs {
+            // A path into a system is never translated, and its description is marked in the source.
+            for info in protocol.knobs.iter().filter(|info| !info.knob.name.contains('.')) {
                 let file = if info.environment { "crates/model/src/environment.rs" } else { &file };
                 // The sandbox labels a knob such as `election-min` as "Election min".
                 let mut label = info.knob.name.replace('-', " ");

@@ -80,8 +80,12 @@ pub fn messages(slug: &str) -> Result<Vec<[String; 3]>> {
     Ok(message_enum(slug)?.variants.iter().map(message_row).collect())
 }
 
-fn source_file(slug: &str) -> String {
-    format!("crates/protocols/src/{}.rs", slug.replace('-', "_"))
+/// Returns the file that declares a protocol's messages, operations and rules.
+pub fn source_file(slug: &str) -> String {
+    match slug {
+        "service" => "crates/system/src/message.rs".to_owned(),
+        _ => format!("crates/protocols/src/{}.rs", slug.replace('-', "_")),
+    }
 }
 
 /// Returns the doc comment of the operation that `code` declares with `example`, or nothing if it has none.

@@ -28,7 +28,7 @@ pub(super) fn collect(text: &str, draft: &Draft) -> Vec<Vocabulary> {
 }
 
 fn describe(scenario: &Scenario, first_line: usize) -> Option<Vocabulary> {
-    let (info, mut world) = (catalog::describe(&scenario.protocol).ok()?, catalog::build(scenario).ok()?);
+    let (info, mut world) = (catalog::describe_scenario(scenario).ok()?, catalog::build(scenario).ok()?);
     let knobs = |environment: bool| {
         let knobs = info.knobs.iter().filter(|info| info.environment == environment);
         knobs.map(|info| Entry::new(info.knob.name, &info.default, info.knob.description)).collect()

@@ -65,7 +65,8 @@ fn check_continuity(lesson: &Lesson, index: usize) -> Result<String, String> {
         );
     }
     let look = |casting: &crate::Casting, node: &Node| {
-        let parts = casting.parts.iter().filter(|(key, _)| *key == node.key || key == node.group);
+        let parts =
+            casting.parts.iter().filter(|(key, _)| crate::Casting::selects(key, &node.key, node.group));
         parts.rev().find_map(|(_, part)| part.color)
     };
     let is_recolored = |node: &&Node| {

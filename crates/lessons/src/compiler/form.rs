@@ -3,7 +3,7 @@
 //!
 //! Field names are the keys of the lesson format, and doc comments end up in the published JSON Schemas.
 
-/// Declares the form of a block that describes a run. All such blocks take the same four settings.
+/// Declares the form of a block that describes a run. All such blocks take the same five settings.
 ///
 /// `#[serde(flatten)]` would be simpler, but it loses error locations and can't reject unknown keys.
 macro_rules! run_form {
@@ -19,16 +19,18 @@ macro_rules! run_form {
             nodes: Option<u16>,
             /// Overrides the seed.
             seed: Option<u64>,
+            /// Replaces the system that the `service` protocol runs.
+            system: Option<$crate::compiler::form::SystemForm>,
             /// Knobs that differ from those of the enclosing step or lesson.
             #[serde(default)]
-            set: OrderedMap,
+            set: $crate::compiler::form::KnobsForm,
             $($fields)*
         }
 
         impl $name {
             /// Returns the run's overrides of the enclosing scenario.
             pub fn settings(&self) -> crate::Settings {
-                let (protocol, set) = (self.protocol.clone(), self.set.0.clone());
+                let (protocol, set) = (self.protocol.clone(), self.set.after(self.system.as_ref()));
                 crate::Settings { protocol, nodes: self.nodes, seed: self.seed, set }
             }
         }
@@ -51,7 +53,7 @@ pub(super) use self::scene::{
     ChartForm, DialForm, FollowUpForm, MapForm, NoteForm, NotesForm, OrderForm, OutcomeForm, OutcomeRuleForm,
     UntilForm,
 };
-pub(super) use self::values::{OrderedMap, SpannedMap, SpannedText};
+pub(super) use self::values::{KnobsForm, OrderedMap, SpannedMap, SpannedText, SystemForm};
 use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
 
 /// The front matter, between two `---` lines.
@@ -87,9 +89,11 @@ pub(super) struct FrontMatter {
     pub nodes: u16,
     /// The default seed for all runs.
     pub seed: u64,
+    /// The system that the `service` protocol runs, written as in a system file.
+    pub system: Option<SystemForm>,
     /// Knobs that differ from their defaults.
     #[serde(default)]
-    pub set: OrderedMap,
+    pub set: KnobsForm,
     /// The arrangement of nodes on the stage.
     pub layout: Arrangement,
     /// The appearance of nodes, by name or by role, such as `{acceptor: {drawing: server, color: slate}}`.
@@ -368,6 +372,21 @@ pub(super) struct SummaryForm {
     pub omits: SpannedText,
 }
 
+/// The `postmortem` block: the page that closes an outage, in place of a `summary`.
+#[derive(Debug, Deserialize)]
+#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[serde(deny_unknown_fields)]
+pub(super) struct PostmortemForm {
+    /// The real events in order, as plain text under their times.
+    pub timeline: OrderedMap,
+    /// The harm that the outage did.
+    pub impact: SpannedText,
+    /// The changes that the operator announced afterward.
+    pub changes: SpannedText,
+    /// The ways in which the model differs from what happened, one Markdown paragraph each.
+    pub differences: Vec<SpannedText>,
+}
+
 /// The `quiz` block: one quiz question.
 #[derive(Debug, Deserialize)]
 #[cfg_attr(feature = "site", derive(JsonSchema))]
@@ -448,6 +467,7 @@ pub fn schema() -> serde_json::Value {
         "repair": RepairForm,
         "playground": PlaygroundForm,
         "summary": SummaryForm,
+        "postmortem": PostmortemForm,
         "contrast": ContrastForm,
         "goal": GoalForm,
         "quiz": QuizForm,

@@ -126,7 +126,7 @@ fn to_lesson(context: &BlockContext<'_>, front: FrontMatter) -> Lesson {
         protocol: front.protocol,
         nodes: front.nodes,
         seed: front.seed,
-        set: name_settings(front.names).into_iter().chain(front.set.0).collect(),
+        set: name_settings(front.names).into_iter().chain(front.set.after(front.system.as_ref())).collect(),
         layout: front.layout,
         casting: Casting { clocks, ..presentation.casting.with(&own) },
         keywords: front.keywords,

@@ -1,11 +1,11 @@
 //! Name resolution for a complete lesson: every node, role, observable,
 //! rule and property that the lesson names must exist.
 
-use std::collections::BTreeSet;
 use std::ops::Range;
 
 use faultline_catalog::{self as catalog, ProtocolInfo};
 use faultline_model::{Cast, Member};
+use faultline_scene::Casting;
 
 use super::error::{CompileResult, Diagnostic};
 use super::lower::BlockContext;
@@ -126,7 +126,7 @@ impl Resolver<'_> {
             Name::CastKey(key) => {
                 let roles = self.members().map(|member| member.role);
                 let known: Vec<&str> = roles.chain(self.members().map(|member| &*member.name)).collect();
-                if known.contains(&key.as_str()) {
+                if self.members().any(|member| Casting::selects(key, &member.name, member.role)) {
                     Ok(())
                 } else {
                     fail(&unknown("role or node", key, &known))
@@ -222,8 +222,8 @@ impl Resolver<'_> {
         span: &Range<usize>,
         list: fn(ProtocolInfo) -> Vec<&'static str>,
     ) -> CompileResult<()> {
-        let slugs: BTreeSet<&str> = self.systems.iter().map(|system| &*system.scenario.protocol).collect();
-        let known: Vec<&str> = slugs.into_iter().flat_map(catalog::describe).flat_map(list).collect();
+        let infos = self.systems.iter().flat_map(|system| catalog::describe_scenario(&system.scenario));
+        let known: Vec<&str> = infos.flat_map(list).collect();
         if known.contains(&name) {
             Ok(())
         } else {
@@ -238,7 +238,8 @@ impl Resolver<'_> {
             None => (&self.lesson.layout, self.lesson.casting.clone()),
         };
         let is_visible = |member: &&Member| {
-            let parts = casting.parts.iter().filter(|(key, _)| *key == member.name || key == member.role);
+            let parts =
+                casting.parts.iter().filter(|(key, _)| Casting::selects(key, &member.name, member.role));
             parts.rev().find_map(|(_, part)| part.hidden) != Some(true)
         };
         let cast = self.main_cast();

@@ -407,3 +407,30 @@ fn validates_links_and_locations() {
         assert!(error.starts_with("a.md:11:") && error.contains(expected), "{error}");
     }
 }
+
+#[test]
+fn a_system_is_replaced_whole_and_changed_by_path() {
+    let system =
+        "system: { clients: { users: { calls: [{ to: web }] } }, services: { web: { instances: 2 } } }";
+    let with = |front: &str, stage: &str| {
+        let text = file(&format!("## One\n\n```stage\n{stage}\n```\n"));
+        compile("a.md", &text.replace("protocol: raft", &format!("protocol: service\n{system}\n{front}")))
+    };
+    let machines = |stage: &str| {
+        let lesson = with("set: { web.instances: 3 }\ncast: { web: { color: teal } }", stage).unwrap();
+        faultline_catalog::cast(&lesson.scenario(&lesson.settings_at(0))).unwrap().len()
+    };
+    assert_eq!(machines("seed: 2"), 4);
+    assert_eq!(machines(system), 3);
+    assert_eq!(machines("set: { databases.db: { time: 1ms }, web.calls: [{ to: db, timeout: null }] }"), 5);
+    with("knobs: [users.calls.web.retries]", "seed: 2").unwrap();
+    for (front, stage, line, expected) in [
+        ("knobs: [db.time]", "seed: 2", 10, "users.rate"),
+        ("cast: { we: { color: teal } }", "seed: 2", 10, "web-1"),
+        ("set: { web.coars: 2 }", "seed: 2", 10, "`cores`"),
+        ("", &system.replace("to: web", "to: db"), 18, "unknown component `db`"),
+    ] {
+        let error = with(front, stage).unwrap_err().to_string();
+        assert!(error.starts_with(&format!("a.md:{line}:")) && error.contains(expected), "{error}");
+    }
+}

@@ -43,6 +43,11 @@ impl Validator<'_> {
                 let types = rule.as_array().cloned().unwrap_or_else(|| vec![rule.clone()]);
                 require(types.iter().any(|name| has_type(value, name.as_str().expect("a type"))), "of type")
             }
+            "pattern" => {
+                let pattern =
+                    regex_lite::Regex::new(rule.as_str().expect("a pattern")).expect("a valid pattern");
+                require(value.as_str().is_none_or(|text| pattern.is_match(text)), "a match for")
+            }
             "const" => require(value == rule, "equal to"),
             "enum" => require(as_list(rule).contains(value), "one of"),
             "minimum" => require(value.as_f64().is_none_or(|number| number >= bound), "at least"),

@@ -1,16 +1,20 @@
 //! The figures of the service, availability and request chain protocols.
 
+use faultline_catalog::definitions::service::Service;
 use faultline_model::{BreakerState, Drawing, Figure, FigureKind, Hue, Lane, ProtocolDisplay, Tint};
 use faultline_protocols::availability::Availability;
 use faultline_protocols::request_chain::RequestChain;
-use faultline_protocols::service::Service;
 use faultline_sim::Timeline;
 use faultline_sim::script::Script;
 
 use crate::golden;
 
-const FAN_OUT: &str = "protocol service\nnodes 3\nset fan-out = 3\nset latency = constant 10us\n";
-const MANUAL: &str = "set arrival-interval = constant 0ms\nset work = constant 100ms\n";
+/// A client that sends requests only when asked to, and a server that takes 100 ms.
+const SERVER: &str = "protocol service\nset latency = constant 10us\n\
+    set system = {clients: {users: {arrivals: even, calls: [{to: web}]}}, services: {web: {time: 100ms}}}\n";
+const DATABASE: &str = "protocol service\nset latency = constant 1ms\n\
+    set system = {clients: {users: {calls: [{to: db}]}}, databases: {db: {time: 3ms}}}\n";
+const FAN_OUT: &str = "set web.instances = 3\nset users.calls.web.fan-out = 3\n";
 
 pub fn run<P: ProtocolDisplay>(text: &str) -> Timeline {
     let script = Script::parse(text).unwrap();
@@ -38,7 +42,8 @@ fn red_tiles(lane: &Lane) -> Vec<u64> {
 
 #[test]
 fn the_star_shows_only_the_latest_request() {
-    let text = format!("{FAN_OUT}{MANUAL}invoke C1 ask 1\nrun 1s\nslow S2 1000%\ninvoke C1 ask 1\nrun 2s");
+    let text =
+        format!("{SERVER}{FAN_OUT}invoke users ask 1\nrun 1s\nslow web-2 1000%\ninvoke users ask 1\nrun 2s");
     let Figure::Network(star) = figure::<Service>(&text, FigureKind::Network) else {
         panic!("expected a star")
     };
@@ -49,7 +54,7 @@ fn the_star_shows_only_the_latest_request() {
 #[test]
 fn a_hedged_request_is_drawn_under_the_call_that_it_races() {
     let text = format!(
-        "{FAN_OUT}{MANUAL}set workers = 2\nset hedge-after = 200ms\nslow S1 1000%\ninvoke C1 ask 1\nrun 2s"
+        "{SERVER}{FAN_OUT}set web.cores = 2\nset users.calls.web.hedge-after = 200ms\nslow web-1 1000%\ninvoke users ask 1\nrun 2s"
     );
     let lanes = lanes::<Service>(&text);
     assert_eq!(first_labels(&lanes), ["300 ms", "abandoned", "100 ms", "100 ms", "100 ms"]);
@@ -59,8 +64,8 @@ fn a_hedged_request_is_drawn_under_the_call_that_it_races() {
 
 #[test]
 fn a_long_queue_counts_only_requests_past_their_deadline_as_expired() {
-    let load = "set arrival-interval = constant 10ms\nset timeout = 1s\nset retries = 0\n";
-    let text = format!("protocol service\nnodes 1\nset latency = constant 10us\n{load}pause S1\nrun 3005ms");
+    let load = "set users.rate = 100\nset users.calls.web.timeout = 1s\n";
+    let text = format!("{SERVER}{load}pause web\nrun 3005ms");
     let view = run::<Service>(&text).world().view();
     let mut cells = view.nodes.iter().flat_map(|node| &node.cells);
     let queue = cells.find(|cell| cell.label == "queue").unwrap();
@@ -69,20 +74,24 @@ fn a_long_queue_counts_only_requests_past_their_deadline_as_expired() {
 
 #[test]
 fn a_queued_retry_keeps_its_color() {
-    let setup = "protocol service\nnodes 1\nset timeout = 1s\nset retries = 1\nset order = newest\n";
-    let text = format!("{setup}{MANUAL}pause S1\ninvoke C1 ask 1\nrun 1500ms\ninvoke C1 ask 1\nrun 100ms");
-    let view = run::<Service>(&text).world().view();
-    let queue = view.nodes.iter().flat_map(|node| &node.cells).find(|cell| cell.label == "queue").unwrap();
-    assert_eq!(
-        queue.drawing,
-        Drawing::Queue { len: 3, expired: 1, lifo: true, hues: vec![Hue::Blue, Hue::Amber] }
-    );
+    let setup = "set users.calls = [{to: web, timeout: 1s, retries: 1}]\nset web.queue.order = newest\n";
+    let queue = |script: &str| {
+        let text = format!("{SERVER}{setup}{script}invoke users ask 1\nrun 100ms");
+        let cells = run::<Service>(&text).world().view().nodes.into_iter().flat_map(|node| node.cells);
+        cells.into_iter().find(|cell| cell.label == "queue").unwrap().drawing
+    };
+    let expected =
+        |len, expired, hues: &[Hue]| Drawing::Queue { len, expired, lifo: true, hues: hues.to_vec() };
+    let (new, retry, busy) = (Hue::Blue, Hue::Amber, "slow web 10000%\ninvoke users ask 2\nrun 1500ms\n");
+    assert_eq!(queue("pause web\ninvoke users ask 1\nrun 1500ms\n"), expected(3, 1, &[new, retry]));
+    assert_eq!(queue(busy), expected(4, 1, &[new, retry, retry]));
+    assert_eq!(queue(&format!("{busy}pause web\n")), expected(4, 1, &[new, retry, retry]), "both queues");
 }
 
 #[test]
 fn the_worker_timeline_marks_the_time_that_one_worker_would_need() {
-    let server = "set io-wait = 100ms\nset workers = 2\nset cores = 1\nset latency = constant 10us\n";
-    let text = format!("protocol service\nnodes 1\n{MANUAL}{server}invoke C1 ask 4\nrun 1s");
+    let server = "set web.io-wait = 100ms\nset web.workers = 2\n";
+    let text = format!("{SERVER}{server}invoke users ask 4\nrun 1s");
     let Figure::Lanes(figure) = figure::<Service>(&text, FigureKind::Lanes) else { panic!("expected lanes") };
     assert_eq!(first_labels(&figure.lanes), ["core 1", "waiting"], "the workers share one core");
     let end = figure.lanes[1].bars.last().and_then(|bar| bar.end).unwrap();
@@ -103,33 +112,34 @@ fn the_worker_timeline_marks_the_time_that_one_worker_would_need() {
 
 #[test]
 fn the_waits_between_attempts_are_labeled() {
-    let setup = "protocol service\nnodes 1\nset layers = 0\nset database = on\nset retries = 2\nset backoff = 200ms\n";
-    let waiting = lanes::<Service>(&format!("{setup}{MANUAL}invoke D fail\ninvoke C1 ask 1\nrun 150ms"));
+    let setup = "set users.calls = [{to: db, retries: 2, backoff: 200ms}]\n";
+    let waiting =
+        lanes::<Service>(&format!("{DATABASE}{setup}invoke db fail\ninvoke users ask 1\nrun 150ms"));
     assert_eq!(waiting[0].bars[1].end, None, "a wait is drawn while it lasts");
-    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke D fail\ninvoke C1 ask 1\nrun 1s"));
+    let lanes = lanes::<Service>(&format!("{DATABASE}{setup}invoke db fail\ninvoke users ask 1\nrun 1s"));
     let texts: Vec<&str> = lanes[0].bars.iter().map(|bar| bar.card.text.as_str()).collect();
     assert_eq!(texts, ["failed", "200 ms", "failed", "400 ms", "failed"]);
 }
 
 #[test]
 fn a_request_is_queued_until_the_one_before_it_is_answered() {
-    let text = format!("protocol service\nset latency = constant 0ms\n{MANUAL}invoke C1 ask 3\nrun 1s");
+    let text = format!("{SERVER}invoke users ask 3\nrun 1s");
     assert_eq!(first_labels(&lanes::<Service>(&text)[..3]), ["", "100 ms", "200 ms"]);
 }
 
 #[test]
 fn a_failed_servers_load_pushes_the_others_over_their_capacity() {
-    let load =
-        "set arrival-interval = constant 62.5ms\nset work = constant 100ms\nset balancing = round-robin\n";
-    let text = format!("protocol service\nnodes 2\n{load}set memory = 50\nset retries = 1\nrun 2s");
+    let load = "set users.rate = 16\nset users.calls.web.retries = 1\n";
+    let text = format!("{SERVER}{load}set web.instances = 2\nset web.queue.memory = 50\nrun 2s");
     assert!(red_tiles(&lanes::<Service>(&text)[0]).is_empty());
-    assert_eq!(red_tiles(&lanes::<Service>(&format!("{text}\ninvoke S2 fail\nrun 1s"))[0]), [0]);
+    assert_eq!(red_tiles(&lanes::<Service>(&format!("{text}\ninvoke web-2 fail\nrun 1s"))[0]), [0]);
 }
 
 #[test]
 fn percentiles_are_pinned_to_their_tiles() {
-    let load = "set arrival-interval = constant 1s\nset work = constant 100ms\n";
-    let text = format!("{FAN_OUT}{load}run 2500ms\nslow S1 600%\nrun 2s\nslow S1 100%\nrun 96s");
+    let text = format!(
+        "{SERVER}{FAN_OUT}set users.rate = 1\nrun 2500ms\nslow web-1 600%\nrun 2s\nslow web-1 100%\nrun 96s"
+    );
     let lanes = lanes::<Service>(&text);
     let pins: Vec<&str> = lanes.iter().flat_map(|lane| &lane.pins).map(|pin| pin.1.text.as_str()).collect();
     assert_eq!(pins, ["p50 = 100 ms", "p99 = 600 ms"]);
@@ -138,8 +148,9 @@ fn percentiles_are_pinned_to_their_tiles() {
 
 #[test]
 fn each_span_of_a_trace_contains_the_next() {
-    let setup = "protocol service\nnodes 1\nset layers = 3\nset latency = constant 50ms\n";
-    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 1\nrun 1s"));
+    let setup = "set network.latency = 50ms\nset services.c = {time: 100ms}\n\
+        set services.b = {time: 100ms, calls: [{to: c}]}\nset web.calls = [{to: b}]\n";
+    let lanes = lanes::<Service>(&format!("{SERVER}{setup}invoke users ask 1\nrun 1s"));
     assert_eq!(first_labels(&lanes), ["150 ms"; 3], "100 ms of work, and one message");
     let lengths = lanes.iter().map(|lane| lane.bars.last().unwrap().end.unwrap() - lane.bars[0].start);
     assert_eq!(lengths.collect::<Vec<_>>(), [550_000, 350_000, 150_000]);
@@ -148,9 +159,10 @@ fn each_span_of_a_trace_contains_the_next() {
 
 #[test]
 fn a_second_core_is_idle_until_there_is_a_second_worker() {
-    let setup = format!("protocol service\nnodes 1\n{MANUAL}set cores = 2\nset io-wait = 100ms\n");
-    let run =
-        |workers: u64| lanes::<Service>(&format!("{setup}set workers = {workers}\ninvoke C1 ask 4\nrun 1s"));
+    let setup = format!("{SERVER}set web.cores = 2\nset web.io-wait = 100ms\n");
+    let run = |workers: u64| {
+        lanes::<Service>(&format!("{setup}set web.workers = {workers}\ninvoke users ask 4\nrun 1s"))
+    };
     assert_eq!(first_labels(&run(1)), ["core 1", "idle"]);
     let lanes = run(2);
     assert_eq!(first_labels(&lanes), ["core 1", "core 2"]);
@@ -171,8 +183,9 @@ fn the_site_is_down_in_every_week_that_a_service_is() {
 
 #[test]
 fn the_histogram_colors_only_slow_pages_red() {
-    let load = "set arrival-interval = constant 1s\nset work = constant 100ms\n";
-    let text = format!("{FAN_OUT}{load}run 2500ms\nslow S1 510%\nrun 2s\nslow S1 100%\nrun 96s");
+    let text = format!(
+        "{SERVER}{FAN_OUT}set users.rate = 1\nrun 2500ms\nslow web-1 510%\nrun 2s\nslow web-1 100%\nrun 96s"
+    );
     let Figure::Histogram(histogram) = figure::<Service>(&text, FigureKind::Histogram) else {
         panic!("expected a histogram")
     };
@@ -184,8 +197,9 @@ fn the_histogram_colors_only_slow_pages_red() {
 
 #[test]
 fn the_balancer_points_at_the_server_that_it_chose_and_marks_the_other_choice() {
-    let setup = "protocol service\nnodes 4\nset balancer = on\nset balancing = two-choices\nset latency = constant 1ms\n";
-    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 1\nrun 10ms"));
+    let setup = "set web.instances = 4\nset balancers.lb.calls = [{to: web, balancing: two-choices}]\n\
+        set users.calls = [{to: lb}]\n";
+    let lanes = lanes::<Service>(&format!("{SERVER}{setup}invoke users ask 1\nrun 10ms"));
     let mut routes: Vec<_> =
         lanes.iter().filter_map(|lane| Some((lane.route.as_ref()?.solid, lane.bars.len()))).collect();
     routes.sort_unstable();
@@ -195,18 +209,16 @@ fn the_balancer_points_at_the_server_that_it_chose_and_marks_the_other_choice() 
 #[test]
 fn a_failed_probe_reopens_the_breaker_and_a_successful_one_closes_it() {
     use BreakerState::{Closed, HalfOpen, Open};
-    let mut text = format!(
-        "protocol service\nnodes 1\nset layers = 0\nset database = on\nset breaker = 2\n{MANUAL}\
-         set probe-interval = 3s\nset time-to-recovery = constant 60s\ninvoke D fail\n"
-    );
+    let mut text =
+        format!("{DATABASE}set users.calls = [{{to: db, breaker: 2, probe-every: 3s}}]\ninvoke db fail\n");
     for (commands, state) in [
-        ("invoke C1 ask 1\nrun 1s\n", Closed),
-        ("invoke C1 ask 1\nrun 1s\n", Open),
-        ("run 3s\ninvoke C1 ask 1\n", HalfOpen),
+        ("invoke users ask 1\nrun 1s\n", Closed),
+        ("invoke users ask 1\nrun 1s\n", Open),
+        ("run 3s\ninvoke users ask 1\n", HalfOpen),
         ("run 1s\n", Open),
-        ("invoke D recover\ninvoke C1 ask 1\nrun 1s\n", Open),
-        ("run 3s\nslow C1 100%\n", HalfOpen),
-        ("invoke C1 ask 1\nrun 1s\n", Closed),
+        ("invoke db recover\ninvoke users ask 1\nrun 1s\n", Open),
+        ("run 3s\nslow users 100%\n", HalfOpen),
+        ("invoke users ask 1\nrun 1s\n", Closed),
     ] {
         text += commands;
         let Figure::Breaker(breaker) = figure::<Service>(&text, FigureKind::Breaker) else {
@@ -219,7 +231,8 @@ fn a_failed_probe_reopens_the_breaker_and_a_successful_one_closes_it() {
 #[test]
 fn each_attempt_in_a_call_tree_belongs_to_the_call_that_caused_it() {
     let setup = format!(
-        "protocol service\nnodes 1\nset database = on\nset retries = 2\nset latency = constant 10ms\n{MANUAL}"
+        "{DATABASE}set services.web = {{time: 100ms, calls: [{{to: db, retries: 2}}]}}\n\
+         set users.calls = [{{to: web, retries: 2}}]\n"
     );
     let positions = |script: &str| -> Vec<Vec<u16>> {
         let Figure::Tree(tree) = figure::<Service>(&format!("{setup}{script}"), FigureKind::Tree) else {
@@ -227,19 +240,23 @@ fn each_attempt_in_a_call_tree_belongs_to_the_call_that_caused_it() {
         };
         tree.tiers.iter().map(|tier| tier.attempts.iter().map(|it| it.position).collect()).collect()
     };
-    let failure = "invoke D fail\ninvoke C1 ask 1\nrun 3s\n";
+    let failure = "invoke db fail\ninvoke users ask 1\nrun 3s\n";
     assert_eq!(positions(failure), [vec![0], vec![0, 1, 2], (0..9).collect()]);
-    assert_eq!(positions(&format!("{failure}invoke C1 ask 1\nrun 1s")), [[0]; 3], "only the latest request");
-    let earlier = "invoke C1 ask 1\nrun 1s\n".repeat(250);
+    assert_eq!(
+        positions(&format!("{failure}invoke db recover\ninvoke users ask 1\nrun 1s")),
+        [[0]; 3],
+        "only the latest request"
+    );
+    let earlier = "invoke users ask 1\nrun 1s\n".repeat(250);
     assert_eq!(positions(&format!("{earlier}{failure}")), positions(failure), "after the log has filled up");
-    let too_deep = run::<Service>(&format!("{setup}set layers = 5\n"));
+    let too_deep = run::<Service>(&format!("{setup}set web.calls.db.retries = 20\n"));
     assert_eq!(too_deep.world().figure(FigureKind::Tree), None);
 }
 
 #[test]
 fn a_servers_timeline_draws_the_request_in_progress_and_counts_the_queued() {
-    let setup = "protocol service\nnodes 1\nset balancing = manual\nset latency = constant 1ms\n";
-    let lanes = lanes::<Service>(&format!("{setup}{MANUAL}invoke C1 ask 3\nrun 150ms"));
+    let setup = "set users.calls.web.balancing = manual\n";
+    let lanes = lanes::<Service>(&format!("{SERVER}{setup}invoke users ask 3\nrun 150ms"));
     let tints: Vec<Tint> = lanes[0].bars.iter().map(|bar| bar.card.tint).collect();
     assert_eq!(tints, [Hue::Green, Hue::Blue].map(Tint::Hue));
     assert_eq!(

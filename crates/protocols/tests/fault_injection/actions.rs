@@ -1,9 +1,11 @@
 //! Generates random actions, and maps each action to the assumptions it breaks and the action that undoes it.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Mutex;
 
+use faultline_catalog::KnobInfo;
 use faultline_model::{Bandwidth, Cast, Clock, Correction, Duration, Kind, Latency, MsgId, NodeId};
-use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Status, Workload};
+use faultline_sim::{Action, AnyWorld, Disk, Pace, Run, Scenario, Status, Workload};
 
 use crate::claims::Fault;
 use crate::random::Random;
@@ -186,11 +188,7 @@ impl Picker<'_> {
 
     /// Picks a knob that can change during a run, and a value for it.
     fn live_setting(&mut self) -> Option<(String, String)> {
-        let mut knobs = faultline_catalog::describe(self.world.metadata().slug).ok()?.knobs;
-        knobs.retain(|it| {
-            self.world.fork().apply(&Action::Tune(it.knob.name.into(), it.default.clone())).is_ok()
-        });
-        let knob = self.rng.pick(&knobs)?;
+        let knob = self.rng.pick(&live_knobs(self.world.metadata().slug))?;
         Some((knob.knob.name.to_owned(), self.rng.knob_value(&knob)))
     }
 
@@ -325,4 +323,16 @@ pub fn repair(action: &Action) -> Option<Action> {
         Action::Workload(_) => Action::EndWorkload,
         _ => return None,
     })
+}
+
+/// Returns the knobs that can change during a protocol's default run. Trying them all is slow, so it's done once.
+fn live_knobs(slug: &'static str) -> Vec<KnobInfo> {
+    static CACHE: Mutex<BTreeMap<&str, Vec<KnobInfo>>> = Mutex::new(BTreeMap::new());
+    let find = || {
+        let world = faultline_catalog::build(&Scenario { protocol: slug.to_owned(), ..Scenario::default() });
+        let (world, mut knobs) = (world.unwrap(), faultline_catalog::describe(slug).unwrap().knobs);
+        knobs.retain(|it| world.fork().apply(&Action::Tune(it.knob.name.into(), it.default.clone())).is_ok());
+        knobs
+    };
+    CACHE.lock().unwrap().entry(slug).or_insert_with(find).clone()
 }

@@ -92,7 +92,7 @@ fn check(spec: &Spec) {
 #[test]
 fn every_kind_of_action_takes_effect() {
     let mut missing: BTreeSet<&str> = VERBS.iter().copied().filter(|verb| *verb != "skip").collect();
-    for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "service"] {
+    for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "mapreduce"] {
         let spec = Spec::load(slug);
         for seed in 0..DEFAULT_SEEDS {
             if missing.is_empty() {

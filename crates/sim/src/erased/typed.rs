@@ -8,7 +8,7 @@ use std::rc::Rc;
 
 use faultline_model::{
     self as model, Cast, Cx, History, Member, MessageLabel, Metadata, NodeEnv, NodeId, NodeSummary, OpForm,
-    OpId, OpRecord, Operation, Params, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
+    OpId, OpRecord, Operation, Property, Protocol, ProtocolDisplay, ProtocolValue, Renaming, Rng,
     StableHasher, Time, TimerChange,
 };
 
@@ -287,12 +287,8 @@ impl<P: ProtocolDisplay> AnyProtocol for Typed<P> {
         Ok(Rc::new(OpOf::<P>(text.parse()?)))
     }
     fn tune(&mut self, knob: &str, value: &str) -> Result<(), String> {
-        // The `const` check leaves the rest out of protocols that have no live knobs.
-        if const { P::LIVE_KNOBS.is_empty() } || !P::LIVE_KNOBS.contains(&knob) {
-            return Err(not_live(knob));
-        }
-        let mut params = self.definition.params.clone();
-        params.set(knob, value).map_err(|error| error.to_string())?;
+        let params = P::tune(&self.definition.params, knob, value).ok_or_else(|| not_live(knob))?;
+        let params = params.map_err(|error| error.to_string())?;
         self.definition = Rc::new(Definition { params, properties: P::properties() });
         Ok(())
     }

@@ -172,7 +172,7 @@ fn statement(reader: &mut Reader<'_>) -> ParseResult<Statement> {
         ),
         "seed" => Header::Seed(reader.skip().number("an integer seed", 0..=u64::MAX)?),
         "set" => {
-            let name = reader.skip().name("a knob name, such as election-min")?;
+            let name = reader.skip().knob("a knob name, such as election-min")?;
             reader.keyword("=")?;
             Header::Set(name, reader.rest_of_line("a value for the knob")?)
         }

@@ -75,11 +75,15 @@ fn complete_cells(mut cells: Vec<Cell>, slot: &Slot, cast: &Cast, now: Time) -> 
     let is_expired = |queued: &&QueuedInput| queued.deadline.is_some_and(|deadline| deadline <= now);
     for cell in &mut cells {
         if let Drawing::Queue { len, expired, lifo, hues } = &mut cell.drawing {
+            let own_hues = std::mem::take(hues);
             hues.extend(slot.inbox.iter().rev().take(MAX_QUEUE_HUES).map_while(live_hue));
-            *lifo = slot.inbox_config.order == QueueOrder::Lifo;
-            *len = slot.inbox.len() as u32;
-            *expired = slot.inbox.iter().filter(is_expired).count() as u32;
-            cell.text = slot.inbox.len().to_string();
+            if hues.len() == slot.inbox.len() {
+                hues.extend(own_hues);
+            }
+            *lifo |= slot.inbox_config.order == QueueOrder::Lifo;
+            *len += slot.inbox.len() as u32;
+            *expired += slot.inbox.iter().filter(is_expired).count() as u32;
+            cell.text = len.to_string();
         } else if let Drawing::TimeLeft { since, until } = &mut cell.drawing {
             [*since, *until] = [*since, *until].map(|time| slot.clock.true_time(time, now));
         }
@@ -160,7 +164,7 @@ impl System {
     }
 
     /// Returns a shared name handle for every node.
-    fn named_nodes(&self) -> Vec<NamedNode> {
+    pub(super) fn named_nodes(&self) -> Vec<NamedNode> {
         let named = |(node, member): (NodeId, &Member)| NamedNode { node, name: member.name.as_str().into() };
         self.cluster.cast.iter().map(named).collect()
     }
@@ -248,7 +252,7 @@ impl System {
         }
     }
 
-    fn message_views(&self, nodes: &[NamedNode]) -> Vec<InFlightMessage> {
+    pub(super) fn message_views(&self, nodes: &[NamedNode]) -> Vec<InFlightMessage> {
         let view = |(_, slot)| {
             let (header, payload) = self.in_flight.get(slot);
             let label = payload.label(&self.cluster.cast);

@@ -307,6 +307,8 @@ server! {
         ttl: Option<Text<Latency>> = None,
         /// Whether concurrent misses for a key share one fetch.
         coalesce: bool = false,
+        /// Whether a failed fetch removes the key, even if another fetch has stored it since.
+        evict_on_error: bool = false,
         /// The response to a write.
         on_write: OnWrite = OnWrite::Invalidate,
         /// Whether the run starts with the most popular keys cached.

@@ -4,7 +4,7 @@ use std::fmt;
 
 use serde::de::{DeserializeOwned, MapAccess, SeqAccess, Visitor};
 use serde::{Deserialize, Deserializer, Serialize};
-use serde_saphyr::Spanned;
+use serde_saphyr::{Spanned, UserMessageFormatter};
 
 /// An error in a system file or a setting.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize)]
@@ -24,7 +24,8 @@ impl FileError {
     }
 
     pub(crate) fn at(path: impl Into<String>, message: impl Into<String>) -> FileError {
-        FileError { line: None, message: message.into(), path: path.into() }
+        // Messages quote the file, which mustn't be able to send commands to a terminal.
+        FileError { line: None, message: message.into().replace(char::is_control, " "), path: path.into() }
     }
 
     /// Sets the line to that of the longest prefix of the path that `text` has.
@@ -53,8 +54,13 @@ impl std::error::Error for FileError {}
 pub(crate) fn from_yaml<T: DeserializeOwned>(text: &str) -> Result<T, FileError> {
     let options = serde_saphyr::options! { with_snippet: false };
     serde_saphyr::from_str_with_options(text, options).map_err(|error| {
-        let rendered = error.to_string();
+        let rendered = error.render_with_formatter(&UserMessageFormatter);
         let message = rendered.rsplit_once(" at line ").map_or(&*rendered, |(message, _)| message);
+        let message = match message {
+            "expected mapping start" => "expected settings, as in `{ to: db }`",
+            "expected sequence start" => "expected a list, in brackets or with `-` before each item",
+            other => other,
+        };
         FileError { line: error.location().map(|location| location.line()), ..FileError::new(message) }
     })
 }

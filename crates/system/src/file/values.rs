@@ -4,7 +4,7 @@ use std::borrow::Cow;
 use std::fmt;
 use std::marker::PhantomData;
 
-use faultline_model::{Duration, KnobKind, Latency, ParamField, Probability};
+use faultline_model::{Duration, KnobKind, Latency, ParamField, Probability, parse_decimal};
 use schemars::{JsonSchema, Schema, SchemaGenerator, json_schema};
 use serde::de::{Error, Visitor};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
@@ -46,7 +46,7 @@ impl<T, F: FnOnce(&str) -> Result<T, String>> Visitor<'_> for Scalar<T, F> {
         self.visit_str(&value.to_string())
     }
     fn visit_f64<E: Error>(self, value: f64) -> Result<T, E> {
-        self.visit_str(&value.to_string())
+        self.visit_str(&crate::flow::decimal(value))
     }
 }
 
@@ -66,7 +66,7 @@ impl<'de, const MIN: u32, const MAX: u32> Deserialize<'de> for Int<MIN, MAX> {
 impl<'de> Deserialize<'de> for Number {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
         scalar(input, |text| {
-            let number = text.parse().ok().filter(|number| (0.0..=1e6).contains(number));
+            let number = parse_decimal(text).filter(|number| (0.0..=1e6).contains(number));
             number.map(Number).ok_or_else(|| "expected a number from 0 to 1000000".to_owned())
         })
     }
@@ -74,7 +74,14 @@ impl<'de> Deserialize<'de> for Number {
 
 impl<'de, T: ParamField> Deserialize<'de> for Text<T> {
     fn deserialize<D: Deserializer<'de>>(input: D) -> Result<Self, D::Error> {
-        scalar(input, |text| T::parse(text, &KnobKind::duration(Duration::ZERO, LONGEST)).map(Text))
+        scalar(input, |text| {
+            let value = T::parse(text, &KnobKind::duration(Duration::ZERO, LONGEST))?;
+            // Only a percentage parses without a unit, and `success: 0.99` would then be met by 1% of requests.
+            if parse_decimal(text).is_some_and(|number| number > 0.0 && number <= 1.0) {
+                return Err(format!("`{text}` is ambiguous; write a percentage, such as 99%"));
+            }
+            Ok(Text(value))
+        })
     }
 }
 

@@ -84,6 +84,11 @@ impl Meter {
         self.usage.0[counter as usize] += 1;
     }
 
+    /// Returns the value of a counter that isn't an integral.
+    pub fn counted(&self, counter: Counter) -> u64 {
+        self.usage.get(counter)
+    }
+
     /// Moves on to new gauges. If the node has just booted, it was down since its last event.
     pub(super) fn advance(&mut self, now: Time, gauges: Gauges, has_booted: bool) {
         if !has_booted {

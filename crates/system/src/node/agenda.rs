@@ -42,6 +42,11 @@ impl Agenda {
         self.entries(timer).clear();
     }
 
+    /// Returns the due time of the last timer of a kind.
+    pub(super) fn latest(&self, timer: Timer) -> Option<Time> {
+        self.entries[timer as usize].last().map(|(due, _)| *due)
+    }
+
     /// Handles the expiry of the engine's timer, and returns the ID of the one that it stood for.
     pub(super) fn pop(&mut self, timer: Timer) -> Option<u64> {
         self.armed[timer as usize] = None;

@@ -62,6 +62,15 @@ impl Cache {
         (self.entries, self.recency) = Default::default();
     }
 
+    /// Returns the number of keys, and of requests that wait for another's fetch.
+    pub fn counts(&self) -> (usize, u32) {
+        (self.entries.size(), self.coalesced)
+    }
+
+    pub fn contains(&self, key: u32) -> bool {
+        self.entries.contains_key(&key)
+    }
+
     fn remove(&mut self, key: u32) {
         if let Some(entry) = self.entries.get(&key) {
             self.recency.remove_mut(&entry.filed);
@@ -140,6 +149,9 @@ impl Behavior for Cache {
             let waiters = self.fetches.remove(&context.key).unwrap_or_default();
             self.coalesced -= waiters.len() as u32;
             waiters.into_iter().for_each(|waiter| env.reply(waiter, outcome));
+            if outcome.is_err() && settings!(env, Cache).evict_on_error {
+                self.remove(context.key);
+            }
         } else if on_write != OnWrite::Ignore {
             // Even a failed write may have taken effect.
             self.remove(context.key);

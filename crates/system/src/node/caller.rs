@@ -7,12 +7,13 @@ use std::hash::Hasher;
 use faultline_model::{Duration, NodeId, OpId, Purpose, Rng, StableHasher, Time};
 use serde::Serialize;
 
+use super::history::{CallRecord, History, push_bounded};
 use super::route::{Route, backoff};
 use super::{Env, ReplyTo};
 use crate::file::Access;
 use crate::ghost::{Counter, Gauges, MAX_HELD, Observation, Span, SpanKind};
 use crate::message::{self, Cause, Context, Failure, Msg, Outcome, Request, Timer};
-use crate::system::Call;
+use crate::system::{Call, Kind};
 
 const SHARE: Purpose = Purpose::new("whether a call is made");
 
@@ -105,7 +106,7 @@ pub(super) fn combine(parent: u64, salt: u64) -> u64 {
 #[derive(Clone, Debug, Hash, Serialize)]
 pub(super) struct Caller {
     /// The state of each of the component's calls.
-    routes: Vec<Route>,
+    pub routes: Vec<Route>,
     jobs: BTreeMap<u64, Job>,
     attempts: BTreeMap<u64, Attempt>,
     backing_off: BTreeMap<u64, Attempt>,
@@ -185,7 +186,13 @@ impl Caller {
         if self.attempts.len() as u64 > MAX_HELD {
             return Err(Cause::Throttled);
         }
-        self.routes[usize::from(job.next_call)].admit(&call.policy, env)?;
+        let admission = self.routes[usize::from(job.next_call)].admit(&call.policy, env);
+        record(job.next_call, env, |history, now| match admission {
+            Err(Cause::BreakerOpen) => push_bounded(&mut history.blocked, now),
+            Ok(()) if part == 0 && call.policy.fan_out.0 > 1 => history.calls.clear(),
+            _ => {}
+        });
+        admission?;
         let salt = call.salt.wrapping_add(part.into());
         let context = Context {
             is_write: call.policy.access.map_or(job.context.is_write, |access| access == Access::Write),
@@ -235,6 +242,7 @@ impl Caller {
     /// Stops waiting for an attempt, and passes its connection on. Returns `None` if it was already closed.
     fn close(&mut self, id: u64, result: Option<Outcome>, env: &mut Env<'_, '_>) -> Option<Attempt> {
         let attempt = self.attempts.remove(&id)?;
+        record(attempt.call, env, |history, now| history.end_call(id, result.map(|it| it.is_ok()), now));
         env.agenda.remove(Timer::Timeout, attempt.timeout_at, id);
         env.agenda.remove(Timer::Hedge, attempt.hedge_at, id);
         let (call, route) =
@@ -277,6 +285,7 @@ impl Caller {
         let call = &env.component.calls[usize::from(attempt.call)];
         if outcome.is_ok() {
             self.routes[usize::from(attempt.call)].record_success(&call.policy);
+            record(attempt.call, env, |history, now| history.blocking.update(false, now));
             attempt.twin.and_then(|twin| self.close(twin, None, env));
         } else if attempt.twin.is_some_and(|twin| self.attempts.contains_key(&twin))
             || self.retry(&attempt, env)
@@ -298,6 +307,7 @@ impl Caller {
         let policy = &env.component.calls[usize::from(failed.call)].policy;
         let route = &mut self.routes[usize::from(failed.call)];
         route.record_failure(policy, env.now);
+        record(failed.call, env, |history, now| history.blocking.update(route.is_breaker_open(policy), now));
         if failed.retries >= policy.retries.0 {
             return false;
         }
@@ -355,7 +365,15 @@ impl Caller {
 
     pub fn on_message(&mut self, from: NodeId, msg: Msg, env: &mut Env<'_, '_>) {
         match msg {
-            Msg::Reply(id, outcome) => self.on_outcome(id, outcome, env),
+            Msg::Reply { id, outcome, .. } => {
+                if env.component.calls.first().map(|call| call.target)
+                    == Some(env.system.machines[from.index()].component)
+                {
+                    let is_awaited = self.attempts.contains_key(&id);
+                    env.record(|history, now| history.receive_reply(id, outcome.is_ok(), is_awaited, now));
+                }
+                self.on_outcome(id, outcome, env);
+            }
             Msg::Version(id, version) => match self.attempts.get(&id) {
                 Some(attempt) => send(id, attempt, from, Some(version), env),
                 None => env.cx.because(message::IGNORE),
@@ -397,12 +415,35 @@ impl Caller {
         }
     }
 
+    /// Returns the start of the oldest request that is waiting for its calls, or for a hedged one.
+    pub fn oldest_request(&self, only_hedged: bool) -> Option<Time> {
+        if only_hedged {
+            self.attempts
+                .values()
+                .find(|attempt| attempt.twin.is_some())
+                .map(|attempt| attempt.context.started)
+        } else {
+            self.jobs.values().next().map(|job| job.context.started)
+        }
+    }
+
+    pub fn is_working_on(&self, key: u32) -> bool {
+        self.jobs.values().any(|job| job.context.key == key)
+    }
+
     pub fn measure(&self, gauges: &mut Gauges, env: &Env<'_, '_>) {
         gauges.held += (self.attempts.len() + self.backing_off.len()) as u32;
         gauges.pending = self.jobs.len() as u32;
         let mut routes = self.routes.iter().zip(&env.component.calls);
         gauges.exhausted_pool =
             routes.find(|(route, _)| !route.waiting.is_empty()).map(|(_, call)| call.target);
+    }
+}
+
+/// Updates the node's history if `call` is the one that it covers.
+fn record(call: u16, env: &mut Env<'_, '_>, update: impl FnOnce(&mut History, Time)) {
+    if call == 0 {
+        env.record(update);
     }
 }
 
@@ -419,7 +460,24 @@ fn connect(route: &mut Route, id: u64, attempt: &mut Attempt, env: &mut Env<'_, 
     let backend = route.choose(call, &attempt.context, attempt.part, attempt.avoid, env);
     route.backends[usize::from(backend)].outstanding += 1;
     route.connections += 1;
+    route.sent += 1;
     attempt.backend = Some(backend);
+    let Attempt { retries, twin, .. } = *attempt;
+    record(attempt.call, env, |history, start| {
+        history.start_call(CallRecord {
+            id,
+            backend,
+            retries,
+            twin,
+            start,
+            end: None,
+            success: None,
+            replied: None,
+        });
+    });
+    if let Kind::Database(_) = env.system.component(call.target).kind {
+        env.cx.measure("sent to the database", 1);
+    }
     send(id, attempt, env.system.component(call.target).node(backend), None, env);
 }
 
@@ -429,6 +487,7 @@ fn send(id: u64, attempt: &Attempt, to: NodeId, expected: Option<u64>, env: &mut
         context: attempt.context,
         deadline: attempt.timeout_at,
         is_retry: attempt.retries > 0 || attempt.twin.is_some(),
+        is_refill: matches!(env.component.kind, Kind::Cache(_)),
         is_tied: env.component.calls[usize::from(attempt.call)].policy.tied,
         expected,
     };

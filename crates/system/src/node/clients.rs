@@ -159,7 +159,7 @@ fn is_measured(context: &Context, env: &Env<'_, '_>) -> bool {
 }
 
 /// Returns the requests per second at a time, over all of the component's instances.
-fn rate_at(settings: &file::Clients, now: Time) -> f64 {
+pub(crate) fn rate_at(settings: &file::Clients, now: Time) -> f64 {
     let next = settings.profile.partition_point(|point| point.at.0.0 <= now.0);
     let times = match (settings.profile[..next].last(), settings.profile.get(next)) {
         (Some(from), Some(to)) => {

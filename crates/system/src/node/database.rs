@@ -14,7 +14,7 @@ use super::caller::Caller;
 use super::{Behavior, Durable, Env, ReplyTo, Task, View, settings};
 use crate::file::Replication;
 use crate::ghost::{Effect, Gauges, Observation, REMEMBERED_WRITES};
-use crate::message::{Cause, Msg, Stamp, Timer};
+use crate::message::{self, Cause, Msg, Stamp, Timer};
 
 const LAG: Purpose = Purpose::new("replication lag");
 const HEARTBEAT: Duration = Duration::millis(100);
@@ -156,8 +156,13 @@ impl Database {
         if !(settings.idempotent && self.store.effects.contains(&effect)) {
             let row = self.store.row(context.key);
             match task.request.expected {
-                None if settings.optimistic => return env.cx.send(to.node, Msg::Version(to.id, row)),
-                Some(expected) if expected != row => return env.reject(to, Cause::Conflict),
+                None if settings.optimistic => {
+                    return env.cx.send_because(message::READ, to.node, Msg::Version(to.id, row));
+                }
+                Some(expected) if expected != row => {
+                    env.headline = Some(message::CONFLICT);
+                    return env.reject(to, Cause::Conflict);
+                }
                 _ => {}
             }
             let version = self.store.version + 1;
@@ -273,6 +278,7 @@ impl Behavior for Database {
     }
 
     fn on_timer(&mut self, timer: Timer, _: u64, _: &mut Caller, env: &mut Env<'_, '_>) {
+        env.cx.because(message::REPLICATE);
         if timer == Timer::Ship {
             // The log is sent in order, whichever write's lag has just ended.
             self.unshipped

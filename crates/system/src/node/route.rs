@@ -7,7 +7,7 @@ use serde::Serialize;
 
 use super::{Env, View};
 use crate::file::{self, Balancing, Jitter, ReadFrom};
-use crate::message::{Cause, Context};
+use crate::message::{self, Cause, Context};
 use crate::system::{Call, Component};
 
 const CHOICE: Purpose = Purpose::new("choice of an instance");
@@ -15,7 +15,7 @@ const BACKOFF: Purpose = Purpose::new("backoff");
 const THROTTLE: Purpose = Purpose::new("throttling");
 
 /// The amount of retry budget that one retry uses.
-const RETRY_COST: u64 = 1_000_000;
+pub const RETRY_COST: u64 = 1_000_000;
 /// The number of retries that the budget can save up.
 const MAX_SAVED_RETRIES: u64 = 10;
 /// The number of unanswered health checks at which an instance is avoided. The latest may still be in flight.
@@ -25,7 +25,7 @@ const THROTTLE_HALF_LIFE: Duration = Duration::secs(60);
 
 /// An instance of the target, as one caller sees it.
 #[derive(Clone, Copy, Debug, Default, Hash, Serialize)]
-pub(super) struct Backend {
+pub struct Backend {
     pub outstanding: u32,
     /// The value of `outstanding` at the last load refresh.
     sampled_load: u32,
@@ -33,7 +33,7 @@ pub(super) struct Backend {
 }
 
 #[derive(Clone, Debug, Default, Hash, Serialize)]
-pub(super) struct Route {
+pub struct Route {
     pub backends: Vec<Backend>,
     /// The number of backends in service. The others are an autoscaler's spares.
     pub active: u16,
@@ -44,13 +44,15 @@ pub(super) struct Route {
     turns: u64,
     next_load_refresh: Time,
     pub connections: u32,
+    /// The number of attempts sent so far.
+    pub sent: u64,
     /// The attempts that wait for a connection.
     pub waiting: BTreeSet<u64>,
     /// The remaining retry budget, in millionths of a retry.
-    retry_tokens: u64,
-    consecutive_failures: u32,
+    pub retry_tokens: u64,
+    pub consecutive_failures: u32,
     /// The earliest time at which an open circuit breaker lets a probe through.
-    next_probe: Time,
+    pub next_probe: Time,
     recent_calls: u64,
     recent_successes: u64,
     next_halving: Time,
@@ -78,11 +80,13 @@ impl Route {
             let excess = self.recent_calls.saturating_sub(u64::from(ratio.0) * self.recent_successes);
             self.recent_calls += 1;
             if env.cx.random_between(THROTTLE, 0, self.recent_calls - 1) < excess {
+                env.headline = Some(message::THROTTLE);
                 return Err(Cause::Throttled);
             }
         }
         if self.is_breaker_open(policy) {
             if env.now < self.next_probe {
+                env.headline = Some(message::BREAKER_OPEN);
                 return Err(Cause::BreakerOpen);
             }
             self.next_probe = env.now + policy.probe_every.0;
@@ -92,7 +96,7 @@ impl Route {
         Ok(())
     }
 
-    fn is_breaker_open(&self, policy: &file::Call) -> bool {
+    pub fn is_breaker_open(&self, policy: &file::Call) -> bool {
         policy.breaker.is_some_and(|threshold| self.consecutive_failures >= threshold.0)
     }
 
@@ -196,7 +200,11 @@ impl Route {
             Balancing::TwoChoices => {
                 let first = env.cx.random_between(CHOICE, 0, count - 1);
                 let (a, b) = (nth(first), nth(first + env.cx.random_between(CHOICE, 1, count - 1)));
-                if load(&b) < load(&a) { b } else { a }
+                let (better, worse) = if load(&b) < load(&a) { (b, a) } else { (a, b) };
+                if std::ptr::eq(call, &env.component.calls[0]) {
+                    env.record(|history, _| history.runner_up = Some(worse));
+                }
+                better
             }
             // Ties rotate, or every idle caller would pick the same instance.
             Balancing::LeastLoaded => {

@@ -7,7 +7,8 @@ use serde::Serialize;
 use super::caller::{Caller, Origin};
 use super::{Behavior, Env, Task, settings};
 use crate::ghost::{Counter, Gauges};
-use crate::message::Msg;
+use crate::message::{self, Msg};
+use crate::system::Component;
 
 #[derive(Clone, Debug, Hash, Serialize)]
 pub(super) struct Service {
@@ -29,6 +30,13 @@ impl Service {
         }
     }
 
+    /// Returns whether a user's session is the one that the run began with, or `None` if there is none here.
+    pub fn session(&self, key: u32, instance: u16, component: &Component) -> Option<bool> {
+        let is_home =
+            self.has_first_sessions && key % u32::from(component.initial_count()) == u32::from(instance);
+        (is_home || self.sessions.contains(&key)).then_some(is_home)
+    }
+
     pub fn forget_sessions(&mut self) {
         self.has_first_sessions = false;
         self.sessions = RedBlackTreeSet::new();
@@ -38,11 +46,10 @@ impl Service {
 impl Behavior for Service {
     fn serve(&mut self, task: Task, caller: &mut Caller, env: &mut Env<'_, '_>) -> bool {
         let (settings, context) = (settings!(env, Service), task.request.context);
-        let is_home =
-            self.has_first_sessions && context.key % settings.instances.0 == u32::from(env.instance);
-        if settings.sessions && !is_home && !self.sessions.contains(&context.key) {
+        if settings.sessions && self.session(context.key, env.instance, env.component).is_none() {
             self.sessions.insert_mut(context.key);
             env.count(Counter::SessionMisses);
+            env.headline = Some(message::SESSION_MISS);
         }
         let origin = Origin::Remote { to: task.reply_to(), holds_worker: settings.blocking };
         caller.start(origin, context, task.request.deadline.filter(|_| settings.propagate_deadline), env);

@@ -4,10 +4,10 @@
 
 use std::collections::{BTreeMap, VecDeque};
 
-use faultline_model::{Duration, Purpose, Time};
+use faultline_model::{Duration, NodeId, Purpose, Time};
 use serde::Serialize;
 
-use super::{Env, ReplyTo, Task};
+use super::{Env, Task};
 use crate::file::{Order, Overflow, Server};
 use crate::ghost::{Counter, Gauges, Observation, Span, SpanKind};
 use crate::message::{self, Cause, Msg, Timer};
@@ -17,7 +17,7 @@ const WORK: Purpose = Purpose::new("service time");
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub(super) struct Workers {
     /// The requests that wait for a worker, by deadline (if that's the discipline) and then by arrival.
-    queue: BTreeMap<(Time, u64), Task>,
+    pub queue: BTreeMap<(Time, u64), Task>,
     /// The requests whose service time or I/O isn't over, with the times at which they left the queue.
     active: BTreeMap<u64, (Task, Time)>,
     /// The active requests that wait for a core.
@@ -53,7 +53,10 @@ impl Workers {
         if backlog.limit.is_some_and(|limit| len >= limit.0) {
             return match backlog.overflow {
                 Overflow::Reject => env.reject(task.reply_to(), Cause::QueueFull),
-                Overflow::Drop => env.count(Counter::Rejected),
+                Overflow::Drop => {
+                    env.cx.because(message::DROP);
+                    env.count(Counter::Rejected);
+                }
             };
         }
         let deadline = task.request.deadline.unwrap_or(Time(u64::MAX));
@@ -65,6 +68,7 @@ impl Workers {
     /// Gives a request a worker, unless it's too late for that.
     fn begin(&mut self, id: u64, task: Task, server: &Server, env: &mut Env<'_, '_>) {
         if server.queue.drop_late && task.request.deadline.is_some_and(|deadline| deadline <= env.now) {
+            env.cx.because(message::DROP_EXPIRED);
             return env.count(Counter::Rejected);
         }
         if server.queue.max_wait.is_some_and(|limit| env.now.since(task.arrived) > limit.0) {
@@ -74,6 +78,7 @@ impl Workers {
             env.cx.send(task.from, Msg::Started(task.request.id));
         }
         self.busy_workers += 1;
+        env.record(|history, now| history.start_shift(id, now));
         self.active.insert(id, (task, env.now));
         self.runnable.push_back(id);
         env.cx.because(message::WORK);
@@ -90,6 +95,13 @@ impl Workers {
         let work = Duration(inflated.times(env.cx.slowdown_percent().into()).0 / 100);
         self.core_time = self.core_time + work;
         self.busy_cores += 1;
+        env.record(|history, now| {
+            history
+                .shifts
+                .iter_mut()
+                .filter(|it| it.id == id)
+                .for_each(|it| it.on_core = Some((now, now + work)));
+        });
         if work == Duration::ZERO {
             self.on_timer(Timer::Work, id, env);
         } else {
@@ -103,7 +115,7 @@ impl Workers {
             let io_wait = env.component.server.as_ref().map_or(Duration::ZERO, |server| server.io_wait);
             if io_wait > Duration::ZERO {
                 env.after(io_wait, Timer::Io, id);
-                return;
+                return env.cx.because(message::WAIT_FOR_IO);
             }
         }
         let Some((task, began)) = self.active.remove(&id) else { return };
@@ -141,9 +153,11 @@ impl Workers {
         self.busy_workers -= 1;
     }
 
-    pub fn cancel(&mut self, request: ReplyTo) {
+    pub fn cancel(&mut self, from: NodeId, id: u64) {
         // A cancellation follows its request closely, so search from the back.
-        if let Some((&key, _)) = self.queue.iter().rfind(|(_, task)| task.reply_to() == request) {
+        if let Some((&key, _)) =
+            self.queue.iter().rfind(|(_, task)| (task.from, task.request.id) == (from, id))
+        {
             self.queue.remove(&key);
         }
     }

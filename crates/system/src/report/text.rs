@@ -8,13 +8,20 @@ use super::{Report, Trace};
 
 /// Formats a share, with more decimals near 0% and 100% so that neither is claimed by rounding.
 pub(crate) fn percent(share: f64) -> String {
-    let decimals = match share.min(1.0 - share) {
+    let decimals: usize = match share.min(1.0 - share) {
         ..=0.0 | 0.05.. => 0,
         0.005.. => 1,
         0.0005.. => 2,
         _ => 4,
     };
-    format!("{:.decimals$}%", 100.0 * share)
+    // The protocol's verdict uses this, and formatting a float would add 13 KB to its chunk.
+    let scale = 10_u64.pow(decimals as u32);
+    let scaled = (100.0 * share * scale as f64 + 0.5) as u64;
+    if decimals == 0 {
+        format!("{scaled}%")
+    } else {
+        format!("{}.{:0decimals$}%", scaled / scale, scaled % scale)
+    }
 }
 
 pub(super) fn time(millis: f64) -> String {

@@ -7,6 +7,12 @@ use crate::file::{self, FileError};
 const MAX_CALLS_PER_REQUEST: u64 = 100_000;
 /// The maximum number of entries that caches start with.
 const MAX_WARM_ENTRIES: u64 = 2_000_000;
+/// The maximum number of pairs of a call from a machine and an instance that it can go to. Each has state.
+const MAX_CONNECTIONS: usize = 2_000_000;
+/// The memory that each call from a machine takes besides, in connections.
+const CONNECTIONS_PER_ROUTE: usize = 16;
+/// The maximum number of closed-loop users over all clients. Each has a timer.
+const MAX_USERS: u32 = 250_000;
 
 impl System {
     /// Checks the names of request types, and the settings that depend on each other.
@@ -30,12 +36,6 @@ impl System {
             };
             for (index, call) in component.calls.iter().enumerate() {
                 check_types(&format!("calls.{index}.only"), &mut call.policy.only.iter())?;
-                let is_hedged = call.policy.hedge_after.is_some();
-                require(
-                    is_hedged || !call.policy.tied,
-                    at(&format!("calls.{index}.tied")),
-                    "`tied` needs `hedge-after`",
-                )?;
             }
             if let Some(server) = &component.server {
                 check_types("times", &mut server.times.keys())?;
@@ -90,6 +90,29 @@ impl System {
             }
             let is_leaf = matches!(component.kind, Kind::Service(_) | Kind::Database(_));
             require(is_leaf || !component.calls.is_empty(), at("calls"), "this component needs `calls`")?;
+        }
+        Ok(())
+    }
+
+    /// Rejects a system that would exhaust memory as it boots, before any limit of a run could stop it.
+    pub(super) fn check_memory(&self) -> Result<(), FileError> {
+        let (mut connections, mut users) = (0, 0);
+        for component in &self.components {
+            for (number, call) in component.calls.iter().enumerate() {
+                let targets = self.component(call.target).nodes.len();
+                connections += component.nodes.len() * (targets + CONNECTIONS_PER_ROUTE);
+                if connections > MAX_CONNECTIONS {
+                    let message = "the calls connect too many machines; use fewer instances or calls";
+                    return Err(FileError::at(format!("{}.calls.{number}", component.path()), message));
+                }
+            }
+            if let Kind::Clients(clients) = &component.kind {
+                users += clients.users.map_or(0, |users| users.0);
+                if users > MAX_USERS {
+                    let message = format!("clients can have {MAX_USERS} users in all");
+                    return Err(FileError::at(format!("{}.users", component.path()), message));
+                }
+            }
         }
         Ok(())
     }

@@ -1,8 +1,8 @@
 //! A system as an ordinary protocol: scenarios, timelines, interventions and display.
 
-use faultline_model::{Duration, NodeId, Time, Tone};
+use faultline_model::{Duration, KnobKind, NodeId, Params, Time, Tone};
 use faultline_sim::{Action, AnyWorld, Scenario, Setup, Timeline, World, run_to};
-use faultline_system::{EXAMPLE, Node, Simulation, simulate};
+use faultline_system::{Config, EXAMPLE, Node, Simulation, simulate};
 
 use crate::{run, system};
 
@@ -57,7 +57,7 @@ fn slicing_a_run_changes_nothing() {
 /// Pins the events of a run. A change to the model changes this digest, and breaks existing links.
 #[test]
 fn the_digest_is_stable() {
-    assert_eq!(run(EXAMPLE, &["duration=3s"]).digest, "6b8840fec8f62c45");
+    assert_eq!(run(EXAMPLE, &["duration=3s"]).digest, "26ba50c7e9e18dd3");
 }
 
 #[test]
@@ -111,8 +111,10 @@ fn a_timeline_performs_the_faults_and_rewinds_the_figures() {
 #[test]
 fn settings_change_on_a_running_system_but_the_structure_does_not() {
     let mut world = build(&system(EXAMPLE).with("shoppers.rate=0").unwrap().scenario(1));
-    let tune =
-        |world: &mut World<Node>, change: &str| world.apply(&Action::Tune("set".into(), change.into()));
+    let tune = |world: &mut World<Node>, change: &str| {
+        let (path, value) = change.split_once('=').unwrap();
+        world.apply(&Action::Tune(path.into(), value.into()))
+    };
     run_to(&mut world, secs(2));
     assert_eq!(world.own_verdict().unwrap().tone, Tone::Neutral);
     tune(&mut world, "shoppers.rate=200").unwrap();
@@ -125,6 +127,40 @@ fn settings_change_on_a_running_system_but_the_structure_does_not() {
     let verdict = world.own_verdict().unwrap();
     assert!(verdict.tone == Tone::Bad && verdict.text.contains(": db"), "{verdict:?}");
     assert!(tune(&mut world, "web.instances=9").is_err() && tune(&mut world, "web.calls=[]").is_err());
+}
+
+#[test]
+fn a_run_is_the_same_from_its_knobs_and_with_figures() {
+    let system = system(EXAMPLE);
+    let mut scenario = system.scenario(1);
+    let mut worlds = vec![system.world(1), build(&scenario)];
+    scenario.overrides.push(("figures".into(), "on".into()));
+    worlds.push(build(&scenario));
+    worlds.iter_mut().for_each(|world| run_to(world, secs(2)));
+    assert!(worlds.iter().all(|world| world.digest() == worlds[0].digest()));
+    assert!(observable(&worlds[2], "clients.goodput") > 300);
+}
+
+#[test]
+fn every_offered_knob_is_a_setting_that_accepts_its_range() {
+    let config = Config::default();
+    for knob in config.current_knobs().into_iter().filter(|knob| knob.name.contains('.')) {
+        let current = config.get(knob.name).unwrap();
+        let values = match knob.kind {
+            KnobKind::Choice { options } => options.iter().map(|&option| option.to_owned()).collect(),
+            KnobKind::Count { min, max } => vec![min.to_string(), max.to_string()],
+            KnobKind::Duration { min, max } => vec![min.to_string(), max.to_string()],
+            KnobKind::Flag => vec!["on".to_owned(), "off".to_owned()],
+            _ => vec![],
+        };
+        let is_fixed = matches!(knob.kind, KnobKind::Choice { .. } | KnobKind::Flag);
+        assert!(!is_fixed || values.contains(&current), "{} is {current}", knob.name);
+        for value in values.into_iter().chain([current]) {
+            let mut changed = config.clone();
+            changed.set(knob.name, &value).unwrap();
+            assert_eq!(changed.get(knob.name), Some(value));
+        }
+    }
 }
 
 #[test]

@@ -47,6 +47,13 @@ fn errors_are_at_their_line() {
         ("slow: api", "flush: api", 16, "only a cache"),
         ("slow: api", "slow: api, crash: api", 16, "exactly one"),
         ("slow: api", "set: api.instances=2", 16, "can't change during a run"),
+        ("slow: api", "set: duration=1s", 16, "can't change during a run"),
+        ("slow: api", "set: warmup=2s", 16, "can't change during a run"),
+        ("p99: 200ms", "success: 0.99", 18, "write a percentage"),
+        ("- to: api", "- api", 11, "as in `{ to: db }`"),
+        ("calls: []", "calls: { to: web }", 14, "expected a list"),
+        ("  api:", "  web:", 12, "key: web not allowed"),
+        ("to: api", r#"to: "a\e[2J""#, 11, "`a [2J`"),
         ("  api:", "  Api:", 12, "a name starts with a letter"),
         ("  api:", "  users:", 12, "already a component named `users`"),
         ("- to: api", "- { to: api, fan-out: 1000 }\n      - to: [", 12, ""),
@@ -61,6 +68,36 @@ fn fan_outs_that_multiply_are_rejected() {
     let text = FILE.replace("timeout: 1s", "fan-out: 1000").replace("to: api", "{ to: api, fan-out: 1000 }");
     let error = System::parse(&text).unwrap_err().to_string();
     assert_eq!(error, "line 5: one request would cause more than 100000 calls");
+}
+
+#[test]
+fn systems_too_large_to_boot_are_rejected() {
+    let large = system(FILE).with("users.instances=900").unwrap().with("web.instances=900").unwrap();
+    let error = large.with("users.calls=[{ to: web }, { to: web }, { to: web }]").unwrap_err();
+    assert!(error.message.contains("too many machines"), "{error}");
+    let crowds =
+        ["a", "b", "c"].map(|name| format!("  {name}: {{ users: 100000, calls: [{{ to: web }}] }}\n"));
+    let error = System::parse(&FILE.replace("services:", &(crowds.concat() + "services:"))).unwrap_err();
+    assert_eq!(error.to_string(), "line 9: clients can have 250000 users in all");
+}
+
+#[test]
+fn nested_retries_stop_at_the_limit() {
+    let changes = [
+        "users.calls=[{ to: web, retries: 100 }]",
+        "web.time=0ms",
+        "web.calls.api.retries=100",
+        "api.errors=100%",
+    ];
+    assert!(run(FILE, &changes).stopped.unwrap().ends_with("more than 1000 retries for each request"));
+}
+
+#[test]
+fn a_busy_loop_stops_long_before_the_last_event() {
+    // Once the breaker opens, each request fails at once and the next one follows.
+    let clients = "clients.users={ users: 10, think: 0ms, calls: [{ to: api, breaker: 1 }] }";
+    let report = run(FILE, &[clients, "api.errors=100%", "duration=60min"]);
+    assert!(report.stopped.unwrap().contains("on course") && report.events < 3_000_000);
 }
 
 #[test]
@@ -108,6 +145,7 @@ fn settings_are_found_by_path() {
         ("web.cores=0", "from 1"),
         ("web.time.x=1", "no such"),
         ("web", "as in"),
+        ("wbe.cores=1", "unknown component `wbe`; expected one of: users, api, web"),
     ] {
         let error = system(FILE).with(change).unwrap_err().to_string();
         assert!(error.contains(message), "{change}: {error}");
@@ -126,6 +164,8 @@ fn a_sweep_finds_the_capacity() {
     );
     assert_eq!(sweep(&system, "web.time=1ms..3ms", 1).unwrap().first_missed, None);
     assert!(sweep(&system, "web.time=1ms..3s", 1).is_err());
+    assert!(sweep(&system, "web.time=90ms..1ms", 1).unwrap().to_string().contains("Start the range at"));
+    assert!(sweep(&system.with("web.time=1s").unwrap(), "web.cores=1..0", 1).is_err());
 }
 
 #[test]

@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use schemars::JsonSchema;
 use serde::Deserialize;
 
-use super::{OrderedMap, SpannedText};
+use super::{KnobsForm, OrderedMap, SpannedText};
 use crate::lesson::{Fault, RepairOutcome};
 
 /// The `task` block: turns the step's goal into an open task, in which time stands still and any legal move is accepted.
@@ -123,7 +123,7 @@ pub(in crate::compiler) struct RepairOptionForm {
     pub text: String,
     /// The knobs that it sets.
     #[serde(default)]
-    pub set: OrderedMap,
+    pub set: KnobsForm,
     /// The outcome of replaying the task's solution.
     pub outcome: RepairOutcome,
     /// The reason why it isn't the right repair. The option without one completes the step.

@@ -10,7 +10,7 @@ macro_rules! golden_tests {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
         #[test]
         fn $module() {
-            run_all::<faultline_protocols::$module::$protocol>();
+            run_all::<faultline_catalog::definitions::$module::$protocol>();
         }
     )+};
 }

@@ -31,7 +31,7 @@ pub(super) fn act(reader: &mut Reader<'_>) -> ParseResult<Act> {
         "duplicate" => message_ref(reader).map(Act::Duplicate),
         "catch" => message_ref(reader).map(Act::Catch),
         "tune" => {
-            let knob = reader.name("a knob, such as timeout")?;
+            let knob = reader.knob("a knob, such as timeout")?;
             reader.keyword("to")?;
             Ok(Act::Tune(knob, reader.rest_of_line("a value, such as 100ms")?))
         }

@@ -145,6 +145,14 @@ impl<'t> Reader<'t> {
         self.error_at_word(word, format!("invalid name `{}`", word.text), &format!("expected {expected}"))
     }
 
+    /// Parses the name of a knob, which may be a path such as `web.calls.0.retries`.
+    pub fn knob(&mut self, expected: &str) -> ParseResult<String> {
+        if is_name(&self.peek(expected)?.text.replace('.', "_")) {
+            return Ok(self.next_word(expected)?.text.to_owned());
+        }
+        self.name(expected)
+    }
+
     pub fn node(&mut self) -> ParseResult<String> {
         self.name("a node, such as S2")
     }

@@ -1,0 +1,82 @@
+//! The views that someone on call has, which need no call log: the recent error rate and a sampled trace.
+
+use faultline_model::prelude::*;
+use faultline_model::{Bar, Lane, Lanes};
+
+use crate::Node;
+use crate::ghost::{Span, SpanKind, Tally, Trace};
+use crate::message::Cause;
+
+/// The number of rows that a phone has room for.
+const MAX_ROWS: usize = 8;
+/// The number of complete windows that the error rate covers.
+const RECENT_WINDOWS: usize = 2;
+
+/// Returns `requests.failing`: the percentage of recently finished requests that failed or were late.
+///
+/// It covers only complete windows, so that it holds still long enough to be read.
+pub(super) fn failing(state: &GlobalState<'_, Node>) -> Observable {
+    let current = (state.now.0 / state.ghost.window_length().0) as usize;
+    let windows = state.ghost.windows.iter().take(current).skip(current.saturating_sub(RECENT_WINDOWS));
+    let recent = windows.copied().fold(Tally::default(), Tally::plus);
+    let finished = recent.succeeded + recent.failed;
+    let percent = (100 * (finished - recent.timely)).checked_div(finished);
+    // If requests start but none finish, they're all late.
+    Observable::new("requests.failing", percent.unwrap_or(if recent.requests > 0 { 100 } else { 0 }))
+}
+
+/// Returns a waterfall of the most detailed trace of a request that failed or was late, if one was sampled.
+pub(super) fn trace(state: &GlobalState<'_, Node>) -> Option<Lanes> {
+    let objectives = &state.params.system.file.objectives;
+    let limit = objectives.late_after.or(objectives.p99);
+    let is_bad = |it: &&Trace| it.failure.is_some() || limit.is_some_and(|limit| it.elapsed > limit.0);
+    let trace = state.ghost.traces.finished().filter(is_bad).min_by_key(|it| !it.spans.len())?;
+    let mut spans: Vec<&Span> = trace.spans.iter().collect();
+    spans.sort_by_key(|span| (span.start, span.depth));
+    let lanes = spans.into_iter().filter_map(|span| lane(span, state)).take(MAX_ROWS).collect();
+    let key = [Style::Answered, Style::TimedOut, Style::Error, Style::Queued].map(Style::card).into();
+    Some(Lanes { start: trace.context.started.0, lanes, key, ..Lanes::default() })
+}
+
+#[derive(Clone, Copy)]
+enum Style {
+    Answered,
+    TimedOut,
+    Error,
+    Queued,
+}
+
+impl Style {
+    fn card(self) -> Card {
+        let (text, hue) = match self {
+            Style::Answered => (tr!("answered"), Hue::Green),
+            Style::TimedOut => (tr!("timeout"), Hue::Red),
+            Style::Error => (tr!("error"), Hue::Pink),
+            Style::Queued => (tr!("queued"), Hue::Amber),
+        };
+        Card::new(text).hue(hue).solid(true)
+    }
+}
+
+/// Returns the row of a call, or of a wait in a queue. Other spans have none.
+fn lane(span: &Span, state: &GlobalState<'_, Node>) -> Option<Lane> {
+    let system = &state.params.system;
+    let name = |node: NodeId| &system.machines[node.index()].name;
+    let (label, end, style) = match span.kind {
+        SpanKind::Call { target, instance, result, .. } => {
+            let target = system.component(target);
+            let style = match result?.map_err(|failure| failure.cause) {
+                Ok(()) => Style::Answered,
+                Err(Cause::Timeout) => Style::TimedOut,
+                Err(_) => Style::Error,
+            };
+            (instance.map_or(&target.name, |instance| name(target.node(instance))).clone(), span.end, style)
+        }
+        SpanKind::Work { queued } if queued.times(10) > span.end.since(span.start) => {
+            (name(span.node).clone(), span.start + queued, Style::Queued)
+        }
+        SpanKind::Work { .. } => return None,
+    };
+    let bars = vec![Bar { start: span.start.0, end: Some(end.0), card: style.card() }];
+    Some(Lane { label, bars, ..Lane::default() })
+}
