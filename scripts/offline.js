@@ -42,8 +42,8 @@ const fromNetwork = (url) => fetch(url, { cache: 'no-cache', redirect: 'manual' 
 function lessonUrlFor(pageUrl) {
   const [, protocol] = /\/(?:sandbox|embed\/free)\/(?!lab\/)([^/]+)\/$/.exec(pageUrl) ?? [];
   if (protocol) return resolve(`sandbox/${protocol}/lesson.json`);
-  const [, puzzle] = /\/puzzles\/([^/]+)\/$/.exec(pageUrl) ?? [];
-  if (puzzle) return resolve(`puzzles/${puzzle}/lesson.json`);
+  const [, directory] = /\/((?:puzzles|incidents)\/[^/]+)\/$/.exec(pageUrl) ?? [];
+  if (directory) return resolve(`${directory}/lesson.json`);
   const [, slug] = /\/(?:lesson|embed)\/([^/]+)\/$/.exec(pageUrl) ?? [];
   return slug && resolve(`lesson/${slug}/lesson.json`);
 }

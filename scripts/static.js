@@ -78,6 +78,17 @@
   // Back can restore the page as it was before the puzzle was played.
   addEventListener('pageshow', showStars);
 
+  /** Forwards a link from when all incidents shared the index's URL. Any incident's page can route a shared run. */
+  const forwardToIncident = () => {
+    const cards = [...document.querySelectorAll('[data-incident]')];
+    const { hash, search } = location;
+    const named = cards.find((card) => hash === `#${card.dataset.incident}`);
+    if (named) location.replace(named.href + search);
+    else if (hash.startsWith('#s=') && cards.length > 0) location.replace(cards.at(-1).href + search + hash);
+  };
+  addEventListener('DOMContentLoaded', forwardToIncident);
+  addEventListener('hashchange', forwardToIncident);
+
   const fold = (text) => text.normalize('NFD').replace(/\p{M}/gu, '').toLowerCase();
   const filter = (box) => {
     const words = fold(box.value).split(/\s+/).filter(Boolean);

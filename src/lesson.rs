@@ -21,6 +21,7 @@ mod panels;
 mod place;
 mod player;
 mod playground;
+mod postmortem;
 mod prose;
 mod puzzle;
 mod review_card;
@@ -40,15 +41,15 @@ use wasm_bindgen_futures::JsFuture;
 
 use crate::keys;
 use crate::language;
-use crate::location::is_puzzle_page;
+use crate::location::collection;
 use crate::prerender;
 use crate::progress::ProgressStore;
-use crate::session::{SessionError, Severity, StepDirection, use_session};
+use crate::session::{Session, SessionError, Severity, StepDirection, use_session};
 use crate::ui::*;
 use crate::widgets::{LazyPane, lazy, lazy_from};
 pub use assigned::{AssignedPane, ReviewPane};
 pub use custom_pane::{CustomLessonPane, LessonSource};
-pub use incidents::IncidentsPane;
+pub use incidents::IncidentPane;
 pub use player::LessonPlayer;
 pub use puzzle::fetch_campaign;
 pub use review_card::{ReviewHost, review_card};
@@ -63,23 +64,33 @@ pub fn LessonPane(
     #[prop(optional_no_strip)]
     step: Option<Screen>,
 ) -> impl IntoView {
-    render_pane(&slug, load(slug.clone(), step))
+    render_lesson(&slug, load(slug.clone(), step, LessonPlayer::resume))
 }
 
 /// The pane for a lesson in an embed, where Page Down and Page Up turn its steps.
 #[component]
 pub fn EmbeddedLessonPane(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
-    let (lesson, presenting) = (load(slug.clone(), step), use_session().presenting);
+    let (lesson, presenting) = (load(slug.clone(), step, LessonPlayer::resume), use_session().presenting);
     let player = lesson.player;
     keys::on_page_key(move |direction| {
         !presenting.get()
             && matches!(player.get(), Some(Ok(player)) if paging::turn_lesson(player, direction))
     });
-    render_pane(&slug, lesson)
+    render_lesson(&slug, lesson)
 }
 
-fn render_pane(slug: &str, LoadingLesson { player, attempts }: LoadingLesson) -> View {
-    let title = find_lesson(slug).map_or(slug, |(_, lesson)| translate(lesson.title)).to_owned();
+fn render_lesson(slug: &str, lesson: LoadingLesson) -> View {
+    let title = find_lesson(slug).map_or(slug, |(_, lesson)| translate(lesson.title));
+    render_pane(title, lesson, |player| view! { <Pane player/> })
+}
+
+/// Shows `title` until the lesson has loaded, and then its `text`.
+fn render_pane(
+    title: &str,
+    LoadingLesson { player, attempts }: LoadingLesson,
+    text: fn(LessonPlayer) -> View,
+) -> View {
+    let title = title.to_owned();
     effect(move |_| {
         if player.with(Option::is_some) {
             prerender::hand_over();
@@ -88,7 +99,7 @@ fn render_pane(slug: &str, LoadingLesson { player, attempts }: LoadingLesson) ->
     let pane = move || match player.get() {
         None => waiting(&title).into_view(),
         Some(Err(why)) => missing(&why, attempts).into_view(),
-        Some(Ok(player)) => view! { <Pane player/> },
+        Some(Ok(player)) => text(player),
     };
     pane.into_view()
 }
@@ -98,7 +109,7 @@ fn render_pane(slug: &str, LoadingLesson { player, attempts }: LoadingLesson) ->
 pub fn LessonStage(slug: String, #[prop(optional_no_strip)] step: Option<Screen>) -> impl IntoView {
     // Saved answers would make the step open at its outcome.
     ProgressStore::provide_separate(None);
-    let player = load(slug, step).player;
+    let player = load(slug, step, LessonPlayer::resume).player;
     keys::on_page_key(
         move |direction: StepDirection| matches!(player.get(), Some(Ok(player)) if paging::turn_demonstration(player, direction)),
     );
@@ -124,8 +135,11 @@ struct LoadingLesson {
     attempts: RwSignal<u32>,
 }
 
+/// A function that puts a downloaded lesson on the stage, such as [`LessonPlayer::resume`].
+type Start = fn(Session, ProgressStore, Lesson, Option<Screen>) -> LessonPlayer;
+
 /// Downloads a lesson and starts it.
-fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
+fn load(slug: String, step: Option<Screen>, start: Start) -> LoadingLesson {
     let store = ProgressStore::provide();
     let session = use_session();
     let attempts = RwSignal::new(0u32);
@@ -136,17 +150,16 @@ fn load(slug: String, step: Option<Screen>) -> LoadingLesson {
         let (name, owner) = (slug.clone(), owner.clone());
         player.set(None);
         leptos::task::spawn_local(async move {
-            let fetched = fetch_from(if is_puzzle_page() { "puzzles" } else { "lesson" }, &name).await;
+            let fetched = fetch_from(collection().unwrap_or("lesson"), &name).await;
             let ready = match &fetched {
                 Ok(lesson) => {
-                    session.fetch_protocols(&lesson.protocol).await.map_err(|SessionError(why)| why)
+                    session.fetch_protocols(lesson.first_protocol()).await.map_err(|SessionError(why)| why)
                 }
                 Err(_) => Ok(()),
             };
             let fetched = ready.and(fetched);
             // The player lives as long as the page, not as long as this task.
-            let begun =
-                owner.with(|| fetched.map(|lesson| LessonPlayer::resume(session, store, lesson, step)));
+            let begun = owner.with(|| fetched.map(|lesson| start(session, store, lesson, step)));
             let lesson = begun.as_ref().ok().map(|player| player.lesson());
             player.set(Some(begun));
             if let Some(lesson) = lesson {
@@ -274,7 +287,7 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
     let screen = Memo::new(move |_| player.with(LessonRunner::screen));
     // A sandbox replaces its lesson when the settings change.
     let slug = Memo::new(move |_| player.with(|runner| runner.lesson().slug.clone()));
-    let is_puzzle = player.lesson().puzzle.is_some();
+    let (is_puzzle, is_outage) = (player.lesson().puzzle.is_some(), player.lesson().is_outage());
     let is_end = Memo::new(move |_| screen.get() == Screen::End);
     let phase =
         move || if screen.get() == Screen::End { "end" } else { player.with(LessonRunner::phase).as_str() };
@@ -291,6 +304,7 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
                 {move || match screen.get() {
                     Screen::Step(0) if is_puzzle => lazy(tr!("The puzzle"), move || puzzle::show_task(player)),
                     Screen::End if is_puzzle => lazy(tr!("The end"), move || puzzle::show_result(player)),
+                    Screen::End if is_outage => lazy(tr!("The end"), move || postmortem::show(player)),
                     Screen::Step(step) => {
                         slug.track();
                         view! { <step::StepScreen player step/> }
@@ -311,7 +325,7 @@ fn reading_pane(player: LessonPlayer, below: Option<&LazyPane>) -> View {
 /// Returns a notice if the player has a lesson of the course that isn't available in the interface's language.
 fn language_notice(player: LessonPlayer) -> Option<&'static str> {
     let lesson = player.lesson();
-    let is_own = find_lesson(&lesson.slug).is_some() || is_puzzle_page();
+    let is_own = find_lesson(&lesson.slug).is_some() || collection().is_some();
     let is_untranslated = language::active()? != lesson.lang && is_own;
     is_untranslated.then(|| tr!("This lesson is only available in English."))
 }

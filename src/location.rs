@@ -12,6 +12,12 @@ pub fn is_puzzle_page() -> bool {
     page_id().starts_with("puzzles:")
 }
 
+/// Returns the directory of the page's puzzle or incident, or `None` on any other page.
+pub fn collection() -> Option<&'static str> {
+    let page = page_id();
+    ["puzzles", "incidents"].into_iter().find(|name| page.split_once(':').is_some_and(|it| it.0 == *name))
+}
+
 /// Returns the decoded value of a query parameter, unless it is empty.
 pub fn query_parameter(name: &str) -> Option<String> {
     raw_parameter(name).map(|value| percent_decode(&value)).filter(|value| !value.is_empty())

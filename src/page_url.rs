@@ -30,8 +30,8 @@ pub enum PageKind {
     CustomLesson,
     /// The lesson editor.
     Author,
-    /// The collection of real-world incidents.
-    Incidents,
+    /// A real-world incident, by slug.
+    Incident(String),
     /// A code lab exercise, by slug. The slug is empty for the list of exercises.
     Lab(String),
     /// A homework page: `new`, `grade`, or an empty string for the student's.
@@ -48,6 +48,7 @@ impl PageKind {
         match self {
             PageKind::Lesson(slug)
             | PageKind::Puzzle(slug)
+            | PageKind::Incident(slug)
             | PageKind::Sandbox(slug)
             | PageKind::Embed(slug) => slug.clone(),
             _ => String::new(),
@@ -177,7 +178,6 @@ impl PageUrl {
             _ if page == "home" => PageKind::Home,
             _ if page == "play" => PageKind::CustomLesson,
             _ if page == "author" => PageKind::Author,
-            _ if page == "incidents" => PageKind::Incidents,
             _ if page == "trace" => PageKind::Trace,
             _ if page == "lab" => PageKind::Lab(String::new()),
             Some(("lab", slug)) => PageKind::Lab(slug.to_owned()),
@@ -185,6 +185,7 @@ impl PageUrl {
             Some(("homework", page)) => PageKind::Homework(page.to_owned()),
             Some(("lesson", slug)) => PageKind::Lesson(slug.to_owned()),
             Some(("puzzles", slug)) => PageKind::Puzzle(slug.to_owned()),
+            Some(("incidents", slug)) => PageKind::Incident(slug.to_owned()),
             Some(("sandbox", slug)) => PageKind::Sandbox(slug.to_owned()),
             Some(("embed", slug)) => PageKind::Embed(slug.to_owned()),
             _ => PageKind::Other(page.to_owned()),

@@ -48,7 +48,7 @@ chunk! {
 
 chunk! {
     incidents: fn load_incidents(url: PageUrl) -> LazyPane {
-        Rc::new(move || view! { <incidents::Incidents url=url.clone()/> })
+        Rc::new(move || view! { <incidents::Incident url=url.clone()/> })
     }
 }
 chunk! {
@@ -78,7 +78,7 @@ pub fn Page(url: PageUrl) -> impl IntoView {
         PageKind::Embed(_) => lazy(tr!("The page"), move || load_embed(url.clone())),
         PageKind::CustomLesson => lazy(tr!("The page"), move || load_custom_lesson(url.clone())),
         PageKind::Author => lazy(tr!("The page"), move || load_author(url.clone())),
-        PageKind::Incidents => lazy(tr!("The page"), move || load_incidents(url.clone())),
+        PageKind::Incident(_) => lazy(tr!("The page"), move || load_incidents(url.clone())),
         PageKind::Lab(_) => lazy(tr!("The page"), move || load_lab(url.clone())),
         PageKind::Homework(_) => lazy(tr!("The page"), move || load_homework(url.clone())),
         PageKind::Trace => lazy(tr!("The page"), move || load_trace(url.clone())),

@@ -1,11 +1,12 @@
-// Incident replays: each incident plays as it happened, and again with a fix.
+// Incidents: the index, an outage from the page to its postmortem, and a replay with and without its fix.
 import type { Page } from '@playwright/test';
 import type { View } from '../pages/api';
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
+import type { Lesson } from '../pages/lesson';
 
-const incidents = (page: Page) => page.getByRole('region', { name: 'Incidents' });
-const variant = (page: Page, name: string) => incidents(page).getByRole('button', { name, exact: true });
+const incident = (page: Page) => page.getByRole('region', { name: 'Incident', exact: true });
+const variant = (page: Page, name: string) => incident(page).getByRole('button', { name, exact: true });
 
 /** Returns the text of the cells shown below a node. */
 const cells = (page: Page, node: string) =>
@@ -17,12 +18,11 @@ const cells = (page: Page, node: string) =>
 test('an incident replays with and without its fix @desktop @phone', async ({ page, player }) => {
   await player.openHome();
   await page.getByRole('link', { name: 'Replay real incidents and their fixes' }).click();
-  const titles = incidents(page).getByRole('heading', { level: 2 }).getByRole('button');
-  await expect(titles).toHaveCount(9);
-  await expect(titles.first()).toHaveAttribute('aria-expanded', 'true');
+  const cards = page.locator('[data-incident]');
+  await expect(cards).toHaveCount(13);
   // In this incident, a client's write arrives after its lock has expired and overwrites a newer value.
-  await incidents(page).getByRole('button', { name: /came after its lock/ }).click();
-  await expect(page).toHaveURL(/#late-write$/);
+  await cards.filter({ hasText: 'Overwritten despite the lock' }).click();
+  await expect(page).toHaveURL(/incidents\/late-write\/$/);
   await expect(variant(page, 'As it was')).toHaveAttribute('aria-pressed', 'true');
   await player.ready();
   await expect.poll(() => cells(page, 'Storage')).toContain('old');
@@ -35,20 +35,44 @@ test('an incident replays with and without its fix @desktop @phone', async ({ pa
   // The storage has already seen fencing token 34, so it rejects the write with token 33.
   await expect(page.getByRole('note', { name: '33? I have seen 34.' })).toBeVisible();
   expect(await cells(page, 'Storage')).toEqual(['34', 'new']);
-  await expect(incidents(page).getByText('Storage rejects any token')).toBeVisible();
-  await page.goBack();
-  await expect(titles.first()).toHaveAttribute('aria-expanded', 'true');
+  await expect(incident(page).getByText('Storage rejects any token')).toBeVisible();
+  await page.getByRole('link', { name: 'All incidents' }).click();
+  await expect(cards).toHaveCount(13);
 });
 
-test('a URL fragment opens its incident @desktop @phone', async ({ page }) => {
-  await page.goto('incidents/#charged-twice');
-  const open = incidents(page).getByRole('heading', { level: 2 }).getByRole('button', { expanded: true });
-  await expect(open).toContainText('twice');
-  await expect(open).toBeInViewport();
+test('an outage plays from the page to its postmortem @desktop', async ({ page, player }) => {
+  const { steps }: Lesson = await (await page.request.get('incidents/facebook-2010/lesson.json')).json();
+  await page.goto('incidents/facebook-2010/');
+  await player.ready();
+  for (const [index, step] of steps.entries()) {
+    await player.expectStep(index + 1, steps.length);
+    if (step.playground) {
+      await player.expectTone('bad');
+      await player.perform(step.goals![0].solution);
+      await expect.poll(() => player.goalMet('restore-service')).toBe(true);
+    } else {
+      expect(await player.playStep(step), step.title).toBe(true);
+    }
+    // Turn the page and pause in one task, before any of the playground's time passes.
+    await player.lesson.getByRole('heading', { level: 1 }).evaluate((heading) => {
+      heading.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', shiftKey: true, bubbles: true }));
+      (window as unknown as { faultline: { pause(): void } }).faultline.pause();
+    });
+  }
+  await expect(player.lesson.getByRole('heading', { name: 'What really happened' })).toBeVisible();
+  await expect(player.lesson.getByRole('link', { name: /More Details on Today’s Outage/ })).toHaveAttribute('href', /^https:/);
+  await expectAccessible(page, 'postmortem');
+  await player.primaryButton.click();
+  await expect(page).toHaveURL(/incidents\/$/);
+  await expectAccessible(page, 'index of incidents');
 });
 
-test('the incidents page is accessible @everywhere', async ({ page }) => {
-  await page.goto('incidents/#charged-twice');
-  await expect(variant(page, 'One key for all attempts')).toBeVisible();
-  await expectAccessible(page, 'incidents');
+test('an older link opens its incident, which is accessible @everywhere', async ({ page, player }) => {
+  await page.goto('incidents/#charged-twice', { waitUntil: 'commit' });
+  await expect(page).toHaveURL(/incidents\/charged-twice\/$/);
+  await player.ready();
+  await player.finishRun();
+  await expect(incident(page).getByText('The second attempt had a different key')).toBeVisible();
+  await expect(incident(page).getByText('Not quite')).toHaveCount(0);
+  await expectAccessible(page, 'incident');
 });

@@ -9,7 +9,7 @@ import { StrictLms } from '../pages/platform';
 
 const PAGES = [
   '', 'lesson/message-loss/', 'lesson/message-loss/?step=2', 'sandbox/raft/', 'embed/message-loss/',
-  'embed/message-loss/?show=stage', 'embed/free/raft/', 'puzzles/charge-her-twice/', 'trace/', 'incidents/', 'author/', 'play/',
+  'embed/message-loss/?show=stage', 'embed/free/raft/', 'puzzles/charge-her-twice/', 'trace/', 'incidents/late-write/', 'author/', 'play/',
 ];
 
 /** Removes the WebAssembly API, as Apple's Lockdown Mode does. */

@@ -18,7 +18,9 @@ const PREVIOUS_RUN_KEY: &str = "faultline-left";
 pub fn can_display(page: &PageKind, scenario: &Scenario) -> bool {
     match page {
         PageKind::Sandbox(slug) => *slug == scenario.protocol,
-        PageKind::Lesson(slug) | PageKind::Puzzle(slug) => scenario.lesson.as_ref() == Some(slug),
+        PageKind::Lesson(slug) | PageKind::Puzzle(slug) | PageKind::Incident(slug) => {
+            scenario.lesson.as_ref() == Some(slug)
+        }
         PageKind::Lab(_) => scenario.protocol == faultline_lab::SLUG,
         _ => false,
     }

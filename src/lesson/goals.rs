@@ -98,7 +98,9 @@ pub fn TaskStatus(player: LessonPlayer) -> impl IntoView {
 /// The feedback on a failed attempt or dial value.
 #[component]
 pub fn AttemptFeedback(player: LessonPlayer) -> impl IntoView {
-    let feedback = Memo::new(move |_| player.read(|it| Some((it.feedback()?, it.is_exploring()))));
+    let feedback = Memo::new(move |_| {
+        player.read(|it| Some((it.feedback()?, it.dial_value().is_some_and(|value| it.is_exploring(value)))))
+    });
     move || {
         let (feedback, is_exploring) = feedback.get()?;
         let verdict = (!is_exploring).then(|| view! { <b>{tr!("Not quite.")}</b>" " });

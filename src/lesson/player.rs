@@ -131,8 +131,8 @@ impl LessonPlayer {
         this
     }
 
-    /// Creates a player for incident replays, starting with `incident`.
-    pub fn for_incidents(session: Session, incident: Arc<Lesson>) -> LessonPlayer {
+    /// Creates a player for the short replay of an incident.
+    pub fn for_replay(session: Session, incident: Arc<Lesson>) -> LessonPlayer {
         LessonPlayer::attach(session, None, new_player(None, incident))
     }
 

@@ -339,8 +339,8 @@ fn slider(
 #[component]
 fn ChoiceButton(player: LessonPlayer, index: usize, text: String) -> impl IntoView {
     let mine = move || player.read(Player::dial_value) == Some(index);
-    let right = move || player.read(|it| it.dial_result(index)) == Some(true);
-    let wrong = move || player.read(|it| it.dial_result(index)) == Some(false);
+    let right = move || player.read(|it| it.dial_verdict(index)) == Some(true);
+    let wrong = move || player.read(|it| it.dial_verdict(index)) == Some(false);
     let name = text.clone();
     let name = move || match (right(), wrong()) {
         (true, _) => tr!("{name}, right"),
@@ -367,7 +367,7 @@ pub fn ChoiceFeedback(player: LessonPlayer, index: usize) -> impl IntoView {
         player.read(|it| {
             it.repair_report(index)
                 .map(|report| (report, true))
-                .or_else(|| Some((it.dial_feedback(index)?, it.is_exploring())))
+                .or_else(|| Some((it.dial_feedback(index)?, it.is_exploring(index))))
         })
     });
     move || match feedback.get()? {

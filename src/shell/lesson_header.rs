@@ -8,7 +8,7 @@ use faultline_chunk::chunk;
 use super::Heading;
 use super::sheets::Sheet;
 use crate::language::translate_in_context;
-use crate::location::is_puzzle_page;
+use crate::location::collection;
 use crate::session::{StepDirection, use_session};
 use crate::ui::*;
 use crate::widgets::{Icon, LazyPane, MenuBox, deferred, focus_on, use_theme};
@@ -57,9 +57,10 @@ pub fn LessonHeader(heading: Signal<Heading>, sheet: RwSignal<Option<Sheet>>) ->
     let progress = Memo::new(move |_| {
         session.lesson.with(|lesson| lesson.as_ref().map_or((1, 1), |lesson| (lesson.step, lesson.steps)))
     });
-    let (index, index_label) = match is_puzzle_page() {
-        true => ("puzzles/", tr!("All puzzles")),
-        false => ("./", tr!("All lessons")),
+    let (index, index_label) = match collection() {
+        Some("puzzles") => ("puzzles/", tr!("All puzzles")),
+        Some(_) => ("incidents/", tr!("All incidents")),
+        None => ("./", tr!("All lessons")),
     };
     let bars = move || {
         let (step, steps) = progress.get();

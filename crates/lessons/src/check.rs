@@ -223,7 +223,7 @@ pub fn check(lesson: &Lesson) -> Report {
     Checker::new(lesson.clone()).finish()
 }
 
-/// Runs only the frame check. The other checks don't apply to incidents.
+/// Runs only the frame check. The other checks don't apply to the short replays of incidents.
 pub fn check_frames(lesson: &Lesson) -> Report {
     let lesson = Arc::new(lesson.clone());
     let mut report = Report::new(&lesson);

@@ -107,7 +107,7 @@ pub fn interface_catalog(language: &str) -> Result<Catalog, CompileError> {
 }
 
 const CONTENT_DIR: &str = "crates/lessons/content";
-/// The directory of incidents: single-step lessons with a dial that are not part of the course.
+/// The directory of incidents, which aren't part of the course: outages, and replays of one step with a dial.
 const INCIDENTS_DIR: &str = "incidents";
 /// The directory of the playgrounds that no lesson ends with. Each is a lesson of one step.
 const PLAYGROUNDS_DIR: &str = "playgrounds";

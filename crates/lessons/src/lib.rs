@@ -68,9 +68,10 @@ pub use lesson::{
     Arrangement, ArrangementError, Casting, Chart, Choice, ClientRequest, CodeLine, Contrast, ContrastSide,
     Control, DefinedTerm, Dial, ExperimentSummary, Fault, Goal, Lesson, LessonPart, MAX_PAIR_WORDS,
     MAX_PAIRS, MAX_STEPS, MAX_WORDS, MIN_PAIRS, Matching, Mistake, NodePosition, Note, NoteAnchor,
-    OrderingTask, OutcomeRule, Pair, Panel, Playground, Prediction, Provenance, Puzzle, PuzzleEntry,
-    QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs, Rules,
-    ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step, StepPane, Trial, Variant, Verb, XAxis,
+    OrderingTask, OutcomeRule, Pair, Panel, Playground, Postmortem, Prediction, Provenance, Puzzle,
+    PuzzleEntry, QUIZ_LENGTH, Question, QuestionKind, QuotedNumber, Recap, Region, RepairOutcome, Repairs,
+    Rules, ScriptedRun, Setting, Settings, Source, Stage, Statistic, Step, StepPane, Trial, Variant, Verb,
+    XAxis,
 };
 #[cfg(feature = "site")]
 pub use pages::{

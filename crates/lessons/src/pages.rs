@@ -94,7 +94,8 @@ pub fn pages(encode: EncodeAssignment) -> Result<Vec<PageSource>, crate::Compile
         pages.push(PageSource { path, html, data: vec![], ..sandbox.clone() });
         pages.push(sandbox);
     }
-    pages.push(incidents::page()?);
+    let incidents = content::incidents()?;
+    pages.extend(incidents::pages(&incidents));
     let with_translations =
         |puzzle: &Lesson| Ok([vec![puzzle.clone()], translate(puzzle, &translations)?].concat());
     let campaign =
@@ -113,6 +114,7 @@ pub fn pages(encode: EncodeAssignment) -> Result<Vec<PageSource>, crate::Compile
     home.html.push_str(&outline_html(&home::detailed_outline(&outline, &lessons, &translations)));
     pages.extend([home, glossary::page(&lessons), sandboxes::page(&lessons, &sandbox_lessons)]);
     pages.extend([puzzles::map(&campaign), teach::page(&lessons, &translated, &campaign, encode)]);
+    pages.push(incidents::index(&incidents));
     Ok(pages)
 }
 
@@ -199,7 +201,7 @@ fn lesson_page(path: String, lesson: &Lesson, html: String, data: Vec<(String, V
             .join(" · "),
         description: lesson.summary.clone(),
         html,
-        protocol: Some(lesson.protocol.clone()),
+        protocol: Some(lesson.first_protocol().to_owned()),
         data,
     }
 }

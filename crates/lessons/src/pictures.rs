@@ -27,7 +27,7 @@ pub fn of_playground(mut lesson: Lesson) -> Option<Frame> {
     rehearse(&Arc::new(lesson), 0).ok()?.stills.pop().map(draw)
 }
 
-/// Draws a puzzle's starting position, which gives nothing away. Returns `None` if that can't be set up.
+/// Draws the starting position of a puzzle or an incident, which gives nothing away. Returns `None` if that can't be set up.
 pub fn of_puzzle(lesson: Lesson) -> Option<Frame> {
     opening(&Arc::new(lesson)).map(draw)
 }

@@ -532,6 +532,15 @@ impl Player {
         self.visit.results.iter().find(|(tried, _)| *tried == value).map(|(_, met)| *met)
     }
 
+    /// Returns whether a dial value is marked right or wrong. Unlike [`Player::dial_result`], it's `None` for a baseline.
+    pub fn dial_verdict(&self, value: usize) -> Option<bool> {
+        self.dial_result(value).filter(|_| !self.is_baseline(value))
+    }
+
+    fn is_baseline(&self, value: usize) -> bool {
+        value == 0 && self.step().and_then(|step| step.dial.as_ref()).is_some_and(|dial| dial.baseline)
+    }
+
     /// Returns the failed expectation of the trial on the stage.
     pub fn trial_failure(&self) -> Option<&str> {
         self.visit.trial_failure.as_deref()
@@ -589,11 +598,13 @@ impl Player {
         }
     }
 
-    /// Returns `true` if a dial value that misses the goal isn't a mistake. That's so for a slider, whose values
-    /// are there to be explored, and for a choice in which no value works.
-    pub fn is_exploring(&self) -> bool {
+    /// Returns `true` if it isn't a mistake that the dial's `value` misses the goal. That's so for a slider, whose values
+    /// are there to be explored, for a choice in which no value works, and for a baseline.
+    pub fn is_exploring(&self, value: usize) -> bool {
         let dial = self.step().and_then(|step| step.dial.as_ref()).filter(|_| self.visit.result.is_none());
-        dial.is_some_and(|dial| !dial.buttons || !dial.no_solution_label.is_empty())
+        dial.is_some_and(|dial| {
+            !dial.buttons || !dial.no_solution_label.is_empty() || self.is_baseline(value)
+        })
     }
 
     /// Returns `true` once the step's explanation can be displayed. It waits for the follow-up runs unless

@@ -259,6 +259,14 @@ impl<'l> Transcriber<'l> {
             self.add_inlines(LineKind::Background, paragraph);
         }
         self.add_text(LineKind::Background, &recap.omits);
+        if let Some(crate::Postmortem { timeline, impact, changes, differences }) = &recap.postmortem {
+            for (time, event) in timeline {
+                self.add_text(LineKind::Background, &format!("{time}: {event}"));
+            }
+            for paragraph in [impact, changes].into_iter().chain(differences) {
+                self.add_inlines(LineKind::Background, paragraph);
+            }
+        }
     }
 
     fn add_quiz(&mut self) {

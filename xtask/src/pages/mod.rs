@@ -73,7 +73,8 @@ impl Page {
 
     /// Returns `true` if the page is static text and doesn't load the app.
     pub fn is_static(&self) -> bool {
-        ["glossary/", "guide/", "puzzles/", "sandbox/", "teach/", guide::PATH].contains(&self.path.as_str())
+        ["glossary/", "guide/", "incidents/", "puzzles/", "sandbox/", "teach/", guide::PATH]
+            .contains(&self.path.as_str())
     }
 
     /// Returns `true` if the page may fetch lessons from other origins.
@@ -215,7 +216,7 @@ fn generate(
         if page.is_static() {
             document = document::with_static_script(&document, &static_script, &template)?;
         }
-        if ["", "puzzles/", "sandbox/"].contains(&page.path.as_str()) {
+        if ["", "incidents/", "puzzles/", "sandbox/"].contains(&page.path.as_str()) {
             document = document::with_module(&document, &pictures_script)?;
         }
         write_page(dist, page, &document)?;

@@ -1,4 +1,4 @@
-//! Draws the picture on the card of each lesson, puzzle and playground, from the lesson files of a generated site.
+//! Draws the picture on the card of each lesson, puzzle, incident and playground, from the lesson files of a generated site.
 
 use std::fs;
 use std::path::Path;
@@ -39,7 +39,7 @@ pub fn draw(dist: &Path, language: &str, release: bool) -> Result<()> {
     let cache = target_dir().join("pictures");
     fs::create_dir_all(&cache)?;
     let mut sources = vec![];
-    for section in ["lesson", "puzzles", "sandbox"] {
+    for section in ["incidents", "lesson", "puzzles", "sandbox"] {
         let files = dist.join(section).read_dir()?.flatten().map(|page| page.path().join(&source));
         sources.extend(files.filter(|file| file.exists()).map(|file| (section, file)));
     }
@@ -50,7 +50,7 @@ pub fn draw(dist: &Path, language: &str, release: bool) -> Result<()> {
             let lesson: Lesson = serde_json::from_slice(&json)?;
             let frame = match *section {
                 "lesson" => pictures::of_lesson(lesson),
-                "puzzles" => pictures::of_puzzle(lesson),
+                "incidents" | "puzzles" => pictures::of_puzzle(lesson),
                 _ => pictures::of_playground(lesson),
             };
             // The card of a lesson that can't be played stays blank. `faultline verify` explains why.

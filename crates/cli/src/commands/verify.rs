@@ -43,7 +43,7 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         return Err(miette!("{} has only {} steps", lesson.slug, lesson.steps.len()));
     }
     let check_lesson = |lesson: &Lesson| {
-        if incidents.iter().any(|incident| incident.slug == lesson.slug) {
+        if !lesson.is_outage() && incidents.iter().any(|incident| incident.slug == lesson.slug) {
             return check::check_frames(lesson);
         }
         let mut checker = Checker::new(lesson.clone());

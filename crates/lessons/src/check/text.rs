@@ -63,7 +63,7 @@ pub(super) fn check_sizes(lesson: &Lesson, report: &mut Report) {
         }
     }
     report.record(check, "the first step", check_first_step(lesson));
-    if is_full_lesson(lesson) {
+    if is_full_lesson(lesson) && !lesson.is_outage() {
         report.record(check, "the quiz", check_quiz(lesson));
     }
     report.record(check, "the goals", check_goals(lesson));

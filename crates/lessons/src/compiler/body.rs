@@ -110,9 +110,13 @@ impl<'a> Body<'a> {
             return result;
         }
         let lesson = &mut *self.lesson;
+        let has_ending = lesson.has_summary() || lesson.is_outage();
         match (self.section, fence.info) {
-            (Section::Summary, "summary") if !lesson.has_summary() => {
+            (Section::Summary, "summary") if !has_ending => {
                 lesson.recap = context.recap(context.parse()?, &lesson.steps)
+            }
+            (Section::Summary, "postmortem") if !has_ending => {
+                lesson.recap.postmortem = Some(context.postmortem(context.parse()?));
             }
             (Section::Quiz, "quiz") => lesson.quiz.push(context.question(context.parse()?)),
             (Section::Sources, "source") => lesson.sources.push(context.source(context.parse()?)),

@@ -376,6 +376,7 @@ impl BlockContext<'_> {
             goal: goal.map(|goal| self.predicate(goal)),
             no_solution_label,
             buttons,
+            baseline: form.baseline,
             feedback: says.0,
             clock: clock.map(|name| self.node_name(name)),
             repairs: None,

@@ -124,6 +124,9 @@ pub(super) fn add_block(step: &mut Step, fence: &Fence<'_>, context: &BlockConte
                 "`summary` blocks belong under `## Summary`, `quiz` blocks under `## Quiz`, and `source` blocks under `## Sources`",
             );
         }
+        "postmortem" => {
+            return Diagnostic::err(span.clone(), "a `postmortem` block belongs under `## Summary`");
+        }
         "variants" => return Diagnostic::err(span.clone(), "a `variants` block belongs under `## Variants`"),
         other => {
             return Diagnostic::err(

@@ -1,11 +1,11 @@
-//! Compiles the `summary` block.
+//! Compiles the `summary` and `postmortem` blocks.
 
 use super::error::{CompileResult, Diagnostic};
-use super::form::{SpannedText, SummaryForm};
+use super::form::{PostmortemForm, SpannedText, SummaryForm};
 use super::lower::BlockContext;
 use super::resolve::unknown;
 use crate::glossary;
-use crate::lesson::{DefinedTerm, Recap, Step};
+use crate::lesson::{DefinedTerm, Postmortem, Recap, Step};
 
 /// The maximum number of lines in the summary's code sample.
 const MAX_CODE_LINES: usize = 10;
@@ -33,6 +33,16 @@ impl BlockContext<'_> {
             systems: paragraphs(&form.systems),
             reading: paragraphs(&form.reading),
             omits: omits.to_owned(),
+            postmortem: None,
+        }
+    }
+
+    pub fn postmortem(&self, form: PostmortemForm) -> Postmortem {
+        Postmortem {
+            timeline: form.timeline.0.into_iter().map(|event| (event.knob, event.value)).collect(),
+            impact: self.inlines(&form.impact),
+            changes: self.inlines(&form.changes),
+            differences: form.differences.iter().map(|text| self.inlines(text)).collect(),
         }
     }
 

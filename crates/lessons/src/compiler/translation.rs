@@ -363,6 +363,10 @@ impl<'t> Translator<'t> {
         }
         recap.systems.iter_mut().chain(&mut recap.reading).for_each(|paragraph| self.inlines(paragraph));
         self.text(&mut recap.omits);
+        if let Some(crate::Postmortem { timeline, impact, changes, differences }) = &mut recap.postmortem {
+            timeline.iter_mut().flat_map(|(time, event)| [time, event]).for_each(|text| self.text(text));
+            [impact, changes].into_iter().chain(differences).for_each(|paragraph| self.inlines(paragraph));
+        }
     }
 
     fn step(&mut self, step: &mut Step) {

@@ -20,6 +20,22 @@ pub struct Recap {
     pub reading: Vec<Vec<Inline>>,
     /// A sentence on what the simulation leaves out.
     pub omits: String,
+    /// The real story, if the lesson is an outage. It replaces the other sections.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub postmortem: Option<Postmortem>,
+}
+
+/// The facts of a real outage, from its public postmortem.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Postmortem {
+    /// The events in order, each as a time and a description.
+    pub timeline: Vec<(String, String)>,
+    /// The harm that the outage did.
+    pub impact: Vec<Inline>,
+    /// The changes that the operator announced afterward.
+    pub changes: Vec<Inline>,
+    /// The ways in which the model differs from what happened, one paragraph each.
+    pub differences: Vec<Vec<Inline>>,
 }
 
 /// A term and its definition.

@@ -139,6 +139,9 @@ pub struct Dial {
     /// Whether the values are unordered buttons, with none selected initially.
     #[serde(default)]
     pub buttons: bool,
+    /// Whether the first value shows the problem instead of proposing an answer, so that it's never marked wrong.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub baseline: bool,
     /// Feedback for incorrect values. [`Setting::knob`] holds the value's label on the dial, and
     /// [`Setting::value`] holds the feedback.
     #[serde(rename = "says")]

@@ -1,44 +1,95 @@
-//! The static version of the incidents page.
+//! The page of each incident, and their index.
 
-use std::fmt::Write as _;
+use faultline_i18n::msg;
 
-use super::{PageSource, blocks_html, escape};
-use crate::{CompileError, Lesson, Step, content};
+use super::translated::{Messages, with_translations};
+use super::{PageSource, blocks_html, data_file, escape, lesson_page};
+use crate::{Lesson, picture_file};
 
-pub fn page() -> Result<PageSource, CompileError> {
-    let incidents = content::incidents()?;
-    let mut html = String::from(
-        "<p><a href=\"./\">All lessons</a></p>\n<h1>Incident replays</h1>\n\
-         <p>Real outages, replayed on the actual protocols, with the fixes that would have helped.</p>\n",
-    );
-    incidents.iter().for_each(|incident| write_incident(&mut html, incident));
-    Ok(PageSource {
-        path: "incidents/".to_owned(),
-        title: "Incident replays · Faultline".to_owned(),
-        description: "Real outages, replayed on the actual protocols, with the fixes that would have helped."
-            .to_owned(),
-        html,
-        protocol: None,
-        data: vec![(
-            "incidents.json".to_owned(),
-            serde_json::to_vec(&incidents).expect("an incident has only string keys"),
-        )],
-    })
+/// Generates the pages. Their static text is only the opening, which doesn't give the cause away.
+pub(super) fn pages(incidents: &[Lesson]) -> Vec<PageSource> {
+    let page = |incident: &Lesson| {
+        let Lesson { slug, title, hook, steps, .. } = incident;
+        let html = format!(
+            "<p><a href=\"incidents/\">All incidents</a></p>\n<h1>{}</h1>\n<p>{}</p>\n{}",
+            escape(title),
+            escape(hook),
+            blocks_html(&steps[0].prose)
+        );
+        lesson_page(format!("incidents/{slug}/"), incident, html, vec![data_file(incident)])
+    };
+    incidents.iter().map(page).collect()
 }
 
-fn write_incident(html: &mut String, incident: &Lesson) {
-    let Lesson { slug, title, hook, steps, sources, .. } = incident;
-    let _ = writeln!(html, "<h2 id=\"{slug}\">{}</h2>\n<p>{}</p>", escape(title), escape(hook));
-    for Step { prose, explanation, dial, .. } in steps {
-        html.push_str(&blocks_html(prose));
-        let fixes = dial.iter().flat_map(|dial| dial.values.iter().skip(1)).map(|value| value.knob.as_str());
-        let fixes: Vec<&str> = fixes.collect();
-        let _ =
-            writeln!(html, "<p><strong>What would have helped:</strong> {}</p>", escape(&fixes.join("; ")));
-        html.push_str(&blocks_html(explanation));
+/// Generates the index. `scripts/static.js` forwards links such as `incidents/#late-write` to the incident's page.
+pub(super) fn index(incidents: &[Lesson]) -> PageSource {
+    PageSource {
+        path: "incidents/".to_owned(),
+        title: "Incidents · Faultline".to_owned(),
+        description: "Take the call for a famous outage, or replay a real failure with its fix.".to_owned(),
+        html: with_translations(msg!("Incidents"), |text| index_html(text, incidents)),
+        protocol: None,
+        data: vec![],
     }
-    for source in sources {
-        let _ =
-            writeln!(html, "<p><cite>{}, {}</cite></p>", escape(&source.citation), escape(&source.section));
+}
+
+fn index_html(text: &Messages, incidents: &[Lesson]) -> String {
+    let section = |is_outage: bool, title: &str, about: &str| {
+        let members = incidents.iter().filter(|incident| incident.is_outage() == is_outage);
+        format!(
+            "<section><h2>{}</h2>\n<p>{}</p>\n<ul class=\"protocols incidents\" role=\"list\" lang=\"en\">\n{}</ul></section>\n",
+            text.html(title),
+            text.html(about),
+            members.map(card_html).collect::<String>()
+        )
+    };
+    let notice = match text.language.as_str() {
+        "" => String::new(),
+        _ => format!(
+            "<p class=\"site-notice\">{}</p>\n",
+            text.html(msg!("The incidents are only available in English."))
+        ),
+    };
+    format!(
+        "<h1>{}</h1>\n<p class=\"lead\">{}</p>\n{notice}{}{}",
+        text.html(msg!("Incidents")),
+        text.html(msg!("Real failures, reproduced in a simulated network.")),
+        section(
+            true,
+            msg!("You’re on call"),
+            msg!("Restore service, and name the cause. Then read what really happened.")
+        ),
+        section(false, msg!("Short replays"), msg!("Watch a failure, and then replay it with a fix.")),
+    )
+}
+
+fn card_html(Lesson { slug, title, hook, summary, lang, .. }: &Lesson) -> String {
+    format!(
+        "<li><a class=\"link-card\" href=\"incidents/{slug}/\" data-incident=\"{slug}\">\
+         <lazy-picture src=\"incidents/{slug}/{}\" aria-hidden=\"true\"></lazy-picture>\
+         <b>{}</b> <small>{}</small> <span>{}</span></a></li>\n",
+        picture_file(lang),
+        escape(title),
+        escape(hook),
+        escape(summary)
+    )
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::content;
+    use crate::pages::translated::split;
+
+    #[test]
+    fn the_index_lists_every_incident_once_with_the_outages_first() {
+        let incidents = content::incidents().unwrap();
+        let html = index(&incidents).html;
+        let (outages, replays) = split(&html).0.split_once("Short replays").unwrap();
+        for incident in &incidents {
+            let count = |html: &str| html.matches(&format!("href=\"incidents/{}/\"", incident.slug)).count();
+            let expected = if incident.is_outage() { [1, 0] } else { [0, 1] };
+            assert_eq!([count(outages), count(replays)], expected, "{}", incident.slug);
+        }
     }
 }

@@ -74,7 +74,7 @@ impl Player {
         }
         // If no value works, trying one is exploration, not a mistake.
         let is_open = self.runner.phase() == Phase::Adjust;
-        let is_mistake = is_open && dial.no_solution_label.is_empty();
+        let is_mistake = is_open && dial.no_solution_label.is_empty() && !self.is_baseline(value);
         if !is_open && !dial.no_solution_label.is_empty() {
             // Feedback on an earlier try would read as a reply to the right answer.
             return None;

@@ -291,6 +291,10 @@ impl Player {
         else {
             return;
         };
+        // A script such as `heal` fails if it has nothing to change.
+        if self.control_value(index, timeline) == Some(value) {
+            return self.commands.push(Command::Play);
+        }
         self.visit.controls.retain(|(cursor, ..)| *cursor <= timeline.cursor());
         self.visit.controls.push((timeline.cursor() + 1, index, value));
         self.commands

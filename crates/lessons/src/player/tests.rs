@@ -305,12 +305,26 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
         };
         let mut driver = Driver::open(Step { stage: stage("", ""), dial: Some(dial), ..Step::default() });
         driver.act(Input::Choose(0));
-        driver.player.is_exploring()
+        driver.player.is_exploring(0)
     };
     assert_eq!(
         [is_exploring(true, ""), is_exploring(false, ""), is_exploring(true, "Nobody")],
         [false, true, true]
     );
+}
+
+#[cfg(feature = "site")]
+#[test]
+fn replaying_an_incident_unchanged_is_not_a_wrong_answer() {
+    for incident in crate::content::incidents().unwrap().into_iter().filter(|it| !it.is_outage()) {
+        let (slug, dial) = (incident.slug.clone(), incident.steps[0].dial.clone().unwrap());
+        let mut driver = Driver::new(&Arc::new(incident), 0).unwrap();
+        driver.act(Input::Choose(0));
+        let player = &driver.player;
+        assert_eq!((player.dial_result(0), player.dial_verdict(0)), (Some(false), None), "{slug}");
+        assert!(player.is_exploring(0) && !player.is_exploring(1), "{slug}");
+        assert_eq!(driver.feedback().as_deref(), dial.feedback_for(0), "{slug}");
+    }
 }
 
 #[test]

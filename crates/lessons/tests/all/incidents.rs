@@ -1,4 +1,4 @@
-//! Tests that each incident reproduces its failure and that its fixes prevent it.
+//! Tests that each incident reproduces its failure, and that its remedies have the consequences that it claims.
 
 use faultline_lessons::pacing::{Pacing, PlaybackMode};
 use faultline_lessons::runner::{Watcher, prepare_dial};
@@ -7,13 +7,57 @@ use faultline_lessons::{Block, Lesson, content, plain_text};
 /// The maximum screen time of a run.
 const MAX_RUN_MS: f64 = 16_000.0;
 
-fn incidents() -> Vec<Lesson> {
-    content::incidents().unwrap_or_else(|error| panic!("{error}"))
+/// Returns the outages, and then the short replays.
+fn outages_and_replays() -> (Vec<Lesson>, Vec<Lesson>) {
+    content::incidents().unwrap_or_else(|error| panic!("{error}")).into_iter().partition(Lesson::is_outage)
+}
+
+fn replays() -> Vec<Lesson> {
+    outages_and_replays().1
+}
+
+#[test]
+fn outages_pass_the_lesson_checks() {
+    let (outages, _) = outages_and_replays();
+    assert_eq!(outages.len(), 4);
+    for report in content::in_parallel(&outages, faultline_lessons::check::check) {
+        assert!(report.passed(), "{}\n{report}", report.slug);
+    }
+}
+
+/// The first quick fix is always a harmless one, so the others are measured against it.
+#[test]
+fn no_quick_fix_ends_an_outage_and_one_makes_it_worse() {
+    let (outages, _) = outages_and_replays();
+    for (slug, remedy, harm) in [
+        ("dynamodb-2015", "Restart the storage servers", "requests.failed"),
+        ("facebook-2010", "Retry failed queries", "database.received"),
+        ("slack-2022", "Restart the caches", "requests.failed"),
+        ("github-2018", "Make East the primary", "writes.lost"),
+    ] {
+        let outage = outages.iter().find(|outage| outage.slug == slug).unwrap();
+        let step = outage.steps.iter().position(|step| step.dial.is_some()).unwrap();
+        let remedies = &outage.steps[step].dial.as_ref().unwrap().values;
+        let measure = |value: usize| {
+            let mut timeline = prepare_dial(outage, step, value).unwrap().unwrap().0.timeline;
+            timeline.seek(timeline.len());
+            let all = timeline.world().observables();
+            [harm, "requests.failing"]
+                .map(|name| all.iter().find(|it| it.name == name).unwrap().value.parse::<u64>().unwrap())
+        };
+        let results: Vec<[u64; 2]> = (0..remedies.len()).map(measure).collect();
+        for (setting, [damage, failing]) in remedies.iter().zip(&results) {
+            match setting.knob == remedy {
+                true => assert!(4 * damage > 5 * results[0][0], "{slug}: {results:?}"),
+                false => assert!(*failing >= 25, "{slug}, {}: {results:?}", setting.knob),
+            }
+        }
+    }
 }
 
 #[test]
 fn failures_reproduce_and_fixes_work() {
-    let incidents = incidents();
+    let incidents = replays();
     assert_eq!(incidents.len(), 9);
     for incident in incidents {
         let dial = incident.steps[0].dial.as_ref().expect("an incident has a dial");
@@ -39,15 +83,15 @@ fn failures_reproduce_and_fixes_work() {
 
 #[test]
 fn frames_have_no_defects() {
-    for incident in incidents() {
+    for incident in replays() {
         let report = faultline_lessons::check::check_frames(&incident);
         assert!(report.passed() && !report.findings.is_empty(), "{}\n{report}", incident.slug);
     }
 }
 
 #[test]
-fn incidents_have_three_sentences_and_a_source() {
-    for incident in incidents() {
+fn replays_have_three_sentences_and_a_source() {
+    for incident in replays() {
         let [step] = &incident.steps[..] else { panic!("{}: expected one step", incident.slug) };
         let [Block::Paragraph(intro)] = &step.prose[..] else {
             panic!("{}: expected one paragraph", incident.slug)

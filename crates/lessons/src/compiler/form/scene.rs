@@ -82,6 +82,9 @@ run_form! {
         /// Whether the values are unordered and displayed as buttons.
         #[serde(default)]
         pub buttons: bool,
+        /// Whether the first value replays the problem unchanged, so that choosing it isn't a wrong answer.
+        #[serde(default)]
+        pub baseline: bool,
         /// The node whose clock the learner drags to choose a value. The values must be ascending offsets.
         pub clock: Option<SpannedText>,
         /// Feedback for incorrect values, by label, such as `{5 seconds fast: "Ana’s clock is ahead."}`.

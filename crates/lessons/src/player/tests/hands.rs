@@ -238,6 +238,16 @@ fn control_acts_on_the_running_system_and_follows_a_rewind() {
 }
 
 #[test]
+fn choosing_a_controls_current_value_does_not_repeat_its_script() {
+    let mut driver = open(2);
+    let interventions = [0, 1, 1, 0].map(|value| {
+        driver.send(Input::Control(0, value)).unwrap();
+        driver.timeline.interventions().len()
+    });
+    assert_eq!(interventions.map(|count| count - interventions[0]), [0, 1, 1, 2]);
+}
+
+#[test]
 fn watching_a_dare_earns_nothing() {
     let mut driver = open(2);
     driver.act(Input::ShowDare(0));
