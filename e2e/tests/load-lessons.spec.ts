@@ -24,7 +24,7 @@ test('the overload and availability steps reach their outcomes', async ({ player
   await player.option('Every reply is late from then on').click();
   await player.followHints();
   // The database has resumed, but every request still times out.
-  await expect(player.node('D')).not.toContainText('frozen');
+  await expect(player.node('database')).not.toContainText('frozen');
   await expect(player.outcome).toHaveText('Working flat out, for users who have left');
   await player.expectTone('bad');
 
@@ -41,7 +41,7 @@ test('the overload and availability steps reach their outcomes', async ({ player
 
 test('the chart shows two series side by side', async ({ page, player }) => {
   // The course has no such chart, so replace the first step's playground with a run that shows Little's law.
-  const set = [{ knob: 'arrival-interval', value: 'exponential 1250ms' }, { knob: 'latency', value: 'constant 0ms' }];
+  const set = [{ knob: 'users.rate', value: '0.8' }, { knob: 'latency', value: 'constant 0ms' }];
   await extendFirstStep(page, {
     playground: undefined,
     goals: undefined,
@@ -55,27 +55,26 @@ test('the chart shows two series side by side', async ({ page, player }) => {
   await expect(chart).toContainText(/Counted 2\.\d/);
 });
 
-test('a multi-tier service can be assembled, measured and crashed in the sandbox', async ({ page, player }) => {
+test('a multi-tier service can be configured, measured and crashed in the sandbox', async ({ page, player }) => {
   await player.openSandbox('service');
-  for (const tier of ['Cache', 'Database']) await page.getByRole('switch', { name: tier, exact: true }).click();
-  const boxes = await Promise.all(['C1', 'S1', 'K', 'D'].map((name) => player.node(name).boundingBox()));
-  const left = boxes.map((box) => box!.x);
-  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
-
-  // Overload the database by making cache entries expire immediately.
-  for (const [group, knob, value] of [['Cache', 'Ttl', 'constant 0ms'], ['Database', 'Database work', 'constant 30ms']]) {
-    await page.locator('summary').filter({ hasText: new RegExp(`^${group}$`) }).click();
+  // Drop the database's replica, and overload the web servers with users who never give up.
+  for (const group of ['web', 'db']) await page.locator('summary').filter({ hasText: new RegExp(`^${group}$`) }).click();
+  for (const [knob, value] of [['db.replicas', '0'], ['web.time', '150ms'], ['users.calls.lb.timeout', 'null']]) {
     await page.getByRole('textbox', { name: knob, exact: true }).fill(value);
     await page.getByRole('textbox', { name: knob, exact: true }).press('Enter');
   }
+  const boxes = await Promise.all(['users', 'lb', 'web-1', 'cache', 'db'].map((name) => player.node(name).boundingBox()));
+  const left = boxes.map((box) => box!.x);
+  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
+
   await player.act({ script: 'run 10s' });
   await player.inspect('Charts');
   const first = player.inspector.getByRole('figure').first();
   await expect(first).toContainText('Measured: response time');
   await expect(first).toContainText(/p99 \d\.\d+ s/);
 
-  await player.choose(player.node('D'), 'Crash');
-  expect((await player.view()).nodes.find((node) => node.id === 'D')!.status).toBe('down');
+  await player.choose(player.node('db'), 'Crash');
+  expect((await player.view()).nodes.find((node) => node.id === 'db')!.status).toBe('down');
 });
 
 test('a tap freezes a server immediately', async ({ player }) => {
@@ -83,7 +82,7 @@ test('a tap freezes a server immediately', async ({ player }) => {
   await player.openLesson('tail-latency', `?step=${steps.findLastIndex((step) => step.playground) + 1}`);
   await player.lessonButton('After 200 ms').click();
   // Pausing both replicas defeats the hedged request.
-  for (const server of ['S1', 'S2']) {
+  for (const server of ['server-1', 'server-2']) {
     await player.node(server).click();
     expect((await player.view()).nodes.find((node) => node.id === server)!.status).toBe('paused');
   }
@@ -92,7 +91,8 @@ test('a tap freezes a server immediately', async ({ player }) => {
 
 test('panes that lag under heavy traffic catch up on pause', async ({ page, player }) => {
   await player.openSandbox('service');
-  await player.call('load', { protocol: 'service', nodes: 12, params: { 'arrival-interval': 'constant 1ms', latency: 'constant 1s' } });
+  const system = '{clients: {users: {rate: 1000, arrivals: even, calls: [{to: web}]}}, services: {web: {instances: 12}}}';
+  await player.call('load', { protocol: 'service', params: { system, latency: 'constant 1s' } });
   await player.act({ script: 'run 1s' });
   const before = await player.view();
   await player.call('play');
