@@ -67,6 +67,8 @@ const STATIC_CHECKS: &[Step] =
 
 const CLIPPY: &[Step] = &[("Clippy", clippy)];
 
+const CLIPPY_AND_SETUP: &[Step] = &[("Clippy and the tools", clippy_and_setup)];
+
 const NATIVE_TESTS: &[Step] = &[("Native tests and doctests", native_tests)];
 
 const CORPUS_TESTS: &[Step] = &[("Third-party corpus", corpus_tests)];
@@ -74,7 +76,7 @@ const CORPUS_TESTS: &[Step] = &[("Third-party corpus", corpus_tests)];
 const RELEASE_BUILD: &[Step] = &[("The release build and the CLI", || release_build(false))];
 
 const RELEASE_BUILD_AND_TESTS: &[Step] =
-    &[("Clippy, native tests, doctests and the release build", || release_build(true))];
+    &[("Native tests, doctests and the release build", || release_build(true))];
 
 const BROWSER_TESTS: &[Step] =
     &[("End-to-end tests in Chromium", chromium_tests), ("Smoke tests in Firefox and WebKit", smoke_tests)];
@@ -98,7 +100,9 @@ pub fn run(args: &Args) -> Result<()> {
         Some(Part::Native) => (&[Tool::WebPackages], &[NATIVE_TESTS, CORPUS_TESTS]),
         Some(Part::Browser) => (setup::TEST_TOOLS, &[RELEASE_BUILD, BROWSER_TESTS]),
         None if args.quick => (&[Tool::WasmTarget], &[STATIC_CHECKS, CLIPPY, NATIVE_TESTS, CORPUS_TESTS]),
-        None => (setup::TEST_TOOLS, &[STATIC_CHECKS, RELEASE_BUILD_AND_TESTS, CORPUS_TESTS, BROWSER_TESTS]),
+        None => {
+            (&[], &[STATIC_CHECKS, CLIPPY_AND_SETUP, RELEASE_BUILD_AND_TESTS, CORPUS_TESTS, BROWSER_TESTS])
+        }
     };
     setup::ensure(tools, || web::precompile(true))?;
     let steps = [FETCH, &groups.concat()].concat();
@@ -159,6 +163,13 @@ fn clippy() -> Result<Outcome> {
     check(cargo().args(["clippy", "--locked", "--all-targets"]).args(WORKSPACE_FLAGS).args(deny_warnings))
 }
 
+/// Runs Clippy while the tools install, which mostly waits for the network.
+fn clippy_and_setup() -> Result<Outcome> {
+    let tools = thread::spawn(|| setup::ensure(setup::TEST_TOOLS, || web::precompile(true)));
+    let outcome = clippy();
+    tools.join().expect("installing tools doesn't panic").and(outcome)
+}
+
 fn cargo_test() -> Command {
     let mut command = cargo();
     command
@@ -186,7 +197,7 @@ fn corpus_tests() -> Result<Outcome> {
     check(cargo_test().env(CORPUS_VAR, corpus).args(["--tests", "--", "--ignored", "corpus_"]))
 }
 
-/// Makes the release build, whose output is only shown if it fails. It's largely single-threaded, so Clippy and
+/// Makes the release build, whose output is only shown if it fails. It's largely single-threaded, so
 /// the native tests run alongside it if `with_tests` is set. Either way, this builds the CLI, which the
 /// end-to-end tests compare with the browser.
 fn release_build(with_tests: bool) -> Result<Outcome> {
@@ -198,7 +209,7 @@ fn release_build(with_tests: bool) -> Result<Outcome> {
     let mut build = spawn(build.envs(with_tests.then_some((web::PARALLEL_BUILD_ENV, "1"))))?;
     // Installing browsers mostly waits for the network, and nothing needs them before the smoke tests.
     let engines = thread::spawn(setup::install_optional_engines);
-    let tests = if with_tests { clippy().and_then(|_| native_tests()) } else { build_cli() };
+    let tests = if with_tests { native_tests() } else { build_cli() };
     let engines = engines.join().expect("installing browsers doesn't panic");
     println!("  waiting for the release build");
     let status = build.wait()?;

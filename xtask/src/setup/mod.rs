@@ -38,15 +38,15 @@ pub const BUILD_TOOLS: &[Tool] = &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBind
 pub const RELEASE_TOOLS: &[Tool] =
     &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBindgen, Tool::WebPackages, Tool::TestPackages, Tool::WasmOpt];
 
-/// The tools that the full test suite can't run without.
+/// The tools that the full test suite can't run without. wasm-bindgen is last, because building it waits for Clippy.
 pub const TEST_TOOLS: &[Tool] = &[
     Tool::WasmTarget,
     Tool::Trunk,
-    Tool::WasmBindgen,
     Tool::WebPackages,
     Tool::TestPackages,
     Tool::WasmOpt,
     Tool::Chromium,
+    Tool::WasmBindgen,
 ];
 
 /// Runs `cargo xtask setup`.
