@@ -35,6 +35,8 @@ jobs:
           shared-key: ${{ matrix.part }}
           cache-directories: .tools
       - run: bash .ci/run --only ${{ matrix.part }}
+        env:
+          FAULTLINE_EVERY_LESSON: 1
       - if: failure() && matrix.part == 'browser'
         uses: actions/upload-artifact@v4
         with:

@@ -1,4 +1,4 @@
-// Plays every lesson to its end in the browser, and tests each kind of step on a sample of lessons.
+// Plays lessons to their end in the browser, and tests each kind of step.
 import type { Locator } from '@playwright/test';
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
@@ -31,7 +31,13 @@ for (const slug of ['raft-elections', 'idempotency-keys', 'queueing']) {
   });
 }
 
-for (const slug of allLessons()) {
+// The native checks play every lesson on the same player, and responsive.spec.ts opens every step in a browser. These
+// lessons cover each chapter and each kind of step. Playing the rest as well takes another four minutes.
+const SAMPLE = [
+  'message-loss', 'last-writer-wins', 'lamport-clocks', 'failure-detectors', 'queueing', 'overload', 'quorums', 'cap-theorem',
+  'paxos', 'raft-elections', 'consistent-hashing', 'chord', 'spanner', 'gfs', 'kafka',
+];
+for (const slug of process.env.FAULTLINE_EVERY_LESSON ? allLessons() : SAMPLE) {
   test(`${slug} plays to its end without errors`, async ({ page, player }) => {
     // Every run is fast-forwarded, so animating between the clicks would only cost time.
     await page.emulateMedia({ reducedMotion: 'reduce' });
