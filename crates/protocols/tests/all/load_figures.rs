@@ -86,6 +86,8 @@ fn a_queued_retry_keeps_its_color() {
     assert_eq!(queue("pause web\ninvoke users ask 1\nrun 1500ms\n"), expected(3, 1, &[new, retry]));
     assert_eq!(queue(busy), expected(4, 1, &[new, retry, retry]));
     assert_eq!(queue(&format!("{busy}pause web\n")), expected(4, 1, &[new, retry, retry]), "both queues");
+    let timer_is_due = "invoke users ask 1\nrun 50ms\npause web\nrun 100ms\n";
+    assert_eq!(queue(timer_is_due), expected(1, 0, &[new]), "a timer isn't a request");
 }
 
 #[test]

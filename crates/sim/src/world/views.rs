@@ -73,15 +73,18 @@ fn complete_cells(mut cells: Vec<Cell>, slot: &Slot, cast: &Cast, now: Time) -> 
         _ => None,
     };
     let is_expired = |queued: &&QueuedInput| queued.deadline.is_some_and(|deadline| deadline <= now);
+    // A paused node's timers wait in its inbox too.
+    let requests = || slot.inbox.iter().filter(|queued| !matches!(queued.input, Input::Timer(..)));
     for cell in &mut cells {
         if let Drawing::Queue { len, expired, lifo, hues } = &mut cell.drawing {
             let own_hues = std::mem::take(hues);
-            hues.extend(slot.inbox.iter().rev().take(MAX_QUEUE_HUES).map_while(live_hue));
-            if hues.len() == slot.inbox.len() {
+            let count = requests().count();
+            hues.extend(requests().rev().take(MAX_QUEUE_HUES).map_while(live_hue));
+            if hues.len() == count {
                 hues.extend(own_hues);
             }
             *lifo |= slot.inbox_config.order == QueueOrder::Lifo;
-            *len += slot.inbox.len() as u32;
+            *len += count as u32;
             *expired += slot.inbox.iter().filter(is_expired).count() as u32;
             cell.text = len.to_string();
         } else if let Drawing::TimeLeft { since, until } = &mut cell.drawing {

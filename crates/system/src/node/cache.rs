@@ -28,6 +28,12 @@ struct Entry {
     filed: u64,
 }
 
+impl Entry {
+    fn is_fresh(&self, now: Time) -> bool {
+        self.expires.is_none_or(|expiry| expiry > now)
+    }
+}
+
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub(super) struct Cache {
     #[serde(skip)]
@@ -67,8 +73,8 @@ impl Cache {
         (self.entries.size(), self.coalesced)
     }
 
-    pub fn contains(&self, key: u32) -> bool {
-        self.entries.contains_key(&key)
+    pub fn contains(&self, key: u32, now: Time) -> bool {
+        self.entries.get(&key).is_some_and(|entry| entry.is_fresh(now))
     }
 
     fn remove(&mut self, key: u32) {
@@ -101,8 +107,7 @@ impl Cache {
     }
 
     fn lookup(&mut self, key: u32, now: Time) -> Option<Entry> {
-        let entry =
-            self.entries.get_mut(&key).filter(|entry| entry.expires.is_none_or(|expiry| expiry > now))?;
+        let entry = self.entries.get_mut(&key).filter(|entry| entry.is_fresh(now))?;
         self.uses += 1;
         entry.used = self.uses;
         Some(*entry)

@@ -427,10 +427,6 @@ impl Caller {
         }
     }
 
-    pub fn is_working_on(&self, key: u32) -> bool {
-        self.jobs.values().any(|job| job.context.key == key)
-    }
-
     pub fn measure(&self, gauges: &mut Gauges, env: &Env<'_, '_>) {
         gauges.held += (self.attempts.len() + self.backing_off.len()) as u32;
         gauges.pending = self.jobs.len() as u32;

@@ -38,8 +38,7 @@ impl Node {
 
     /// Returns `true` if this is a cache that holds `key` and hasn't found it expired.
     pub(crate) fn is_cached(&self, key: u32) -> bool {
-        matches!(&self.machine.role, Role::Cache(cache) if cache.contains(key))
-            && !self.machine.caller.is_working_on(key)
+        matches!(&self.machine.role, Role::Cache(cache) if cache.contains(key, self.now))
     }
 
     /// Returns whether a user's session is the one that the run began with, or `None` if there is none here.

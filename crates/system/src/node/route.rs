@@ -195,6 +195,13 @@ impl Route {
         let from = |first: u16| candidates.iter().copied().find(|&it| it >= first).unwrap_or(candidates[0]);
         match call.balancing {
             _ if count == 1 => candidates[0],
+            // A retry keeps to the full rotation, and skips turns. A shorter one would fall into step with steady
+            // traffic, and favor some instances.
+            Balancing::RoundRobin if avoid.is_some() && self.views.is_empty() => {
+                let due = ((self.turns - 1) % u64::from(self.active)) as u16;
+                self.turns += u64::from((from(due) + self.active - due) % self.active);
+                from(due)
+            }
             Balancing::RoundRobin => nth(self.turns - 1),
             Balancing::Random => nth(env.cx.random_between(CHOICE, 0, count - 1)),
             Balancing::TwoChoices => {

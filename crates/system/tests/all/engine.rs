@@ -236,3 +236,30 @@ fn random_faults_leave_nothing_pending() {
         assert_eq!(observable(&world, "requests.pending"), 0, "seed {seed}");
     }
 }
+
+#[test]
+fn round_robin_spreads_retries_evenly() {
+    let text = "
+network: { latency: 50ms }
+clients: { users: { rate: 36, arrivals: even, calls: [{ to: web, retries: 3 }] } }
+services: { web: { instances: 4, errors: 100% } }";
+    let mut world = system(text).world(1);
+    run_to(&mut world, secs(2));
+    let backlogs = [1, 2, 3, 4].map(|n| observable(&world, &format!("web-{n}.backlog")));
+    assert!(backlogs.iter().all(|backlog| (3..=4).contains(backlog)), "{backlogs:?}");
+}
+
+#[test]
+fn a_cache_is_drawn_cold_only_while_it_misses() {
+    // The entry expires at 2 s. The first of the queries that follow returns 0.6 s later, and the last much later.
+    let text = "
+clients: { fans: { rate: 20, arrivals: even, keys: 1, calls: [{ to: cache }] } }
+caches: { cache: { ttl: 2s, warm: true, calls: [{ to: db }] } }
+databases: { db: { time: 600ms } }";
+    let mut world = system(text).world(1);
+    for (millis, role) in [(1_900, "warm cache"), (2_300, "cold cache"), (3_000, "warm cache")] {
+        run_to(&mut world, Time::ZERO + Duration::millis(millis));
+        assert_eq!(AnyWorld::view(&world).nodes[1].role, role, "at {millis} ms");
+    }
+    assert!(observable(&world, "db.backlog") > 5);
+}
