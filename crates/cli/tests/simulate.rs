@@ -21,4 +21,5 @@ fn the_exit_status_says_whether_the_objectives_were_met() {
         .code(1)
         .stdout(contains("first missed at users.rate="));
     simulate(&FILE.replace("to: web", "to: wbe"), &[]).code(2).stderr(contains("line 2: unknown component"));
+    simulate(&FILE.replace("rate: 50,", ""), &[]).code(2).stderr(contains("no traffic"));
 }

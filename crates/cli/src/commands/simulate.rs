@@ -53,6 +53,12 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
         }
         return Ok(Outcome::from_passed(sweep.first_missed.is_none()));
     }
+    if system.file().clients.values().all(|clients| clients.rate.is_none() && clients.users.is_none()) {
+        return Err(miette!(
+            "{}: there is no traffic; give the clients a `rate` or `users`",
+            args.file.display()
+        ));
+    }
     let report = match &args.problem {
         None => simulate(&system, args.seed),
         Some(slug) => {
