@@ -12,8 +12,7 @@ use std::sync::Arc;
 use faultline_i18n::tr;
 use faultline_model::{Duration, MsgId, Time};
 use faultline_sim::{
-    Action, EventKind, InFlightMessage, Intervention, LinkView, Lookahead, Loss, NodeView, Timeline,
-    WorldView,
+    Action, AnyWorld, EventKind, InFlightMessage, Intervention, LinkView, Lookahead, Loss, NodeView, Timeline,
 };
 
 use crate::Labels;
@@ -252,8 +251,8 @@ impl Pacing {
                 ..Segment::default()
             });
         }
-        let view = current.world().stage_view();
-        if let Some(beat) = self.beat(timeline, &view, from, position.seen.unwrap_or(cursor)) {
+        let in_flight = current.world().in_flight();
+        if let Some(beat) = self.beat(timeline, &in_flight, cursor, from, position.seen.unwrap_or(cursor)) {
             return Some(beat);
         }
         let barrier = upcoming(timeline, cursor).iter().find(|next| needs_beat(timeline, next));
@@ -265,15 +264,15 @@ impl Pacing {
             ..Segment::default()
         };
         let due = due?;
-        if let Some(latency_us) = self.min_latency_us(&view) {
+        if let Some(latency_us) = self.min_latency_us(&in_flight) {
             let mut until = due;
-            if view.in_flight.len() > MAX_FOLLOWED_MESSAGES {
+            if in_flight.len() > MAX_FOLLOWED_MESSAGES {
                 let end = from + Duration((latency_us * BUSY_SEGMENT_MS / MESSAGE_MS) as u64);
                 until = barrier.map_or(end, |barrier| end.min(barrier.at)).max(due);
             }
             return Some(timed(until, until.since(from).0 as f64 / latency_us * MESSAGE_MS));
         }
-        let initial = self.visible_state(view);
+        let initial = self.visible_state(current.world());
         let idle = |until: Time| {
             let has_timers = initial.0.iter().any(|node| node.timer_arc.is_some());
             let gap = until.since(from);
@@ -290,10 +289,9 @@ impl Pacing {
                 return Some(idle(barrier.at));
             }
             lookahead.step()?;
-            let view = lookahead.world().stage_view();
-            let until = view.time;
-            if self.min_latency_us(&view).is_some() || self.visible_state(view) != initial {
-                return Some(idle(until));
+            let world = lookahead.world();
+            if self.has_motion(world) || self.visible_state(world) != initial {
+                return Some(idle(world.now()));
             }
         }
         None
@@ -301,12 +299,11 @@ impl Pacing {
 
     /// Returns the time at which a playground next changes visibly, if nothing is moving until then.
     fn end_of_quiet(&self, mut lookahead: Lookahead<'_>) -> Option<Time> {
-        let view = self.labels.keeps_envelopes.then(|| lookahead.world().stage_view())?;
-        let initial = self.min_latency_us(&view).is_none().then(|| self.visible_state(view))?;
+        let is_quiet = self.labels.keeps_envelopes && !self.has_motion(lookahead.world());
+        let initial = is_quiet.then(|| self.visible_state(lookahead.world()))?;
         for _ in 0..MAX_QUIET_EVENTS {
             lookahead.step()?;
-            let view = lookahead.world().stage_view();
-            if self.min_latency_us(&view).is_some() || self.visible_state(view) != initial {
+            if self.has_motion(lookahead.world()) || self.visible_state(lookahead.world()) != initial {
                 break;
             }
         }
@@ -315,8 +312,14 @@ impl Pacing {
 
     /// Returns the beat before or after an intervention at time `now`, if one is due. The learner has seen
     /// the run up to cursor position `seen`.
-    fn beat(&self, timeline: &Timeline, view: &WorldView, now: Time, seen: u32) -> Option<Segment> {
-        let cursor = view.event;
+    fn beat(
+        &self,
+        timeline: &Timeline,
+        in_flight: &[InFlightMessage],
+        cursor: u32,
+        now: Time,
+        seen: u32,
+    ) -> Option<Segment> {
         let beat = |ms: f64, limit: u32| Segment {
             from: now,
             until: now,
@@ -337,7 +340,7 @@ impl Pacing {
         let (Action::Deliver(id) | Action::Drop(id)) = next.action else {
             return Some(if needs_showing { beat(SENT_MS, cursor) } else { beat(0.0, cursor + 1) });
         };
-        let find = |id: MsgId| view.in_flight.iter().find(|message| message.msg_id == id);
+        let find = |id: MsgId| in_flight.iter().find(|message| message.msg_id == id);
         let Some(first) = find(id).filter(|message| self.labels.is_visible(message)) else {
             return Some(beat(0.0, cursor + 1));
         };
@@ -368,17 +371,22 @@ impl Pacing {
     }
 
     /// Returns the latency of the fastest visible in-flight message, in microseconds.
-    fn min_latency_us(&self, view: &WorldView) -> Option<f64> {
+    fn min_latency_us(&self, in_flight: &[InFlightMessage]) -> Option<f64> {
         let latency_us = |message: &InFlightMessage| {
             let departure = message.queued_until.unwrap_or(message.sent_at);
             (message.due.since(departure).0 as f64).max(1.0)
         };
-        let moving = view.in_flight.iter().filter(|message| !message.held && self.labels.is_visible(message));
+        let moving = in_flight.iter().filter(|message| !message.held && self.labels.is_visible(message));
         moving.map(latency_us).reduce(f64::min)
     }
 
-    /// Reduces a view to the visible state of its nodes and links.
-    fn visible_state(&self, mut view: WorldView) -> (Vec<NodeView>, Arc<[LinkView]>) {
+    fn has_motion(&self, world: &dyn AnyWorld) -> bool {
+        self.min_latency_us(&world.in_flight()).is_some()
+    }
+
+    /// Returns the visible state of the nodes and links.
+    fn visible_state(&self, world: &dyn AnyWorld) -> (Vec<NodeView>, Arc<[LinkView]>) {
+        let mut view = world.stage_view();
         self.labels.apply(&mut view);
         for node in &mut view.nodes {
             node.timers.clear();

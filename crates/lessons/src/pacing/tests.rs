@@ -236,10 +236,10 @@ proptest! {
         }
         // Nothing visible changes after the last segment.
         timeline.seek_time(now);
-        let final_state = pacing.visible_state(timeline.world().view());
+        let final_state = pacing.visible_state(timeline.world());
         while timeline.cursor() < timeline.len() {
             timeline.step();
-            prop_assert_eq!(&pacing.visible_state(timeline.world().view()), &final_state);
+            prop_assert_eq!(&pacing.visible_state(timeline.world()), &final_state);
         }
         timeline.seek(0);
         prop_assert!(approx_eq(total_ms(&segments), pacing.duration_ms(&timeline, timeline.len())));

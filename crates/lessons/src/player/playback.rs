@@ -350,9 +350,7 @@ impl Player {
 fn hidden_messages_end(timeline: &Timeline) -> u32 {
     let mut lookahead = Lookahead::new(timeline);
     for _ in 0..MAX_HIDDEN_EVENTS {
-        if lookahead.world().stage_view().in_flight.iter().all(|message| message.held)
-            || lookahead.step().is_none()
-        {
+        if lookahead.world().in_flight().iter().all(|message| message.held) || lookahead.step().is_none() {
             return lookahead.world().event_count();
         }
     }
