@@ -80,6 +80,7 @@ fn lists_protocols_of_all_runs() {
     assert_eq!(load("leases-and-fencing").protocols(LessonPart::All), ["lease-lock", "raft"]);
     assert_eq!(load("byzantine").protocols(LessonPart::All), ["oral-messages", "pbft"]);
     assert_eq!(load("byzantine").protocols(LessonPart::FirstStep), ["oral-messages"]);
+    assert_eq!(load("chord").protocols(LessonPart::FirstStep), ["flooding"]);
     let mut lesson = load("leases-and-fencing");
     lesson.quiz[0].options[0].belief.as_mut().expect("a run").settings.protocol = Some("paxos".to_owned());
     assert!(lesson.protocols(LessonPart::All).contains(&"paxos"));
