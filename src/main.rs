@@ -6,6 +6,7 @@
 mod api;
 mod charts;
 mod checks;
+mod draft;
 mod exchange;
 mod faults;
 mod history;

@@ -36,6 +36,8 @@ pub enum PageKind {
     Lab(String),
     /// A homework page: `new`, `grade`, or an empty string for the student's.
     Homework(String),
+    /// The architecture editor, with the slug of a design problem. The slug is empty for a system of one's own.
+    Design(String),
     /// The viewer for imported logs and histories.
     Trace,
     /// An unrecognized `data-page` value.
@@ -179,6 +181,8 @@ impl PageUrl {
             _ if page == "author" => PageKind::Author,
             _ if page == "incidents" => PageKind::Incidents,
             _ if page == "trace" => PageKind::Trace,
+            _ if page == "design" => PageKind::Design(String::new()),
+            Some(("design", slug)) => PageKind::Design(slug.to_owned()),
             _ if page == "lab" => PageKind::Lab(String::new()),
             Some(("lab", slug)) => PageKind::Lab(slug.to_owned()),
             _ if page == "homework" => PageKind::Homework(String::new()),

@@ -2,6 +2,7 @@
 
 mod author;
 mod custom;
+mod design;
 mod embed;
 pub mod home;
 mod homework;
@@ -10,6 +11,7 @@ mod lab;
 mod lesson;
 mod not_found;
 mod sandbox;
+mod saved_design;
 mod trace;
 
 use std::rc::Rc;
@@ -32,7 +34,11 @@ chunk! {
 }
 chunk! {
     embed: fn load_embed(url: PageUrl) -> LazyPane {
-        Rc::new(move || view! { <embed::Embed url=url.clone()/> })
+        // Routing it here keeps it out of every lesson's first download.
+        Rc::new(move || match url.clone() {
+            url if url.page.slug() == "design" => lazy(tr!("The page"), move || load_design(url.clone())),
+            url => view! { <embed::Embed url/> },
+        })
     }
 }
 chunk! {
@@ -62,6 +68,11 @@ chunk! {
     }
 }
 chunk! {
+    design: fn load_design(url: PageUrl) -> LazyPane {
+        Rc::new(move || view! { <design::Design url=url.clone()/> })
+    }
+}
+chunk! {
     trace: fn load_trace(url: PageUrl) -> LazyPane {
         Rc::new(move || view! { <trace::TracePage url=url.clone()/> })
     }
@@ -81,6 +92,7 @@ pub fn Page(url: PageUrl) -> impl IntoView {
         PageKind::Incidents => lazy(tr!("The page"), move || load_incidents(url.clone())),
         PageKind::Lab(_) => lazy(tr!("The page"), move || load_lab(url.clone())),
         PageKind::Homework(_) => lazy(tr!("The page"), move || load_homework(url.clone())),
+        PageKind::Design(_) => lazy(tr!("The page"), move || load_design(url.clone())),
         PageKind::Trace => lazy(tr!("The page"), move || load_trace(url.clone())),
         PageKind::Other(name) => view! { <not_found::NotFound name/> },
     }

@@ -15,16 +15,20 @@ mod job;
 mod lab;
 mod lab_client;
 mod lessons;
+mod live;
 mod message;
 mod search;
 mod server;
+mod simulate;
 
 pub use client::{WorkerTask, compile_lesson, start_experiment, start_search};
 pub use grading::PuzzleWorker;
 pub use lab::{LabError, empty_run};
 pub use lab_client::LabWorker;
+pub use live::LiveWorker;
 pub use message::{
     ExperimentProgress, ExperimentRequest, Finding, LessonPurpose, LessonRequest, LessonResponse, SearchEnd,
     SearchProgress, SearchReport, SearchRequest, SearchStats,
 };
 pub use server::{is_worker, serve};
+pub use simulate::{Judgment, SimulateRequest, SimulateResponse, start_simulation};

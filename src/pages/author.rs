@@ -3,7 +3,6 @@
 //! The preview runs in an iframe, so nothing that happens in it can affect the source.
 
 mod diagnostics;
-mod draft;
 mod preview;
 mod reference;
 mod sheets;
@@ -18,6 +17,7 @@ use self::preview::Preview;
 use self::reference::{Names, Reference};
 use self::sheets::Sheet;
 use super::custom::{LessonCompiler, fetch_text};
+use crate::draft;
 use crate::exchange::{download, text_blob};
 use crate::page_url::PageUrl;
 use crate::ui::*;
@@ -25,6 +25,7 @@ use crate::widgets::editor::{CodeEditor, Editor, Language};
 use crate::widgets::{FileButton, Tabs, ThemeButton, focus_on};
 use crate::worker::{LessonPurpose, LessonResponse};
 
+const DRAFT_KEY: &str = "faultline.author";
 /// Delay between the last keystroke and recompiling.
 const DEBOUNCE_MS: u32 = 400;
 /// Size limit for an opened file.
@@ -72,7 +73,7 @@ pub fn Author(url: PageUrl) -> impl IntoView {
     });
     let page = AuthorState { editor, compiler, status, lesson, last_action: RwSignal::new(None), debounce };
     page.load_format(names);
-    let draft = draft::load();
+    let draft = draft::load(DRAFT_KEY);
     let shows_intro = RwSignal::new(url.lesson.is_none() && draft.is_none());
     page.load_initial(url.lesson.clone(), draft);
     let (active_tab, restart_count) = (RwSignal::new(0), RwSignal::new(0));
@@ -224,7 +225,7 @@ impl AuthorState {
     fn handle_edit(self) {
         // The Undo button would now undo this edit instead of the action.
         self.last_action.maybe_update(|action| action.take_if(|(_, can_undo)| *can_undo).is_some());
-        if !draft::save(&self.text()) {
+        if !draft::save(DRAFT_KEY, &self.text()) {
             self.report(
                 tr!("This browser can’t store drafts. Save your work before you close the page.").to_owned(),
             );

@@ -94,6 +94,7 @@ fn render_footer() -> View {
             </p>
             <p>
                 <b>{tr!("For engineers")}</b>
+                <a href="design/">{tr!("Model your own system")}</a>
                 <a href="lab/">{tr!("Write a protocol and have it broken")}</a>
                 <a href="incidents/">{tr!("Replay real incidents and their fixes")}</a>
                 <a href="trace/">{tr!("Open your own traces")}</a>
@@ -116,7 +117,10 @@ fn render_path(path: &'static LearningPath, query: Memo<Query>, store: ProgressS
     view! {
         <section class="chapter" aria-labelledby="path-title">
             <h2 id="path-title">{translate(path.title)}</h2>
-            <ol class="lesson-tiles" role="list">{tiles.collect_view()}</ol>
+            <ol class="lesson-tiles" role="list">
+                {tiles.collect_view()}
+                {path.ends_with_design_problems().then(|| view! { <li>{card::render_design_problems()}</li> })}
+            </ol>
         </section>
     }
 }

@@ -42,6 +42,7 @@ pub enum Language {
     JavaScript,
     /// Markdown with YAML in its front matter and code blocks.
     Markdown,
+    Yaml,
 }
 
 /// A message about a line, shown as an underline with a tooltip.
@@ -212,6 +213,7 @@ impl CodeEditor {
         let name = match self.language {
             Language::JavaScript => "editor-javascript",
             Language::Markdown => "editor-markdown",
+            Language::Yaml => "editor-yaml",
         };
         lazy_from(tr!("The editor"), move || {
             Box::pin(async move {

@@ -28,12 +28,14 @@ const MAX_MISSED_STARTUP_CHECKS: u32 = 12;
 /// A sentinel message count that stops the watchdog when the job falls back to the main thread.
 const WATCHDOG_DISABLED: u32 = u32::MAX;
 
-type Listener = Rc<RefCell<dyn FnMut(Response)>>;
+pub(super) type Listener = Rc<RefCell<dyn FnMut(Response)>>;
 
 /// A handle to a background job. Dropping it cancels the job.
 pub struct WorkerTask {
     worker: Option<Worker>,
     canceled: Rc<Cell<bool>>,
+    /// Whether the worker failed to start, so that its job ran on the main thread.
+    has_fallen_back: Rc<Cell<bool>>,
     _on_message: Option<Closure<dyn FnMut(MessageEvent)>>,
     _on_error: Option<Closure<dyn FnMut(Event)>>,
 }
@@ -98,15 +100,23 @@ impl WorkerTask {
 
     /// Sends a request to an idle worker. Returns `false` if there is no worker or sending fails.
     pub(super) fn send(&self, request: &Request) -> bool {
-        self.worker.as_ref().is_some_and(|worker| worker.post_message(&encode(request)).is_ok())
+        let worker = self.worker.as_ref().filter(|_| !self.has_fallen_back.get());
+        worker.is_some_and(|worker| worker.post_message(&encode(request)).is_ok())
+    }
+
+    /// Runs another request wherever the first one ran. `listener` must be the one that the task started with.
+    pub(super) fn run_next(&self, request: Request, listener: &Listener) {
+        if !self.send(&request) {
+            run_on_main_thread(request, listener.clone(), self.canceled.clone());
+        }
     }
 }
 
 pub(super) fn start_task(request: Request, listener: Listener) -> WorkerTask {
-    let canceled = Rc::new(Cell::new(false));
+    let (canceled, has_fallen_back) = (Rc::new(Cell::new(false)), Rc::new(Cell::new(false)));
     let Some(worker) = spawn_worker() else {
         run_on_main_thread(request, listener, canceled.clone());
-        return WorkerTask { worker: None, canceled, _on_message: None, _on_error: None };
+        return WorkerTask { worker: None, canceled, has_fallen_back, _on_message: None, _on_error: None };
     };
     let (started, message_count) = (Rc::new(Cell::new(false)), Rc::new(Cell::new(0_u32)));
     let counter = message_count.clone();
@@ -128,7 +138,7 @@ pub(super) fn start_task(request: Request, listener: Listener) -> WorkerTask {
     if matches!(request, Request::Search(_)) {
         spawn_watchdog(&worker, message_count.clone(), &listener, &canceled);
     }
-    let stopped = canceled.clone();
+    let (stopped, fallback) = (canceled.clone(), has_fallen_back.clone());
     let mut request = Some(request);
     let on_error = Closure::<dyn FnMut(Event)>::new(move |event: Event| {
         event.prevent_default();
@@ -136,6 +146,7 @@ pub(super) fn start_task(request: Request, listener: Listener) -> WorkerTask {
             // The worker was blocked or its script failed to load, so fall back to the main thread.
             Some(request) => {
                 message_count.set(WATCHDOG_DISABLED);
+                fallback.set(true);
                 run_on_main_thread(request, listener.clone(), stopped.clone());
             }
             None => (listener.borrow_mut())(Response::Failed(describe_error(&event))),
@@ -143,7 +154,13 @@ pub(super) fn start_task(request: Request, listener: Listener) -> WorkerTask {
     });
     worker.set_onmessage(Some(on_message.as_ref().unchecked_ref()));
     worker.set_onerror(Some(on_error.as_ref().unchecked_ref()));
-    WorkerTask { worker: Some(worker), canceled, _on_message: Some(on_message), _on_error: Some(on_error) }
+    WorkerTask {
+        worker: Some(worker),
+        canceled,
+        has_fallen_back,
+        _on_message: Some(on_message),
+        _on_error: Some(on_error),
+    }
 }
 
 /// Spawns a worker that runs the page's own script. Returns `None` if workers are unavailable.

@@ -2,17 +2,25 @@
 
 use super::experiment::ExperimentJob;
 use super::grading;
-use super::lab::{self, LabJob};
+use super::lab;
 use super::lessons::{self, LessonJob};
 use super::message::{Request, Response, SearchProgress};
 use super::search::SearchJob;
+
+/// A job whose types stay in its own chunk.
+pub trait SlicedJob {
+    /// Runs for about `millis` milliseconds. Returns the result if the job has finished.
+    fn run_for(&mut self, millis: f64) -> Option<Response>;
+    /// Returns a progress report.
+    fn progress(&self) -> Response;
+}
 
 /// A running job.
 pub enum Job {
     Search(Box<SearchJob>),
     Experiment(Box<ExperimentJob>),
     Lesson(Box<dyn LessonJob>),
-    Lab(Box<dyn LabJob>),
+    Sliced(Box<dyn SlicedJob>),
     /// A puzzle that has been graded, which is too quick to need slices. Holds the mark.
     Graded(String),
 }
@@ -27,7 +35,9 @@ impl Job {
             }
             Request::Lesson(request) => Ok(Job::Lesson(lessons::start(request.clone()).await?)),
             Request::Grade(task) => Ok(Job::Graded(grading::grade(task.clone()).await?)),
-            Request::Lab(request) => Ok(Job::Lab(lab::start(request.clone()).await?)),
+            Request::Simulate(request) => Ok(Job::Sliced(super::simulate::start(request.clone()).await?)),
+            Request::Live(request) => Ok(Job::Sliced(super::live::start(request.clone()).await?)),
+            Request::Lab(request) => Ok(Job::Sliced(lab::start(request.clone()).await?)),
         }
     }
 
@@ -40,7 +50,7 @@ impl Job {
             }),
             Job::Experiment(job) => job.run_for(millis).then(|| job.progress()),
             Job::Lesson(job) => job.run_for(millis).map(Response::Lesson),
-            Job::Lab(job) => job.run_for(millis),
+            Job::Sliced(job) => job.run_for(millis),
             Job::Graded(_) => Some(self.progress()),
         }
     }
@@ -51,7 +61,7 @@ impl Job {
             Job::Search(job) => Response::Search(SearchProgress::Progress(job.stats())),
             Job::Experiment(job) => job.progress(),
             Job::Lesson(job) => Response::Lesson(job.progress()),
-            Job::Lab(job) => job.progress(),
+            Job::Sliced(job) => job.progress(),
             Job::Graded(mark) => Response::Grade(mark.clone()),
         }
     }

@@ -18,8 +18,12 @@ pub enum Request {
     Lesson(LessonRequest),
     /// A [`LabRequest`](super::lab::LabRequest) as JSON, which keeps its types in the lab's chunk.
     Lab(String),
+    /// A [`SimulateRequest`](super::SimulateRequest) as JSON.
+    Simulate(String),
     /// A homework [`Task`](faultline_homework::Task) as JSON.
     Grade(String),
+    /// The editor's [`Request`](faultline_design::remote::Request) as JSON.
+    Live(String),
 }
 
 /// A status update or result from the worker.
@@ -37,8 +41,12 @@ pub enum Response {
     Lesson(LessonResponse),
     /// A [`LabResponse`](super::lab::LabResponse) as JSON.
     Lab(String),
+    /// A [`SimulateResponse`](super::SimulateResponse) as JSON.
+    Simulate(String),
     /// A homework [`Mark`](faultline_homework::Mark) as JSON.
     Grade(String),
+    /// The editor's [`Reply`](faultline_design::remote::Reply) as JSON, or `None` until there is one.
+    Live(Option<String>),
 }
 
 /// A request to compile a lesson's source.

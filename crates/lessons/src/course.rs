@@ -15,10 +15,11 @@ pub use path::{LearningPath, learning_paths};
 pub use search::Query;
 
 /// The untranslated label and the path of each link in the site's navigation. The home page comes first.
-pub const SITE_LINKS: [(&str, &str); 7] = [
+pub const SITE_LINKS: [(&str, &str); 8] = [
     (msg!("Lessons"), "./"),
     (msg!("Puzzles"), "puzzles/"),
     (msg!("Code lab"), "lab/"),
+    (msg!("Design"), "design/"),
     (msg!("Sandbox"), "sandbox/"),
     (msg!("Glossary"), "glossary/"),
     (msg!("Incidents"), "incidents/"),

@@ -11,12 +11,12 @@ mod usage;
 use std::collections::BTreeMap;
 
 use faultline_model::{Duration, NodeId, Time};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 pub(crate) use self::audit::{Audit, Effect, REMEMBERED_WRITES};
 pub(crate) use self::histogram::Histogram;
 pub(crate) use self::traces::{Span, SpanKind, Trace, Traces};
-pub(crate) use self::usage::{Counter, Gauges, Meter, Usage};
+pub(crate) use self::usage::{AttemptEvent, Counter, Gauges, Meter, Usage};
 use crate::message::{Context, Failure, Outcome};
 
 /// The number of requests, attempts and messages in progress at which a run must stop.
@@ -31,6 +31,8 @@ const RECENT: Duration = Duration::secs(3);
 pub(crate) enum Observation {
     Boot,
     Count(Counter),
+    /// An attempt at the call with this index started or failed.
+    Attempt(u16, AttemptEvent),
     /// A client started a request. It's measured if it started after the warmup.
     Started {
         context: Context,
@@ -66,7 +68,7 @@ pub(crate) enum Observation {
 }
 
 /// Counts of client requests.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Hash, Serialize, Deserialize)]
 pub struct Tally {
     /// The number started.
     pub requests: u64,
@@ -148,6 +150,7 @@ impl Ghost {
         match observation {
             Observation::Boot => {}
             Observation::Count(counter) => self.meters[node.index()].count(counter),
+            Observation::Attempt(call, event) => self.meters[node.index()].count_attempt(call, event),
             Observation::Started { context, is_measured } => {
                 self.count(now, Tally { requests: 1, ..Tally::default() }, is_measured);
                 self.audit.start(&context);

@@ -22,10 +22,13 @@
 //! # Ok::<(), faultline_system::FileError>(())
 //! ```
 
+mod compare;
 mod display;
 pub mod file;
 mod ghost;
 mod import;
+mod link;
+pub mod live;
 mod message;
 mod node;
 mod problem;
@@ -36,10 +39,12 @@ mod simulation;
 mod sweep;
 mod system;
 
+pub use compare::{Compared, Comparison, Difference, Summary};
 pub use file::{FileError, SystemFile};
 pub use import::{Import, import};
+pub use link::SharedDesign;
 pub use node::Node;
-pub use problem::{Problem, Solution};
+pub use problem::{Judge, Problem, Ruling};
 pub use protocol::{Config, SLUG};
 pub use report::Report;
 pub use simulation::{Simulation, simulate};

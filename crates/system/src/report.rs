@@ -6,11 +6,11 @@ mod text;
 use std::cmp::Reverse;
 
 use faultline_model::{Duration, GlobalState, NodeId, ParamField, Probability, Time, format};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bottleneck::find_bottleneck;
 pub use self::bottleneck::{Bottleneck, Resource};
-pub(crate) use self::text::percent;
+pub use self::text::percent;
 use crate::file::{Objectives, Text};
 pub use crate::ghost::Tally;
 use crate::ghost::{self, Counter, SpanKind, Usage};
@@ -72,7 +72,7 @@ pub struct Report {
 }
 
 /// A summary of a distribution. Percentiles are within 0.4%.
-#[derive(Clone, Copy, Debug, PartialEq, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize)]
 #[allow(missing_docs, reason = "each field is named after its statistic")]
 pub struct Latencies {
     pub mean: f64,
@@ -137,7 +137,7 @@ pub struct Objective {
 }
 
 /// The spans of one request.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Trace {
     /// The request's type.
     pub kind: String,
@@ -154,7 +154,7 @@ pub struct Trace {
 }
 
 /// An attempt at a call, or the work that one caused.
-#[derive(Clone, Debug, PartialEq, Serialize)]
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub struct Span {
     /// The machine that made the call or did the work.
     pub machine: String,
@@ -166,6 +166,12 @@ pub struct Span {
     pub duration_ms: f64,
     /// A description, such as "calls db-1, retry 2: db didn't reply in time".
     pub text: String,
+    /// Whether it's an attempt at a call, as opposed to work.
+    pub is_call: bool,
+    /// Whether it's an attempt that failed.
+    pub has_failed: bool,
+    /// The part of the work that was spent in a queue.
+    pub queued_ms: f64,
 }
 
 /// The facts about a run that its state doesn't hold.
@@ -332,7 +338,7 @@ impl ComponentFigures {
 }
 
 impl Trace {
-    fn new(trace: &ghost::Trace, system: &System) -> Trace {
+    pub(crate) fn new(trace: &ghost::Trace, system: &System) -> Trace {
         let name = |node: NodeId| system.machines[node.index()].name.clone();
         let explain = |failure: Failure| {
             format!("{} {}", system.component(failure.component).name, failure.cause.phrase())
@@ -359,6 +365,9 @@ impl Trace {
             start_ms: millis(span.start.since(trace.context.started)),
             duration_ms: millis(span.end.since(span.start)),
             text: describe(span.kind),
+            is_call: matches!(span.kind, SpanKind::Call { .. }),
+            has_failed: matches!(span.kind, SpanKind::Call { result: Some(Err(_)), .. }),
+            queued_ms: if let SpanKind::Work { queued } = span.kind { millis(queued) } else { 0.0 },
         };
         Trace {
             kind: system.types[usize::from(trace.context.kind)].clone(),

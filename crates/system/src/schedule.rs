@@ -48,7 +48,8 @@ impl System {
         Ok(schedule)
     }
 
-    fn actions<N, P, M, T>(
+    /// Returns the actions that start and end one fault.
+    pub(crate) fn actions<N, P, M, T>(
         &self,
         fault: &Fault,
         name: &dyn Fn(NodeId) -> N,
@@ -89,7 +90,7 @@ impl System {
     }
 
     /// Returns the machines that a zone, a component or an instance stands for.
-    fn targets(&self, target: &str) -> Result<Vec<NodeId>, FileError> {
+    pub(crate) fn targets(&self, target: &str) -> Result<Vec<NodeId>, FileError> {
         let zone = self.file.zones.iter().position(|zone| zone == target).map(|zone| zone as u16);
         let machines = self.machines.iter().zip(0..).filter(|(machine, _)| {
             !matches!(machine.role, "clients" | "monitor")

@@ -18,7 +18,7 @@ const EVENTS_PER_MESSAGE_COUNT: u32 = 1_000;
 /// The time that requests have to finish once the traffic has stopped.
 const DRAIN: Duration = Duration::secs(30);
 /// The number of events between checks of the limits. One event can start thousands of calls.
-const BATCH: u32 = 16;
+pub(crate) const BATCH: u32 = 16;
 
 /// Runs a system for its `duration` with its faults, and lets the last requests finish.
 pub fn simulate(system: &System, seed: u64) -> Report {
@@ -27,6 +27,36 @@ pub fn simulate(system: &System, seed: u64) -> Report {
         if let Some(report) = simulation.advance(u32::MAX) {
             return report;
         }
+    }
+}
+
+/// The limits that keep a run's memory and time bounded.
+#[derive(Clone, Debug)]
+pub(crate) struct Limits {
+    max_events: u32,
+    /// The event at which the undelivered messages are next counted.
+    next_message_count: u32,
+}
+
+impl Limits {
+    pub fn new(max_events: u32) -> Limits {
+        Limits { max_events, next_message_count: 0 }
+    }
+
+    /// Describes the limit that the world has exceeded, if any.
+    pub fn exceeded(&mut self, world: &World<Node>) -> Option<String> {
+        let events = world.event_count();
+        if world.observe(|state| state.ghost.is_over_limit()) {
+            return Some(format!("more than {MAX_HELD} requests were in progress at once"));
+        }
+        if events >= self.next_message_count {
+            self.next_message_count = events + EVENTS_PER_MESSAGE_COUNT;
+            let load = world.load();
+            if load.in_flight + load.queued_inputs > MAX_MESSAGES {
+                return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
+            }
+        }
+        (events >= self.max_events).then(|| format!("it reached {} events", self.max_events))
     }
 }
 
@@ -48,8 +78,7 @@ pub struct Simulation {
     baseline: Vec<Usage>,
     /// Each node's usage from then to the end of the traffic, once that has come.
     measured: Option<Vec<Usage>>,
-    /// The event at which the undelivered messages are next counted.
-    next_message_count: u32,
+    limits: Limits,
 }
 
 impl Simulation {
@@ -67,14 +96,24 @@ impl Simulation {
             milestones: milestones.into(),
             baseline: vec![],
             measured: None,
-            next_message_count: 0,
+            limits: Limits::new(MAX_EVENTS),
         }
+    }
+
+    /// Makes the run stop at fewer events than it otherwise would.
+    pub(crate) fn with_event_limit(self, max_events: u32) -> Simulation {
+        Simulation { limits: Limits::new(max_events), ..self }
+    }
+
+    /// Returns the share of the system's `duration` that has been simulated, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        self.world.observe(|state| state.now.0 as f64 / state.params.system.file.duration.0.0 as f64).min(1.0)
     }
 
     /// Runs about `events` more events. Returns the report if the run has ended or reached a limit.
     pub fn advance(&mut self, events: u32) -> Option<Report> {
         for _ in 0..events.div_ceil(BATCH) {
-            let limit = self.exceeded_limit();
+            let limit = self.limits.exceeded(&self.world);
             if limit.is_some() || self.run_batch() {
                 let usage = self.measured.clone().unwrap_or_else(|| self.usage_since_warmup());
                 let digest = self.world.digest();
@@ -84,21 +123,6 @@ impl Simulation {
             }
         }
         None
-    }
-
-    fn exceeded_limit(&mut self) -> Option<String> {
-        let events = self.world.event_count();
-        if self.world.observe(|state| state.ghost.is_over_limit()) {
-            return Some(format!("more than {MAX_HELD} requests were in progress at once"));
-        }
-        if events >= self.next_message_count {
-            self.next_message_count = events + EVENTS_PER_MESSAGE_COUNT;
-            let load = self.world.load();
-            if load.in_flight + load.queued_inputs > MAX_MESSAGES {
-                return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
-            }
-        }
-        (events >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
     }
 
     /// Runs a few events or passes a milestone. Returns `true` if the run has ended.

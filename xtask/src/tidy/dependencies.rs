@@ -22,6 +22,10 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("faultline-scene", &["faultline-chunk", "faultline-i18n", "faultline-model", "faultline-sim"]),
     ("faultline-trace", &["faultline-i18n", "faultline-model", "faultline-sim"]),
     ("faultline-system", &["faultline-model", "faultline-sim", "faultline-trace"]),
+    (
+        "faultline-design",
+        &["faultline-i18n", "faultline-model", "faultline-scene", "faultline-sim", "faultline-system"],
+    ),
     ("faultline-experiments", &["faultline-i18n", "faultline-model", "faultline-sim"]),
     (
         "faultline-catalog",
@@ -53,6 +57,7 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
             "faultline-check",
             "faultline-lessons",
             "faultline-lab",
+            "faultline-system",
         ],
     ),
     ("faultline-maelstrom", &["faultline-model", "faultline-check"]),
@@ -71,6 +76,7 @@ const LIBRARIES: &[&str] = &[
     "faultline-scene",
     "faultline-trace",
     "faultline-system",
+    "faultline-design",
     "faultline-experiments",
     "faultline-chunk",
     "faultline-markup",

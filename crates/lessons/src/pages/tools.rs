@@ -27,6 +27,8 @@ pub(super) fn pages(outline: &str) -> Result<Vec<PageSource>, crate::CompileErro
     let (editor_summary, player_summary) =
         ("Write your own lesson with a live preview.", "Play a lesson hosted on another site.");
     let trace_summary = "Open a vector-clock log, a trace or a history to see what your system did.";
+    let design_summary =
+        "Model your own services, caches, queues and databases, and watch every request run.";
     let intro = |title: &str, text: &str| format!("<h1>{title}</h1>\n<p>{text}</p>\n");
     let mut author =
         page("author/", "Write a lesson", editor_summary, intro("Write a lesson", editor_summary));
@@ -48,6 +50,7 @@ pub(super) fn pages(outline: &str) -> Result<Vec<PageSource>, crate::CompileErro
     Ok(vec![
         author,
         page("trace/", "Your own traces", trace_summary, intro("Your own traces", trace_summary)),
+        page("design/", "Design a system", design_summary, intro("Design a system", design_summary)),
         page("play/", "Custom lesson", player_summary, intro("Custom lesson", player_summary)),
         page("guide/", "Writing a lesson", "A complete reference for the lesson format.", guide_html),
     ])

@@ -37,11 +37,28 @@ impl Histogram {
         let index = self.buckets.iter().position(|count| {
             seen += count;
             seen >= rank
-        })? as u64;
-        let shift = (index >> PRECISION).saturating_sub(1);
-        let low = (index - (shift << PRECISION)) << shift;
-        Some(Duration(low + (1 << shift) / 2).min(self.max))
+        })?;
+        Some(midpoint(index).min(self.max))
     }
+
+    /// Returns the values that have been recorded since it was `earlier`.
+    pub fn since(&self, earlier: &Histogram) -> Histogram {
+        let mut buckets = self.buckets.clone();
+        buckets.iter_mut().zip(&earlier.buckets).for_each(|(count, earlier)| *count -= earlier);
+        let max = buckets.iter().rposition(|&count| count > 0).map_or(Duration::ZERO, midpoint);
+        Histogram {
+            buckets,
+            count: self.count - earlier.count,
+            sum: Duration(self.sum.0 - earlier.sum.0),
+            max,
+        }
+    }
+}
+
+fn midpoint(bucket: usize) -> Duration {
+    let shift = (bucket as u64 >> PRECISION).saturating_sub(1);
+    let low = (bucket as u64 - (shift << PRECISION)) << shift;
+    Duration(low + (1 << shift) / 2)
 }
 
 #[test]

@@ -64,6 +64,14 @@ impl Usage {
     }
 }
 
+/// Something that is counted for each of a node's calls.
+#[derive(Clone, Copy, Debug)]
+pub enum AttemptEvent {
+    First,
+    Retry,
+    Failure,
+}
+
 /// The record of one node.
 #[derive(Clone, Debug, Default, Hash, Serialize)]
 pub struct Meter {
@@ -77,9 +85,17 @@ pub struct Meter {
     next_mark: Time,
     /// The last value of [`Gauges::exhausted_pool`] that wasn't `None`.
     pub last_exhausted_pool: Option<u16>,
+    /// The count of each [`AttemptEvent`], by call.
+    #[serde(skip)]
+    pub attempts: Vec<[u64; 3]>,
 }
 
 impl Meter {
+    pub(super) fn count_attempt(&mut self, call: u16, event: AttemptEvent) {
+        self.attempts.resize(self.attempts.len().max(usize::from(call) + 1), [0; 3]);
+        self.attempts[usize::from(call)][event as usize] += 1;
+    }
+
     pub(super) fn count(&mut self, counter: Counter) {
         self.usage.0[counter as usize] += 1;
     }

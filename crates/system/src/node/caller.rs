@@ -10,7 +10,7 @@ use serde::Serialize;
 use super::route::{Route, backoff};
 use super::{Env, ReplyTo};
 use crate::file::Access;
-use crate::ghost::{Counter, Gauges, MAX_HELD, Observation, Span, SpanKind};
+use crate::ghost::{AttemptEvent, Counter, Gauges, MAX_HELD, Observation, Span, SpanKind};
 use crate::message::{self, Cause, Context, Failure, Msg, Outcome, Request, Timer};
 use crate::system::Call;
 
@@ -217,6 +217,9 @@ impl Caller {
     /// Starts an attempt's timers, and sends it once it has a connection. Returns its ID.
     fn launch(&mut self, mut attempt: Attempt, env: &mut Env<'_, '_>) -> u64 {
         let (id, policy) = (self.next_id(), &env.component.calls[usize::from(attempt.call)].policy);
+        let is_repeat = attempt.retries > 0 || attempt.twin.is_some();
+        let event = if is_repeat { AttemptEvent::Retry } else { AttemptEvent::First };
+        env.observe(Observation::Attempt(attempt.call, event));
         let timeout = policy.timeout.map(|timeout| env.now + timeout.0);
         (attempt.started, attempt.timeout_at) = (env.now, timeout.into_iter().chain(attempt.deadline).min());
         for (timer, due) in [(Timer::Timeout, attempt.timeout_at), (Timer::Hedge, attempt.hedge_at)] {
@@ -295,6 +298,7 @@ impl Caller {
 
     /// Retries a failed attempt, possibly after a backoff. Returns `false` if that isn't allowed.
     fn retry(&mut self, failed: &Attempt, env: &mut Env<'_, '_>) -> bool {
+        env.observe(Observation::Attempt(failed.call, AttemptEvent::Failure));
         let policy = &env.component.calls[usize::from(failed.call)].policy;
         let route = &mut self.routes[usize::from(failed.call)];
         route.record_failure(policy, env.now);

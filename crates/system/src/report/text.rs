@@ -7,7 +7,7 @@ use faultline_model::format;
 use super::{Report, Trace};
 
 /// Formats a share, with more decimals near 0% and 100% so that neither is claimed by rounding.
-pub(crate) fn percent(share: f64) -> String {
+pub fn percent(share: f64) -> String {
     let decimals = match share.min(1.0 - share) {
         ..=0.0 | 0.05.. => 0,
         0.005.. => 1,
@@ -22,6 +22,24 @@ pub(super) fn time(millis: f64) -> String {
 }
 
 impl Report {
+    /// Returns a sentence for each likely cause of a bad run: a saturated resource, the most common failures, and
+    /// requests that never finished.
+    pub fn findings(&self) -> Vec<String> {
+        let requests =
+            |count: u64| if count == 1 { "1 request".to_owned() } else { format!("{count} requests") };
+        let saturated = self.bottleneck.iter().filter(|it| it.is_saturated).map(|it| it.reason.clone());
+        let failures = self.failures.iter().take(2).map(|it| {
+            format!("{} failed because {} {}", requests(it.count), it.component, it.cause.phrase())
+        });
+        let unfinished = self.totals.requests - self.totals.succeeded - self.totals.failed;
+        let unfinished = (unfinished > 0).then(|| format!("{} never finished", requests(unfinished)));
+        saturated
+            .chain(failures)
+            .chain(unfinished)
+            .map(|it| format!("{}.", it.trim_end_matches('.')))
+            .collect()
+    }
+
     fn write_components(&self, f: &mut Formatter<'_>) -> fmt::Result {
         let width = self.components.iter().map(|component| component.name.len()).fold(9, usize::max);
         let mut row = |name: &str, cells: [String; 8]| {

@@ -1,0 +1,298 @@
+//! Changes to the structure of a system: adding, connecting, renaming and deleting its parts.
+//!
+//! Each takes the text of a valid file and its [`Graph`], and returns the new text or a reason to refuse.
+
+use faultline_i18n::tr;
+use faultline_model::{Duration, ParamField};
+use faultline_system::SystemFile;
+use faultline_system::live::Injection;
+use serde_json::Value;
+
+use crate::document::{self, APPEND, flow, lookup, scalar, set};
+use crate::{Component, Graph, Kind, Part};
+
+/// The smallest system worth starting from.
+pub const BLANK: &str = "clients:
+  users:
+    rate: 100
+    calls:
+      - { to: web, timeout: 1s }
+
+services:
+  web:
+    time: exponential 5ms
+
+objectives:
+  success: 99%
+";
+
+/// The keys of a fault that name its target.
+pub const TARGET_KEYS: [&str; 6] = ["crash", "pause", "slow", "fail", "isolate", "flush"];
+
+/// The settings of a call that choose among the target's machines, and so follow the target.
+const ROUTING_KEYS: [&str; 5] = ["balancing", "load-refresh", "health-check", "prefer-zone", "read-from"];
+
+/// The connections of a component that is about to be added.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Placement {
+    /// The component that gets a new call to it.
+    caller: Option<String>,
+    /// The calls that go to it instead of `target`.
+    redirected: Vec<(String, usize)>,
+    /// The component that it calls. If it needs one and has none, one is added with it.
+    target: Option<String>,
+}
+
+impl Placement {
+    /// Decides how to connect a component that is dropped on a part, or added without one.
+    pub fn new(graph: &Graph, kind: Kind, on: Option<&Part>) -> Placement {
+        let first = |kind| graph.components.iter().find(|it| it.kind == kind);
+        let called_by =
+            |caller: &Component| Placement { caller: Some(caller.name.clone()), ..Placement::default() };
+        let (component, call) = match on.filter(|part| graph.has(part)) {
+            Some(Part::Call(name, index)) => (graph.get(name), Some(*index)),
+            Some(Part::Component(name)) => (graph.get(name), None),
+            None => (first(Kind::Service).filter(|_| kind != Kind::Clients), None),
+        };
+        let component = component.unwrap_or(&graph.components[0]);
+        let is_database = |name: &String| graph.get(name).is_some_and(|it| it.kind == Kind::Database);
+        let call = call.or(match (component.kind, kind) {
+            (Kind::Clients, _) | (Kind::Balancer | Kind::Cache, Kind::Cache) => Some(0),
+            (_, Kind::Cache) => component.calls.iter().position(is_database),
+            _ => None,
+        });
+        let target = Some(call.map_or(&component.name, |index| &component.calls[index]).clone());
+        let callers = || graph.calls_to(&component.name);
+        match (kind, call) {
+            (Kind::Clients, _) => Placement { target, ..Placement::default() },
+            (Kind::Database, _) if component.kind == Kind::Database => {
+                callers().next().map(|(caller, _)| called_by(caller)).unwrap_or_default()
+            }
+            (Kind::Database, _) => called_by(component),
+            (_, Some(index)) => {
+                Placement { caller: None, redirected: vec![(component.name.clone(), index)], target }
+            }
+            _ if kind == Kind::Balancer || component.kind == Kind::Database => {
+                let redirected = callers().map(|(caller, index)| (caller.name.clone(), index)).collect();
+                Placement { caller: None, redirected, target }
+            }
+            _ => called_by(component),
+        }
+    }
+
+    /// Describes it, as in "Between web and db".
+    pub fn describe(&self) -> String {
+        match (&self.caller, &self.redirected[..], &self.target) {
+            (Some(caller), ..) => tr!("Called by {caller}"),
+            (_, [(caller, _)], Some(target)) => tr!("Between {caller} and {target}"),
+            (_, [], Some(target)) => tr!("Calls {target}"),
+            (_, _, Some(target)) => tr!("In front of {target}"),
+            _ => tr!("Not connected").to_owned(),
+        }
+    }
+}
+
+fn unused_name(graph: &Graph, stem: &str) -> String {
+    let mut names = (1..).map(|number| if number == 1 { stem.to_owned() } else { format!("{stem}{number}") });
+    names.find(|name| graph.get(name).is_none() && !graph.zones.contains(name)).unwrap_or_default()
+}
+
+fn find<'a>(graph: &'a Graph, name: &str) -> Result<&'a Component, String> {
+    graph.get(name).ok_or_else(|| tr!("there is no component named {name}"))
+}
+
+/// Adds a component. Returns the new text and the component's name.
+///
+/// # Errors
+///
+/// See [`document::set`].
+pub fn add(text: &str, graph: &Graph, kind: Kind, placement: &Placement) -> Result<(String, String), String> {
+    let (data, mut text) = (document::read(text), text.to_owned());
+    let name = unused_name(graph, ["users", "lb", "service", "cache", "queue", "db"][kind as usize]);
+    let mut call = serde_json::Map::new();
+    if let Some(target) = &placement.target {
+        call.insert("to".into(), target.clone().into());
+    } else if matches!(kind, Kind::Cache | Kind::Queue) {
+        let (section, stem) = if kind == Kind::Cache { ("databases", "db") } else { ("services", "worker") };
+        let partner = unused_name(graph, stem);
+        text = set(&text, &[section, &partner, "cores"], Some("4"))?;
+        call.insert("to".into(), partner.into());
+    }
+    for (caller, index) in &placement.redirected {
+        let (caller, index) = (find(graph, caller)?, index.to_string());
+        text = set(&text, &caller.path(&["calls", &index, "to"]), Some(&name))?;
+        for key in ROUTING_KEYS {
+            let path = caller.path(&["calls", &index, key]);
+            call.extend(Some((key.to_owned(), lookup(&data, &path).clone())).filter(|it| !it.1.is_null()));
+            text = set(&text, &path, None)?;
+        }
+    }
+    let settings: &[_] = match kind {
+        Kind::Clients => &[("rate", "100")],
+        Kind::Service => &[("cores", "4"), ("time", "exponential 2ms")],
+        Kind::Database => &[("cores", "4")],
+        _ => &[],
+    };
+    for (key, value) in settings {
+        text = set(&text, &[kind.section(), &name, key], Some(value))?;
+    }
+    if !call.is_empty() {
+        call.insert("timeout".into(), "1s".into());
+        text = set(&text, &[kind.section(), &name, "calls", APPEND], Some(&flow(&call.into())))?;
+    }
+    if let Some(caller) = &placement.caller {
+        text = add_call(&text, find(graph, caller)?, &name)?;
+    }
+    Ok((text, name))
+}
+
+fn add_call(text: &str, caller: &Component, target: &str) -> Result<String, String> {
+    set(text, &caller.path(&["calls", APPEND]), Some(&format!("{{ to: {}, timeout: 1s }}", scalar(target))))
+}
+
+/// Adds a call after the caller's others. Returns the new text and the call.
+///
+/// # Errors
+///
+/// Fails if the caller is a database, the target is a client, or the call would form a cycle.
+pub fn connect(text: &str, graph: &Graph, caller: &str, target: &str) -> Result<(String, Part), String> {
+    let (from, to) = (find(graph, caller)?, find(graph, target)?);
+    match (from.kind, to.kind) {
+        (Kind::Database, _) => Err(tr!("a database doesn’t make calls").to_owned()),
+        (_, Kind::Clients) => Err(tr!("clients can’t be called").to_owned()),
+        _ if !graph.callable_from(from).contains(&to) => {
+            Err(tr!("a call from {caller} to {target} would form a cycle"))
+        }
+        _ => Ok((add_call(text, from, target)?, Part::Call(caller.to_owned(), from.calls.len()))),
+    }
+}
+
+/// Removes the value at `path`, and then each collection that this leaves empty, except for a component.
+///
+/// # Errors
+///
+/// See [`document::set`].
+pub fn clear(text: &str, path: &[&str]) -> Result<String, String> {
+    let text = set(text, path, None)?;
+    let parent = &path[..path.len().saturating_sub(1)];
+    let is_component = parent.len() == 2 && Kind::ALL.iter().any(|kind| kind.section() == parent[0]);
+    let is_empty = ["{}", "[]"].contains(&&*lookup(&document::read(&text), parent).to_string());
+    if is_empty && !is_component && !parent.is_empty() { clear(&text, parent) } else { Ok(text) }
+}
+
+/// Deletes a call, or a component with its faults. The callers of a balancer, a cache or a queue call its target
+/// instead, and so do those of a service that have nothing else to call.
+///
+/// # Errors
+///
+/// Fails if that leaves no clients, or a component without the call that it needs.
+pub fn delete(text: &str, graph: &Graph, part: &Part) -> Result<String, String> {
+    let remove_call = |text: &str, caller: &Component, index: usize| {
+        if is_only_call(caller) {
+            return Err(tr!(
+                "{name} would have nothing to call. Give it another call first",
+                name = caller.name
+            ));
+        }
+        clear(text, &caller.path(&["calls", &index.to_string()]))
+    };
+    let component = match part {
+        Part::Call(caller, index) => return remove_call(text, find(graph, caller)?, *index),
+        Part::Component(name) => find(graph, name)?,
+    };
+    let (data, mut text) = (document::read(text), text.to_owned());
+    for (caller, index) in graph.calls_to(&component.name).collect::<Vec<_>>().into_iter().rev() {
+        let is_bypassed = component.kind != Kind::Service || is_only_call(caller);
+        let Some(target) = component.calls.first().filter(|_| is_bypassed) else {
+            text = remove_call(&text, caller, index)?;
+            continue;
+        };
+        let index = index.to_string();
+        text = set(&text, &caller.path(&["calls", &index, "to"]), Some(target))?;
+        for key in ROUTING_KEYS {
+            let value = Some(lookup(&data, &component.path(&["calls", "0", key]))).filter(|it| !it.is_null());
+            text = set(&text, &caller.path(&["calls", &index, key]), value.map(flow).as_deref())?;
+        }
+    }
+    for (index, ..) in fault_references(&data, graph, &component.name, "").into_iter().rev() {
+        text = clear(&text, &["faults", &index])?;
+    }
+    clear(&text, &component.path(&[]))
+}
+
+fn is_only_call(caller: &Component) -> bool {
+    caller.kind != Kind::Service && caller.calls.len() == 1
+}
+
+/// Renames a component, in the calls and the faults that refer to it as well.
+///
+/// # Errors
+///
+/// Fails if the name is taken.
+pub fn rename(text: &str, graph: &Graph, old: &str, new: &str) -> Result<String, String> {
+    if graph.get(new).is_some() && new != old {
+        return Err(tr!("there is already a component named {name}", name = new));
+    }
+    let (data, mut text) = (document::read(text), text.to_owned());
+    for (caller, index) in graph.calls_to(old) {
+        text = set(&text, &caller.path(&["calls", &index.to_string(), "to"]), Some(&scalar(new)))?;
+    }
+    for (index, key, value) in fault_references(&data, graph, old, new) {
+        text = set(&text, &["faults", &index, key], Some(&scalar(&value)))?;
+    }
+    document::rename(&text, &find(graph, old)?.path(&[]), new)
+}
+
+/// Returns the index and the key of each fault that refers to a component, and its value with `new` as that name.
+fn fault_references(
+    data: &Value,
+    graph: &Graph,
+    old: &str,
+    new: &str,
+) -> Vec<(String, &'static str, String)> {
+    let in_target = |target: &str| {
+        let suffix = target.strip_prefix(old)?;
+        let is_instance = suffix.strip_prefix('-').is_some_and(|number| number.parse::<u16>().is_ok());
+        (suffix.is_empty() || is_instance && graph.get(target).is_none()).then(|| format!("{new}{suffix}"))
+    };
+    let in_assignment = |assignment: &str| {
+        let (path, value) = assignment.split_once('=')?;
+        let mut keys: Vec<&str> = path.trim().split('.').collect();
+        let holds_names = |key: &str| key == "calls" || Kind::ALL.iter().any(|kind| kind.section() == key);
+        let index = (0..keys.len()).find(|&i| keys[i] == old && (i == 0 || holds_names(keys[i - 1])))?;
+        keys[index] = new;
+        Some(format!("{}={value}", keys.join(".")))
+    };
+    let reference = |(index, fault): (usize, &Value)| {
+        let target = TARGET_KEYS.into_iter().find_map(|key| Some((key, in_target(fault[key].as_str()?)?)));
+        let (key, value) = target.or_else(|| Some(("set", in_assignment(fault["set"].as_str()?)?)))?;
+        Some((index.to_string(), key, value))
+    };
+    data["faults"].as_array().into_iter().flatten().enumerate().filter_map(reference).collect()
+}
+
+/// Adds faults that were injected by hand to the schedule, moved so that the first comes soon after the warmup.
+/// Extends `duration` if it would otherwise end before their effects can be seen.
+///
+/// # Errors
+///
+/// See [`document::set`].
+pub fn schedule(text: &str, file: &SystemFile, injections: &[Injection]) -> Result<String, String> {
+    const LEAD: Duration = Duration::secs(10);
+    const AFTERMATH: Duration = Duration::secs(20);
+    let round = |length: Duration| Duration(length.0.div_ceil(100_000) * 100_000);
+    let (mut text, mut end) = (text.to_owned(), file.duration.0);
+    for injection in injections {
+        let at = file.warmup.0 + LEAD + round(injection.start.since(injections[0].start));
+        let length = injection.end.map(|end| round(end.since(injection.start))).filter(|it| it.0 > 0);
+        if length.is_none() && injection.end.is_some() && injection.kind.key() != "flush" {
+            continue;
+        }
+        let suffix = length.map(|length| format!(", for: {}", length.format())).unwrap_or_default();
+        let fault =
+            format!("{{ at: {}, {}: {}{suffix} }}", at.format(), injection.kind.key(), injection.target);
+        text = set(&text, &["faults", APPEND], Some(&fault))?;
+        end = end.max(at + length.unwrap_or_default() + AFTERMATH);
+    }
+    if end > file.duration.0 { set(&text, &["duration"], Some(&end.format())) } else { Ok(text) }
+}

@@ -1,0 +1,93 @@
+//! The dots that travel along the wires. There are far too many requests to draw, so the number of dots grows with the
+//! fourth root of a call's measured rate, and their colors are in proportion to its retries and failures.
+
+use std::fmt::Write;
+
+use faultline_system::live::{CallRates, Snapshot};
+
+use crate::layout::Layout;
+
+/// The speed of a dot, in pixels per second.
+const SPEED: f64 = 110.0;
+/// The most dots that enter a wire in a second, which leaves a gap between them.
+const MAX_DOT_RATE: f64 = 8.0;
+
+/// The meaning of a dot.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Dot {
+    /// A first attempt.
+    Request,
+    /// A retry or a hedged request.
+    Retry,
+    /// An error or a timeout, which travels back to the caller.
+    Failure,
+}
+
+#[derive(Clone, Debug, Default)]
+struct Lane {
+    /// The fraction of the next dot of each kind that has accumulated. Retries are a share of the requests.
+    credit: [f64; 3],
+    /// Each dot, and the distance that it has traveled.
+    dots: Vec<(Dot, f64)>,
+}
+
+/// The dots on every wire of a layout.
+#[derive(Clone, Debug, Default)]
+pub struct Traffic {
+    lanes: Vec<Lane>,
+}
+
+fn dot_rate(requests: f64) -> f64 {
+    requests.min(0.9 * requests.sqrt().sqrt()).min(MAX_DOT_RATE)
+}
+
+impl Lane {
+    fn advance(&mut self, rates: CallRates, length: f64, seconds: f64) {
+        self.dots.iter_mut().for_each(|(_, distance)| *distance += SPEED * seconds);
+        self.dots.retain(|(_, distance)| *distance < length);
+        let attempts = rates.first + rates.repeated;
+        if attempts == 0.0 {
+            return;
+        }
+        let [sent, retried, failed] = &mut self.credit;
+        *sent += dot_rate(attempts) * seconds;
+        *failed += dot_rate(attempts) * (rates.failed / attempts).min(1.0) * seconds;
+        let take = |credit: &mut f64| {
+            let is_due = *credit >= 1.0;
+            *credit = credit.fract();
+            is_due
+        };
+        if take(sent) {
+            *retried += rates.repeated / attempts;
+            self.dots.push((if take(retried) { Dot::Retry } else { Dot::Request }, 0.0));
+        }
+        self.dots.extend(take(failed).then_some((Dot::Failure, 0.0)));
+    }
+}
+
+impl Traffic {
+    /// Moves the dots on by some seconds of screen time.
+    pub fn advance(&mut self, layout: &Layout, snapshot: &Snapshot, seconds: f64) {
+        self.lanes.resize(layout.wires.len(), Lane::default());
+        for (lane, wire) in self.lanes.iter_mut().zip(&layout.wires) {
+            let rates = snapshot.components.get(&wire.caller).and_then(|caller| caller.calls.get(wire.index));
+            lane.advance(rates.copied().unwrap_or_default(), wire.length(), seconds);
+        }
+    }
+
+    /// Returns SVG path data with a line of no length for each dot of one kind.
+    pub fn path(&self, layout: &Layout, kind: Dot) -> String {
+        let mut path = String::new();
+        for (lane, wire) in self.lanes.iter().zip(&layout.wires) {
+            for &(_, distance) in lane.dots.iter().filter(|(other, _)| *other == kind) {
+                let mut at = wire.at(if kind == Dot::Failure { wire.length() - distance } else { distance });
+                // Failures have a lane of their own, and a cross for those who can't tell them by color.
+                *if layout.is_vertical { &mut at.x } else { &mut at.y } +=
+                    if kind == Dot::Failure { 11.0 } else { 0.0 };
+                let _ =
+                    write!(path, "M{at}{}", if kind == Dot::Failure { "m-3-3l6 6m0-6l-6 6" } else { "h0" });
+            }
+        }
+        path
+    }
+}

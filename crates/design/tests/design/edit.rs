@@ -1,0 +1,87 @@
+use faultline_design::edit::{BLANK, Placement, add, connect, delete, rename};
+use faultline_design::{Graph, Kind, Part};
+use faultline_system::EXAMPLE;
+
+use crate::{graph, parse};
+
+fn parts(graph: &Graph) -> Vec<Part> {
+    let calls = |it: &faultline_design::Component| {
+        (0..it.calls.len()).map(|index| Part::Call(it.name.clone(), index)).collect::<Vec<_>>()
+    };
+    graph
+        .components
+        .iter()
+        .flat_map(|it| [vec![Part::Component(it.name.clone())], calls(it)].concat())
+        .collect()
+}
+
+fn component(name: &str) -> Part {
+    Part::Component(name.to_owned())
+}
+
+#[test]
+fn anything_dropped_anywhere_gives_a_valid_system_in_which_it_gets_traffic() {
+    for text in [EXAMPLE, BLANK] {
+        let before = graph(text);
+        for part in parts(&before).into_iter().map(Some).chain([None]) {
+            for kind in Kind::ALL {
+                let (text, name) =
+                    add(text, &before, kind, &Placement::new(&before, kind, part.as_ref())).unwrap();
+                let after = graph(&text);
+                assert_eq!(after.get(&name).unwrap().kind, kind);
+                let is_reached = |it: &faultline_design::Component| {
+                    it.kind == Kind::Clients || after.calls_to(&it.name).next().is_some()
+                };
+                assert!(after.components.iter().all(is_reached), "{kind:?} on {part:?}:\n{text}");
+            }
+        }
+    }
+}
+
+#[test]
+fn a_component_dropped_on_a_call_takes_over_its_routing_until_it_is_deleted() {
+    let before = graph(EXAMPLE);
+    let placement = Placement::new(&before, Kind::Cache, Some(&Part::Call("mailer".into(), 0)));
+    assert_eq!(placement.describe(), "Between mailer and db");
+    let (text, name) = add(EXAMPLE, &before, Kind::Cache, &placement).unwrap();
+    assert!(text.contains("- { to: cache2, access: read, timeout: 500ms }"), "{text}");
+    assert!(
+        text.contains("  cache2:\n    calls:\n      - { to: db, read-from: replicas, timeout: 1s }\n"),
+        "{text}"
+    );
+    let text = delete(&text, &graph(&text), &component(&name)).unwrap();
+    assert_eq!(parse(&text).file(), parse(EXAMPLE).file());
+}
+
+#[test]
+fn deleting_either_gives_a_valid_system_or_says_why_not() {
+    let before = graph(EXAMPLE);
+    for part in parts(&before).into_iter().filter(|part| *part != component("shoppers")) {
+        match delete(EXAMPLE, &before, &part) {
+            Ok(text) => assert!(parts(&graph(&text)).len() < parts(&before).len(), "{part:?}"),
+            Err(reason) => assert!(reason.contains("would have nothing to call"), "{part:?}: {reason}"),
+        }
+    }
+    let text = delete(EXAMPLE, &before, &component("web")).unwrap();
+    assert!(!text.contains("faults") && text.contains("# An online store"), "{text}");
+}
+
+#[test]
+fn renaming_follows_calls_and_faults() {
+    let text = EXAMPLE.replace("faults:\n", "faults:\n  - { at: 1s, set: lb.calls.web.retries=1 }\n");
+    assert_eq!(rename(&text, &graph(&text), "web", "api").unwrap(), text.replace("web", "api"));
+    assert!(rename(&text, &graph(&text), "web", "db").is_err());
+}
+
+#[test]
+fn a_call_is_refused_exactly_if_it_would_be_invalid() {
+    let before = graph(EXAMPLE);
+    let accepted = |from: &str| {
+        let targets = before.components.iter().map(|it| &*it.name);
+        let works = |to: &&str| connect(EXAMPLE, &before, from, to).map(|(text, _)| parse(&text)).is_ok();
+        targets.filter(works).collect::<Vec<_>>()
+    };
+    assert_eq!(accepted("mailer"), ["cache", "db"]);
+    assert_eq!(accepted("cache"), ["receipts", "mailer", "db"]);
+    assert!(accepted("db").is_empty());
+}

@@ -1,0 +1,125 @@
+use faultline_design::remote::{Command, Host, Reply, Request};
+use faultline_design::{Verdict, edit};
+use faultline_model::{Duration, Time, Tone};
+use faultline_system::live::FaultKind;
+use faultline_system::simulate;
+
+use crate::{graph, parse};
+
+const SHOP: &str = "duration: 5s
+clients:
+  users: { rate: 100, calls: [{ to: web, timeout: 1s }] }
+services:
+  web: { instances: 2, time: 1ms, calls: [{ to: db, timeout: 200ms, retries: 2 }] }
+databases:
+  db: { time: 6ms }
+objectives: { success: 90% }
+";
+
+struct Run(Host, String);
+
+impl Run {
+    fn new(text: &str) -> Run {
+        let mut run = Run(Host::default(), text.to_owned());
+        run.after(Command::Start(text.to_owned(), 1), 0);
+        run
+    }
+
+    fn after(&mut self, command: impl Into<Option<Command>>, seconds: u64) -> Reply {
+        self.0.begin(Request { commands: Vec::from_iter(command.into()), advance: Duration::secs(seconds) });
+        while !self.0.advance(1_000) {}
+        self.0.reply()
+    }
+
+    fn verdict(&mut self, command: impl Into<Option<Command>>, seconds: u64) -> Verdict {
+        Verdict::new(&self.after(command, seconds).snapshot, parse(&self.1).file(), &graph(&self.1))
+    }
+}
+
+fn inject(kind: FaultKind, target: &str, is_start: bool) -> Command {
+    Command::Inject(kind, target.to_owned(), is_start)
+}
+
+#[test]
+fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
+    let mut run = Run::new(SHOP);
+    assert_eq!(run.verdict(None, 4).tone, Tone::Good);
+    run.after(inject(FaultKind::Slow, "db", true), 1);
+    let melted = run.verdict(inject(FaultKind::Slow, "db", false), 6);
+    assert_eq!(melted.headline, "The last fault ended 6 s ago, but 100% of requests still fail or are late");
+    assert!(
+        melted.reason.starts_with("Bottleneck: db's cores") && melted.reason.contains("retries"),
+        "{melted:?}"
+    );
+
+    let Reply { snapshot, traces, .. } = run.after(Command::Traces, 0);
+    let call = snapshot.components["web"].calls[0];
+    assert_eq!([call.repeated / call.first, call.failed / call.first].map(f64::round), [2.0, 3.0]);
+    assert!(traces.unwrap()[0].spans.iter().any(|span| span.has_failed && span.text.contains("retry 2")));
+    let scheduled = edit::schedule(SHOP, parse(SHOP).file(), &snapshot.injections).unwrap();
+    assert!(
+        scheduled.contains("duration: 31s") && scheduled.contains("- { at: 10s, slow: db, for: 1s }"),
+        "{scheduled}"
+    );
+    assert!(!simulate(&parse(&scheduled), 1).passed);
+
+    let reply = run.after(Command::Redesign(SHOP.replace("retries: 2", "retries: 2, budget: 10%")), 6);
+    assert_eq!((reply.has_restarted, reply.snapshot.now), (false, Time(17_000_000)));
+    assert!(run.verdict(None, 0).reason.contains("The backlog is shrinking"));
+    run.after(None, 30);
+    assert_eq!(run.verdict(None, 0).tone, Tone::Good);
+    let overloaded = run.verdict(Command::Redesign(SHOP.replace("rate: 100", "rate: 200")), 5);
+    assert_eq!(overloaded.headline, "100% of requests fail", "the old fault isn't to blame");
+    let reply = run.after(Command::Redesign(SHOP.replace("instances: 2", "instances: 3")), 0);
+    assert_eq!((reply.has_restarted, reply.snapshot.now), (true, Time::ZERO));
+}
+
+#[test]
+fn rewinding_is_exact_and_bounded_and_keeps_the_latest_settings() {
+    let mut run = Run::new(&SHOP.replace("rate: 100", "rate: 10"));
+    let early = run.after(None, 60).snapshot;
+    let late = run.after(inject(FaultKind::Crash, "web-1", true), 10).snapshot;
+    assert_eq!((late.window.0, late.history.len()), (Time(41_000_000), 60));
+    assert_eq!(run.after(Command::Rewind(early.now), 0).snapshot.components, early.components);
+    assert_eq!(run.after(Command::Rewind(late.now), 0).snapshot, late);
+    run.after(Command::Redesign(SHOP.to_owned()), 0);
+    let replayed = run.after(Command::Rewind(Time::ZERO), 5).snapshot;
+    assert_eq!(replayed.window, (Time(41_000_000), Time(46_000_000)));
+    assert!(replayed.injections.is_empty() && replayed.figures.requests > 50.0, "{:?}", replayed.figures);
+}
+
+#[test]
+fn settings_that_depend_on_each_other_change_together() {
+    let hedged = SHOP.replace("retries: 2", "hedge-after: 5ms, tied: true");
+    let mut run = Run::new(&hedged);
+    assert!(!run.after(Command::Redesign(SHOP.to_owned()), 1).has_restarted);
+}
+
+#[test]
+fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
+    // The clients give up first, so all that they see is that `web` is late.
+    let mut run = Run::new(&SHOP.replace("timeout: 1s", "timeout: 100ms"));
+    let verdict = run.verdict(inject(FaultKind::Crash, "db", true), 4);
+    assert!(verdict.reason.starts_with("db is down, and "), "{verdict:?}");
+    let mut run = Run::new(&SHOP.replace("time: 6ms", "time: 6ms, errors: 100%"));
+    assert_eq!(run.verdict(None, 2).reason, "Most failures are because db returned an error.");
+    assert!(run.after(inject(FaultKind::Crash, "nobody", true), 0).error.is_some());
+
+    let mut run = Run::new(&SHOP.replace(", timeout: 1s", ""));
+    let verdict = run.verdict(inject(FaultKind::Crash, "web-1", true), 4);
+    assert!(
+        verdict.headline.starts_with("Requests are piling up") && verdict.reason.contains("timeout"),
+        "{verdict:?}"
+    );
+}
+
+#[test]
+fn a_run_that_reaches_a_limit_says_so() {
+    let text =
+        "clients: { a: { rate: 1000, calls: [{ to: b, fan-out: 1000 }] } }\nservices: { b: { time: 1s } }";
+    let verdict = Run::new(text).verdict(None, 60);
+    assert_eq!(
+        verdict.headline,
+        "The run stopped because more than 250000 requests were in progress at once"
+    );
+}

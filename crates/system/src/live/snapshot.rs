@@ -1,0 +1,256 @@
+//! The current figures of a live run. Rates are per second, and shares are from 0 to 1.
+
+use std::collections::BTreeMap;
+
+use faultline_model::{Duration, GlobalState, NodeId, Time};
+use faultline_sim::AnyWorld;
+use serde::{Deserialize, Serialize};
+
+use super::{FaultKind, Injection, Live, State};
+use crate::Node;
+use crate::ghost::{Counter, Histogram, Tally, Usage};
+use crate::message::Failure;
+use crate::report::{find_bottleneck, usage};
+use crate::system::Component;
+
+/// The state of a live run, with figures that cover its last two to three seconds.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Snapshot {
+    /// The simulated time.
+    pub now: Time,
+    /// The earliest and the latest time that the run can be rewound to.
+    pub window: (Time, Time),
+    /// The figures of the clients' requests.
+    pub figures: Figures,
+    /// The same for each of the latest seconds, oldest first.
+    pub history: Vec<Figures>,
+    /// The number of requests that clients are waiting for.
+    pub pending: u32,
+    /// The components, by name.
+    pub components: BTreeMap<String, ComponentState>,
+    /// The component that is closest to its capacity, a sentence that says why, and whether it's saturated.
+    pub bottleneck: Option<(String, String, bool)>,
+    /// The most common cause of failures, such as "db didn't reply in time".
+    pub top_failure: Option<String>,
+    /// The last time that a fault started or ended.
+    pub last_fault: Option<Time>,
+    /// The faults that have been injected by hand.
+    pub injections: Vec<Injection>,
+    /// The number of stale reads since the start.
+    pub stale_reads: u64,
+    /// The number of lost writes since the start.
+    pub lost_writes: u64,
+    /// The number of duplicate effects since the start.
+    pub duplicate_effects: u64,
+    /// The limit that stopped the run.
+    pub stopped: Option<String>,
+}
+
+/// The figures of the clients' requests over an interval.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Figures {
+    /// The end of the interval.
+    pub time: Time,
+    /// The rate of new requests.
+    pub requests: f64,
+    /// The rate of successes.
+    pub succeeded: f64,
+    /// The rate of successes within the latency objective.
+    pub goodput: f64,
+    /// The rate of failures.
+    pub failed: f64,
+    /// The rate of retries by all components.
+    pub retries: f64,
+    /// The median latency of the successes, if there were any.
+    pub p50: Option<Duration>,
+    /// Their 99th percentile latency.
+    pub p99: Option<Duration>,
+    /// The number of requests in all queues at the end.
+    pub queued: u32,
+    /// Whether a fault was in effect.
+    pub has_fault: bool,
+}
+
+/// The state of one component.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ComponentState {
+    /// The rate of requests that it receives, including retries.
+    pub requests: f64,
+    /// The share of its cores or of its workers that is in use, whichever is higher.
+    pub utilization: Option<f64>,
+    /// The number of requests in its queues.
+    pub queued: u32,
+    /// The share of a cache's reads that are hits.
+    pub hit_rate: Option<f64>,
+    /// Its machines.
+    pub machines: Vec<MachineState>,
+    /// Its calls, in the order of the file.
+    pub calls: Vec<CallRates>,
+}
+
+/// The state of one machine.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct MachineState {
+    /// Its name.
+    pub name: String,
+    /// The index of its zone.
+    pub zone: Option<u16>,
+    /// The faults that affect it.
+    pub faults: Vec<FaultKind>,
+    /// Whether it's the primary of a database shard.
+    pub is_primary: bool,
+    /// Whether it's an instance that autoscaling hasn't put in service.
+    pub is_spare: bool,
+    /// See [`ComponentState::utilization`].
+    pub utilization: Option<f64>,
+}
+
+/// The traffic of one call.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct CallRates {
+    /// The rate of first attempts.
+    pub first: f64,
+    /// The rate of retries and hedged requests.
+    pub repeated: f64,
+    /// The rate of attempts that fail or time out.
+    pub failed: f64,
+}
+
+/// The counts from the start of a run until some time.
+#[derive(Debug)]
+pub(super) struct Totals {
+    pub time: Time,
+    tally: Tally,
+    queued: u32,
+    latency: Histogram,
+    failures: BTreeMap<Failure, u64>,
+    /// By node.
+    usage: Vec<Usage>,
+    attempts: Vec<Vec<[u64; 3]>>,
+}
+
+impl Totals {
+    pub fn new(state: &GlobalState<'_, Node>) -> Totals {
+        let ghost = state.ghost;
+        Totals {
+            time: state.now,
+            tally: ghost.totals,
+            queued: state.nodes().filter(|(.., is_up)| *is_up).map(|(_, node, _)| node.gauges.queued).sum(),
+            latency: ghost.latency.clone(),
+            failures: ghost.failures.clone(),
+            usage: usage(state),
+            attempts: ghost.meters.iter().map(|meter| meter.attempts.clone()).collect(),
+        }
+    }
+
+    /// Returns the rate at which a count has grown since `earlier`.
+    fn rate(&self, earlier: &Totals, count: impl Fn(&Totals) -> u64) -> f64 {
+        count(self).saturating_sub(count(earlier)) as f64 * 1e6
+            / self.time.since(earlier.time).0.max(1) as f64
+    }
+
+    pub fn figures_since(&self, earlier: &Totals, has_fault: bool) -> Figures {
+        let latency = self.latency.since(&earlier.latency);
+        Figures {
+            time: self.time,
+            requests: self.rate(earlier, |it| it.tally.requests),
+            succeeded: self.rate(earlier, |it| it.tally.succeeded),
+            goodput: self.rate(earlier, |it| it.tally.timely),
+            failed: self.rate(earlier, |it| it.tally.failed),
+            retries: self.rate(earlier, |it| it.usage.iter().map(|usage| usage.get(Counter::Retries)).sum()),
+            p50: latency.percentile(500),
+            p99: latency.percentile(990),
+            queued: self.queued,
+            has_fault,
+        }
+    }
+
+    fn call_since(&self, earlier: &Totals, component: &Component, call: usize) -> CallRates {
+        let [first, repeated, failed] = [0, 1, 2].map(|event| {
+            self.rate(earlier, |totals| {
+                let count = |node: NodeId| Some(totals.attempts[node.index()].get(call)?[event]);
+                component.instances().filter_map(count).sum()
+            })
+        });
+        CallRates { first, repeated, failed }
+    }
+}
+
+fn utilization(usage: &Usage) -> Option<f64> {
+    let cores = usage.ratio(Counter::BusyCores, Counter::Cores);
+    cores.into_iter().chain(usage.ratio(Counter::BusyWorkers, Counter::Workers)).reduce(f64::max)
+}
+
+impl Live {
+    /// Returns the current state. Its size depends only on the design.
+    pub fn snapshot(&self) -> Snapshot {
+        self.state.world.observe(|global| {
+            let (state, system) = (&self.state, &*global.params.system);
+            let (now, earlier, audit) = (Totals::new(global), &*state.marks[0], &global.ghost.audit);
+            let usage: Vec<Usage> = now.usage.iter().zip(&earlier.usage).map(|(a, b)| a.since(b)).collect();
+            let describe = |component: &Component| ComponentState {
+                requests: now.rate(earlier, |totals| {
+                    component.instances().map(|node| totals.usage[node.index()].get(Counter::Requests)).sum()
+                }),
+                calls: (0..component.calls.len())
+                    .map(|call| now.call_since(earlier, component, call))
+                    .collect(),
+                ..self.describe(component, global, &usage)
+            };
+            let recent = |(failure, count): (&Failure, &u64)| {
+                Some((count - earlier.failures.get(failure).unwrap_or(&0), *failure)).filter(|it| it.0 > 0)
+            };
+            let time = |state: Option<&State>| state.map_or(global.now, |state| state.world.now());
+            Snapshot {
+                now: global.now,
+                window: (time(self.checkpoints.front()), time(self.checkpoints.back()).max(global.now)),
+                figures: now.figures_since(earlier, state.faults.iter().any(|faults| !faults.is_empty())),
+                history: state.history.iter().copied().collect(),
+                pending: (now.tally.requests - now.tally.succeeded - now.tally.failed) as u32,
+                components: system.components.iter().map(|it| (it.name.clone(), describe(it))).collect(),
+                bottleneck: find_bottleneck(system, global.ghost, &usage)
+                    .map(|it| (it.component, it.reason, it.is_saturated)),
+                top_failure: now.failures.iter().filter_map(recent).max().map(|(_, failure)| {
+                    format!("{} {}", system.component(failure.component).name, failure.cause.phrase())
+                }),
+                last_fault: state.last_fault,
+                injections: state.injections.clone(),
+                stale_reads: audit.stale_reads,
+                lost_writes: audit.lost_writes,
+                duplicate_effects: audit.duplicate_effects,
+                stopped: state.stopped.clone(),
+            }
+        })
+    }
+
+    /// Returns a component's state, without its rates.
+    fn describe(
+        &self,
+        component: &Component,
+        global: &GlobalState<'_, Node>,
+        usage: &[Usage],
+    ) -> ComponentState {
+        let total =
+            component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus);
+        let machine = |id: NodeId| {
+            let (machine, (node, is_up)) = (&self.design.machines[id.index()], (global.node)(id));
+            MachineState {
+                name: machine.name.clone(),
+                zone: machine.zone,
+                faults: self.state.faults[id.index()].clone(),
+                is_primary: is_up && node.is_primary() == Some(true),
+                is_spare: machine.role == "service" && node.gauges.workers == 0,
+                utilization: utilization(&usage[id.index()]),
+            }
+        };
+        let (hits, misses) = (total.get(Counter::Hits), total.get(Counter::Misses));
+        let running = component.instances().map(global.node).filter(|(_, is_up)| *is_up);
+        ComponentState {
+            utilization: utilization(&total),
+            queued: running.map(|(node, _)| node.gauges.queued).sum(),
+            hit_rate: (hits + misses > 0).then(|| hits as f64 / (hits + misses) as f64),
+            machines: component.instances().map(machine).collect(),
+            ..ComponentState::default()
+        }
+    }
+}

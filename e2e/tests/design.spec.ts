@@ -1,0 +1,103 @@
+// The architecture editor. Its edits, layout and verdicts are tested natively in crates/design.
+import type { Locator, Page } from '@playwright/test';
+import { expectAccessible } from '../pages/axe';
+import { expect, test } from '../pages/fixtures';
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const draft = (page: Page) => page.evaluate(() => localStorage.getItem('faultline.design'));
+const seconds = async (page: Page) => parseInt(await page.locator('.design-clock').innerText());
+
+async function enter(page: Page, label: string, value: string) {
+  await page.getByLabel(label, { exact: true }).fill(value);
+  await page.keyboard.press('Enter');
+}
+
+async function drag(page: Page, from: Locator, to: Locator) {
+  await from.hover();
+  await page.mouse.down();
+  await to.hover();
+  await page.mouse.up();
+}
+
+test('a system is built, melted with retries, traced, fixed while it runs, and kept', async ({ page }) => {
+  const verdict = page.locator('.design-verdict');
+  await page.goto('design/');
+  await expect(verdict).toContainText('succeed in time');
+
+  await button(page, 'Start from scratch').click();
+  await enter(page, 'Requests per second', '60');
+  await drag(page, button(page, 'Add: Database'), button(page, 'web, service'));
+  await enter(page, 'Cores', '1');
+  await enter(page, 'Service time', 'fast');
+  await expect(page.getByRole('alert')).toContainText('expected');
+  await enter(page, 'Service time', '8ms');
+  await enter(page, 'Name', 'orders');
+  await button(page, 'Call from web to orders').click();
+  await enter(page, 'Timeout', '100ms');
+  await enter(page, 'Retries', '3');
+  expect(await draft(page)).toContain('- { to: orders, timeout: 100ms, retries: 3 }');
+
+  await page.getByLabel('Speed').selectOption('10');
+  await button(page, 'orders, database').click();
+  await button(page, 'Slow 10× orders').first().click();
+  await expect(verdict).toContainText(/Bottleneck: orders.*retries/);
+  await button(page, 'Restore orders').first().click();
+  await expect(verdict).toContainText('The last fault ended');
+  await button(page, 'Pause').click();
+  await expectAccessible(page, 'an outage');
+  await button(page, 'Trace a failed request').click();
+  await expect(page.locator('.design-trace[open]')).toContainText("calls orders, retry 3: orders didn't reply in time");
+  await expectAccessible(page, 'a trace', '.design-side');
+
+  const melted = await seconds(page);
+  await button(page, 'Call from web to orders').click();
+  await enter(page, 'Retry budget', '10%');
+  await button(page, 'Play').click();
+  await expect(verdict).toContainText('succeed in time');
+  await button(page, 'Pause').click();
+  const fixed = await seconds(page);
+  expect(fixed).toBeGreaterThan(melted);
+  await page.getByRole('slider', { name: 'Rewind' }).press('Home');
+  await expect.poll(() => seconds(page)).toBeLessThan(fixed);
+
+  await drag(page, button(page, 'users, clients'), button(page, 'orders, database'));
+  await expect(button(page, 'Call from users to orders')).toHaveAttribute('aria-pressed', 'true');
+  await expect.poll(() => seconds(page)).toBe(0);
+  await page.keyboard.press('Control+z');
+  await expect(button(page, 'Call from users to orders')).toHaveCount(0);
+
+  // Even a draft with an error survives a reload.
+  await page.getByRole('tab', { name: 'YAML' }).click();
+  await page.getByRole('textbox', { name: 'System file' }).click();
+  await page.keyboard.press('Control+Home');
+  await page.keyboard.insertText('# Mine\nzones: 3\n');
+  await expect(page.locator('.cm-lintRange-error')).toHaveText('zones: 3');
+  const broken = await draft(page);
+  await page.reload();
+  await expect(page.getByRole('alert')).toContainText('line 2');
+  expect(await draft(page)).toBe(broken);
+  expect(broken).toContain('budget: 10%');
+});
+
+test('it can be edited without dragging, and runs without workers', { tag: '@phone' }, async ({ page }) => {
+  await page.addInitScript(() => Object.assign(window, { Worker: undefined }));
+  await page.goto('design/');
+  await expect(page.locator('.design-verdict')).toContainText('succeed in time');
+  await button(page, 'Pause').tap();
+  expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
+
+  await button(page, 'Call from mailer to db').tap();
+  await button(page, 'Cache').tap();
+  await expect(button(page, 'cache2, cache')).toBeInViewport();
+  await expectAccessible(page, 'a component’s settings');
+  await button(page, 'web, service').press('Enter');
+  await page.getByText('Add a call to…').press('Enter');
+  await button(page, 'cache2').press('Enter');
+  await expect(page.getByRole('heading', { name: 'web → cache2' })).toBeFocused();
+  await button(page, 'cache2, cache').press('Enter');
+  await page.keyboard.press('Delete');
+  await expect(button(page, 'Call from mailer to db')).toBeVisible();
+  expect(await draft(page)).toContain('# An online store.');
+  await button(page, 'Undo').tap();
+  await expect(button(page, 'Call from web to cache2')).toBeVisible();
+});

@@ -1,0 +1,260 @@
+//! The picture of a system: its components, the wires of its calls, and the traffic on them.
+//!
+//! The lessons' stage draws every machine and every message of a timeline. This draws a component once, however many
+//! machines it has, from figures alone. They share their drawings and their styles.
+
+use faultline_design::layout::{Layout, Wire};
+use faultline_design::traffic::{Dot, Traffic};
+use faultline_design::{Component, Graph, Kind, Part, condition, document};
+use faultline_model::Tone;
+use faultline_scene::{Face, Point, Px, art};
+use faultline_system::live::{ComponentState, FaultKind, MachineState};
+use faultline_system::report::percent;
+use leptos::html::Div;
+
+use super::faults;
+use super::figures::rate;
+use super::gestures::{self, Gestures};
+use super::run::is_advancing;
+use super::state::Page;
+use crate::ui::*;
+
+/// The screens on which the page scrolls. `style/design.css` has the same query.
+const SMALL_SCREEN: &str = "(width < 860px), (height < 520px)";
+/// The most machines of a component that get a mark each.
+const MAX_PIPS: usize = 9;
+/// The most dots in the pile of requests that wait at a component.
+const MAX_PILE: u32 = 12;
+/// The share of a call's attempts that must fail for its wire to show it.
+const FAILING: f64 = 0.1;
+
+/// A graph and its layout, which always change together.
+pub type Placed = Memo<(Graph, Layout)>;
+
+fn pixels(length: f64) -> String {
+    format!("{}px", Px(length))
+}
+
+/// Returns a CSS `translate` value.
+pub fn offset(at: Point) -> String {
+    format!("{} {}", pixels(at.x), pixels(at.y))
+}
+
+/// Renders the element that the parts are positioned in.
+fn canvas(placed: Placed, element: NodeRef<Div>, content: View) -> View {
+    let length = move |pick: fn(&Layout) -> f64| move || pixels(pick(&placed.read().1));
+    view! {
+        <div class="design-canvas" node_ref=element class:vertical=move || placed.read().1.is_vertical
+            style:width=length(|it| it.width) style:height=length(|it| it.height)>
+            <div style=move || placed.with(|(_, it)| format!("--size:{};--label:{}", pixels(it.size), pixels(it.label_width)))>
+                {content}
+            </div>
+        </div>
+    }
+}
+
+/// Renders the running system, with the means to edit it.
+pub fn picture(page: Page) -> View {
+    let (frame, element) = (NodeRef::<Div>::new(), NodeRef::<Div>::new());
+    let (size, is_scrolling) = (use_element_size(frame), use_media_query(SMALL_SCREEN));
+    let placed = Memo::new(move |_| {
+        let (graph, width) = (page.graph.get(), size.width.get().floor());
+        // On a small screen, the picture is as tall as it needs to be.
+        let layout =
+            Layout::new(&graph, width, if is_scrolling.get() { 0.0 } else { size.height.get().floor() });
+        (graph, layout)
+    });
+    let gestures = Gestures::new(page, placed, element);
+    let wires = move || placed.read().1.wires.iter().map(|it| live_wire(page, gestures, it)).collect_view();
+    let content = view! {
+        <svg class="design-wires scene" aria-hidden="true">{wires}{gestures.draft_wire()}</svg>
+        {traffic(page, placed)}
+        <For each=move || placed.read().0.components.clone() key=|it| (it.name.clone(), it.kind) let(component)>
+            {node(page, gestures, placed, component)}
+        </For>
+    };
+    view! {
+        <div class="design-picture" node_ref=frame on:click=move |event| gestures.tap_ground(&event)>
+            {canvas(placed, element, content)}
+        </div>
+        <div class="design-shelf">
+            {(!page.opening.is_embed).then(|| gestures::palette(gestures))}
+            {faults::zones(page)}
+            <ul class="design-legend" role="list">
+                <li data-hue="blue">{tr!("request")}</li>
+                <li data-hue="amber">{tr!("retry")}</li>
+                <li data-hue="red">{tr!("failure")}</li>
+            </ul>
+        </div>
+        {gestures.ghost()}
+    }
+}
+
+/// Returns the markup of a drawing, with up to two more behind it for its other machines.
+pub fn drawing(kind: Kind, face: Face, machines: u32) -> String {
+    let (body, hue) = kind.drawing();
+    art::svg(body, face, hue, 96).repeat(if kind == Kind::Clients {
+        1
+    } else {
+        machines.clamp(1, 3) as usize
+    })
+}
+
+fn title(name: &str, machines: u32) -> View {
+    view! { <b>{name}{(machines > 1).then(|| view! { <small>{format!(" ×{machines}")}</small> })}</b> }
+}
+
+fn face(kind: Kind, state: &ComponentState, tone: Tone) -> Face {
+    let all =
+        |fault| !state.machines.is_empty() && state.machines.iter().all(|it| it.faults.contains(&fault));
+    let is_failing = state.calls.iter().any(|call| call.failed > FAILING * (call.first + call.repeated));
+    match state.utilization.unwrap_or_default() {
+        _ if all(FaultKind::Crash) => Face::Crashed,
+        _ if all(FaultKind::Pause) => Face::Paused,
+        0.95.. => Face::Overloaded,
+        _ if is_failing || all(FaultKind::Fail) || kind == Kind::Clients && tone == Tone::Bad => {
+            Face::Worried
+        }
+        0.75.. => Face::Busy,
+        _ => Face::Fine,
+    }
+}
+
+fn node(page: Page, gestures: Gestures, placed: Placed, component: Component) -> View {
+    let (kind, name) = (component.kind, StoredValue::new(component.name));
+    let part = move || Some(Part::Component(name.get_value()));
+    let state = Memo::new(move |_| {
+        page.run.snapshot.read().components.get(&*name.read_value()).cloned().unwrap_or_default()
+    });
+    let spot = Memo::new(move |_| {
+        let (graph, layout) = &*placed.read();
+        let index = graph.components.iter().position(|it| it.name == *name.read_value())?;
+        Some((layout.centers[index], layout.width, graph.components[index].machines))
+    });
+    // Autoscaling changes the number while the system runs.
+    let machines = Memo::new(move |_| match state.read().machines.iter().filter(|it| !it.is_spare).count() {
+        0 => spot.get().map_or(1, |(.., machines)| machines),
+        count => count as u32,
+    });
+    let face = Memo::new(move |_| face(kind, &state.read(), page.run.verdict.read().tone));
+    // One more dot for each doubling of the queue, which can be thousands long.
+    let pile = Memo::new(move |_| (state.read().queued / 2).checked_ilog2().unwrap_or(0).min(MAX_PILE));
+    let is_bottleneck = move || page.run.verdict.read().bottleneck.as_ref() == Some(&*name.read_value());
+    let is_selected = Memo::new(move |_| page.selection.get() == part());
+    let calls = move || {
+        let wires = placed.read().1.wires.clone();
+        wires.into_iter().filter(move |wire| wire.caller == *name.read_value()).map(|wire| wire.index)
+    };
+    view! {
+        <div class="design-node" data-name=name.get_value() class:selected=is_selected class:bottleneck=is_bottleneck
+            class:target=move || gestures.target() == part() class:down=move || face.get() == Face::Crashed
+            style=move || spot.get().map(|(at, width, _)| format!("translate:{};--margin:{}", offset(at), pixels(width - at.x)))>
+            <button type="button" class="design-body" aria-pressed=move || is_selected.get().to_string()
+                aria-label=format!("{}, {}", name.get_value(), kind.label().to_lowercase())
+                on:pointerdown=move |event| if event.pointer_type() == "mouse" { gestures.grab_call(name.get_value(), &event) }
+                on:click=move |_| gestures.tap(name.get_value())>
+                <span class="design-art" prop:innerHTML=move || drawing(kind, face.get(), machines.get())></span>
+            </button>
+            <span class="design-label" on:click=move |_| gestures.tap(name.get_value())>
+                {move || title(&name.read_value(), machines.get())}
+                {move || values(kind, &state.read())}
+            </span>
+            <span class="design-pile">{move || (0..pile.get()).map(|_| view! { <i></i> }).collect_view()}</span>
+            {(kind != Kind::Clients).then(|| faults::handles(page, name.get_value(), kind, state))}
+            {(kind != Kind::Database && !page.opening.is_embed).then(|| gestures.call_handle(name.get_value()))}
+        </div>
+        <For each=calls key=|index| *index let(index)>{call(page, placed, name.get_value(), index)}</For>
+    }
+}
+
+/// Renders the values under a component's name.
+fn values(kind: Kind, state: &ComponentState) -> View {
+    let gauge = |share: f64| {
+        view! {
+            <span class="design-gauge" data-level={if share >= 0.95 { "bad" } else if share >= 0.75 { "warn" } else { "good" }}>
+                <i><i style:width=format!("{:.0}%", 100.0 * share.min(1.0))></i></i>{format!("{:.0}%", 100.0 * share)}
+            </span>
+        }
+    };
+    let first = match (kind, state.hit_rate, state.utilization) {
+        (Kind::Clients, ..) => {
+            view! { <span>{rate(state.calls.iter().map(|it| it.first).fold(0.0, f64::max))}</span> }
+        }
+        (_, Some(hits), Some(..0.75)) => view! { <span>{tr!("{share} hits", share = percent(hits))}</span> },
+        (.., Some(share)) => gauge(share),
+        _ => view! { <span>{rate(state.requests)}</span> },
+    };
+    let fault = state.machines.iter().find_map(|machine| machine.faults.first().copied());
+    let pip = |machine: &MachineState| {
+        view! { <i data-hue=faults::zone_hue(machine.zone) class:primary=machine.is_primary></i> }
+    };
+    let in_service = || state.machines.iter().filter(|it| !it.is_spare);
+    let last = match fault {
+        _ if state.queued >= 10 => view! { <em>{tr!("{count} waiting", count = state.queued)}</em> },
+        Some(fault) => {
+            let count = state.machines.iter().filter(|it| it.faults.contains(&fault)).count();
+            let prefix = if count < state.machines.len() { format!("{count} ") } else { String::new() };
+            view! { <em>{prefix}{condition(fault)}</em> }
+        }
+        None if in_service().any(|it| it.zone.is_some()) && in_service().count() <= MAX_PIPS => {
+            view! { <span class="design-pips">{in_service().map(pip).collect_view()}</span> }
+        }
+        None => ().into_view(),
+    };
+    view! { {first}{last} }
+}
+
+/// Renders the handle of a call, which shows its number of retries.
+fn call(page: Page, placed: Placed, caller: String, index: usize) -> View {
+    let part = StoredValue::new(Part::Call(caller.clone(), index));
+    let facts = Memo::new(move |_| {
+        let (graph, layout) = &*placed.read();
+        let wire = layout.wires.iter().find(|wire| wire.caller == caller && wire.index == index)?;
+        let (component, number) = (graph.get(&caller)?, index.to_string());
+        let retries =
+            document::lookup(&page.data.read(), &component.path(&["calls", &number, "retries"])).as_u64();
+        let name = tr!("Call from {caller} to {target}", target = component.calls[index]);
+        Some((wire.handle, name, retries.filter(|&retries| retries > 0)))
+    });
+    let retries = move || facts.get().and_then(|(.., retries)| retries);
+    view! {
+        <button type="button" class="design-call" disabled=page.opening.is_embed
+            style:translate=move || facts.get().map(|(at, ..)| offset(at))
+            aria-label=move || facts.get().map(|(_, name, _)| name) title=move || facts.get().map(|(_, name, _)| name)
+            aria-pressed=move || (page.selection.get() == Some(part.get_value())).to_string()
+            on:click=move |_| page.select(Some(part.get_value()))>
+            <span data-retries=retries></span>
+        </button>
+    }
+}
+
+fn live_wire(page: Page, gestures: Gestures, wire: &Wire) -> View {
+    let (part, path) = (StoredValue::new(Some(wire.part())), wire.path());
+    let is_lit = move || *part.read_value() == gestures.target().or_else(|| page.selection.get());
+    view! {
+        <g class:lit=is_lit>
+            <path class="design-wire-reach" d=path.clone() on:click=move |_| page.select(part.get_value())/>
+            <path class="design-wire" d=path/>
+        </g>
+    }
+}
+
+/// Renders the moving dots, in a layer of their own so that nothing else is repainted with them.
+fn traffic(page: Page, placed: Placed) -> View {
+    let traffic = RwSignal::new(Traffic::default());
+    let is_calm = use_media_query("(prefers-reduced-motion: reduce)");
+    every_frame(move |elapsed_ms| {
+        if is_advancing(page) && !is_calm.get() {
+            let (placed, snapshot) = (placed.read(), page.run.snapshot.read());
+            traffic.update(|traffic| traffic.advance(&placed.1, &snapshot, elapsed_ms.min(100.0) / 1e3));
+        }
+    });
+    let path = move |kind| move || traffic.read().path(&placed.read().1, kind);
+    view! {
+        <svg class="design-traffic" aria-hidden="true">
+            <path data-hue="blue" d=path(Dot::Request)/>
+            <path data-hue="amber" d=path(Dot::Retry)/>
+            <path data-hue="red" d=path(Dot::Failure)/>
+        </svg>
+    }
+}
