@@ -44,7 +44,7 @@ function lessonUrlFor(pageUrl) {
   if (protocol) return resolve(`sandbox/${protocol}/lesson.json`);
   const [, puzzle] = /\/puzzles\/([^/]+)\/$/.exec(pageUrl) ?? [];
   if (puzzle) return resolve(`puzzles/${puzzle}/lesson.json`);
-  const [, slug] = /\/(?:lesson|embed)\/([^/]+)\/$/.exec(pageUrl) ?? [];
+  const [, slug] = /\/(?:lesson|embed)\/(?!design\/)([^/]+)\/$/.exec(pageUrl) ?? [];
   return slug && resolve(`lesson/${slug}/lesson.json`);
 }
 

@@ -27,6 +27,7 @@ use crate::shell::lesson_header::LessonHeader;
 pub use crate::shell::lesson_header::{details_button, details_were_open};
 use crate::shell::sheets::load_sheet;
 pub use crate::shell::sheets::{Sheet, copy_to_clipboard};
+pub use crate::shell::snippet::{Snippet, SnippetFormat};
 pub use crate::shell::transport::CompactTransport;
 use crate::spacetime::load_diagram;
 use crate::transport::Transport;

@@ -9,7 +9,7 @@ use std::sync::Arc;
 
 use faultline_chunk::chunk;
 use faultline_lessons::player::closing_still;
-use faultline_lessons::{DefinedTerm, Inline, Lesson, LessonPart, Source};
+use faultline_lessons::{DefinedTerm, Inline, LearningPath, Lesson, LessonPart, Source};
 use faultline_model::Hue;
 use faultline_scene::{Face, Screen, Window, art};
 
@@ -85,10 +85,13 @@ fn next_link(player: LessonPlayer) -> View {
     if player.session().restrictions.with_value(|restrictions| restrictions.disables(Feature::Share)) {
         return ().into_view();
     }
-    let next =
-        untrack(|| ProgressStore::provide().with(|progress| progress.lesson_after(&player.lesson().slug)));
+    let (progress, lesson) = (untrack(|| ProgressStore::provide().get()), player.lesson());
+    let next = progress.lesson_after(&lesson.slug);
     let (href, label) = match next {
         Some(next) => (format!("lesson/{}/", next.slug), tr!("Next: {title}", title = translate(next.title))),
+        None if progress.chosen_path().is_some_and(LearningPath::ends_with_design_problems) => {
+            (LearningPath::FIRST_PROBLEM_URL.to_owned(), tr!("Next: {title}", title = tr!("Design problems")))
+        }
         None => ("./".to_owned(), tr!("All lessons").to_owned()),
     };
     view! { <a id="go" class="go" href=href>{label}</a> }

@@ -8,6 +8,8 @@ mod open;
 mod spans;
 mod test_run;
 
+pub use self::examples::SPANS as EXAMPLE_SPANS;
+
 use std::rc::Rc;
 
 use faultline_check::history::Options;

@@ -1,12 +1,12 @@
-//! Replays a student's answer to a puzzle. The moves come from an untrusted file, so this happens in a worker that
-//! the page can terminate.
+//! Replays a student's answer to a puzzle or a design problem. It comes from an untrusted file, so this happens in a
+//! worker that the page can terminate.
 
 use std::cell::RefCell;
 use std::rc::Rc;
 
 use faultline_catalog as catalog;
 use faultline_chunk::chunk;
-use faultline_homework::{Item, Mark, Task, grade_puzzle};
+use faultline_homework::{Item, Mark, Task, grade_design, grade_puzzle};
 use faultline_lessons::{Lesson, LessonPart};
 
 use super::client::{WorkerTask, start_task};
@@ -19,7 +19,7 @@ thread_local! {
     static PUZZLES: RefCell<Vec<(String, Rc<Lesson>)>> = const { RefCell::new(vec![]) };
 }
 
-/// Grades puzzles one at a time, reusing its worker. Dropping it cancels the one in progress.
+/// Grades puzzles and designs one at a time, reusing its worker. Dropping it cancels the one in progress.
 pub struct PuzzleWorker {
     task: WorkerTask,
 }
@@ -50,6 +50,7 @@ fn request(task: &Task) -> Request {
 type PendingMark = std::pin::Pin<Box<dyn Future<Output = Result<String, String>>>>;
 
 chunk! { homework: fn load_grader(task: String) -> PendingMark { Box::pin(grade_task(task)) } }
+chunk! { design: fn judge_design(task: Task) -> Mark { grade_design(&task) } }
 
 /// Grades a [`Task`] and returns its [`Mark`], both as JSON.
 pub async fn grade(task: String) -> Result<String, String> {
@@ -58,10 +59,11 @@ pub async fn grade(task: String) -> Result<String, String> {
 
 async fn grade_task(task: String) -> Result<String, String> {
     let task: Task = serde_json::from_str(&task).map_err(|error| error.to_string())?;
-    let mark = match load_puzzle(&task).await {
-        Ok(puzzle) => grade_puzzle(&puzzle, &task.item, &task.student, &task.answer),
-        Err(reason) => Mark::ungraded(&reason),
+    let mark = match task.item {
+        Item::Design(_) => judge_design(task).await.map_err(|error| error.to_string()),
+        _ => load_puzzle(&task).await.map(|it| grade_puzzle(&it, &task.item, &task.student, &task.answer)),
     };
+    let mark = mark.unwrap_or_else(|reason| Mark::ungraded(&reason));
     serde_json::to_string(&mark).map_err(|error| error.to_string())
 }
 

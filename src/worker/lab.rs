@@ -12,6 +12,7 @@ use faultline_sim::{Action, AnyWorld, Restorer, Run, Scenario};
 use serde::{Deserialize, Serialize};
 
 use super::interpreter;
+use super::job::SlicedJob;
 use super::message::Response;
 use super::search::now_ms;
 use crate::ui::tr;
@@ -66,24 +67,16 @@ pub fn empty_run(scenario: Scenario) -> Run {
     Run { version: Run::VERSION, scenario, interventions: vec![], cursor: 0, length: 0, plan: vec![] }
 }
 
-/// A lab job in progress.
-pub trait LabJob {
-    /// Runs for about `millis` milliseconds. Returns the result if the job has finished.
-    fn run_for(&mut self, millis: f64) -> Option<Response>;
-    /// Returns a progress report.
-    fn progress(&self) -> Response;
-}
+chunk! { lab: fn load_job(request: String) -> Result<Box<dyn SlicedJob>, String> { new_job(&request) } }
 
-chunk! { lab: fn load_job(request: String) -> Result<Box<dyn LabJob>, String> { new_job(&request) } }
-
-fn new_job(request: &str) -> Result<Box<dyn LabJob>, String> {
+fn new_job(request: &str) -> Result<Box<dyn SlicedJob>, String> {
     let request = serde_json::from_str(request).map_err(|error| error.to_string())?;
     interpreter::report_calls();
     Ok(Box::new(Phase::Ready(request)))
 }
 
 /// Fetches the interpreter and starts the job for a [`LabRequest`] in JSON.
-pub async fn start(request: String) -> Result<Box<dyn LabJob>, String> {
+pub async fn start(request: String) -> Result<Box<dyn SlicedJob>, String> {
     interpreter::install().await?;
     load_job(request).await.map_err(|error| error.to_string())?
 }
@@ -159,7 +152,7 @@ fn try_requests(world: &mut dyn AnyWorld, deadline: f64) {
     }
 }
 
-impl LabJob for Phase {
+impl SlicedJob for Phase {
     fn run_for(&mut self, millis: f64) -> Option<Response> {
         let deadline = now_ms() + millis;
         loop {

@@ -29,7 +29,7 @@ pub struct Task {
     pub row: usize,
     /// The student whose variant the answer must solve.
     pub student: StudentId,
-    /// The puzzle or exercise.
+    /// The puzzle, exercise or design problem.
     pub item: Item,
     /// The source of a teacher's own item. It comes from the assignment that is graded against, never from the
     /// student's copy of it.
@@ -182,7 +182,7 @@ impl Gradebook {
         let Submission { student, answers, .. } = submission.as_ref().ok()?;
         let answer = answers.get(item)?;
         // This catches a copied file whose ID has been edited. `grade_puzzle` does the same for moves.
-        if !answer.is_by(student) && item.is_exercise() {
+        if !answer.is_by(student) && !item.is_puzzle() {
             return Some(Mark::new(Outcome::Rejected, tr!("The code was saved under another ID.")));
         }
         if answer.hints == Hints::On && !assignment.allows_hints() {

@@ -12,6 +12,7 @@
 mod archive;
 mod assignment;
 mod csv;
+mod design;
 mod exercise;
 mod gradebook;
 pub mod gradescope;
@@ -24,6 +25,7 @@ mod student;
 mod submission;
 
 pub use assignment::{Assignment, AssignmentError, Hints, Item, Options, file_title};
+pub use design::grade_design;
 pub use exercise::{grade_exercise, load_exercise, mark_exercise, needs_starter_report};
 pub use gradebook::{Gradebook, Row, Status, Task, Titles, with_title};
 pub use mark::{Mark, Outcome};

@@ -13,7 +13,7 @@ const FORMAT: &str = "faultline-homework";
 /// The version that this build writes, and the newest that it reads.
 const VERSION: u32 = 1;
 
-/// A student's work on one item: moves for a puzzle, or code for an exercise.
+/// A student's work on one item: moves for a puzzle, code for an exercise, or a file for a design problem.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Answer {
@@ -24,7 +24,7 @@ pub struct Answer {
     /// values, so moves replay only against the same one.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub language: String,
-    /// The JavaScript source.
+    /// The JavaScript source, or the system file.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub code: String,
     /// The student's [tag](StudentId::lab_variant), which gives away a copied file in which only the ID was changed.
@@ -41,7 +41,7 @@ impl Answer {
         Answer { moves, language, variant, ..Answer::default() }
     }
 
-    /// Records a student's source code for an exercise.
+    /// Records a student's source code for an exercise, or their file for a design problem.
     pub fn from_code(student: &StudentId, code: String) -> Answer {
         Answer { code, variant: Some(student.lab_variant()), ..Answer::default() }
     }
@@ -165,7 +165,7 @@ impl Submission {
             match saved(item, answer.hints) {
                 _ if !answer.is_by(&self.student) => import.foreign_count += 1,
                 None => import.new.push((item.clone(), answer.clone())),
-                Some(saved) if item.is_exercise() && saved.code != answer.code => {
+                Some(saved) if !item.is_puzzle() && saved.code != answer.code => {
                     import.conflicts.push((item.clone(), answer.clone()));
                 }
                 Some(_) => {}

@@ -5,11 +5,13 @@ use std::io::Write;
 
 use faultline_homework::{
     Answer, Assignment, Gradebook, Hints, Item, Options, Outcome, Roster, Row, Status, StudentId, Submission,
-    Titles, grade_exercise, grade_puzzle,
+    Titles, grade_design, grade_exercise, grade_puzzle,
 };
 use faultline_lab::exercise::{builtin, reference_solutions};
 use faultline_lessons::player::move_keys;
 use faultline_lessons::{Lesson, content};
+use faultline_sim::link;
+use faultline_system::{Problem, SharedDesign};
 use rawzip::{CompressionMethod, ZipArchiveWriter};
 
 const PUZZLE: &str = "puzzle/charge-her-twice";
@@ -462,4 +464,34 @@ fn only_the_items_drawn_from_a_pool_count() {
         let csv = book.to_csv(&BTreeMap::new());
         assert!(csv.contains(",graded,1,1,1,,\r\n") && csv.contains(",other-assignment,0,1,0,,"), "{csv}");
     }
+}
+
+#[test]
+fn a_design_is_graded_by_running_it_again() {
+    let (week, start) =
+        (assignment("Week 9", &["design/write-load"]), Problem::find("write-load").unwrap().system);
+    let sharded = start.replace("db: { time", "db: { shards: 4, time");
+    let mut book = Gradebook::default();
+    for (student, text) in [
+        ("ana", &*sharded),
+        ("ben", &start),
+        ("cy", &start.replace("rate: 40", "rate: 4")),
+        ("di", &"# padding\n".repeat(10_000)),
+    ] {
+        book.add_file(student, Ok(code_file(student, &week, text)));
+    }
+    book.add_file("copy", Ok(code_file("ana", &week, &sharded).replace("\"ana\"", "\"eve\"")));
+    for task in book.tasks() {
+        book.record(&task, grade_design(&task));
+    }
+    let rows = book.rows();
+    assert_eq!(rows.iter().map(|row| row.score).collect::<Vec<_>>(), [1.0, 0.0, 0.0, 0.0, 0.0]);
+    let reasons =
+        ["with 5 machines", "On seed 1, the success rate", "`devices.rate`", "at most", "another ID"];
+    for (row, reason) in rows.iter().zip(reasons) {
+        assert!(row.marks[0].reason.contains(reason), "{row:?}");
+    }
+    let (page, fragment) = rows[0].marks[0].link.as_ref().unwrap().split_once("#s=").unwrap();
+    assert_eq!(page, "design/write-load/?student=ana");
+    assert_eq!(SharedDesign::from_run(&link::decode(fragment).unwrap()).unwrap().text, sharded);
 }

@@ -1,8 +1,10 @@
 title: A flash sale
 brief: >-
-  Every order updates the same stock count with an optimistic write, so concurrent orders conflict and retry.
+  A sale brings 200 orders a second. Every order updates the same stock count with an optimistic write, so concurrent
+  orders conflict and retry.
 lessons: [optimistic-concurrency, queueing]
-system:
+fewest-machines: 2
+system: |
   duration: 12s
   clients:
     buyers:
@@ -15,9 +17,10 @@ system:
     web: { instances: 2, time: exponential 1ms, calls: [{ to: db, retries: 2 }] }
   databases:
     db: { time: 1500us, optimistic: true }
-  objectives: { success: 99.9%, p99: 150ms, queue-delay: 1s, lost-writes: 0, duplicate-effects: 0, machines: 4 }
-solutions:
-  - idea: Put the orders in a queue with a single worker.
-    changes: ["queues.orders={ workers: 1, calls: [{ to: db }] }", "web.calls=[{ to: orders }]"]
-  - idea: Send every order through one connection, so that they take turns.
-    changes: [web.instances=1, "web.calls=[{ to: db, pool: 1 }]"]
+  objectives:
+    success: 99.9%
+    p99: 150ms
+    queue-delay: 1s
+    lost-writes: 0
+    duplicate-effects: 0
+    machines: 4

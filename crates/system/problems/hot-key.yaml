@@ -1,8 +1,10 @@
 title: A hot key
 brief: >-
-  One celebrity's profile gets most of the traffic, and it lives on one shard. A few slightly stale reads are fine.
+  One celebrity's profile gets most of the 250 requests a second, and it lives on one shard, which can serve 125. A
+  few slightly stale reads are fine.
 lessons: [caching, load-balancing]
-system:
+fewest-machines: 3
+system: |
   duration: 10s
   warmup: 1s
   clients:
@@ -11,9 +13,8 @@ system:
     web: { time: exponential 1ms, calls: [{ to: db }] }
   databases:
     db: { shards: 4, time: exponential 8ms, lag: 10ms }
-  objectives: { success: 99.9%, p99: 120ms, stale-reads: 5%, machines: 6 }
-solutions:
-  - idea: Cache the popular keys.
-    changes: ["caches.cache={ calls: [{ to: db }] }", web.calls.db.to=cache, db.shards=1]
-  - idea: Replicate instead of sharding, so that every machine can serve the hot key.
-    changes: [db.shards=1, db.replicas=4, "web.calls=[{ to: db, read-from: any, balancing: least-loaded }]"]
+  objectives:
+    success: 99.9%
+    p99: 120ms
+    stale-reads: 5%
+    machines: 6

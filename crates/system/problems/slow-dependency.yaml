@@ -1,11 +1,12 @@
 title: A slow dependency
 brief: >-
-  Another team's recommendations sometimes slow to a crawl, and take your whole site with them. A page without
-  recommendations is still a page.
+  Four seconds in, another team's recommendations get 100 times slower, and take your whole site with them. A page
+  without recommendations is still a page, but keep them while the service is healthy.
 lessons: [tail-latency, retries-and-backoff, overload]
 fixed: [web.blocking, web.workers]
 optional: [recs]
-system:
+fewest-machines: 3
+system: |
   duration: 15s
   clients:
     shoppers: { rate: 150, mix: { home: 1, product: 1 }, calls: [{ to: web, timeout: 2s }] }
@@ -19,9 +20,7 @@ system:
   databases:
     db: { time: exponential 2ms }
   faults: [{ at: 4s, slow: recs, times: 100, for: 6s }]
-  objectives: { success: 99.9%, p99: 250ms, machines: 4 }
-solutions:
-  - idea: Give up on recommendations after a short timeout.
-    changes: [web.calls.recs.optional=true, web.calls.recs.timeout=40ms]
-  - idea: Stop calling with a circuit breaker, so that a generous timeout ties up few workers.
-    changes: ["web.calls.recs={ to: recs, only: [home], optional: true, timeout: 150ms, breaker: 3 }"]
+  objectives:
+    success: 99.9%
+    p99: 250ms
+    machines: 4

@@ -1,9 +1,10 @@
 title: Too many writes
 brief: >-
-  Devices report in bursts that are twice what one database can write. Every report must be stored once, within ten
-  seconds.
+  Devices send 200 reports a second in a five-second burst, which is twice what one database can write. Every report
+  must be stored once, within ten seconds.
 lessons: [consistent-hashing, queueing]
-system:
+fewest-machines: 3
+system: |
   duration: 16s
   clients:
     devices:
@@ -16,9 +17,10 @@ system:
     ingest: { time: exponential 1ms, calls: [{ to: db }] }
   databases:
     db: { time: exponential 10ms }
-  objectives: { success: 99.9%, p99: 250ms, queue-delay: 10s, lost-writes: 0, duplicate-effects: 0, machines: 5 }
-solutions:
-  - idea: Shard the database.
-    changes: [db.shards=4]
-  - idea: Absorb the burst in a queue.
-    changes: ["queues.reports={ workers: 2, calls: [{ to: db }] }", ingest.calls.db.to=reports]
+  objectives:
+    success: 99.9%
+    p99: 250ms
+    queue-delay: 10s
+    lost-writes: 0
+    duplicate-effects: 0
+    machines: 5

@@ -1,6 +1,8 @@
 //! A lesson's card on the home page.
 
-use faultline_lessons::{LessonEntry, Query, find_lesson, picture_file};
+use faultline_lessons::{LearningPath, LessonEntry, Query, find_lesson, picture_file};
+use faultline_model::{Body, Hue};
+use faultline_scene::{Face, art};
 
 use crate::language;
 use crate::progress::ProgressStore;
@@ -31,6 +33,20 @@ pub fn render(lesson: &'static LessonEntry, query: Memo<Query>, store: ProgressS
                 {is_untranslated.then(|| view! { " "<span>{tr!("In English")}</span> })}
                 {move || query.with(|query| query.matching_term(lesson)).map(|term| view! { " "<mark>{translate(term)}</mark> })}
             </span>
+        </a>
+    }
+}
+
+/// Renders the card that follows the last lesson of the interview path.
+pub fn render_design_problems() -> View {
+    let cast = [(Body::Balancer, Hue::Violet), (Body::Server, Hue::Blue), (Body::Database, Hue::Green)];
+    let drawings = cast.map(|(body, hue)| art::svg(body, Face::Fine, hue, 68)).join("<i></i>");
+    view! {
+        <a class="link-card lesson-tile" href=LearningPath::FIRST_PROBLEM_URL>
+            <span class="lesson-tile-cast" aria-hidden="true" prop:innerHTML=drawings></span>
+            <b>{tr!("Design problems")}</b>" "
+            <span class="lesson-tile-hook">{tr!("Now you design it: survive a launch, a hot key and a lost zone on a few machines.")}</span>
+            <span class="lesson-tile-meta"></span>
         </a>
     }
 }

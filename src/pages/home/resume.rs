@@ -1,6 +1,6 @@
 //! The way back into the course: the main button, the learner's progress and the questions to review.
 
-use faultline_lessons::{Progress, Review};
+use faultline_lessons::{LearningPath, Progress, Review};
 
 use super::card::lesson_url;
 use crate::lesson::{ReviewHost, review_card};
@@ -22,6 +22,10 @@ pub fn render(store: ProgressStore) -> View {
 
 fn render_main_button(progress: &Progress) -> Option<View> {
     let next = progress.lesson_to_resume();
+    if next.is_none() && progress.chosen_path().is_some_and(LearningPath::ends_with_design_problems) {
+        let label = tr!("Continue: {title}", title = tr!("Design problems"));
+        return Some(view! { <a class="hero-start" href=LearningPath::FIRST_PROBLEM_URL>{label}</a> });
+    }
     let lesson = next.or_else(|| progress.syllabus().first().copied())?;
     let title = translate(lesson.title);
     let label = match next {

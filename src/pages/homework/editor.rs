@@ -30,7 +30,7 @@ struct Draft {
 }
 
 pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
-    with_listings(true, move |listings| {
+    with_listings(None, move |listings| {
         let from = query_parameter("from");
         let preselected = || listings.0.iter().filter(|listing| Some(&listing.lesson) == from.as_ref());
         let (title, items) = match &assignment {
@@ -53,7 +53,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         view! {
             <p class="homework-kicker"><a href="teach/">{tr!("For teachers")}</a></p>
             <h1>{tr!("Create an assignment")}</h1>
-            <p class="lead">{tr!("Pick puzzles and coding exercises, or add your own. The whole assignment fits in a link.")}</p>
+            <p class="lead">{tr!("Pick puzzles, coding exercises and design problems, or add your own. The whole assignment fits in a link.")}</p>
             {link_problem(&assignment).map(alert)}
             <div class="homework-editor">{draft.choices(&listings)}{draft.summary(listings.clone())}</div>
         }

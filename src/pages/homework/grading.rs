@@ -250,8 +250,7 @@ impl Page {
         move || {
             let assignment = self.assignment.get();
             let items = assignment.as_ref().map(|it| it.items().to_vec()).unwrap_or_default();
-            let has_exercises = items.iter().any(Item::is_exercise);
-            with_listings(has_exercises, move |listings| match &assignment {
+            with_listings(Some(items.clone()), move |listings| match &assignment {
                 Some(assignment) => self.table(&items, &listings.with_own(assignment)),
                 None => self.table(&items, &listings),
             })

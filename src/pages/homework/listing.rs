@@ -1,4 +1,4 @@
-//! The titles and descriptions of the puzzles and exercises that can be assigned.
+//! The titles and descriptions of the puzzles, exercises and design problems that can be assigned.
 
 use std::rc::Rc;
 
@@ -6,6 +6,7 @@ use faultline_chunk::chunk;
 use faultline_homework::{Assignment, Item};
 use faultline_lab::exercise::BUILTINS;
 use faultline_lessons::{PuzzleEntry, find_lesson};
+use faultline_system::Problem;
 
 use super::storage;
 use crate::language;
@@ -132,8 +133,26 @@ fn list_exercises() -> Vec<Listing> {
     BUILTINS.iter().map(listing).collect()
 }
 
-/// Downloads the listings and renders `page` with them. Leaving out the exercises saves downloading the code lab.
-pub fn with_listings(has_exercises: bool, page: impl Fn(Listings) -> View + 'static) -> View {
+chunk! { design: fn problems() -> Vec<Listing> { Problem::all().zip(1..).map(list_problem).collect() } }
+
+fn list_problem((problem, number): (Problem, u32)) -> Listing {
+    Listing {
+        goal: problem.brief,
+        group: tr!("Design problems"),
+        source: tr!("Design problem {number}"),
+        size: tr!("System design").to_owned(),
+        url: format!("design/{}/", problem.slug),
+        is_untranslated: language::active().is_some(),
+        ..Listing::titled(Item::Design(problem.slug.to_owned()), problem.title)
+    }
+}
+
+/// Downloads the listings and renders `page` with them. Naming the `items` that it needs can save downloading the code
+/// lab and the design page.
+pub fn with_listings(items: Option<Vec<Item>>, page: impl Fn(Listings) -> View + 'static) -> View {
+    let needs = |is_kind: fn(&Item) -> bool| items.as_ref().is_none_or(|items| items.iter().any(is_kind));
+    let has_exercises = needs(|item| matches!(item, Item::Exercise(_)));
+    let has_problems = needs(|item| matches!(item, Item::Design(_)));
     let page = Rc::new(page);
     lazy_from(tr!("The page"), move || {
         let page = page.clone();
@@ -142,6 +161,9 @@ pub fn with_listings(has_exercises: bool, page: impl Fn(Listings) -> View + 'sta
             let mut all = list_puzzles(&campaign);
             if has_exercises {
                 all.extend(exercises().await.map_err(|error| error.to_string())?);
+            }
+            if has_problems {
+                all.extend(problems().await.map_err(|error| error.to_string())?);
             }
             let listings = Listings(all.into());
             Ok(Rc::new(move || untrack(|| page(listings.clone()))) as LazyPane)

@@ -6,6 +6,7 @@ use faultline_homework::{Answer, Assignment, Hints, Import, Item, StudentId, Sub
 use web_sys::Storage;
 
 use crate::lab::{SavedWork, store_assigned_exercise};
+use crate::pages::saved_design::SavedDesign;
 use crate::ui::*;
 
 /// The key of the ID that was entered last.
@@ -35,12 +36,12 @@ fn file_key(item: &Item) -> String {
     format!("faultline.homework.file:{item}")
 }
 
-/// Returns the slug under which the code lab keeps the work on an item, or `None` for a puzzle.
+/// Returns the slug under which the code lab keeps the work on an item, or `None` if it isn't an exercise.
 fn lab_slug(item: &Item) -> Option<String> {
     match item {
         Item::Exercise(slug) => Some(slug.clone()),
         Item::OwnExercise(slug) => Some(format!("custom/{slug}")),
-        Item::Puzzle(_) | Item::OwnPuzzle(_) => None,
+        Item::Puzzle(_) | Item::OwnPuzzle(_) | Item::Design(_) => None,
     }
 }
 
@@ -77,14 +78,19 @@ pub fn set_current_student(student: Option<&StudentId>) -> bool {
         .is_some_and(|storage| storage.set_item(STUDENT_KEY, student.map_or("", StudentId::as_str)).is_ok())
 }
 
-/// Returns the answer to hand in. For an exercise, that's the last code that passed, or else the draft.
+/// Returns the answer to hand in. For an exercise or a design problem, that's the work that passed, or else the draft.
 pub fn answer(student: &StudentId, item: &Item, hints: Hints) -> Option<Answer> {
     let owner = owner(student, hints);
+    let from_code = |code| Answer { hints, ..Answer::from_code(student, code) };
+    if let Item::Design(slug) = item {
+        let saved = SavedDesign::new(slug, Some(owner));
+        return saved.work().passed.or_else(|| saved.draft()).map(from_code);
+    }
     match lab_slug(item) {
         None => serde_json::from_str(&storage()?.get_item(&answer_key(&owner, item)).ok()??).ok(),
         Some(slug) => {
             let work = SavedWork::load(Some(&owner), &slug);
-            work.passed.or(work.draft).map(|code| Answer { hints, ..Answer::from_code(student, code) })
+            work.passed.or(work.draft).map(from_code)
         }
     }
 }
@@ -93,6 +99,9 @@ pub fn answer(student: &StudentId, item: &Item, hints: Hints) -> Option<Answer> 
 /// draft in the lab. Returns `false` if storage is blocked or full.
 pub fn save_answer(student: &StudentId, item: &Item, hints: Hints, answer: &Answer) -> bool {
     let owner = owner(student, hints);
+    if let Item::Design(slug) = item {
+        return SavedDesign::new(slug, Some(owner)).replace(&answer.code);
+    }
     match lab_slug(item) {
         None => {
             let (Some(storage), Ok(json)) = (storage(), serde_json::to_string(answer)) else { return false };

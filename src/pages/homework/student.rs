@@ -52,8 +52,7 @@ pub fn view(assignment: Result<Assignment, AssignmentError>) -> View {
         if !storage::remember(&assignment) {
             desk.message.set(Some(Err(storage_error())));
         }
-        let has_exercises = assignment.items().iter().any(|item| matches!(item, Item::Exercise(_)));
-        with_listings(has_exercises, move |listings| {
+        with_listings(Some(assignment.items().to_vec()), move |listings| {
             let (title, terms) = (assignment.title().to_owned(), terms(&assignment));
             let (listings, assignment) = (listings.with_own(&assignment), assignment.clone());
             view! {
@@ -139,9 +138,14 @@ impl Desk {
         let resolve = move |item: &Item, answer: Option<&Answer>| {
             if let (Some(answer), Some(student)) = (answer, self.student.get_untracked()) {
                 let is_saved = storage::save_answer(&student, item, answer.hints, answer);
-                let done = tr!(
-                    "Loaded the file’s code. To get your other code back, open the exercise and choose Earlier draft."
-                );
+                let done = match item {
+                    Item::Design(_) => {
+                        tr!("Loaded the file’s design. Your other one is on the problem’s page, under Open.")
+                    }
+                    _ => tr!(
+                        "Loaded the file’s code. To get your other code back, open the exercise and choose Earlier draft."
+                    ),
+                };
                 self.message.set(Some(is_saved.then(|| done.to_owned()).ok_or_else(storage_error)));
             }
             self.conflicts.update(|conflicts| conflicts.retain(|(other, _)| other != item));
@@ -372,6 +376,7 @@ fn points(score: f64, out_of: u32) -> String {
 fn solve_url(assignment: &Assignment, item: &Item, student: &StudentId) -> String {
     let page = match item {
         Item::Exercise(slug) => format!("lab/{slug}/?"),
+        Item::Design(slug) => format!("design/{slug}/?"),
         Item::OwnExercise(slug) => format!("lab/custom/?file={slug}&"),
         Item::Puzzle(_) | Item::OwnPuzzle(_) => {
             return assignment.to_link().replacen('?', &format!("?solve={item}&"), 1);

@@ -3,11 +3,12 @@
 use anyhow::{Result, anyhow};
 use faultline_homework::{Assignment, Item, Options};
 
-use super::{Page, guide, lab};
+use super::{Page, design, guide, lab};
 
 /// Returns every page of the site. Fails if a lesson does not compile.
 pub fn all_pages() -> Result<Vec<Page>> {
     let sources = faultline_lessons::pages(encode_assignment).map_err(|error| anyhow!("{error}"))?;
+    let designs = design::pages(sources.iter().find(|it| it.path == "design/").map_or("", |it| &it.html));
     let to_page = |source: faultline_lessons::PageSource| Page {
         path: source.path,
         title: source.title,
@@ -16,7 +17,7 @@ pub fn all_pages() -> Result<Vec<Page>> {
         protocol: source.protocol,
         files: source.data,
     };
-    Ok(sources.into_iter().map(to_page).chain([guide::page()?]).chain(lab::pages()).collect())
+    Ok(sources.into_iter().map(to_page).chain([guide::page()?]).chain(lab::pages()).chain(designs).collect())
 }
 
 /// Implements [`faultline_lessons::EncodeAssignment`].

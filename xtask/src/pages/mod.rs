@@ -13,6 +13,7 @@
 
 pub mod assets;
 mod catalog;
+mod design;
 mod document;
 mod guide;
 mod handout;
@@ -184,7 +185,7 @@ fn generate(
     assets::copy_script(&root().join("scripts/visit.js"), dist)?;
     // Neither the service worker nor a handout should download the lab for a lesson.
     let lab_files = own_files(chunks, &[lab::CHUNK]);
-    let unused = own_files(chunks, &[lab::CHUNK, "homework"]);
+    let unused = own_files(chunks, &[lab::CHUNK, "homework", "design"]);
     let handout = handout::write(&root().join("scripts/handout"), dist, &style, &protocols, &unused)?;
     // Only release builds are split into chunks.
     let release = !chunks.is_empty();

@@ -6,10 +6,11 @@ use std::path::{Path, PathBuf};
 
 use faultline_homework::{
     Assignment, FilledRoster, Gradebook, Item, Mark, Roster, Status, SubmissionError, Task, Titles,
-    grade_exercise, grade_puzzle, gradescope,
+    grade_design, grade_exercise, grade_puzzle, gradescope,
 };
 use faultline_lab::exercise::builtin;
 use faultline_lessons::{Lesson, compile, content};
+use faultline_system::Problem;
 use miette::{IntoDiagnostic, Result, WrapErr, miette};
 use serde_json::json;
 
@@ -121,12 +122,15 @@ fn add(book: &mut Gradebook, path: &Path) -> Result<()> {
 fn grade(book: &mut Gradebook, puzzles: &mut Puzzles) {
     for task in book.tasks() {
         let Task { student, item, answer, file, .. } = &task;
-        let mark = match item.is_exercise() {
-            true => grade_exercise(&task),
-            false => match puzzle(item, file.as_deref(), &answer.language, puzzles) {
-                Ok(puzzle) => grade_puzzle(puzzle, item, student, answer),
-                Err(reason) => Mark::ungraded(reason),
-            },
+        let mark = match item {
+            Item::Exercise(_) | Item::OwnExercise(_) => grade_exercise(&task),
+            Item::Design(_) => grade_design(&task),
+            Item::Puzzle(_) | Item::OwnPuzzle(_) => {
+                match puzzle(item, file.as_deref(), &answer.language, puzzles) {
+                    Ok(puzzle) => grade_puzzle(puzzle, item, student, answer),
+                    Err(reason) => Mark::ungraded(reason),
+                }
+            }
         };
         book.record(&task, mark);
     }
@@ -156,6 +160,7 @@ fn titles(book: &Gradebook, puzzles: &mut Puzzles) -> Titles {
     let title = |item: &Item| {
         let title = match item {
             Item::Exercise(slug) => builtin(slug)?.exercise().title,
+            Item::Design(slug) => Problem::find(slug)?.title,
             Item::Puzzle(_) => puzzle(item, None, "", puzzles).as_ref().ok()?.title.clone(),
             Item::OwnPuzzle(_) | Item::OwnExercise(_) => assignment.item_title(item)?,
         };

@@ -59,7 +59,9 @@ pub fn run(args: &Args, json: bool) -> Result<Outcome> {
             let known = Problem::slugs().collect::<Vec<_>>().join(", ");
             let problem =
                 Problem::find(slug).ok_or_else(|| miette!("unknown problem; expected one of: {known}"))?;
-            problem.judge(&system).map_err(invalid)?
+            let ruling = problem.judge(&system).map_err(invalid)?;
+            ruling.failure.iter().filter(|_| !json).for_each(|reason| print(&format!("{reason}\n\n")));
+            ruling.report
         }
     };
     if json {

@@ -19,17 +19,27 @@ pub enum Item {
     OwnPuzzle(String),
     /// A teacher's own exercise, whose file is in the assignment. Written `own-lab/<slug>`.
     OwnExercise(String),
+    /// A design problem, written `design/<slug>`.
+    Design(String),
 }
 
 impl Item {
     /// Returns the slug, which is unique only among items of the same kind.
     pub fn slug(&self) -> &str {
-        let (Item::Puzzle(slug) | Item::Exercise(slug) | Item::OwnPuzzle(slug) | Item::OwnExercise(slug)) =
-            self;
+        let (Item::Puzzle(slug)
+        | Item::Exercise(slug)
+        | Item::OwnPuzzle(slug)
+        | Item::OwnExercise(slug)
+        | Item::Design(slug)) = self;
         slug
     }
 
-    /// Returns `true` if the answer is code, and `false` if it's moves.
+    /// Returns `true` if the answer is moves, and `false` if it's text.
+    pub fn is_puzzle(&self) -> bool {
+        matches!(self, Item::Puzzle(_) | Item::OwnPuzzle(_))
+    }
+
+    /// Returns `true` if the answer is JavaScript for the code lab.
     pub fn is_exercise(&self) -> bool {
         matches!(self, Item::Exercise(_) | Item::OwnExercise(_))
     }
@@ -52,6 +62,7 @@ impl FromStr for Item {
         match text.split_once('/').filter(|(_, slug)| is_slug(slug)) {
             Some(("puzzle", slug)) => Ok(Item::Puzzle(slug.to_owned())),
             Some(("lab", slug)) => Ok(Item::Exercise(slug.to_owned())),
+            Some(("design", slug)) => Ok(Item::Design(slug.to_owned())),
             Some(("own-puzzle", slug)) => Ok(Item::OwnPuzzle(slug.to_owned())),
             Some(("own-lab", slug)) => Ok(Item::OwnExercise(slug.to_owned())),
             _ => Err(AssignmentError::InvalidItem(text.chars().take(40).collect())),
@@ -64,6 +75,7 @@ impl fmt::Display for Item {
         let kind = match self {
             Item::Puzzle(_) => "puzzle",
             Item::Exercise(_) => "lab",
+            Item::Design(_) => "design",
             Item::OwnPuzzle(_) => "own-puzzle",
             Item::OwnExercise(_) => "own-lab",
         };

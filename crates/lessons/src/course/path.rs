@@ -18,6 +18,16 @@ pub struct LearningPath {
     pub lessons: Vec<&'static LessonEntry>,
 }
 
+impl LearningPath {
+    /// The page of the first design problem, relative to the site's root.
+    pub const FIRST_PROBLEM_URL: &str = "design/launch-day/";
+
+    /// Returns `true` if the design problems follow its last lesson.
+    pub fn ends_with_design_problems(&self) -> bool {
+        self.id == "interviews"
+    }
+}
+
 /// Returns the paths in the outline.
 pub fn learning_paths() -> &'static [LearningPath] {
     static PATHS: OnceLock<Vec<LearningPath>> = OnceLock::new();

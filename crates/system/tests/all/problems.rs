@@ -1,34 +1,71 @@
 //! The design problems and their rules.
 
-use faultline_system::{Problem, simulate};
+use std::collections::BTreeMap;
 
-fn problems() -> impl Iterator<Item = Problem> {
-    Problem::slugs().map(|slug| Problem::find(slug).unwrap())
+use faultline_system::{Problem, System, simulate};
+use serde::Deserialize;
+
+#[derive(Deserialize)]
+struct Solution {
+    idea: String,
+    changes: Vec<String>,
+}
+
+fn design(problem: &Problem, changes: &[impl AsRef<str>]) -> System {
+    changes.iter().fold(problem.start(), |system, change| system.with(change.as_ref()).unwrap())
+}
+
+/// Returns the reason that a design is refused or fails.
+fn failure(slug: &str, changes: &[&str]) -> String {
+    let problem = Problem::find(slug).unwrap();
+    match problem.judge(&design(&problem, changes)) {
+        Ok(ruling) => ruling.failure.unwrap_or_else(|| panic!("{changes:?} passes\n{}", ruling.report)),
+        Err(error) => error.to_string(),
+    }
 }
 
 #[test]
-fn every_problem_has_two_solutions() {
-    for problem in problems() {
-        assert!(problem.solutions.len() >= 2, "{}", problem.title);
-        for solution in &problem.solutions {
-            let report = problem.judge(&problem.design(&solution.changes).unwrap()).unwrap();
-            assert!(report.passed, "{}: {}\n{report}", problem.title, solution.idea);
-        }
+fn every_problem_has_two_solutions_and_one_has_the_fewest_machines() {
+    let all: BTreeMap<String, Vec<Solution>> =
+        serde_saphyr::from_str(include_str!("solutions.yaml")).unwrap();
+    for problem in Problem::all() {
+        let machines = |Solution { idea, changes }: &Solution| {
+            let ruling = problem.judge(&design(&problem, changes)).unwrap();
+            assert_eq!(ruling.failure, None, "{}: {idea}\n{}", problem.slug, ruling.report);
+            assert!(ruling.report.events < 100_000, "{}: {idea} is near the judge's limit", problem.slug);
+            ruling.report.machines
+        };
+        let solutions = &all[problem.slug];
+        assert!(solutions.len() >= 2, "{}", problem.slug);
+        assert_eq!(solutions.iter().map(machines).min(), Some(problem.fewest_machines), "{}", problem.slug);
     }
 }
 
 #[test]
 fn adding_servers_solves_nothing_even_without_a_limit_on_machines() {
-    for problem in problems() {
-        let file = &problem.system;
+    for problem in Problem::all() {
+        let file = problem.start().file().clone();
         let scaled = file.services.keys().chain(file.balancers.keys()).chain(file.caches.keys());
         let mut more: Vec<String> = scaled.map(|name| format!("{name}.instances=12")).collect();
         more.extend(file.databases.keys().map(|name| format!("{name}.replicas=5")));
         more.push("objectives.machines=null".to_owned());
         for changes in [vec![], more] {
-            let report = simulate(&problem.design(&changes).unwrap(), 1);
+            let report = simulate(&design(&problem, &changes), 1);
             assert!(!report.passed, "{}: {changes:?}\n{report}", problem.title);
         }
+    }
+}
+
+#[test]
+fn spending_the_spare_machines_on_the_busy_database_is_not_enough() {
+    for (slug, changes) in [
+        ("hot-key", &["db.shards=5"][..]),
+        ("flash-sale", &["web.instances=1", "db.shards=3"]),
+        ("cold-cache", &["db.replicas=1", "cache.calls.db.read-from=any"]),
+        ("read-your-writes", &["db.replicas=3", "web.calls.db.read-from=any"]),
+    ] {
+        let reason = failure(slug, changes);
+        assert!(reason.starts_with("On seed"), "{slug}: {reason}");
     }
 }
 
@@ -36,29 +73,64 @@ fn adding_servers_solves_nothing_even_without_a_limit_on_machines() {
 fn every_lesson_exists() {
     let chapters = std::fs::read_dir(concat!(env!("CARGO_MANIFEST_DIR"), "/../lessons/content")).unwrap();
     let chapters: Vec<_> = chapters.map(|entry| entry.unwrap().path()).collect();
-    for lesson in problems().flat_map(|problem| problem.lessons) {
+    for lesson in Problem::all().flat_map(|problem| problem.lessons) {
         assert!(chapters.iter().any(|chapter| chapter.join(format!("{lesson}.md")).exists()), "{lesson}");
     }
 }
 
 #[test]
 fn a_design_cannot_change_the_problem() {
-    let problem = Problem::find("hot-key").unwrap();
+    let many_calls = format!("web.calls=[{}]", ["{ to: db }"; 21].join(", "));
     for (changes, message) in [
-        (&["fans.rate=1"][..], "`clients.fans.rate` is part of the problem"),
-        (&["db.time=0s"], "`databases.db.time` is part of the problem"),
+        (&["fans.rate=1"][..], "`fans.rate` is part of the problem"),
+        (&["db.time=0s"], "`db.time` is part of the problem"),
         (&["objectives.p99=null"], "`objectives` is part of the problem"),
+        (&["web.instances=3", "objectives.machines=7"], "it has 7 machines, and the limit is 6"),
+        (&["web.calls=[]", "databases={}"], "`db` is part of the problem, and can't be removed"),
         (&["databases.fast={}"], "`fast` isn't allowed"),
+        (&["caches.hot={ warm: true, calls: [{ to: db }] }"], "a new cache starts empty"),
+        (&["queues.later={ calls: [{ to: db }] }"], "no request in this problem can be left for later"),
         (&["web.calls=[]"], "must still reach `db`"),
         (&["web.calls.db.optional=true"], "must still reach `db`"),
         (&["web.calls.db.share=1%"], "must still reach `db`"),
-        (&["web.calls.db.access=read"], "each `write` at `web` must still reach `db`"),
+        (&["web.calls.db.only=[read]"], "each `write` at `web` must still reach `db`"),
+        (&["web.calls.db.access=read"], "change the work that a request does"),
+        (&[&many_calls], "more than 20 calls"),
+    ] {
+        let reason = failure("hot-key", changes);
+        assert!(reason.contains(message), "{changes:?}: {reason}");
+    }
+    let queued_reads = ["queues.later={ calls: [{ to: db }] }", "web.calls.db.to=later"];
+    assert_eq!(failure("lost-zone", &queued_reads), "each `read` at `web` must still reach `db`");
+}
+
+#[test]
+fn a_design_cannot_hide_its_failures() {
+    let discard =
+        "queues.bin={ max-deliveries: 1, workers: 1000, redeliver-after: 1ms, calls: [{ to: db }] }";
+    for (slug, changes, message) in [
+        ("launch-day", &[discard, "web.calls.db.to=bin"][..], "the number of lost writes was"),
+        ("read-your-writes", &["db.replicas=3", "web.calls.db.fan-out=2"], "change the work"),
         (
-            &["queues.later={ calls: [{ to: db }] }", "web.calls.db.to=later"],
-            "each `read` at `web` must still reach `db`",
+            "slow-dependency",
+            &["web.calls.recs.optional=true", "web.calls.recs.timeout=1ms"],
+            "a reply from `recs`",
         ),
     ] {
-        let error = problem.check(&problem.design(changes).unwrap()).unwrap_err().to_string();
-        assert!(error.contains(message), "{changes:?}: {error}");
+        let reason = failure(slug, changes);
+        assert!(reason.contains(message), "{slug}: {reason}");
     }
+    for problem in Problem::all() {
+        let objectives = problem.start().file().objectives.clone();
+        assert!(objectives.machines.is_some(), "{}", problem.slug);
+        assert!(objectives.queue_delay.is_none() || objectives.lost_writes.is_some(), "{}", problem.slug);
+    }
+}
+
+#[test]
+fn a_wasteful_design_stops_at_the_limit_on_events() {
+    let storm = ["db.queue.limit=0", "web.calls.db.retries=100", "visitors.calls.web.retries=100"];
+    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 100, health-check: 1ms }"; 19].join(", "));
+    let reason = failure("launch-day", &[&storm[..], &[&*pings]].concat());
+    assert!(reason.ends_with("it reached 1000000 events."), "{reason}");
 }

@@ -1,0 +1,47 @@
+//! The contents of a link to a design. It's encoded as a run without events, which gives it the checksum and the size
+//! limits of every other link.
+
+use faultline_sim::{Run, Scenario, link};
+
+use crate::SLUG;
+
+const SYSTEM: &str = "system";
+const BASELINE: &str = "baseline";
+
+/// A system file with its seed, and the file that it's compared with. The files are untrusted text, with their comments.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct SharedDesign {
+    /// The system file.
+    pub text: String,
+    /// The seed.
+    pub seed: u64,
+    /// The earlier design, if the link opens a comparison.
+    pub baseline: Option<String>,
+}
+
+impl SharedDesign {
+    /// Returns the text that follows `#s=`, or `None` if the files are too large for a link.
+    pub fn encode(&self) -> Option<String> {
+        let mut overrides = vec![(SYSTEM.to_owned(), self.text.clone())];
+        overrides.extend(self.baseline.clone().map(|text| (BASELINE.to_owned(), text)));
+        let scenario =
+            Scenario { protocol: SLUG.to_owned(), lesson: None, nodes: 0, seed: self.seed, overrides };
+        let run = Run {
+            version: Run::VERSION,
+            scenario,
+            interventions: vec![],
+            cursor: 0,
+            length: 0,
+            plan: vec![],
+        };
+        run.validate().ok()?;
+        Some(link::encode(&run)).filter(|text| text.len() <= link::MAX_LINK_BYTES)
+    }
+
+    /// Returns the design in a decoded link, or `None` if the link is to something else.
+    pub fn from_run(run: &Run) -> Option<SharedDesign> {
+        let find =
+            |key| run.scenario.overrides.iter().find(|(name, _)| name == key).map(|(_, text)| text.clone());
+        Some(SharedDesign { text: find(SYSTEM)?, seed: run.scenario.seed, baseline: find(BASELINE) })
+    }
+}

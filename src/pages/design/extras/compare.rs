@@ -1,0 +1,258 @@
+//! Compare: the choice of an earlier version of the design, and the job that runs it next to the current one.
+
+use std::rc::Rc;
+
+use faultline_system::{Compared, System};
+use js_sys::Date;
+
+use super::job::Job;
+use super::{Page, alert, invalid_document, results};
+use crate::pages::design::faults::keep_injections;
+use crate::ui::*;
+use crate::visit;
+use crate::widgets::{Icon, focus_on};
+use crate::worker::{SimulateRequest, SimulateResponse};
+
+/// The number of earlier versions to choose from.
+const MAX_VERSIONS: usize = 30;
+/// The time within which changes to the same settings count as one, such as the keystrokes of a number.
+const SAME_CHANGE_MS: f64 = 3_000.0;
+
+/// The design as it was before a change.
+#[derive(Clone)]
+struct Version {
+    text: String,
+    /// The settings that the change affected.
+    paths: Vec<String>,
+    changed_at_ms: f64,
+}
+
+/// The state of the comparison.
+#[derive(Clone, Copy)]
+pub struct Compare {
+    page: Page,
+    is_open: RwSignal<bool>,
+    is_embed: bool,
+    /// The file that the design is compared with, once there is one.
+    baseline: RwSignal<Option<String>>,
+    /// The versions of this visit, oldest first.
+    versions: RwSignal<Vec<Version>>,
+    job: Job,
+    /// The result for the current design, or a sentence on why there is none.
+    result: RwSignal<Option<Result<Rc<Compared>, String>>>,
+}
+
+impl Compare {
+    /// Creates the state, and opens the comparison if a link has a `baseline`.
+    pub fn new(page: Page, baseline: Option<String>, is_embed: bool) -> Compare {
+        let compare = Compare {
+            page,
+            is_open: RwSignal::new(baseline.is_some()),
+            is_embed,
+            baseline: RwSignal::new(baseline.or_else(|| visit::take("baseline"))),
+            versions: RwSignal::new(vec![]),
+            job: Job::new(),
+            result: RwSignal::new(None),
+        };
+        compare.record_versions();
+        effect(move |_| visit::save("baseline", &compare.baseline.get()));
+        let is_open = Memo::new(move |_| compare.is_open.get());
+        effect(move |_| {
+            let view: Rc<dyn Fn() -> View> = Rc::new(move || compare.view());
+            page.cover.set(is_open.get().then_some(view));
+            page.is_panel_open.maybe_update(|is_shown| is_open.get() && std::mem::take(is_shown));
+        });
+        effect(move |_| if is_open.get() { compare.run() } else { compare.job.cancel() });
+        compare
+    }
+
+    /// Opens the comparison with this baseline, or closes it if there is none.
+    pub fn show(self, baseline: Option<String>) {
+        self.is_open.set(baseline.is_some());
+        self.baseline.set(baseline);
+    }
+
+    /// Returns the baseline while the comparison is open. Reactive.
+    pub fn shown_baseline(self) -> Option<String> {
+        self.baseline.get().filter(|_| self.is_open.get())
+    }
+
+    fn record_versions(self) {
+        effect(move |previous: Option<(String, Rc<System>)>| {
+            let (text, system) = (self.page.valid_text.get(), self.page.system.get());
+            if let Some((text, earlier)) = previous {
+                let differences = earlier.differences(&system);
+                // No edit removes several components, so this is another system, and the baseline doesn't belong to it.
+                let removed =
+                    differences.iter().filter(|it| !it.path.contains('.') && it.values[1].is_none());
+                if removed.count() > 1 && !self.is_open.get_untracked() {
+                    self.baseline.set(None);
+                }
+                let paths = differences.into_iter().map(|it| it.path).collect();
+                self.versions
+                    .update(|all| add_version(all, Version { text, paths, changed_at_ms: Date::now() }));
+            }
+            (text, system)
+        });
+    }
+
+    /// Starts the runs. Reactive, so that every edit starts them again.
+    fn run(self) {
+        let (design, seed) = (self.page.valid_text.get(), self.page.seed.get());
+        let (baseline, error) = (self.baseline.get().filter(|it| *it != design), invalid_document(self.page));
+        self.job.cancel();
+        self.result.set(error.clone().map(Err));
+        let Some(baseline) = baseline.filter(|_| error.is_none()) else { return };
+        self.job.start(
+            &SimulateRequest::Compare { baseline, design, seed },
+            move |response| match response {
+                SimulateResponse::Compared(compared) => self.result.set(Some(Ok(compared.into()))),
+                SimulateResponse::Failed(reason) => {
+                    self.result.set(Some(Err(tr!("The designs can’t be compared: {reason}."))));
+                }
+                _ => {}
+            },
+        );
+    }
+
+    /// Renders the top bar's button.
+    pub fn button(self) -> View {
+        let toggle = move |_| {
+            if self.baseline.with_untracked(Option::is_none) {
+                // Both designs get the same faults, so a version that differs only in those isn't worth running.
+                let is_redesign = |version: &&Version| version.paths != ["faults"];
+                let last =
+                    self.versions.with_untracked(|all| Some(all.iter().rfind(is_redesign)?.text.clone()));
+                self.baseline.set(last.or_else(|| Some(self.page.valid_text.get_untracked())));
+            }
+            self.is_open.update(|is_open| *is_open = !*is_open);
+        };
+        view! {
+            <button
+                id="design-compare" type="button" class="btn" aria-pressed=move || self.is_open.get().to_string()
+                on:click=toggle
+            >{Icon::Fork.view()}<span>{tr!("Compare")}</span></button>
+        }
+    }
+
+    fn is_unchanged(self) -> bool {
+        self.baseline.get() == Some(self.page.valid_text.get())
+    }
+
+    fn view(self) -> View {
+        let close = move |_| {
+            self.is_open.set(false);
+            focus_on("#design-compare");
+        };
+        let is_settled = move || self.is_unchanged() || self.result.with(Option::is_some);
+        let result = move || match self.result.get() {
+            Some(Ok(compared)) => untrack(|| results::view(&compared, self.page.seed.get())),
+            Some(Err(reason)) => alert(reason),
+            None if self.is_unchanged() => view! {
+                <div class="versus-empty">
+                    <p>{tr!("This design is now the “Before”. Change a setting or add a component, and then press Compare again. Both versions will run on the same requests and faults.")}</p>
+                    <button type="button" class="btn p" on:click=close>{tr!("Back to the design")}</button>
+                </div>
+            },
+            None => ().into_view(),
+        };
+        view! {
+            <section class="versus" aria-label=tr!("Comparison")>
+                <div class="versus-head">
+                    <h2>{tr!("Comparison")}</h2>
+                    {(!self.is_embed).then(|| self.baseline_controls())}
+                    <button type="button" class="btn square quiet" aria-label=tr!("Close the comparison") on:click=close>
+                        {Icon::Close.view()}
+                    </button>
+                </div>
+                <div class="design-job" hidden=is_settled>
+                    {self.job.progress_view(tr!("Running both designs…"))}
+                    {self.job.button(tr!("Run both designs"), move || untrack(|| self.run()))}
+                </div>
+                {(!self.is_embed).then(|| keep_injections(self.page))}
+                {result}
+            </section>
+        }
+    }
+
+    fn baseline_controls(self) -> View {
+        let choices = Memo::new(move |_| {
+            let mut choices = vec![(tr!("The current design").to_owned(), self.page.valid_text.get())];
+            choices
+                .extend(self.versions.get().into_iter().rev().map(|it| (version_label(&it.paths), it.text)));
+            let baseline = self.baseline.get().filter(|text| choices.iter().all(|it| it.1 != *text));
+            choices.extend(baseline.map(|text| (tr!("An earlier design").to_owned(), text)));
+            choices
+        });
+        let options = move || {
+            let (choices, baseline) = (choices.get(), self.baseline.get());
+            let chosen = choices.iter().position(|(_, text)| Some(text) == baseline.as_ref());
+            let option = |(index, (label, _)): (usize, (String, String))| {
+                let is_chosen = chosen == Some(index);
+                view! { <option value=index.to_string() prop:selected=is_chosen>{label}</option> }
+            };
+            choices.into_iter().enumerate().map(option).collect_view()
+        };
+        let choose = move |index: String| {
+            self.baseline
+                .set(choices.with_untracked(|all| Some(all.get(index.parse::<usize>().ok()?)?.1.clone())));
+        };
+        let swap = move |_| {
+            let Some(baseline) = self.baseline.get_untracked() else { return };
+            self.baseline.set(Some(self.page.valid_text.get_untracked()));
+            self.page.open(&baseline, tr!("Swapped the two designs.").to_owned());
+        };
+        view! {
+            <label>
+                {tr!("Compare with")}
+                <select class="select" on:change=move |event| choose(event_target_value(&event))>{options}</select>
+            </label>
+            <button
+                type="button" class="btn" title=tr!("Edit the other design") disabled=move || self.is_unchanged()
+                on:click=swap
+            >{tr!("Swap")}</button>
+        }
+    }
+}
+
+fn add_version(versions: &mut Vec<Version>, version: Version) {
+    match versions.last_mut() {
+        _ if version.paths.is_empty() => {}
+        Some(last)
+            if last.paths == version.paths && version.changed_at_ms - last.changed_at_ms < SAME_CHANGE_MS =>
+        {
+            last.changed_at_ms = version.changed_at_ms;
+        }
+        _ => versions.push(version),
+    }
+    if versions.len() > MAX_VERSIONS {
+        // The first version is the one that the visit began with.
+        versions.remove(1);
+    }
+}
+
+fn version_label(paths: &[String]) -> String {
+    match paths {
+        [path] => tr!("Before changing {path}"),
+        _ => tr!("Before changing {path} and {count} more", path = paths[0], count = paths.len() - 1),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn the_keystrokes_of_one_setting_make_one_version() {
+        let mut versions = vec![];
+        for (text, path, changed_at_ms) in
+            [("a", "x", 0.0), ("b", "x", 2e3), ("c", "x", 4e3), ("d", "y", 5e3), ("e", "y", 9e3)]
+        {
+            add_version(
+                &mut versions,
+                Version { text: text.to_owned(), paths: vec![path.to_owned()], changed_at_ms },
+            );
+        }
+        assert_eq!(versions.iter().map(|it| &*it.text).collect::<Vec<_>>(), ["a", "d", "e"]);
+    }
+}

@@ -1,0 +1,292 @@
+//! The design problems: their list, and one problem's brief, objectives and Check button.
+
+use std::rc::Rc;
+
+use faultline_lessons::find_lesson;
+use faultline_model::{ParamField, format};
+use faultline_system::file::Objectives;
+use faultline_system::{Problem, System};
+
+use super::job::Job;
+use super::{Page, Visit, alert, invalid_document};
+use crate::location::query_parameter;
+use crate::pages::saved_design::SavedDesign;
+use crate::ui::*;
+use crate::widgets::{focus_on, reveal};
+use crate::worker::{Judgment, SimulateRequest, SimulateResponse};
+
+/// The ID of the side panel's tab.
+pub const TAB: &str = "problem";
+
+/// The state of checking a design. It outlives the tab, so that a check continues while the learner looks elsewhere.
+#[derive(Clone, Copy)]
+pub struct Attempt {
+    job: Job,
+    /// The file that was last checked, with its judgment or a sentence on why it has none.
+    checked: RwSignal<Option<(String, Result<Judgment, String>)>>,
+    /// The number of machines in the learner's smallest passing design.
+    best: RwSignal<Option<usize>>,
+}
+
+impl Attempt {
+    pub fn new(saved: &SavedDesign) -> Attempt {
+        Attempt { job: Job::new(), checked: RwSignal::new(None), best: RwSignal::new(best_machines(saved)) }
+    }
+
+    fn check(self, page: Page, slug: &str) {
+        let design = page.text.get_untracked();
+        self.checked.set(None);
+        if page.error.with_untracked(Option::is_some) {
+            return request_animation_frame(|| reveal(".problem-result"));
+        }
+        let request = SimulateRequest::Judge { problem: slug.to_owned(), design: design.clone() };
+        self.job.start(&request, move |response| {
+            let result = match response {
+                SimulateResponse::Judged(judgment) => Ok(judgment),
+                SimulateResponse::Failed(reason) => Err(tr!("The design can’t be checked: {reason}.")),
+                _ => return,
+            };
+            if let Ok(Judgment { failure: None, machines, .. }) = result
+                && self.best.get_untracked().is_none_or(|best| machines <= best)
+            {
+                self.best.set(Some(machines));
+                if !page.opening.saved.update(|work| work.passed = Some(design.clone())) {
+                    page.notify(tr!("This browser’s storage is blocked or full.").to_owned());
+                }
+            }
+            self.checked.set(Some((design.clone(), result)));
+            request_animation_frame(|| reveal(".problem-result"));
+        });
+    }
+
+    /// Returns the result of the last check, unless the design has changed since. Reactive.
+    fn result(self, page: Page) -> Option<Result<Judgment, String>> {
+        self.checked
+            .get()
+            .filter(|(design, _)| page.text.with(|text| text == design))
+            .map(|(_, result)| result)
+    }
+}
+
+fn best_machines(saved: &SavedDesign) -> Option<usize> {
+    Some(System::parse(&saved.work().passed?).ok()?.machine_count())
+}
+
+/// Returns the `lang` attribute of the problems' own text, if it needs one.
+fn language() -> Option<&'static str> {
+    crate::language::active().map(|_| "en")
+}
+
+/// Returns the way back to the assignment, if this is homework.
+fn assignment_url() -> Option<String> {
+    query_parameter("back").filter(|url| url.starts_with("homework/"))
+}
+
+/// Returns a sentence on why the design can't be checked as it is, if there's a reason.
+fn broken_rule(page: Page, problem: Problem) -> Memo<Option<String>> {
+    Memo::new(move |_| {
+        invalid_document(page).or_else(|| {
+            let reason = problem.check(&page.system.get()).err()?;
+            Some(tr!("This design breaks a rule: {reason}."))
+        })
+    })
+}
+
+/// Renders the top bar's count of machines and its Check button, which stay in view on every tab.
+pub fn tools(page: Page, visit: &Visit) -> Option<View> {
+    let (problem, attempt) = (visit.problem.as_ref()?, visit.attempt);
+    let (slug, limit) = (problem.slug, problem.start().file().objectives.machines?.0 as usize);
+    let count = move || page.system.with(|system| system.machine_count());
+    let check = move || {
+        page.show(TAB);
+        attempt.check(page, slug);
+    };
+    let broken_rule = broken_rule(page, problem.clone());
+    // The count itself shows that there are too many machines, and the YAML's tab shows an error.
+    let is_broken =
+        move || broken_rule.with(Option::is_some) && count() <= limit && page.error.with(Option::is_none);
+    let explain = move |_| {
+        page.show(TAB);
+        request_animation_frame(|| reveal(".problem-result"));
+    };
+    Some(view! {
+        <span class="problem-machines" class:over=move || { count() > limit } hidden=is_broken>
+            {move || tr!("{count} of {limit} machines", count = count())}
+        </span>
+        <button type="button" class="btn problem-broken" hidden=move || !is_broken() on:click=explain>{tr!("Breaks a rule")}</button>
+        {attempt.job.button(tr!("Check"), check)}
+    })
+}
+
+/// Renders the tab.
+pub fn panel(page: Page, visit: &Rc<Visit>) -> View {
+    let Some(problem) = &visit.problem else {
+        return view! {
+            <div class="problem">
+                <p>{tr!("Each problem is a system that misses its objectives. Redesign it within a limit on machines.")}</p>
+                {list("")}
+            </div>
+        };
+    };
+    let (attempt, shared) = (visit.attempt, StoredValue::new(problem.clone()));
+    let broken_rule = broken_rule(page, problem.clone());
+    let result = move || {
+        match (broken_rule.get(), attempt.result(page)) {
+        (Some(reason), _) | (None, Some(Err(reason))) => Some(alert(reason)),
+        (None, Some(Ok(judgment))) => Some(shared.with_value(|problem| verdict(page, problem, judgment))),
+        (None, None) => attempt.best.get().map(|best| {
+            view! { <p class="problem-solved">{solved_label(best)}". "{shared.with_value(|it| record(it, best))}</p>{reopen_button(page)} }
+        }),
+    }
+    };
+    let lessons = problem.lessons.iter().filter_map(|slug| {
+        let title = translate(find_lesson(slug)?.1.title);
+        Some(view! { <li><a href=format!("lesson/{slug}/")>{title}</a></li> })
+    });
+    let slug = problem.slug;
+    view! {
+        <div class="problem">
+            {byline()}
+            <p class="problem-brief" lang=language()>{problem.brief.clone()}</p>
+            <h2>{tr!("Objectives")}</h2>
+            {objectives(page, attempt, problem.start().file().objectives.clone())}
+            <div class="design-job">
+                {attempt.job.progress_view(tr!("Checking…"))}
+                {attempt.job.button(tr!("Check on five seeds"), move || attempt.check(page, slug))}
+            </div>
+            <div class="problem-result" aria-live="polite">{result}</div>
+            <h2>{tr!("Rules")}</h2>
+            <p>{tr!("Change any policy or number of machines, and add load balancers, caches or queues. The traffic, the faults and the hardware are given, and every call must still be made.")}</p>
+            {(!problem.fixed.is_empty()).then(|| view! { <p>{tr!("Also given:")}" "<code>{problem.fixed.join(", ")}</code></p> })}
+            <h2>{tr!("Lessons that help")}</h2>
+            <ul>{lessons.collect_view()}</ul>
+            {assignment_url().is_none().then(|| view! {
+                <h2>{tr!("All problems")}</h2>
+                {move || { attempt.best.track(); list(slug) }}
+                <p><a href="design/">{tr!("Design your own system")}</a></p>
+            })}
+        </div>
+    }
+}
+
+/// Renders a button that opens the learner's best design, unless it's open.
+fn reopen_button(page: Page) -> Option<View> {
+    let passed = page.opening.saved.work().passed.filter(|passed| page.text.with(|text| text != passed))?;
+    let open = move |_| {
+        page.open(&passed, tr!("Opened the design that passed. Undo brings your draft back.").to_owned());
+        focus_on(".problem .design-job .btn");
+    };
+    Some(
+        view! { <button type="button" class="btn" on:click=open>{tr!("Open the design that passed")}</button> },
+    )
+}
+
+/// Renders the student's ID and the way back, if this is homework.
+fn byline() -> Option<View> {
+    let student = query_parameter("student")?;
+    Some(match assignment_url() {
+        Some(url) => view! {
+            <p class="problem-byline">{tr!("Working as")}" "<b>{student}</b>" · "<a href=url>{tr!("Back to the assignment")}</a></p>
+        },
+        None => view! { <p class="problem-byline">{tr!("The design that {student} handed in")}</p> },
+    })
+}
+
+fn list(current: &'static str) -> View {
+    let item = |Problem { slug, title, brief, .. }| {
+        let solved = best_machines(&SavedDesign::new(slug, None));
+        view! {
+            <li>
+                <a href=format!("design/{slug}/") aria-current=(slug == current).then_some("page")>
+                    <b lang=language()>{title}</b>" "
+                    {current.is_empty().then(|| view! { <span lang=language()>{brief}</span>" " })}
+                    {solved.map(|best| view! { <small class="problem-solved">{solved_label(best)}</small> })}
+                </a>
+            </li>
+        }
+    };
+    view! { <ol class="problem-list" role="list">{Problem::all().map(item).collect_view()}</ol> }
+}
+
+fn solved_label(machines: usize) -> String {
+    trn!("Solved with {n} machine", "Solved with {n} machines", machines)
+}
+
+/// Compares a passing design with the smallest one known.
+fn record(problem: &Problem, machines: usize) -> String {
+    match machines.cmp(&problem.fewest_machines) {
+        std::cmp::Ordering::Less => tr!("That’s fewer than any design we knew of.").to_owned(),
+        std::cmp::Ordering::Equal => tr!("That’s the fewest known.").to_owned(),
+        std::cmp::Ordering::Greater => tr!("The fewest known is {count}.", count = problem.fewest_machines),
+    }
+}
+
+fn verdict(page: Page, problem: &Problem, judgment: Judgment) -> View {
+    let Judgment { failure, seed, machines, findings, .. } = judgment;
+    let Some(failure) = failure else {
+        let next = Problem::all().skip_while(|other| other.slug != problem.slug).nth(1);
+        let (url, label) = match (assignment_url(), next) {
+            (Some(url), _) => (url, tr!("Back to the assignment").to_owned()),
+            (None, Some(next)) => {
+                (format!("design/{}/", next.slug), tr!("Next: {title}", title = next.title))
+            }
+            (None, None) => ("design/".to_owned(), tr!("Design your own system").to_owned()),
+        };
+        return view! {
+            <div class="problem-verdict passed">
+                <b>{solved_label(machines)}</b>
+                <p>{tr!("It meets every objective on all five seeds.")}" "{record(problem, machines)}</p>
+                <a class="btn p" href=url>{label}</a>
+            </div>
+        };
+    };
+    let watch = move |_| {
+        page.seed.set(seed);
+        page.is_playing.set(true);
+        page.is_panel_open.set(false);
+    };
+    view! {
+        <div class="problem-verdict">
+            <b>{tr!("Not solved yet")}</b>
+            <p lang=language()>{failure}" "{findings.join(" ")}</p>
+            <button type="button" class="btn" on:click=watch>{tr!("Watch seed {seed}")}</button>
+        </div>
+    }
+}
+
+/// Renders the objectives, each with its value in the last run of a check.
+fn objectives(page: Page, attempt: Attempt, given: Objectives) -> View {
+    let at_least = |value: String| tr!("at least {value}");
+    let at_most = |value: String| tr!("at most {value}");
+    let rows = [
+        ("success", tr!("Success rate"), given.success.map(|it| at_least(it.0.format()))),
+        ("goodput", tr!("Goodput"), given.goodput.map(|it| at_least(format!("{}/s", it.0)))),
+        ("p50", tr!("Median latency"), given.p50.map(|it| at_most(format::duration(it.0.0)))),
+        ("p99", tr!("p99 latency"), given.p99.map(|it| at_most(format::duration(it.0.0)))),
+        (
+            "queue-delay",
+            tr!("Wait in a message queue"),
+            given.queue_delay.map(|it| at_most(format::duration(it.0.0))),
+        ),
+        ("stale-reads", tr!("Stale reads"), given.stale_reads.map(|it| at_most(it.0.format()))),
+        ("lost-writes", tr!("Lost writes"), given.lost_writes.map(|it| at_most(it.0.to_string()))),
+        (
+            "duplicate-effects",
+            tr!("Duplicate effects"),
+            given.duplicate_effects.map(|it| at_most(it.0.to_string())),
+        ),
+        ("machines", tr!("Machines"), given.machines.map(|it| at_most(it.0.to_string()))),
+    ];
+    let row = |(key, name, target): (&'static str, &'static str, Option<String>)| {
+        let measured = move || {
+            let (_, actual, is_met) =
+                attempt.result(page)?.ok()?.objectives.into_iter().find(|it| it.0 == key)?;
+            let (mark, label) = if is_met { ("✓ ", tr!("met")) } else { ("✕ ", tr!("missed")) };
+            Some(
+                view! { <b class:missed=!is_met><span role="img" aria-label=label>{mark}</span>{actual}</b> },
+            )
+        };
+        Some(view! { <tr><th scope="row">{name}</th><td>{target?}</td><td>{measured}</td></tr> })
+    };
+    view! { <table class="problem-objectives"><tbody>{rows.into_iter().filter_map(row).collect_view()}</tbody></table> }
+}

@@ -1,0 +1,222 @@
+//! The result of a comparison: figures side by side, charts over time, and the settings that differ.
+
+use std::rc::Rc;
+
+use faultline_model::format;
+use faultline_system::report::percent;
+use faultline_system::{Compared, Difference, Summary};
+use leptos::html::Div;
+
+use crate::plot::{Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, legend};
+use crate::ui::*;
+
+/// The lines of the baseline and of the design, and of the requests that both were sent.
+const STYLES: [Style; 2] = [
+    Style { mark: Mark::Line, hue: "amber", dashes: "7 4" },
+    Style { mark: Mark::Line, hue: "blue", dashes: "" },
+];
+const ARRIVALS: Style = Style { mark: Mark::Line, hue: "gray", dashes: "2 3" };
+/// The relative difference below which neither figure is marked as better.
+const NOISE: f64 = 0.05;
+const MAX_LISTED_DIFFERENCES: usize = 40;
+
+type Points = Vec<(f64, f64)>;
+
+fn side_names() -> [&'static str; 2] {
+    [tr!("Before"), tr!("After")]
+}
+
+pub fn view(compared: &Rc<Compared>, seed: u64) -> View {
+    let [before, after] = &compared.sides;
+    let headline = tr!(
+        "{before} of requests succeed before the change, and {after} after it.",
+        before = percent(before.success_rate),
+        after = percent(after.success_rate)
+    );
+    let series = |points: fn(&Summary) -> Points| STYLES.into_iter().zip(compared.sides.iter().map(points));
+    let arrivals = compared.has_same_arrivals.then(|| {
+        let longer = if before.windows.len() > after.windows.len() { before } else { after };
+        (
+            ARRIVALS,
+            per_window(longer, |index| longer.windows[index].requests as f64 / longer.window_seconds as f64),
+        )
+    });
+    let mut names: Vec<_> = STYLES.into_iter().zip(side_names().map(IntoView::into_view)).collect();
+    names.extend(arrivals.is_some().then(|| (ARRIVALS, tr!("Requests sent").into_view())));
+    view! {
+        <p class="versus-headline" role="status">{headline}</p>
+        <p class="versus-notes">{conditions(compared, seed).join(" ")}</p>
+        <div class="versus-body">
+            <div>{figures(&compared.sides)}{differences(&compared.differences)}</div>
+            <div>
+                {legend(names)}
+                {chart(tr!("Goodput, requests per second"), arrivals.into_iter().chain(series(goodput)).collect(), compared)}
+                {chart(tr!("Requests in progress"), series(backlog).collect(), compared)}
+                {findings(&compared.sides)}
+            </div>
+        </div>
+    }
+}
+
+/// Returns sentences on how alike the two runs' conditions were.
+fn conditions(compared: &Compared, seed: u64) -> Vec<String> {
+    let mut notes = vec![match compared.has_same_arrivals {
+        true => tr!("Both designs got the same requests at the same times, with seed {seed}."),
+        false => tr!("The designs got different requests, because their clients differ or wait for replies.")
+            .to_owned(),
+    }];
+    if compared.has_borrowed_conditions {
+        notes.push(tr!("The earlier design ran with the current traffic, faults and objectives.").to_owned());
+    }
+    if compared.skipped_faults > 0 {
+        notes.push(trn!(
+            "It was spared {n} fault, because it doesn’t have the target.",
+            "It was spared {n} faults, because it doesn’t have the targets.",
+            compared.skipped_faults
+        ));
+    }
+    notes
+}
+
+/// Renders the table of figures. Counts of anomalies appear only if either design has some.
+fn figures(sides: &[Summary; 2]) -> View {
+    // `figure` returns the text, and a cost by which the lower side is better.
+    let row = |name: &'static str, figure: &dyn Fn(&Summary) -> (String, f64)| {
+        let [before, after] = sides.each_ref().map(figure);
+        let cell = |(text, cost): &(String, f64), other: f64| {
+            let is_better = other - cost > NOISE * cost.abs();
+            let mark = is_better.then(|| view! { <span role="img" aria-label=tr!("better")>"✓ "</span> });
+            view! { <td class:better=is_better>{mark}{text.clone()}</td> }
+        };
+        view! { <tr><th scope="row">{name}</th>{cell(&before, after.1)}{cell(&after, before.1)}</tr> }
+    };
+    // A design that fails more requests can look faster by failing the slow ones, so neither is marked then.
+    let weight = if (sides[0].success_rate - sides[1].success_rate).abs() < 0.01 { 1.0 } else { 0.0 };
+    let time = |millis: Option<f64>| match millis {
+        Some(millis) => (format::duration((millis * 1e3).round() as u64), weight * millis),
+        None => (tr!("none succeeded").to_owned(), 0.0),
+    };
+    let count = |name, count: fn(&Summary) -> u64| {
+        sides
+            .iter()
+            .any(|it| count(it) > 0)
+            .then(|| row(name, &|it| (count(it).to_string(), count(it) as f64)))
+    };
+    let objectives = |it: &Summary| {
+        let (met, total) = it.objectives;
+        (tr!("{met} of {total}"), (total - met) as f64)
+    };
+    view! {
+        <table class="versus-table">
+            {heading_row(tr!("Figure"))}
+            <tbody>
+                {row(tr!("Success rate"), &|it| (percent(it.success_rate), 1.0 - it.success_rate))}
+                {row(tr!("Goodput"), &|it| (format!("{:.1}/s", it.goodput), -it.goodput))}
+                {row(tr!("Median latency"), &|it| time(it.latency_ms.map(|it| it.p50)))}
+                {row(tr!("p99 latency"), &|it| time(it.latency_ms.map(|it| it.p99)))}
+                {count(tr!("Retries"), |it| it.retries)}
+                {count(tr!("Stale reads"), |it| it.stale_reads)}
+                {count(tr!("Lost writes"), |it| it.lost_writes)}
+                {count(tr!("Duplicate effects"), |it| it.duplicate_effects)}
+                {count(tr!("Machines"), |it| it.machines as u64)}
+                {(sides[1].objectives.1 > 0).then(|| row(tr!("Objectives met"), &objectives))}
+            </tbody>
+        </table>
+        <p class="versus-notes">{tr!("Latencies are those of successful requests.")}</p>
+    }
+}
+
+fn heading_row(first: &'static str) -> View {
+    let heading =
+        |(name, style): (&'static str, Style)| view! { <th scope="col" data-hue=style.hue>{name}</th> };
+    let headings = side_names().into_iter().zip(STYLES).map(heading).collect_view();
+    view! { <thead><tr><th scope="col">{first}</th>{headings}</tr></thead> }
+}
+
+fn differences(all: &[Difference]) -> View {
+    let row = |Difference { path, values }: &Difference| {
+        let cells =
+            values.clone().map(|value| view! { <td>{value.unwrap_or_else(|| tr!("none").to_owned())}</td> });
+        view! { <tr><th scope="row"><code>{path.clone()}</code></th>{cells}</tr> }
+    };
+    let note = match all.len().checked_sub(MAX_LISTED_DIFFERENCES) {
+        _ if all.is_empty() => Some(tr!("The designs have the same settings.").to_owned()),
+        Some(more @ 1..) => Some(trn!("{n} more setting differs.", "{n} more settings differ.", more)),
+        _ => None,
+    };
+    view! {
+        <table class="versus-table versus-differences" hidden=all.is_empty()>
+            {heading_row(tr!("What changed"))}
+            <tbody>{all.iter().take(MAX_LISTED_DIFFERENCES).map(row).collect_view()}</tbody>
+        </table>
+        {note.map(|note| view! { <p class="versus-notes">{note}</p> })}
+    }
+}
+
+fn findings(sides: &[Summary; 2]) -> View {
+    let describe = |((side, name), style): ((&Summary, &'static str), Style)| {
+        let sentences: Vec<_> =
+            side.stopped.iter().map(|it| format!("{it}.")).chain(side.findings.clone()).collect();
+        (!sentences.is_empty())
+            .then(|| view! { <p class="versus-finding"><b data-hue=style.hue>{name}": "</b>{sentences.join(" ")}</p> })
+    };
+    sides.iter().zip(side_names()).zip(STYLES).filter_map(describe).collect_view()
+}
+
+/// Returns a point in the middle of each window, given the value for each window's index.
+fn per_window(side: &Summary, mut value: impl FnMut(usize) -> f64) -> Points {
+    (0..side.windows.len())
+        .map(|index| ((index as f64 + 0.5) * side.window_seconds as f64, value(index)))
+        .collect()
+}
+
+fn goodput(side: &Summary) -> Points {
+    per_window(side, |index| side.windows[index].timely as f64 / side.window_seconds as f64)
+}
+
+/// Returns the number of requests that have started but not ended, at the end of each window.
+fn backlog(side: &Summary) -> Points {
+    let mut open = 0.0;
+    let point = |(window, number): (&faultline_system::report::Tally, u64)| {
+        open += window.requests as f64 - (window.succeeded + window.failed) as f64;
+        ((number * side.window_seconds) as f64, open)
+    };
+    [(0.0, 0.0)].into_iter().chain(side.windows.iter().zip(1..).map(point)).collect()
+}
+
+fn chart(title: &'static str, series: Vec<(Style, Points)>, compared: &Compared) -> View {
+    let ends = compared.sides.iter().map(|side| side.windows.len() as u64 * side.window_seconds);
+    let end = ends.fold(1, u64::max) as f64;
+    let top = series.iter().flat_map(|(_, points)| points).map(|point| point.1).fold(1.0, f64::max);
+    let markers: Vec<_> = compared.faults.iter().filter(|(at, _)| *at <= end).cloned().collect();
+    let container = NodeRef::<Div>::new();
+    let width = use_element_size(container).width;
+    let plot = move || {
+        let layout = Layout {
+            width: Some(width.get()).filter(|width| *width > 0.0)?,
+            margins: Margins { top: 24.0, right: 10.0, bottom: 36.0, left: 50.0 },
+            lanes: 1,
+            lane_height: 130.0,
+            x: Domain::Linear(0.0, end),
+            // The faults' labels need room above the lines.
+            y: Domain::Linear(0.0, 1.2 * top),
+            snap: false,
+        };
+        let format = |value: f64| ((value * 100.0).round() / 100.0).to_string();
+        let axes = Axes::Grid {
+            x: Axis { title: tr!("Seconds"), format: &format },
+            y: Axis { title, format: &format },
+        };
+        let series =
+            series.iter().cloned().map(|(style, points)| Series { style, points, heading: None }).collect();
+        Some(
+            Plot {
+                markers: markers.clone(),
+                description: Some(title.to_owned()),
+                ..Plot::new(layout, axes, series)
+            }
+            .render(),
+        )
+    };
+    view! { <div class="versus-chart" node_ref=container>{plot}</div> }
+}
