@@ -22,12 +22,15 @@
 //! # Ok::<(), faultline_system::FileError>(())
 //! ```
 
+mod compare;
 mod config;
 mod display;
 pub mod file;
 pub mod flow;
 mod ghost;
 mod import;
+mod link;
+pub mod live;
 mod message;
 mod node;
 mod problem;
@@ -38,11 +41,13 @@ mod simulation;
 mod sweep;
 mod system;
 
+pub use compare::{Compared, Comparison, Difference, Summary};
 pub use config::Config;
 pub use file::{FileError, SystemFile};
 pub use import::{Import, import};
+pub use link::SharedDesign;
 pub use node::Node;
-pub use problem::{Problem, Solution};
+pub use problem::{Judge, Problem, Ruling};
 pub use protocol::SLUG;
 pub use report::Report;
 pub use simulation::{Simulation, simulate};

@@ -24,7 +24,7 @@ const EVENTS_PER_COUNT: u32 = 1_000;
 /// The time that requests have to finish once the traffic has stopped.
 const DRAIN: Duration = Duration::secs(30);
 /// The number of events between checks of the limits. One event can start thousands of calls.
-const BATCH: u32 = 16;
+pub(crate) const BATCH: u32 = 16;
 
 /// Runs a system for its `duration` with its faults, and lets the last requests finish.
 pub fn simulate(system: &System, seed: u64) -> Report {
@@ -33,6 +33,49 @@ pub fn simulate(system: &System, seed: u64) -> Report {
         if let Some(report) = simulation.advance(u32::MAX) {
             return report;
         }
+    }
+}
+
+/// The limits that keep a run's memory and time bounded.
+#[derive(Clone, Debug)]
+pub(crate) struct Limits {
+    max_events: u32,
+    /// The length of the traffic, unless it never ends.
+    duration: Option<Duration>,
+    /// The event at which the undelivered messages and the retries are next counted.
+    next_count: u32,
+}
+
+impl Limits {
+    pub fn new(max_events: u32, duration: Option<Duration>) -> Limits {
+        Limits { max_events, duration, next_count: 0 }
+    }
+
+    /// Describes the limit that the world has exceeded, if any.
+    pub fn exceeded(&mut self, world: &World<Node>) -> Option<String> {
+        let events = world.event_count();
+        if world.observe(|state| state.ghost.is_over_limit()) {
+            return Some(format!("more than {MAX_HELD} requests were in progress at once"));
+        }
+        if events >= self.next_count {
+            self.next_count = events + EVENTS_PER_COUNT;
+            let load = world.load();
+            if load.in_flight + load.queued_inputs > MAX_MESSAGES {
+                return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
+            }
+            if world.observe(|state| is_retry_storm(state.ghost)) {
+                return Some(format!(
+                    "there were more than {MAX_RETRIES_PER_REQUEST} retries for each request"
+                ));
+            }
+            let pace = |Duration(micros)| {
+                u64::from(MAX_EVENTS) * world.now().0.min(micros).div_ceil(1_000) / micros.div_ceil(1_000)
+            };
+            if self.duration.is_some_and(|it| u64::from(events) > pace(it) + u64::from(MAX_EVENTS_AHEAD)) {
+                return Some(format!("it was on course to take more than {MAX_EVENTS} events"));
+            }
+        }
+        (events >= self.max_events).then(|| format!("it reached {} events", self.max_events))
     }
 }
 
@@ -54,10 +97,7 @@ pub struct Simulation {
     baseline: Vec<Usage>,
     /// Each node's usage from then to the end of the traffic, once that has come.
     measured: Option<Vec<Usage>>,
-    /// The event at which the undelivered messages and the retries are next counted.
-    next_count: u32,
-    /// The length of the traffic.
-    duration: Duration,
+    limits: Limits,
 }
 
 impl Simulation {
@@ -75,15 +115,24 @@ impl Simulation {
             milestones: milestones.into(),
             baseline: vec![],
             measured: None,
-            next_count: 0,
-            duration: system.file.duration.0,
+            limits: Limits::new(MAX_EVENTS, Some(system.file.duration.0)),
         }
+    }
+
+    /// Makes the run stop at fewer events than it otherwise would.
+    pub(crate) fn with_event_limit(self, max_events: u32) -> Simulation {
+        Simulation { limits: Limits { max_events, ..self.limits }, ..self }
+    }
+
+    /// Returns the share of the system's `duration` that has been simulated, from 0 to 1.
+    pub fn progress(&self) -> f64 {
+        self.world.observe(|state| state.now.0 as f64 / state.params.system.file.duration.0.0 as f64).min(1.0)
     }
 
     /// Runs about `events` more events. Returns the report if the run has ended or reached a limit.
     pub fn advance(&mut self, events: u32) -> Option<Report> {
         for _ in 0..events.div_ceil(BATCH) {
-            let limit = self.exceeded_limit();
+            let limit = self.limits.exceeded(&self.world);
             if limit.is_some() || self.run_batch() {
                 let usage = self.measured.clone().unwrap_or_else(|| self.usage_since_warmup());
                 let digest = self.world.digest();
@@ -93,31 +142,6 @@ impl Simulation {
             }
         }
         None
-    }
-
-    fn exceeded_limit(&mut self) -> Option<String> {
-        let events = self.world.event_count();
-        if self.world.observe(|state| state.ghost.is_over_limit()) {
-            return Some(format!("more than {MAX_HELD} requests were in progress at once"));
-        }
-        if events >= self.next_count {
-            self.next_count = events + EVENTS_PER_COUNT;
-            let load = self.world.load();
-            if load.in_flight + load.queued_inputs > MAX_MESSAGES {
-                return Some(format!("more than {MAX_MESSAGES} messages were waiting to be delivered"));
-            }
-            if self.world.observe(|state| is_retry_storm(state.ghost)) {
-                return Some(format!(
-                    "there were more than {MAX_RETRIES_PER_REQUEST} retries for each request"
-                ));
-            }
-            let paced = u64::from(MAX_EVENTS) * self.world.now().0.min(self.duration.0).div_ceil(1_000)
-                / self.duration.0.div_ceil(1_000);
-            if u64::from(events) > paced + u64::from(MAX_EVENTS_AHEAD) {
-                return Some(format!("it was on course to take more than {MAX_EVENTS} events"));
-            }
-        }
-        (events >= MAX_EVENTS).then(|| format!("it reached {MAX_EVENTS} events"))
     }
 
     /// Runs a few events or passes a milestone. Returns `true` if the run has ended.
