@@ -81,4 +81,11 @@ pub trait ProtocolDisplay: Protocol {
         let _ = state;
         vec![]
     }
+
+    /// Returns at least the observables whose names start with `subject` and a dot. Predicates call this after every
+    /// event, so a protocol with many observables should leave out the others.
+    fn observables_of(state: &GlobalState<'_, Self>, subject: &str) -> Vec<Observable> {
+        let _ = subject;
+        Self::observables(state)
+    }
 }

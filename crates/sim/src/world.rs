@@ -75,6 +75,10 @@ pub trait AnyWorld: Any {
     }
     /// Returns the named values that the protocol publishes for lessons.
     fn observables(&self) -> Vec<Observable>;
+    /// Returns at least the observables whose names start with `subject` and a dot.
+    fn observables_of(&self, _subject: &str) -> Vec<Observable> {
+        self.observables()
+    }
     /// Returns the current load. This is cheap enough to call after every event.
     fn load(&self) -> Load;
     /// Returns the measurements recorded by the last event.
@@ -340,6 +344,9 @@ impl<P: ProtocolDisplay> AnyWorld for World<P> {
     }
     fn observables(&self) -> Vec<Observable> {
         self.observe(P::observables)
+    }
+    fn observables_of(&self, subject: &str) -> Vec<Observable> {
+        self.observe(|state| P::observables_of(state, subject))
     }
     fn load(&self) -> Load {
         self.system.load()

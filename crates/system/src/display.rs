@@ -84,7 +84,11 @@ impl ProtocolDisplay for Node {
     }
 
     fn observables(state: &State<'_>) -> Vec<Observable> {
-        observables::all(state)
+        observables::list(state, None)
+    }
+
+    fn observables_of(state: &State<'_>, subject: &str) -> Vec<Observable> {
+        observables::list(state, Some(subject))
     }
 }
 

@@ -1,6 +1,6 @@
 //! Predicate evaluation.
 
-use std::cell::OnceCell;
+use std::cell::{OnceCell, RefCell};
 use std::cmp::Ordering;
 
 use faultline_model::{Duration, Observable, Offset};
@@ -18,7 +18,8 @@ pub struct Moment<'a> {
     view: OnceCell<WorldView>,
     verdicts: OnceCell<Vec<VerdictView>>,
     history: OnceCell<Vec<Operation>>,
-    observables: OnceCell<Vec<Observable>>,
+    /// The observables of the subjects that have been looked up.
+    observables: RefCell<Vec<Observable>>,
 }
 
 /// The progress of a predicate's [`Predicate::Then`] sequences.
@@ -56,7 +57,7 @@ impl<'a> Moment<'a> {
             view: OnceCell::new(),
             verdicts: OnceCell::new(),
             history: OnceCell::new(),
-            observables: OnceCell::new(),
+            observables: RefCell::default(),
         }
     }
 
@@ -85,14 +86,19 @@ impl<'a> Moment<'a> {
     }
 
     /// Returns the value of the observable named `subject.quantity`, if the protocol publishes one.
-    pub(super) fn observable(&self, subject: &str, quantity: &str) -> Option<&str> {
+    pub(super) fn observable(&self, subject: &str, quantity: &str) -> Option<String> {
         if !is_observable_subject(subject) {
             return None;
         }
-        let mut observables = self.observables.get_or_init(|| self.world.observables()).iter();
-        observables
-            .find(|it| it.name.split_once('.') == Some((subject, quantity)))
-            .map(|it| it.value.as_str())
+        let is_wanted = |it: &&Observable| {
+            it.name.strip_prefix(subject).and_then(|rest| rest.strip_prefix('.')) == Some(quantity)
+        };
+        let find = |list: &[Observable]| list.iter().find(is_wanted).map(|it| it.value.clone());
+        let mut known = self.observables.borrow_mut();
+        find(&known).or_else(|| {
+            known.extend(self.world.observables_of(subject));
+            find(&known)
+        })
     }
 
     /// Returns the nodes that have `role` and aren't down.
@@ -149,7 +155,7 @@ impl<'a> Moment<'a> {
     /// Returns a message if the node or the path doesn't exist.
     pub fn value(&self, node: &str, path: &str) -> Result<Tree, String> {
         if let Some(value) = self.observable(node, path) {
-            return Ok(value.parse().map_or_else(|_| Tree::Text(value.to_owned()), Tree::Int));
+            return Ok(value.parse().map_or(Tree::Text(value), Tree::Int));
         }
         let id = self.world.cast().find(node).ok_or_else(|| format!("unknown node `{node}`"))?;
         let node_view = || self.view().nodes.iter().find(|view| view.node == id);

@@ -11,25 +11,42 @@ use crate::ghost::Counter;
 use crate::node::{CallRecord, RETRY_COST};
 use crate::system::Kind;
 
-/// The most instances of a component that each have observables. A script evaluates all of them after every event.
+/// The most instances of a component that each have observables.
 const MAX_LISTED_INSTANCES: u16 = 8;
 
-struct List(Vec<Observable>);
+struct List<'a> {
+    /// The only subject to include, if there is one.
+    subject: Option<&'a str>,
+    observables: Vec<Observable>,
+}
 
-impl List {
+impl List<'_> {
+    fn wants(&self, name: &str) -> bool {
+        self.subject.is_none_or(|subject| name.starts_with(subject))
+    }
+
     fn add(&mut self, name: &str, value: &dyn Display) {
-        self.0.push(Observable::new(name, value));
+        if self.wants(name) {
+            self.observables.push(Observable { name: name.to_owned(), value: value.to_string() });
+        }
     }
 }
 
-pub(super) fn all(state: &State<'_>) -> Vec<Observable> {
-    let mut list = List(vec![super::sampled::failing(state)]);
+/// Returns all observables, or those whose names start with `subject`.
+pub(super) fn list(state: &State<'_>, subject: Option<&str>) -> Vec<Observable> {
+    let mut list = List { subject, observables: vec![] };
+    if list.wants("requests") {
+        list.observables.push(super::sampled::failing(state));
+    }
     totals(state, &mut list);
     if let Some(client) = Hop::first(state) {
         main_path(client, &mut list);
     }
-    components(state, &mut list);
-    list.0
+    if list.wants("database") || state.params.system.machines.iter().any(|machine| list.wants(&machine.name))
+    {
+        components(state, &mut list);
+    }
+    list.observables
 }
 
 fn count(state: &State<'_>, nodes: impl Iterator<Item = NodeId>, counter: Counter) -> u64 {
@@ -37,12 +54,14 @@ fn count(state: &State<'_>, nodes: impl Iterator<Item = NodeId>, counter: Counte
 }
 
 /// Adds the figures of the whole system.
-fn totals(state: &State<'_>, list: &mut List) {
+fn totals(state: &State<'_>, list: &mut List<'_>) {
     let (totals, audit, system) = (state.ghost.totals, &state.ghost.audit, &state.params.system);
     let with_role = |role| state.cast.of_role(role).map(|id| (state.node)(id));
     let mean = state.ghost.latency.mean().unwrap_or_default().0;
     let finished = totals.succeeded + totals.failed;
-    list.add("latency.mean", &format::latency(mean));
+    if list.wants("latency") {
+        list.add("latency.mean", &format::latency(mean));
+    }
     for (name, value) in [
         ("latency.mean-ms", mean / 1_000),
         ("latency.mean-us", mean),
@@ -70,7 +89,7 @@ fn totals(state: &State<'_>, list: &mut List) {
 }
 
 /// Adds the first client's recent traffic and the state of its call, and the backlogs at the first balancer.
-fn main_path(client: Hop<'_, '_>, list: &mut List) {
+fn main_path(client: Hop<'_, '_>, list: &mut List<'_>) {
     let Hop { state, history, route, policy, .. } = client;
     let (dispatcher, traffic) = (client.dispatcher(), history.last_second(state.now));
     let backlogs = || dispatcher.route.backends.iter().map(|backend| u64::from(backend.outstanding));
@@ -102,8 +121,10 @@ fn main_path(client: Hop<'_, '_>, list: &mut List) {
     ] {
         list.add(name, &value);
     }
-    for (name, percent) in [("pages.p50", 50), ("pages.p99", 99)] {
-        list.add(name, &format::latency(history.percentile(percent).unwrap_or_default().0));
+    if list.wants("pages") {
+        for (name, percent) in [("pages.p50", 50), ("pages.p99", 99)] {
+            list.add(name, &format::latency(history.percentile(percent).unwrap_or_default().0));
+        }
     }
     list.add("balancer.policy", &BALANCING[dispatcher.call.balancing as usize]);
     let breaker = match attempts::breaker(client).map(|breaker| breaker.state) {
@@ -115,7 +136,7 @@ fn main_path(client: Hop<'_, '_>, list: &mut List) {
 }
 
 /// Adds the figures of each component, and of each instance of a small one.
-fn components(state: &State<'_>, list: &mut List) {
+fn components(state: &State<'_>, list: &mut List<'_>) {
     let system = &state.params.system;
     // The attempts that await each node's reply, and all that have been sent to each component.
     let (mut backlogs, mut sent) = (vec![0; system.machines.len()], vec![0; system.components.len()]);

@@ -263,3 +263,15 @@ databases: { db: { time: 600ms } }";
     }
     assert!(observable(&world, "db.backlog") > 5);
 }
+
+#[test]
+fn an_observable_can_be_found_by_its_subject_alone() {
+    let mut world = build(&Scenario::default());
+    run_to(&mut world, secs(1));
+    let all = world.observables();
+    for observable in &all {
+        let subject = observable.name.split('.').next().unwrap();
+        let found = world.observables_of(subject);
+        assert!(found.contains(observable) && found.len() < all.len() / 4, "{}", observable.name);
+    }
+}
