@@ -40,7 +40,7 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await page.getByLabel('Speed').selectOption('10');
   await button(page, 'orders, database').click();
   await button(page, 'Slow 10× orders').first().click();
-  await expect(verdict).toContainText(/Bottleneck: orders.*retries/);
+  await expect(verdict).toContainText(/orders is slow.*Bottleneck: orders.*Retries from web to orders/);
   await button(page, 'Restore orders').first().click();
   await expect(verdict).toContainText('The last fault ended');
   await button(page, 'Pause').click();
@@ -76,7 +76,9 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await page.reload();
   await expect(page.getByRole('alert')).toContainText('line 2');
   expect(await draft(page)).toBe(broken);
-  expect(broken).toContain('budget: 10%');
+  await expect(button(page, 'orders, database')).toBeVisible();
+  await button(page, 'Undo').click();
+  expect(await draft(page)).toBe(broken!.replace('# Mine\nzones: 3\n', ''));
 });
 
 test('it can be edited without dragging, and runs without workers', { tag: '@phone' }, async ({ page }) => {

@@ -59,6 +59,7 @@ pub fn Home(
                 </div>
                 {search.render_summary()}
                 {paths::render(search, store)}
+                {render_design_links(search)}
                 <div id="lessons">{lessons}</div>
             </main>
             <ProgressControls store/>
@@ -81,6 +82,30 @@ fn render_header(search: Search) -> View {
             <ThemeButton/>
         </header>
     }
+}
+
+/// Renders the ways into `/design/`. During a search, only those that match are shown.
+fn render_design_links(search: Search) -> View {
+    let link = |(href, title, text): (&'static str, &'static str, &'static str)| {
+        view! {
+            <a class="link-card" href=href hidden=move || !search.query.with(|query| query.is_found_in(&[title, text]))>
+                <b>{translate(title)}</b>" "<span>{translate(text)}</span>
+            </a>
+        }
+    };
+    let links = [
+        (
+            "design/",
+            msg!("Model your own system"),
+            msg!("Draw an architecture, simulate its traffic, break it, and compare designs."),
+        ),
+        (
+            LearningPath::FIRST_PROBLEM_URL,
+            msg!("Design problems"),
+            msg!("Eight systems that miss their objectives. Redesign each on a few machines."),
+        ),
+    ];
+    view! { <div class="design-links">{links.map(link)}</div> }
 }
 
 fn render_footer() -> View {

@@ -1,6 +1,6 @@
 //! Forms for the settings of a system file, derived from its JSON Schema.
 
-use faultline_i18n::{msg, translate};
+use faultline_i18n::{msg, tr, translate};
 use serde_json::Value;
 
 use crate::{document, edit};
@@ -19,19 +19,35 @@ const COMMON: [(&str, &[&str]); 10] = [
     ("", &["zones", "network.latency", "network.between-zones", "duration", "warmup"]),
 ];
 
+/// The times that a bare number gives in seconds. The rest are in milliseconds.
+const IN_SECONDS: [&str; 11] = [
+    "at",
+    "for",
+    "duration",
+    "warmup",
+    "ttl",
+    "failover",
+    "think",
+    "redeliver-after",
+    "autoscale.every",
+    "autoscale.delay",
+    "outages.every",
+];
+
 /// The settings whose keys don't read well as labels.
-const LABELS: [(&str, &str); 19] = [
+const LABELS: [(&str, &str); 20] = [
     ("rate", msg!("Requests per second")),
     ("mix", msg!("Request types")),
     ("zipf", msg!("Key skew (Zipf)")),
     ("time", msg!("Service time")),
     ("blocking", msg!("Workers block on calls")),
+    ("times", msg!("Service time by type")),
     ("ttl", msg!("TTL")),
     ("io-wait", msg!("I/O wait")),
     ("coalesce", msg!("Coalesce misses")),
     ("warm", msg!("Start warm")),
     ("budget", msg!("Retry budget")),
-    ("breaker", msg!("Circuit breaker")),
+    ("breaker", msg!("Failures that open a circuit breaker")),
     ("only", msg!("Only for types")),
     ("failover", msg!("Fail over after")),
     ("success", msg!("Success rate")),
@@ -125,7 +141,7 @@ fn collect(schema: &Value, mapping: &Value, prefix: &str, fields: &mut Vec<Field
             _ => Control::Text(words(&kind["examples"], |example| example)),
         };
         fields.push(Field {
-            label: label(&key),
+            label: label(&key, &control),
             key,
             help: property["description"].as_str().unwrap_or_default().replace('`', ""),
             control,
@@ -135,8 +151,10 @@ fn collect(schema: &Value, mapping: &Value, prefix: &str, fields: &mut Vec<Field
     }
 }
 
-fn label(key: &str) -> String {
+fn label(key: &str, control: &Control) -> String {
     match LABELS.iter().find(|(other, _)| *other == key) {
+        // A server has a `times` too.
+        _ if key == "times" && *control == Control::Number => tr!("Slowdown factor").to_owned(),
         Some((_, label)) => translate(label).to_owned(),
         None => key[..1].to_uppercase() + &key[1..].replace(['-', '.'], " "),
     }
@@ -161,6 +179,16 @@ impl Field {
         owner.iter().map(String::as_str).chain(self.key.split('.')).collect()
     }
 
+    /// Returns the unit that a bare number is taken to have.
+    fn unit(&self, examples: &[String]) -> &'static str {
+        match examples.first() {
+            Some(example) if example.ends_with('%') => "%",
+            Some(_) if IN_SECONDS.contains(&&*self.key) => "s",
+            Some(example) if example.ends_with('s') => "ms",
+            _ => "",
+        }
+    }
+
     /// Returns the value that the mapping at `owner` gives it, or an empty string. `data` is from [`document::read`].
     pub fn read(&self, data: &Value, owner: &[String]) -> String {
         display(document::lookup(data, &self.path(owner)))
@@ -180,6 +208,12 @@ impl Field {
             }
             Control::List => format!("[{entered}]"),
             Control::Map => format!("{{ {entered} }}"),
+            Control::Toggle => entered.to_owned(),
+            Control::Text(examples) if entered.parse::<f64>().is_ok_and(f64::is_finite) => {
+                document::scalar(&format!("{entered}{}", self.unit(examples)))
+            }
+            // YAML reads `yes` as a boolean, which would be refused for its type, with no word of what's expected.
+            _ if document::read(entered).is_boolean() => Value::from(entered).to_string(),
             _ => document::scalar(entered),
         };
         document::set(text, &path, Some(&value))

@@ -15,6 +15,17 @@ const PASSAGE: f64 = 44.0;
 const LABEL_HEIGHT: f64 = 70.0;
 /// The room above a drawing for its handles.
 const HANDLE_HEIGHT: f64 = 66.0;
+/// The sizes of a drawing and of the gap above it, best first. In a small gap, the handles that a component reveals
+/// reach into the label above.
+const STYLES: [(f64, f64); 7] = [
+    (120.0, HANDLE_HEIGHT),
+    (104.0, HANDLE_HEIGHT),
+    (88.0, HANDLE_HEIGHT),
+    (72.0, HANDLE_HEIGHT),
+    (72.0, 30.0),
+    (64.0, 24.0),
+    (56.0, 12.0),
+];
 /// The least width of the name and the values.
 const LABEL_WIDTH: f64 = 104.0;
 const NAME_FONT: Font = Font { size: 16.0, bold: true };
@@ -75,15 +86,20 @@ impl Layout {
         let names =
             graph.components.iter().map(|it| NAME_FONT.width(&format!("{} ×{}", it.name, it.machines)));
         let label_width = names.fold(LABEL_WIDTH, f64::max).min(1.5 * LABEL_WIDTH);
-        let arranged = |size: f64| {
-            let (before, after) =
-                if is_vertical { (8.0, label_width + 14.0) } else { (HANDLE_HEIGHT, LABEL_HEIGHT) };
+        let arranged = |(size, gap): (f64, f64)| {
+            let (before, after) = if is_vertical { (8.0, label_width + 14.0) } else { (gap, LABEL_HEIGHT) };
+            // The first row always has room for its handles.
+            let margin = if is_vertical { 0.0 } else { HANDLE_HEIGHT - gap };
             let (mut slots, routes) = route(graph, (size / 2.0 + before, size / 2.0 + after));
-            (arrange(&mut slots, across), slots, routes)
+            let breadth = margin + arrange(&mut slots, across - margin);
+            slots.iter_mut().for_each(|slot| slot.offset += margin);
+            (breadth, slots, routes)
         };
-        let fits = |&size: &f64| !is_vertical && size * 1.95 * layers <= width && arranged(size).0 <= height;
-        let size = [120.0, 104.0, 88.0, 76.0, 64.0].into_iter().find(fits).unwrap_or(56.0);
-        let (breadth, slots, routes) = arranged(size);
+        let fits = |&style: &(f64, f64)| {
+            !is_vertical && style.0 * 1.95 * layers <= width && arranged(style).0 <= height
+        };
+        let style @ (size, _) = STYLES.into_iter().find(fits).unwrap_or(STYLES[STYLES.len() - 1]);
+        let (breadth, slots, routes) = arranged(style);
         let least = if is_vertical { size + 38.0 } else { (size + 56.0).max(label_width + 4.0) };
         let pitch = (along / layers).min(300.0).max(least);
         let length = along.max((pitch * layers).round());
@@ -165,8 +181,10 @@ fn arrange(slots: &mut [Slot], available: f64) -> f64 {
         let mut members: Vec<usize> = (0..slots.len()).filter(|&index| slots[index].layer == layer).collect();
         for &index in &members {
             let sources = &slots[index].sources;
+            let total: f64 = sources.iter().map(|&it| slots[it].offset).sum();
+            // A component that nothing calls goes after the others.
             slots[index].offset =
-                sources.iter().map(|&it| slots[it].offset).sum::<f64>() / sources.len().max(1) as f64;
+                if sources.is_empty() { layer as f64 * PASSAGE } else { total / sources.len() as f64 };
         }
         members.sort_by(|&a, &b| slots[a].offset.total_cmp(&slots[b].offset));
         let (mut packed, mut extent) = (vec![], 0.0);

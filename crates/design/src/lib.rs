@@ -14,4 +14,4 @@ pub mod traffic;
 mod verdict;
 
 pub use graph::{Component, Graph, Kind, Part};
-pub use verdict::{Verdict, condition};
+pub use verdict::{Verdict, condition, deepest_failure, grouped, is_zone_down};

@@ -3,14 +3,14 @@
 
 use std::fmt::Write;
 
-use faultline_system::live::{CallRates, Snapshot};
+use faultline_system::live::{CallRates, FaultKind, MachineState, Snapshot};
 
 use crate::layout::Layout;
 
 /// The speed of a dot, in pixels per second.
 const SPEED: f64 = 110.0;
-/// The most dots that enter a wire in a second, which leaves a gap between them.
-const MAX_DOT_RATE: f64 = 8.0;
+/// The most dots that enter a wire in a second, at which they touch.
+const MAX_DOT_RATE: f64 = 11.0;
 
 /// The meaning of a dot.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -37,8 +37,10 @@ pub struct Traffic {
     lanes: Vec<Lane>,
 }
 
-fn dot_rate(requests: f64) -> f64 {
-    requests.min(0.9 * requests.sqrt().sqrt()).min(MAX_DOT_RATE)
+/// Returns the dots per second for a call. Retries multiply them as they multiply the load.
+fn dot_rate(CallRates { first, repeated, .. }: CallRates) -> f64 {
+    let plain = first.min(0.8 * first.sqrt().sqrt()).max(0.1);
+    (plain * (first + repeated) / first.max(0.1)).min(MAX_DOT_RATE)
 }
 
 impl Lane {
@@ -50,8 +52,8 @@ impl Lane {
             return;
         }
         let [sent, retried, failed] = &mut self.credit;
-        *sent += dot_rate(attempts) * seconds;
-        *failed += dot_rate(attempts) * (rates.failed / attempts).min(1.0) * seconds;
+        *sent += dot_rate(rates) * seconds;
+        *failed += dot_rate(rates) * (rates.failed / attempts).min(1.0) * seconds;
         let take = |credit: &mut f64| {
             let is_due = *credit >= 1.0;
             *credit = credit.fract();
@@ -70,7 +72,11 @@ impl Traffic {
     pub fn advance(&mut self, layout: &Layout, snapshot: &Snapshot, seconds: f64) {
         self.lanes.resize(layout.wires.len(), Lane::default());
         for (lane, wire) in self.lanes.iter_mut().zip(&layout.wires) {
-            let rates = snapshot.components.get(&wire.caller).and_then(|caller| caller.calls.get(wire.index));
+            let is_down = |machine: &MachineState| machine.faults.contains(&FaultKind::Crash);
+            let caller = snapshot.components.get(&wire.caller);
+            // The rates are a few seconds old, but a crash stops the calls at once.
+            let running = caller.filter(|it| it.machines.is_empty() || !it.machines.iter().all(is_down));
+            let rates = running.and_then(|caller| caller.calls.get(wire.index));
             lane.advance(rates.copied().unwrap_or_default(), wire.length(), seconds);
         }
     }

@@ -3,8 +3,8 @@
 use faultline_i18n::tr;
 use faultline_model::{Tone, format};
 use faultline_system::SystemFile;
-use faultline_system::live::{FaultKind, Snapshot};
-use faultline_system::report::percent;
+use faultline_system::live::{FaultKind, Figures, Snapshot};
+use faultline_system::report::{Cause, Trace, percent};
 
 use crate::{Component, Graph, Kind};
 
@@ -14,6 +14,8 @@ const DEFAULT_ERROR_BUDGET: f64 = 0.01;
 const LATE_BUDGET: f64 = 0.02;
 /// The share of failed or late requests that makes an outage.
 const OUTAGE: f64 = 0.1;
+/// The number of pending requests that could be chance.
+const MIN_PILE: u32 = 20;
 /// The microseconds after a fault from which the figures no longer cover it.
 const AFTERMATH: u64 = 5_000_000;
 
@@ -39,6 +41,8 @@ impl Verdict {
         // Clients don't wait for a queue's consumers, so they can't be the reason that requests fail.
         let is_queue = |name| graph.get(name).is_some_and(|it| it.kind == Kind::Queue);
         let overload = saturated.filter(|(name, ..)| is_healthy || !is_queue(name)).map(|(_, why, _)| {
+            // `amplification` says this better, because it knows the call.
+            let why = why.split(", and the components in front").next().unwrap_or(why);
             match seconds_to_drain(snapshot) {
                 Some(seconds) => {
                     tr!("Bottleneck: {why}. The backlog is shrinking, with about {seconds} s to go.")
@@ -46,14 +50,32 @@ impl Verdict {
                 None => tr!("Bottleneck: {why}."),
             }
         });
-        let outage =
-            graph.components.iter().rev().find_map(|it| outage(snapshot, graph, it)).filter(|_| !is_healthy);
-        let causes: Vec<String> = outage.into_iter().chain(overload).collect();
+        // The fault that the most calls fail for, or else the deepest.
+        let outages = graph.components.iter().filter_map(|it| outage(snapshot, graph, it));
+        let outage = outages.max_by(|a, b| a.0.total_cmp(&b.0)).filter(|_| !is_healthy).map(|(_, text)| text);
+        let mut causes: Vec<String> = outage.into_iter().chain(overload).collect();
+        if let Some((zone, _)) = graph
+            .zones
+            .iter()
+            .zip(0..)
+            .find(|(_, index)| !is_healthy && is_zone_down(snapshot, graph, *index))
+        {
+            causes.insert(0, tr!("Zone {zone} is down."));
+        }
+        if !causes.is_empty() {
+            causes.extend(amplification(snapshot, graph));
+        }
+        let is_orphan =
+            |it: &&Component| it.kind != Kind::Clients && graph.calls_to(&it.name).next().is_none();
+        let orphans: Vec<&str> = graph.components.iter().filter(is_orphan).map(|it| &*it.name).collect();
         let reason = match (&snapshot.top_failure, &snapshot.bottleneck) {
+            (None, _) if is_piling_up(snapshot) && saturated.is_none() && !causes.is_empty() => {
+                tr!("{fault} A call without a timeout waits forever for a reply.", fault = causes.join(" "))
+            }
             _ if !causes.is_empty() => causes.join(" "),
             (Some(cause), _) if !is_healthy => tr!("Most failures are because {cause}."),
-            _ if !is_healthy && is_piling_up(snapshot) && snapshot.figures.has_fault => {
-                tr!("A call without a timeout waits forever for a machine that doesn’t reply.").to_owned()
+            _ if is_healthy && !orphans.is_empty() => {
+                tr!("Nothing calls {names}.", names = orphans.join(", "))
             }
             (_, Some((_, why, _))) => tr!("Closest to capacity: {why}."),
             _ => String::new(),
@@ -63,6 +85,19 @@ impl Verdict {
         }
         Verdict { tone, headline, reason, bottleneck: saturated.map(|(name, ..)| name.clone()) }
     }
+}
+
+/// Returns `true` if a zone has servers, and all of them have crashed.
+pub fn is_zone_down(snapshot: &Snapshot, graph: &Graph, zone: u16) -> bool {
+    let servers = graph.components.iter().filter(|it| it.kind != Kind::Clients);
+    let machines = servers.filter_map(|it| snapshot.components.get(&it.name)).flat_map(|it| &it.machines);
+    let mut members = machines.filter(|it| it.zone == Some(zone)).peekable();
+    members.peek().is_some() && members.all(|it| it.faults.contains(&FaultKind::Crash))
+}
+
+/// Formats a count with commas between its thousands.
+pub fn grouped(count: u32) -> String {
+    if count < 1_000 { count.to_string() } else { format!("{},{:03}", grouped(count / 1_000), count % 1_000) }
 }
 
 /// Returns the translated state of a machine that has a fault, such as "down".
@@ -76,23 +111,54 @@ pub fn condition(fault: FaultKind) -> &'static str {
     }
 }
 
-/// Describes a component's fault, if calls to it are failing. A client may only see its own call time out.
-fn outage(snapshot: &Snapshot, graph: &Graph, component: &Component) -> Option<String> {
+/// Returns the rate at which calls to a component with a fault fail, and a sentence about it. A client may only see its
+/// own call time out.
+fn outage(snapshot: &Snapshot, graph: &Graph, component: &Component) -> Option<(f64, String)> {
     let machines = &snapshot.components.get(&component.name)?.machines;
     let (machine, fault) = machines.iter().find_map(|it| Some((&it.name, *it.faults.first()?)))?;
     let calls = graph.calls_to(&component.name);
     let rates = calls.filter_map(|(caller, index)| snapshot.components.get(&caller.name)?.calls.get(index));
     let (failed, attempts) =
         rates.fold((0.0, 0.0), |sum, it| (sum.0 + it.failed, sum.1 + it.first + it.repeated));
-    (failed > 0.0).then(|| {
-        tr!(
-            "{machine} is {condition}, and {share} of the calls to {component} fail.",
-            machine =
-                if machines.iter().all(|it| it.faults.contains(&fault)) { &component.name } else { machine },
-            condition = condition(fault),
-            share = percent((failed / attempts).min(1.0)),
-            component = component.name
-        )
+    let machine =
+        if machines.iter().all(|it| it.faults.contains(&fault)) { &component.name } else { machine };
+    let (condition, component) = (condition(fault), &component.name);
+    let text = match (failed / attempts).min(1.0) {
+        share if failed > 0.0 => {
+            tr!(
+                "{machine} is {condition}, and {share} of the calls to {component} fail.",
+                share = percent(share)
+            )
+        }
+        _ => tr!("{machine} is {condition}."),
+    };
+    Some((failed, text))
+}
+
+/// Describes the call whose retries add the most load, if they add at least a fifth to it.
+fn amplification(snapshot: &Snapshot, graph: &Graph) -> Option<String> {
+    let calls = graph.components.iter().filter_map(|caller| {
+        let rates = &snapshot.components.get(&caller.name)?.calls;
+        Some(caller.calls.iter().zip(rates).map(move |(target, rates)| (&caller.name, target, rates)))
+    });
+    let (caller, target, rates) = calls.flatten().max_by(|a, b| a.2.repeated.total_cmp(&b.2.repeated))?;
+    let (before, after) = (rates.first.round(), (rates.first + rates.repeated).round());
+    (rates.repeated > 0.2 * rates.first)
+        .then(|| tr!("Retries from {caller} to {target} turn {before}/s into {after}/s."))
+}
+
+/// Describes the deepest failed attempt in a failed request's trace, which is nearer the cause than what the client saw.
+pub fn deepest_failure(trace: &Trace) -> Option<String> {
+    let seen = trace.failure.as_deref()?;
+    let Some(span) = trace.spans.iter().filter(|span| span.has_failed).max_by_key(|span| span.depth) else {
+        return Some(seen.to_owned());
+    };
+    let reason = span.text.split_once(": ").map_or(seen, |(_, reason)| reason);
+    let was_served = trace.spans.iter().any(|other| !other.is_call && other.depth >= span.depth);
+    Some(if was_served || !reason.ends_with(Cause::Timeout.phrase()) {
+        reason.to_owned()
+    } else {
+        tr!("{reason}, and hasn’t worked on it: the request is still in its queue, or never reached it")
     })
 }
 
@@ -105,11 +171,12 @@ fn seconds_to_drain(snapshot: &Snapshot) -> Option<u32> {
         .filter(|&seconds| seconds > 1)
 }
 
+/// Returns `true` if, in each of the last few seconds, clearly fewer requests have finished than started. One second
+/// proves nothing, because requests are still on their way at the start, and arrivals are random.
 fn is_piling_up(snapshot: &Snapshot) -> bool {
-    let figures = &snapshot.figures;
-    figures.succeeded + figures.failed < 0.9 * figures.requests
-        && f64::from(snapshot.pending) > 0.5 * figures.requests
-        || figures.succeeded + figures.failed == 0.0 && snapshot.pending > 0 && snapshot.history.len() > 1
+    let is_behind = |it: &Figures| it.succeeded + it.failed <= 0.9 * it.requests;
+    snapshot.pending > MIN_PILE
+        && snapshot.history.last_chunk::<4>().is_some_and(|last| last.iter().all(is_behind))
 }
 
 fn headline(snapshot: &Snapshot, file: &SystemFile) -> (Tone, String) {
@@ -142,7 +209,7 @@ fn headline(snapshot: &Snapshot, file: &SystemFile) -> (Tone, String) {
             (tone, tr!("{share} of requests fail or are late", share = percent(failed + late)))
         }
         _ if is_piling_up(snapshot) => {
-            (Tone::Bad, tr!("Requests are piling up: {count} are waiting", count = snapshot.pending))
+            (Tone::Bad, tr!("Requests are piling up: {count} are waiting", count = grouped(snapshot.pending)))
         }
         _ if finished == 0.0 => (Tone::Neutral, tr!("No requests have finished lately").to_owned()),
         _ => (Tone::Good, tr!("{share} of requests succeed in time", share = percent(1.0 - failed - late))),

@@ -3,7 +3,7 @@
 use faultline_design::document::{self, APPEND, scalar};
 use faultline_design::edit::{self, TARGET_KEYS};
 use faultline_design::remote::Command;
-use faultline_design::{Component, Kind, condition};
+use faultline_design::{Component, Kind, condition, is_zone_down};
 use faultline_system::live::{ComponentState, FaultKind, MachineState};
 use serde_json::Value;
 
@@ -108,13 +108,17 @@ impl Switch {
     }
 }
 
-/// Renders the handles above a component.
+/// Renders the handles that a component reveals, and one on its corner that ends its fault.
 pub fn handles(page: Page, name: String, kind: Kind, state: Memo<ComponentState>) -> View {
     let faults =
         applicable(kind).filter(|it| matches!(it, FaultKind::Crash | FaultKind::Pause | FaultKind::Slow));
     let handles =
         faults.map(|fault| Switch::for_component(page, fault, &name, state).handle()).collect_view();
-    view! { <div class="design-handles">{handles}</div> }
+    let active = Memo::new(move |_| state.read().machines.iter().find_map(|it| it.faults.first().copied()));
+    let cure = move || {
+        active.get().map(|fault| untrack(|| Switch::for_component(page, fault, &name, state).handle()))
+    };
+    view! { <div class="design-handles">{handles}</div><div class="design-remedy">{cure}</div> }
 }
 
 fn applicable(kind: Kind) -> impl Iterator<Item = FaultKind> {
@@ -130,14 +134,7 @@ fn applicable(kind: Kind) -> impl Iterator<Item = FaultKind> {
 pub fn zones(page: Page) -> View {
     let names = Memo::new(move |_| page.graph.read().zones.clone());
     let zone = move |(name, index): (&String, u16)| {
-        let is_down = move || {
-            let (snapshot, graph) = (page.run.snapshot.read(), page.graph.read());
-            let servers = graph.components.iter().filter(|it| it.kind != Kind::Clients);
-            let machines =
-                servers.filter_map(|it| snapshot.components.get(&it.name)).flat_map(|it| &it.machines);
-            let mut members = machines.filter(|it| it.zone == Some(index)).peekable();
-            members.peek().is_some() && members.all(|it| it.faults.contains(&FaultKind::Crash))
-        };
+        let is_down = move || is_zone_down(&page.run.snapshot.read(), &page.graph.read(), index);
         let handle = Switch::new(page, FaultKind::Crash, name, is_down).handle();
         view! { <span data-hue=zone_hue(Some(index))>{name.clone()}{handle}</span> }
     };
@@ -194,7 +191,8 @@ pub fn keep_injections(page: Page) -> View {
         if page.edit(|text, _| Ok((edit::schedule(text, system.file(), &snapshot.injections)?, ()))).is_some()
         {
             page.notify(
-                tr!("Added to the schedule. The run has restarted, and will repeat them.").to_owned(),
+                tr!("Added to the schedule, starting 10 s after the warmup. The run has restarted.")
+                    .to_owned(),
             );
             keep_focus();
         }

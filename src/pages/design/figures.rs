@@ -1,5 +1,6 @@
 //! The verdict and the live charts.
 
+use faultline_design::grouped;
 use faultline_model::{Duration, Tone, format};
 use faultline_system::live::{Figures, HISTORY};
 use faultline_system::report::percent;
@@ -11,7 +12,11 @@ use crate::ui::*;
 
 /// Formats a rate per second, with a decimal only if it's small.
 pub fn rate(per_second: f64) -> String {
-    format!("{per_second:.*}/s", usize::from(per_second > 0.0 && per_second < 10.0))
+    if per_second > 0.0 && per_second < 10.0 {
+        format!("{per_second:.1}/s")
+    } else {
+        grouped(per_second.round() as u32) + "/s"
+    }
 }
 
 /// Renders the verdict. Screen readers hear it only when its tone changes.
@@ -69,7 +74,7 @@ pub fn charts(page: Page) -> View {
             objective: Signal::derive(move || objectives().success.map(|it| (f64::from(it.0.0) / 1e6, true))),
         },
         Chart {
-            name: tr!("p99 latency"),
+            name: tr!("p99 of successes"),
             hue: "violet",
             value: |it| it.p99.map(|Duration(micros)| micros as f64),
             format: |micros| format::duration(micros as u64),

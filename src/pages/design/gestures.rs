@@ -205,12 +205,18 @@ pub fn offered_kinds(page: Page) -> impl Iterator<Item = Kind> {
 
 /// Adds a component at a part, and selects it.
 pub fn add(page: Page, kind: Kind, on: Option<&Part>) {
+    let before = page.graph.get_untracked();
     let added = page.edit(|text, graph| {
         let placement = Placement::new(graph, kind, on);
         edit::add(text, graph, kind, &placement).map(|(text, name)| (text, (name, placement.describe())))
     });
     if let Some((name, place)) = added {
-        page.notify(tr!("Added {name}. {place}."));
+        let graph = page.graph.get_untracked();
+        let partner = graph.get(&name).and_then(|it| it.calls.first()).filter(|it| before.get(it).is_none());
+        page.notify(match partner {
+            Some(partner) => tr!("Added {name}, with {partner} behind it. {place}."),
+            None => tr!("Added {name}. {place}."),
+        });
         page.select(Some(Part::Component(name)));
     }
 }

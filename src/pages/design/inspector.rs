@@ -144,7 +144,7 @@ fn calls(page: Page, caller: StoredValue<String>) -> View {
         move || page.graph.read().get(&caller.read_value()).map(|it| it.calls.clone()).unwrap_or_default();
     let connect = move |target: String| gestures::connect(page, &caller.get_value(), &target);
     view! {
-        <h3>{tr!("Calls, in order")}</h3>
+        <h3>{move || if targets().is_empty() { tr!("It makes no calls") } else { tr!("Calls, in order") }}</h3>
         <div class="design-chips">
             {move || targets().into_iter().enumerate().map(chip).collect_view()}
         </div>

@@ -5,8 +5,8 @@
 
 use faultline_design::layout::{Layout, Wire};
 use faultline_design::traffic::{Dot, Traffic};
-use faultline_design::{Component, Graph, Kind, Part, condition, document};
-use faultline_model::Tone;
+use faultline_design::{Component, Graph, Kind, Part, condition, document, grouped};
+use faultline_model::{Hue, Tone};
 use faultline_scene::{Face, Point, Px, art};
 use faultline_system::live::{ComponentState, FaultKind, MachineState};
 use faultline_system::report::percent;
@@ -23,6 +23,8 @@ use crate::ui::*;
 const SMALL_SCREEN: &str = "(width < 860px), (height < 520px)";
 /// The most machines of a component that get a mark each.
 const MAX_PIPS: usize = 9;
+/// The shortest queue that is worth mentioning.
+const MIN_BACKLOG: u32 = 10;
 /// The most dots in the pile of requests that wait at a component.
 const MAX_PILE: u32 = 12;
 /// The share of a call's attempts that must fail for its wire to show it.
@@ -93,6 +95,7 @@ pub fn picture(page: Page) -> View {
 /// Returns the markup of a drawing, with up to two more behind it for its other machines.
 pub fn drawing(kind: Kind, face: Face, machines: u32) -> String {
     let (body, hue) = kind.drawing();
+    let hue = if face == Face::Overloaded { Hue::Red } else { hue };
     art::svg(body, face, hue, 96).repeat(if kind == Kind::Clients {
         1
     } else {
@@ -104,11 +107,17 @@ fn title(name: &str, machines: u32) -> View {
     view! { <b>{name}{(machines > 1).then(|| view! { <small>{format!(" ×{machines}")}</small> })}</b> }
 }
 
+/// Returns a component's utilization, or that of its busiest machine if requests wait, since an average hides a hot spot.
+fn load(state: &ComponentState) -> Option<f64> {
+    let busiest = state.machines.iter().filter_map(|it| it.utilization).reduce(f64::max);
+    if state.queued >= MIN_BACKLOG { busiest } else { state.utilization }
+}
+
 fn face(kind: Kind, state: &ComponentState, tone: Tone) -> Face {
     let all =
         |fault| !state.machines.is_empty() && state.machines.iter().all(|it| it.faults.contains(&fault));
     let is_failing = state.calls.iter().any(|call| call.failed > FAILING * (call.first + call.repeated));
-    match state.utilization.unwrap_or_default() {
+    match load(state).unwrap_or_default() {
         _ if all(FaultKind::Crash) => Face::Crashed,
         _ if all(FaultKind::Pause) => Face::Paused,
         0.95.. => Face::Overloaded,
@@ -176,7 +185,7 @@ fn values(kind: Kind, state: &ComponentState) -> View {
             </span>
         }
     };
-    let first = match (kind, state.hit_rate, state.utilization) {
+    let first = match (kind, state.hit_rate, load(state)) {
         (Kind::Clients, ..) => {
             view! { <span>{rate(state.calls.iter().map(|it| it.first).fold(0.0, f64::max))}</span> }
         }
@@ -189,19 +198,23 @@ fn values(kind: Kind, state: &ComponentState) -> View {
         view! { <i data-hue=faults::zone_hue(machine.zone) class:primary=machine.is_primary></i> }
     };
     let in_service = || state.machines.iter().filter(|it| !it.is_spare);
+    let waiting = (state.queued >= MIN_BACKLOG)
+        .then(|| view! { <em>{tr!("{count} waiting", count = grouped(state.queued))}</em> });
     let last = match fault {
-        _ if state.queued >= 10 => view! { <em>{tr!("{count} waiting", count = state.queued)}</em> },
         Some(fault) => {
             let count = state.machines.iter().filter(|it| it.faults.contains(&fault)).count();
             let prefix = if count < state.machines.len() { format!("{count} ") } else { String::new() };
             view! { <em>{prefix}{condition(fault)}</em> }
         }
-        None if in_service().any(|it| it.zone.is_some()) && in_service().count() <= MAX_PIPS => {
+        None if waiting.is_none()
+            && in_service().any(|it| it.zone.is_some())
+            && in_service().count() <= MAX_PIPS =>
+        {
             view! { <span class="design-pips">{in_service().map(pip).collect_view()}</span> }
         }
         None => ().into_view(),
     };
-    view! { {first}{last} }
+    view! { {first}{last}{waiting} }
 }
 
 /// Renders the handle of a call, which shows its number of retries.
@@ -242,6 +255,10 @@ fn live_wire(page: Page, gestures: Gestures, wire: &Wire) -> View {
 /// Renders the moving dots, in a layer of their own so that nothing else is repainted with them.
 fn traffic(page: Page, placed: Placed) -> View {
     let traffic = RwSignal::new(Traffic::default());
+    effect(move |_| {
+        page.graph.track();
+        traffic.set(Traffic::default());
+    });
     let is_calm = use_media_query("(prefers-reduced-motion: reduce)");
     every_frame(move |elapsed_ms| {
         if is_advancing(page) && !is_calm.get() {

@@ -104,21 +104,24 @@ handle! {
 
 impl Page {
     pub fn new(opening: Opening) -> Page {
-        let draft = (!opening.is_embed).then(|| draft::load(&opening.saved.draft_key())).flatten();
+        let load = |key: String| (!opening.is_embed).then(|| draft::load(&key)).flatten();
+        let (draft, last_valid) = (load(opening.saved.draft_key()), load(last_valid_key(&opening)));
         let text =
             opening.linked_text.clone().or(draft.clone()).unwrap_or_else(|| opening.default_text.clone());
-        let (valid_text, system, error) = match System::parse(&text) {
-            Ok(system) => (text.clone(), system, None),
-            Err(error) => {
-                let system = System::parse(&opening.default_text).expect("the default text is valid");
-                (opening.default_text.clone(), system, Some(error))
-            }
-        };
+        let error = System::parse(&text).err();
+        let candidates = [Some(&text), draft.as_ref(), last_valid.as_ref(), Some(&opening.default_text)];
+        let parse = |text: &String| Some((text.clone(), System::parse(text).ok()?));
+        let (valid_text, system) =
+            candidates.into_iter().flatten().find_map(parse).expect("the default text is valid");
+        // Undo leads from a link back to the draft, and from an error back to what's running.
+        let mut past: Vec<String> =
+            error.iter().map(|_| valid_text.clone()).chain(draft).filter(|it| *it != text).collect();
+        past.dedup();
         let (valid_text, system) = (RwSignal::new(valid_text), RwSignal::new(Rc::new(system)));
         let graph = Memo::new(move |_| Graph::new(&system.read()));
         Page::from_signals(Signals {
             schema: SystemFile::schema(),
-            past: RwSignal::new(Vec::from_iter(draft.filter(|draft| *draft != text))),
+            past: RwSignal::new(past),
             future: RwSignal::new(vec![]),
             text: RwSignal::new(text),
             error: RwSignal::new(error),
@@ -188,7 +191,7 @@ impl Page {
             return Err(tr!("the YAML has an error, so fix or undo that first").to_owned());
         }
         let (text, result) = change(&self.text.get_untracked(), &self.graph.get_untracked())?;
-        System::parse(&text).map_err(|error| error.message)?;
+        System::parse(&text).map_err(|error| error.message.replace('`', ""))?;
         self.record(text);
         self.check();
         Ok(result)
@@ -267,6 +270,8 @@ impl Page {
             let _ =
                 window().history().and_then(|it| it.replace_state_with_url(&JsValue::NULL, "", Some(&url)));
         }
+        // The new text may have an error, and then this is what runs after a reload.
+        draft::save(&last_valid_key(&self.opening), &self.valid_text.get_untracked());
         if !draft::save(&self.opening.saved.draft_key(), &text) {
             self.notify(
                 tr!("This browser can’t store drafts. Save your work before you close the page.").to_owned(),
@@ -294,6 +299,10 @@ impl Page {
             Err(error) => self.error.set(Some(error)),
         }
     }
+}
+
+fn last_valid_key(opening: &Opening) -> String {
+    format!("{}.valid", opening.saved.draft_key())
 }
 
 /// Moves the focus to the panel's heading if the element that has it is about to be removed.

@@ -1,5 +1,6 @@
 //! The Traces tab: sampled requests, each as a waterfall.
 
+use faultline_design::deepest_failure;
 use faultline_design::remote::Command;
 use faultline_model::format;
 use faultline_system::report::{Span, Trace};
@@ -60,7 +61,7 @@ fn trace(trace: &Trace, is_open: bool) -> View {
     );
     view! {
         <details class="design-trace" prop:open=is_open>
-            <summary>{title}{trace.failure.clone().map(|reason| view! { <em>{reason}</em> })}</summary>
+            <summary>{title}{deepest_failure(trace).map(|reason| view! { <em>{reason}</em> })}</summary>
             <ul role="list">{trace.spans.iter().map(|it| span(it, track)).collect_view()}</ul>
         </details>
     }

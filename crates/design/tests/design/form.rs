@@ -39,3 +39,15 @@ fn a_nested_setting_comes_and_goes_with_its_mapping() {
     assert_eq!(parse(&text).machine_count(), 5);
     assert_eq!(field("autoscale.max").write(&text, &owner, "").unwrap(), BLANK);
 }
+
+#[test]
+fn a_bare_number_gets_a_unit_and_a_word_gets_a_useful_error() {
+    let (fields, owner) =
+        (fields(&SystemFile::schema(), "Call"), ["clients", "users", "calls", "0"].map(String::from));
+    let write =
+        |key, entered| fields.iter().find(|it| it.key == key).unwrap().write(BLANK, &owner, entered).unwrap();
+    assert!(write("timeout", "100").contains("timeout: 100ms"));
+    assert!(write("budget", "10").contains("budget: 10%"));
+    let error = faultline_system::System::parse(&write("breaker", "yes")).unwrap_err();
+    assert!(error.message.contains("1000"), "{error}");
+}

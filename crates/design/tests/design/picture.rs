@@ -40,9 +40,11 @@ fn nothing_overlaps_or_is_cut_off() {
 }
 
 #[test]
-fn the_example_fits_a_laptop_and_a_phone_without_scrolling_sideways() {
+fn typical_systems_fit_without_scrolling() {
     let laptop = Layout::new(&graph(EXAMPLE), 1060.0, 520.0);
     assert_eq!((laptop.width, laptop.height, laptop.size), (1060.0, 520.0, 88.0));
+    let crowded = Layout::new(&graph(TEN_COMPONENTS), 1060.0, 520.0);
+    assert_eq!((crowded.width, crowded.height), (1060.0, 520.0));
     assert_eq!(Layout::new(&graph(EXAMPLE), 390.0, 0.0).width, 390.0);
 }
 

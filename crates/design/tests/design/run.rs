@@ -1,5 +1,5 @@
 use faultline_design::remote::{Command, Host, Reply, Request};
-use faultline_design::{Verdict, edit};
+use faultline_design::{Verdict, deepest_failure, edit};
 use faultline_model::{Duration, Time, Tone};
 use faultline_system::live::FaultKind;
 use faultline_system::simulate;
@@ -47,10 +47,8 @@ fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
     run.after(inject(FaultKind::Slow, "db", true), 1);
     let melted = run.verdict(inject(FaultKind::Slow, "db", false), 6);
     assert_eq!(melted.headline, "The last fault ended 6 s ago, but 100% of requests still fail or are late");
-    assert!(
-        melted.reason.starts_with("Bottleneck: db's cores") && melted.reason.contains("retries"),
-        "{melted:?}"
-    );
+    let expected = "Bottleneck: db's cores are 100% busy. Retries from web to db turn ";
+    assert!(melted.reason.starts_with(expected), "{melted:?}");
 
     let Reply { snapshot, traces, .. } = run.after(Command::Traces, 0);
     let call = snapshot.components["web"].calls[0];
@@ -101,6 +99,12 @@ fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
     let mut run = Run::new(&SHOP.replace("timeout: 1s", "timeout: 100ms"));
     let verdict = run.verdict(inject(FaultKind::Crash, "db", true), 4);
     assert!(verdict.reason.starts_with("db is down, and "), "{verdict:?}");
+    let failure = deepest_failure(&run.after(Command::Traces, 0).traces.unwrap()[9]).unwrap();
+    assert!(failure.starts_with("db didn't reply in time, and hasn’t worked on it"), "{failure}");
+    let verdict = Run::new(&format!("zones: [a, b]\n{SHOP}")).verdict(inject(FaultKind::Crash, "a", true), 3);
+    assert!(verdict.reason.starts_with("Zone a is down."), "{verdict:?}");
+    let mut run = Run::new(&SHOP.replace("databases:", "databases:\n  spare: {}"));
+    assert_eq!(run.verdict(None, 1).reason, "Nothing calls spare.");
     let mut run = Run::new(&SHOP.replace("time: 6ms", "time: 6ms, errors: 100%"));
     assert_eq!(run.verdict(None, 2).reason, "Most failures are because db returned an error.");
     assert!(run.after(inject(FaultKind::Crash, "nobody", true), 0).error.is_some());
@@ -122,4 +126,12 @@ fn a_run_that_reaches_a_limit_says_so() {
         verdict.headline,
         "The run stopped because more than 250000 requests were in progress at once"
     );
+}
+
+#[test]
+fn slow_requests_at_a_low_rate_are_not_a_pile() {
+    let mut run = Run::new(
+        "clients: { a: { rate: 10, calls: [{ to: b }] } }\nservices: { b: { cores: 99, time: 1s } }",
+    );
+    assert!((0..60).all(|_| run.verdict(None, 1).tone != Tone::Bad));
 }
