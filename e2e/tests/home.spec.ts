@@ -36,6 +36,7 @@ test('a path is found by search, and decides the next lesson @desktop @phone', a
   await expect(paths).toHaveCount(4);
   await expect(paths.nth(2)).toHaveAttribute('aria-pressed', 'true');
   await expect(cards(page).nth(1)).toHaveAttribute('href', 'lesson/load-balancing/');
+  await expect(cards(page).last()).toHaveAttribute('href', 'design/launch-day/');
   await page.getByRole('link', { name: 'Start: Idempotency keys' }).click();
   await player.ready();
   await player.skipToEnd();

@@ -17,6 +17,8 @@ use crate::worker::{SimulateRequest, SimulateResponse};
 const MAX_VERSIONS: usize = 30;
 /// The time within which changes to the same settings count as one, such as the keystrokes of a number.
 const SAME_CHANGE_MS: f64 = 3_000.0;
+/// The share of timely successes below which a version was failing, in percent.
+const FAILING_PERCENT: u32 = 80;
 
 /// The design as it was before a change.
 #[derive(Clone)]
@@ -25,6 +27,8 @@ struct Version {
     /// The settings that the change affected.
     paths: Vec<String>,
     changed_at_ms: f64,
+    /// The share of requests that were succeeding in time just before the change, if it was running.
+    percent: Option<u32>,
 }
 
 /// The state of the comparison.
@@ -35,6 +39,10 @@ pub struct Compare {
     is_embed: bool,
     /// The file that the design is compared with, once there is one.
     baseline: RwSignal<Option<String>>,
+    /// Whether the user or a link chose the baseline. Otherwise it's picked whenever the comparison opens.
+    is_chosen: StoredValue<bool>,
+    /// The design when the comparison was last opened.
+    last_compared: StoredValue<Option<String>>,
     /// The versions of this visit, oldest first.
     versions: RwSignal<Vec<Version>>,
     job: Job,
@@ -49,7 +57,9 @@ impl Compare {
             page,
             is_open: RwSignal::new(baseline.is_some()),
             is_embed,
+            is_chosen: StoredValue::new(baseline.is_some()),
             baseline: RwSignal::new(baseline.or_else(|| visit::take("baseline"))),
+            last_compared: StoredValue::new(None),
             versions: RwSignal::new(vec![]),
             job: Job::new(),
             result: RwSignal::new(None),
@@ -69,6 +79,7 @@ impl Compare {
     /// Opens the comparison with this baseline, or closes it if there is none.
     pub fn show(self, baseline: Option<String>) {
         self.is_open.set(baseline.is_some());
+        self.is_chosen.set_value(baseline.is_some());
         self.baseline.set(baseline);
     }
 
@@ -82,15 +93,22 @@ impl Compare {
             let (text, system) = (self.page.valid_text.get(), self.page.system.get());
             if let Some((text, earlier)) = previous {
                 let differences = earlier.differences(&system);
-                // No edit removes several components, so this is another system, and the baseline doesn't belong to it.
+                // No edit removes several components, so this is another system, with a history of its own.
                 let removed =
                     differences.iter().filter(|it| !it.path.contains('.') && it.values[1].is_none());
-                if removed.count() > 1 && !self.is_open.get_untracked() {
-                    self.baseline.set(None);
+                let is_open = self.is_open.get_untracked();
+                if removed.count() > 1 && !is_open {
+                    self.show(None);
+                    self.last_compared.set_value(None);
+                    self.versions.set(vec![]);
+                } else {
+                    let figures = self.page.run.snapshot.with_untracked(|it| it.figures);
+                    let percent = (!is_open && figures.requests > 0.0)
+                        .then(|| (100.0 * figures.goodput / figures.requests).round().min(100.0) as u32);
+                    let paths = differences.into_iter().map(|it| it.path).collect();
+                    let version = Version { text, paths, changed_at_ms: Date::now(), percent };
+                    self.versions.update(|all| add_version(all, version));
                 }
-                let paths = differences.into_iter().map(|it| it.path).collect();
-                self.versions
-                    .update(|all| add_version(all, Version { text, paths, changed_at_ms: Date::now() }));
             }
             (text, system)
         });
@@ -115,15 +133,26 @@ impl Compare {
         );
     }
 
+    /// Returns the version that the user most likely wants to see next to the current design.
+    fn likely_baseline(self) -> String {
+        let (current, versions) = (self.page.valid_text.get_untracked(), self.versions.get_untracked());
+        // Both designs get the same faults, so a version that differs only in those isn't worth running.
+        let mut redesigned = versions.into_iter().filter(|it| it.paths != ["faults"] && it.text != current);
+        let candidates = [
+            worst_recent_failure(&redesigned.clone().collect::<Vec<_>>()).map(|it| it.text.clone()),
+            self.last_compared.get_value(),
+            self.baseline.get_untracked(),
+            redesigned.next_back().map(|it| it.text),
+        ];
+        candidates.into_iter().flatten().find(|text| *text != current).unwrap_or(current)
+    }
+
     /// Renders the top bar's button.
     pub fn button(self) -> View {
         let toggle = move |_| {
-            if self.baseline.with_untracked(Option::is_none) {
-                // Both designs get the same faults, so a version that differs only in those isn't worth running.
-                let is_redesign = |version: &&Version| version.paths != ["faults"];
-                let last =
-                    self.versions.with_untracked(|all| Some(all.iter().rfind(is_redesign)?.text.clone()));
-                self.baseline.set(last.or_else(|| Some(self.page.valid_text.get_untracked())));
+            if !self.is_open.get_untracked() && !self.is_chosen.get_value() {
+                self.baseline.set(Some(self.likely_baseline()));
+                self.last_compared.set_value(Some(self.page.valid_text.get_untracked()));
             }
             self.is_open.update(|is_open| *is_open = !*is_open);
         };
@@ -178,8 +207,7 @@ impl Compare {
     fn baseline_controls(self) -> View {
         let choices = Memo::new(move |_| {
             let mut choices = vec![(tr!("The current design").to_owned(), self.page.valid_text.get())];
-            choices
-                .extend(self.versions.get().into_iter().rev().map(|it| (version_label(&it.paths), it.text)));
+            choices.extend(self.versions.get().into_iter().rev().map(|it| (version_label(&it), it.text)));
             let baseline = self.baseline.get().filter(|text| choices.iter().all(|it| it.1 != *text));
             choices.extend(baseline.map(|text| (tr!("An earlier design").to_owned(), text)));
             choices
@@ -194,12 +222,13 @@ impl Compare {
             choices.into_iter().enumerate().map(option).collect_view()
         };
         let choose = move |index: String| {
+            self.is_chosen.set_value(true);
             self.baseline
                 .set(choices.with_untracked(|all| Some(all.get(index.parse::<usize>().ok()?)?.1.clone())));
         };
         let swap = move |_| {
             let Some(baseline) = self.baseline.get_untracked() else { return };
-            self.baseline.set(Some(self.page.valid_text.get_untracked()));
+            self.show(Some(self.page.valid_text.get_untracked()));
             self.page.open(&baseline, tr!("Swapped the two designs.").to_owned());
         };
         view! {
@@ -231,10 +260,22 @@ fn add_version(versions: &mut Vec<Version>, version: Version) {
     }
 }
 
-fn version_label(paths: &[String]) -> String {
-    match paths {
+/// Returns the worst of the latest consecutive versions that were failing. Of those that were about equally bad, it's the
+/// first, because a fix can leave a backlog that makes the next version look no better.
+fn worst_recent_failure(versions: &[Version]) -> Option<&Version> {
+    let is_failing = |version: &Version| version.percent.is_some_and(|it| it < FAILING_PERCENT);
+    let streak = versions.rsplit(|it| !is_failing(it)).find(|streak| !streak.is_empty())?;
+    streak.iter().min_by_key(|it| it.percent.map(|percent| percent / 10))
+}
+
+fn version_label(Version { paths, percent, .. }: &Version) -> String {
+    let change = match &paths[..] {
         [path] => tr!("Before changing {path}"),
         _ => tr!("Before changing {path} and {count} more", path = paths[0], count = paths.len() - 1),
+    };
+    match percent {
+        Some(percent) => tr!("{percent}% succeeding · {change}"),
+        None => change,
     }
 }
 
@@ -242,17 +283,28 @@ fn version_label(paths: &[String]) -> String {
 mod tests {
     use super::*;
 
+    fn version(text: &str, path: &str, changed_at_ms: f64) -> Version {
+        Version { text: text.to_owned(), paths: vec![path.to_owned()], changed_at_ms, percent: None }
+    }
+
     #[test]
     fn the_keystrokes_of_one_setting_make_one_version() {
         let mut versions = vec![];
-        for (text, path, changed_at_ms) in
+        for (text, path, at) in
             [("a", "x", 0.0), ("b", "x", 2e3), ("c", "x", 4e3), ("d", "y", 5e3), ("e", "y", 9e3)]
         {
-            add_version(
-                &mut versions,
-                Version { text: text.to_owned(), paths: vec![path.to_owned()], changed_at_ms },
-            );
+            add_version(&mut versions, version(text, path, at));
         }
         assert_eq!(versions.iter().map(|it| &*it.text).collect::<Vec<_>>(), ["a", "d", "e"]);
+    }
+
+    #[test]
+    fn the_baseline_is_the_design_that_melted() {
+        let history =
+            [("old outage", 0), ("fine", 100), ("slow", 60), ("melted", 3), ("half fixed", 1), ("fixed", 99)];
+        let versions =
+            history.map(|(text, percent)| Version { percent: Some(percent), ..version(text, "x", 0.0) });
+        assert_eq!(worst_recent_failure(&versions).unwrap().text, "melted");
+        assert!(worst_recent_failure(&versions[1..2]).is_none());
     }
 }

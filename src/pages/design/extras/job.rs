@@ -39,12 +39,13 @@ impl Job {
         self.progress.with(Option::is_some)
     }
 
-    /// Renders the progress bar and `label` while a job is in progress.
+    /// Renders the progress bar and `label` while a job is in progress. The bar is indeterminate until the worker has
+    /// started.
     pub fn progress_view(self, label: &'static str) -> View {
         view! {
             <label class="design-progress" hidden=move || !self.is_running()>
                 {label}
-                <progress max="1" value=move || self.progress.get().unwrap_or_default()></progress>
+                <progress max="1" value=move || self.progress.get().filter(|it| *it > 0.0).map(|it| it.to_string())></progress>
             </label>
         }
     }

@@ -39,6 +39,7 @@ impl Attempt {
         if page.error.with_untracked(Option::is_some) {
             return request_animation_frame(|| reveal(".problem-result"));
         }
+        request_animation_frame(|| reveal(".problem .design-job"));
         let request = SimulateRequest::Judge { problem: slug.to_owned(), design: design.clone() };
         self.job.start(&request, move |response| {
             let result = match response {
@@ -92,10 +93,32 @@ fn broken_rule(page: Page, problem: Problem) -> Memo<Option<String>> {
     })
 }
 
+/// Replays the problem's traffic and faults after every edit and whenever they end. Otherwise a fix would meet either
+/// the backlog of the design before it, or no trouble at all.
+fn repeat_run(page: Page) {
+    effect(move |previous: Option<()>| {
+        page.valid_text.track();
+        if previous.is_some() {
+            page.run.start(page.valid_text.get_untracked(), page.seed.get_untracked());
+        }
+    });
+    // Starting again would discard the traces that the learner is reading.
+    let has_ended = Memo::new(move |_| {
+        let is_over = page.run.snapshot.read().now.0 >= page.system.read().file().duration.0.0;
+        is_over && page.is_playing.get() && page.tab.get() != "traces"
+    });
+    effect(move |_| {
+        if has_ended.get() {
+            page.restart();
+        }
+    });
+}
+
 /// Renders the top bar's count of machines and its Check button, which stay in view on every tab.
 pub fn tools(page: Page, visit: &Visit) -> Option<View> {
     let (problem, attempt) = (visit.problem.as_ref()?, visit.attempt);
     let (slug, limit) = (problem.slug, problem.start().file().objectives.machines?.0 as usize);
+    repeat_run(page);
     let count = move || page.system.with(|system| system.machine_count());
     let check = move || {
         page.show(TAB);
@@ -281,9 +304,9 @@ fn objectives(page: Page, attempt: Attempt, given: Objectives) -> View {
         let measured = move || {
             let (_, actual, is_met) =
                 attempt.result(page)?.ok()?.objectives.into_iter().find(|it| it.0 == key)?;
-            let (mark, label) = if is_met { ("✓ ", tr!("met")) } else { ("✕ ", tr!("missed")) };
+            let (mark, label) = if is_met { ("✓", tr!("met")) } else { ("✕", tr!("missed")) };
             Some(
-                view! { <b class:missed=!is_met><span role="img" aria-label=label>{mark}</span>{actual}</b> },
+                view! { <b class:missed=!is_met><span role="img" aria-label=label>{mark}</span>" "{actual}</b> },
             )
         };
         Some(view! { <tr><th scope="row">{name}</th><td>{target?}</td><td>{measured}</td></tr> })

@@ -85,7 +85,7 @@ fn figures(sides: &[Summary; 2]) -> View {
         let [before, after] = sides.each_ref().map(figure);
         let cell = |(text, cost): &(String, f64), other: f64| {
             let is_better = other - cost > NOISE * cost.abs();
-            let mark = is_better.then(|| view! { <span role="img" aria-label=tr!("better")>"✓ "</span> });
+            let mark = is_better.then(|| view! { <span role="img" aria-label=tr!("better")>"✓"</span>" " });
             view! { <td class:better=is_better>{mark}{text.clone()}</td> }
         };
         view! { <tr><th scope="row">{name}</th>{cell(&before, after.1)}{cell(&after, before.1)}</tr> }
