@@ -2,6 +2,9 @@ title: A cold cache
 brief: >-
   Two seconds in, a deploy empties the cache. It gets 400 reads a second, and the database can serve 40. The misses
   swamp the database, their fetches time out, and the cache never fills again.
+takeaway: >-
+  A fetch that times out costs the database as much as one that succeeds, but fills nothing. The cache recovers once
+  the database only does fetches that someone is still waiting for.
 lessons: [caching, overload]
 fixed: [db.shards, cache.ttl]
 fewest-machines: 2

@@ -2,6 +2,9 @@ title: A flash sale
 brief: >-
   A sale brings 200 orders a second. Every order updates the same stock count with an optimistic write, so concurrent
   orders conflict and retry.
+takeaway: >-
+  Optimistic writes to one row conflict more the more of them run at once, and retries add to that. Taking turns is
+  faster than competing.
 lessons: [optimistic-concurrency, queueing]
 fewest-machines: 2
 system: |

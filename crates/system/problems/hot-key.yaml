@@ -2,6 +2,9 @@ title: A hot key
 brief: >-
   One celebrity's profile gets most of the 250 requests a second, and it lives on one shard, which can serve 125. A
   few slightly stale reads are fine.
+takeaway: >-
+  Sharding spreads keys, not requests, so one key is never served faster than one shard can. Only copies of that key
+  spread its load, and copies can be stale.
 lessons: [caching, load-balancing]
 fewest-machines: 3
 system: |

@@ -2,6 +2,9 @@ title: Launch day
 brief: >-
   For twelve seconds, sign-ups jump from 60 to 240 a second. The database can write 100 a second, and it can't be
   sharded by tonight. You can't serve everyone, so serve as many as you can, quickly.
+takeaway: >-
+  An overloaded database that accepts everything spends its time on requests whose callers have already given up. Once
+  the excess is turned away early, the work that it does is useful again.
 lessons: [queueing, overload, retries-and-backoff]
 fixed: [db.shards]
 fewest-machines: 2

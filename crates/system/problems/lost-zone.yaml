@@ -2,6 +2,9 @@ title: A lost zone
 brief: >-
   Five seconds in, a whole zone loses power, and the database's primary is in it. Keep taking orders, and lose none
   that you confirmed.
+takeaway: >-
+  Surviving a zone takes three things: callers that stop using its machines, a replica that takes over, and
+  acknowledging a write only once another zone has it.
 lessons: [availability, primary-backup, load-balancing]
 fewest-machines: 4
 system: |

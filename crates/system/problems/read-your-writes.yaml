@@ -2,6 +2,9 @@ title: Reading your own writes
 brief: >-
   People save their profile and then see the old one, because reads go to replicas that lag by 80 ms. The primary can
   serve about 165 of the 200 requests a second by itself.
+takeaway: >-
+  A read is stale when a write is acknowledged before it has reached the copy that serves the read. Either the write
+  waits for that copy, or the read goes to one that has it.
 lessons: [replication-lag, caching]
 fixed: [db.shards]
 fewest-machines: 3

@@ -2,6 +2,9 @@ title: A slow dependency
 brief: >-
   Four seconds in, another team's recommendations get 100 times slower, and take your whole site with them. A page
   without recommendations is still a page, but keep them while the service is healthy.
+takeaway: >-
+  A thread that waits for a slow call can't serve anyone else, so one dependency can use up the whole pool. Bounding
+  that wait keeps the failure in the one feature that needs it.
 lessons: [tail-latency, retries-and-backoff, overload]
 fixed: [web.blocking, web.workers]
 optional: [recs]

@@ -2,6 +2,9 @@ title: Too many writes
 brief: >-
   Devices send 200 reports a second in a five-second burst, which is twice what one database can write. Every report
   must be stored once, within ten seconds.
+takeaway: >-
+  Replicas don't help with writes, because each must apply all of them. A burst has to be spread either over machines
+  or over time.
 lessons: [consistent-hashing, queueing]
 fewest-machines: 3
 system: |

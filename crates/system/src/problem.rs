@@ -57,6 +57,8 @@ pub struct Problem {
     pub title: String,
     /// The situation and the goal.
     pub brief: String,
+    /// The reason that a solution works, to show once the learner has one.
+    pub takeaway: String,
     /// The slugs of the lessons that it needs.
     pub lessons: Vec<String>,
     /// The paths of further settings that a design can't change.

@@ -10,12 +10,12 @@ use super::Page;
 /// outline that ends `editor_html`, from which the app gets the lessons' titles.
 pub fn pages(editor_html: &str) -> Vec<Page> {
     let outline = editor_html.find("<pre id=\"course\"").map_or("", |start| &editor_html[start..]);
-    let problem_page = |Problem { slug, title, brief, lessons, system, .. }| {
+    let problem_page = |Problem { slug, title, brief, lessons, .. }| {
         let link = |slug: &String| {
             Some(format!("<li><a href=\"lesson/{slug}/\">{}</a></li>\n", escape(find_lesson(slug)?.1.title)))
         };
         let lessons: String = lessons.iter().filter_map(link).collect();
-        let html = format!("<pre>{}</pre>\n<ul>\n{lessons}</ul>\n{outline}", escape(&system));
+        let html = format!("<ul>\n{lessons}</ul>\n{outline}");
         page(format!("design/{slug}/"), &title, brief, &html)
     };
     let summary = "A simulated system of services, caches, queues and databases.".to_owned();

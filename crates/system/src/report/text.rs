@@ -4,7 +4,7 @@ use std::fmt::{self, Display, Formatter};
 
 use faultline_model::format;
 
-use super::{Report, Trace};
+use super::{Cause, Report, Trace};
 
 /// Formats a share, with more decimals near 0% and 100% so that neither is claimed by rounding.
 pub fn percent(share: f64) -> String {
@@ -28,8 +28,10 @@ impl Report {
         let requests =
             |count: u64| if count == 1 { "1 request".to_owned() } else { format!("{count} requests") };
         let saturated = self.bottleneck.iter().filter(|it| it.is_saturated).map(|it| it.reason.clone());
-        let failures = self.failures.iter().take(2).map(|it| {
-            format!("{} failed because {} {}", requests(it.count), it.component, it.cause.phrase())
+        let failures = self.failures.iter().take(2).map(|it| match it.cause {
+            // A caller can't tell which of the components behind its target was slow.
+            Cause::Timeout => format!("{} timed out in {} or behind it", requests(it.count), it.component),
+            cause => format!("{} failed because {} {}", requests(it.count), it.component, cause.phrase()),
         });
         let unfinished = self.totals.requests - self.totals.succeeded - self.totals.failed;
         let unfinished = (unfinished > 0).then(|| format!("{} never finished", requests(unfinished)));

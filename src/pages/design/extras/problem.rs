@@ -259,6 +259,7 @@ fn verdict(page: Page, problem: &Problem, judgment: Judgment) -> View {
             <div class="problem-verdict passed">
                 <b>{solved_label(machines)}</b>
                 <p>{tr!("It meets every objective on all five seeds.")}" "{record(problem, machines)}</p>
+                <p lang=language()>{problem.takeaway.clone()}</p>
                 <a class="btn p" href=url>{label}</a>
             </div>
         };
