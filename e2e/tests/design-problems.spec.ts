@@ -46,7 +46,8 @@ test('a comparison travels in a link and an embed, and the draft that it covers 
   const comparison = page.getByRole('region', { name: 'Comparison' });
   await expect(comparison).toContainText('Both designs got the same requests');
   await expect(comparison.getByRole('row', { name: 'web.calls.db.budget none 10%' })).toBeVisible();
-  const success = comparison.getByRole('row', { name: /^Success rate \d+% better \d+%$/ });
+  await expect(comparison).toContainText('Only the new design has recovered');
+  const success = comparison.getByRole('row').filter({ hasText: /^Success rate\d+%better \d+%$/ });
   const figures = (await success.textContent())!;
   await expectAccessible(page, 'comparison');
 
@@ -54,7 +55,7 @@ test('a comparison travels in a link and an embed, and the draft that it covers 
   const link = await page.getByLabel('Link', { exact: true }).inputValue();
   const embed = /src="([^"]+)"/.exec(await page.getByLabel('Embed in a page').inputValue())![1];
   await page.keyboard.press('Escape');
-  await button(page, 'Close the comparison').click();
+  await button(page, 'See the system').click();
 
   await button(page, 'Open').click();
   await chooseFile(page, 'Import traces…', 'cut.json', '{"resourceSpans": [');

@@ -175,7 +175,9 @@ impl Compare {
         };
         let is_settled = move || self.is_unchanged() || self.result.with(Option::is_some);
         let result = move || match self.result.get() {
-            Some(Ok(compared)) => untrack(|| results::view(&compared, self.page.seed.get())),
+            Some(Ok(compared)) => {
+                untrack(|| results::view(&compared, self.page.seed.get(), self.page.system.read().file()))
+            }
             Some(Err(reason)) => alert(reason),
             None if self.is_unchanged() => view! {
                 <div class="versus-empty">
@@ -190,9 +192,7 @@ impl Compare {
                 <div class="versus-head">
                     <h2>{tr!("Comparison")}</h2>
                     {(!self.is_embed).then(|| self.baseline_controls())}
-                    <button type="button" class="btn square quiet" aria-label=tr!("Close the comparison") on:click=close>
-                        {Icon::Close.view()}
-                    </button>
+                    <button type="button" class="btn" on:click=close>{Icon::Play.view()}{tr!("See the system")}</button>
                 </div>
                 <div class="design-job" hidden=is_settled>
                     {self.job.progress_view(tr!("Running both designs…"))}

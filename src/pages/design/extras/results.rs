@@ -1,10 +1,8 @@
 //! The result of a comparison: figures side by side, charts over time, and the settings that differ.
 
-use std::rc::Rc;
-
 use faultline_model::format;
 use faultline_system::report::percent;
-use faultline_system::{Compared, Difference, Summary};
+use faultline_system::{Compared, Difference, Summary, SystemFile};
 use leptos::html::Div;
 
 use crate::plot::{Axes, Axis, Domain, Layout, Margins, Mark, Plot, Series, Style, legend};
@@ -18,6 +16,8 @@ const STYLES: [Style; 2] = [
 const ARRIVALS: Style = Style { mark: Mark::Line, hue: "gray", dashes: "2 3" };
 /// The relative difference below which neither figure is marked as better.
 const NOISE: f64 = 0.05;
+/// The number of windows by which the end of a run is judged.
+const FINAL_WINDOWS: usize = 3;
 const MAX_LISTED_DIFFERENCES: usize = 40;
 
 type Points = Vec<(f64, f64)>;
@@ -26,7 +26,20 @@ fn side_names() -> [&'static str; 2] {
     [tr!("Before"), tr!("After")]
 }
 
-pub fn view(compared: &Rc<Compared>, seed: u64) -> View {
+/// Renders the result, given the seed and the current design's file.
+pub fn view(compared: &Compared, seed: u64, file: &SystemFile) -> View {
+    let fault_ends: Vec<f64> =
+        file.faults.iter().filter_map(|it| Some((it.at.0 + it.r#for?.0).0 as f64 / 1e6)).collect();
+    let mut markers = compared.faults.clone();
+    markers.extend(fault_ends.iter().map(|&at| (at, tr!("ends").to_owned())));
+    markers.sort_by(|a, b| a.0.total_cmp(&b.0));
+    let chart = |title, series| chart(title, series, &compared.sides, &markers);
+    let all_faults_end = fault_ends.len() == file.faults.len();
+    let recovery = fault_ends
+        .into_iter()
+        .reduce(f64::max)
+        .filter(|_| all_faults_end)
+        .and_then(|end| recovery(&compared.sides, end));
     let [before, after] = &compared.sides;
     let headline = tr!(
         "{before} of requests succeed before the change, and {after} after it.",
@@ -44,17 +57,38 @@ pub fn view(compared: &Rc<Compared>, seed: u64) -> View {
     let mut names: Vec<_> = STYLES.into_iter().zip(side_names().map(IntoView::into_view)).collect();
     names.extend(arrivals.is_some().then(|| (ARRIVALS, tr!("Requests sent").into_view())));
     view! {
-        <p class="versus-headline" role="status">{headline}</p>
+        <p class="versus-headline" role="status">{headline}" "{recovery}</p>
         <p class="versus-notes">{conditions(compared, seed).join(" ")}</p>
         <div class="versus-body">
             <div>{figures(&compared.sides)}{differences(&compared.differences)}</div>
             <div>
                 {legend(names)}
-                {chart(tr!("Goodput, requests per second"), arrivals.into_iter().chain(series(goodput)).collect(), compared)}
-                {chart(tr!("Requests in progress"), series(backlog).collect(), compared)}
+                {chart(tr!("Goodput, requests per second"), arrivals.into_iter().chain(series(goodput)).collect())}
+                {chart(tr!("Requests in progress"), series(backlog).collect())}
                 {findings(&compared.sides)}
             </div>
         </div>
+    }
+}
+
+/// Returns a sentence if only one design is still failing at the end, long after the last fault ended at `fault_end`
+/// seconds.
+fn recovery(sides: &[Summary; 2], fault_end: f64) -> Option<&'static str> {
+    let final_share = |side: &Summary| {
+        let start = side.windows.len().checked_sub(FINAL_WINDOWS)?;
+        let (timely, requests) =
+            side.windows[start..].iter().fold((0, 0), |sum, it| (sum.0 + it.timely, sum.1 + it.requests));
+        ((start as u64 * side.window_seconds) as f64 > fault_end && requests > 0)
+            .then(|| timely as f64 / requests as f64)
+    };
+    match sides.each_ref().map(final_share) {
+        [Some(..0.5), Some(0.9..)] => {
+            Some(tr!("Only the new design has recovered from the faults by the end."))
+        }
+        [Some(0.9..), Some(..0.5)] => {
+            Some(tr!("Only the earlier design has recovered from the faults by the end."))
+        }
+        _ => None,
     }
 }
 
@@ -85,7 +119,7 @@ fn figures(sides: &[Summary; 2]) -> View {
         let [before, after] = sides.each_ref().map(figure);
         let cell = |(text, cost): &(String, f64), other: f64| {
             let is_better = other - cost > NOISE * cost.abs();
-            let mark = is_better.then(|| view! { <span role="img" aria-label=tr!("better")>"✓"</span>" " });
+            let mark = is_better.then(|| view! { <small>{tr!("better")}</small>" " });
             view! { <td class:better=is_better>{mark}{text.clone()}</td> }
         };
         view! { <tr><th scope="row">{name}</th>{cell(&before, after.1)}{cell(&after, before.1)}</tr> }
@@ -184,11 +218,16 @@ fn backlog(side: &Summary) -> Points {
     [(0.0, 0.0)].into_iter().chain(side.windows.iter().zip(1..).map(point)).collect()
 }
 
-fn chart(title: &'static str, series: Vec<(Style, Points)>, compared: &Compared) -> View {
-    let ends = compared.sides.iter().map(|side| side.windows.len() as u64 * side.window_seconds);
+fn chart(
+    title: &'static str,
+    series: Vec<(Style, Points)>,
+    sides: &[Summary; 2],
+    markers: &[(f64, String)],
+) -> View {
+    let ends = sides.iter().map(|side| side.windows.len() as u64 * side.window_seconds);
     let end = ends.fold(1, u64::max) as f64;
     let top = series.iter().flat_map(|(_, points)| points).map(|point| point.1).fold(1.0, f64::max);
-    let markers: Vec<_> = compared.faults.iter().filter(|(at, _)| *at <= end).cloned().collect();
+    let markers: Vec<_> = markers.iter().filter(|(at, _)| *at <= end).cloned().collect();
     let container = NodeRef::<Div>::new();
     let width = use_element_size(container).width;
     let plot = move || {
