@@ -13,10 +13,11 @@ const NARROW: f64 = 640.0;
 const PASSAGE: f64 = 44.0;
 /// The height of the name and the values under a drawing.
 const LABEL_HEIGHT: f64 = 70.0;
+/// The height that a label gains when it shows both a fault and a backlog.
+const EXTRA_LINE: f64 = 18.0;
 /// The room above a drawing for its handles.
 const HANDLE_HEIGHT: f64 = 66.0;
-/// The sizes of a drawing and of the gap above it, best first. In a small gap, the handles that a component reveals
-/// reach into the label above.
+/// The sizes of a drawing and of the gap above it, best first.
 const STYLES: [(f64, f64); 7] = [
     (120.0, HANDLE_HEIGHT),
     (104.0, HANDLE_HEIGHT),
@@ -24,7 +25,7 @@ const STYLES: [(f64, f64); 7] = [
     (72.0, HANDLE_HEIGHT),
     (72.0, 30.0),
     (64.0, 24.0),
-    (56.0, 12.0),
+    (56.0, EXTRA_LINE),
 ];
 /// The least width of the name and the values.
 const LABEL_WIDTH: f64 = 104.0;
@@ -43,6 +44,8 @@ pub struct Layout {
     pub height: f64,
     /// Whether requests flow down, with the labels beside the drawings instead of below them.
     pub is_vertical: bool,
+    /// Whether there is room for handles above the drawings.
+    pub fits_handles: bool,
     /// The width and height of a drawing.
     pub size: f64,
     /// The width of a label.
@@ -88,17 +91,14 @@ impl Layout {
         let label_width = names.fold(LABEL_WIDTH, f64::max).min(1.5 * LABEL_WIDTH);
         let arranged = |(size, gap): (f64, f64)| {
             let (before, after) = if is_vertical { (8.0, label_width + 14.0) } else { (gap, LABEL_HEIGHT) };
-            // The first row always has room for its handles.
-            let margin = if is_vertical { 0.0 } else { HANDLE_HEIGHT - gap };
+            let margin = if is_vertical { 0.0 } else { EXTRA_LINE };
             let (mut slots, routes) = route(graph, (size / 2.0 + before, size / 2.0 + after));
-            let breadth = margin + arrange(&mut slots, across - margin);
-            slots.iter_mut().for_each(|slot| slot.offset += margin);
-            (breadth, slots, routes)
+            (margin + arrange(&mut slots, across - margin), slots, routes)
         };
         let fits = |&style: &(f64, f64)| {
             !is_vertical && style.0 * 1.95 * layers <= width && arranged(style).0 <= height
         };
-        let style @ (size, _) = STYLES.into_iter().find(fits).unwrap_or(STYLES[STYLES.len() - 1]);
+        let style @ (size, gap) = STYLES.into_iter().find(fits).unwrap_or(STYLES[STYLES.len() - 1]);
         let (breadth, slots, routes) = arranged(style);
         let least = if is_vertical { size + 38.0 } else { (size + 56.0).max(label_width + 4.0) };
         let pitch = (along / layers).min(300.0).max(least);
@@ -120,7 +120,8 @@ impl Layout {
         let wires = routes.into_iter().map(wire).collect();
         let centers = slots[..graph.components.len()].iter().map(|slot| point(place(slot))).collect();
         let Point { x: width, y: height } = point((length, breadth));
-        Layout { width, height, is_vertical, size, label_width, centers, wires }
+        let fits_handles = !is_vertical && gap >= HANDLE_HEIGHT;
+        Layout { width, height, is_vertical, fits_handles, size, label_width, centers, wires }
     }
 
     /// Returns the bounds of a component's drawing and label.

@@ -159,7 +159,7 @@ pub fn controls(page: Page, component: &Component, state: Memo<ComponentState>) 
         <h3>{tr!("Break it now")}</h3>
         <div class="design-chips">{chips.collect_view()}</div>
         <ul class="design-machines" role="list">
-            <For each=move || names.get() key=|name| name.clone() let(name)>{machine(page, name, state)}</For>
+            <For each=move || names.get() key=String::clone let(name)>{machine(page, name, state)}</For>
         </ul>
         {keep_injections(page)}
     }

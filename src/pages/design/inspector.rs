@@ -44,7 +44,7 @@ pub fn inspector(page: Page) -> View {
     };
     view! {
         {problem}
-        <For each=move || [subject.get()] key=|subject| subject.clone() let(subject)>
+        <For each=move || [subject.get()] key=Option::clone let(subject)>
             <div class="design-inspector">
                 <fieldset disabled=move || page.error.with(Option::is_some)>{untrack(|| content(subject))}</fieldset>
             </div>
@@ -246,7 +246,7 @@ fn system(page: Page) -> View {
             {tr!("Every request is simulated. Tap a component or a call to change it or break it while it runs.")}
         </p>
         {files(page)}
-        <For each=clients key=|name| name.clone() let(name)>{untrack(|| traffic(name))}</For>
+        <For each=clients key=String::clone let(name)>{untrack(|| traffic(name))}</For>
         {faults::schedule(page)}
         <h3>{tr!("Objectives")}</h3>
         {form::form(page, "Objectives", owned(&["objectives"]), &[])}

@@ -47,6 +47,7 @@ fn canvas(placed: Placed, element: NodeRef<Div>, content: View) -> View {
     let length = move |pick: fn(&Layout) -> f64| move || pixels(pick(&placed.read().1));
     view! {
         <div class="design-canvas" node_ref=element class:vertical=move || placed.read().1.is_vertical
+            class:crowded=move || !placed.read().1.fits_handles
             style:width=length(|it| it.width) style:height=length(|it| it.height)>
             <div style=move || placed.with(|(_, it)| format!("--size:{};--label:{}", pixels(it.size), pixels(it.label_width)))>
                 {content}
