@@ -32,8 +32,7 @@ pub fn Homework(url: PageUrl) -> impl IntoView {
         return review::view(url, review);
     }
     let assignment = linked_assignment();
-    let item =
-        query_parameter("solve").and_then(|item| item.parse().ok()).filter(Item::is_puzzle);
+    let item = query_parameter("solve").and_then(|item| item.parse().ok()).filter(Item::is_puzzle);
     let content = match (page.as_str(), assignment, item, storage::current_student()) {
         ("new", assignment, ..) => editor::view(assignment),
         ("grade", assignment, ..) => grading::view(assignment),
