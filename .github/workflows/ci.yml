@@ -36,7 +36,7 @@ jobs:
           cache-directories: .tools
       - run: bash .ci/run --only ${{ matrix.part }}
         env:
-          FAULTLINE_EVERY_LESSON: 1
+          FAULTLINE_THOROUGH: 1
       - if: failure() && matrix.part == 'browser'
         uses: actions/upload-artifact@v4
         with:

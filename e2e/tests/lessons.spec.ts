@@ -37,7 +37,7 @@ const SAMPLE = [
   'message-loss', 'last-writer-wins', 'lamport-clocks', 'failure-detectors', 'queueing', 'overload', 'quorums', 'cap-theorem',
   'paxos', 'raft-elections', 'consistent-hashing', 'chord', 'spanner', 'gfs', 'kafka',
 ];
-for (const slug of process.env.FAULTLINE_EVERY_LESSON ? allLessons() : SAMPLE) {
+for (const slug of process.env.FAULTLINE_THOROUGH ? allLessons() : SAMPLE) {
   test(`${slug} plays to its end without errors`, async ({ page, player }) => {
     // Every run is fast-forwarded, so animating between the clicks would only cost time.
     await page.emulateMedia({ reducedMotion: 'reduce' });

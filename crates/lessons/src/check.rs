@@ -266,6 +266,8 @@ pub struct Checker {
     report: Report,
     tasks: Vec<Task>,
     completed_tasks: usize,
+    /// The percentage of the random plays to make.
+    play_percent: u32,
     /// The runs of each step checked so far, for the transcript.
     rehearsals: Vec<Rehearsal>,
 }
@@ -279,7 +281,14 @@ impl Checker {
             .chain(steps.clone().map(Task::Step))
             .chain(steps.flat_map(|it| [Task::Searches(it), Task::RandomPlay(it)]));
         let tasks = tasks.chain((0..lesson.quiz.len()).map(Task::Quiz)).chain([Task::Text]).collect();
-        Checker { lesson: Arc::new(lesson), report, tasks, completed_tasks: 0, rehearsals: vec![] }
+        Checker {
+            lesson: Arc::new(lesson),
+            report,
+            tasks,
+            completed_tasks: 0,
+            play_percent: 100,
+            rehearsals: vec![],
+        }
     }
 
     /// Skips the tasks' searches and random play, which take most of the time.
@@ -293,6 +302,12 @@ impl Checker {
             }
         }
         self
+    }
+
+    /// Makes only the first `percent` of each step's random plays.
+    #[must_use]
+    pub fn with_play_percent(self, percent: u32) -> Checker {
+        Checker { play_percent: percent, ..self }
     }
 
     /// Runs only the searches, which prove a puzzle's par and the outcome of each repair.
@@ -321,7 +336,7 @@ impl Checker {
 
     /// Performs the next task. Returns `false` if none was left.
     pub fn step(&mut self) -> bool {
-        let Checker { lesson, report, tasks, completed_tasks, rehearsals } = self;
+        let Checker { lesson, report, tasks, completed_tasks, play_percent, rehearsals } = self;
         match tasks.get(*completed_tasks).copied() {
             Some(Task::Run(run)) => execution::check_run(lesson, run, report),
             Some(Task::Step(step)) => {
@@ -336,7 +351,7 @@ impl Checker {
             }
             Some(Task::Quiz(question)) => staging::check_quiz_run(lesson, question, report),
             Some(Task::Searches(step)) => hands::check_step(lesson, step, report),
-            Some(Task::RandomPlay(step)) => hands::check_play(lesson, step, report),
+            Some(Task::RandomPlay(step)) => hands::check_play(lesson, step, *play_percent, report),
             Some(Task::Text) => {
                 language::check_language(lesson, rehearsals, report);
                 answers::check_answers(lesson, report);

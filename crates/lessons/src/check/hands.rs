@@ -110,12 +110,12 @@ pub(super) fn check_step(lesson: &Arc<Lesson>, index: usize, report: &mut Report
 }
 
 /// Plays a step's open task or playground at random.
-pub(super) fn check_play(lesson: &Arc<Lesson>, index: usize, report: &mut Report) {
+pub(super) fn check_play(lesson: &Arc<Lesson>, index: usize, percent: u32, report: &mut Report) {
     if lesson.steps[index].rules().is_some() {
         report.record(
             LessonCheck::AnyPlayWorks,
             &step_subject(lesson, index),
-            check_random_play(lesson, index),
+            check_random_play(lesson, index, percent),
         );
     }
 }
@@ -184,10 +184,10 @@ fn check_consequences(lesson: &Arc<Lesson>, index: usize) -> Result<String, Stri
     }
 }
 
-fn check_random_play(lesson: &Arc<Lesson>, index: usize) -> Result<String, String> {
+fn check_random_play(lesson: &Arc<Lesson>, index: usize, percent: u32) -> Result<String, String> {
     let (plays, inputs) =
         if lesson.steps[index].playground.is_some() { PLAYGROUND_PLAYS } else { TASK_PLAYS };
-    let stills = play_randomly(lesson, index, plays, inputs)?;
+    let stills = play_randomly(lesson, index, (plays * percent).div_ceil(100), inputs)?;
     for still in &stills {
         match (&still.scene.banner, still.violations.first()) {
             (None, _) => return Err(format!("{} has no verdict", still.name)),

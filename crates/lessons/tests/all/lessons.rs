@@ -1,7 +1,7 @@
 //! Runs all checks on every lesson, and verifies specific claims that lessons make.
 
 use faultline_catalog as catalog;
-use faultline_lessons::check::{Checker, LessonCheck, Report, check};
+use faultline_lessons::check::{Checker, LessonCheck, Report};
 use faultline_lessons::content::{self, LessonFile};
 use faultline_lessons::{
     Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
@@ -28,7 +28,7 @@ fn failure(file: &LessonFile) -> Option<String> {
     if !lesson.protocols(LessonPart::All).into_iter().any(crate::is_selected) {
         return None;
     }
-    let report = check(&lesson);
+    let report = crate::check_content(&lesson);
     let vacuous = vacuous_checks(&lesson, &report);
     let passed = report.passed() && vacuous.is_empty();
     (!passed).then(|| format!("{}: checks without findings: {vacuous:?}\n{report}", file.slug()))

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use faultline_lessons::check::{Checker, check};
+use faultline_lessons::check::Checker;
 use faultline_lessons::player::move_keys;
 use faultline_lessons::task::{Referee, Ruling, generate_variants};
 use faultline_lessons::{Lesson, Puzzle, RepairOutcome, content, find_lesson};
@@ -25,7 +25,8 @@ fn objection(slug: &str, change: impl Fn(&mut Puzzle)) -> String {
 fn all_puzzles_pass_all_checks() {
     let mut puzzles = content::puzzles().unwrap();
     puzzles.retain(|puzzle| crate::is_selected(&puzzle.protocol));
-    let failures = content::in_parallel(&puzzles, check).into_iter().filter(|report| !report.passed());
+    let failures =
+        content::in_parallel(&puzzles, crate::check_content).into_iter().filter(|report| !report.passed());
     let failures: Vec<String> = failures.map(|report| format!("{}\n{report}", report.slug)).collect();
     assert!(failures.is_empty(), "\n{}", failures.join("\n"));
 }

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use faultline_catalog as catalog;
-use faultline_lessons::check::check;
 use faultline_lessons::player::{Command, Input, Player, Transport};
 use faultline_lessons::runner::{LessonRunner, prepare_setup};
 use faultline_lessons::{Lesson, LessonProgress, Settings, content, sandbox};
@@ -23,7 +22,7 @@ fn every_protocol_has_one_playground_with_three_dares() {
 fn standalone_playgrounds_pass_all_checks() {
     let failure = |file: &content::LessonFile| {
         let lesson = Some(file.compile().unwrap()).filter(|lesson| crate::is_selected(&lesson.protocol))?;
-        Some(check(&lesson))
+        Some(crate::check_content(&lesson))
             .filter(|report| !report.passed())
             .map(|report| format!("{}\n{report}", file.path))
     };

@@ -129,8 +129,8 @@ fn a_design_cannot_hide_its_failures() {
 
 #[test]
 fn a_wasteful_design_stops_at_the_limit_on_events() {
-    let storm = ["db.queue.limit=0", "web.calls.db.retries=100", "visitors.calls.web.retries=100"];
-    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 100, health-check: 1ms }"; 19].join(", "));
+    let storm = ["db.queue.limit=0", "visitors.calls.web.retries=10"];
+    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 10, health-check: 1ms }"; 19].join(", "));
     let reason = failure("launch-day", &[&storm[..], &[&*pings]].concat());
     assert!(reason.ends_with("it reached 1000000 events."), "{reason}");
 }
