@@ -16,13 +16,19 @@ const SWIPE_FRAMES = 12;
 
 const browser = await chromium.launch({ executablePath: process.env.FAULTLINE_CHROME, args: ['--disable-gpu'] });
 
-/** Opens a page of the site, waits for the app to start, and stops the clock. */
-async function open(path, viewport) {
+/** Creates a browser tab that is served from dist/. */
+async function newPage(viewport) {
   const page = await browser.newPage({ viewport, colorScheme: 'light', serviceWorkers: 'block' });
   await page.route('**/*', (route) => {
     const { pathname } = new URL(route.request().url());
     return route.fulfill({ path: join(root, 'dist', pathname.replace(/\/$/, '/index.html')) });
   });
+  return page;
+}
+
+/** Opens a page of the site, waits for the app to start, and stops the clock. */
+async function open(path, viewport) {
+  const page = await newPage(viewport);
   // A first visit's tips would cover the picture.
   await page.addInitScript(() => localStorage.setItem('faultline.tips', 'timeout split menu'));
   await page.clock.install({ time: 0 });
@@ -140,9 +146,22 @@ async function captureLab() {
   await page.screenshot({ path: join(outputDir, 'lab.png'), animations: 'disabled' });
 }
 
+/** Captures the architecture editor while a slow database overloads its example. The run is in a worker, in real time. */
+async function captureDesign() {
+  const page = await newPage({ width: 1440, height: 900 });
+  await page.goto(`${ORIGIN}design/`);
+  const reach = (time) => page.waitForFunction((time) => parseInt(document.querySelector('.design-clock')?.textContent) >= time, time);
+  await reach(10);
+  await page.getByRole('button', { name: 'db, database', exact: true }).click();
+  await page.getByRole('button', { name: 'Slow 10× db', exact: true }).first().click();
+  await reach(18);
+  await page.screenshot({ path: join(outputDir, 'design.png') });
+}
+
 await mkdir(outputDir, { recursive: true });
 await capturePartition();
 await captureLesson();
 await captureLab();
+await captureDesign();
 await browser.close();
 console.log('  wrote the images in docs/images/');
