@@ -88,7 +88,7 @@ impl System {
         nodes.into_iter().map(pair).collect()
     }
 
-    /// Returns the machines that a zone, a component or an instance stands for.
+    /// Returns the machines of a zone, a component or an instance.
     pub(crate) fn targets(&self, target: &str) -> Result<Vec<NodeId>, FileError> {
         let zone = self.file.zones.iter().position(|zone| zone == target).map(|zone| zone as u16);
         let machines = self.machines.iter().zip(0..).filter(|(machine, _)| {

@@ -16,7 +16,7 @@ const GAP: Purpose = Purpose::new("gap between arrivals");
 const THINK: Purpose = Purpose::new("think time");
 const REQUEST: Purpose = Purpose::new("request");
 
-/// The progress toward an arrival that one request stands for: a million microseconds at a millionth of a request
+/// The progress toward an arrival that one request represents: a million microseconds at a millionth of a request
 /// per second.
 const REQUEST_UNITS: u64 = 1_000_000_000_000;
 /// The longest time that a client takes to notice a new rate or number of users.

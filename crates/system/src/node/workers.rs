@@ -1,6 +1,6 @@
 //! A machine's queue, threads and cores (Kleinrock, *Queueing Systems*, 1975).
 //!
-//! The engine's inbox can't stand in for these, because a worker that blocks on a call is busy for an unknown time.
+//! The engine's inbox can't replace these, because a worker that blocks on a call is busy for an unknown time.
 
 use std::collections::{BTreeMap, VecDeque};
 
