@@ -470,7 +470,10 @@ fn only_the_items_drawn_from_a_pool_count() {
 fn a_design_is_graded_by_running_it_again() {
     let (week, start) =
         (assignment("Week 9", &["design/write-load"]), Problem::find("write-load").unwrap().system);
-    let sharded = start.replace("db: { time", "db: { shards: 4, time");
+    let sharded = start
+        .replace("db: { time", "db: { shards: 4, time")
+        .replace("to: db", "to: db, pool: 20")
+        .replace("timeout: 1s", "timeout: 10s");
     let mut book = Gradebook::default();
     for (student, text) in [
         ("ana", &*sharded),

@@ -1,29 +1,37 @@
 title: Launch day
 brief: >-
-  For twelve seconds, sign-ups jump from 60 to 240 a second. The database can write 100 a second, and it can't be
-  sharded by tonight. You can't serve everyone, so serve as many as you can, quickly.
+  Two seconds in, your launch hits the news. Views of your 20 pages climb from 40 to 160 a second, and so do sign-ups.
+  The database can do 100 reads or writes a second, and it can't be sharded by tonight. You can't serve everyone, so
+  serve as many as you can, quickly, and sign nobody up twice.
 takeaway: >-
-  An overloaded database that accepts everything spends its time on requests whose callers have already given up. Once
-  the excess is turned away early, the work that it does is useful again.
-lessons: [queueing, overload, retries-and-backoff]
+  Reads can be served from a copy, but writes can't, and the sign-ups alone overload the database. If it accepts them
+  all, it spends its time on callers that have already given up. Once the excess is turned away early, its work is
+  useful again.
+lessons: [queueing, caching, overload, retries-and-backoff]
 fixed: [db.shards]
-fewest-machines: 2
+fewest-machines: 3
 system: |
-  duration: 20s
+  duration: 10s
   clients:
     visitors:
-      rate: 60
-      profile: [{ at: 3s, times: 1 }, { at: 4s, times: 4 }, { at: 15s, times: 4 }, { at: 16s, times: 1 }]
+      rate: 40
+      profile: [{ at: 2s, times: 1 }, { at: 3s, times: 4 }]
+      keys: 20
+      calls: [{ to: web, timeout: 500ms, retries: 1 }]
+    signups:
+      rate: 40
+      profile: [{ at: 2s, times: 1 }, { at: 3s, times: 4 }]
       mix: { write: 1 }
-      calls: [{ to: web, timeout: 500ms, retries: 2 }]
+      keys: 100000
+      calls: [{ to: web, timeout: 500ms, retries: 1 }]
   services:
-    web: { instances: 2, time: exponential 2ms, calls: [{ to: db }] }
+    web: { time: exponential 1ms, calls: [{ to: db }] }
   databases:
     db: { time: exponential 10ms }
   objectives:
-    goodput: 65
+    goodput: 185
     p99: 400ms
     queue-delay: 1s
     lost-writes: 0
     duplicate-effects: 0
-    machines: 4
+    machines: 5

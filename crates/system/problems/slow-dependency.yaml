@@ -1,12 +1,14 @@
 title: A slow dependency
 brief: >-
-  Four seconds in, another team's recommendations get 100 times slower, and take your whole site with them. A page
-  without recommendations is still a page, but keep them while the service is healthy.
+  Half of your 150 pages a second ask another team's service for recommendations, which take 10 ms, or 150 ms one time
+  in ten. Four seconds in, it gets 100 times slower, and takes your whole site with it. A page without recommendations
+  is still a page, but keep even the slow ones while the service is healthy.
 takeaway: >-
-  A thread that waits for a slow call can't serve anyone else, so one dependency can use up the whole pool. Bounding
-  that wait keeps the failure in the one feature that needs it.
-lessons: [tail-latency, retries-and-backoff, overload]
-fixed: [web.blocking, web.workers]
+  A thread that waits for a call can't serve anyone else. By Little's law, 75 calls a second that each wait 200 ms hold
+  15 threads, so a timeout that suits the healthy service can still use up the pool. Either stop making calls that keep
+  failing, or have enough threads for the wait.
+lessons: [queueing, tail-latency, retries-and-backoff, overload]
+fixed: [web.blocking, web.workers, recs.instances, recs.workers, recs.queue]
 optional: [recs]
 fewest-machines: 3
 system: |
@@ -19,11 +21,11 @@ system: |
       blocking: true
       time: exponential 2ms
       calls: [{ to: db }, { to: recs, only: [home] }]
-    recs: { cores: 4, time: uniform 5ms 15ms }
+    recs: { cores: 8, time: mixture 90% 10ms else 150ms }
   databases:
     db: { time: exponential 2ms }
   faults: [{ at: 4s, slow: recs, times: 100, for: 6s }]
   objectives:
     success: 99.9%
-    p99: 250ms
-    machines: 4
+    p99: 400ms
+    machines: 5

@@ -1,28 +1,30 @@
 title: Too many writes
 brief: >-
-  Devices send 200 reports a second in a five-second burst, which is twice what one database can write. Every report
-  must be stored once, within ten seconds.
+  Devices send 40 reports a second, and 240 a second during a four-second burst. A database machine can write 50 a
+  second, and it rejects a write when 30 are already waiting. Every report must be stored once, within ten seconds.
 takeaway: >-
-  Replicas don't help with writes, because each must apply all of them. A burst has to be spread either over machines
-  or over time.
-lessons: [consistent-hashing, queueing]
+  Replicas don't help with writes, because each must apply all of them. A burst has to be spread over machines and over
+  time. Two shards fall 560 reports behind and clear them in under six seconds, as long as the backlog has somewhere to
+  wait.
+lessons: [consistent-hashing, queueing, overload]
+fixed: [db.queue]
 fewest-machines: 3
 system: |
-  duration: 16s
+  duration: 12s
   clients:
     devices:
       rate: 40
-      profile: [{ at: 2s, times: 1 }, { at: 2s, times: 5 }, { at: 7s, times: 5 }, { at: 7s, times: 1 }]
+      profile: [{ at: 2s, times: 1 }, { at: 2s, times: 6 }, { at: 6s, times: 6 }, { at: 6s, times: 1 }]
       mix: { write: 1 }
       keys: 100000
       calls: [{ to: ingest, timeout: 1s }]
   services:
     ingest: { time: exponential 1ms, calls: [{ to: db }] }
   databases:
-    db: { time: exponential 10ms }
+    db: { time: exponential 20ms, queue: { limit: 30 } }
   objectives:
     success: 99.9%
-    p99: 250ms
+    p99: 10s
     queue-delay: 10s
     lost-writes: 0
     duplicate-effects: 0

@@ -61,11 +61,37 @@ fn spending_the_spare_machines_on_the_busy_database_is_not_enough() {
     for (slug, changes) in [
         ("hot-key", &["db.shards=5"][..]),
         ("flash-sale", &["web.instances=1", "db.shards=3"]),
-        ("cold-cache", &["db.replicas=1", "cache.calls.db.read-from=any"]),
-        ("read-your-writes", &["db.replicas=3", "web.calls.db.read-from=any"]),
+        ("cold-cache", &["db.replicas=3", "cache.calls.db.read-from=any"]),
+        ("read-your-writes", &["db.replicas=4", "web.calls.db.read-from=any"]),
     ] {
         let reason = failure(slug, changes);
         assert!(reason.starts_with("On seed"), "{slug}: {reason}");
+    }
+}
+
+#[test]
+fn the_obvious_first_move_is_not_enough() {
+    let cache = ["caches.cache={ calls: [{ to: db }] }", "web.calls=[{ to: cache }]"];
+    let queue = ["queues.later={ calls: [{ to: db }] }", "ingest.calls.db.to=later"];
+    let optional = "web.calls.recs.optional=true";
+    for (slug, changes, message) in [
+        ("launch-day", &cache[..], "On seed"),
+        ("launch-day", &["db.queue.limit=10"], "goodput"),
+        ("hot-key", &cache[..], "p99"),
+        ("slow-dependency", &[optional, "web.calls.recs.timeout=40ms"], "a reply from `recs`"),
+        ("slow-dependency", &[optional, "web.calls.recs.timeout=160ms"], "On seed"),
+        ("lost-zone", &["db.failover=600ms"], "success rate"),
+        ("lost-zone", &["db.failover=600ms", "customers.calls.web.health-check=200ms"], "lost writes"),
+        ("flash-sale", &["web.instances=1", "web.calls.db.pool=1"], "p99"),
+        ("read-your-writes", &["db.replication=sync"], "success rate"),
+        ("read-your-writes", &cache[..], "p99"),
+        ("cold-cache", &["db.queue.limit=5"], "success rate"),
+        ("cold-cache", &["cache.coalesce=true", "cache.calls.db.timeout=5s"], "success rate"),
+        ("write-load", &["db.shards=4"], "success rate"),
+        ("write-load", &queue[..], "wait in a queue"),
+    ] {
+        let reason = failure(slug, changes);
+        assert!(reason.contains(message), "{slug}: {changes:?}: {reason}");
     }
 }
 
@@ -109,7 +135,7 @@ fn a_design_cannot_hide_its_failures() {
     let discard =
         "queues.bin={ max-deliveries: 1, workers: 1000, redeliver-after: 1ms, calls: [{ to: db }] }";
     for (slug, changes, message) in [
-        ("launch-day", &[discard, "web.calls.db.to=bin"][..], "the number of lost writes was"),
+        ("write-load", &[discard, "ingest.calls.db.to=bin"][..], "the number of lost writes was"),
         ("read-your-writes", &["db.replicas=3", "web.calls.db.fan-out=2"], "change the work"),
         (
             "slow-dependency",
@@ -129,8 +155,8 @@ fn a_design_cannot_hide_its_failures() {
 
 #[test]
 fn a_wasteful_design_stops_at_the_limit_on_events() {
-    let storm = ["db.queue.limit=0", "visitors.calls.web.retries=10"];
-    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 10, health-check: 1ms }"; 19].join(", "));
+    let storm = ["web.instances=2", "db.queue.limit=0", "visitors.calls.web.retries=10"];
+    let pings = format!("web.calls=[{}]", ["{ to: db, retries: 10, health-check: 1ms }"; 18].join(", "));
     let reason = failure("launch-day", &[&storm[..], &[&*pings]].concat());
     assert!(reason.ends_with("it reached 1000000 events."), "{reason}");
 }
