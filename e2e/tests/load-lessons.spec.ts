@@ -57,16 +57,16 @@ test('the chart shows two series side by side', async ({ page, player }) => {
 
 test('a multi-tier service can be configured, measured and crashed in the sandbox', async ({ page, player }) => {
   await player.openSandbox('service');
-  const boxes = await Promise.all(['users', 'lb', 'web-1', 'cache', 'db-1'].map((name) => player.node(name).boundingBox()));
-  const left = boxes.map((box) => box!.x);
-  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
-
   // Drop the database's replica, and overload the web servers with users who never give up.
   for (const group of ['web', 'db']) await page.locator('summary').filter({ hasText: new RegExp(`^${group}$`) }).click();
   for (const [knob, value] of [['db.replicas', '0'], ['web.time', '150ms'], ['users.calls.lb.timeout', 'null']]) {
     await page.getByRole('textbox', { name: knob, exact: true }).fill(value);
     await page.getByRole('textbox', { name: knob, exact: true }).press('Enter');
   }
+  const boxes = await Promise.all(['users', 'lb', 'web-1', 'cache', 'db'].map((name) => player.node(name).boundingBox()));
+  const left = boxes.map((box) => box!.x);
+  expect(left, 'callers are to the left of their dependencies').toEqual([...left].sort((a, b) => a - b));
+
   await player.act({ script: 'run 10s' });
   await player.inspect('Charts');
   const first = player.inspector.getByRole('figure').first();

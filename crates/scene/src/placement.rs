@@ -107,6 +107,8 @@ pub(crate) fn patterns(
     }
     if tiers != automatic {
         add_tiers(cost + 9.0, automatic, !is_wide);
+    } else if let Some(merged) = merge_branches(needs, automatic) {
+        add_tiers(cost + 6.0, merged, !is_wide);
     }
     let prefers_vertical = tiers.len() == 1 || !is_wide && !is_line;
     add_tiers(cost, tiers, prefers_vertical);
@@ -160,17 +162,36 @@ fn automatic_tiers(needs: &Requirements) -> Vec<Vec<usize>> {
     }
     let mut tiers: Vec<Vec<usize>> = vec![];
     while !groups.is_empty() {
-        let is_linked = |a: usize, b: usize| {
-            let (a, b) = (needs.nodes[a].id, needs.nodes[b].id);
-            needs.links.contains_key(&[a.min(b), a.max(b)])
-        };
         let is_next = |group: &Vec<usize>| match tiers.last() {
             None => needs.nodes[group[0]].is_client,
-            Some(last) => is_linked(last[0], group[0]),
+            Some(last) => is_linked(needs, last[0], group[0]),
         };
         tiers.push(groups.remove(groups.iter().position(is_next).unwrap_or(0)));
     }
     tiers
+}
+
+/// Returns fewer tiers, in which groups that are as many links from the first one share a tier, if there are any such.
+fn merge_branches(needs: &Requirements, mut groups: Vec<Vec<usize>>) -> Option<Vec<Vec<usize>>> {
+    let (count, mut tiers) = (groups.len(), Vec::<Vec<usize>>::new());
+    while !groups.is_empty() {
+        let mut tier = vec![];
+        groups.retain(|group| {
+            let is_next =
+                tiers.last().is_some_and(|last| last.iter().any(|&node| is_linked(needs, node, group[0])));
+            if is_next {
+                tier.extend_from_slice(group);
+            }
+            !is_next
+        });
+        tiers.push(if tier.is_empty() { groups.remove(0) } else { tier });
+    }
+    (tiers.len() < count).then_some(tiers)
+}
+
+fn is_linked(needs: &Requirements, a: usize, b: usize) -> bool {
+    let (a, b) = (needs.nodes[a].id, needs.nodes[b].id);
+    needs.links.contains_key(&[a.min(b), a.max(b)])
 }
 
 /// Returns one of `count` evenly spaced points on the unit circle, such that the top is symmetric.

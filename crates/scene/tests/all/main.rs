@@ -46,6 +46,25 @@ fn typical_scenes_have_no_defects_at_any_size() {
     }
 }
 
+#[test]
+fn branches_share_a_tier_when_there_is_no_room_for_one_each() {
+    let groups = ["client", "balancer", "service", "cache", "queue", "search", "database"];
+    let nodes = (0..)
+        .zip(groups)
+        .map(|(id, group)| node(id, group, group, Body::Database, "", vec![text("queued", "12")]));
+    let mut scene = Scene { nodes: nodes.collect(), ..Scene::default() };
+    let calls = [(0, 1), (1, 2), (2, 3), (2, 4), (2, 5), (3, 6), (4, 6), (5, 6)];
+    for (from, to) in calls {
+        send(&mut scene, from, to, "call", 50);
+    }
+    let mut frame =
+        still((Staging { arrangement: Arrangement::Tiers(vec![]), ..Staging::default() }, scene), desktop());
+    for (from, to) in calls {
+        let [caller, target] = [from, to].map(|id| item(&mut frame, Key::Node(NodeId(id))).bounds);
+        assert!(caller.right() <= target.x, "{from} is not to the left of {to}");
+    }
+}
+
 /// `e2e/tests/present.spec.ts` expects the same sizes in the browser.
 #[test]
 fn a_presentation_is_laid_out_before_it_is_magnified() {
