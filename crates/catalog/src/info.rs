@@ -82,7 +82,7 @@ pub(crate) fn describe<P: ProtocolDisplay>(overrides: &[(String, String)]) -> Pr
     // Errors are ignored, because some of the overrides are the environment's.
     for (name, value) in overrides {
         let _ = current.set(name, value);
-        if name == "system" {
+        if P::Params::sets_defaults(name) {
             base = current.clone();
         }
     }

@@ -117,6 +117,12 @@ pub trait Params: Clone + Debug + Default + PartialEq + Serialize + 'static {
         Self::knobs().to_vec()
     }
 
+    /// Returns `true` if setting this knob gives the others new defaults.
+    fn sets_defaults(name: &str) -> bool {
+        let _ = name;
+        false
+    }
+
     /// Returns a knob's value in the format that [`Params::set`] accepts, or `None` for an unknown name.
     fn get(&self, name: &str) -> Option<String>;
 

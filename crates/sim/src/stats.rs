@@ -8,7 +8,7 @@ use faultline_model::Time;
 /// values, or `None` if the slice is empty.
 ///
 /// This is the nearest-rank method (Hyndman and Fan 1996, definition 1), which never interpolates.
-pub fn percentile(sorted: &[u64], per_mille: u32) -> Option<u64> {
+pub fn percentile<T: Copy>(sorted: &[T], per_mille: u32) -> Option<T> {
     let count = sorted.len() as u64;
     let rank = (count * u64::from(per_mille.min(1_000))).div_ceil(1_000).max(1);
     sorted.get(rank as usize - 1).copied()
@@ -103,7 +103,7 @@ mod tests {
         let values = [15, 20, 35, 40, 50];
         let actual = [50, 300, 400, 500, 1_000].map(|per_mille| percentile(&values, per_mille));
         assert_eq!(actual, [15, 20, 20, 35, 50].map(Some));
-        assert_eq!(percentile(&[], 500), None);
+        assert_eq!(percentile::<u64>(&[], 500), None);
         assert_eq!(percentile(&[7], 0), Some(7));
         assert_eq!(percentile(&[7, 9], 2_000), Some(9));
     }

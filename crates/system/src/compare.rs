@@ -152,7 +152,7 @@ fn with_conditions(system: &System, other: &SystemFile) -> Option<System> {
         faults: vec![],
         ..system.file.clone()
     };
-    for (name, clients) in &mut file.clients {
+    for (name, clients) in file.clients.iter_mut() {
         if let Some(traffic) = other.clients.get(name) {
             *clients =
                 Clients { calls: clients.calls.clone(), zones: clients.zones.clone(), ..traffic.clone() };

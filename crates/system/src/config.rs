@@ -1,7 +1,6 @@
 //! The protocol's knobs: a whole system, and each of its settings by path.
 
 use std::cell::RefCell;
-use std::collections::BTreeSet;
 use std::rc::Rc;
 
 use faultline_model::prelude::*;
@@ -104,6 +103,10 @@ impl Params for Config {
         knobs
     }
 
+    fn sets_defaults(name: &str) -> bool {
+        name == "system"
+    }
+
     fn get(&self, name: &str) -> Option<String> {
         match name {
             "system" => Some(self.system.file.to_flow()),
@@ -154,13 +157,9 @@ impl Params for Config {
 /// Returns a static copy of a knob's name. Each distinct name is leaked once.
 fn intern(name: String) -> &'static str {
     thread_local! {
-        static NAMES: RefCell<BTreeSet<&'static str>> = const { RefCell::new(BTreeSet::new()) };
+        static NAMES: RefCell<SortedMap<String, &'static str>> = const { RefCell::new(SortedMap::new()) };
     }
-    NAMES.with_borrow_mut(|names| {
-        let name = names.get(name.as_str()).copied().unwrap_or_else(|| name.leak());
-        names.insert(name);
-        name
-    })
+    NAMES.with_borrow_mut(|names| *names.entry(name.clone()).or_insert_with(|| name.leak()))
 }
 
 const PERIOD: KnobKind = KnobKind::duration(Duration::millis(1), Duration::secs(3_600));

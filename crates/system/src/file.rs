@@ -2,11 +2,10 @@
 
 mod components;
 mod error;
+mod fields;
 mod values;
 
-use std::collections::BTreeMap;
-
-use faultline_model::{Duration, Latency, Probability};
+use faultline_model::{Duration, Latency, Probability, SortedMap};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -20,7 +19,7 @@ use crate::flow;
 /// Declares a mapping of the file. Either every field has a default after `=`, or all are required.
 macro_rules! mapping {
     ($(#[$meta:meta])* pub struct $name:ident { $($(#[$doc:meta])* $field:ident: $type:ty = $default:expr,)+ }) => {
-        #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+        #[derive(Clone, Debug, PartialEq, Serialize, JsonSchema)]
         $(#[$meta])*
         #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
         pub struct $name { $($(#[$doc])* pub $field: $type,)+ }
@@ -28,6 +27,24 @@ macro_rules! mapping {
         impl Default for $name {
             fn default() -> $name {
                 $name { $($field: $default,)+ }
+            }
+        }
+
+        impl $crate::file::fields::Fields for $name {
+            const NAMES: &[&str] = &[$(stringify!($field)),+];
+
+            fn read<'de, A: serde::de::MapAccess<'de>>(&mut self, name: &str, map: &mut A) -> Result<(), A::Error> {
+                match name {
+                    $(stringify!($field) => self.$field = map.next_value()?,)+
+                    _ => unreachable!("the name is one of `NAMES`"),
+                }
+                Ok(())
+            }
+        }
+
+        impl<'de> Deserialize<'de> for $name {
+            fn deserialize<D: serde::Deserializer<'de>>(input: D) -> Result<$name, D::Error> {
+                $crate::file::fields::deserialize(input)
             }
         }
     };
@@ -52,17 +69,17 @@ mapping! {
         /// The latencies between machines.
         network: Network = Network::default(),
         /// The sources of traffic, by name.
-        clients: BTreeMap<String, Clients> = BTreeMap::new(),
+        clients: SortedMap<String, Clients> = SortedMap::new(),
         /// The load balancers, by name.
-        balancers: BTreeMap<String, Balancer> = BTreeMap::new(),
+        balancers: SortedMap<String, Balancer> = SortedMap::new(),
         /// The services, by name.
-        services: BTreeMap<String, Service> = BTreeMap::new(),
+        services: SortedMap<String, Service> = SortedMap::new(),
         /// The caches, by name.
-        caches: BTreeMap<String, Cache> = BTreeMap::new(),
+        caches: SortedMap<String, Cache> = SortedMap::new(),
         /// The message queues, by name.
-        queues: BTreeMap<String, Queue> = BTreeMap::new(),
+        queues: SortedMap<String, Queue> = SortedMap::new(),
         /// The databases, by name.
-        databases: BTreeMap<String, Database> = BTreeMap::new(),
+        databases: SortedMap<String, Database> = SortedMap::new(),
         /// The schedule of faults.
         faults: Vec<Fault> = vec![],
         /// The conditions that a run must meet.
@@ -167,7 +184,7 @@ impl SystemFile {
     /// Like [`SystemFile::parse`], but for a file in flow style. Errors have no line.
     pub(crate) fn from_flow(text: &str) -> Result<SystemFile, FileError> {
         let document = flow::parse(text).map_err(FileError::new)?;
-        serde_json::from_value(document).map_err(|error| FileError::new(error.to_string()))
+        SystemFile::deserialize(&document).map_err(|error| FileError::new(error.to_string()))
     }
 
     /// Returns a copy with the setting at `path` replaced by `value`, which is YAML in flow style.
@@ -189,7 +206,7 @@ impl SystemFile {
         }
         let slot = lookup(&mut document, path).ok_or_else(|| invalid(&"there is no such setting"))?;
         *slot = flow::parse(value).map_err(|error| invalid(&error))?;
-        serde_json::from_value(document).map_err(|error| invalid(&error))
+        SystemFile::deserialize(&document).map_err(|error| invalid(&error))
     }
 
     /// Returns the setting at `path` in the form that [`SystemFile::with`] accepts.

@@ -26,7 +26,8 @@ pub fn print(value: &Value) -> String {
         Value::String(text) => string(text),
         Value::Bool(flag) => (if *flag { "on" } else { "off" }).to_owned(),
         Value::Number(number) if number.is_f64() => decimal(number.as_f64().unwrap_or_default()),
-        other => other.to_string(),
+        Value::Number(number) => number.as_i64().unwrap_or(i64::MAX).to_string(),
+        Value::Null => "null".to_owned(),
     }
 }
 
@@ -41,7 +42,7 @@ fn string(text: &str) -> String {
         && text.chars().all(|c| c.is_alphanumeric() || " .%$-_=".contains(c))
         && !text.ends_with(' ')
         && plain(text).is_string();
-    if is_plain { text.to_owned() } else { Value::from(text).to_string() }
+    if is_plain { text.to_owned() } else { serde_json::to_string(text).expect("a string is valid JSON") }
 }
 
 fn plain(text: &str) -> Value {

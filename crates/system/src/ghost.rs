@@ -8,10 +8,9 @@ mod histogram;
 mod traces;
 mod usage;
 
-use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 
-use faultline_model::{Duration, NodeId, Time};
+use faultline_model::{Duration, NodeId, SortedMap, Time};
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::audit::{Audit, Effect, REMEMBERED_WRITES};
@@ -100,7 +99,7 @@ pub struct Ghost {
     /// The latencies of those that succeeded.
     pub(crate) latency: Histogram,
     #[serde(skip)]
-    pub(crate) failures: BTreeMap<Failure, u64>,
+    pub(crate) failures: SortedMap<Failure, u64>,
     pub(crate) longest_queue_delay: Duration,
     /// All requests, by the window in which they started or ended.
     pub(crate) windows: Vec<Tally>,

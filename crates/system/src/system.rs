@@ -4,11 +4,10 @@ mod check;
 mod graph;
 
 use std::cell::OnceCell;
-use std::collections::BTreeSet;
 use std::ops::Range;
 use std::rc::Rc;
 
-use faultline_model::{Cast, Latency, Member, NodeId, Zipf};
+use faultline_model::{Cast, Latency, Member, NodeId, SortedSet, Zipf, sort, sort_by_key};
 
 use self::graph::{declared_components, depths, link};
 use crate::file::{self, Balancing, FileError, Server, SystemFile};
@@ -241,13 +240,13 @@ impl System {
         link(&mut components)?;
         let depths = depths(&components)?;
         let mut ranked: Vec<_> = depths.into_iter().zip(components).collect();
-        ranked.sort_by_key(|(depth, component)| (!matches!(component.kind, Kind::Clients(_)), *depth));
+        sort_by_key(&mut ranked, |(depth, component)| (!matches!(component.kind, Kind::Clients(_)), *depth));
         let mut components: Vec<_> = ranked.into_iter().map(|(_, component)| component).collect();
         link(&mut components)?;
 
         let mut types: Vec<String> = file.clients.values().flat_map(|it| it.mix.keys().cloned()).collect();
         types.extend(file.clients.values().any(|it| it.mix.is_empty()).then(|| "read".to_owned()));
-        types.sort();
+        sort(&mut types);
         types.dedup();
         let zone_latencies = zone_latencies(&file)?;
         let mut system = System { file, components, machines: vec![], types, zone_latencies };
@@ -260,7 +259,7 @@ impl System {
 
     fn place_machines(&mut self) -> Result<(), FileError> {
         let mut zipf_keys = 0;
-        let mut taken: BTreeSet<String> = self.file.zones.iter().cloned().collect();
+        let mut taken: SortedSet<String> = self.file.zones.iter().cloned().collect();
         for (component, index) in self.components.iter_mut().zip(0..) {
             let (path, (count, zones, _)) = (component.path(), component.kind.shape());
             let is_client = matches!(component.kind, Kind::Clients(_));

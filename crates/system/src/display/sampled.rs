@@ -1,7 +1,7 @@
 //! The views that someone on call has, which need no call log: the recent error rate and a sampled trace.
 
 use faultline_model::prelude::*;
-use faultline_model::{Bar, Lane, Lanes};
+use faultline_model::{Bar, Lane, Lanes, sort_by_key};
 
 use crate::Node;
 use crate::ghost::{Span, SpanKind, Tally, Trace};
@@ -32,7 +32,7 @@ pub(super) fn trace(state: &GlobalState<'_, Node>) -> Option<Lanes> {
     let is_bad = |it: &&Trace| it.failure.is_some() || limit.is_some_and(|limit| it.elapsed > limit.0);
     let trace = state.ghost.traces.finished().filter(is_bad).min_by_key(|it| !it.spans.len())?;
     let mut spans: Vec<&Span> = trace.spans.iter().collect();
-    spans.sort_by_key(|span| (span.start, span.depth));
+    sort_by_key(&mut spans, |span| (span.start, span.depth));
     let lanes = spans.into_iter().filter_map(|span| lane(span, state)).take(MAX_ROWS).collect();
     let key = [Style::Answered, Style::TimedOut, Style::Error, Style::Queued].map(Style::card).into();
     Some(Lanes { start: trace.context.started.0, lanes, key, ..Lanes::default() })

@@ -1,8 +1,6 @@
 //! The settings of each kind of component, and of the calls between them.
 
-use std::collections::BTreeMap;
-
-use faultline_model::{Duration, Latency, Probability};
+use faultline_model::{Duration, Latency, Probability, SortedMap};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -127,7 +125,7 @@ mapping! {
         /// A user's pause between requests.
         think: Text<Latency> = Text(Latency::Exponential(Duration::secs(1))),
         /// The relative frequency of each request type. By default, all requests have the type `read`.
-        mix: BTreeMap<String, Int<0, 1_000_000>> = BTreeMap::new(),
+        mix: SortedMap<String, Int<0, 1_000_000>> = SortedMap::new(),
         /// The types that write their key. A type named `write` always does.
         writes: Vec<String> = vec![],
         /// The number of distinct keys.
@@ -171,7 +169,7 @@ mapping! {
 #[derive(Clone, Debug)]
 pub(crate) struct Server {
     pub time: Latency,
-    pub times: BTreeMap<String, Text<Latency>>,
+    pub times: SortedMap<String, Text<Latency>>,
     pub cores: u32,
     pub workers: u32,
     pub io_wait: Duration,
@@ -193,7 +191,7 @@ macro_rules! server {
                 /// The time that a request occupies a core.
                 time: Text<Latency> = Text($time),
                 /// Exceptions to `time`, by request type.
-                times: BTreeMap<String, Text<Latency>> = BTreeMap::new(),
+                times: SortedMap<String, Text<Latency>> = SortedMap::new(),
                 /// The number of cores on each machine.
                 cores: Int<1, 1_000> = Int(1),
                 /// The number of threads on each machine, each with one request. Defaults to `cores`.
@@ -248,7 +246,7 @@ mapping! {
         /// Whether to drop a request whose caller has timed out, instead of serving it.
         drop_late: bool = false,
         /// The length at which each of these request types is rejected, to leave room for the others.
-        shed: BTreeMap<String, Int<0, 1_000_000>> = BTreeMap::new(),
+        shed: SortedMap<String, Int<0, 1_000_000>> = SortedMap::new(),
         /// The length beyond which the machine runs out of memory and has an outage.
         memory: Option<Limit> = None,
     }

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::ops::Range;
 
-use faultline_model::{NodeId, Time};
+use faultline_model::{NodeId, SortedMap, Time};
 use rpds::{RedBlackTreeMap, RedBlackTreeSet};
 use serde::Serialize;
 
@@ -41,7 +41,7 @@ pub struct Audit {
     pub duplicate_effects: u64,
     /// The newest version that a client has seen acknowledged, by database and key.
     #[serde(skip)]
-    newest: BTreeMap<u16, RedBlackTreeMap<u32, u64>>,
+    newest: SortedMap<u16, RedBlackTreeMap<u32, u64>>,
     /// The entries of `newest` for each pending read's key when it began, by request and database.
     #[serde(skip)]
     floors: BTreeMap<(u64, u16), u64>,
@@ -49,7 +49,7 @@ pub struct Audit {
     #[serde(skip)]
     effects: RedBlackTreeMap<Effect, u64>,
     #[serde(skip)]
-    shards: BTreeMap<NodeId, Shard>,
+    shards: SortedMap<NodeId, Shard>,
 }
 
 impl Audit {

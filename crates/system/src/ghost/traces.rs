@@ -1,8 +1,6 @@
 //! The traces of sampled requests. Only the latest failures and the slowest successes are kept.
 
-use std::collections::{BTreeMap, BTreeSet};
-
-use faultline_model::{Duration, NodeId, Time};
+use faultline_model::{Duration, NodeId, SortedMap, SortedSet, Time};
 
 use crate::message::{Context, Failure};
 
@@ -38,13 +36,13 @@ pub struct Trace {
 
 #[derive(Clone, Debug, Default, Hash)]
 pub struct Traces {
-    by_request: BTreeMap<u64, Trace>,
+    by_request: SortedMap<u64, Trace>,
     /// The requests in progress, by start time.
-    open: BTreeSet<(u64, u64)>,
+    open: SortedSet<(u64, u64)>,
     /// The failed requests, by start time.
-    failed: BTreeSet<(u64, u64)>,
+    failed: SortedSet<(u64, u64)>,
     /// The successful requests, by latency.
-    succeeded: BTreeSet<(u64, u64)>,
+    succeeded: SortedSet<(u64, u64)>,
 }
 
 impl Traces {
@@ -83,7 +81,7 @@ impl Traces {
     }
 }
 
-fn evict(ranking: &mut BTreeSet<(u64, u64)>, limit: usize, traces: &mut BTreeMap<u64, Trace>) {
+fn evict(ranking: &mut SortedSet<(u64, u64)>, limit: usize, traces: &mut SortedMap<u64, Trace>) {
     if ranking.len() > limit {
         ranking.pop_first().map(|(_, request)| traces.remove(&request));
     }

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use faultline_model::{Duration, GlobalState, NodeId, Time};
+use faultline_model::{Duration, GlobalState, NodeId, SortedMap, Time};
 use faultline_sim::AnyWorld;
 use serde::{Deserialize, Serialize};
 
@@ -123,7 +123,7 @@ pub(super) struct Totals {
     tally: Tally,
     queued: u32,
     latency: Histogram,
-    failures: BTreeMap<Failure, u64>,
+    failures: SortedMap<Failure, u64>,
     /// By node.
     usage: Vec<Usage>,
     attempts: Vec<Vec<[u64; 3]>>,

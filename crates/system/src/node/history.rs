@@ -194,7 +194,7 @@ impl History {
 
     /// Returns a percentile of the response times by the nearest-rank method, or `None` if there are none.
     pub fn percentile(&self, percent: usize) -> Option<Duration> {
-        Some(self.response_times[(self.response_times.len() * percent).div_ceil(100).checked_sub(1)?])
+        faultline_sim::stats::percentile(&self.response_times, percent as u32 * 10)
     }
 
     pub fn mean_response_time(&self) -> Option<Duration> {

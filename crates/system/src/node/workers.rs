@@ -1,6 +1,7 @@
 //! A machine's queue, threads and cores (Kleinrock, *Queueing Systems*, 1975).
 //!
-//! The engine's inbox can't replace these, because a worker that blocks on a call is busy for an unknown time.
+//! The engine's inbox serves one input at a time for a known duration, but a worker that blocks on a call is busy for an
+//! unknown time.
 
 use std::collections::{BTreeMap, VecDeque};
 

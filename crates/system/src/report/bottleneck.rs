@@ -72,7 +72,7 @@ pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -
             candidates.extend(share.filter(|&share| share > 0.0).map(candidate));
         }
     }
-    candidates.sort_by(|a, b| b.utilization.total_cmp(&a.utilization));
+    faultline_model::sort_by(&mut candidates, |a, b| b.utilization.total_cmp(&a.utilization));
     let mut found = *candidates.first()?;
     while found.resource != Resource::Cores {
         let downstream = downstream(system, found.component);

@@ -1,10 +1,9 @@
 //! The graph of components and calls.
 
-use std::collections::BTreeMap;
 use std::hash::{Hash, Hasher};
 use std::rc::Rc;
 
-use faultline_model::StableHasher;
+use faultline_model::{SortedMap, StableHasher, sort_by_key};
 
 use super::{Call, Component, Kind, find};
 use crate::file::{Balancing, FileError, SystemFile};
@@ -20,7 +19,7 @@ fn hash(value: impl Hash) -> u64 {
 /// Returns the components in order of their names, without calls or machines.
 pub(super) fn declared_components(file: &SystemFile) -> Result<Vec<Component>, FileError> {
     fn section<T: Clone>(
-        map: &BTreeMap<String, T>,
+        map: &SortedMap<String, T>,
         kind: fn(T) -> Kind,
     ) -> impl Iterator<Item = (&String, Kind)> {
         map.iter().map(move |(name, settings)| (name, kind(settings.clone())))
@@ -31,7 +30,7 @@ pub(super) fn declared_components(file: &SystemFile) -> Result<Vec<Component>, F
         .chain(section(&file.caches, Kind::Cache))
         .chain(section(&file.queues, Kind::Queue))
         .chain(section(&file.databases, Kind::Database));
-    let mut components = BTreeMap::new();
+    let mut components = SortedMap::new();
     for (name, kind) in declared {
         let (server, salt) = (kind.server(), hash(name));
         let component = Component {
@@ -124,7 +123,7 @@ pub(super) fn depths(components: &[Component]) -> Result<Vec<usize>, FileError> 
     let mut depths = vec![0; components.len()];
     // Starting at the clients reports the call that points back toward them.
     let mut roots: Vec<usize> = (0..components.len()).collect();
-    roots.sort_by_key(|&root| !matches!(components[root].kind, Kind::Clients(_)));
+    sort_by_key(&mut roots, |&root| !matches!(components[root].kind, Kind::Clients(_)));
     roots.into_iter().try_for_each(|root| visit(components, &mut vec![root], &mut depths))?;
     Ok(depths)
 }
