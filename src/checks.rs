@@ -27,7 +27,6 @@ use crate::widgets::LazyPane;
 pub use budget::{BUDGETS, Budgets};
 pub use cards::Summary;
 pub use evidence::{Evidence, Highlights, Violation, use_evidence};
-pub use search_form::format_thousands;
 pub use search_panel::provide;
 
 chunk! { panels: pub fn load_checks() -> LazyPane { Rc::new(|| view! { <Checks/> }) } }

@@ -1,5 +1,7 @@
 //! The counterexample search form and its progress display.
 
+use faultline_model::format;
+
 use super::budget::{BUDGETS, Budget, MAX_MEMORY_MIB};
 use super::search_panel::{SearchPanel, SearchStatus};
 use crate::session::use_session;
@@ -132,40 +134,9 @@ pub fn format_stats(stats: &SearchStats) -> String {
     let rate = stats.rate() as u32;
     tr!(
         "{states} states, depth {depth}, {rate} states per second, {memory} MiB",
-        states = format_thousands(*states),
+        states = format::thousands(*states),
         depth = depth,
-        rate = format_thousands(rate),
+        rate = format::thousands(rate),
         memory = memory
     )
-}
-
-/// Formats a number with thousands separators, as in "12,345".
-pub fn format_thousands(number: u32) -> String {
-    let digits = number.to_string();
-    let mut text = String::new();
-    for (index, digit) in digits.chars().enumerate() {
-        if index > 0 && (digits.len() - index).is_multiple_of(3) {
-            text.push(',');
-        }
-        text.push(digit);
-    }
-    text
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn separates_thousands() {
-        assert_eq!(format_thousands(7), "7");
-        assert_eq!(format_thousands(171_446), "171,446");
-        assert_eq!(format_thousands(1_000_000), "1,000,000");
-    }
-
-    #[test]
-    fn formats_search_stats() {
-        let stats = SearchStats { states: 30_000, depth: 9, millis: 600.0, memory: 42, forecast: None };
-        assert_eq!(format_stats(&stats), "30,000 states, depth 9, 50,000 states per second, 42 MiB");
-    }
 }

@@ -10,10 +10,10 @@ use std::sync::Arc;
 use faultline_chunk::chunk;
 use faultline_lessons::ExperimentSummary;
 use faultline_lessons::runner::{LessonRunner, Phase, Screen};
+use faultline_model::format;
 
 use self::figure::{Figure, Measurements};
 use super::player::LessonPlayer;
-use crate::checks::format_thousands;
 use crate::session::Session;
 use crate::ui::*;
 use crate::widgets::{LazyPane, lazy};
@@ -132,7 +132,7 @@ impl Experiment {
         let run_label = if trials == 1 {
             tr!("Run it").to_owned()
         } else {
-            tr!("Run {count} trials per curve", count = format_thousands(trials))
+            tr!("Run {count} trials per curve", count = format::thousands(trials))
         };
         let label = move || if self.running.get() { tr!("Cancel").to_owned() } else { run_label.clone() };
         view! {
@@ -193,7 +193,7 @@ fn is_open(event: &leptos::ev::Event) -> bool {
 }
 
 fn progress_label(done: u64, count: u64) -> String {
-    let number = |number: u64| format_thousands(u32::try_from(number).unwrap_or(u32::MAX));
+    let number = |number: u64| format::thousands(u32::try_from(number).unwrap_or(u32::MAX));
     if count == 0 {
         format!("{} ", tr!("Starting…"))
     } else {
@@ -210,7 +210,7 @@ fn summary(progress: &ExperimentProgress) -> String {
     if progress.report.trials == 1 {
         return tr!("Nothing in it is left to chance: {result}", result = agree);
     }
-    let count = format_thousands(u32::try_from(progress.count).unwrap_or(u32::MAX));
+    let count = format::thousands(u32::try_from(progress.count).unwrap_or(u32::MAX));
     tr!(
         "{count} trials with seed {seed} in {seconds} s: {result}",
         seed = progress.report.seed,

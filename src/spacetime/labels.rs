@@ -231,7 +231,6 @@ fn loss_reason(loss: Loss) -> &'static str {
         Loss::Random => tr!("lost"),
         Loss::Cut => tr!("cut"),
         Loss::Down => tr!("down"),
-        Loss::Full => tr!("inbox full"),
     }
 }
 

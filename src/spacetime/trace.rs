@@ -379,7 +379,7 @@ impl Trace {
     /// Estimates how far a lost message traveled, from 0 to 255.
     fn loss_position(&self, loss: Loss, elapsed: u64) -> u8 {
         match loss {
-            Loss::Down | Loss::Full => 255,
+            Loss::Down => 255,
             // Random losses are drawn at the midpoint.
             Loss::Random => 128,
             // These can happen at any point, so estimate the position from the mean latency.

@@ -1,8 +1,7 @@
 //! The handler context, through which a node performs all side effects.
 
 use crate::{
-    Annotation, Cast, Clock, Correction, Duration, Kind, NodeId, OpId, Protocol, Purpose, QueueStats, Rng,
-    RuleId, Time,
+    Annotation, Cast, Clock, Correction, Duration, Kind, NodeId, OpId, Protocol, Purpose, Rng, RuleId, Time,
 };
 
 /// An output of a handler. Effects are applied in the order they were emitted.
@@ -81,8 +80,6 @@ pub struct NodeEnv<'a> {
     pub incarnation: u32,
     /// The number of random values this node has drawn so far.
     pub draw_count: &'a mut u64,
-    /// The state of the node's inbox.
-    pub queue: QueueStats,
     /// The node's processing time as a percentage of normal.
     pub slowdown_percent: u32,
 }
@@ -258,9 +255,9 @@ impl<'a, P: Protocol> Cx<'a, P> {
         self.outbox.correction = Some((delta, method));
     }
 
-    /// Occupies one of the node's workers for `duration`.
+    /// Keeps the node busy for `duration`, after any work that it already has.
     ///
-    /// While all workers are busy, new inputs wait in the node's inbox. Effects that the handler emits
+    /// While the node is busy, new inputs wait in its inbox, in order. Effects that the handler emits
     /// after this call are held until the work finishes, and are lost if the node crashes first.
     pub fn work(&mut self, duration: Duration) {
         if duration > Duration::ZERO {
@@ -272,16 +269,6 @@ impl<'a, P: Protocol> Cx<'a, P> {
     /// protocol that schedules its own workers needs this.
     pub fn slowdown_percent(&self) -> u32 {
         self.env.slowdown_percent
-    }
-
-    /// Returns the number of inputs waiting in this node's inbox.
-    pub fn queue_len(&self) -> usize {
-        self.env.queue.len
-    }
-
-    /// Returns the time that the current input spent in the inbox.
-    pub fn queue_delay(&self) -> Duration {
-        self.env.queue.delay
     }
 
     /// Returns a random number generator keyed by this node, `purpose` and `key` (a request id, for

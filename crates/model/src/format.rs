@@ -112,6 +112,19 @@ pub fn time_until(due: Time, now: Time) -> String {
     }
 }
 
+/// Formats a count with a comma between each group of three digits.
+///
+/// ```
+/// assert_eq!([7, 1_000_046].map(faultline_model::format::thousands), ["7", "1,000,046"]);
+/// ```
+pub fn thousands(count: u32) -> String {
+    if count < 1_000 {
+        count.to_string()
+    } else {
+        format!("{},{:03}", thousands(count / 1_000), count % 1_000)
+    }
+}
+
 /// Formats a clock reading as a time of day, such as "12:00:15" or "12:00:15.5". Every run starts at noon.
 pub fn time_of_day(micros: i64) -> String {
     let (seconds, subsec_micros) = (micros.div_euclid(1_000_000) + 12 * 3_600, micros.rem_euclid(1_000_000));

@@ -2,8 +2,6 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::InboxConfig;
-
 /// A node's index in the [`Cast`], which maps it to a name such as "S2".
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct NodeId(pub u16);
@@ -51,8 +49,6 @@ pub struct Member {
     pub role: &'static str,
     /// Whether the node is a server or a client.
     pub kind: Kind,
-    /// The node's worker pool and queue settings.
-    pub inbox: InboxConfig,
     /// Whether the node has permanently left the system. It keeps its id and name.
     pub has_left: bool,
 }
@@ -60,14 +56,7 @@ pub struct Member {
 impl Member {
     /// Creates a server.
     pub fn new(name: impl Into<String>, role: &'static str) -> Member {
-        Member {
-            name: name.into(),
-            original_name: None,
-            role,
-            kind: Kind::Server,
-            inbox: InboxConfig::DEFAULT,
-            has_left: false,
-        }
+        Member { name: name.into(), original_name: None, role, kind: Kind::Server, has_left: false }
     }
 
     /// Creates a client.
@@ -188,16 +177,6 @@ impl Cast {
             self.members.iter().find(is_match).map_or(word, |member| &member.name).to_owned()
         };
         text.split(' ').map(substitute).collect::<Vec<_>>().join(" ")
-    }
-
-    /// Returns a mutable reference to a member. Panics if `id` is out of range.
-    pub(crate) fn member_mut(&mut self, id: NodeId) -> &mut Member {
-        &mut self.members[id.index()]
-    }
-
-    /// Returns a node's inbox settings. Panics if `id` is out of range.
-    pub fn inbox_config(&self, id: NodeId) -> InboxConfig {
-        self.members[id.index()].inbox
     }
 
     /// Returns the ids with the given role in ascending order, excluding nodes that have left.

@@ -23,7 +23,6 @@ mod figure;
 mod hash;
 mod history;
 mod id;
-mod inbox;
 mod knob;
 mod latency;
 mod operation;
@@ -61,7 +60,6 @@ pub use figure::{
 pub use hash::StableHasher;
 pub use history::History;
 pub use id::{CLIENT, Cast, Kind, Member, MsgId, NodeId, OpId, SERVER};
-pub use inbox::{InboxConfig, QueueOrder, QueueStats};
 pub use knob::{Knob, KnobError, KnobKind, NoParams, ParamField, Params, Probability};
 pub use latency::{Latency, MixtureComponent};
 pub use operation::{Argument, OpForm, Operation, Symbol};

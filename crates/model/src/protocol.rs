@@ -173,15 +173,15 @@ pub trait Protocol: Clone + Debug + Hash + Serialize + 'static {
         None
     }
 
-    /// Returns the message's deadline on the recipient's monotonic clock, for [`crate::QueueOrder::Deadline`].
-    /// Expired messages are still delivered, so the handler must reject them itself.
+    /// Returns the message's deadline on the recipient's monotonic clock. A queue's drawing marks the
+    /// messages that have missed it. They are still delivered, so the handler must reject them itself.
     fn deadline(msg: &Self::Msg) -> Option<Time> {
         let _ = msg;
         None
     }
 
-    /// Returns `true` if an input must wait for a free worker. `msg` is `None` for timers and client
-    /// operations. Inputs that need no worker, such as responses, bypass the inbox.
+    /// Returns `true` if an input must wait while the node is busy. `msg` is `None` for timers and client
+    /// operations. Other inputs, such as responses, bypass the inbox.
     fn needs_worker(msg: Option<&Self::Msg>) -> bool {
         let _ = msg;
         true

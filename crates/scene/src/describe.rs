@@ -245,9 +245,6 @@ fn rows(view: &NodeView, part: &Part, casting: &Casting, dial: Option<Dial>) -> 
     let cells = view.cells.iter().filter(|cell| !is_on_dial(cell));
     let mut rows: Vec<(&str, Option<Storage>, Value)> =
         cells.filter_map(|cell| Some((cell.label.as_str(), cell.storage, value(cell, casting)?))).collect();
-    if view.workers > 1 {
-        rows.push((faultline_i18n::msg!("workers"), None, Value::Text(view.workers.to_string())));
-    }
     if view.inbox_len > 0 && casting.parts.is_empty() && !view.cells.iter().any(|cell| queue(cell).is_some())
     {
         rows.insert(0, (faultline_i18n::msg!("inbox"), None, Value::Text(view.inbox_len.to_string())));

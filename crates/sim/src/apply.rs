@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use faultline_i18n::{msg, tr};
-use faultline_model::{Cast, Duration, Kind, MsgId, NodeId};
+use faultline_model::{Cast, Kind, MsgId, NodeId};
 
 use crate::erased::Value;
 use crate::event::{EventKind, Loss};
@@ -173,11 +173,7 @@ impl System {
         let (id, stamp) = (self.protocol.next_op_id(), self.stamp());
         self.protocol.record_invocation(node, &*op, stamp);
         let input = Input::Request(id, op);
-        if self.must_wait(node, None) {
-            self.enqueue(node, input)
-        } else {
-            self.handle(node, input, Duration::ZERO)
-        }
+        if self.must_wait(node, None) { self.enqueue(node, input) } else { self.handle(node, input) }
     }
 
     /// Fails with `template`, a `msg!` message with a `{node}` placeholder.

@@ -66,8 +66,6 @@ pub enum Loss {
     /// The link drops all messages of this kind.
     #[serde(rename = "alike")]
     Filtered,
-    /// The receiver's inbox was full.
-    Full,
 }
 
 /// The part of the system in which an event occurs.
@@ -223,7 +221,7 @@ impl EventKind {
             self,
             EventKind::Delivered
                 | EventKind::Queued
-                | EventKind::Lost(Loss::Random | Loss::Cut | Loss::Down | Loss::Filtered | Loss::Full)
+                | EventKind::Lost(Loss::Random | Loss::Cut | Loss::Down | Loss::Filtered)
                 | EventKind::Fired
                 | EventKind::FireQueued
                 | EventKind::Synced

@@ -184,7 +184,7 @@ impl System {
         slot.incarnation += 1;
         self.apply_corruptions(node);
         let disk_contents = self.slots[node.index()].disk.clone();
-        let rule = self.run_handler(node, Duration::ZERO, |protocol, state, env, outbox| {
+        let rule = self.run_handler(node, |protocol, state, env, outbox| {
             *state = protocol.boot(disk_contents.as_deref(), false, env, outbox);
         });
         self.update_ghost(node);

@@ -2,9 +2,7 @@
 
 use std::rc::Rc;
 
-use faultline_model::{
-    Annotation, Clock, Duration, MsgId, NodeEnv, NodeId, OpId, QueueStats, RuleId, Time, TimerChange,
-};
+use faultline_model::{Annotation, Clock, Duration, MsgId, NodeEnv, NodeId, OpId, RuleId, Time, TimerChange};
 
 use crate::erased::{AnyProtocol, Effect, Message, Outbox, Stamp, State, Timer, Value};
 use crate::event::EventKind;
@@ -93,10 +91,10 @@ impl System {
     }
 
     /// Runs the handler for an input, applies its effects and records the event.
-    pub(crate) fn handle(&mut self, node: NodeId, input: Input, queue_delay: Duration) -> Event {
+    pub(crate) fn handle(&mut self, node: NodeId, input: Input) -> Event {
         let mut event = self.input_event(node, &input, false);
         self.measurements.clear();
-        event.rule = self.run_handler(node, queue_delay, |protocol, state, env, outbox| {
+        event.rule = self.run_handler(node, |protocol, state, env, outbox| {
             protocol.handle(&mut **state, input, env, outbox);
         });
         self.update_ghost(node);
@@ -109,7 +107,6 @@ impl System {
     pub(crate) fn run_handler(
         &mut self,
         node: NodeId,
-        queue_delay: Duration,
         handler: impl FnOnce(&mut dyn AnyProtocol, &mut Box<dyn State>, NodeEnv<'_>, &mut Outbox),
     ) -> Option<RuleId> {
         let mut outbox = self.outbox.take().unwrap_or_default();
@@ -122,7 +119,6 @@ impl System {
             seed: self.cluster.seed,
             incarnation: slot.incarnation,
             draw_count: &mut slot.draw_count,
-            queue: QueueStats { len: slot.inbox.len(), delay: queue_delay },
             slowdown_percent: slot.slowdown_percent,
         };
         handler(&mut *self.protocol, &mut slot.state, env, &mut outbox);
@@ -149,11 +145,10 @@ impl System {
             seed: self.cluster.seed,
             incarnation: 0,
             draw_count: &mut draw_count,
-            queue: QueueStats::default(),
             slowdown_percent: 100,
         };
         let state = self.protocol.boot(disk.as_deref(), joins, env, &mut outbox);
-        let slot = Slot::new(state, disk, self.cluster.cast.inbox_config(node));
+        let slot = Slot::new(state, disk);
         self.slots.push(SharedSlot::new(Slot { draw_count, ..slot }));
         self.flush_outbox(node, &mut outbox);
         self.update_ghost(node);
@@ -229,7 +224,7 @@ impl System {
         }
     }
 
-    /// Occupies a worker for `duration`, then applies the `deferred` effects.
+    /// Keeps the node busy for `duration`, then applies the `deferred` effects.
     fn start_job(&mut self, node: NodeId, duration: Duration, deferred: Vec<Effect>) {
         let (now, cause) = (self.now, self.current_event);
         let slot = self.slots[node.index()].make_mut();
@@ -309,7 +304,7 @@ impl System {
     }
 
     fn notify_durable(&mut self, node: NodeId, durable: &dyn Value) -> Option<RuleId> {
-        self.run_handler(node, Duration::ZERO, |protocol, state, env, outbox| {
+        self.run_handler(node, |protocol, state, env, outbox| {
             protocol.on_persisted(&mut **state, durable, env, outbox);
         })
     }
@@ -430,8 +425,8 @@ impl System {
     pub(crate) fn schedule_processing(&mut self, node: NodeId) {
         let slot = &self.slots[node.index()];
         let job_done_at = slot.jobs.front().map(|job| job.until.max(self.now));
-        let worker_free_at = (!slot.inbox.is_empty()).then(|| slot.free_at(self.now));
-        let Some(at) = job_done_at.into_iter().chain(worker_free_at).min() else { return };
+        let free_at = (!slot.inbox.is_empty()).then(|| slot.free_at(self.now));
+        let Some(at) = job_done_at.into_iter().chain(free_at).min() else { return };
         if slot.process_due.is_some_and(|due| due <= at) || slot.health != Health::Up {
             return;
         }

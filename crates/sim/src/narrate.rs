@@ -160,7 +160,6 @@ fn describe_loss(loss: Loss, message: &str, node: &str, peer: &str, epoch: &str)
         Loss::Random => tr!("{message} from {node} to {peer}{epoch} is lost in the network"),
         Loss::Cut => tr!("{message} from {node} to {peer}{epoch} is lost because the link is cut"),
         Loss::Down => tr!("{message} from {node} to {peer}{epoch} is lost because {peer} is down"),
-        Loss::Full => tr!("{message} from {node} to {peer}{epoch} is lost because {peer}’s inbox is full"),
         Loss::Filtered => {
             tr!("{message} from {node} to {peer}{epoch} is lost because the link drops every {message}")
         }

@@ -6,7 +6,7 @@ use std::collections::VecDeque;
 use std::hash::Hash;
 use std::rc::Rc;
 
-use faultline_model::{Clock, Duration, InboxConfig, NodeId, OpId, QueueOrder, Renaming, StableHasher, Time};
+use faultline_model::{Clock, Duration, NodeId, OpId, Renaming, StableHasher, Time};
 
 pub(crate) use self::shared::SharedSlot;
 use crate::disks::DiskState;
@@ -55,15 +55,6 @@ pub(crate) struct Job {
     pub deferred: Vec<Effect>,
 }
 
-/// An input in the inbox.
-#[derive(Clone, Debug)]
-pub(crate) struct QueuedInput {
-    pub queued_at: Time,
-    /// The message's deadline, if the input is a message that has one.
-    pub deadline: Option<Time>,
-    pub input: Input,
-}
-
 /// An input to a node's handler.
 #[derive(Clone, Debug)]
 pub(crate) enum Input {
@@ -108,11 +99,9 @@ pub(crate) struct Slot {
     pub last_sync: Option<ClockSync>,
     /// Pending writes, oldest first.
     pub pending_writes: VecDeque<PendingWrite>,
-    pub inbox: VecDeque<QueuedInput>,
-    /// The worker count, capacity and ordering of the inbox.
-    pub inbox_config: InboxConfig,
-    /// The times at which busy workers become free, in ascending order.
-    pub busy_until: Vec<Time>,
+    pub inbox: VecDeque<Input>,
+    /// The time at which the node finishes all the work that it has.
+    pub busy_until: Time,
     /// Jobs with deferred effects, ordered by completion time.
     pub jobs: VecDeque<Job>,
     /// The time at which the node next finishes a job or takes an input from its inbox, if scheduled.
@@ -130,7 +119,7 @@ pub(crate) struct Slot {
 
 impl Clone for Slot {
     fn clone(&self) -> Slot {
-        let mut copy = Slot::new(self.state.clone_box(), None, self.inbox_config);
+        let mut copy = Slot::new(self.state.clone_box(), None);
         copy.copy_all_but_state(self);
         copy
     }
@@ -143,7 +132,7 @@ impl Clone for Slot {
 }
 
 impl Slot {
-    pub fn new(state: Box<dyn State>, disk: Option<Rc<dyn Value>>, inbox_config: InboxConfig) -> Slot {
+    pub fn new(state: Box<dyn State>, disk: Option<Rc<dyn Value>>) -> Slot {
         Slot {
             state,
             health: Health::Up,
@@ -158,8 +147,7 @@ impl Slot {
             last_sync: None,
             pending_writes: VecDeque::new(),
             inbox: VecDeque::new(),
-            inbox_config,
-            busy_until: vec![],
+            busy_until: Time::ZERO,
             jobs: VecDeque::new(),
             process_due: None,
             slowdown_percent: 100,
@@ -181,9 +169,9 @@ impl Slot {
             };
         }
         copy! {
-            lists: timers, pending_corruptions, pending_writes, inbox, busy_until, jobs, link_stats;
+            lists: timers, pending_corruptions, pending_writes, inbox, jobs, link_stats;
             values: health, incarnation, clock, timers_armed, disk, disk_state, corruption_count, last_sync,
-                inbox_config, process_due, slowdown_percent, byzantine, draw_count
+                busy_until, process_due, slowdown_percent, byzantine, draw_count
         }
     }
 
@@ -208,56 +196,16 @@ impl Slot {
         (!self.disk_state.full).then(|| previous.map_or(due, |earlier| due.max(earlier)))
     }
 
-    /// Returns the earliest time at which a worker is free.
+    /// Returns the earliest time at which the node is free.
     #[inline]
     pub fn free_at(&self, now: Time) -> Time {
-        let workers = usize::from(self.inbox_config.workers);
-        if self.busy_until.len() < workers {
-            return now;
-        }
-        // The list is sorted, so a worker frees up when only `workers - 1` later jobs remain.
-        self.busy_until[self.busy_until.len() - workers].max(now)
+        self.busy_until.max(now)
     }
 
-    /// Assigns work to the next free worker and returns its completion time.
+    /// Adds work after any that the node already has, and returns its completion time.
     pub fn assign_work(&mut self, now: Time, duration: Duration) -> Time {
-        self.busy_until.retain(|&until| until > now);
-        let until = self.free_at(now) + self.scale_work(duration);
-        let index = self.busy_until.partition_point(|&other| other <= until);
-        self.busy_until.insert(index, until);
-        until
-    }
-
-    /// Returns the inbox index of the input to process next.
-    fn next_input_index(&self) -> usize {
-        // Timers and client requests are local, so they take priority over all messages.
-        let deadline = |queued: &QueuedInput| match &queued.input {
-            Input::Message(..) => queued.deadline.unwrap_or(Time(u64::MAX)),
-            _ => Time::ZERO,
-        };
-        match self.inbox_config.order {
-            QueueOrder::Fifo => 0,
-            QueueOrder::Lifo => self.inbox.len() - 1,
-            QueueOrder::Deadline => {
-                let inputs = self.inbox.iter().enumerate();
-                inputs.min_by_key(|&(index, queued)| (deadline(queued), index)).map_or(0, |(index, _)| index)
-            }
-        }
-    }
-
-    /// Removes and returns the next input from the inbox.
-    pub fn take_input(&mut self) -> Option<QueuedInput> {
-        if self.inbox.is_empty() {
-            return None;
-        }
-        self.inbox.remove(self.next_input_index())
-    }
-
-    /// Returns `true` if the inbox has no room for another message.
-    #[inline]
-    pub fn is_full(&self) -> bool {
-        let messages = || self.inbox.iter().filter(|queued| matches!(queued.input, Input::Message(..)));
-        self.inbox_config.limit.is_some_and(|limit| messages().count() >= limit as usize)
+        self.busy_until = self.free_at(now) + self.scale_work(duration);
+        self.busy_until
     }
 
     #[inline]
@@ -277,7 +225,7 @@ impl Slot {
         self.inbox.clear();
         self.pending_writes.clear();
         self.process_due = None;
-        self.busy_until.clear();
+        self.busy_until = Time::ZERO;
         self.jobs.clear();
     }
 
@@ -287,7 +235,7 @@ impl Slot {
         if self.inbox.is_empty() {
             return;
         }
-        self.inbox.retain(|queued| !matches!(&queued.input, Input::Timer(other, _) if other == timer));
+        self.inbox.retain(|input| !matches!(input, Input::Timer(other, _) if other == timer));
         if self.inbox.is_empty() && self.jobs.is_empty() {
             self.process_due = None;
         }
@@ -315,8 +263,8 @@ impl Slot {
             for job in &self.jobs {
                 hash_effects(&job.deferred, renaming, hasher);
             }
-            for queued in &self.inbox {
-                hash_input(&queued.input, renaming, hasher);
+            for input in &self.inbox {
+                hash_input(input, renaming, hasher);
             }
             // Sum the hashes so that the order in which timers were armed does not matter.
             let hash_timer = |armed: &ArmedTimer| match renaming {

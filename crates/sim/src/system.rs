@@ -4,13 +4,13 @@ use std::cell::RefCell;
 use std::hash::Hasher;
 use std::rc::Rc;
 
-use faultline_model::{Cast, Duration, Environment, NodeId, StableHasher, Time};
+use faultline_model::{Cast, Environment, NodeId, StableHasher, Time};
 
 use crate::erased::{AnyProtocol, Message, Outbox};
 use crate::event::{EventKind, Loss};
 use crate::network::{Links, MessageHeader, MessageSlab};
 use crate::queue::{Pending, Queue, QueueEntry};
-use crate::slot::{Health, Input, QueuedInput, SharedSlot};
+use crate::slot::{Health, Input, SharedSlot};
 use crate::workload::WorkloadState;
 use crate::{Action, AnnotationRecord, Event, Measurement};
 
@@ -183,23 +183,19 @@ impl System {
     pub(crate) fn arrive(&mut self, slot: u32) -> Event {
         let (header, payload) = self.in_flight.take(slot);
         let receiver = &self.slots.as_slice()[header.to.index()];
-        let must_wait = self.must_wait(header.to, Some(&*payload));
         let loss = match header.loss {
             Some(loss) => Some(loss),
             None if self.links.is_cut(header.from, header.to) => Some(Loss::Cut),
             None if self.is_filtered(&header, &*payload) => Some(Loss::Filtered),
             None if !receiver.is_up() => Some(Loss::Down),
-            None if must_wait && receiver.is_full() => Some(Loss::Full),
             None => None,
         };
         if let Some(loss) = loss {
             return self.record_loss(&header, &*payload, loss);
         }
+        let must_wait = self.must_wait(header.to, Some(&*payload));
         let input = Input::Message(header, payload);
-        if must_wait {
-            return self.enqueue(header.to, input);
-        }
-        self.handle(header.to, input, Duration::ZERO)
+        if must_wait { self.enqueue(header.to, input) } else { self.handle(header.to, input) }
     }
 
     /// Returns `true` if an input must wait in the node's inbox. `msg` is `None` for timers and requests.
@@ -231,14 +227,12 @@ impl System {
         let armed = slot.timers.remove(index);
         let must_wait = self.must_wait(node, None);
         let input = Input::Timer(armed.timer, armed.cause);
-        if must_wait { self.enqueue(node, input) } else { self.handle(node, input, Duration::ZERO) }
+        if must_wait { self.enqueue(node, input) } else { self.handle(node, input) }
     }
 
     pub(crate) fn enqueue(&mut self, node: NodeId, input: Input) -> Event {
         let event = self.input_event(node, &input, true);
-        let deadline = if let Input::Message(_, payload) = &input { payload.deadline() } else { None };
-        let queued = QueuedInput { queued_at: self.now, deadline, input };
-        self.slots[node.index()].make_mut().inbox.push_back(queued);
+        self.slots[node.index()].make_mut().inbox.push_back(input);
         self.schedule_processing(node);
         self.record(event)
     }
@@ -252,16 +246,15 @@ impl System {
         let finished_job = slot.jobs.pop_front_if(|job| job.until <= now || !can_take_input);
         let event = match finished_job {
             Some(job) => {
-                // An intervention can finish a job early, so free its worker explicitly.
-                if let Some(worker) = slot.busy_until.iter().position(|&until| until == job.until) {
-                    slot.busy_until.remove(worker);
+                // An intervention can finish a job early, so free the node explicitly.
+                if slot.busy_until == job.until {
+                    slot.busy_until = Time::ZERO;
                 }
                 self.finish_job(node, job)
             }
             None => {
-                let QueuedInput { queued_at, input, .. } =
-                    slot.take_input().expect("the inbox is not empty when no job is finishing");
-                self.handle(node, input, now.since(queued_at))
+                let input = slot.inbox.pop_front().expect("the inbox is not empty when no job is finishing");
+                self.handle(node, input)
             }
         };
         self.schedule_processing(node);

@@ -114,9 +114,6 @@ pub struct NodeView {
     /// The number of inputs in the inbox.
     #[serde(rename = "inbox")]
     pub inbox_len: usize,
-    /// The number of inputs the node can process concurrently.
-    #[serde(skip)]
-    pub workers: u16,
     /// The number of pending disk writes.
     #[serde(rename = "writing")]
     pub pending_writes: usize,

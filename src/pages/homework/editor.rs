@@ -1,13 +1,13 @@
 //! The teacher's page for picking items and getting the assignment's links.
 
 use faultline_homework::{Assignment, AssignmentError, Item, Options, file_title};
+use faultline_model::format;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{File, HtmlInputElement};
 
 use super::listing::{Listing, Listings, with_listings};
 use super::{absolute, alert, assignment_url, link_problem, own, replace_url};
-use crate::checks::format_thousands;
 use crate::location::query_parameter;
 use crate::ui::*;
 use crate::visit;
@@ -352,7 +352,7 @@ fn draw_effect(assignment: &Assignment) -> String {
     let total = assignment.items().len();
     tr!(
         "{sets} sets of items, drawn by student ID. On average, two students have {percent}% of their items in common.",
-        sets = format_thousands(assignment.variant_count()),
+        sets = format::thousands(assignment.variant_count()),
         percent = (100 * count + total / 2) / total
     )
 }

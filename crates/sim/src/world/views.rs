@@ -3,13 +3,11 @@
 use std::cell::RefCell;
 use std::sync::Arc;
 
-use faultline_model::{
-    Cast, Cell, Drawing, Kind, Member, NodeId, OpForm, ParamField, QueueOrder, Time, sort,
-};
+use faultline_model::{Cast, Cell, Drawing, Kind, Member, NodeId, OpForm, ParamField, Time, sort};
 
 use crate::narrate::{Upcoming, describe_upcoming, narrate};
 use crate::network::{Links, wire_size};
-use crate::slot::{Health, Input, QueuedInput, Slot};
+use crate::slot::{Health, Input, Slot};
 use crate::{
     Action, ClockSyncView, EdgeView, Event, InFlightMessage, LinkView, Load, NamedNode, Narration, NextView,
     NodeView, Status, System, TimerView, VerdictView, WorldView,
@@ -68,22 +66,21 @@ const MAX_QUEUE_HUES: usize = 64;
 
 /// Adds what the protocol cannot see to its cells: the contents of the inbox, and the true times of countdowns.
 fn complete_cells(mut cells: Vec<Cell>, slot: &Slot, cast: &Cast, now: Time) -> Vec<Cell> {
-    let live_hue = |queued: &QueuedInput| match &queued.input {
-        Input::Message(_, payload) if queued.deadline? > now => Some(payload.label(cast).hue),
+    let live_hue = |input: &Input| match input {
+        Input::Message(_, payload) if payload.deadline()? > now => Some(payload.label(cast).hue),
         _ => None,
     };
-    let is_expired = |queued: &&QueuedInput| queued.deadline.is_some_and(|deadline| deadline <= now);
+    let is_expired = |input: &&Input| matches!(input, Input::Message(_, payload) if payload.deadline().is_some_and(|due| due <= now));
     // A paused node's timers wait in its inbox too.
-    let requests = || slot.inbox.iter().filter(|queued| !matches!(queued.input, Input::Timer(..)));
+    let requests = || slot.inbox.iter().filter(|input| !matches!(input, Input::Timer(..)));
     for cell in &mut cells {
-        if let Drawing::Queue { len, expired, lifo, hues } = &mut cell.drawing {
+        if let Drawing::Queue { len, expired, hues, .. } = &mut cell.drawing {
             let own_hues = std::mem::take(hues);
             let count = requests().count();
             hues.extend(requests().rev().take(MAX_QUEUE_HUES).map_while(live_hue));
             if hues.len() == count {
                 hues.extend(own_hues);
             }
-            *lifo |= slot.inbox_config.order == QueueOrder::Lifo;
             *len += count as u32;
             *expired += slot.inbox.iter().filter(is_expired).count() as u32;
             cell.text = len.to_string();
@@ -224,7 +221,6 @@ impl System {
             offset: slot.clock.offset(self.now),
             drift: slot.clock.drift(),
             inbox_len: slot.inbox.len(),
-            workers: slot.inbox_config.workers,
             pending_writes: slot.pending_writes.len(),
             slowdown_percent: slot.slowdown_percent,
             last_sync: slot.last_sync.map(|synced| ClockSyncView {

@@ -152,7 +152,6 @@ impl Harness {
             seed,
             incarnation: 0,
             draw_count: &mut draw_count,
-            queue: faultline_model::QueueStats::default(),
             slowdown_percent: 100,
         };
         let raft = Raft::boot(disk.clone(), &mut Cx::new(env, &params, &mut outbox));
@@ -214,7 +213,6 @@ impl Harness {
             seed: self.seed,
             incarnation: 0,
             draw_count: &mut self.draw_count,
-            queue: faultline_model::QueueStats::default(),
             slowdown_percent: 100,
         };
         handler(&mut self.raft, &mut Cx::new(env, &self.params, &mut outbox));
