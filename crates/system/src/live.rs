@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use self::snapshot::Totals;
-pub use self::snapshot::{CallRates, ComponentState, Figures, MachineState, Snapshot};
+pub use self::snapshot::{Busiest, CallRates, ComponentState, Figures, MachineState, Snapshot};
 use crate::file::{Fault, FileError, Text};
 use crate::ghost::MAX_HELD;
 use crate::report::Trace;

@@ -1,5 +1,6 @@
 //! The messages, timers and operations that all kinds of node share.
 
+use faultline_i18n::msg;
 use faultline_model::RuleId;
 use faultline_model::prelude::*;
 
@@ -53,7 +54,7 @@ pub struct Stamp {
 }
 
 /// The reason that a request failed.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, serde::Deserialize)]
 #[serde(rename_all = "kebab-case")]
 pub enum Cause {
     /// The component didn't reply in time.
@@ -79,19 +80,19 @@ pub enum Cause {
 }
 
 impl Cause {
-    /// Returns a phrase that follows the component's name.
+    /// Returns an untranslated phrase that follows the component's name.
     pub fn phrase(self) -> &'static str {
         match self {
-            Cause::Timeout => "didn't reply in time",
-            Cause::PoolExhausted => "had no free connection in its caller's pool",
-            Cause::Error => "returned an error",
-            Cause::QueueFull => "had a full queue",
-            Cause::Shed => "shed load",
-            Cause::RateLimited => "was over its rate limit",
-            Cause::BreakerOpen => "was behind an open circuit breaker",
-            Cause::Throttled => "was throttled by its caller",
-            Cause::Conflict => "found a conflicting write",
-            Cause::NotPrimary => "was failing over",
+            Cause::Timeout => msg!("didn't reply in time"),
+            Cause::PoolExhausted => msg!("had no free connection in its caller's pool"),
+            Cause::Error => msg!("returned an error"),
+            Cause::QueueFull => msg!("had a full queue"),
+            Cause::Shed => msg!("shed load"),
+            Cause::RateLimited => msg!("was over its rate limit"),
+            Cause::BreakerOpen => msg!("was behind an open circuit breaker"),
+            Cause::Throttled => msg!("was throttled by its caller"),
+            Cause::Conflict => msg!("found a conflicting write"),
+            Cause::NotPrimary => msg!("was failing over"),
         }
     }
 }

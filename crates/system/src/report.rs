@@ -9,7 +9,7 @@ use faultline_model::{Duration, GlobalState, NodeId, ParamField, Probability, Ti
 use serde::{Deserialize, Serialize};
 
 pub(crate) use self::bottleneck::find_bottleneck;
-pub use self::bottleneck::{Bottleneck, Resource};
+pub use self::bottleneck::{Bottleneck, Load, Resource};
 pub use self::text::percent;
 use crate::file::{Objectives, Text};
 pub use crate::ghost::Tally;
@@ -149,8 +149,21 @@ pub struct Trace {
     pub duration_ms: f64,
     /// The reason that it failed, if it did.
     pub failure: Option<String>,
+    /// The place where it failed, if it did.
+    pub origin: Option<Origin>,
     /// The spans, by start time.
     pub spans: Vec<Span>,
+}
+
+/// The place where a request failed, which can be deeper than what its client saw.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Origin {
+    /// The component that the failure concerns.
+    pub component: String,
+    /// The reason.
+    pub cause: Cause,
+    /// Whether the call timed out, and no work has been done for it yet.
+    pub is_unserved: bool,
 }
 
 /// An attempt at a call, or the work that one caused.
@@ -337,6 +350,23 @@ impl ComponentFigures {
     }
 }
 
+impl Origin {
+    fn new(trace: &ghost::Trace, system: &System) -> Option<Origin> {
+        let seen = trace.failure?;
+        // Callers pass an error on, but a timeout hides whatever happened behind it.
+        let failures = trace.spans.iter().filter_map(|span| match span.kind {
+            SpanKind::Call { result: Some(Err(failure)), .. } if seen.cause == Cause::Timeout => {
+                Some((span.depth, failure))
+            }
+            _ => None,
+        });
+        let (depth, Failure { component, cause }) = failures.max_by_key(|it| it.0).unwrap_or((0, seen));
+        let is_work = |span: &ghost::Span| matches!(span.kind, SpanKind::Work { .. }) && span.depth >= depth;
+        let is_unserved = cause == Cause::Timeout && !trace.spans.iter().any(is_work);
+        Some(Origin { component: system.component(component).name.clone(), cause, is_unserved })
+    }
+}
+
 impl Trace {
     pub(crate) fn new(trace: &ghost::Trace, system: &System) -> Trace {
         let name = |node: NodeId| system.machines[node.index()].name.clone();
@@ -375,6 +405,7 @@ impl Trace {
             start_ms: millis(trace.context.started.since(Time::ZERO)),
             duration_ms: millis(trace.elapsed),
             failure: trace.failure.map(explain),
+            origin: Origin::new(trace, system),
             spans: spans.into_iter().map(convert).collect(),
         }
     }

@@ -38,6 +38,14 @@ pub(super) fn list(state: &State<'_>, subject: Option<&str>) -> Vec<Observable> 
     if list.wants("requests") {
         list.observables.push(super::sampled::failing(state));
     }
+    if list.wants("metrics") && !state.params.has_figures {
+        let small = state.params.system.components.iter();
+        for id in small.filter(|it| it.instance_count() <= MAX_LISTED_INSTANCES).flat_map(|it| it.instances())
+        {
+            let name = ["metrics.", &state.params.system.machines[id.index()].name].concat();
+            list.add(&name, &super::sampled::metrics(state, id));
+        }
+    }
     totals(state, &mut list);
     if let Some(client) = Hop::first(state) {
         main_path(client, &mut list);

@@ -1,10 +1,11 @@
-//! The views that someone on call has, which need no call log: the recent error rate and a sampled trace.
+//! The views that someone on call has, which need no call log: the recent error rate, each machine's metrics
+//! and a sampled trace.
 
 use faultline_model::prelude::*;
 use faultline_model::{Bar, Lane, Lanes};
 
 use crate::Node;
-use crate::ghost::{Span, SpanKind, Tally, Trace};
+use crate::ghost::{Counter, Span, SpanKind, Tally, Trace};
 use crate::message::Cause;
 
 /// The number of rows that a phone has room for.
@@ -23,6 +24,29 @@ pub(super) fn failing(state: &GlobalState<'_, Node>) -> Observable {
     let percent = (100 * (finished - recent.timely)).checked_div(finished);
     // If requests start but none finish, they're all late.
     Observable::new("requests.failing", percent.unwrap_or(if recent.requests > 0 { 100 } else { 0 }))
+}
+
+/// Returns a line of a running machine's metrics. Rates and shares cover the last three to six seconds.
+pub(super) fn metrics(state: &GlobalState<'_, Node>, id: NodeId) -> String {
+    let meter = &state.ghost.meters[id.index()];
+    let (usage, gauges) = (meter.recent(state.now, true), meter.gauges);
+    let per = |scale: u64, part, whole: u64| (scale * usage.get(part) + whole / 2).checked_div(whole);
+    let rate = |counter| per(1_000_000, counter, usage.get(Counter::Uptime)).filter(|&count| count > 0);
+    let lookups = usage.get(Counter::Hits) + usage.get(Counter::Misses);
+    let is_blocked = gauges.queued > 0 && gauges.busy_workers > gauges.busy_cores;
+    let parts = [
+        per(100, Counter::BusyCores, usage.get(Counter::Cores)).map(|percent| tr!("CPU {percent}%")),
+        rate(Counter::Requests).map(|count| tr!("receives {count}/s")),
+        rate(Counter::Rejected).map(|count| tr!("turns away {count}/s")),
+        per(100, Counter::Hits, lookups).map(|percent| tr!("answers {percent}% by itself")),
+        rate(Counter::Retries).map(|count| tr!("retries {count}/s")),
+        is_blocked.then(|| tr!("all {count} workers busy", count = gauges.workers)),
+        Some(tr!("{count} waiting on calls", count = gauges.pending)).filter(|_| gauges.pending > 0),
+    ];
+    match parts.into_iter().flatten().collect::<Vec<_>>().join(" · ") {
+        line if line.is_empty() => tr!("idle").to_owned(),
+        line => line,
+    }
 }
 
 /// Returns a waterfall of the most detailed trace of a request that failed or was late, if one was sampled.

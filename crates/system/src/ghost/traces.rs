@@ -7,6 +7,8 @@ use faultline_model::{Duration, NodeId, Time};
 use crate::message::{Context, Failure};
 
 const KEPT_PER_OUTCOME: usize = 10;
+/// The time after a request fails in which the calls that it left behind usually end, and so complete its trace.
+const SETTLING: Duration = Duration::millis(500);
 const MAX_OPEN: usize = 500;
 const MAX_SPANS: usize = 200;
 
@@ -74,6 +76,15 @@ impl Traces {
         };
         kept.insert((rank, context.request));
         evict(kept, KEPT_PER_OUTCOME, &mut self.by_request);
+    }
+
+    /// Returns the requests that failed within `period` of `now`, latest first. One that has only just failed is left
+    /// out, unless it's the next to be evicted.
+    pub fn recent_failures(&self, now: Time, period: Duration) -> impl Iterator<Item = &Trace> {
+        self.finished().take(self.failed.len()).enumerate().filter_map(move |(index, trace)| {
+            let age = now.since(trace.context.started + trace.elapsed);
+            (age <= period && (age >= SETTLING || index + 1 == KEPT_PER_OUTCOME)).then_some(trace)
+        })
     }
 
     /// Returns the failed requests, latest first, and then the successful ones, slowest first.

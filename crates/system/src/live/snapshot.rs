@@ -10,8 +10,11 @@ use super::{FaultKind, Injection, Live, State};
 use crate::Node;
 use crate::ghost::{Counter, Histogram, Tally, Usage};
 use crate::message::Failure;
-use crate::report::{find_bottleneck, usage};
+use crate::report::{Cause, Load, Trace, find_bottleneck, usage};
 use crate::system::Component;
+
+/// The time for which a failed request stays in snapshots.
+const FAILURE_PERIOD: Duration = Duration::secs(3);
 
 /// The state of a live run, with figures that cover its last two to three seconds.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -28,10 +31,10 @@ pub struct Snapshot {
     pub pending: u32,
     /// The components, by name.
     pub components: BTreeMap<String, ComponentState>,
-    /// The component that is closest to its capacity, a sentence that says why, and whether it's saturated.
-    pub bottleneck: Option<(String, String, bool)>,
-    /// The most common cause of failures, such as "db didn't reply in time".
-    pub top_failure: Option<String>,
+    /// The component that is closest to its capacity.
+    pub bottleneck: Option<Busiest>,
+    /// The most common cause of failures, and the name of the component that it concerns.
+    pub top_failure: Option<(String, Cause)>,
     /// The last time that a fault started or ended.
     pub last_fault: Option<Time>,
     /// The faults that have been injected by hand.
@@ -44,6 +47,17 @@ pub struct Snapshot {
     pub duplicate_effects: u64,
     /// The limit that stopped the run.
     pub stopped: Option<String>,
+}
+
+/// The component that is closest to its capacity.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Busiest {
+    /// Its name.
+    pub component: String,
+    /// The way in which it's busy.
+    pub load: Load,
+    /// Whether it's at or near its capacity.
+    pub is_saturated: bool,
 }
 
 /// The figures of the clients' requests over an interval.
@@ -76,6 +90,10 @@ pub struct Figures {
 pub struct ComponentState {
     /// The rate of requests that it receives, including retries.
     pub requests: f64,
+    /// The rate of requests that it starts to work on.
+    pub served: f64,
+    /// The latest sampled request that failed here in the last few seconds.
+    pub failure: Option<Trace>,
     /// The share of its cores or of its workers that is in use, whichever is higher.
     pub utilization: Option<f64>,
     /// The number of requests in its queues.
@@ -121,11 +139,11 @@ pub struct CallRates {
 pub(super) struct Totals {
     pub time: Time,
     tally: Tally,
-    queued: u32,
     latency: Histogram,
     failures: BTreeMap<Failure, u64>,
     /// By node.
     usage: Vec<Usage>,
+    queued: Vec<u32>,
     attempts: Vec<Vec<[u64; 3]>>,
 }
 
@@ -135,10 +153,13 @@ impl Totals {
         Totals {
             time: state.now,
             tally: ghost.totals,
-            queued: state.nodes().filter(|(.., is_up)| *is_up).map(|(_, node, _)| node.gauges.queued).sum(),
             latency: ghost.latency.clone(),
             failures: ghost.failures.clone(),
             usage: usage(state),
+            queued: state
+                .nodes()
+                .map(|(_, node, is_up)| if is_up { node.gauges.queued } else { 0 })
+                .collect(),
             attempts: ghost.meters.iter().map(|meter| meter.attempts.clone()).collect(),
         }
     }
@@ -160,9 +181,18 @@ impl Totals {
             retries: self.rate(earlier, |it| it.usage.iter().map(|usage| usage.get(Counter::Retries)).sum()),
             p50: latency.percentile(500),
             p99: latency.percentile(990),
-            queued: self.queued,
+            queued: self.queued.iter().sum(),
             has_fault,
         }
+    }
+
+    /// Returns the number of requests that a component has neither rejected nor left in its queues.
+    fn served(&self, component: &Component) -> u64 {
+        let served = |node: NodeId| {
+            let (usage, queued) = (&self.usage[node.index()], u64::from(self.queued[node.index()]));
+            usage.get(Counter::Requests).saturating_sub(usage.get(Counter::Rejected) + queued)
+        };
+        component.instances().map(served).sum()
     }
 
     fn call_since(&self, earlier: &Totals, component: &Component, call: usize) -> CallRates {
@@ -182,13 +212,20 @@ fn utilization(usage: &Usage) -> Option<f64> {
 }
 
 impl Live {
-    /// Returns the current state. Its size depends only on the design.
+    /// Returns the current state. Its size doesn't grow with the run.
     pub fn snapshot(&self) -> Snapshot {
         self.state.world.observe(|global| {
             let (state, system) = (&self.state, &*global.params.system);
             let (now, earlier, audit) = (Totals::new(global), &*state.marks[0], &global.ghost.audit);
             let usage: Vec<Usage> = now.usage.iter().zip(&earlier.usage).map(|(a, b)| a.since(b)).collect();
+            let failures = global.ghost.traces.recent_failures(global.now, FAILURE_PERIOD);
+            let failures: Vec<Trace> = failures.map(|trace| Trace::new(trace, system)).collect();
             let describe = |component: &Component| ComponentState {
+                served: now.rate(earlier, |totals| totals.served(component)),
+                failure: failures
+                    .iter()
+                    .find(|it| it.origin.as_ref().is_some_and(|it| it.component == component.name))
+                    .cloned(),
                 requests: now.rate(earlier, |totals| {
                     component.instances().map(|node| totals.usage[node.index()].get(Counter::Requests)).sum()
                 }),
@@ -208,11 +245,17 @@ impl Live {
                 history: state.history.iter().copied().collect(),
                 pending: (now.tally.requests - now.tally.succeeded - now.tally.failed) as u32,
                 components: system.components.iter().map(|it| (it.name.clone(), describe(it))).collect(),
-                bottleneck: find_bottleneck(system, global.ghost, &usage)
-                    .map(|it| (it.component, it.reason, it.is_saturated)),
-                top_failure: now.failures.iter().filter_map(recent).max().map(|(_, failure)| {
-                    format!("{} {}", system.component(failure.component).name, failure.cause.phrase())
+                bottleneck: find_bottleneck(system, global.ghost, &usage).map(|it| Busiest {
+                    component: it.component,
+                    load: it.load,
+                    is_saturated: it.is_saturated,
                 }),
+                top_failure: now
+                    .failures
+                    .iter()
+                    .filter_map(recent)
+                    .max()
+                    .map(|(_, failure)| (system.component(failure.component).name.clone(), failure.cause)),
                 last_fault: state.last_fault,
                 injections: state.injections.clone(),
                 stale_reads: audit.stale_reads,

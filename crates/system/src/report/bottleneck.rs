@@ -1,8 +1,9 @@
 //! Finds the resource that limits a system, by utilization (Denning and Buzen, *The Operational Analysis of Queueing
 //! Network Models*, 1978).
 
+use faultline_i18n::tr;
 use faultline_model::NodeId;
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::percent;
 use crate::System;
@@ -24,6 +25,66 @@ pub enum Resource {
     Connections,
 }
 
+/// The way in which a component is busy. Shares are from 0 to 1.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Load {
+    /// This share of its cores is busy.
+    Cores(f64),
+    /// One machine's cores are much busier than the others'.
+    HotMachine {
+        /// The machine's name.
+        machine: String,
+        /// The share of its cores that is busy.
+        share: f64,
+        /// The same for the whole component.
+        mean: f64,
+    },
+    /// This share of a queue's workers is delivering messages.
+    Deliveries(f64),
+    /// This share of its workers is occupied, and they block on calls.
+    BlockedWorkers(f64),
+    /// This share of its workers is occupied, and they wait for I/O.
+    WaitingWorkers(f64),
+    /// Its calls wait for connections.
+    Connections {
+        /// The name of the component that it calls.
+        target: String,
+        /// The share of time that no connection is free.
+        share: f64,
+    },
+}
+
+impl Load {
+    /// Returns a translated sentence about the component with this name, without a final period.
+    pub fn describe(&self, name: &str) -> String {
+        let (Load::Cores(share)
+        | Load::HotMachine { share, .. }
+        | Load::Deliveries(share)
+        | Load::BlockedWorkers(share)
+        | Load::WaitingWorkers(share)
+        | Load::Connections { share, .. }) = self;
+        let share = percent(*share);
+        match self {
+            Load::Cores(_) => tr!("{name}'s cores are {share} busy"),
+            Load::HotMachine { machine, mean, .. } => {
+                tr!("{machine}'s cores are {share} busy, while {name} averages {mean}", mean = percent(*mean))
+            }
+            Load::Deliveries(_) => {
+                tr!("{name}'s workers are {share} occupied, which limits how fast it's consumed")
+            }
+            Load::BlockedWorkers(_) => {
+                tr!("{name}'s workers are {share} occupied, because they block on calls")
+            }
+            Load::WaitingWorkers(_) => {
+                tr!("{name}'s workers are {share} occupied, because they wait for I/O")
+            }
+            Load::Connections { target, .. } => {
+                tr!("{name}'s connections to {target} are all in use {share} of the time")
+            }
+        }
+    }
+}
+
 /// The resource that is closest to its capacity.
 #[derive(Clone, Debug, PartialEq, Serialize)]
 pub struct Bottleneck {
@@ -38,7 +99,10 @@ pub struct Bottleneck {
     pub utilization: f64,
     /// Whether it was at or near its capacity.
     pub is_saturated: bool,
-    /// A sentence that says why, without a final period.
+    /// The way in which it's busy.
+    #[serde(skip)]
+    pub load: Load,
+    /// A sentence about that, and about any retries that add much to it, without a final period.
     pub reason: String,
 }
 
@@ -85,13 +149,22 @@ pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -
         let Some(&cause) = candidates.iter().find(is_cause) else { break };
         found = cause;
     }
+    let component = system.component(found.component);
+    let total = component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus);
+    let load = classify(found, system, ghost, &total);
+    let (mut reason, retries) =
+        (load.describe(&component.name), upstream_retries(found.component, system, usage));
+    if found.resource == Resource::Cores && 5 * retries > total.get(Counter::Requests) {
+        reason = tr!("{reason}, and the components in front of it made {retries} retries");
+    }
     Some(Bottleneck {
-        component: system.component(found.component).name.clone(),
+        component: component.name.clone(),
         node: found.node,
         resource: found.resource,
         utilization: found.utilization,
         is_saturated: found.utilization >= SATURATED,
-        reason: explain(found, system, ghost, usage),
+        load,
+        reason,
     })
 }
 
@@ -107,44 +180,31 @@ fn downstream(system: &System, start: u16) -> Vec<bool> {
     is_reached
 }
 
-fn explain(found: Candidate, system: &System, ghost: &Ghost, usage: &[Usage]) -> String {
-    let (component, share) = (system.component(found.component), percent(found.utilization));
-    let total = component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus);
-    let (name, machine) = (&component.name, &system.machines[found.node.index()].name);
-    match found.resource {
-        Resource::Cores => {
-            let mean = total.ratio(Counter::BusyCores, Counter::Cores).unwrap_or_default();
-            let reason = if mean < 0.75 * found.utilization {
-                format!("{machine}'s cores are {share} busy, while {name} averages {}", percent(mean))
-            } else {
-                format!("{name}'s cores are {} busy", percent(mean))
-            };
-            let upstream = (0..system.components.len() as u16)
-                .filter(|&index| downstream(system, index)[usize::from(found.component)]);
-            let retries = |index| {
-                system.component(index).instances().map(|node| usage[node.index()].get(Counter::Retries))
-            };
-            let (retries, requests) = (upstream.flat_map(retries).sum::<u64>(), total.get(Counter::Requests));
-            if 5 * retries > requests {
-                return format!("{reason}, and the components in front of it made {retries} retries");
-            }
-            reason
+/// Returns the number of retries by the components that wait for `component`.
+fn upstream_retries(component: u16, system: &System, usage: &[Usage]) -> u64 {
+    let upstream = (0..system.components.len() as u16)
+        .filter(|&index| downstream(system, index)[usize::from(component)]);
+    let nodes = upstream.flat_map(|index| system.component(index).instances());
+    nodes.map(|node| usage[node.index()].get(Counter::Retries)).sum()
+}
+
+/// `total` is the usage of the candidate's whole component.
+fn classify(found: Candidate, system: &System, ghost: &Ghost, total: &Usage) -> Load {
+    let (node, share) = (found.node.index(), found.utilization);
+    let mean = total.ratio(Counter::BusyCores, Counter::Cores).unwrap_or_default();
+    match (found.resource, &system.component(found.component).kind) {
+        (Resource::Cores, _) if mean < 0.75 * share => {
+            Load::HotMachine { machine: system.machines[node].name.clone(), share, mean }
         }
-        Resource::Workers => match &component.kind {
-            Kind::Queue(_) => {
-                format!("{name}'s workers are {share} occupied, which limits how fast it's consumed")
-            }
-            Kind::Service(service) if service.blocking && !service.calls.is_empty() => {
-                format!("{name}'s workers are {share} occupied, because they block on calls")
-            }
-            _ => format!("{name}'s workers are {share} occupied, because they wait for I/O"),
-        },
-        Resource::Connections => {
-            let target = ghost.meters[found.node.index()].last_exhausted_pool.unwrap_or(found.component);
-            format!(
-                "{name}'s connections to {} are all in use {share} of the time",
-                system.component(target).name
-            )
+        (Resource::Cores, _) => Load::Cores(mean),
+        (Resource::Workers, Kind::Queue(_)) => Load::Deliveries(share),
+        (Resource::Workers, Kind::Service(service)) if service.blocking && !service.calls.is_empty() => {
+            Load::BlockedWorkers(share)
+        }
+        (Resource::Workers, _) => Load::WaitingWorkers(share),
+        (Resource::Connections, _) => {
+            let target = ghost.meters[node].last_exhausted_pool.unwrap_or(found.component);
+            Load::Connections { target: system.component(target).name.clone(), share }
         }
     }
 }
