@@ -19,6 +19,40 @@ async function drag(page: Page, from: Locator, to: Locator) {
   await page.mouse.up();
 }
 
+/** Drags with a finger. It rests near the edge of the view until that has scrolled to the target. */
+async function touchDrag(page: Page, from: Locator, to: Locator) {
+  const touch = await page.context().newCDPSession(page);
+  const send = (type: 'touchStart' | 'touchMove', point: { x: number; y: number }) => touch.send('Input.dispatchTouchEvent', { type, touchPoints: [point] });
+  const center = async (target: Locator) => {
+    const { x, y, width, height } = (await target.boundingBox())!;
+    return { x: x + width / 2, y: y + height / 2 };
+  };
+  await expect(from).toBeInViewport({ ratio: 1 });
+  const start = await center(from);
+  await send('touchStart', start);
+  await send('touchMove', { ...start, y: start.y - 30 });
+  await expect(async () => {
+    const [target, view] = [await center(to), (await page.locator('.design-view').boundingBox())!];
+    const y = Math.min(Math.max(target.y, view.y + 10), view.y + view.height - 10);
+    await send('touchMove', { x: target.x, y });
+    expect(await center(to)).toEqual({ x: target.x, y });
+  }).toPass();
+  await touch.send('Input.dispatchTouchEvent', { type: 'touchEnd', touchPoints: [] });
+}
+
+/** Activates a failed request in the picture, and expects the trace of that request. Returns the trace's title. */
+async function openFailure(page: Page, component: string, activate: (mark: Locator) => Promise<void>) {
+  const prefix = `Trace the request that failed at ${component}: `;
+  const mark = page.getByRole('button', { name: prefix });
+  // The focus keeps a later request from taking its place.
+  await mark.focus();
+  const title = (await mark.getAttribute('aria-label'))!.replace(prefix, '');
+  await activate(mark);
+  await expect(page.locator('.design-trace[open] summary')).toContainText(title);
+  await expect(page.locator('.design-trace[open] summary')).toBeInViewport({ ratio: 1 });
+  return title;
+}
+
 test('a system is built, melted with retries, traced, fixed while it runs, and kept', async ({ page }) => {
   const verdict = page.locator('.design-verdict');
   await page.goto('design/');
@@ -40,9 +74,15 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await page.getByLabel('Speed').selectOption('10');
   await button(page, 'orders, database').click();
   await button(page, 'Slow 10× orders').first().click();
-  await expect(verdict).toContainText(/orders is slow.*Bottleneck: orders.*Retries from web to orders/);
+  await expect(verdict).toContainText(/orders is slow.*Bottleneck: orders.*so web retries them/);
   await button(page, 'Restore orders').first().click();
-  await expect(verdict).toContainText('The last fault ended');
+  await expect(verdict).toContainText('retries are keeping the outage alive');
+  await page.getByLabel('Speed').selectOption('1');
+  const request = await openFailure(page, 'orders', (mark) => mark.click());
+  // Once the pointer leaves, the picture moves on to a later request, but the trace stays.
+  await button(page, 'Pause').hover();
+  await expect(page.getByRole('button', { name: request })).toHaveCount(0);
+  await expect(page.locator('.design-trace[open]')).toContainText(request);
   await button(page, 'Pause').click();
   await expectAccessible(page, 'an outage');
   await button(page, 'Trace a failed request').click();
@@ -50,8 +90,12 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await expectAccessible(page, 'a trace', '.design-side');
 
   const melted = await seconds(page);
+  await page.getByRole('slider', { name: 'Rewind' }).fill(`${melted - 2}`);
+  await expect.poll(() => seconds(page)).toBeLessThan(melted);
+  await openFailure(page, 'orders', (mark) => mark.press('Enter'));
   await button(page, 'Call from web to orders').click();
   await enter(page, 'Retry budget', '10%');
+  await page.getByLabel('Speed').selectOption('10');
   await button(page, 'Play').click();
   await expect(verdict).toContainText('succeed in time');
   await button(page, 'Pause').click();
@@ -81,10 +125,12 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   expect(await draft(page)).toBe(broken!.replace('# Mine\nzones: 3\n', ''));
 });
 
-test('it can be edited without dragging, and runs without workers', { tag: '@phone' }, async ({ page }) => {
+test('it can be edited by touch and by keyboard, and runs without workers', { tag: '@phone' }, async ({ page }) => {
   await page.addInitScript(() => Object.assign(window, { Worker: undefined }));
+  await page.setViewportSize({ width: 390, height: 750 });
   await page.goto('design/');
   await expect(page.locator('.design-verdict')).toContainText('succeed in time');
+  await expect(button(page, 'Pause')).toBeInViewport({ ratio: 1 });
   await button(page, 'Pause').tap();
   expect(await page.evaluate(() => document.documentElement.scrollWidth)).toBe(390);
 
@@ -102,4 +148,20 @@ test('it can be edited without dragging, and runs without workers', { tag: '@pho
   expect(await draft(page)).toContain('# An online store.');
   await button(page, 'Undo').tap();
   await expect(button(page, 'Call from web to cache2')).toBeVisible();
+
+  await button(page, 'web, service').tap();
+  await touchDrag(page, button(page, 'Draw a call from web'), button(page, 'db, database'));
+  await expect(page.getByRole('heading', { name: 'web → db' })).toBeInViewport();
+  await button(page, 'Close the panel').tap();
+  await button(page, 'Add').tap();
+  await touchDrag(page, button(page, 'Add: Service'), button(page, 'Call from shoppers to lb'));
+  await expect(page.getByRole('button', { name: /^Call from shoppers to service/ })).toBeAttached();
+  const [notice, picture] = [await page.locator('.design-notice').boundingBox(), await page.locator('.design-stage').boundingBox()];
+  expect(notice!.y).toBeGreaterThanOrEqual(Math.floor(picture!.y + picture!.height));
+
+  await button(page, 'db, database').tap();
+  await button(page, 'Return errors db').tap();
+  await button(page, 'Close the panel').tap();
+  await button(page, 'Play').tap();
+  await openFailure(page, 'db', (mark) => mark.tap());
 });

@@ -48,6 +48,10 @@ test('an outage plays from the page to its postmortem @desktop', async ({ page, 
     await player.expectStep(index + 1, steps.length);
     if (step.playground) {
       await player.expectTone('bad');
+      // A tap inspects the machine, where other playgrounds open its menu of faults.
+      await player.node('database').click();
+      await expect(page.getByRole('note', { name: /^CPU \d+% · receives \d+\/s · turns away/ })).toBeVisible();
+      await expect(page.getByRole('menu')).toHaveCount(0);
       await player.perform(step.goals![0].solution);
       await expect.poll(() => player.goalMet('restore-service')).toBe(true);
     } else {
@@ -65,6 +69,20 @@ test('an outage plays from the page to its postmortem @desktop', async ({ page, 
   await player.primaryButton.click();
   await expect(page).toHaveURL(/incidents\/$/);
   await expectAccessible(page, 'index of incidents');
+});
+
+test('after a remedy fails, the remaining ones come into view @phone', async ({ page, player }) => {
+  await page.goto('incidents/facebook-2010/');
+  await player.ready();
+  for (const step of [2, 3]) {
+    await player.lesson.getByRole('heading', { level: 1 }).press('Shift+ArrowRight');
+    await player.expectStep(step, 5);
+  }
+  await player.option('Undo the edit').click();
+  await player.finishRun();
+  await player.primaryButton.click();
+  await expect(player.option('Give the cache more memory')).toBeFocused();
+  await expect(player.option('None of these is enough')).toBeInViewport({ ratio: 0.9 });
 });
 
 test('an older link opens its incident, which is accessible @everywhere', async ({ page, player }) => {

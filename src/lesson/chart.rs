@@ -16,8 +16,12 @@ use crate::ui::*;
 const REDRAW_INTERVAL_S: f64 = 0.15;
 /// The minimum length of the time axis, in seconds of screen time.
 const MIN_AXIS_S: f64 = 8.0;
-/// The length of a time axis that scrolls, in seconds of screen time.
-const SCROLLING_AXIS_S: f64 = 30.0;
+/// The length of a time axis that scrolls in a playground, in seconds of screen time.
+const PLAYGROUND_AXIS_S: f64 = 30.0;
+/// The part of a step's setup that a time axis that scrolls begins with, in seconds of screen time.
+const HISTORY_S: f64 = 4.0;
+/// The time that a rate is counted over, in microseconds.
+const RATE_WINDOW_US: f64 = 1e6;
 /// The number of intervals that the time axis is divided into.
 const BUCKETS: usize = 80;
 
@@ -43,7 +47,7 @@ fn samples(metric: &str, timeline: &Timeline) -> Vec<Sample> {
 /// Returns the number of samples in the second before `end`, which is in microseconds.
 fn rate(samples: &[Sample], end: f64) -> f64 {
     let count_until = |end: f64| samples.partition_point(|(at, _)| *at <= end);
-    (count_until(end) - count_until(end - 1e6)) as f64
+    (count_until(end) - count_until(end - RATE_WINDOW_US)) as f64
 }
 
 /// Computes the chart's statistic, or returns `None` if it's undefined because there are no samples.
@@ -148,6 +152,7 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
     let (lesson, step) = player.place();
     let content = lesson.steps.get(step).cloned().unwrap_or_default();
     let us_per_screen_second = content.per_second.map_or(1e6, |duration| duration.0 as f64);
+    let scrolling_s = if content.playground.is_some() { PLAYGROUND_AXIS_S } else { HISTORY_S + MIN_AXIS_S };
     let labels: Vec<String> = match (chart.x_axis, content.dial) {
         (XAxis::Dial, Some(dial)) => dial.values.into_iter().map(|value| value.knob).collect(),
         _ => vec![],
@@ -182,8 +187,11 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
         let from = session.start_time.get_untracked().max(remembered.0 as f64);
         let now = session.display_time.get_untracked();
         let axis = if spec.statistic == Statistic::Rate {
-            let length = SCROLLING_AXIS_S * us_per_screen_second;
-            [from.max(now - length), now, now.max(from + length)]
+            // An earlier rate would count only part of its window.
+            let earliest = from.min(remembered.0 as f64 + RATE_WINDOW_US);
+            let length = scrolling_s * us_per_screen_second;
+            let from = (from - HISTORY_S * us_per_screen_second).max(earliest).max(now - length);
+            [from, now, from + length]
         } else {
             [from, now, now.max(from + MIN_AXIS_S * us_per_screen_second)]
         };

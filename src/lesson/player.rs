@@ -310,7 +310,7 @@ impl LessonPlayer {
             return true;
         }
         let mut commands = self.update(Input::Tap(target));
-        if self.session.config.with_untracked(|config| config.has_menus) {
+        if self.session.config.with_untracked(|config| config.has_menus && !config.inspects) {
             // A tap that makes no move opens a menu, instead of only getting a remark.
             commands.retain(|command| !matches!(command, Command::Remark(..)));
         }

@@ -34,11 +34,14 @@ pub fn show_verdict() {
     });
 }
 
-/// Focuses the first option of a choice that hasn't been tried, and scrolls it into view.
+/// Focuses the next option of a choice that hasn't been tried, or else the first, and scrolls it into view.
 pub fn show_answers() {
-    let untried = ".answers:not(.asked) .answer:not(.wrong)";
-    focus_on(untried);
-    // The first may be in sight already, with the others below the footer.
+    let mut untried = ".answers:not(.asked) .mine ~ .answer:not(.wrong)";
+    if !focus_on(untried) {
+        untried = ".answers:not(.asked) .answer:not(.wrong)";
+        focus_on(untried);
+    }
+    // That one may be in sight already, with the others below the footer.
     reveal(".answers:not(.asked) > :last-child");
     reveal(untried);
 }

@@ -15,6 +15,7 @@ pub fn stage_config(player: &Player) -> StageConfig {
     StageConfig {
         palette: (!has_menus).then(|| if player.is_task() { vec![] } else { lesson.palette.clone() }),
         has_menus,
+        inspects: lesson.is_outage(),
         refusal: player.refusal(),
         labels: lesson.labels_at(index),
         pauses_time: player.is_task(),

@@ -36,18 +36,17 @@ pub fn Design(url: PageUrl) -> impl IntoView {
     let cover =
         move || page.cover.get().map(|cover| view! { <div class="design-cover">{untrack(&*cover)}</div> });
     view! {
-        <div class="design" class:embedded=is_embed>
+        <div class="design" class:embedded=is_embed class:adding=page.is_palette_open>
             {header(page)}
             <main>
                 <section class="design-stage" aria-label=tr!("Running system") hidden=move || page.cover.with(Option::is_some)>
                     {figures::verdict(page)}
-                    {picture::picture(page)}
-                    {figures::charts(page)}
+                    {picture::picture(page, figures::charts(page))}
                     {run::transport(page)}
                 </section>
                 {cover}
-                {(!is_embed).then(|| side(page))}
                 <div class="design-notice" role="status">{move || page.notice.get().map(|text| notice(page, text))}</div>
+                {(!is_embed).then(|| side(page))}
             </main>
         </div>
     }
@@ -129,9 +128,12 @@ fn side(page: Page) -> View {
         }
     };
     view! {
-        <aside class="design-side" class:open=page.is_panel_open data-tab=move || page.tab.get() aria-label=tr!("Design")>
+        <aside class="design-side" class:open=page.is_panel_open class:low=page.is_panel_low
+            data-tab=move || page.tab.get() aria-label=tr!("Design")>
             <div class="design-side-head">
                 {tabs.view()}
+                <button type="button" class="btn design-add" aria-expanded=move || page.is_palette_open.get().to_string()
+                    on:click=move |_| page.is_palette_open.update(|it| *it = !*it)>{tr!("Add")}</button>
                 <button type="button" class="btn square quiet design-collapse" aria-label=tr!("Close the panel")
                     on:click=move |_| page.is_panel_open.set(false)>{Icon::Close.view()}</button>
             </div>

@@ -11,6 +11,8 @@ pub struct StageConfig {
     pub palette: Option<Vec<Verb>>,
     /// Whether nodes, messages and links have their full menus even while the workbench is closed.
     pub has_menus: bool,
+    /// Whether a tap on a machine inspects it, so that only a long press or a right-click opens its menu.
+    pub inspects: bool,
     /// The reason why the run can't be changed at the moment, if it can't.
     pub refusal: Option<&'static str>,
     /// The labels that replace the protocol's own terms while the workbench is closed.

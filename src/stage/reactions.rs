@@ -13,7 +13,9 @@ use crate::faults::target_id;
 use crate::session::{Remark, Target};
 use crate::ui::*;
 
-const REMARK_DURATION: Duration = Duration::from_millis(3_500);
+const MIN_REMARK_DURATION: Duration = Duration::from_millis(3_500);
+/// The time that it takes to read one character of a long remark.
+const READING_TIME: Duration = Duration::from_millis(70);
 /// The time for which a message has to have been on the stage before a tip points at it.
 const TIP_DELAY: Duration = Duration::from_millis(500);
 /// The key in local storage of the names of the tips that have been shown.
@@ -34,9 +36,10 @@ pub fn view(stage: StageContext) -> View {
     let remark = move || {
         let remark = session.remark.get()?;
         let bubble = untrack(|| bubble(stage, &remark));
+        let duration = MIN_REMARK_DURATION.max(READING_TIME * remark.text.chars().count() as u32);
         let expire =
             move || session.remark.maybe_update(|current| current.take_if(|it| *it == remark).is_some());
-        set_timeout(expire, REMARK_DURATION);
+        set_timeout(expire, duration);
         Some(bubble)
     };
     let confetti = move || {
@@ -102,8 +105,9 @@ fn show_tips(stage: StageContext) {
             }
             gesture => Some((anchor(gesture), gesture_tip(gesture, &scene.handles)?)),
         });
-        let mut tips =
-            tips.chain((scene.has_menus && session.is_simplified()).then_some((None, ("menu", menu_tip))));
+        // Someone who is on call isn't looking for more faults.
+        let offers_faults = scene.has_menus && session.is_simplified() && !session.config.read().inspects;
+        let mut tips = tips.chain(offers_faults.then_some((None, ("menu", menu_tip))));
         let is_due = session.remark.with(Option::is_none)
             && stage.menu.with(Option::is_none)
             && !session.presenting.get()

@@ -100,7 +100,7 @@ impl Layout {
         };
         let style @ (size, gap) = STYLES.into_iter().find(fits).unwrap_or(STYLES[STYLES.len() - 1]);
         let (breadth, slots, routes) = arranged(style);
-        let least = if is_vertical { size + 38.0 } else { (size + 56.0).max(label_width + 4.0) };
+        let least = if is_vertical { size + 32.0 } else { (size + 56.0).max(label_width + 4.0) };
         let pitch = (along / layers).min(300.0).max(least);
         let length = along.max((pitch * layers).round());
         let place =

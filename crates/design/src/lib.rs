@@ -2,16 +2,21 @@
 //!
 //! The text of the system file is the only document. [`edit`] and [`form`] change it through [`document`], which keeps
 //! its comments and layout. A [`Graph`] is read from it, and [`layout`] places that. A [`remote::Host`] runs it in a
-//! worker, and the snapshots that come back become a [`Verdict`] and the dots of [`traffic`].
+//! worker, and the snapshots that come back become a [`Verdict`], the dots of [`traffic`] and each component's
+//! [`FailureMark`].
 
 pub mod document;
 pub mod edit;
+mod failure;
 pub mod form;
 mod graph;
 pub mod layout;
 pub mod remote;
+mod retries;
 pub mod traffic;
 mod verdict;
 
+pub use failure::{FailureMark, explain_failure};
 pub use graph::{Component, Graph, Kind, Part};
-pub use verdict::{Verdict, condition, deepest_failure, grouped, is_zone_down};
+pub use retries::amplification;
+pub use verdict::{Verdict, condition, grouped, is_zone_down};

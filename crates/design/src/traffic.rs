@@ -1,5 +1,5 @@
 //! The dots that travel along the wires. There are far too many requests to draw, so the number of dots grows with the
-//! fourth root of a call's measured rate, and their colors are in proportion to its retries and failures.
+//! fourth root of a call's measured rate, and their colors are in proportion to its retries.
 
 use std::fmt::Write;
 
@@ -19,14 +19,12 @@ pub enum Dot {
     Request,
     /// A retry or a hedged request.
     Retry,
-    /// An error or a timeout, which travels back to the caller.
-    Failure,
 }
 
 #[derive(Clone, Debug, Default)]
 struct Lane {
-    /// The fraction of the next dot of each kind that has accumulated. Retries are a share of the requests.
-    credit: [f64; 3],
+    /// The fraction of the next dot that has accumulated, and likewise of the next retry.
+    credit: [f64; 2],
     /// Each dot, and the distance that it has traveled.
     dots: Vec<(Dot, f64)>,
 }
@@ -51,9 +49,8 @@ impl Lane {
         if attempts == 0.0 {
             return;
         }
-        let [sent, retried, failed] = &mut self.credit;
+        let [sent, retried] = &mut self.credit;
         *sent += dot_rate(rates) * seconds;
-        *failed += dot_rate(rates) * (rates.failed / attempts).min(1.0) * seconds;
         let take = |credit: &mut f64| {
             let is_due = *credit >= 1.0;
             *credit = credit.fract();
@@ -63,7 +60,6 @@ impl Lane {
             *retried += rates.repeated / attempts;
             self.dots.push((if take(retried) { Dot::Retry } else { Dot::Request }, 0.0));
         }
-        self.dots.extend(take(failed).then_some((Dot::Failure, 0.0)));
     }
 }
 
@@ -86,12 +82,7 @@ impl Traffic {
         let mut path = String::new();
         for (lane, wire) in self.lanes.iter().zip(&layout.wires) {
             for &(_, distance) in lane.dots.iter().filter(|(other, _)| *other == kind) {
-                let mut at = wire.at(if kind == Dot::Failure { wire.length() - distance } else { distance });
-                // Failures have a lane of their own, and a cross for those who can't tell them by color.
-                *if layout.is_vertical { &mut at.x } else { &mut at.y } +=
-                    if kind == Dot::Failure { 11.0 } else { 0.0 };
-                let _ =
-                    write!(path, "M{at}{}", if kind == Dot::Failure { "m-3-3l6 6m0-6l-6 6" } else { "h0" });
+                let _ = write!(path, "M{}h0", wire.at(distance));
             }
         }
         path

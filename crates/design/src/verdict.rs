@@ -3,10 +3,11 @@
 use faultline_i18n::tr;
 use faultline_model::{Tone, format};
 use faultline_system::SystemFile;
-use faultline_system::live::{FaultKind, Figures, Snapshot};
-use faultline_system::report::{Cause, Trace, percent};
+use faultline_system::live::{Busiest, FaultKind, Figures, Snapshot};
+use faultline_system::report::percent;
 
-use crate::{Component, Graph, Kind};
+use crate::retries::Retries;
+use crate::{Component, Graph, Kind, failure};
 
 /// The share of requests that can fail if the file doesn't say.
 const DEFAULT_ERROR_BUDGET: f64 = 0.01;
@@ -35,14 +36,14 @@ pub struct Verdict {
 impl Verdict {
     /// Judges a snapshot by the file's objectives.
     pub fn new(snapshot: &Snapshot, file: &SystemFile, graph: &Graph) -> Verdict {
-        let (mut tone, headline) = headline(snapshot, file);
-        let saturated = snapshot.bottleneck.as_ref().filter(|(.., is_saturated)| *is_saturated);
-        let is_healthy = matches!(tone, Tone::Good | Tone::Neutral);
+        let saturated = snapshot.bottleneck.as_ref().filter(|it| it.is_saturated);
         // Clients don't wait for a queue's consumers, so they can't be the reason that requests fail.
-        let is_queue = |name| graph.get(name).is_some_and(|it| it.kind == Kind::Queue);
-        let overload = saturated.filter(|(name, ..)| is_healthy || !is_queue(name)).map(|(_, why, _)| {
-            // `amplification` says this better, because it knows the call.
-            let why = why.split(", and the components in front").next().unwrap_or(why);
+        let is_queue = |it: &Busiest| graph.get(&it.component).is_some_and(|it| it.kind == Kind::Queue);
+        let retries = Retries::new(snapshot, graph, saturated.filter(|it| !is_queue(it)));
+        let (mut tone, headline) = headline(snapshot, file, retries.is_storm);
+        let is_healthy = matches!(tone, Tone::Good | Tone::Neutral);
+        let overload = saturated.filter(|it| is_healthy || !is_queue(it)).map(|it| {
+            let why = it.load.describe(&it.component);
             match seconds_to_drain(snapshot) {
                 Some(seconds) => {
                     tr!("Bottleneck: {why}. The backlog is shrinking, with about {seconds} s to go.")
@@ -63,7 +64,7 @@ impl Verdict {
             causes.insert(0, tr!("Zone {zone} is down."));
         }
         if !causes.is_empty() {
-            causes.extend(amplification(snapshot, graph));
+            causes.extend(retries.sentences);
         }
         let is_orphan =
             |it: &&Component| it.kind != Kind::Clients && graph.calls_to(&it.name).next().is_none();
@@ -73,17 +74,19 @@ impl Verdict {
                 tr!("{fault} A call without a timeout waits forever for a reply.", fault = causes.join(" "))
             }
             _ if !causes.is_empty() => causes.join(" "),
-            (Some(cause), _) if !is_healthy => tr!("Most failures are because {cause}."),
+            (Some((name, cause)), _) if !is_healthy => {
+                tr!("Most failures are because {cause}.", cause = failure::describe(name, *cause))
+            }
             _ if is_healthy && !orphans.is_empty() => {
                 tr!("Nothing calls {names}.", names = orphans.join(", "))
             }
-            (_, Some((_, why, _))) => tr!("Closest to capacity: {why}."),
+            (_, Some(it)) => tr!("Closest to capacity: {why}.", why = it.load.describe(&it.component)),
             _ => String::new(),
         };
         if saturated.is_some() && is_healthy {
             tone = Tone::Warn;
         }
-        Verdict { tone, headline, reason, bottleneck: saturated.map(|(name, ..)| name.clone()) }
+        Verdict { tone, headline, reason, bottleneck: saturated.map(|it| it.component.clone()) }
     }
 }
 
@@ -135,33 +138,6 @@ fn outage(snapshot: &Snapshot, graph: &Graph, component: &Component) -> Option<(
     Some((failed, text))
 }
 
-/// Describes the call whose retries add the most load, if they add at least a fifth to it.
-fn amplification(snapshot: &Snapshot, graph: &Graph) -> Option<String> {
-    let calls = graph.components.iter().filter_map(|caller| {
-        let rates = &snapshot.components.get(&caller.name)?.calls;
-        Some(caller.calls.iter().zip(rates).map(move |(target, rates)| (&caller.name, target, rates)))
-    });
-    let (caller, target, rates) = calls.flatten().max_by(|a, b| a.2.repeated.total_cmp(&b.2.repeated))?;
-    let (before, after) = (rates.first.round(), (rates.first + rates.repeated).round());
-    (rates.repeated > 0.2 * rates.first)
-        .then(|| tr!("Retries from {caller} to {target} turn {before}/s into {after}/s."))
-}
-
-/// Describes the deepest failed attempt in a failed request's trace, which is nearer the cause than what the client saw.
-pub fn deepest_failure(trace: &Trace) -> Option<String> {
-    let seen = trace.failure.as_deref()?;
-    let Some(span) = trace.spans.iter().filter(|span| span.has_failed).max_by_key(|span| span.depth) else {
-        return Some(seen.to_owned());
-    };
-    let reason = span.text.split_once(": ").map_or(seen, |(_, reason)| reason);
-    let was_served = trace.spans.iter().any(|other| !other.is_call && other.depth >= span.depth);
-    Some(if was_served || !reason.ends_with(Cause::Timeout.phrase()) {
-        reason.to_owned()
-    } else {
-        tr!("{reason}, and hasn’t worked on it: the request is still in its queue, or never reached it")
-    })
-}
-
 /// Extrapolates the queues' length, if it has fallen in each of the last few seconds and isn't nearly gone.
 fn seconds_to_drain(snapshot: &Snapshot) -> Option<u32> {
     let queued = snapshot.history.last_chunk::<4>()?.map(|figures| figures.queued);
@@ -179,7 +155,7 @@ fn is_piling_up(snapshot: &Snapshot) -> bool {
         && snapshot.history.last_chunk::<4>().is_some_and(|last| last.iter().all(is_behind))
 }
 
-fn headline(snapshot: &Snapshot, file: &SystemFile) -> (Tone, String) {
+fn headline(snapshot: &Snapshot, file: &SystemFile, is_storm: bool) -> (Tone, String) {
     let figures = &snapshot.figures;
     let finished = figures.succeeded + figures.failed;
     let share = |rate: f64| if finished > 0.0 { rate / finished } else { 0.0 };
@@ -191,17 +167,21 @@ fn headline(snapshot: &Snapshot, file: &SystemFile) -> (Tone, String) {
     let mut since_fault = snapshot.history.iter().filter(|it| Some(it.time) > snapshot.last_fault);
     let is_metastable = failed + late > 0.5
         && since_fault.all(|it| it.goodput < 0.5 * it.requests)
-        && snapshot.bottleneck.as_ref().is_some_and(|(.., is_saturated)| *is_saturated);
+        && snapshot.bottleneck.as_ref().is_some_and(|it| it.is_saturated);
     match (&snapshot.stopped, calm) {
         (Some(limit), _) => (Tone::Bad, tr!("The run stopped because {limit}")),
-        (_, Some(calm @ AFTERMATH..)) if is_metastable && !has_set_fault(file) => (
-            Tone::Bad,
-            tr!(
-                "The last fault ended {time} ago, but {share} of requests still fail or are late",
-                time = format::seconds(calm, 0),
-                share = percent(failed + late)
-            ),
-        ),
+        (_, Some(calm @ AFTERMATH..)) if is_metastable && !has_set_fault(file) => {
+            let (time, share) = (format::seconds(calm, 0), percent(failed + late));
+            let text = if is_storm {
+                tr!("The last fault ended {time} ago, but retries are keeping the outage alive")
+            } else {
+                tr!("The last fault ended {time} ago, but {share} of requests still fail or are late")
+            };
+            (Tone::Bad, text)
+        }
+        _ if is_storm && failed + late > OUTAGE => {
+            (tone, tr!("Retry storm: {share} of requests fail or are late", share = percent(failed + late)))
+        }
         _ if failed > budget && failed >= late => {
             (tone, tr!("{share} of requests fail", share = percent(failed)))
         }

@@ -33,7 +33,12 @@ pub(super) fn figure(
         && matches!(chart.statistic, Statistic::Count | Statistic::Rate)
         && !chart.extra_series.is_empty();
     // With two counters in one run, avoid blue and orange, which the request dots use.
-    let hues = if counters { ["good", "violet", "violet"] } else { ["accent", "amber", "violet"] };
+    let hues = match chart.statistic {
+        _ if !counters => ["accent", "amber", "violet"],
+        // A rate's second series is the failures.
+        Statistic::Rate => ["good", "red", "violet"],
+        _ => ["good", "violet", "violet"],
+    };
     let hue = move |index: usize| *hues.get(index).unwrap_or(&"accent");
     let (title, chart) = (chart.title.clone(), StoredValue::new(chart));
     // The theoretical curve would give away the answer, so it appears only once the step is done.

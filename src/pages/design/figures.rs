@@ -2,13 +2,16 @@
 
 use faultline_design::grouped;
 use faultline_model::{Duration, Tone, format};
-use faultline_system::live::{Figures, HISTORY};
+use faultline_system::live::Figures;
 use faultline_system::report::percent;
 use leptos::html::Div;
 
 use super::state::Page;
 use crate::plot::{Axes, Domain, Layout, Margins, Mark, Plot, Series, Style};
 use crate::ui::*;
+
+/// The least time that a chart spans. It grows with the run, up to a minute.
+const MIN_CHART_SECONDS: usize = 20;
 
 /// Formats a rate per second, with a decimal only if it's small.
 pub fn rate(per_second: f64) -> String {
@@ -41,7 +44,7 @@ pub fn verdict(page: Page) -> View {
             <p>
                 {move || verdict.read().reason.clone()}" "
                 <button type="button" class="design-link" hidden=move || !has_failures.get()
-                    on:click=move |_| super::traces::show_failure(page)>{tr!("Trace a failed request")}</button>
+                    on:click=move |_| super::traces::show_failure(page, None)>{tr!("Trace a failed request")}</button>
             </p>
         </div>
         <div class="sr" role="status">{announcement}</div>
@@ -133,7 +136,7 @@ impl Chart {
             margins: Margins { top: 3.0, right: 2.0, bottom: 2.0, left: 2.0 },
             lanes: 1,
             lane_height: (height - 5.0).max(1.0),
-            x: Domain::Linear(start, start + HISTORY as f64),
+            x: Domain::Linear(start, start + history.len().max(MIN_CHART_SECONDS) as f64),
             y: Domain::Linear(0.0, top),
             snap: false,
         };

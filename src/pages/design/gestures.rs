@@ -13,6 +13,10 @@ use crate::ui::*;
 
 /// The distance in pixels that turns a press into a drag.
 const DRAG_THRESHOLD: f64 = 8.0;
+/// The distance in pixels from the edge of the view within which a drag scrolls it.
+const SCROLL_MARGIN: f64 = 40.0;
+/// The speed of that scrolling, in pixels per millisecond.
+const SCROLL_SPEED: f64 = 0.35;
 
 #[derive(Clone, PartialEq)]
 enum Cargo {
@@ -63,6 +67,9 @@ impl Gestures {
                 gestures.stop_calling();
             }
         });
+        every_frame(move |elapsed_ms| {
+            gestures.scroll(SCROLL_SPEED * elapsed_ms.min(100.0));
+        });
         gestures
     }
 
@@ -82,17 +89,46 @@ impl Gestures {
         self.grab(Cargo::Call(caller), event);
     }
 
-    /// Converts a position in the window to one in the picture.
+    /// Converts a position in the window to one in the picture, unless that part of the picture is hidden.
     fn locate(self, pointer: Point) -> Option<Point> {
-        let bounds = self.canvas.get_untracked()?.get_bounding_client_rect();
-        let at = Point { x: pointer.x - bounds.x(), y: pointer.y - bounds.y() };
-        ((0.0..bounds.width()).contains(&at.x) && (0.0..bounds.height()).contains(&at.y)).then_some(at)
+        let canvas = self.canvas.get_untracked()?;
+        let (bounds, hit) = (
+            canvas.get_bounding_client_rect(),
+            document().element_from_point(pointer.x as f32, pointer.y as f32)?,
+        );
+        canvas.contains(Some(&hit)).then(|| Point { x: pointer.x - bounds.x(), y: pointer.y - bounds.y() })
+    }
+
+    /// Scrolls by up to `step` pixels toward more of the picture, if a drag is near the edge of what's visible.
+    fn scroll(self, step: f64) -> Option<()> {
+        let pointer = self.drag.get_untracked()?.pointer.filter(|&at| self.locate(at).is_some())?;
+        let canvas = self.canvas.get_untracked()?;
+        let bounds = canvas.get_bounding_client_rect();
+        // The picture scrolls by itself, except for going up and down on a phone.
+        for selector in [".design-picture", ".design-view"] {
+            let scroller = canvas.closest(selector).ok()??;
+            let view = scroller.get_bounding_client_rect();
+            let distance = |at: f64, (start, end): (f64, f64), (first, last): (f64, f64)| match at {
+                _ if at < start + SCROLL_MARGIN => -(start - first).clamp(0.0, step),
+                _ if at > end - SCROLL_MARGIN => (last - end).clamp(0.0, step),
+                _ => 0.0,
+            };
+            scroller.scroll_by_with_x_and_y(
+                distance(pointer.x, (view.left(), view.right()), (bounds.left(), bounds.right())),
+                distance(pointer.y, (view.top(), view.bottom()), (bounds.top(), bounds.bottom())),
+            );
+        }
+        self.follow(pointer);
+        Some(())
     }
 
     fn follow(self, pointer: Point) {
         let is_moving =
             |drag: &Drag| drag.pointer.is_some() || drag.origin.distance(pointer) > DRAG_THRESHOLD;
         let Some(drag) = self.drag.get_untracked().filter(is_moving) else { return };
+        if drag.pointer.is_none() {
+            self.make_room();
+        }
         let (graph, layout) = &*self.placed.read();
         self.target.set(self.locate(pointer).and_then(|at| match &drag.cargo {
             Cargo::Component(_) => layout.nearest(graph, at),
@@ -103,6 +139,11 @@ impl Gestures {
             }
         }));
         self.drag.set(Some(Drag { pointer: Some(pointer), ..drag }));
+    }
+
+    /// Closes a phone's panel, so that more of the picture can be reached.
+    fn make_room(self) {
+        self.page.is_panel_open.set(false);
     }
 
     fn take_drag(self) -> Option<(Drag, Option<Part>)> {
@@ -151,6 +192,7 @@ impl Gestures {
         let (label, name) = (tr!("Draw a call from {name}"), StoredValue::new(name));
         let start = move |_| {
             if !self.was_dragged.get_value() {
+                self.make_room();
                 self.caller.set(Some(name.get_value()));
                 self.page.notify(tr!("Choose the component that {name} calls.", name = name.get_value()));
             }

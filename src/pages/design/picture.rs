@@ -5,21 +5,21 @@
 
 use faultline_design::layout::{Layout, Wire};
 use faultline_design::traffic::{Dot, Traffic};
-use faultline_design::{Component, Graph, Kind, Part, condition, document, grouped};
+use faultline_design::{Component, Graph, Kind, Part, amplification, condition, document, grouped};
 use faultline_model::{Hue, Tone};
 use faultline_scene::{Face, Point, Px, art};
-use faultline_system::live::{ComponentState, FaultKind, MachineState};
+use faultline_system::live::{CallRates, ComponentState, FaultKind, MachineState};
 use faultline_system::report::percent;
 use leptos::html::Div;
 
-use super::faults;
 use super::figures::rate;
 use super::gestures::{self, Gestures};
 use super::run::is_advancing;
 use super::state::Page;
+use super::{faults, traces};
 use crate::ui::*;
 
-/// The screens on which the page scrolls. `style/design.css` has the same query.
+/// The screens on which the picture is as tall as it needs to be. `style/design.css` has the same query.
 const SMALL_SCREEN: &str = "(width < 860px), (height < 520px)";
 /// The most machines of a component that get a mark each.
 const MAX_PIPS: usize = 9;
@@ -56,13 +56,12 @@ fn canvas(placed: Placed, element: NodeRef<Div>, content: View) -> View {
     }
 }
 
-/// Renders the running system, with the means to edit it.
-pub fn picture(page: Page) -> View {
+/// Renders the running system, with the means to edit it. On a phone, the `charts` scroll with it.
+pub fn picture(page: Page, charts: View) -> View {
     let (frame, element) = (NodeRef::<Div>::new(), NodeRef::<Div>::new());
     let (size, is_scrolling) = (use_element_size(frame), use_media_query(SMALL_SCREEN));
     let placed = Memo::new(move |_| {
         let (graph, width) = (page.graph.get(), size.width.get().floor());
-        // On a small screen, the picture is as tall as it needs to be.
         let layout =
             Layout::new(&graph, width, if is_scrolling.get() { 0.0 } else { size.height.get().floor() });
         (graph, layout)
@@ -77,18 +76,20 @@ pub fn picture(page: Page) -> View {
         </For>
     };
     view! {
-        <div class="design-picture" node_ref=frame on:click=move |event| gestures.tap_ground(&event)>
-            {canvas(placed, element, content)}
+        <div class="design-view">
+            <div class="design-picture" node_ref=frame on:click=move |event| gestures.tap_ground(&event)>
+                {canvas(placed, element, content)}
+            </div>
+            <div class="design-shelf">
+                {faults::zones(page)}
+                <ul class="design-legend" role="list">
+                    <li data-hue="blue">{tr!("request")}</li>
+                    <li data-hue="amber">{tr!("retry")}</li>
+                </ul>
+            </div>
+            {charts}
         </div>
-        <div class="design-shelf">
-            {(!page.opening.is_embed).then(|| gestures::palette(gestures))}
-            {faults::zones(page)}
-            <ul class="design-legend" role="list">
-                <li data-hue="blue">{tr!("request")}</li>
-                <li data-hue="amber">{tr!("retry")}</li>
-                <li data-hue="red">{tr!("failure")}</li>
-            </ul>
-        </div>
+        {(!page.opening.is_embed).then(|| gestures::palette(gestures))}
         {gestures.ghost()}
     }
 }
@@ -114,10 +115,20 @@ fn load(state: &ComponentState) -> Option<f64> {
     if state.queued >= MIN_BACKLOG { busiest } else { state.utilization }
 }
 
+fn is_failing(call: CallRates) -> bool {
+    call.failed > FAILING * (call.first + call.repeated)
+}
+
+/// Returns the current rates of a call. Reactive.
+fn call_rates(page: Page, caller: &str, index: usize) -> CallRates {
+    let snapshot = page.run.snapshot.read();
+    snapshot.components.get(caller).and_then(|it| it.calls.get(index)).copied().unwrap_or_default()
+}
+
 fn face(kind: Kind, state: &ComponentState, tone: Tone) -> Face {
     let all =
         |fault| !state.machines.is_empty() && state.machines.iter().all(|it| it.faults.contains(&fault));
-    let is_failing = state.calls.iter().any(|call| call.failed > FAILING * (call.first + call.repeated));
+    let is_failing = state.calls.iter().any(|&call| is_failing(call));
     match load(state).unwrap_or_default() {
         _ if all(FaultKind::Crash) => Face::Crashed,
         _ if all(FaultKind::Pause) => Face::Paused,
@@ -158,7 +169,7 @@ fn node(page: Page, gestures: Gestures, placed: Placed, component: Component) ->
     view! {
         <div class="design-node" data-name=name.get_value() class:selected=is_selected class:bottleneck=is_bottleneck
             class:target=move || gestures.target() == part() class:down=move || face.get() == Face::Crashed
-            style=move || spot.get().map(|(at, width, _)| format!("translate:{};--margin:{}", offset(at), pixels(width - at.x)))>
+            style=move || spot.get().map(|(at, width, _)| format!("translate:{};--x:{};--margin:{}", offset(at), pixels(at.x), pixels(width - at.x)))>
             <button type="button" class="design-body" aria-pressed=move || is_selected.get().to_string()
                 aria-label=format!("{}, {}", name.get_value(), kind.label().to_lowercase())
                 on:pointerdown=move |event| if event.pointer_type() == "mouse" { gestures.grab_call(name.get_value(), &event) }
@@ -170,6 +181,7 @@ fn node(page: Page, gestures: Gestures, placed: Placed, component: Component) ->
                 {move || values(kind, &state.read())}
             </span>
             <span class="design-pile">{move || (0..pile.get()).map(|_| view! { <i></i> }).collect_view()}</span>
+            {(!page.opening.is_embed).then(|| traces::failure_mark(page, name))}
             {(kind != Kind::Clients).then(|| faults::handles(page, name.get_value(), kind, state))}
             {(kind != Kind::Database && !page.opening.is_embed).then(|| gestures.call_handle(name.get_value()))}
         </div>
@@ -218,9 +230,12 @@ fn values(kind: Kind, state: &ComponentState) -> View {
     view! { {first}{last}{waiting} }
 }
 
-/// Renders the handle of a call, which shows its number of retries.
+/// Renders the handle of a call, which shows its number of retries, or the factor by which they multiply its load.
 fn call(page: Page, placed: Placed, caller: String, index: usize) -> View {
     let part = StoredValue::new(Part::Call(caller.clone(), index));
+    let name = caller.clone();
+    let factor =
+        Memo::new(move |_| amplification(call_rates(page, &name, index)).map(|it| format!("{it:.1}×")));
     let facts = Memo::new(move |_| {
         let (graph, layout) = &*placed.read();
         let wire = layout.wires.iter().find(|wire| wire.caller == caller && wire.index == index)?;
@@ -237,7 +252,7 @@ fn call(page: Page, placed: Placed, caller: String, index: usize) -> View {
             aria-label=move || facts.get().map(|(_, name, _)| name) title=move || facts.get().map(|(_, name, _)| name)
             aria-pressed=move || (page.selection.get() == Some(part.get_value())).to_string()
             on:click=move |_| page.select(Some(part.get_value()))>
-            <span data-retries=retries></span>
+            <span data-retries=retries data-factor=move || factor.get()></span>
         </button>
     }
 }
@@ -245,8 +260,10 @@ fn call(page: Page, placed: Placed, caller: String, index: usize) -> View {
 fn live_wire(page: Page, gestures: Gestures, wire: &Wire) -> View {
     let (part, path) = (StoredValue::new(Some(wire.part())), wire.path());
     let is_lit = move || *part.read_value() == gestures.target().or_else(|| page.selection.get());
+    let (caller, index) = (wire.caller.clone(), wire.index);
+    let has_failures = move || is_failing(call_rates(page, &caller, index));
     view! {
-        <g class:lit=is_lit>
+        <g class:lit=is_lit class:failing=has_failures>
             <path class="design-wire-reach" d=path.clone() on:click=move |_| page.select(part.get_value())/>
             <path class="design-wire" d=path/>
         </g>
@@ -272,7 +289,6 @@ fn traffic(page: Page, placed: Placed) -> View {
         <svg class="design-traffic" aria-hidden="true">
             <path data-hue="blue" d=path(Dot::Request)/>
             <path data-hue="amber" d=path(Dot::Retry)/>
-            <path data-hue="red" d=path(Dot::Failure)/>
         </svg>
     }
 }

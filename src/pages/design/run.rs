@@ -28,7 +28,10 @@ pub struct Run {
     pub verdict: Memo<Verdict>,
     /// The traces as of the last [`Command::Traces`].
     pub traces: RwSignal<Option<Vec<Trace>>>,
-    speed: RwSignal<f64>,
+    /// The failed request that was tapped, for as long as the Traces tab shows it.
+    pub opened: RwSignal<Option<Trace>>,
+    /// The simulated time per unit of screen time.
+    pub speed: RwSignal<f64>,
     commands: StoredValue<Vec<Command>>,
     /// Whether the worker has crashed, so that it takes a new one to start again.
     is_dead: StoredValue<bool>,
@@ -41,6 +44,7 @@ impl Run {
             snapshot,
             verdict: Memo::new(move |_| Verdict::new(&snapshot.read(), system.read().file(), &graph.read())),
             traces: RwSignal::new(None),
+            opened: RwSignal::new(None),
             speed: RwSignal::new(1.0),
             commands: StoredValue::new(vec![]),
             is_dead: StoredValue::new(false),

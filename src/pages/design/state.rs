@@ -85,6 +85,10 @@ pub struct Signals {
     pub tab: RwSignal<&'static str>,
     /// Whether a phone shows that panel.
     pub is_panel_open: RwSignal<bool>,
+    /// Whether that panel has only the room that the picture leaves, as it does until the user chooses a tab.
+    pub is_panel_low: RwSignal<bool>,
+    /// Whether a phone shows the palette.
+    pub is_palette_open: RwSignal<bool>,
     /// A view that takes the place of the running system, and pauses it.
     pub cover: RwSignal<Option<Rc<dyn Fn() -> View>>>,
     /// The description of the setting that last had the focus or the pointer.
@@ -135,6 +139,8 @@ impl Page {
             selection: RwSignal::new(None),
             tab: RwSignal::new("edit"),
             is_panel_open: RwSignal::new(false),
+            is_panel_low: RwSignal::new(true),
+            is_palette_open: RwSignal::new(false),
             cover: RwSignal::new(None),
             help: RwSignal::new(String::new()),
             notice: RwSignal::new(None),
@@ -154,13 +160,15 @@ impl Page {
     pub fn show(self, tab: &'static str) {
         self.tab.set(tab);
         self.is_panel_open.set(true);
+        self.is_panel_low.set(false);
+        self.is_palette_open.set(false);
     }
 
     /// Shows the settings of a part, or with `None`, of the whole system.
     pub fn select(self, part: Option<Part>) {
         self.selection.set(part);
         self.show("edit");
-        // On a phone, the panel may have opened over it.
+        // On a phone, the panel may have left no room for it.
         request_animation_frame(|| reveal(".design-canvas :is(.selected, .design-call[aria-pressed=true])"));
     }
 

@@ -1,22 +1,59 @@
-//! The Traces tab: sampled requests, each as a waterfall.
+//! Sampled requests: the failed ones in the picture, and the Traces tab, which shows each as a waterfall.
 
-use faultline_design::deepest_failure;
 use faultline_design::remote::Command;
+use faultline_design::{FailureMark, explain_failure};
 use faultline_model::format;
 use faultline_system::report::{Span, Trace};
 
 use super::state::Page;
 use crate::plot::{Extent, Track};
 use crate::ui::*;
+use crate::widgets::{focus_on, reveal};
 
 fn time(millis: f64) -> String {
     format::duration((millis * 1e3).round() as u64)
 }
 
-/// Opens the tab on the latest failed request.
-pub fn show_failure(page: Page) {
+/// Opens the tab on a failed request, or with `None`, on the latest one.
+pub fn show_failure(page: Page, trace: Option<Trace>) {
+    let origin = trace.as_ref().and_then(|it| it.origin.as_ref());
+    let node = origin.map(|it| format!(".design-node[data-name='{}']", it.component));
+    page.run.opened.set(trace);
     page.run.send(Command::Traces);
     page.show("traces");
+    request_animation_frame(move || {
+        // On a phone, the panel may have left no room for the component.
+        node.iter().for_each(|selector| reveal(selector));
+        focus_on(".design-panel h2");
+    });
+}
+
+/// Renders a request that failed at a component, as a button that opens its trace.
+pub fn failure_mark(page: Page, name: StoredValue<String>) -> View {
+    let mark = RwSignal::new(FailureMark::default());
+    let (is_hovered, is_focused) = (StoredValue::new(false), StoredValue::new(false));
+    effect(move |_| {
+        let snapshot = page.run.snapshot.read();
+        let latest = snapshot.components.get(&*name.read_value()).and_then(|it| it.failure.as_ref());
+        let is_pointed_at = is_hovered.get_value() || is_focused.get_value();
+        mark.update(|mark| mark.update(latest, snapshot.now, page.run.speed.get_untracked(), is_pointed_at));
+    });
+    let shown = Memo::new(move |_| mark.read().trace.clone());
+    let label = move || {
+        let request = title(&shown.get()?);
+        Some(tr!("Trace the request that failed at {name}: {request}", name = name.get_value()))
+    };
+    view! {
+        <button type="button" class="design-handle design-failure" hidden=move || shown.with(Option::is_none)
+            aria-label=label title=label on:click=move |_| show_failure(page, shown.get_untracked())
+            on:pointerenter=move |_| is_hovered.set_value(true) on:pointerleave=move |_| is_hovered.set_value(false)
+            on:focus=move |_| is_focused.set_value(true) on:blur=move |_| is_focused.set_value(false)>
+            <svg viewBox="-17 -13 34 26" aria-hidden="true">
+                <rect x="-15" y="-10" width="30" height="21" rx="4"/><path d="M-10-5 0 3 10-5"/>
+            </svg>
+            <span>{tr!("failed")}</span>
+        </button>
+    }
 }
 
 /// Renders the tab. The list only changes on request, so that it holds still to be read.
@@ -24,11 +61,15 @@ pub fn traces(page: Page) -> View {
     let refresh = move || page.run.send(Command::Traces);
     page.run.traces.set(None);
     refresh();
+    on_cleanup(move || page.run.opened.set(None));
+    let opened = move || page.run.opened.get().map(|it| trace(&it, true));
     let list = move || {
         let traces = page.run.traces.get()?;
+        let is_first_open = page.run.opened.with(Option::is_none);
         let group = |title: &'static str, is_failure: bool| {
             let members = traces.iter().enumerate().filter(|(_, it)| it.failure.is_some() == is_failure);
-            let items: Vec<View> = members.map(|(index, it)| trace(it, index == 0)).collect();
+            let items: Vec<View> =
+                members.map(|(index, it)| trace(it, index == 0 && is_first_open)).collect();
             let empty = items
                 .is_empty()
                 .then(|| view! { <p class="design-summary">{tr!("None among the sampled requests.")}</p> });
@@ -42,10 +83,20 @@ pub fn traces(page: Page) -> View {
                 <h2 tabindex="-1">{tr!("Traces")}</h2>
                 <button type="button" class="btn" on:click=move |_| refresh()>{tr!("Refresh")}</button>
             </div>
+            {opened}
             <p class="design-summary">{tr!("One request in 50 is traced. The pale part of a bar is time in a queue.")}</p>
             {list}
         </div>
     }
+}
+
+fn title(trace: &Trace) -> String {
+    tr!(
+        "{kind} at {start}, took {duration}",
+        kind = trace.kind,
+        start = time(trace.start_ms),
+        duration = time(trace.duration_ms)
+    )
 }
 
 fn trace(trace: &Trace, is_open: bool) -> View {
@@ -53,15 +104,10 @@ fn trace(trace: &Trace, is_open: bool) -> View {
     let end =
         trace.spans.iter().map(|span| span.start_ms + span.duration_ms).fold(trace.duration_ms, f64::max);
     let track = Track::relative(0.0, end.max(0.001));
-    let title = tr!(
-        "{kind} at {start}, took {duration}",
-        kind = trace.kind,
-        start = time(trace.start_ms),
-        duration = time(trace.duration_ms)
-    );
+    let reason = trace.origin.as_ref().map(|origin| view! { <em>{explain_failure(origin)}</em> });
     view! {
         <details class="design-trace" prop:open=is_open>
-            <summary>{title}{deepest_failure(trace).map(|reason| view! { <em>{reason}</em> })}</summary>
+            <summary>{title(trace)}{reason}</summary>
             <ul role="list">{trace.spans.iter().map(|it| span(it, track)).collect_view()}</ul>
         </details>
     }

@@ -54,16 +54,16 @@ fn dots_are_in_proportion_to_the_attempts() {
     let counts = |rates| {
         let users = ComponentState { calls: vec![rates], ..ComponentState::default() };
         let snapshot = Snapshot { components: [("users".to_owned(), users)].into(), ..Snapshot::default() };
-        let (mut traffic, mut counts) = (Traffic::default(), [0.0; 3]);
+        let (mut traffic, mut counts) = (Traffic::default(), [0.0; 2]);
         for _ in 0..1_000 {
             traffic.advance(&layout, &snapshot, 0.05);
-            for (count, kind) in counts.iter_mut().zip([Dot::Request, Dot::Retry, Dot::Failure]) {
+            for (count, kind) in counts.iter_mut().zip([Dot::Request, Dot::Retry]) {
                 *count += traffic.path(&layout, kind).matches('M').count() as f64;
             }
         }
         counts
     };
-    let [requests, retries, failures] = counts(CallRates { first: 100.0, repeated: 300.0, failed: 200.0 });
-    assert_eq!([retries / requests, failures / requests].map(f64::round), [3.0, 2.0]);
-    assert_eq!(counts(CallRates::default()), [0.0; 3]);
+    let [requests, retries] = counts(CallRates { first: 100.0, repeated: 300.0, failed: 200.0 });
+    assert_eq!((retries / requests).round(), 3.0);
+    assert_eq!(counts(CallRates::default()), [0.0; 2]);
 }

@@ -1,5 +1,5 @@
 use faultline_design::remote::{Command, Host, Reply, Request};
-use faultline_design::{Verdict, deepest_failure, edit};
+use faultline_design::{FailureMark, Verdict, edit, explain_failure};
 use faultline_model::{Duration, Time, Tone};
 use faultline_system::live::FaultKind;
 use faultline_system::simulate;
@@ -46,11 +46,15 @@ fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
     assert_eq!(run.verdict(None, 4).tone, Tone::Good);
     run.after(inject(FaultKind::Slow, "db", true), 1);
     let melted = run.verdict(inject(FaultKind::Slow, "db", false), 6);
-    assert_eq!(melted.headline, "The last fault ended 6 s ago, but 100% of requests still fail or are late");
-    let expected = "Bottleneck: db's cores are 100% busy. Retries from web to db turn ";
-    assert!(melted.reason.starts_with(expected), "{melted:?}");
+    assert_eq!(melted.headline, "The last fault ended 6 s ago, but retries are keeping the outage alive");
+    assert_eq!(
+        melted.reason.replace(char::is_numeric, "#"),
+        "Bottleneck: db's cores are ###% busy. Calls to db time out, so web retries them, which turns ##/s into ###/s \
+         (#.#×). db can serve only ###/s, which would be enough without the retries."
+    );
 
     let Reply { snapshot, traces, .. } = run.after(Command::Traces, 0);
+    assert!((snapshot.components["db"].served - 1e3 / 6.0).abs() < 2.0, "a request takes 6 ms");
     let call = snapshot.components["web"].calls[0];
     assert_eq!([call.repeated / call.first, call.failed / call.first].map(f64::round), [2.0, 3.0]);
     assert!(traces.unwrap()[0].spans.iter().any(|span| span.has_failed && span.text.contains("retry 2")));
@@ -68,8 +72,39 @@ fn retries_keep_an_outage_alive_and_a_budget_ends_it_without_a_restart() {
     assert_eq!(run.verdict(None, 0).tone, Tone::Good);
     let overloaded = run.verdict(Command::Redesign(SHOP.replace("rate: 100", "rate: 200")), 5);
     assert_eq!(overloaded.headline, "100% of requests fail", "the old fault isn't to blame");
+    assert!(!overloaded.reason.contains("would be enough"), "nor are the retries: {overloaded:?}");
     let reply = run.after(Command::Redesign(SHOP.replace("instances: 2", "instances: 3")), 0);
     assert_eq!((reply.has_restarted, reply.snapshot.now), (true, Time::ZERO));
+}
+
+#[test]
+fn retries_are_blamed_only_if_the_bottleneck_could_keep_up_without_them() {
+    let verdict = Run::new(SHOP).verdict(inject(FaultKind::Slow, "db", true), 5);
+    assert_eq!(verdict.headline, "100% of requests fail");
+    assert!(verdict.reason.contains("so web retries them") && verdict.reason.ends_with("/s."), "{verdict:?}");
+    let mut run = Run::new(SHOP);
+    run.after(inject(FaultKind::Slow, "db", true), 1);
+    assert!(run.verdict(inject(FaultKind::Slow, "db", false), 4).headline.starts_with("Retry storm: "));
+}
+
+#[test]
+fn a_failed_request_is_shown_where_it_failed_and_holds_still() {
+    let (mut run, mut mark) = (Run::new(SHOP), FailureMark::default());
+    let mut step = |command: Option<Command>, seconds, speed, is_pointed_at| {
+        let snapshot = run.after(command, seconds).snapshot;
+        assert_eq!(snapshot.components["web"].failure, None);
+        mark.update(snapshot.components["db"].failure.as_ref(), snapshot.now, speed, is_pointed_at);
+        mark.trace.clone()
+    };
+    assert_eq!(step(None, 2, 1.0, false), None);
+    let first = step(Some(inject(FaultKind::Fail, "db", true)), 4, 1.0, false);
+    assert_eq!(first.as_ref().unwrap().failure.as_deref(), Some("db returned an error"));
+    assert_eq!(step(None, 6, 10.0, false), first, "that was 0.6 s on the screen");
+    assert_eq!(step(None, 4, 1.0, true), first, "the pointer is on it");
+    let second = step(None, 1, 1.0, false);
+    assert!(second.as_ref().unwrap().start_ms > 13_000.0);
+    assert_eq!(step(Some(Command::Rewind(Time(6_000_000))), 0, 1.0, true), first);
+    assert_eq!(step(Some(inject(FaultKind::Fail, "db", false)), 5, 1.0, false), None);
 }
 
 #[test]
@@ -99,7 +134,9 @@ fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
     let mut run = Run::new(&SHOP.replace("timeout: 1s", "timeout: 100ms"));
     let verdict = run.verdict(inject(FaultKind::Crash, "db", true), 4);
     assert!(verdict.reason.starts_with("db is down, and "), "{verdict:?}");
-    let failure = deepest_failure(&run.after(Command::Traces, 0).traces.unwrap()[9]).unwrap();
+    let failure = run.after(None, 0).snapshot.components["db"].failure.clone().unwrap();
+    assert_eq!(failure.failure.unwrap(), "web didn't reply in time");
+    let failure = explain_failure(&failure.origin.unwrap());
     assert!(failure.starts_with("db didn't reply in time, and hasn’t worked on it"), "{failure}");
     let verdict = Run::new(&format!("zones: [a, b]\n{SHOP}")).verdict(inject(FaultKind::Crash, "a", true), 3);
     assert!(verdict.reason.starts_with("Zone a is down."), "{verdict:?}");
