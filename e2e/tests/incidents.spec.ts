@@ -50,7 +50,7 @@ test('an outage plays from the page to its postmortem @desktop', async ({ page, 
       await player.expectTone('bad');
       // A tap inspects the machine, where other playgrounds open its menu of faults.
       await player.node('database').click();
-      await expect(page.getByRole('note', { name: /^CPU \d+% · receives \d+\/s · turns away/ })).toBeVisible();
+      await expect(page.getByRole('note', { name: /^CPU \d+%, receives \d+\/s, turns away/ })).toBeVisible();
       await expect(page.getByRole('menu')).toHaveCount(0);
       await player.perform(step.goals![0].solution);
       await expect.poll(() => player.goalMet('restore-service')).toBe(true);

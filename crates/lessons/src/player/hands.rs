@@ -10,6 +10,12 @@ use crate::runner::{Phase, PrepareError, run_script};
 use crate::task::{OpenMove, Spent, only_split};
 use crate::{Choice, Dial, Playground, Rules, Setting};
 
+/// Returns a machine's metrics, if the protocol publishes them as the observable `metrics.<machine>`.
+fn metrics(world: &dyn AnyWorld, node: NodeId) -> Option<String> {
+    let name = ["metrics.", world.cast().name(node)].concat();
+    world.observables_of("metrics").into_iter().find(|it| it.name == name).map(|it| it.value)
+}
+
 /// Returns the handle of a dial at the value with index `stop`, if that handle is a clock.
 pub(super) fn clock_handle(dial: &Dial, world: &dyn AnyWorld, stop: usize) -> Option<Handle> {
     let node = world.cast().find(dial.clock.as_ref()?)?;
@@ -213,6 +219,12 @@ impl Player {
     /// Answers a tap that makes no move: a machine says what it's doing, and anything else why it stays as it is.
     pub(super) fn explain(&mut self, target: Option<Target>, timeline: &Timeline) {
         let (scene, moves) = (self.scene(timeline), self.open_moves(timeline));
+        if let Some(Target::Node(id)) = target
+            && scene.node(id).is_some_and(|node| !matches!(node.face, Face::Crashed | Face::Paused))
+            && let Some(metrics) = metrics(timeline.world(), id)
+        {
+            return self.remark(target, metrics);
+        }
         let text = match (target, self.rules().filter(|_| !moves.is_empty())) {
             (Some(Target::Node(id)), _) if self.runner.phase() != Phase::Predict => {
                 let has_handles = moves.iter().any(|it| it.gesture.node() == Some(id));

@@ -56,6 +56,20 @@ fn no_quick_fix_ends_an_outage_and_one_makes_it_worse() {
 }
 
 #[test]
+fn metrics_tell_the_empty_cache_from_the_full_one() {
+    let (outages, _) = outages_and_replays();
+    let slack = outages.iter().find(|outage| outage.slug == "slack-2022").unwrap();
+    let step = slack.steps.iter().position(|step| step.dial.is_some()).unwrap();
+    let mut timeline = prepare_dial(slack, step, 0).unwrap().unwrap().0.timeline;
+    timeline.seek(timeline.len());
+    let all = timeline.world().observables();
+    let metrics = |name: &str| &all.iter().find(|it| it.name == format!("metrics.{name}")).unwrap().value;
+    assert!(metrics("cache-2").contains("answers 100% by itself"), "{}", metrics("cache-2"));
+    assert!(!metrics("cache-1").contains("answers 100%"), "{}", metrics("cache-1"));
+    assert!(metrics("shard-1").starts_with("CPU 100%, receives "), "{}", metrics("shard-1"));
+}
+
+#[test]
 fn failures_reproduce_and_fixes_work() {
     let incidents = replays();
     assert_eq!(incidents.len(), 9);

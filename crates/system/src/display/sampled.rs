@@ -43,7 +43,7 @@ pub(super) fn metrics(state: &GlobalState<'_, Node>, id: NodeId) -> String {
         is_blocked.then(|| tr!("all {count} workers busy", count = gauges.workers)),
         Some(tr!("{count} waiting on calls", count = gauges.pending)).filter(|_| gauges.pending > 0),
     ];
-    match parts.into_iter().flatten().collect::<Vec<_>>().join(" · ") {
+    match parts.into_iter().flatten().collect::<Vec<_>>().join(", ") {
         line if line.is_empty() => tr!("idle").to_owned(),
         line => line,
     }
