@@ -63,6 +63,11 @@ impl Verdict {
         {
             causes.insert(0, tr!("Zone {zone} is down."));
         }
+        if let Some((name, cause)) =
+            snapshot.top_failure.as_ref().filter(|_| causes.is_empty() && !is_healthy)
+        {
+            causes.push(tr!("Most failures are because {cause}.", cause = failure::describe(name, *cause)));
+        }
         if !causes.is_empty() {
             causes.extend(retries.sentences);
         }
@@ -74,9 +79,6 @@ impl Verdict {
                 tr!("{fault} A call without a timeout waits forever for a reply.", fault = causes.join(" "))
             }
             _ if !causes.is_empty() => causes.join(" "),
-            (Some((name, cause)), _) if !is_healthy => {
-                tr!("Most failures are because {cause}.", cause = failure::describe(name, *cause))
-            }
             _ if is_healthy && !orphans.is_empty() => {
                 tr!("Nothing calls {names}.", names = orphans.join(", "))
             }

@@ -143,7 +143,8 @@ fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
     let mut run = Run::new(&SHOP.replace("databases:", "databases:\n  spare: {}"));
     assert_eq!(run.verdict(None, 1).reason, "Nothing calls spare.");
     let mut run = Run::new(&SHOP.replace("time: 6ms", "time: 6ms, errors: 100%"));
-    assert_eq!(run.verdict(None, 2).reason, "Most failures are because db returned an error.");
+    let expected = "Most failures are because db returned an error. Calls to db fail, so web retries them";
+    assert!(run.verdict(None, 2).reason.starts_with(expected));
     assert!(run.after(inject(FaultKind::Crash, "nobody", true), 0).error.is_some());
 
     let mut run = Run::new(&SHOP.replace(", timeout: 1s", ""));
