@@ -19,4 +19,4 @@ mod verdict;
 pub use failure::{FailureMark, explain_failure};
 pub use graph::{Component, Graph, Kind, Part};
 pub use retries::amplification;
-pub use verdict::{Verdict, condition, grouped, is_zone_down};
+pub use verdict::{Verdict, condition, is_zone_down};

@@ -1,10 +1,11 @@
 //! The load that retries add, and whether that is what overloads a component.
 
 use faultline_i18n::tr;
+use faultline_model::format;
 use faultline_system::live::{Busiest, CallRates, Snapshot};
 use faultline_system::report::{Cause, Load};
 
-use crate::{Graph, Kind, grouped};
+use crate::{Graph, Kind};
 
 /// The number of attempts per call from which retries are worth mentioning.
 const NOTABLE: f64 = 1.2;
@@ -84,7 +85,7 @@ impl Retries {
 }
 
 fn whole(rate: f64) -> String {
-    grouped(rate.round() as u32)
+    format::thousands(rate.round() as u32)
 }
 
 /// Returns the names of a component and of those that wait for it, directly or not.

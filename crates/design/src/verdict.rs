@@ -100,11 +100,6 @@ pub fn is_zone_down(snapshot: &Snapshot, graph: &Graph, zone: u16) -> bool {
     members.peek().is_some() && members.all(|it| it.faults.contains(&FaultKind::Crash))
 }
 
-/// Formats a count with commas between its thousands.
-pub fn grouped(count: u32) -> String {
-    if count < 1_000 { count.to_string() } else { format!("{},{:03}", grouped(count / 1_000), count % 1_000) }
-}
-
 /// Returns the translated state of a machine that has a fault, such as "down".
 pub fn condition(fault: FaultKind) -> &'static str {
     match fault {
@@ -190,9 +185,10 @@ fn headline(snapshot: &Snapshot, file: &SystemFile, is_storm: bool) -> (Tone, St
         _ if late > LATE_BUDGET => {
             (tone, tr!("{share} of requests fail or are late", share = percent(failed + late)))
         }
-        _ if is_piling_up(snapshot) => {
-            (Tone::Bad, tr!("Requests are piling up: {count} are waiting", count = grouped(snapshot.pending)))
-        }
+        _ if is_piling_up(snapshot) => (
+            Tone::Bad,
+            tr!("Requests are piling up: {count} are waiting", count = format::thousands(snapshot.pending)),
+        ),
         _ if finished == 0.0 => (Tone::Neutral, tr!("No requests have finished lately").to_owned()),
         _ => (Tone::Good, tr!("{share} of requests succeed in time", share = percent(1.0 - failed - late))),
     }

@@ -1,6 +1,5 @@
 //! The verdict and the live charts.
 
-use faultline_design::grouped;
 use faultline_model::{Duration, Tone, format};
 use faultline_system::live::Figures;
 use faultline_system::report::percent;
@@ -18,7 +17,7 @@ pub fn rate(per_second: f64) -> String {
     if per_second > 0.0 && per_second < 10.0 {
         format!("{per_second:.1}/s")
     } else {
-        grouped(per_second.round() as u32) + "/s"
+        format::thousands(per_second.round() as u32) + "/s"
     }
 }
 

@@ -5,8 +5,8 @@
 
 use faultline_design::layout::{Layout, Wire};
 use faultline_design::traffic::{Dot, Traffic};
-use faultline_design::{Component, Graph, Kind, Part, amplification, condition, document, grouped};
-use faultline_model::{Hue, Tone};
+use faultline_design::{Component, Graph, Kind, Part, amplification, condition, document};
+use faultline_model::{Hue, Tone, format};
 use faultline_scene::{Face, Point, Px, art};
 use faultline_system::live::{CallRates, ComponentState, FaultKind, MachineState};
 use faultline_system::report::percent;
@@ -212,7 +212,7 @@ fn values(kind: Kind, state: &ComponentState) -> View {
     };
     let in_service = || state.machines.iter().filter(|it| !it.is_spare);
     let waiting = (state.queued >= MIN_BACKLOG)
-        .then(|| view! { <em>{tr!("{count} waiting", count = grouped(state.queued))}</em> });
+        .then(|| view! { <em>{tr!("{count} waiting", count = format::thousands(state.queued))}</em> });
     let last = match fault {
         Some(fault) => {
             let count = state.machines.iter().filter(|it| it.faults.contains(&fault)).count();

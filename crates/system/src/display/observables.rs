@@ -9,7 +9,7 @@ use super::{Hop, State, arrival_rate, attempts, offered_load};
 use crate::config::BALANCING;
 use crate::ghost::Counter;
 use crate::node::{CallRecord, RETRY_COST};
-use crate::system::Kind;
+use crate::system::{Component, Kind};
 
 /// The most instances of a component that each have observables.
 const MAX_LISTED_INSTANCES: u16 = 8;
@@ -40,7 +40,8 @@ pub(super) fn list(state: &State<'_>, subject: Option<&str>) -> Vec<Observable> 
     }
     if list.wants("metrics") && !state.params.has_figures {
         let small = state.params.system.components.iter();
-        for id in small.filter(|it| it.instance_count() <= MAX_LISTED_INSTANCES).flat_map(|it| it.instances())
+        for id in
+            small.filter(|it| it.instance_count() <= MAX_LISTED_INSTANCES).flat_map(Component::instances)
         {
             let name = ["metrics.", &state.params.system.machines[id.index()].name].concat();
             list.add(&name, &super::sampled::metrics(state, id));
