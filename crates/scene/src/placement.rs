@@ -18,6 +18,8 @@ pub(crate) enum Pattern {
 /// The least room between two tiers, which leaves a dot enough of a path to be seen moving.
 const MIN_CORRIDOR: f64 = 18.0;
 const MAX_CORRIDOR: f64 = 430.0;
+/// The most roles that always get a tier each.
+const MAX_SEPARATE_TIERS: usize = 4;
 
 /// Returns the patterns that realize an arrangement, each with its cost in the layout search.
 pub(crate) fn patterns(
@@ -107,8 +109,10 @@ pub(crate) fn patterns(
     }
     if tiers != automatic {
         add_tiers(cost + 9.0, automatic, !is_wide);
-    } else if let Some(merged) = merge_branches(needs, automatic) {
-        add_tiers(cost + 6.0, merged, !is_wide);
+    } else if tiers.len() > MAX_SEPARATE_TIERS
+        && let Some(merged) = merge_branches(needs, automatic)
+    {
+        add_tiers(cost + 1.5, merged, !is_wide);
     }
     let prefers_vertical = tiers.len() == 1 || !is_wide && !is_line;
     add_tiers(cost, tiers, prefers_vertical);
