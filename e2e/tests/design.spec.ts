@@ -61,6 +61,8 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await button(page, 'Start from scratch').click();
   await enter(page, 'Requests per second', '60');
   await drag(page, button(page, 'Add: Database'), button(page, 'web, service'));
+  const [notice, slider] = [await page.locator('.design-notice').boundingBox(), await page.getByRole('slider', { name: 'Rewind' }).boundingBox()];
+  expect(notice!.y + notice!.height).toBeLessThan(slider!.y);
   await enter(page, 'Cores', '1');
   await enter(page, 'Service time', 'fast');
   await expect(page.getByRole('alert')).toContainText('expected');
@@ -78,7 +80,7 @@ test('a system is built, melted with retries, traced, fixed while it runs, and k
   await button(page, 'Restore orders').first().click();
   await expect(verdict).toContainText('retries are keeping the outage alive');
   await page.getByLabel('Speed').selectOption('1');
-  const request = await openFailure(page, 'orders', (mark) => mark.click());
+  const request = await openFailure(page, 'orders', (mark) => mark.getByText('failed').click());
   // Once the pointer leaves, the picture moves on to a later request, but the trace stays.
   await button(page, 'Pause').hover();
   await expect(page.getByRole('button', { name: request })).toHaveCount(0);

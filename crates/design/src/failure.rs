@@ -2,7 +2,10 @@
 
 use faultline_i18n::{tr, translate};
 use faultline_model::{Duration, Time};
-use faultline_system::report::{Cause, Origin, Trace};
+use faultline_system::live::{ComponentState, FaultKind, Snapshot};
+use faultline_system::report::{Cause, Trace};
+
+use crate::condition;
 
 /// The least screen time for which a request is shown, so that it can be tapped.
 const HOLD: Duration = Duration::secs(4);
@@ -35,12 +38,25 @@ pub(crate) fn describe(component: &str, cause: Cause) -> String {
     format!("{component} {}", translate(cause.phrase()))
 }
 
-/// Returns the translated reason that a request failed.
-pub fn explain_failure(origin: &Origin) -> String {
+/// Returns the fault that keeps all of a component's machines from replying, if there is one.
+pub(crate) fn silencing_fault(state: &ComponentState) -> Option<FaultKind> {
+    let affects_all = |fault: &FaultKind| state.machines.iter().all(|it| it.faults.contains(fault));
+    [FaultKind::Crash, FaultKind::Pause, FaultKind::Isolate].into_iter().find(affects_all)
+}
+
+/// Returns the translated reason that a request failed, if it did.
+pub fn explain_failure(trace: &Trace, snapshot: &Snapshot) -> Option<String> {
+    let origin = trace.origin.as_ref()?;
     let reason = describe(&origin.component, origin.cause);
-    if origin.is_unserved {
-        tr!("{reason}, and hasn’t worked on it: the request is still in its queue, or never reached it")
-    } else {
-        reason
-    }
+    // The current faults are also those at the request's end, unless one has started or ended since.
+    let end = Time(((trace.start_ms + trace.duration_ms) * 1e3) as u64);
+    let is_current = snapshot.last_fault <= Some(end) && end <= snapshot.now;
+    let fault = snapshot.components.get(&origin.component).and_then(silencing_fault).filter(|_| is_current);
+    Some(match fault {
+        _ if !origin.is_unserved => reason,
+        Some(fault) => tr!("{reason}, because it’s {condition}", condition = condition(fault)),
+        None => {
+            tr!("{reason}, and hasn’t worked on it: the request is still in its queue, or never reached it")
+        }
+    })
 }

@@ -29,6 +29,10 @@ const STYLES: [(f64, f64); 7] = [
 ];
 /// The least width of the name and the values.
 const LABEL_WIDTH: f64 = 104.0;
+/// The least width of a label that is stacked under its drawing.
+const STACKED_WIDTH: f64 = 72.0;
+/// The gap between a drawing and the label beside it.
+const LABEL_GAP: f64 = 14.0;
 const NAME_FONT: Font = Font { size: 16.0, bold: true };
 /// The number of straight lines that a curve between two layers is made of.
 const CURVE_STEPS: u32 = 12;
@@ -52,6 +56,9 @@ pub struct Layout {
     pub label_width: f64,
     /// The center of each component's drawing, in the order of the graph.
     pub centers: Vec<Point>,
+    /// For each component, the width of its label if that is stacked under the drawing although requests flow down,
+    /// because its layer has no room for labels at the side.
+    pub stacked: Vec<Option<f64>>,
     /// The calls.
     pub wires: Vec<Wire>,
 }
@@ -74,6 +81,8 @@ struct Slot {
     layer: usize,
     /// The room that it needs across the flow, before and after the point that wires meet.
     room: (f64, f64),
+    /// The width of a component's label, if it's stacked.
+    stacked: Option<f64>,
     /// The slots that have a wire to this one.
     sources: Vec<usize>,
     /// The position of that point across the flow.
@@ -90,9 +99,15 @@ impl Layout {
             graph.components.iter().map(|it| NAME_FONT.width(&format!("{} ×{}", it.name, it.machines)));
         let label_width = names.fold(LABEL_WIDTH, f64::max).min(1.5 * LABEL_WIDTH);
         let arranged = |(size, gap): (f64, f64)| {
-            let (before, after) = if is_vertical { (8.0, label_width + 14.0) } else { (gap, LABEL_HEIGHT) };
+            let (before, after) =
+                if is_vertical { (8.0, label_width + LABEL_GAP) } else { (gap, LABEL_HEIGHT) };
             let margin = if is_vertical { 0.0 } else { EXTRA_LINE };
             let (mut slots, routes) = route(graph, (size / 2.0 + before, size / 2.0 + after));
+            if is_vertical {
+                stack(&mut slots, graph.components.len(), width);
+            }
+            // The first pass tells the second where each slot's targets are.
+            arrange(&mut slots, across - margin);
             (margin + arrange(&mut slots, across - margin), slots, routes)
         };
         let fits = |&style: &(f64, f64)| {
@@ -102,9 +117,15 @@ impl Layout {
         let (breadth, slots, routes) = arranged(style);
         let least = if is_vertical { size + 32.0 } else { (size + 56.0).max(label_width + 4.0) };
         let pitch = (along / layers).min(300.0).max(least);
-        let length = along.max((pitch * layers).round());
-        let place =
-            |slot: &Slot| (length / 2.0 + pitch * (slot.layer as f64 + 0.5 - layers / 2.0), slot.offset);
+        // The length that stacked labels add to each layer, and to all of the layers before one.
+        let mut tails = vec![0.0; layers as usize];
+        slots.iter().filter(|it| it.stacked.is_some()).for_each(|it| tails[it.layer] = LABEL_HEIGHT);
+        let added = |layer: usize| tails[..layer].iter().sum::<f64>();
+        let needed = pitch * layers + added(tails.len());
+        let length = along.max(needed.round());
+        let place = |&Slot { layer, offset, .. }: &Slot| {
+            ((length - needed) / 2.0 + pitch * (layer as f64 + 0.5) + added(layer), offset)
+        };
         let point = |(along, across)| {
             if is_vertical { Point { x: across, y: along } } else { Point { x: along, y: across } }
         };
@@ -113,24 +134,28 @@ impl Layout {
             let twins = caller.calls[..index].iter().filter(|it| **it == caller.calls[index]).count();
             let bulge = if route.len() == 2 { PASSAGE * twins as f64 } else { 0.0 };
             let stops: Vec<_> = route.iter().map(|&slot| place(&slots[slot])).collect();
-            let points: Vec<Point> = curve(&stops, size / 2.0, bulge).into_iter().map(point).collect();
+            let bulge = if stops[0].1.midpoint(stops[1].1) - bulge < PASSAGE / 2.0 { -bulge } else { bulge };
+            let tails: Vec<_> = route.iter().map(|&slot| tails[slots[slot].layer]).collect();
+            let points: Vec<Point> =
+                curve(&stops, &tails, size / 2.0, bulge).into_iter().map(point).collect();
             let handle = points[if route.len() == 2 { CURVE_STEPS / 2 } else { CURVE_STEPS } as usize];
             Wire { caller: caller.name.clone(), index, points, handle }
         };
         let wires = routes.into_iter().map(wire).collect();
         let centers = slots[..graph.components.len()].iter().map(|slot| point(place(slot))).collect();
+        let stacked = slots[..graph.components.len()].iter().map(|slot| slot.stacked).collect();
         let Point { x: width, y: height } = point((length, breadth));
         let fits_handles = !is_vertical && gap >= HANDLE_HEIGHT;
-        Layout { width, height, is_vertical, fits_handles, size, label_width, centers, wires }
+        Layout { width, height, is_vertical, fits_handles, size, label_width, centers, stacked, wires }
     }
 
     /// Returns the bounds of a component's drawing and label.
     pub fn bounds(&self, component: usize) -> Rect {
         let drawing = Rect::around(self.centers[component], self.size, self.size);
-        if self.is_vertical {
-            return Rect { width: self.size + self.label_width + 14.0, ..drawing };
+        if self.is_vertical && self.stacked[component].is_none() {
+            return Rect { width: self.size + self.label_width + LABEL_GAP, ..drawing };
         }
-        let width = self.label_width.max(self.size);
+        let width = self.stacked[component].unwrap_or(self.label_width).max(self.size);
         Rect {
             x: self.centers[component].x - width / 2.0,
             width,
@@ -154,7 +179,7 @@ type Route = (usize, Vec<usize>);
 
 /// Returns the slots, starting with the components, and the route of each call.
 fn route(graph: &Graph, room: (f64, f64)) -> (Vec<Slot>, Vec<Route>) {
-    let slot = |layer, room| Slot { layer, room, sources: vec![], offset: 0.0 };
+    let slot = |layer, room| Slot { layer, room, stacked: None, sources: vec![], offset: 0.0 };
     let mut slots: Vec<Slot> = graph.components.iter().map(|it| slot(it.depth, room)).collect();
     let mut routes = vec![];
     for (from, caller) in graph.components.iter().enumerate() {
@@ -173,9 +198,30 @@ fn route(graph: &Graph, room: (f64, f64)) -> (Vec<Slot>, Vec<Route>) {
     (slots, routes)
 }
 
+/// Stacks the labels in each layer that is wider than `available`. The first `count` slots are the components.
+fn stack(slots: &mut [Slot], count: usize, available: f64) {
+    let (components, passages) = slots.split_at_mut(count);
+    for members in components.chunk_by_mut(|a, b| a.layer == b.layer) {
+        let passages = passages.iter().filter(|it| it.layer == members[0].layer).count();
+        let share = ((available - PASSAGE * passages as f64) / members.len() as f64).floor();
+        for slot in members.iter_mut().filter(|it| it.room.0 + it.room.1 > share) {
+            let width = share.max(STACKED_WIDTH);
+            (slot.room, slot.stacked) = ((width / 2.0, width / 2.0), Some(width - 2.0));
+        }
+    }
+}
+
 /// Sets the offsets, in line with each slot's sources where there is room. Returns the extent across the flow, which is
 /// `available` unless a layer needs more.
 fn arrange(slots: &mut [Slot], available: f64) -> f64 {
+    // Slots with the same sources are ordered by their targets, so that the wires to one target stay together.
+    let mut targets = vec![(0.0, 0.0); slots.len()];
+    for slot in &*slots {
+        slot.sources.iter().for_each(|&it| targets[it] = (targets[it].0 + slot.offset, targets[it].1 + 1.0));
+    }
+    let pull =
+        |(slot, (sum, count)): (&Slot, (f64, f64))| if count > 0.0 { sum / count } else { slot.offset };
+    let pulls: Vec<f64> = slots.iter().zip(targets).map(pull).collect();
     // Each layer's slots in order, with the offsets that they'd have if packed from zero, and its packed extent.
     let mut layers: Vec<(Vec<(usize, f64)>, f64)> = vec![];
     for layer in 0..=slots.iter().map(|slot| slot.layer).max().unwrap_or(0) {
@@ -187,7 +233,9 @@ fn arrange(slots: &mut [Slot], available: f64) -> f64 {
             slots[index].offset =
                 if sources.is_empty() { layer as f64 * PASSAGE } else { total / sources.len() as f64 };
         }
-        members.sort_by(|&a, &b| slots[a].offset.total_cmp(&slots[b].offset));
+        members.sort_by(|&a, &b| {
+            slots[a].offset.total_cmp(&slots[b].offset).then(pulls[a].total_cmp(&pulls[b]))
+        });
         let (mut packed, mut extent) = (vec![], 0.0);
         // Neighbors that would overlap move as a block, by the mean of their wishes (pool adjacent violators).
         let mut blocks: Vec<(f64, usize)> = vec![];
@@ -217,14 +265,17 @@ fn arrange(slots: &mut [Slot], available: f64) -> f64 {
     breadth
 }
 
-/// Joins stops with S-curves, from `margin` after the first to `margin` before the last.
-fn curve(stops: &[(f64, f64)], margin: f64, bulge: f64) -> Vec<(f64, f64)> {
-    let mut points = vec![(stops[0].0 + margin, stops[0].1)];
+/// Joins stops with S-curves, from `margin` after the first to `margin` before the last. Each stop's layer
+/// reaches further by its entry in `tails`.
+fn curve(stops: &[(f64, f64)], tails: &[f64], margin: f64, bulge: f64) -> Vec<(f64, f64)> {
+    let mut points = vec![(stops[0].0 + margin + tails[0], stops[0].1)];
     for (index, pair) in stops.windows(2).enumerate() {
-        let (start, end) =
-            (points[points.len() - 1].0, pair[1].0 - if index + 2 == stops.len() { margin } else { 0.0 });
+        let (start, end) = (
+            pair[0].0 + tails[index] + if index == 0 { margin } else { 0.0 },
+            pair[1].0 - if index + 2 == stops.len() { margin } else { 0.0 },
+        );
         // The turn is made between the layers, clear of their labels.
-        let (turn_start, turn_end) = (pair[0].0 + margin, pair[1].0 - margin);
+        let (turn_start, turn_end) = (pair[0].0 + margin + tails[index], pair[1].0 - margin);
         points.extend((1..=CURVE_STEPS).map(|step| {
             let along = start + (end - start) * f64::from(step) / f64::from(CURVE_STEPS);
             let t = ((along - turn_start) / (turn_end - turn_start)).clamp(0.0, 1.0);

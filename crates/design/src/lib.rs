@@ -3,8 +3,10 @@
 //! The text of the system file is the only document. [`edit`] and [`form`] change it through [`document`], which keeps
 //! its comments and layout. A [`Graph`] is read from it, and [`layout`] places that. A [`remote::Host`] runs it in a
 //! worker, and the snapshots that come back become a [`Verdict`], the dots of [`traffic`] and each component's
-//! [`FailureMark`].
+//! [`FailureMark`]. [`comparison`] judges two finished runs.
 
+mod call;
+pub mod comparison;
 pub mod document;
 pub mod edit;
 mod failure;
@@ -16,7 +18,8 @@ mod retries;
 pub mod traffic;
 mod verdict;
 
+pub use call::{describe_call, relevant_settings};
 pub use failure::{FailureMark, explain_failure};
 pub use graph::{Component, Graph, Kind, Part};
 pub use retries::amplification;
-pub use verdict::{Verdict, condition, is_zone_down};
+pub use verdict::{MIN_BACKLOG, Verdict, condition, is_zone_down, rate};

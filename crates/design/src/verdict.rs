@@ -15,6 +15,8 @@ const DEFAULT_ERROR_BUDGET: f64 = 0.01;
 const LATE_BUDGET: f64 = 0.02;
 /// The share of failed or late requests that makes an outage.
 const OUTAGE: f64 = 0.1;
+/// The shortest queue that is worth mentioning.
+pub const MIN_BACKLOG: u32 = 10;
 /// The number of pending requests that could be chance.
 const MIN_PILE: u32 = 20;
 /// The microseconds after a fault from which the figures no longer cover it.
@@ -89,6 +91,15 @@ impl Verdict {
             tone = Tone::Warn;
         }
         Verdict { tone, headline, reason, bottleneck: saturated.map(|it| it.component.clone()) }
+    }
+}
+
+/// Formats a rate per second, with a decimal only if it's small.
+pub fn rate(per_second: f64) -> String {
+    if per_second > 0.0 && per_second < 10.0 {
+        format!("{per_second:.1}/s")
+    } else {
+        format::thousands(per_second.round() as u32) + "/s"
     }
 }
 

@@ -1,5 +1,6 @@
 //! The verdict and the live charts.
 
+use faultline_design::rate;
 use faultline_model::{Duration, Tone, format};
 use faultline_system::live::Figures;
 use faultline_system::report::percent;
@@ -11,15 +12,6 @@ use crate::ui::*;
 
 /// The least time that a chart spans. It grows with the run, up to a minute.
 const MIN_CHART_SECONDS: usize = 20;
-
-/// Formats a rate per second, with a decimal only if it's small.
-pub fn rate(per_second: f64) -> String {
-    if per_second > 0.0 && per_second < 10.0 {
-        format!("{per_second:.1}/s")
-    } else {
-        format::thousands(per_second.round() as u32) + "/s"
-    }
-}
 
 /// Renders the verdict. Screen readers hear it only when its tone changes.
 pub fn verdict(page: Page) -> View {

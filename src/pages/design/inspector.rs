@@ -1,11 +1,9 @@
 //! The Edit tab: the settings of the selected component or call, or of the whole system.
 
 use faultline_design::edit::{self, Placement};
-use faultline_design::{Component, Kind, Part, document};
-use faultline_system::live::{CallRates, Snapshot};
-use faultline_system::report::percent;
+use faultline_design::{Component, Kind, Part, describe_call, document, rate, relevant_settings};
+use faultline_system::live::Snapshot;
 
-use super::figures::rate;
 use super::state::{Page, keep_focus};
 use super::{faults, form, gestures};
 use crate::ui::*;
@@ -160,26 +158,10 @@ fn call(page: Page, component: Component, index: usize) -> View {
         Some(format!("{} → {target}", caller.read_value()))
     };
     let summary = move || {
-        let snapshot = page.run.snapshot.read();
-        let CallRates { first, repeated, failed } =
-            *snapshot.components.get(&*caller.read_value())?.calls.get(index)?;
-        Some(if first == 0.0 {
-            tr!("No calls lately.").to_owned()
-        } else {
-            tr!(
-                "{rate}, with {attempts} attempts for each call. {share} of attempts fail.",
-                rate = rate(first),
-                attempts = format!("{:.1}", (first + repeated) / first),
-                share = percent((failed / (first + repeated)).min(1.0))
-            )
-        })
+        let (graph, snapshot) = (page.graph.read(), page.run.snapshot.read());
+        describe_call(&snapshot, &page.data.read(), graph.get(&caller.read_value())?, index)
     };
-    let relevant: &[&str] =
-        match component.calls.get(index).and_then(|target| page.graph.read().get(target).cloned()) {
-            Some(Component { kind: Kind::Database, .. }) => &["read-from", "pool"],
-            Some(Component { kind: Kind::Service, machines: 2.., .. }) => &["balancing", "health-check"],
-            _ => &["only"],
-        };
+    let relevant = relevant_settings(&page.graph.read(), &component, index);
     let path = owner.clone();
     let redirect = move |target: String| {
         let path: Vec<&str> = path.iter().map(String::as_str).chain(["to"]).collect();
@@ -188,7 +170,7 @@ fn call(page: Page, component: Component, index: usize) -> View {
     view! {
         {heading(page, title.into_view())}
         <p class="design-summary">{summary}</p>
-        {form::form(page, "Call", owner, relevant)}
+        {form::form(page, "Call", owner, &relevant)}
         {component_menu(tr!("Change its target to…"), callable_names(page, caller), redirect)}
         {additions(page)}
     }

@@ -5,14 +5,13 @@
 
 use faultline_design::layout::{Layout, Wire};
 use faultline_design::traffic::{Dot, Traffic};
-use faultline_design::{Component, Graph, Kind, Part, amplification, condition, document};
+use faultline_design::{Component, Graph, Kind, MIN_BACKLOG, Part, amplification, condition, document, rate};
 use faultline_model::{Hue, Tone, format};
 use faultline_scene::{Face, Point, Px, art};
 use faultline_system::live::{CallRates, ComponentState, FaultKind, MachineState};
 use faultline_system::report::percent;
 use leptos::html::Div;
 
-use super::figures::rate;
 use super::gestures::{self, Gestures};
 use super::run::is_advancing;
 use super::state::Page;
@@ -23,8 +22,6 @@ use crate::ui::*;
 const SMALL_SCREEN: &str = "(width < 860px), (height < 520px)";
 /// The most machines of a component that get a mark each.
 const MAX_PIPS: usize = 9;
-/// The shortest queue that is worth mentioning.
-const MIN_BACKLOG: u32 = 10;
 /// The most dots in the pile of requests that wait at a component.
 const MAX_PILE: u32 = 12;
 /// The share of a call's attempts that must fail for its wire to show it.
@@ -150,8 +147,18 @@ fn node(page: Page, gestures: Gestures, placed: Placed, component: Component) ->
     let spot = Memo::new(move |_| {
         let (graph, layout) = &*placed.read();
         let index = graph.components.iter().position(|it| it.name == *name.read_value())?;
-        Some((layout.centers[index], layout.width, graph.components[index].machines))
+        Some((layout.centers[index], layout.width, layout.stacked[index], graph.components[index].machines))
     });
+    let style = move || {
+        let (at, width, stacked, _) = spot.get()?;
+        let label = stacked.map(|width| format!(";--label:{}", pixels(width))).unwrap_or_default();
+        Some(format!(
+            "translate:{};--x:{};--margin:{}{label}",
+            offset(at),
+            pixels(at.x),
+            pixels(width - at.x)
+        ))
+    };
     // Autoscaling changes the number while the system runs.
     let machines = Memo::new(move |_| match state.read().machines.iter().filter(|it| !it.is_spare).count() {
         0 => spot.get().map_or(1, |(.., machines)| machines),
@@ -169,7 +176,7 @@ fn node(page: Page, gestures: Gestures, placed: Placed, component: Component) ->
     view! {
         <div class="design-node" data-name=name.get_value() class:selected=is_selected class:bottleneck=is_bottleneck
             class:target=move || gestures.target() == part() class:down=move || face.get() == Face::Crashed
-            style=move || spot.get().map(|(at, width, _)| format!("translate:{};--x:{};--margin:{}", offset(at), pixels(at.x), pixels(width - at.x)))>
+            class:stacked=move || spot.get().is_some_and(|(_, _, stacked, _)| stacked.is_some()) style=style>
             <button type="button" class="design-body" aria-pressed=move || is_selected.get().to_string()
                 aria-label=format!("{}, {}", name.get_value(), kind.label().to_lowercase())
                 on:pointerdown=move |event| if event.pointer_type() == "mouse" { gestures.grab_call(name.get_value(), &event) }

@@ -62,14 +62,14 @@ pub fn traces(page: Page) -> View {
     page.run.traces.set(None);
     refresh();
     on_cleanup(move || page.run.opened.set(None));
-    let opened = move || page.run.opened.get().map(|it| trace(&it, true));
+    let opened = move || page.run.opened.get().map(|it| trace(page, &it, true));
     let list = move || {
         let traces = page.run.traces.get()?;
         let is_first_open = page.run.opened.with(Option::is_none);
         let group = |title: &'static str, is_failure: bool| {
             let members = traces.iter().enumerate().filter(|(_, it)| it.failure.is_some() == is_failure);
             let items: Vec<View> =
-                members.map(|(index, it)| trace(it, index == 0 && is_first_open)).collect();
+                members.map(|(index, it)| trace(page, it, index == 0 && is_first_open)).collect();
             let empty = items
                 .is_empty()
                 .then(|| view! { <p class="design-summary">{tr!("None among the sampled requests.")}</p> });
@@ -99,12 +99,13 @@ fn title(trace: &Trace) -> String {
     )
 }
 
-fn trace(trace: &Trace, is_open: bool) -> View {
+fn trace(page: Page, trace: &Trace, is_open: bool) -> View {
     // Work can go on long after its caller has given up.
     let end =
         trace.spans.iter().map(|span| span.start_ms + span.duration_ms).fold(trace.duration_ms, f64::max);
     let track = Track::relative(0.0, end.max(0.001));
-    let reason = trace.origin.as_ref().map(|origin| view! { <em>{explain_failure(origin)}</em> });
+    let reason =
+        page.run.snapshot.with_untracked(|it| explain_failure(trace, it)).map(|it| view! { <em>{it}</em> });
     view! {
         <details class="design-trace" prop:open=is_open>
             <summary>{title(trace)}{reason}</summary>

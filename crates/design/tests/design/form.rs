@@ -1,5 +1,5 @@
 use faultline_design::form::{Control, fields};
-use faultline_design::{Kind, document, edit::BLANK};
+use faultline_design::{Kind, document, edit::BLANK, relevant_settings};
 use faultline_system::{EXAMPLE, SystemFile};
 
 use crate::{graph, parse};
@@ -50,4 +50,11 @@ fn a_bare_number_gets_a_unit_and_a_word_gets_a_useful_error() {
     assert!(write("budget", "10").contains("budget: 10%"));
     let error = faultline_system::System::parse(&write("breaker", "yes")).unwrap_err();
     assert!(error.message.contains("1000"), "{error}");
+}
+
+#[test]
+fn one_of_several_calls_can_be_made_optional_without_unfolding() {
+    let graph = graph(EXAMPLE);
+    let is_offered = |name| relevant_settings(&graph, graph.get(name).unwrap(), 0).contains(&"optional");
+    assert_eq!(["web", "lb"].map(is_offered), [true, false]);
 }

@@ -1,5 +1,6 @@
 //! Tests of the editor's logic.
 
+mod comparison;
 mod document;
 mod edit;
 mod form;

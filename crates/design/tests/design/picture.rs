@@ -1,6 +1,7 @@
 use faultline_design::edit::BLANK;
 use faultline_design::layout::Layout;
 use faultline_design::traffic::{Dot, Traffic};
+use faultline_design::{Component, Graph, Kind};
 use faultline_scene::{MIN_HANDLE_DISTANCE, Rect};
 use faultline_system::EXAMPLE;
 use faultline_system::live::{CallRates, ComponentState, Snapshot};
@@ -37,6 +38,60 @@ fn nothing_overlaps_or_is_cut_off() {
             }
         }
     }
+}
+
+/// Returns a graph with two calls to its first service, and a call between two services for each bit of `chosen`.
+fn five_services(mut chosen: u32) -> Graph {
+    let service =
+        |name: String, depth| Component { name, kind: Kind::Service, machines: 1, calls: vec![], depth };
+    let mut components = vec![Component { calls: vec!["s1".to_owned(); 2], ..service("a".to_owned(), 0) }];
+    for index in 1..=5 {
+        let mut added = service(format!("s{index}"), 1);
+        for caller in &mut components[1..] {
+            if chosen & 1 == 1 {
+                caller.calls.push(added.name.clone());
+                added.depth = added.depth.max(caller.depth + 1);
+            }
+            chosen >>= 1;
+        }
+        components.push(added);
+    }
+    components.sort_by_key(|it| it.depth);
+    Graph { components, zones: vec![] }
+}
+
+#[test]
+fn every_system_of_five_services_fits_a_phone() {
+    for chosen in 0..1 << 10 {
+        let graph = five_services(chosen);
+        let layout = Layout::new(&graph, 390.0, 0.0);
+        assert_eq!(layout.width, 390.0, "{graph:?}");
+        let canvas = Rect { x: -0.01, y: 0.0, width: 390.02, height: layout.height };
+        let bounds: Vec<Rect> = (0..graph.components.len()).map(|index| layout.bounds(index)).collect();
+        for (index, &it) in bounds.iter().enumerate() {
+            assert!(
+                canvas.contains(it) && !bounds[..index].iter().any(|other| other.overlaps(it)),
+                "{graph:?}"
+            );
+        }
+        for wire in &layout.wires {
+            assert!(canvas.contains(Rect::around(wire.handle, 44.0, 44.0)), "{graph:?}");
+            for spot in wire.points[1..wire.points.len() - 1].iter().map(|&at| Rect::around(at, 1.0, 1.0)) {
+                assert!(canvas.contains(spot) && !bounds.iter().any(|it| it.overlaps(spot)), "{graph:?}");
+            }
+        }
+    }
+}
+
+#[test]
+fn calls_to_one_target_stay_together() {
+    let graph = graph(
+        "clients: { a: { calls: [{ to: b }, { to: c }, { to: under-b }] } }
+services: { b: { calls: [{ to: under-b }] }, c: { calls: [{ to: under-c }] }, under-b: {}, under-c: {} }",
+    );
+    let layout = Layout::new(&graph, 390.0, 0.0);
+    let is_left = |a: usize, b: usize| layout.centers[a].x < layout.centers[b].x;
+    assert_eq!([layout.wires[2].handle.x < layout.centers[2].x, is_left(1, 2)], [is_left(3, 4); 2]);
 }
 
 #[test]

@@ -1,5 +1,5 @@
 use faultline_design::remote::{Command, Host, Reply, Request};
-use faultline_design::{FailureMark, Verdict, edit, explain_failure};
+use faultline_design::{FailureMark, Verdict, describe_call, document, edit, explain_failure};
 use faultline_model::{Duration, Time, Tone};
 use faultline_system::live::FaultKind;
 use faultline_system::simulate;
@@ -134,9 +134,14 @@ fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
     let mut run = Run::new(&SHOP.replace("timeout: 1s", "timeout: 100ms"));
     let verdict = run.verdict(inject(FaultKind::Crash, "db", true), 4);
     assert!(verdict.reason.starts_with("db is down, and "), "{verdict:?}");
-    let failure = run.after(None, 0).snapshot.components["db"].failure.clone().unwrap();
-    assert_eq!(failure.failure.unwrap(), "web didn't reply in time");
-    let failure = explain_failure(&failure.origin.unwrap());
+    let snapshot = run.after(None, 0).snapshot;
+    let failure = snapshot.components["db"].failure.as_ref().unwrap();
+    assert_eq!(failure.failure.as_deref(), Some("web didn't reply in time"));
+    assert_eq!(explain_failure(failure, &snapshot).unwrap(), "db didn't reply in time, because it’s down");
+    run.after(inject(FaultKind::Crash, "db", false), 1);
+    // A later crash says nothing about that request.
+    let failure =
+        explain_failure(failure, &run.after(inject(FaultKind::Crash, "db", true), 1).snapshot).unwrap();
     assert!(failure.starts_with("db didn't reply in time, and hasn’t worked on it"), "{failure}");
     let verdict = Run::new(&format!("zones: [a, b]\n{SHOP}")).verdict(inject(FaultKind::Crash, "a", true), 3);
     assert!(verdict.reason.starts_with("Zone a is down."), "{verdict:?}");
@@ -153,6 +158,31 @@ fn a_crash_is_explained_by_its_failures_or_by_the_requests_that_wait() {
         verdict.headline.starts_with("Requests are piling up") && verdict.reason.contains("timeout"),
         "{verdict:?}"
     );
+}
+
+#[test]
+fn a_call_to_an_overloaded_component_fails_or_waits() {
+    let describe = |text: &str| {
+        let snapshot = Run::new(text).after(None, 4).snapshot;
+        let summary = describe_call(&snapshot, &document::read(text), graph(text).get("web").unwrap(), 0);
+        summary.unwrap().split_once("/s").unwrap().1.replace(char::is_numeric, "")
+    };
+    let patient = SHOP.replace(", timeout: 200ms, retries: 2", "");
+    assert_eq!(describe(&patient), ", with . attempts for each call. % of attempts fail.");
+    assert_eq!(
+        describe(&patient.replace("6ms", "20ms")),
+        ". This call has no timeout, so it waits instead of failing.  requests are waiting at db."
+    );
+    assert!(describe(&SHOP.replace("6ms", "20ms")).contains("of attempts fail. "));
+}
+
+#[test]
+fn the_component_closest_to_capacity_is_the_one_with_the_highest_gauge() {
+    let mut run = Run::new(
+        "clients: { a: { rate: 400, calls: [{ to: many, balancing: random }, { to: one }] } }
+services: { many: { instances: 8, time: 8ms }, one: { time: 1050us } }",
+    );
+    assert!((0..5).all(|_| run.verdict(None, 3).reason.starts_with("Closest to capacity: one's")));
 }
 
 #[test]

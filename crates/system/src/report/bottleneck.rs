@@ -2,16 +2,17 @@
 //! Network Models*, 1978).
 
 use faultline_i18n::tr;
-use faultline_model::NodeId;
+use faultline_model::{NodeId, format};
 use serde::{Deserialize, Serialize};
 
-use super::percent;
 use crate::System;
 use crate::ghost::{Counter, Ghost, Usage};
-use crate::system::Kind;
+use crate::system::{Component, Kind};
 
 /// The utilization from which a resource counts as saturated.
 const SATURATED: f64 = 0.85;
+/// A machine is a hot spot if its component's mean utilization is below this share of its own.
+const EVEN: f64 = 0.75;
 
 /// Something that a machine has a limited amount of.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize)]
@@ -63,6 +64,7 @@ impl Load {
         | Load::BlockedWorkers(share)
         | Load::WaitingWorkers(share)
         | Load::Connections { share, .. }) = self;
+        let percent = |share: f64| format!("{}%", (100.0 * share + 0.5) as u32);
         let share = percent(*share);
         match self {
             Load::Cores(_) => tr!("{name}'s cores are {share} busy"),
@@ -112,10 +114,16 @@ struct Candidate {
     component: u16,
     resource: Resource,
     utilization: f64,
+    /// The utilization by which it's compared with others.
+    rank: f64,
 }
 
 /// Returns the busiest resource, unless it's only waiting for a saturated one further down.
 pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -> Option<Bottleneck> {
+    let total = |component: &Component| {
+        component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus)
+    };
+    let totals: Vec<Usage> = system.components.iter().map(total).collect();
     let mut candidates = vec![];
     for ((machine, usage), id) in system.machines.iter().zip(usage).zip(0..) {
         let cores = usage.ratio(Counter::BusyCores, Counter::Cores);
@@ -124,6 +132,7 @@ pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -
             .ratio(Counter::BusyWorkers, Counter::Workers)
             .filter(|&workers| cores.is_none_or(|cores| cores < SATURATED && workers > cores + 0.01));
         let pool = usage.ratio(Counter::PoolExhausted, Counter::Uptime);
+        let mean = totals[usize::from(machine.component)].ratio(Counter::BusyCores, Counter::Cores);
         for (resource, share) in
             [(Resource::Cores, cores), (Resource::Workers, workers), (Resource::Connections, pool)]
         {
@@ -132,11 +141,19 @@ pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -
                 component: machine.component,
                 resource,
                 utilization,
+                // One of several similar machines is always the busiest by chance, so their mean is what counts.
+                rank: mean
+                    .filter(|&mean| {
+                        resource == Resource::Cores && utilization < SATURATED && mean >= EVEN * utilization
+                    })
+                    .unwrap_or(utilization),
             };
             candidates.extend(share.filter(|&share| share > 0.0).map(candidate));
         }
     }
-    faultline_model::sort_by(&mut candidates, |a, b| b.utilization.total_cmp(&a.utilization));
+    faultline_model::sort_by(&mut candidates, |a, b| {
+        b.rank.total_cmp(&a.rank).then(b.utilization.total_cmp(&a.utilization))
+    });
     let mut found = *candidates.first()?;
     while found.resource != Resource::Cores {
         let downstream = downstream(system, found.component);
@@ -150,11 +167,12 @@ pub(crate) fn find_bottleneck(system: &System, ghost: &Ghost, usage: &[Usage]) -
         found = cause;
     }
     let component = system.component(found.component);
-    let total = component.instances().map(|node| &usage[node.index()]).fold(Usage::default(), Usage::plus);
-    let load = classify(found, system, ghost, &total);
+    let total = &totals[usize::from(found.component)];
+    let load = classify(found, system, ghost, total);
     let (mut reason, retries) =
         (load.describe(&component.name), upstream_retries(found.component, system, usage));
     if found.resource == Resource::Cores && 5 * retries > total.get(Counter::Requests) {
+        let retries = format::thousands(retries as u32);
         reason = tr!("{reason}, and the components in front of it made {retries} retries");
     }
     Some(Bottleneck {
@@ -193,7 +211,7 @@ fn classify(found: Candidate, system: &System, ghost: &Ghost, total: &Usage) -> 
     let (node, share) = (found.node.index(), found.utilization);
     let mean = total.ratio(Counter::BusyCores, Counter::Cores).unwrap_or_default();
     match (found.resource, &system.component(found.component).kind) {
-        (Resource::Cores, _) if mean < 0.75 * share => {
+        (Resource::Cores, _) if mean < EVEN * share => {
             Load::HotMachine { machine: system.machines[node].name.clone(), share, mean }
         }
         (Resource::Cores, _) => Load::Cores(mean),

@@ -32,8 +32,13 @@ impl Report {
     /// Returns a sentence for each likely cause of a bad run: a saturated resource, the most common failures, and
     /// requests that never finished.
     pub fn findings(&self) -> Vec<String> {
-        let requests =
-            |count: u64| if count == 1 { "1 request".to_owned() } else { format!("{count} requests") };
+        let requests = |count: u64| {
+            if count == 1 {
+                "1 request".to_owned()
+            } else {
+                format!("{} requests", format::thousands(count as u32))
+            }
+        };
         let saturated = self.bottleneck.iter().filter(|it| it.is_saturated).map(|it| it.reason.clone());
         let failures = self.failures.iter().take(2).map(|it| match it.cause {
             // A caller can't tell which of the components behind its target was slow.

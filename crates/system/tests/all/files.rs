@@ -159,7 +159,7 @@ fn a_sweep_finds_the_capacity() {
     let result = sweep(&system.with("objectives.p99=20ms").unwrap(), "users.rate=10..250", 1).unwrap();
     assert_eq!((result.last_met.as_deref(), result.first_missed.as_deref()), (Some("100"), Some("101")));
     assert!(
-        result.to_string().ends_with("first missed at users.rate=101, where web's cores are 99.90% busy.\n"),
+        result.to_string().ends_with("first missed at users.rate=101, where web's cores are 100% busy.\n"),
         "{result}"
     );
     assert_eq!(sweep(&system, "web.time=1ms..3ms", 1).unwrap().first_missed, None);

@@ -274,7 +274,7 @@ fn version_label(Version { paths, percent, .. }: &Version) -> String {
         _ => tr!("Before changing {path} and {count} more", path = paths[0], count = paths.len() - 1),
     };
     match percent {
-        Some(percent) => tr!("{percent}% succeeding · {change}"),
+        Some(percent) => tr!("{change} (live: {percent}% in time)"),
         None => change,
     }
 }

@@ -1,5 +1,7 @@
 //! The result of a comparison: figures side by side, charts over time, and the settings that differ.
 
+use faultline_design::comparison::{Figure, headline};
+use faultline_design::rate;
 use faultline_model::format;
 use faultline_system::report::percent;
 use faultline_system::{Compared, Difference, Summary, SystemFile};
@@ -14,8 +16,6 @@ const STYLES: [Style; 2] = [
     Style { mark: Mark::Line, hue: "blue", dashes: "" },
 ];
 const ARRIVALS: Style = Style { mark: Mark::Line, hue: "gray", dashes: "2 3" };
-/// The relative difference below which neither figure is marked as better.
-const NOISE: f64 = 0.05;
 /// The number of windows by which the end of a run is judged.
 const FINAL_WINDOWS: usize = 3;
 const MAX_LISTED_DIFFERENCES: usize = 40;
@@ -41,11 +41,6 @@ pub fn view(compared: &Compared, seed: u64, file: &SystemFile) -> View {
         .filter(|_| all_faults_end)
         .and_then(|end| recovery(&compared.sides, end));
     let [before, after] = &compared.sides;
-    let headline = tr!(
-        "{before} of requests succeed before the change, and {after} after it.",
-        before = percent(before.success_rate),
-        after = percent(after.success_rate)
-    );
     let series = |points: fn(&Summary) -> Points| STYLES.into_iter().zip(compared.sides.iter().map(points));
     let arrivals = compared.has_same_arrivals.then(|| {
         let longer = if before.windows.len() > after.windows.len() { before } else { after };
@@ -57,10 +52,10 @@ pub fn view(compared: &Compared, seed: u64, file: &SystemFile) -> View {
     let mut names: Vec<_> = STYLES.into_iter().zip(side_names().map(IntoView::into_view)).collect();
     names.extend(arrivals.is_some().then(|| (ARRIVALS, tr!("Requests sent").into_view())));
     view! {
-        <p class="versus-headline" role="status">{headline}" "{recovery}</p>
+        <p class="versus-headline" role="status">{headline(&compared.sides)}" "{recovery}</p>
         <p class="versus-notes">{conditions(compared, seed).join(" ")}</p>
         <div class="versus-body">
-            <div>{figures(&compared.sides)}{differences(&compared.differences)}</div>
+            <div>{figures(&compared.sides, file.warmup.0.0)}{differences(&compared.differences)}</div>
             <div>
                 {legend(names)}
                 {chart(tr!("Goodput, requests per second"), arrivals.into_iter().chain(series(goodput)).collect())}
@@ -113,50 +108,49 @@ fn conditions(compared: &Compared, seed: u64) -> Vec<String> {
 }
 
 /// Renders the table of figures. Counts of anomalies appear only if either design has some.
-fn figures(sides: &[Summary; 2]) -> View {
-    // `figure` returns the text, and a cost by which the lower side is better.
-    let row = |name: &'static str, figure: &dyn Fn(&Summary) -> (String, f64)| {
-        let [before, after] = sides.each_ref().map(figure);
-        let cell = |(text, cost): &(String, f64), other: f64| {
-            let is_better = other - cost > NOISE * cost.abs();
+fn figures(sides: &[Summary; 2], warmup_micros: u64) -> View {
+    let row = |name: &'static str, figure: Figure, text: &dyn Fn(&Summary) -> String| {
+        let cell = |side: &Summary, other: &Summary| {
+            let is_better = figure.is_better(side, other);
             let mark = is_better.then(|| view! { <small>{tr!("better")}</small>" " });
-            view! { <td class:better=is_better>{mark}{text.clone()}</td> }
+            view! { <td class:better=is_better>{mark}{text(side)}</td> }
         };
-        view! { <tr><th scope="row">{name}</th>{cell(&before, after.1)}{cell(&after, before.1)}</tr> }
+        view! { <tr><th scope="row">{name}</th>{cell(&sides[0], &sides[1])}{cell(&sides[1], &sides[0])}</tr> }
     };
-    // A design that fails more requests can look faster by failing the slow ones, so neither is marked then.
-    let weight = if (sides[0].success_rate - sides[1].success_rate).abs() < 0.01 { 1.0 } else { 0.0 };
     let time = |millis: Option<f64>| match millis {
-        Some(millis) => (format::duration((millis * 1e3).round() as u64), weight * millis),
-        None => (tr!("none succeeded").to_owned(), 0.0),
+        Some(millis) => format::duration((millis * 1e3).round() as u64),
+        None => tr!("none succeeded").to_owned(),
     };
-    let count = |name, count: fn(&Summary) -> u64| {
+    let count = |name, figure, count: fn(&Summary) -> u64| {
         sides
             .iter()
             .any(|it| count(it) > 0)
-            .then(|| row(name, &|it| (count(it).to_string(), count(it) as f64)))
+            .then(|| row(name, figure, &|it| format::thousands(count(it) as u32)))
     };
     let objectives = |it: &Summary| {
         let (met, total) = it.objectives;
-        (tr!("{met} of {total}"), (total - met) as f64)
+        tr!("{met} of {total}")
     };
+    let warmup = (warmup_micros > 0).then(|| {
+        tr!("The charts include the first {time} of warmup, which the success rate, goodput and latencies leave out.", time = format::duration(warmup_micros))
+    });
     view! {
         <table class="versus-table">
             {heading_row(tr!("Figure"))}
             <tbody>
-                {row(tr!("Success rate"), &|it| (percent(it.success_rate), 1.0 - it.success_rate))}
-                {row(tr!("Goodput"), &|it| (format!("{:.1}/s", it.goodput), -it.goodput))}
-                {row(tr!("Median latency"), &|it| time(it.latency_ms.map(|it| it.p50)))}
-                {row(tr!("p99 latency"), &|it| time(it.latency_ms.map(|it| it.p99)))}
-                {count(tr!("Retries"), |it| it.retries)}
-                {count(tr!("Stale reads"), |it| it.stale_reads)}
-                {count(tr!("Lost writes"), |it| it.lost_writes)}
-                {count(tr!("Duplicate effects"), |it| it.duplicate_effects)}
-                {count(tr!("Machines"), |it| it.machines as u64)}
-                {(sides[1].objectives.1 > 0).then(|| row(tr!("Objectives met"), &objectives))}
+                {row(tr!("Success rate"), Figure::SuccessRate, &|it| percent(it.success_rate))}
+                {row(tr!("Goodput"), Figure::Goodput, &|it| rate(it.goodput))}
+                {row(tr!("Median latency"), Figure::Median, &|it| time(it.latency_ms.map(|it| it.p50)))}
+                {row(tr!("p99 latency"), Figure::P99, &|it| time(it.latency_ms.map(|it| it.p99)))}
+                {count(tr!("Retries"), Figure::Retries, |it| it.retries)}
+                {count(tr!("Stale reads"), Figure::StaleReads, |it| it.stale_reads)}
+                {count(tr!("Lost writes"), Figure::LostWrites, |it| it.lost_writes)}
+                {count(tr!("Duplicate effects"), Figure::DuplicateEffects, |it| it.duplicate_effects)}
+                {count(tr!("Machines"), Figure::Machines, |it| it.machines as u64)}
+                {(sides[1].objectives.1 > 0).then(|| row(tr!("Objectives met"), Figure::Objectives, &objectives))}
             </tbody>
         </table>
-        <p class="versus-notes">{tr!("Latencies are those of successful requests.")}</p>
+        <p class="versus-notes">{tr!("Latencies are those of successful requests.")}" "{warmup}</p>
     }
 }
 

@@ -1,0 +1,47 @@
+use faultline_design::comparison::{Figure, headline};
+use faultline_system::{Comparison, Summary};
+
+use crate::parse;
+
+const OVERLOADED: &str = "duration: 8s
+warmup: 1s
+clients: { a: { rate: 200, calls: [{ to: b, timeout: 200ms, retries: 4 }] } }
+services: { b: { time: exponential 10ms } }";
+
+fn compare(before: &str, after: &str) -> [Summary; 2] {
+    let mut comparison = Comparison::new(parse(before), parse(after), 1);
+    std::iter::repeat_with(|| comparison.advance(10_000)).flatten().next().unwrap().sides
+}
+
+fn wins(side: &Summary, other: &Summary) -> Vec<Figure> {
+    use Figure::{Goodput, Machines, Median, P99, Retries, StaleReads, SuccessRate};
+    let figures = [SuccessRate, Goodput, Median, P99, Retries, StaleReads, Machines];
+    figures.into_iter().filter(|it| it.is_better(side, other)).collect()
+}
+
+#[test]
+fn a_dead_design_is_better_at_nothing() {
+    let mut sides = compare(OVERLOADED, &OVERLOADED.replace("retries: 4", "retries: 4, budget: 10%"));
+    assert!(headline(&sides).starts_with("Both designs fail"));
+    assert!(
+        sides[0].findings[0].contains("100% busy, and the components in front of it made 5,"),
+        "{:?}",
+        sides[0].findings
+    );
+    (sides[0].goodput, sides[1].goodput) = (0.6, 0.9);
+    assert_eq!([wins(&sides[0], &sides[1]), wins(&sides[1], &sides[0])], [[], []]);
+
+    let sides = compare(OVERLOADED, &OVERLOADED.replace("b: {", "b: { instances: 4,"));
+    assert!(!headline(&sides).contains("fail"));
+    assert_eq!(wins(&sides[0], &sides[1]), []);
+    assert_eq!(wins(&sides[1], &sides[0]), [Figure::SuccessRate, Figure::Goodput, Figure::Retries]);
+}
+
+#[test]
+fn working_designs_trade_latency_for_machines() {
+    let [mut small, large] =
+        compare(&OVERLOADED.replace("10ms", "3ms"), &OVERLOADED.replace("10ms", "3ms, instances: 4"));
+    small.stale_reads = 1;
+    assert_eq!(wins(&small, &large), [Figure::Machines]);
+    assert_eq!(wins(&large, &small), [Figure::Median, Figure::P99]);
+}
