@@ -64,9 +64,9 @@ fn metrics_tell_the_empty_cache_from_the_full_one() {
     timeline.seek(timeline.len());
     let all = timeline.world().observables();
     let metrics = |name: &str| &all.iter().find(|it| it.name == format!("metrics.{name}")).unwrap().value;
-    assert!(metrics("cache-2").contains("answers 100% by itself"), "{}", metrics("cache-2"));
-    assert!(!metrics("cache-1").contains("answers 100%"), "{}", metrics("cache-1"));
-    assert!(metrics("shard-1").starts_with("CPU 100%, receives "), "{}", metrics("shard-1"));
+    assert!(metrics("cache-2").contains("hit rate 100%"), "{}", metrics("cache-2"));
+    assert!(!metrics("cache-1").contains("hit rate 100%"), "{}", metrics("cache-1"));
+    assert!(metrics("shard-1").starts_with("CPU 100% · "), "{}", metrics("shard-1"));
 }
 
 #[test]

@@ -36,17 +36,45 @@ pub(super) fn metrics(state: &GlobalState<'_, Node>, id: NodeId) -> String {
     let is_blocked = gauges.queued > 0 && gauges.busy_workers > gauges.busy_cores;
     let parts = [
         per(100, Counter::BusyCores, usage.get(Counter::Cores)).map(|percent| tr!("CPU {percent}%")),
-        rate(Counter::Requests).map(|count| tr!("receives {count}/s")),
-        rate(Counter::Rejected).map(|count| tr!("turns away {count}/s")),
-        per(100, Counter::Hits, lookups).map(|percent| tr!("answers {percent}% by itself")),
-        rate(Counter::Retries).map(|count| tr!("retries {count}/s")),
+        rate(Counter::Requests).map(|count| tr!("{count} requests/s")),
+        rate(Counter::Rejected).map(|count| tr!("{count} rejected/s")),
+        per(100, Counter::Hits, lookups).map(|percent| tr!("hit rate {percent}%")),
+        rate(Counter::Retries).map(|count| tr!("{count} retries/s")),
         is_blocked.then(|| tr!("all {count} workers busy", count = gauges.workers)),
-        Some(tr!("{count} waiting on calls", count = gauges.pending)).filter(|_| gauges.pending > 0),
+        Some(tr!("{count} in flight", count = gauges.pending)).filter(|_| gauges.pending > 0),
     ];
-    match parts.into_iter().flatten().collect::<Vec<_>>().join(", ") {
+    let mut all = replication(state, id).unwrap_or_default();
+    all.extend(parts.into_iter().flatten());
+    match all.join(" · ") {
         line if line.is_empty() => tr!("idle").to_owned(),
         line => line,
     }
+}
+
+/// Returns a replicated database member's role, and how its data differs from the latest primary's.
+fn replication(state: &GlobalState<'_, Node>, id: NodeId) -> Option<Vec<String>> {
+    let system = &state.params.system;
+    let component = system.component(system.machines[id.index()].component);
+    let size = component.shard_size().filter(|&size| size > 1)?;
+    let shard = component.node((id.0 - component.nodes.start) / size * size);
+    let member = |id: NodeId| (state.node)(id).0.replication();
+    let (is_primary, version) = member(id)?;
+    // A deposed primary may not know it yet, but its version is from an earlier epoch.
+    let primaries = (shard.0..shard.0 + size).filter_map(|id| member(NodeId(id))).filter(|it| it.0);
+    let latest = primaries.map(|it| it.1).max().unwrap_or(version);
+    let [extra, behind] = state.ghost.audit.divergence(shard, [version, latest]).map(|count| count as usize);
+    let mut parts = vec![if is_primary { tr!("primary") } else { tr!("replica") }.to_owned()];
+    if !is_primary || behind > 0 {
+        parts.push(trn!("{n} write behind", "{n} writes behind", behind));
+    }
+    if extra > 0 {
+        parts.push(trn!(
+            "has {n} write that the primary lacks",
+            "has {n} writes that the primary lacks",
+            extra
+        ));
+    }
+    Some(parts)
 }
 
 /// Returns a waterfall of the most detailed trace of a request that failed or was late, if one was sampled.
@@ -85,22 +113,33 @@ impl Style {
 /// Returns the row of a call, or of a wait in a queue. Other spans have none.
 fn lane(span: &Span, state: &GlobalState<'_, Node>) -> Option<Lane> {
     let system = &state.params.system;
-    let name = |node: NodeId| &system.machines[node.index()].name;
-    let (label, end, style) = match span.kind {
-        SpanKind::Call { target, instance, result, .. } => {
+    let (mut lane, mut is_retry) = (Lane::default(), false);
+    let (end, style) = match span.kind {
+        SpanKind::Call { target, instance, result, retries } => {
             let target = system.component(target);
             let style = match result?.map_err(|failure| failure.cause) {
                 Ok(()) => Style::Answered,
                 Err(Cause::Timeout) => Style::TimedOut,
                 Err(_) => Style::Error,
             };
-            (instance.map_or(&target.name, |instance| name(target.node(instance))).clone(), span.end, style)
+            // A row that has a node gets the name that the lesson gives it.
+            match instance {
+                Some(instance) => lane.node = Some(target.node(instance)),
+                None => lane.label.clone_from(&target.name),
+            }
+            is_retry = retries > 0;
+            (span.end, style)
         }
         SpanKind::Work { queued } if queued.times(10) > span.end.since(span.start) => {
-            (name(span.node).clone(), span.start + queued, Style::Queued)
+            lane.node = Some(span.node);
+            (span.start + queued, Style::Queued)
         }
         SpanKind::Work { .. } => return None,
     };
-    let bars = vec![Bar { start: span.start.0, end: Some(end.0), card: style.card() }];
-    Some(Lane { label, bars, ..Lane::default() })
+    let mut card = style.card();
+    if is_retry {
+        card.detail = tr!("retry: {result}", result = card.text);
+    }
+    lane.bars.push(Bar { start: span.start.0, end: Some(end.0), card });
+    Some(lane)
 }

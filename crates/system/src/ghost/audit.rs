@@ -115,4 +115,40 @@ impl Audit {
         self.lost_writes += newly_lost.count() as u64;
         shard.discarded.push(discarded);
     }
+
+    /// Returns, for each of two versions of a shard's data, the number of its writes that the other lacks.
+    pub fn divergence(&self, shard: NodeId, mut versions: [u64; 2]) -> [u64; 2] {
+        let failovers = self.shards.get(&shard).map_or(&[][..], |shard| &shard.discarded);
+        let mut counts = [0; 2];
+        // Rewind the newer version, an epoch at a time, until the two histories meet.
+        while versions[0] != versions[1] {
+            let newer = usize::from(versions[1] > versions[0]);
+            let (version, older) = (versions[newer], versions[1 - newer]);
+            let failover = failovers.iter().filter(|it| older < it.end && it.end <= version);
+            let (start, previous) =
+                failover.max_by_key(|it| it.end).map_or((older, older), |it| (it.end, it.start - 1));
+            counts[newer] += version - start;
+            versions[newer] = previous;
+        }
+        counts
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn divergence_follows_each_history_across_failovers() {
+        let (mut audit, shard) = (Audit::default(), NodeId(0));
+        assert_eq!(audit.divergence(shard, [7, 10]), [0, 3]);
+        // The replica takes over at version 7, while the old primary goes on to 20.
+        audit.promote(shard, 7, 100);
+        assert_eq!(audit.divergence(shard, [20, 105]), [13, 5]);
+        assert_eq!(audit.divergence(shard, [4, 105]), [0, 8]);
+        assert_eq!(audit.divergence(shard, [103, 105]), [0, 2]);
+        // The old primary takes over again, without having caught up.
+        audit.promote(shard, 20, 200);
+        assert_eq!(audit.divergence(shard, [105, 202]), [5, 15]);
+    }
 }

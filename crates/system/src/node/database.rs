@@ -124,6 +124,10 @@ impl Database {
         self.view.primary == self.member && !self.is_wiped
     }
 
+    pub fn version(&self) -> u64 {
+        self.store.version
+    }
+
     /// Returns the node of one of this shard's members. The first also identifies the shard.
     fn node(&self, member: u16, env: &Env<'_, '_>) -> NodeId {
         env.component.node(env.instance - self.member + member)

@@ -36,6 +36,12 @@ impl Node {
         if let Role::Cache(cache) = &self.machine.role { cache.counts() } else { (0, 0) }
     }
 
+    /// Returns whether a database member acts as the primary, and the version of its data.
+    pub(crate) fn replication(&self) -> Option<(bool, u64)> {
+        let Role::Database(database) = &self.machine.role else { return None };
+        Some((database.is_primary(), database.version()))
+    }
+
     /// Returns `true` if this is a cache that holds `key` and hasn't found it expired.
     pub(crate) fn is_cached(&self, key: u32) -> bool {
         matches!(&self.machine.role, Role::Cache(cache) if cache.contains(key, self.now))
