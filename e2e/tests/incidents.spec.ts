@@ -15,6 +15,17 @@ const cells = (page: Page, node: string) =>
     return view.nodes.find(({ id }) => id === node)?.cells.map(({ text }) => text) ?? [];
   }, node);
 
+/** Turns the page and pauses in one task, before any of a playground's time passes. */
+const turnPage = (page: Page) =>
+  page.locator('.lesson h1').evaluate((heading) => {
+    heading.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', shiftKey: true, bubbles: true }));
+    (window as unknown as { faultline: { pause(): void } }).faultline.pause();
+  });
+
+/** Returns the width of the first line of the chart, in SVG user units. */
+const chartedWidth = (page: Page) =>
+  page.locator('.live-chart > svg .chart-line:not([data-hue="dim"])').first().evaluate((line: SVGPathElement) => line.getBBox().width);
+
 test('an incident replays with and without its fix @desktop @phone', async ({ page, player }) => {
   await player.openHome();
   await page.getByRole('link', { name: 'Replay real incidents and their fixes' }).click();
@@ -50,18 +61,14 @@ test('an outage plays from the page to its postmortem @desktop', async ({ page, 
       await player.expectTone('bad');
       // A tap inspects the machine, where other playgrounds open its menu of faults.
       await player.node('database').click();
-      await expect(page.getByRole('note', { name: /^CPU \d+%, receives \d+\/s, turns away/ })).toBeVisible();
+      await expect(page.getByRole('note', { name: /^CPU \d+% · \d+ requests\/s · \d+ rejected\/s/ })).toBeVisible();
       await expect(page.getByRole('menu')).toHaveCount(0);
       await player.perform(step.goals![0].solution);
       await expect.poll(() => player.goalMet('restore-service')).toBe(true);
     } else {
       expect(await player.playStep(step), step.title).toBe(true);
     }
-    // Turn the page and pause in one task, before any of the playground's time passes.
-    await player.lesson.getByRole('heading', { level: 1 }).evaluate((heading) => {
-      heading.dispatchEvent(new KeyboardEvent('keydown', { key: 'ArrowRight', shiftKey: true, bubbles: true }));
-      (window as unknown as { faultline: { pause(): void } }).faultline.pause();
-    });
+    await turnPage(page);
   }
   await expect(player.lesson.getByRole('heading', { name: 'What really happened' })).toBeVisible();
   await expect(player.lesson.getByRole('link', { name: /More Details on Today’s Outage/ })).toHaveAttribute('href', /^https:/);
@@ -83,6 +90,39 @@ test('after a remedy fails, the remaining ones come into view @phone', async ({ 
   await player.primaryButton.click();
   await expect(player.option('Give the cache more memory')).toBeFocused();
   await expect(player.option('None of these is enough')).toBeInViewport({ ratio: 0.9 });
+});
+
+test('an outage shows the facts that it takes to end it @phone', async ({ page, player }) => {
+  const { steps }: Lesson = await (await page.request.get('incidents/github-2018/lesson.json')).json();
+  await page.setViewportSize({ width: 390, height: 750 });
+  await page.goto('incidents/github-2018/');
+  await player.ready();
+  await expect.poll(() => chartedWidth(page)).toBeGreaterThan(50);
+  await turnPage(page);
+  await expect(page.locator('.picture [aria-label*="West"][aria-label*="answered from"]')).toBeVisible();
+  await turnPage(page);
+  await expect(player.option('Roll back the release')).toBeInViewport({ ratio: 0.9 });
+  await player.node('db-1').click();
+  await expect(page.getByRole('note', { name: /^replica · [1-9]\d* writes behind · has 13 writes that the primary lacks/ })).toBeVisible();
+  await turnPage(page);
+  await expect(player.lesson.getByRole('group', { name: 'Primary' })).toBeVisible();
+  await expect(player.lesson.getByText('safe to rebuild East')).toBeInViewport({ ratio: 0.9 });
+  await player.perform(steps[3].goals![0].solution);
+  await player.expectTone('neutral');
+});
+
+test('a throttled outage says when there is room for more load @desktop', async ({ page, player }) => {
+  await page.goto('incidents/slack-2022/');
+  await player.ready();
+  await expect.poll(() => chartedWidth(page)).toBeGreaterThan(50);
+  for (const step of [2, 3, 4, 5]) {
+    await turnPage(page);
+    await player.expectStep(step, 6);
+    if (step === 3) await expect(page.locator('.picture [aria-label*="API: retry: timeout"]')).toBeVisible();
+  }
+  await player.expectTone('bad');
+  await player.perform('tune cache.calls.0.fan-out to 1\ntune api.rate-limit to 5\nrun 8s');
+  await player.expectTone('warn');
 });
 
 test('an older link opens its incident, which is accessible @everywhere', async ({ page, player }) => {

@@ -87,6 +87,25 @@ fn occupancy(arrivals: &[Sample], departures: &[Sample]) -> Vec<Sample> {
     changes.into_iter().map(integrate).collect()
 }
 
+/// Returns the time axis for [`time_series`], given the times at which the run's record and the step begin. A rate or
+/// a latest value scrolls, over `scrolling_s` seconds of screen time, and begins with the end of the step's setup.
+fn time_axis(
+    statistic: Statistic,
+    [remembered, from, now]: [f64; 3],
+    scrolling_s: f64,
+    us_per_screen_second: f64,
+) -> [f64; 3] {
+    let earliest = match statistic {
+        // An earlier rate would count only part of its window.
+        Statistic::Rate => from.min(remembered + RATE_WINDOW_US),
+        Statistic::Value => remembered,
+        _ => return [from, now, now.max(from + MIN_AXIS_S * us_per_screen_second)],
+    };
+    let length = scrolling_s * us_per_screen_second;
+    let from = (from - HISTORY_S * us_per_screen_second).max(earliest).max(now - length);
+    [from, now, from + length]
+}
+
 /// Builds a series over the time axis `from..=until`, in microseconds, of a run that has reached `now`.
 fn time_series(chart: &Chart, name: &str, samples: &[Sample], [from, now, until]: [f64; 3]) -> Series {
     let bucket_us = (until - from) / BUCKETS as f64;
@@ -186,15 +205,8 @@ pub fn LiveChart(player: LessonPlayer, chart: Chart, phase: Memo<Phase>) -> impl
         let remembered = untrack(|| session.with_timeline(Timeline::start_time)).unwrap_or_default();
         let from = session.start_time.get_untracked().max(remembered.0 as f64);
         let now = session.display_time.get_untracked();
-        let axis = if spec.statistic == Statistic::Rate {
-            // An earlier rate would count only part of its window.
-            let earliest = from.min(remembered.0 as f64 + RATE_WINDOW_US);
-            let length = scrolling_s * us_per_screen_second;
-            let from = (from - HISTORY_S * us_per_screen_second).max(earliest).max(now - length);
-            [from, now, from + length]
-        } else {
-            [from, now, now.max(from + MIN_AXIS_S * us_per_screen_second)]
-        };
+        let times = [remembered.0 as f64, from, now];
+        let axis = time_axis(spec.statistic, times, scrolling_s, us_per_screen_second);
         // The step's earlier runs keep their final series.
         let run_index = player.run_index();
         let name = spec.names.get(run_index).map_or("", String::as_str);
@@ -247,6 +259,12 @@ mod tests {
         let values: Vec<_> = (1..=20).map(|number| (f64::from(number) * 1e5, 1.0)).collect();
         let series = time_series(&chart(Statistic::Rate), "You", &values, [0.0, 4e6, 8e6]);
         assert_eq!((series.points[20], series.points.last()), ((20.0, 10.0), Some(&(40.0, 0.0))));
+    }
+
+    #[test]
+    fn only_rates_and_latest_values_begin_with_the_setup() {
+        let start = |statistic| time_axis(statistic, [0.0, 3e6, 3e6], 12.0, 1e6)[0];
+        assert_eq!([Statistic::Value, Statistic::Rate, Statistic::Mean].map(start), [0.0, 1e6, 3e6]);
     }
 
     #[test]
