@@ -60,7 +60,7 @@ impl Visitor<'_> for FieldName {
     fn visit_str<E: Error>(self, key: &str) -> Result<&'static str, E> {
         self.0.iter().copied().find(|name| kebab_case(name).eq(key.chars())).ok_or_else(|| {
             let keys: Vec<String> = self.0.iter().map(|name| kebab_case(name).collect()).collect();
-            E::custom(format_args!("unknown field `{key}`, expected one of {}", keys.join(", ")))
+            E::custom(format_args!("unknown field `{key}`, expected one of `{}`", keys.join("`, `")))
         })
     }
 }
