@@ -127,11 +127,7 @@ fn the_bottleneck_is_the_cause_of_the_waiting() {
     assert_eq!(bottleneck(&[slow[0], slow[1], "web.calls.db.pool=2"]), ("web".into(), Resource::Connections));
     assert!(!run(CHAIN, &slow).bottleneck.unwrap().is_saturated);
     let hot = run(CHAIN, &["db.shards=4", "db.time=10ms", "users.keys=1"]).bottleneck.unwrap();
-    assert!(
-        hot.reason.starts_with("db-2's cores are 99.") && hot.reason.ends_with("db averages 25%"),
-        "{}",
-        hot.reason
-    );
+    assert_eq!(hot.reason, "db-2's cores are 100% busy, while db averages 25%");
 }
 
 #[test]
