@@ -97,7 +97,8 @@ test('a failed choice stays beside the one that works', { tag: ['@desktop', '@ph
   await player.expectTone('bad');
   await expect(previous).toHaveCount(0);
   await player.primaryButton.click();
-  await expect(player.option(options.find((label) => label !== failing)!), 'the primary button leads to an untried option').toBeFocused();
+  const next = options[(options.indexOf(failing) + 1) % options.length];
+  await expect(player.option(next), 'the primary button leads to the next untried option').toBeFocused();
 
   await player.option(fix).click();
   await player.finishRun();
