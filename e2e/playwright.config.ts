@@ -1,6 +1,7 @@
 // The end-to-end tests run in Chromium against the release build in dist/. The site is served under a base
-// path, to catch links that only work at a host's root. `cargo xtask test` builds the site first. To run the
-// tests on their own, run `cargo xtask build --release` and then `npx playwright test` in this directory.
+// path, to catch links that only work at a host's root. `cargo xtask test --only release` builds the site first. To run
+// the tests on their own, run `cargo xtask build --release` and then `npx playwright test` in this directory.
+// core.config.ts selects those that run on every commit.
 import { existsSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { defineConfig, devices } from '@playwright/test';
@@ -50,7 +51,7 @@ export default defineConfig({
   timeout: 600_000,
   expect: { timeout: 120_000 },
   maxFailures: 10,
-  reporter: [['list'], ['html', { open: 'never', outputFolder: 'playwright-report' }]],
+  reporter: [['list'], ['./results-reporter.ts'], ['html', { open: 'never', outputFolder: 'playwright-report' }]],
   use: {
     baseURL: site,
     actionTimeout: 120_000,

@@ -18,7 +18,7 @@
       return requested;
     }
   };
-  /** Swaps in the page's templates for `language`. See crates/lessons/src/pages/translated.rs. */
+  /** Swaps in the page's templates for `language`. See crates/site/src/pages/translated.rs. */
   const translate = (language) => {
     const templates = [...document.querySelectorAll('template[data-for]')].filter(({ lang }) => lang === language);
     const [header, body] = ['.site-head', '#prose'].map((target) => templates.find(({ dataset }) => dataset.for === target));

@@ -1,5 +1,5 @@
-# Runs the tests as parallel jobs on every pull request and push to main, and publishes main to GitHub Pages if
-# they all pass.
+# Runs the first tier of tests on every pull request. A push to main gets the full tier, and is published to GitHub Pages
+# if that passes.
 # Publishing requires Settings > Pages > Source to be "GitHub Actions".
 name: CI
 
@@ -18,35 +18,17 @@ concurrency:
 
 jobs:
   test:
-    strategy:
-      fail-fast: false
-      matrix:
-        part: [lint, native, browser]
-    runs-on: ubuntu-latest
-    timeout-minutes: 90
-    steps:
-      - uses: actions/checkout@v5
-      - if: matrix.part != 'lint'
-        uses: actions/setup-node@v5
-        with:
-          node-version: 22
-      - uses: Swatinem/rust-cache@v2
-        with:
-          shared-key: ${{ matrix.part }}
-          cache-directories: .tools
-      - run: bash .ci/run --only ${{ matrix.part }}
-        env:
-          FAULTLINE_THOROUGH: 1
-      - if: failure() && matrix.part == 'browser'
-        uses: actions/upload-artifact@v4
-        with:
-          name: playwright-report
-          path: e2e/playwright-report
-          if-no-files-found: ignore
+    if: github.ref != 'refs/heads/main'
+    uses: ./.github/workflows/test.yml
+    with:
+      parts: '["lint", "native", "browser"]'
+
+  full:
+    if: github.ref == 'refs/heads/main'
+    uses: ./.github/workflows/full.yml
 
   publish:
-    if: github.ref == 'refs/heads/main'
-    needs: test
+    needs: full
     runs-on: ubuntu-latest
     timeout-minutes: 45
     permissions:
@@ -63,9 +45,8 @@ jobs:
           node-version: 22
       - uses: Swatinem/rust-cache@v2
         with:
-          shared-key: browser
+          shared-key: site
           cache-directories: .tools
-          save-if: false
       - id: pages
         uses: actions/configure-pages@v5
       # The tested build has a localhost URL in its link previews, so the site is built again.

@@ -1,5 +1,5 @@
-# Builds the `faultline` command for each platform. Pushing a tag such as v0.2.0 attaches the archives and their
-# checksums to a draft release, which a maintainer then publishes. A manual run only builds and tests them.
+# Builds the site, and the `faultline` command for each platform. Pushing a tag such as v0.2.0 attaches the archives and
+# their checksums to a draft release, which a maintainer then publishes. A manual run only builds and tests them.
 name: Release
 
 on:
@@ -15,6 +15,29 @@ defaults:
     shell: bash
 
 jobs:
+  full:
+    uses: ./.github/workflows/full.yml
+
+  site:
+    runs-on: ubuntu-latest
+    timeout-minutes: 45
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 22
+      # Without --site, the pages have only relative URLs, so they work under any path.
+      - run: cargo xtask build --release
+      - run: |
+          mv dist faultline
+          cp LICENSE-APACHE LICENSE-MIT faultline
+          zip -qr faultline-site.zip faultline
+      - uses: actions/upload-artifact@v4
+        with:
+          name: faultline-site
+          path: faultline-site.zip
+          if-no-files-found: error
+
   build:
     strategy:
       fail-fast: false
@@ -66,7 +89,7 @@ jobs:
 
   release:
     if: github.event_name == 'push'
-    needs: build
+    needs: [full, site, build]
     runs-on: ubuntu-latest
     timeout-minutes: 10
     permissions:
@@ -74,6 +97,7 @@ jobs:
     steps:
       - uses: actions/download-artifact@v5
         with:
+          pattern: faultline-*
           merge-multiple: true
       - run: sha256sum faultline-* > SHA256SUMS
       - run: gh release create "$GITHUB_REF_NAME" --draft --verify-tag --generate-notes faultline-* SHA256SUMS

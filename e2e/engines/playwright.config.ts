@@ -1,4 +1,4 @@
-// Smoke tests in Firefox and WebKit, which `cargo xtask test` runs if the browsers are installed. To run them
+// Smoke tests in Firefox and WebKit, which `cargo xtask test --full` runs if the browsers are installed. To run them
 // on their own, run `cargo xtask build --release` and then `npx playwright test --config engines` in the
 // parent directory.
 //
@@ -14,7 +14,7 @@ export default defineConfig({
   // All tests of a project share one browser, and the projects run side by side.
   fullyParallel: false,
   workers: 2,
-  reporter: 'list',
+  reporter: [['list'], ['../results-reporter.ts']],
   use: { baseURL: base.use!.baseURL },
   projects: [{ name: 'firefox' }, { name: 'webkit' }],
 });

@@ -4,7 +4,7 @@ import { expect, test } from '../pages/fixtures';
 
 const HEX = /^[0-9a-f]{16}$/;
 
-test('version, view, detail and digest describe the current run', async ({ page, player }) => {
+test('version, view, detail and digest describe the current run', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft');
   const version = await page.evaluate(() => (window as unknown as { faultline: { version: object } }).faultline.version);
   expect(version).toEqual({ app: expect.stringMatching(/^\d+\.\d+\.\d+/), run: expect.any(Number), digest: expect.any(String) });
@@ -34,7 +34,7 @@ test('version, view, detail and digest describe the current run', async ({ page,
   expect(await player.digest()).toMatch(HEX);
 });
 
-test('load opens a lesson, protocol or run and rejects invalid arguments', async ({ player, errors }) => {
+test('load opens a lesson, protocol or run and rejects invalid arguments', { tag: '@core' }, async ({ player, errors }) => {
   errors.allow(/404: .*\/lesson\/no-such-lesson\/lesson.json|responded with a status of 404/);
   await player.openSandbox('raft');
   const small = await player.call<View>('load', { protocol: 'raft', nodes: 3, params: { clients: '0' }, seed: 9 });
@@ -67,7 +67,7 @@ test('load opens a lesson, protocol or run and rejects invalid arguments', async
   expect(await player.digest(), 'a failed load leaves the run unchanged').toBe(digest);
 });
 
-test('act returns its event, and step, seek, play and pause move the cursor', async ({ page, player }) => {
+test('act returns its event, and step, seek, play and pause move the cursor', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?speed=0.1');
   expect(await player.call<View>('step')).toMatchObject({ event: 1 });
   const afterTwenty = await player.call<View>('step', 19);

@@ -46,7 +46,7 @@ async function serve(page: Page, text: string) {
   await page.route(REMOTE_URL, (route) => route.fulfill({ contentType: 'text/markdown', headers, body: text }));
 }
 
-test('a lesson can be edited, previewed, checked and restored after a reload', async ({ page }) => {
+test('a lesson can be edited, previewed, checked and restored after a reload', { tag: '@core' }, async ({ page }) => {
   await page.goto('author/');
   await expect(diagnostics(page)).toContainText('No errors');
   await expect(preview(page).getByRole('heading', { level: 1 })).toHaveText('The leader crashes');
@@ -208,7 +208,7 @@ test('the editor and the authoring guide are accessible', { tag: '@everywhere' }
   await expectAccessible(page, 'the guide');
 });
 
-test('a third-party lesson does not affect course progress', async ({ page, player }) => {
+test('a third-party lesson does not affect course progress', { tag: '@core' }, async ({ page, player }) => {
   const text = await example(page);
   // It reuses the slug of a built-in lesson.
   await serve(page, text.replace('slug: majorities', 'slug: message-loss'));

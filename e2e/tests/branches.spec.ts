@@ -2,7 +2,7 @@
 import type { Branch } from '../pages/api';
 import { expect, test } from '../pages/fixtures';
 
-test('comparing two branches reports their first difference', async ({ page, player }) => {
+test('comparing two branches reports their first difference', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.stepUntil((view) => view.flights.length > 1);
   const { event, flights } = await player.view();

@@ -102,7 +102,7 @@ async function expectMessagesAndQueues(player: Player) {
   expect((await table(player, 'Availability')).at(-1)!.at(-1), 'one of five servers is down').toBe('80');
 }
 
-test('the charts match the history, the events and the view', async ({ player }) => {
+test('the charts match the history, the events and the view', { tag: '@core' }, async ({ player }) => {
   await setUpBusyRun(player);
   await player.inspect('Charts');
   await expectLatencies(player);

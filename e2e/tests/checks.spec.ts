@@ -137,7 +137,7 @@ test('shows the distance to a violation and the next step toward it', async ({ p
   await expect(page.getByText('You are 7 steps')).toHaveCount(0);
 });
 
-test('faultline.search finds counterexamples and validates its arguments', async ({ player }) => {
+test('faultline.search finds counterexamples and validates its arguments', { tag: '@core' }, async ({ player }) => {
   await openSmallCluster(player, { 'persist-vote': 'off' });
   const before = await player.view();
   const found = await player.call<SearchResult>('search', { property: 'election-safety', faults: { restarts: 1 } });
@@ -211,7 +211,7 @@ test('detects a worker that dies silently', async ({ page, player }) => {
   await expect(results(page).getByRole('heading', { level: 3 })).toContainText('Violated in 7 steps');
 });
 
-test('generic checkers report when and why a violation occurred, and link to evidence', async ({ page, player }) => {
+test('generic checkers report when and why a violation occurred, and link to evidence', { tag: '@core' }, async ({ page, player }) => {
   // One replica takes the write, and another serves the read.
   await player.openSandbox('quorum-register');
   await player.call('load', { protocol: 'quorum-register', nodes: 3, params: { r: '1', w: '1', 'retry-after': '0s' }, seed: 1 });

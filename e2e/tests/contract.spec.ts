@@ -3,7 +3,7 @@
 import { expect, test } from '../pages/fixtures';
 import type { MenuItem, Tab, TransportButton } from '../pages/player';
 
-test('the workbench has all contract names', async ({ page, player }) => {
+test('the workbench has all contract names', { tag: '@core' }, async ({ page, player }) => {
   await player.openWorkbench('raft-elections');
   for (const region of [player.stage, player.spacetime, player.inspector, player.lesson]) await expect(region).toBeVisible();
   const view = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));
@@ -29,7 +29,7 @@ test('the workbench has all contract names', async ({ page, player }) => {
   await expect(player.liveRegion).toHaveCount(1);
 });
 
-test('a lesson has its contract names and at most eight controls besides the answers', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a lesson has its contract names and at most eight controls besides the answers', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   await player.openLesson('message-loss');
   await expect(player.stage).toBeVisible();
   await expect(player.lesson.getByRole('heading', { level: 1 })).toBeVisible();
@@ -95,7 +95,7 @@ test('the live region, event list and diagram describe an event identically', as
   expect((await player.view()).event, 'clicking an event seeks to it').toBeLessThan(event);
 });
 
-test('URL parameters are applied', async ({ page, player }) => {
+test('URL parameters are applied', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?seed=7&at=25&speed=0.1&theme=dark');
   expect((await player.view()).event).toBe(25);
   expect((await player.call<{ scenario: { seed: number } }>('run')).scenario.seed).toBe(7);

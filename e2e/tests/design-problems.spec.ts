@@ -78,7 +78,7 @@ test('a comparison travels in a link and an embed, and the draft that it covers 
   expect(await downloadDesign(page)).toBe(imported);
 });
 
-test('a design problem is assigned, failed, solved and graded', async ({ page }) => {
+test('a design problem is assigned, failed, solved and graded', { tag: '@core' }, async ({ page }) => {
   await page.goto('homework/new/');
   await page.getByRole('checkbox', { name: /^Too many writes/ }).check();
   await page.goto(await page.getByLabel('Link for students').inputValue());

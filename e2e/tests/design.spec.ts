@@ -53,7 +53,7 @@ async function openFailure(page: Page, component: string, activate: (mark: Locat
   return title;
 }
 
-test('a system is built, melted with retries, traced, fixed while it runs, and kept', async ({ page }) => {
+test('a system is built, melted with retries, traced, fixed while it runs, and kept', { tag: '@core' }, async ({ page }) => {
   const verdict = page.locator('.design-verdict');
   await page.goto('design/');
   await expect(verdict).toContainText('succeed in time');

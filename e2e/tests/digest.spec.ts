@@ -32,7 +32,7 @@ const scenarios: [string, string[], object, number][] = [
   ['last writer wins', ['last-writer-wins', '--seed', '3', '--set', 'anti-entropy=500ms', '--events', '200'], { protocol: 'last-writer-wins', seed: 3, params: { 'anti-entropy': '500ms' } }, 200],
 ];
 
-test('the browser and the CLI produce the same digests', async ({ player }) => {
+test('the browser and the CLI produce the same digests', { tag: '@core' }, async ({ player }) => {
   const cli = findCli();
   test.info().annotations.push({ type: 'native', description: cli ?? 'the CLI is missing or stale; comparing with the pinned digests only' });
   await player.openSandbox('raft');
@@ -52,7 +52,7 @@ test('the browser and the CLI produce the same digests', async ({ player }) => {
   }
 });
 
-test('every protocol matches its native digest over 200 seeds with faults', async ({ player }) => {
+test('every protocol matches its native digest over 200 seeds with faults', { tag: '@core' }, async ({ player }) => {
   const scripts = join(root, 'crates', 'protocols', 'scripts');
   const slugs = readdirSync(join(root, 'dist', 'sandbox')).filter((name) => !name.includes('.'));
   expect(slugs).toContain('raft');

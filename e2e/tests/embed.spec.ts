@@ -136,7 +136,7 @@ test('calls and answers made before the API loads are not lost', async ({ page, 
   expect(await pending.evaluate(({ lesson }) => lesson)).toMatchObject({ value: { slug: 'message-loss' } });
 });
 
-test('a sandboxed embed plays without storage and sends xAPI statements', async ({ page, course, baseURL }) => {
+test('a sandboxed embed plays without storage and sends xAPI statements', { tag: '@core' }, async ({ page, course, baseURL }) => {
   const launch = new URLSearchParams({
     endpoint: `${course.url}xapi/`,
     auth: 'bGVhcm5lcjpzZWNyZXQ=',
@@ -200,7 +200,7 @@ test('Play cycles through the runs of a step in a stage-only embed', async ({ pa
   }
 });
 
-test('the host page controls the embed via postMessage and gets every resize format', async ({ page, course, baseURL }) => {
+test('the host page controls the embed via postMessage and gets every resize format', { tag: '@core' }, async ({ page, course, baseURL }) => {
   await course.show(page, `${HOST_SCRIPT}<iframe src="${baseURL}embed/message-loss/?show=stage" width="900" height="520"></iframe>`);
   await expect.poll(async () => (await received(page)).map((message) => message.name)).toContain('ready');
   await expect.poll(async () => (await received(page)).some((message) => message.name === 'resize' && Number(message.value) > 100)).toBe(true);

@@ -27,7 +27,7 @@ const FORMATS = [
   ['diagram-png', 'diagram.png'],
 ] as const;
 
-test('every export format imports as the same run', async ({ page, player }) => {
+test('every export format imports as the same run', { tag: '@core' }, async ({ page, player }) => {
   await setUpFaultyRun(player);
   const [digest, view] = [await player.digest(), await player.view()];
   const texts: string[] = [];

@@ -22,7 +22,7 @@ async function selectByKeyboard(page: Page, label: string) {
   await page.keyboard.press('Enter');
 }
 
-test('Drop and Drop all like this work by keyboard', async ({ page, player }) => {
+test('Drop and Drop all like this work by keyboard', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft');
   const view = await player.stepUntil((view) => view.flights.length >= 2);
   const [first, second] = view.flights;

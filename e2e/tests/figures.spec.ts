@@ -11,7 +11,7 @@ test('a graph keeps the colors of its edges, and has a text alternative', async 
   await expectAccessible(page, 'a graph');
 });
 
-test('lanes fill as the run plays', async ({ page, player }) => {
+test('lanes fill as the run plays', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('mapreduce', '?step=5');
   const bars = player.stage.locator('.lane-bar');
   const before = await bars.count();

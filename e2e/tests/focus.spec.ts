@@ -16,7 +16,7 @@ async function tabTo(page: Page, key: 'Tab' | 'Shift+Tab', name: string | RegExp
 
 const focusedText = (page: Page) => page.evaluate(() => document.activeElement?.textContent ?? '');
 
-test('Tab and Enter answer a question and advance', async ({ page, player }) => {
+test('Tab and Enter answer a question and advance', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('message-loss');
   const first = (await player.lesson.locator('.answer').first().textContent())!;
   await tabTo(page, 'Tab', first);

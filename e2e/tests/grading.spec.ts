@@ -44,7 +44,7 @@ async function upload(page: Page, files: Record<string, string | Buffer>) {
   await (await chooser).setFiles(payloads);
 }
 
-test('a zip from Canvas is graded into its gradebook', async ({ page }) => {
+test('a zip from Canvas is graded into its gradebook', { tag: '@core' }, async ({ page }) => {
   const item = 'own-puzzle/charge-her-twice';
   const ana = submission('ana', item, { moves: MOVES }, { weights: { [item]: 2 }, files: { [item]: PUZZLE } });
   const gradebook =

@@ -30,7 +30,7 @@ const request = (player: Player) => player.handle(/^(?!Drop ).* from Phone to Ba
 
 test.beforeEach(({ page }) => page.emulateMedia({ reducedMotion: 'reduce' }));
 
-test('a task is won with taps, and the attack replays against each repair', BOTH, async ({ page, player }) => {
+test('a task is won with taps, and the attack replays against each repair', { tag: ['@core', ...BOTH.tag] }, async ({ page, player }) => {
   await player.openLesson('idempotency-keys', '?step=2');
   expect(await player.status()).toMatchObject({ kind: 'task', phase: 'do' });
   // This differs from the lesson's solution, which times out before delivering anything.
@@ -55,7 +55,7 @@ test('a task is won with taps, and the attack replays against each repair', BOTH
   expect(await player.status()).toMatchObject({ kind: 'repair', phase: 'told' });
 });
 
-test('a dead end is reported, and leads back', async ({ player }) => {
+test('a dead end is reported, and leads back', { tag: '@core' }, async ({ player }) => {
   await player.openLesson('idempotency-keys', '?step=4');
   const start = await player.digest();
   await tapAll(player, [player.handle('Reboot Bank')]);
@@ -65,7 +65,7 @@ test('a dead end is reported, and leads back', async ({ player }) => {
   expect(await player.digest()).toBe(start);
 });
 
-test('a waiting message is dropped by its cross or by a flick, and a refusal says why', BOTH, async ({ page, player }) => {
+test('a waiting message is dropped by its cross or by a flick, and a refusal says why', { tag: ['@core', ...BOTH.tag] }, async ({ page, player }) => {
   await player.openLesson('idempotency-keys', '?step=4');
   await tapAll(player, [player.handle('Pay $30'), player.handle(/^Drop /)]);
   await expect(request(player)).toHaveCount(0);
@@ -89,7 +89,7 @@ test('a waiting message is dropped by its cross or by a flick, and a refusal say
   await expect(request(player)).toHaveCount(0);
 });
 
-test('dragging a clock shows the outcome of each offset', BOTH, async ({ page, player }) => {
+test('dragging a clock shows the outcome of each offset', { tag: ['@core', ...BOTH.tag] }, async ({ page, player }) => {
   await player.openLesson('last-writer-wins', '?step=2');
   const clock = player.stage.getByRole('slider', { name: 'Clock of Oslo' });
   await expect(clock).toHaveAttribute('aria-valuetext', 'On time');
@@ -101,7 +101,7 @@ test('dragging a clock shows the outcome of each offset', BOTH, async ({ page, p
   await expect(clock).not.toHaveAttribute('aria-valuetext', '6 s fast');
 });
 
-test('a playground runs by itself, and a swipe between its machines earns a dare', BOTH, async ({ page, player }) => {
+test('a playground runs by itself, and a swipe between its machines earns a dare', { tag: ['@core', ...BOTH.tag] }, async ({ page, player }) => {
   await player.openLesson('raft-elections', '?step=6');
   expect((await player.status()).kind).toBe('playground');
   const start = (await player.view()).event;

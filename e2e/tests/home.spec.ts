@@ -9,7 +9,7 @@ const cards = (page: Page) => page.locator('#lessons').getByRole('link');
 const searchBox = (page: Page) => page.getByRole('searchbox');
 const summary = (page: Page) => page.locator('.search-summary').getByRole('status');
 
-test('the headline counts the lessons, and every card has a picture', async ({ page, player }) => {
+test('the headline counts the lessons, and every card has a picture', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome();
   const count = await cards(page).count();
   await expect(page.getByText(`in ${count} short lessons`)).toBeVisible();
@@ -18,7 +18,7 @@ test('the headline counts the lessons, and every card has a picture', async ({ p
   await expect(page).toHaveURL(/lesson\/message-loss\/$/);
 });
 
-test('a picture is fetched only when its card comes near', async ({ page, player }) => {
+test('a picture is fetched only when its card comes near', { tag: '@core' }, async ({ page, player }) => {
   const requests: string[] = [];
   page.on('request', (request) => requests.push(request.url()));
   await player.openHome();
@@ -47,7 +47,7 @@ test('a path is found by search, and decides the next lesson @desktop @phone', a
   await expect(page.getByText(/1 of \d+ done/)).toBeInViewport();
 });
 
-test('the live cluster has handles and a verdict @desktop @phone', async ({ page, player }) => {
+test('the live cluster has handles and a verdict @desktop @phone', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome();
   await expect(player.outcome).toContainText('Crash the leader');
   await server(page, /^S1, leader/).click();
@@ -77,7 +77,7 @@ test('with reduced motion, the cluster only runs until it has reacted to a tap',
   await expect(play).toBeVisible();
 });
 
-test('search finds titles, terms and systems from the keyboard', async ({ page, player, baseURL }) => {
+test('search finds titles, terms and systems from the keyboard', { tag: '@core' }, async ({ page, player, baseURL }) => {
   await player.openHome();
   const count = await cards(page).count();
   await page.keyboard.press('/');
@@ -111,7 +111,7 @@ test('search works in Spanish', async ({ page, player }) => {
   await expect(page.locator('#lessons a[href="lesson/paxos/"]')).toBeHidden();
 });
 
-test('the glossary has an index, a filter and links to lessons', async ({ page }) => {
+test('the glossary has an index, a filter and links to lessons', { tag: '@core' }, async ({ page }) => {
   await page.goto('glossary/');
   await page.getByRole('navigation', { name: 'Letters' }).getByRole('link', { name: 'T', exact: true }).click();
   await expect(page.getByRole('heading', { name: 'T', exact: true })).toBeInViewport();
@@ -123,7 +123,7 @@ test('the glossary has an index, a filter and links to lessons', async ({ page }
   await expect(page).toHaveURL(/lesson\/message-loss\/$/);
 });
 
-test('the sandbox index keeps the theme and opens a protocol', async ({ page, player }) => {
+test('the sandbox index keeps the theme and opens a protocol', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome();
   await page.getByRole('button', { name: 'Theme: auto' }).click();
   await page.getByRole('button', { name: 'Theme: light' }).click();

@@ -61,7 +61,7 @@ async function assignEcho(page: Page) {
 const expectSolved = (page: Page, count: number) =>
   expect(page.getByRole('heading', { name: `${count} of 1 solved` })).toBeVisible({ timeout: 30_000 });
 
-test('the teachers’ page finds a lesson by its lecture and shows its notes', async ({ page }) => {
+test('the teachers’ page finds a lesson by its lecture and shows its notes', { tag: '@core' }, async ({ page }) => {
   await page.goto('teach/');
   await page.getByRole('searchbox').fill('memcached at facebook');
   const lesson = page.locator('[data-item]:visible');
@@ -83,7 +83,7 @@ test('a lesson’s puzzles are preselected, and a pool needs a possible draw', a
   await expect(page.getByRole('link', { name: /^Solve/ })).toHaveCount(1);
 });
 
-test('an assignment is set, solved and moved to another browser', async ({ page, player }) => {
+test('an assignment is set, solved and moved to another browser', { tag: '@core' }, async ({ page, player }) => {
   test.slow();
   await page.goto('homework/new/');
   await page.getByRole('checkbox', { name: /^Charge her twice/ }).check();

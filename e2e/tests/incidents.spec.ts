@@ -51,7 +51,7 @@ test('an incident replays with and without its fix @desktop @phone', async ({ pa
   await expect(cards).toHaveCount(13);
 });
 
-test('an outage plays from the page to its postmortem @desktop', async ({ page, player }) => {
+test('an outage plays from the page to its postmortem @desktop', { tag: '@core' }, async ({ page, player }) => {
   const { steps }: Lesson = await (await page.request.get('incidents/facebook-2010/lesson.json')).json();
   await page.goto('incidents/facebook-2010/');
   await player.ready();
@@ -125,7 +125,7 @@ test('a throttled outage says when there is room for more load @desktop', async 
   await player.expectTone('warn');
 });
 
-test('an older link opens its incident, which is accessible @everywhere', async ({ page, player }) => {
+test('an older link opens its incident, which is accessible @everywhere', { tag: '@core' }, async ({ page, player }) => {
   await page.goto('incidents/#charged-twice', { waitUntil: 'commit' });
   await expect(page).toHaveURL(/incidents\/charged-twice\/$/);
   await player.ready();

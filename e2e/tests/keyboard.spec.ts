@@ -14,7 +14,7 @@ async function pressUntilId(page: Page, key: 'Tab' | 'ArrowDown', prefix: string
   throw new Error(`${key} never focused ${prefix}`);
 }
 
-test('the player is fully operable by keyboard', async ({ page, player }) => {
+test('the player is fully operable by keyboard', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft');
   const keys = page.keyboard;
   const event = async () => (await player.view()).event;
@@ -284,7 +284,7 @@ class KeyboardUser {
   }
 }
 
-test('message-loss can be completed by keyboard, including its tasks and its repair', async ({ page, player }) => {
+test('message-loss can be completed by keyboard, including its tasks and its repair', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('message-loss');
   const keys = new KeyboardUser(page, player);
   const [text, ack] = [message('Ana', 'Bo'), message('Bo', 'Ana')];

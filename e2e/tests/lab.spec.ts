@@ -77,7 +77,7 @@ test('a lost message breaks a broadcast, as it does on the command line @desktop
   expect(await player.call('digest')).toBe(report.failure.trace);
 });
 
-test('an exercise can be explored, reset and solved @desktop', async ({ page, player }) => {
+test('an exercise can be explored, reset and solved @desktop', { tag: '@core' }, async ({ page, player }) => {
   await page.goto('lab/echo/');
   await write(page, 'node.');
   await page.keyboard.type('setT');
@@ -158,7 +158,7 @@ test('bad code gets a message at its line, and harms neither the page nor the dr
   await expect(page.getByRole('heading', { name: 'Your code survived' })).toBeVisible();
 });
 
-test('code from a link, an embed, the API or a file runs only after a click @desktop', async ({ page, player }) => {
+test('code from a link, an embed, the API or a file runs only after a click @desktop', { tag: '@core' }, async ({ page, player }) => {
   const [shared, mine] = [echo("console.log('from a stranger')"), echo('// my own draft')];
   await page.goto('lab/echo/');
   await write(page, shared);

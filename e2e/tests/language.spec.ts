@@ -2,7 +2,7 @@
 import { expect, test } from '../pages/fixtures';
 import { plainText } from '../pages/lesson';
 
-test('the interface and narration stay in Spanish across pages', async ({ page, player }) => {
+test('the interface and narration stay in Spanish across pages', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome('?lang=es');
   await expect(page.getByRole('heading', { level: 1 })).toContainText('sistemas distribuidos');
   await expect(page.locator('#lessons').getByText('Raft: elección de líder')).toBeVisible();
@@ -16,7 +16,7 @@ test('the interface and narration stay in Spanish across pages', async ({ page, 
   await expect(page.getByText('8 eventos en 3 máquinas.').first()).toBeVisible();
 });
 
-test('the pages that don’t load the app are translated, or say that they aren’t', async ({ page }) => {
+test('the pages that don’t load the app are translated, or say that they aren’t', { tag: '@core' }, async ({ page }) => {
   await page.goto('glossary/?lang=es#heartbeat');
   await expect(page).toHaveTitle('Glosario · Faultline');
   await expect(page.locator(':target dt')).toHaveText('latido heartbeat');

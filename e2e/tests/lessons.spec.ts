@@ -7,7 +7,7 @@ import { allLessons, plainText } from '../pages/lesson';
 // The lesson checks cover all dares without a browser. This samples one lesson per kind of interaction in
 // running time: cutting the network, crashing a server, dropping a message and sending requests.
 for (const slug of ['raft-elections', 'idempotency-keys', 'queueing']) {
-  test(`${slug}: solutions meet their dares, which survive a reload`, async ({ page, player }) => {
+  test(`${slug}: solutions meet their dares, which survive a reload`, { tag: slug === 'idempotency-keys' ? '@core' : [] }, async ({ page, player }) => {
     const { steps } = await player.fetchLesson(slug);
     const index = steps.findLastIndex((step) => step.playground);
     const goalIds = steps[index].goals!.map((goal) => goal.id);
@@ -31,14 +31,8 @@ for (const slug of ['raft-elections', 'idempotency-keys', 'queueing']) {
   });
 }
 
-// The native checks play every lesson on the same player, and responsive.spec.ts opens every step in a browser. These
-// lessons cover each chapter and each kind of step. Playing the rest as well takes another four minutes.
-const SAMPLE = [
-  'message-loss', 'last-writer-wins', 'lamport-clocks', 'failure-detectors', 'queueing', 'overload', 'quorums', 'cap-theorem',
-  'paxos', 'raft-elections', 'consistent-hashing', 'chord', 'spanner', 'gfs', 'kafka',
-];
-for (const slug of process.env.FAULTLINE_THOROUGH ? allLessons() : SAMPLE) {
-  test(`${slug} plays to its end without errors`, async ({ page, player }) => {
+for (const slug of allLessons()) {
+  test(`${slug} plays to its end without errors`, { tag: slug === 'paxos' ? '@core' : [] }, async ({ page, player }) => {
     // Every run is fast-forwarded, so animating between the clicks would only cost time.
     await page.emulateMedia({ reducedMotion: 'reduce' });
     await player.openLesson(slug);
@@ -48,7 +42,7 @@ for (const slug of process.env.FAULTLINE_THOROUGH ? allLessons() : SAMPLE) {
   });
 }
 
-test('one tap plays the run and shows feedback on the stage and in the text', { tag: ['@desktop', '@phone'] }, async ({ page, player, isMobile }) => {
+test('one tap plays the run and shows feedback on the stage and in the text', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player, isMobile }) => {
   await player.openLesson('message-loss');
   const [step] = (await player.fetchLesson('message-loss')).steps;
   const wrong = step.prediction!.options.findIndex((option) => !option.right);
@@ -83,7 +77,7 @@ test('the outcome banner counts up, and is announced only once it is final', asy
   await player.expectTone('neutral');
 });
 
-test('a failed choice stays beside the one that works', { tag: ['@desktop', '@phone'] }, async ({ player }) => {
+test('a failed choice stays beside the one that works', { tag: ['@core', '@desktop', '@phone'] }, async ({ player }) => {
   const { steps } = await player.fetchLesson('last-writer-wins');
   const index = steps.findIndex((step) => step.dial?.buttons && !step.dial.repairs);
   const { values, says } = steps[index].dial!;
@@ -151,7 +145,7 @@ test('a task can be failed, undone and solved', { tag: ['@desktop', '@phone'] },
   await expect.poll(() => player.goalMet(goal.id), 'the goal survives a reload').toBe(true);
 });
 
-test('the summary defines the terms, and its quiz keeps score', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('the summary defines the terms, and its quiz keeps score', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   const { takeaway, recap, quiz } = await player.fetchLesson('message-loss');
   const heading = player.lesson.getByRole('heading', { level: 1 });
   const tile = player.lesson.getByRole('button', { name: /^Check yourself/ });
@@ -187,7 +181,7 @@ test('the summary defines the terms, and its quiz keeps score', { tag: ['@deskto
   await expect(player.stage).toBeHidden();
 });
 
-test('Details toggles the workbench without changing the run', async ({ page, player }) => {
+test('Details toggles the workbench without changing the run', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('message-loss');
   await player.call('step', 3);
   const digest = await player.digest();
@@ -228,7 +222,7 @@ const storageFailures: [string, () => void, RegExp][] = [
   ],
 ];
 for (const [name, breakStorage, notice] of storageFailures) {
-  test(`warns when storage is ${name} and keeps progress in memory`, async ({ page, player }) => {
+  test(`warns when storage is ${name} and keeps progress in memory`, { tag: '@core' }, async ({ page, player }) => {
     await page.addInitScript(breakStorage);
     await player.openLesson('leases-and-fencing');
     await player.lesson.locator('.answer').first().click();

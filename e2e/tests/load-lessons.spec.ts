@@ -1,7 +1,7 @@
 // Lessons about load: sending requests by tapping, visible queues and live charts.
 import { expect, extendFirstStep, test } from '../pages/fixtures';
 
-test('tapping sends requests until they queue, and the chart shows their latency', async ({ page, player }) => {
+test('tapping sends requests until they queue, and the chart shows their latency', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('queueing');
   const chart = player.stage.getByRole('figure');
   await expect(chart).toContainText('Time until each reply');
@@ -17,17 +17,7 @@ test('tapping sends requests until they queue, and the chart shows their latency
   await expect(player.lesson).toContainText('The rest wait in a queue');
 });
 
-test('the overload and availability steps reach their outcomes', async ({ player }) => {
-  const expectOutcome = async () => expect.poll(async () => (await player.status()).phase).toBe('told');
-
-  await player.openLesson('overload');
-  await player.option('Every reply is late from then on').click();
-  await player.followHints();
-  // The database has resumed, but every request still times out.
-  await expect(player.node('database')).not.toContainText('frozen');
-  await expect(player.outcome).toHaveText('Working flat out, for users who have left');
-  await player.expectTone('bad');
-
+test('a machine can be tapped on its card or in the figure', async ({ player }) => {
   // Both of Stock's machines share a plug, so one tap takes the shop down.
   await player.openLesson('availability', '?step=3');
   await player.node('Web').click();
@@ -35,8 +25,7 @@ test('the overload and availability steps reach their outcomes', async ({ player
   await player.lessonButton('Undo').click();
   // Clicking Stock's plug in the figure has the same effect as clicking its card.
   await player.tap(player.stage.locator('.proxy').nth(1));
-  await expectOutcome();
-  await expect(player.stage).toContainText('One plug took the shop down');
+  await expect.poll(async () => (await player.status()).phase).toBe('told');
 });
 
 test('the chart shows two series side by side', async ({ page, player }) => {

@@ -1,7 +1,7 @@
 // The workbench's Logs and Trace tabs: clock skew in merged logs, and the trace of a request.
 import { expect, test } from '../pages/fixtures';
 
-test('clock skew reorders the merged logs, and the true order can be restored', async ({ page, player }) => {
+test('clock skew reorders the merged logs, and the true order can be restored', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft');
   await player.act({ script: 'run until leader' });
   const leader = (await player.view()).nodes.find((node) => node.role === 'leader')!.id;

@@ -87,7 +87,7 @@ test('pairs can be dragged, undone, submitted and refuted', { tag: '@tablet' }, 
   await expect(player.lesson.getByText('✓ yours')).toHaveCount(6);
 });
 
-test('pairs can be made by keyboard, and every change is announced', async ({ page, player }) => {
+test('pairs can be made by keyboard, and every change is announced', { tag: '@core' }, async ({ page, player }) => {
   const { causes, effects } = await open(page, player);
   const liveRegion = player.liveRegion;
   await effect(player, effects[2]).focus();

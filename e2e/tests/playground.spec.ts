@@ -5,7 +5,7 @@ import { expect, test } from '../pages/fixtures';
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const dares = (page: Page) => page.getByRole('list', { name: 'Dares' }).getByRole('listitem');
 
-test('a sandbox opens as a running playground', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a sandbox opens as a running playground', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   await page.goto('sandbox/raft/');
   await player.ready();
   await expect(button(page, 'Details')).toHaveAttribute('aria-pressed', 'false');
@@ -28,7 +28,7 @@ for (const [reason, query, reducedMotion] of [
   });
 }
 
-test('Details opens the workbench around the same run, and a reload restores both', async ({ page, player }) => {
+test('Details opens the workbench around the same run, and a reload restores both', { tag: '@core' }, async ({ page, player }) => {
   await page.goto('sandbox/raft/?at=0');
   await player.ready();
   await button(page, 'All the same').click();

@@ -16,7 +16,7 @@ async function pressUntil(page: Page, key: string, limit: number, isDone: () => 
   }
 }
 
-test('a remote presents a whole lesson without showing or changing saved progress', async ({ page, player }) => {
+test('a remote presents a whole lesson without showing or changing saved progress', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('message-loss');
   await player.lesson.locator('.answer').first().click();
   const savedProgress = () => page.evaluate(() => localStorage.getItem('faultline.progress'));

@@ -43,7 +43,7 @@ async function expectWorksheet(page: Page, baseURL: string): Promise<string> {
 
 const waitForLiveWorksheet = (page: Page) => page.waitForSelector('html[data-printable]', { state: 'attached' });
 
-test('printing shows the worksheet and leaves the run unchanged', async ({ page, player, baseURL }) => {
+test('printing shows the worksheet and leaves the run unchanged', { tag: '@core' }, async ({ page, player, baseURL }) => {
   await player.openLesson('message-loss');
   await waitForLiveWorksheet(page);
   const digest = await player.digest();

@@ -2,7 +2,7 @@
 import { Exchange } from '../pages/exchange';
 import { expect, test } from '../pages/fixtures';
 
-test('progress can be exported, cleared, imported and undone', async ({ page, player }) => {
+test('progress can be exported, cleared, imported and undone', { tag: '@core' }, async ({ page, player }) => {
   await player.openLesson('partial-failure', '?step=2');
   await page.keyboard.press('Shift+ArrowRight');
   const { steps } = await player.status();

@@ -15,7 +15,7 @@ async function winAtPar(player: Player) {
   }
 }
 
-test('a win at par earns three stars on the map, and can be shared', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('a win at par earns three stars on the map, and can be shared', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   await page.goto('puzzles/');
   await expectAccessible(page, 'puzzles');
   await page.getByRole('link', { name: 'Play the first puzzle' }).click();

@@ -60,7 +60,7 @@ test('no option of a choice moves when the next one is tried', { tag: ['@desktop
   expect(await boxes(group)).toEqual(before);
 });
 
-test('a fault during a prediction is refused with a reason, however it is injected', async ({ page, player }) => {
+test('a fault during a prediction is refused with a reason, however it is injected', { tag: '@core' }, async ({ page, player }) => {
   const [step] = (await player.fetchLesson('paxos')).steps;
   await player.openLesson('paxos');
   const [digest, notice, acceptor] = [await player.digest(), player.notice('Answer the question first'), player.node('A1')];

@@ -64,7 +64,7 @@ async function pay(player: Player) {
 }
 
 test.describe('a sandbox', () => {
-  test('keeps its settings, run and branches until its link is opened again', async ({ page, player, context }) => {
+  test('keeps its settings, run and branches until its link is opened again', { tag: '@core' }, async ({ page, player, context }) => {
     await player.openSandbox('raft', '?seed=7');
     const initial = await snapshot(player);
     await page.getByLabel('Servers', { exact: true }).fill('3');
@@ -248,7 +248,7 @@ test('a quiz and a presentation restart on the same question', async ({ page, pl
   expect(await savedProgress()).toBe(progress);
 });
 
-test('drafts survive a restart even if storage is blocked', async ({ page }) => {
+test('drafts survive a restart even if storage is blocked', { tag: '@core' }, async ({ page }) => {
   await blockStorage(page);
   for (const [path, name] of [['author/', 'Lesson source'], ['homework/new/', 'Title'], ['lab/echo/', 'Your code']]) {
     await page.goto(path);

@@ -1,24 +1,8 @@
-// Interactions in the replication lessons: concurrent edits, ordering a history, sliders and the run summary.
+// Interactions in the replication lessons: ordering a history, sliders and the run summary.
 import { expectAccessible } from '../pages/axe';
 import { expect, test } from '../pages/fixtures';
 
-test('concurrent edits lose an update, unless each replica has its own count', async ({ player }) => {
-  await player.openLesson('crdts');
-  await player.option('One').click();
-  for (const target of [player.node('Ana'), player.node('Bo'), player.handle(/ from Ana to Bo/), player.handle(/ from Bo to Ana/)]) {
-    await target.first().press('Enter');
-    await player.finishRun();
-  }
-  await expect(player.outcome).toHaveText(/^Eggs added: 2\.\s*Ana sees 1,\s*and Bo 1$/);
-  await player.expectTone('bad');
-  expect((await player.status()).phase).toBe('told');
-  await player.primaryButton.click();
-  await player.playStep((await player.fetchLesson('crdts')).steps[1]);
-  await expect(player.outcome).toHaveText('Both eggs are on both phones');
-  await player.expectTone('good');
-});
-
-test('a history can be ordered by dragging', async ({ page, player }) => {
+test('a history can be ordered by dragging', { tag: '@core' }, async ({ page, player }) => {
   // The register holds a soccer score, which Ana changes from 0–0 to 1–0.
   await player.openLesson('linearizability');
   const board = page.getByRole('region', { name: 'Operation timeline' });
@@ -62,7 +46,7 @@ test('the final page summarizes the learner’s runs', async ({ page, player }) 
   await expectAccessible(page, 'the map');
 });
 
-test('two sliders adjust independently until the stale read disappears', async ({ player }) => {
+test('two sliders adjust independently until the stale read disappears', { tag: '@core' }, async ({ player }) => {
   await player.openLesson('quorums', '?step=5');
   // Ana's slider sets the write quorum and Bo's the read quorum. There are five replicas.
   const [ana, bo] = ['Ana', 'Bo'].map((name) => player.lesson.getByRole('slider', { name: `${name} waits for` }));

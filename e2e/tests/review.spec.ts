@@ -18,7 +18,7 @@ async function answer(player: Player, option: Option) {
   await card(player).getByRole('button', { name: plainText(option.text), exact: true }).click();
 }
 
-test('a missed question returns until answered correctly, then once more a chapter later', async ({ page, player }) => {
+test('a missed question returns until answered correctly, then once more a chapter later', { tag: '@core' }, async ({ page, player }) => {
   const lesson = await player.fetchLesson('idempotency-keys');
   const step = lesson.steps.findIndex((step) => step.prediction);
   const { options } = lesson.steps[step].prediction!;

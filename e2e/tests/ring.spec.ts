@@ -20,7 +20,7 @@ async function openTask(player: Player) {
   await player.openLesson('consistent-hashing', `?step=${steps.findIndex((step) => step.goals?.[0].id === 'balance') + 1}`);
 }
 
-test('dragging previews the keys that would move, and dropping moves them', async ({ page, player }) => {
+test('dragging previews the keys that would move, and dropping moves them', { tag: '@core' }, async ({ page, player }) => {
   await openTask(player);
   const [digest, target, start] = [await player.digest(), await pointAt(player, 0.33), await center(player.node('E'))];
   await page.mouse.move(start.x, start.y);

@@ -17,7 +17,7 @@ async function submitForm(player: Player, target: Locator, item: Parameters<Play
   await form.getByRole('button', { name: button, exact: true }).click();
 }
 
-test('changing a knob restarts the run and announces it', async ({ page, player }) => {
+test('changing a knob restarts the run and announces it', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=40');
   expect((await player.view()).event).toBe(40);
   const knob = page.getByLabel('Election min', { exact: true });
@@ -42,7 +42,7 @@ test('changing a knob restarts the run and announces it', async ({ page, player 
   await expect(player.liveRegion).toHaveText('Seed 43. The run has restarted.');
 });
 
-test('node menu actions inject their faults', async ({ player }) => {
+test('node menu actions inject their faults', { tag: '@core' }, async ({ player }) => {
   await player.openSandbox('raft', '?at=60');
   const s2 = player.node('S2');
   await player.choose(s2, 'Crash');

@@ -27,7 +27,7 @@ async function share(player: Player) {
   return { link: await player.call<string>('export', 'link'), state: await sharedState(player) };
 }
 
-test('a link restores a run with a crash, a dropped vote and a fork', async ({ browser, baseURL, player }) => {
+test('a link restores a run with a crash, a dropped vote and a fork', { tag: '@core' }, async ({ browser, baseURL, player }) => {
   await player.openWorkbench('raft-commit', '?step=2');
   await player.call('load', { protocol: 'raft', nodes: 5, seed: 3 });
   const { nodes } = await player.stepUntil((view) => view.nodes.some((node) => node.role === 'leader'));

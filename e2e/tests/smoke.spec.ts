@@ -28,7 +28,7 @@ for (const { path, id } of pages) {
 test.describe('without JavaScript', () => {
   test.use({ javaScriptEnabled: false });
 
-  test('lessons are readable and links work', async ({ page }) => {
+  test('lessons are readable and links work', { tag: '@core' }, async ({ page }) => {
     await page.goto('lesson/raft-elections/');
     await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
     await page.goto('');
@@ -37,7 +37,7 @@ test.describe('without JavaScript', () => {
   });
 });
 
-test('an unknown URL returns a 404 page that links home', async ({ page, baseURL }) => {
+test('an unknown URL returns a 404 page that links home', { tag: '@core' }, async ({ page, baseURL }) => {
   const response = await page.goto('lesson/no-such-lesson/');
   expect(response?.status()).toBe(404);
   await expect(page.getByRole('heading', { level: 1 })).toBeVisible();
@@ -45,7 +45,7 @@ test('an unknown URL returns a 404 page that links home', async ({ page, baseURL
   await expect(page).toHaveURL(baseURL!);
 });
 
-test('the CSP blocks inline scripts', async ({ page }) => {
+test('the CSP blocks inline scripts', { tag: '@core' }, async ({ page }) => {
   await page.goto('');
   const ran = await page.evaluate(() => {
     const script = document.createElement('script');

@@ -31,7 +31,7 @@ async function parseEvents(player: Player): Promise<ParsedEvent[]> {
   });
 }
 
-test('arrow keys move along and across lanes, and Enter seeks', async ({ page, player }) => {
+test('arrow keys move along and across lanes, and Enter seeks', { tag: '@core' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=60');
   await marker(player, 60).focus();
   await expect(marker(player, 60)).toHaveAccessibleName((await player.view()).because!.text);

@@ -165,10 +165,11 @@ test('partition groups can be assigned with number keys', async ({ page, player 
   await expect.poll(() => cuts(player)).toEqual(expected);
 });
 
-test('every layout keeps all nodes on the stage without overlap', { tag: '@everywhere' }, async ({ page, player }) => {
+// The scene's own tests cover every layout. This checks that the browser draws one where they expect it.
+test('a layout keeps all nodes on the stage without overlap', { tag: '@everywhere' }, async ({ page, player }) => {
   await player.openSandbox('raft', '?at=30');
   if ((page.viewportSize()?.width ?? 0) < 700) await player.showPane('Stage');
-  for (const name of ['pair', 'ring', 'chain', 'star', 'grid', 'tiers', 'regions', 'free']) {
+  for (const name of ['regions', 'free']) {
     await selectLayout(player, name);
     const field = await player.stage.locator('.stage-field').boundingBox();
     if (!field) throw new Error('stage is not visible');
@@ -317,7 +318,7 @@ async function textDefects(player: Player): Promise<string[]> {
   });
 }
 
-test('rendered text stays inside its computed bounds and never overlaps', { tag: ['@desktop', '@phone'] }, async ({ page, player }) => {
+test('rendered text stays inside its computed bounds and never overlaps', { tag: ['@core', '@desktop', '@phone'] }, async ({ page, player }) => {
   // Messages then jump straight to their computed positions.
   await page.emulateMedia({ reducedMotion: 'reduce' });
   for (const protocol of ['raft', 'two-phase-commit', 'last-writer-wins']) {

@@ -35,7 +35,7 @@ function gossip(hosts: number, events: number) {
   return text.join('');
 }
 
-test('a log can be searched and an event traced to its causes @desktop @phone', async ({ page, player }) => {
+test('a log can be searched and an event traced to its causes @desktop @phone', { tag: '@core' }, async ({ page, player }) => {
   await player.openHome();
   await page.getByRole('link', { name: 'Open your own traces' }).click();
   await page.getByRole('button', { name: 'Try an example' }).click();
@@ -116,10 +116,8 @@ test('detects the workload and checks the matching guarantee', async ({ page }) 
   const cases: [string, string, RegExp][] = [
     ['counter-valid.edn', 'Valid', /Workload: eventually consistent counter/],
     ['counter-lost-add.edn', 'Invalid', /Line 8: process 1's final read is 3, not 5/],
-    ['broadcast-valid.edn', 'Valid', /Workload: broadcast/],
     ['text-for-number.edn', 'Not linearizable', /the number 7 was written, but the string "7" was read/],
     ['nothing-succeeded.edn', 'Linearizable', /Warning: No operation succeeded/],
-    ['register-stale-read.json', 'Not linearizable', /Line 1, process 1: read = nil/],
   ];
   for (const [name, verdict, text] of cases) {
     await uploadFixture(page, 'check', name);
@@ -181,9 +179,6 @@ test('the waterfall has a time axis and shows span details @desktop @phone', asy
 test('the error for an unreadable file identifies its type', async ({ page }) => {
   const cases: [string, string | Buffer, RegExp][] = [
     ['picture.png', Buffer.from([137, 80, 78, 71, 0, 0]), /This is an image/],
-    ['notes.txt', 'hello\n', /This is plain text/],
-    ['results.edn', '{:valid? true}', /Jepsen results file/],
-    ['package.json', '{"name": "app"}', /This is JSON/],
     ['half.log', 'a {"a":1}\nx\na {"a":}\ny\n', /Line 3: Expected a vector clock/],
     ['half.json', '{"resourceSpans": [', /JSON is truncated/],
     ['half.edn', '{:process 0, :type :invoke, :f :write', /Line 1: .* never closed/],

@@ -15,7 +15,7 @@ const parameters = [
   ['controls', 'some'],
 ];
 
-test('each invalid parameter is reported and falls back to its default', async ({ page, player }) => {
+test('each invalid parameter is reported and falls back to its default', { tag: '@core' }, async ({ page, player }) => {
   // Without a valid `at`, only reduced motion keeps the sandbox from playing.
   await page.emulateMedia({ reducedMotion: 'reduce' });
   const query = parameters.map(([name, value]) => `${name}=${value}`).join('&');
@@ -137,7 +137,7 @@ test('markup in a client operation is escaped', async ({ page, player }) => {
   await expect(page.locator('[onerror]')).toHaveCount(0);
 });
 
-test('markup in a lesson file is escaped and javascript: links are rejected', async ({ page, player, errors }) => {
+test('markup in a lesson file is escaped and javascript: links are rejected', { tag: '@core' }, async ({ page, player, errors }) => {
   await page.route('**/lesson.json', async (route) => {
     const lesson = await (await route.fetch()).json();
     lesson.title = MARKUP;

@@ -1,10 +1,13 @@
 //! Repository automation: `cargo xtask <command>`.
 //!
 //! This binary installs tools, builds the site and runs the checks. It does not depend on the lessons or
-//! protocols, so it compiles quickly; tasks that need them live in the `site` binary.
+//! protocols, so it compiles quickly; the work that needs them is in `crates/site`.
 
+mod artifacts;
 mod bench;
+mod pages;
 mod pins;
+mod progress;
 mod scaffold;
 mod serve;
 mod setup;
@@ -33,7 +36,7 @@ enum Task {
     Serve(serve::Args),
     /// Build the site into dist/, ready for any static host
     Build(web::Args),
-    /// Run every check: formatting, lints, native tests and browser tests
+    /// Check a commit with lints, native tests and browser tests, or a release with --full
     Test(test::Args),
     /// Run the project's custom lints
     Tidy,
@@ -67,9 +70,9 @@ fn main() -> ExitCode {
         Task::Build(args) => web::run(&args),
         Task::Test(args) => test::run(&args),
         Task::Tidy => tidy::run(),
-        Task::Generate => web::run_site_task("generate", false),
+        Task::Generate => test::update_generated_files(),
         Task::Screenshots => web::screenshots(),
-        Task::Size => web::run_site_task("size", true),
+        Task::Size => web::print_sizes(),
         Task::Bench(args) => bench::run(&args),
         Task::NewProtocol { slug } => scaffold::protocol(&slug),
         Task::NewLesson { slug, chapter } => scaffold::lesson(&slug, chapter),

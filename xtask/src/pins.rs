@@ -29,8 +29,8 @@ mod tests {
         assert_contains("Trunk.toml", &format!("wasm_bindgen = \"{WASM_BINDGEN}\""));
         assert_contains("Trunk.toml", &format!("wasm_opt = \"{}\"", BINARYEN.1));
         assert_contains("Trunk.toml", &format!("trunk-version = \"={TRUNK}\""));
-        assert_contains("tools/Cargo.toml", &format!("version = \"{WASM_BINDGEN}\""));
-        assert_contains("tools/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
+        assert_contains("tools/wasm-bindgen/Cargo.toml", &format!("version = \"{WASM_BINDGEN}\""));
+        assert_contains("tools/wasm-bindgen/Cargo.toml", &format!("\"={WASM_BINDGEN}\""));
         assert_contains("Cargo.toml", &format!("wasm-bindgen = \"={WASM_BINDGEN}\""));
         assert_contains("e2e/package.json", &format!("\"binaryen\": \"{}\"", BINARYEN.0));
     }

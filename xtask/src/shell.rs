@@ -7,10 +7,6 @@ use std::sync::OnceLock;
 
 use anyhow::{Context, Result, bail};
 
-/// The Cargo flags for lints and tests. Using the same package and feature selection everywhere means
-/// that each crate is compiled only once.
-pub const WORKSPACE_FLAGS: [&str; 2] = ["--workspace", "--all-features"];
-
 /// Returns the repository root. Prefers the path that Cargo provides at run time, because the checkout may
 /// have moved since this binary was compiled.
 pub fn root() -> &'static Path {
@@ -87,10 +83,11 @@ pub fn run(command: &mut Command) -> Result<()> {
     Ok(())
 }
 
-/// Builds a workspace binary with the given Cargo flags and returns its path.
-pub fn build(name: &str, flags: &[&str]) -> Result<PathBuf> {
-    run(cargo().arg("build").args(flags).args(["--bin", name]))?;
-    Ok(target_dir().join("debug").join(format!("{name}{}", std::env::consts::EXE_SUFFIX)))
+/// Builds a binary from `tools/` and returns its path. Their profile has a directory of its own, so this doesn't wait
+/// for other builds.
+pub fn build_tool(package: &str, binary: &str) -> Result<PathBuf> {
+    run(cargo().args(["build", "--quiet", "--profile", "tools", "--package", package]))?;
+    Ok(target_dir().join("tools").join(format!("{binary}{}", std::env::consts::EXE_SUFFIX)))
 }
 
 /// Runs a command and returns its trimmed standard output, or `None` if it fails.

@@ -1,267 +1,236 @@
-//! `cargo xtask test`: runs all checks, cheapest first, and stops at the first failure.
+//! `cargo xtask test`: runs the checks of a commit or, with `--full`, of a release, and stops at the first step that
+//! fails.
 
+mod browser;
+mod native;
 mod protocol;
+mod report;
 
-use std::fs::{self, File};
 use std::process::Command;
-use std::thread;
-use std::time::{Duration, Instant};
+use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
+use clap::ValueEnum;
 
-use crate::setup::{self, Engine, Tool};
-use crate::shell::{self, WORKSPACE_FLAGS, cargo, program, root, spawn, target_dir, which};
-use crate::{tidy, web};
+use self::browser::{Build, SiteBuild};
+use self::native::Suite;
+use self::report::{Outcome, Report};
+use crate::setup::{self, Tool};
+use crate::shell::{self, cargo};
+use crate::tidy;
 
 /// Arguments of `cargo xtask test`.
 #[derive(clap::Args)]
 pub struct Args {
-    /// Test only this protocol, such as `raft`: its scripts, digest, faults, searches and lessons
-    #[arg(conflicts_with_all = ["quick", "only"])]
+    /// Test only this protocol, such as `raft`: its scripts, digest, faults, searches, lessons and puzzles
+    #[arg(conflicts_with_all = ["full", "only"])]
     slug: Option<String>,
-    /// Skip the release build and the end-to-end tests, which need a browser
+    /// Add the slow checks that certify a release
     #[arg(long)]
-    quick: bool,
-    /// Run one part of the checks, and install only the tools that it needs
-    #[arg(long, value_name = "PART", conflicts_with = "quick")]
-    only: Option<Part>,
+    full: bool,
+    /// Run only these parts, from either tier, and install only the tools that they need
+    #[arg(long, value_name = "PARTS", value_delimiter = ',')]
+    only: Vec<Part>,
+    /// Run only the tests whose name contains this text, such as `lessons/player::` or `lab.spec`
+    #[arg(long, value_name = "TEXT", requires = "only")]
+    filter: Option<String>,
     /// Instead of testing, pin each protocol's current digest. Use this after changing a protocol on purpose
     #[arg(long, exclusive = true)]
     update_digests: bool,
 }
 
-/// A part of the checks that can run on its own machine. Together, the parts cover a full run.
-#[derive(Clone, Copy, clap::ValueEnum)]
+/// A part of the checks that can run by itself.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
 enum Part {
     /// Formatting, the project's lints and Clippy
     Lint,
-    /// Native tests and doctests
+    /// Native tests and doctests, with a sample of the fault seeds and random plays
     Native,
-    /// The release build and the end-to-end tests
+    /// Each kind of page and step in Chromium, on the development build
     Browser,
+    /// (full) Fault injection with every seed
+    Seeds,
+    /// (full) The remaining random plays of the lessons and puzzles
+    Plays,
+    /// (full) The proofs of the puzzles' pars and repairs
+    Pars,
+    /// (full) The model checker's and the lab's longest searches
+    Searches,
+    /// (full) The reproductions of published results
+    Experiments,
+    /// (full) The release build and its tools, and every test in Chromium, including download sizes and exports
+    Release,
+    /// (full) Smoke tests of the release build in Firefox and WebKit
+    Engines,
 }
 
-/// The site's URL during end-to-end tests. It has a base path, to catch links that only work at a host's
-/// root.
-const SITE_URL: &str = "http://127.0.0.1:4173/faultline/";
+const FIRST_TIER: &[Part] = &[Part::Lint, Part::Native, Part::Browser];
 
-/// The environment variable that seeds proptest.
-const PROPTEST_SEED_VAR: &str = "PROPTEST_RNG_SEED";
+/// The packages in `tools/`. Their dependencies are large and nothing else needs them, so only the full tier checks them.
+const TOOL_PACKAGES: [&str; 2] = ["faultline-bindgen", "faultline-split"];
 
-/// The environment variable that names the directory of optional third-party test data.
-const CORPUS_VAR: &str = "FAULTLINE_CORPUS";
+/// A named check, and the parts that need it.
+type Step = (&'static str, &'static [Part], fn(&mut Run) -> Result<Outcome>);
 
-/// The result of a step that didn't fail.
-enum Outcome {
-    Passed,
-    /// The step can't run on this machine, for the given reason.
-    Skipped(String),
+const STEPS: &[Step] = {
+    use Part::*;
+    &[
+        ("Formatting", &[Lint], |_| {
+            check(cargo().args(["fmt", "--all", "--check"])).context("run `cargo fmt --all`")
+        }),
+        ("Project lints", &[Lint], |_| tidy::run().map(|()| Outcome::Passed)),
+        ("Clippy", &[Lint], |run| {
+            run.start_build(Build::Development)?;
+            clippy(&mut workspace_command("clippy"))
+        }),
+        ("Compiling the native tests", &[Native, Seeds, Plays, Pars, Searches, Experiments], |run| {
+            run.start_build(Build::Development)?;
+            run.suite = Suite::build(&[])?;
+            run.suite.retain(|name| name.contains(&run.filter));
+            Ok(Outcome::Passed)
+        }),
+        ("Native tests", &[Native], |run| run.suite.run(|test| !test.is_ignored, &[], &mut run.report)),
+        ("Doctests", &[Native], |run| {
+            run.unless_filtered(|| check(workspace_command("test").args(["--quiet", "--doc"])))
+        }),
+        ("Third-party corpus", &[Native], |run| run.suite.run_corpus(&mut run.report)),
+        ("The rest of the development build", &[Browser], |run| run.finish_build(Build::Development)),
+        ("Compiling the CLI", &[Browser, Release], |_| native::build_cli().map(|()| Outcome::Passed)),
+        ("Core tests in Chromium", &[Browser], |run| {
+            browser::chromium(Build::Development, &run.filter, &mut run.report)
+        }),
+        ("All fault seeds", &[Seeds], |run| {
+            run.start_build(Build::Release)?;
+            run.suite.run_all_seeds(&mut run.report)
+        }),
+        ("All random plays", &[Plays], |run| run.slow_tests("full_plays")),
+        ("Proofs of par", &[Pars], |run| run.slow_tests("full_pars")),
+        ("Long searches", &[Searches], |run| run.slow_tests("full_searches")),
+        ("Experiments", &[Experiments], |run| run.slow_tests("full_experiments")),
+        ("The rest of the release build", &[Release, Engines], |run| run.finish_build(Build::Release)),
+        ("The build's tools", &[Release], |run| run.unless_filtered(check_tools)),
+        ("All tests in Chromium", &[Release], |run| {
+            browser::chromium(Build::Release, &run.filter, &mut run.report)
+        }),
+        ("Smoke tests in Firefox and WebKit", &[Engines], |run| {
+            browser::other_engines(&run.filter, &mut run.report)
+        }),
+    ]
+};
+
+/// The state that the steps share.
+#[derive(Default)]
+struct Run {
+    parts: Vec<Part>,
+    filter: String,
+    suite: Suite,
+    build: Option<SiteBuild>,
+    report: Report,
 }
 
-type Step = (&'static str, fn() -> Result<Outcome>);
+impl Run {
+    fn includes(&self, parts: &[Part]) -> bool {
+        parts.iter().any(|part| self.parts.contains(part))
+    }
 
-const FETCH: &[Step] = &[("Dependencies", fetch_dependencies)];
+    /// Starts building the site in the background, if a later step needs it. Much of a build uses only one core.
+    fn start_build(&mut self, build: Build) -> Result<()> {
+        let is_needed = match build {
+            Build::Development => self.includes(&[Part::Browser]),
+            Build::Release => self.includes(&[Part::Release, Part::Engines]),
+        };
+        if is_needed && self.build.is_none() {
+            self.build = Some(SiteBuild::start(build)?);
+        }
+        Ok(())
+    }
 
-const STATIC_CHECKS: &[Step] =
-    &[("Formatting", check_formatting), ("Project lints", || tidy::run().map(|()| Outcome::Passed))];
+    fn finish_build(&mut self, build: Build) -> Result<Outcome> {
+        self.build.take().map_or_else(|| SiteBuild::start(build), Ok)?.finish()
+    }
 
-const CLIPPY: &[Step] = &[("Clippy", clippy)];
+    /// Runs the ignored tests that have `marker` in their name.
+    fn slow_tests(&mut self, marker: &str) -> Result<Outcome> {
+        self.start_build(Build::Release)?;
+        self.suite.run(|test| test.name.contains(marker), &[], &mut self.report)
+    }
 
-const CLIPPY_AND_SETUP: &[Step] = &[("Clippy and the tools", clippy_and_setup)];
-
-const NATIVE_TESTS: &[Step] = &[("Native tests and doctests", native_tests)];
-
-const CORPUS_TESTS: &[Step] = &[("Third-party corpus", corpus_tests)];
-
-const RELEASE_BUILD: &[Step] = &[("The release build and the CLI", || release_build(false))];
-
-const RELEASE_BUILD_AND_TESTS: &[Step] =
-    &[("Native tests, doctests and the release build", || release_build(true))];
-
-const BROWSER_TESTS: &[Step] =
-    &[("End-to-end tests in Chromium", chromium_tests), ("Smoke tests in Firefox and WebKit", smoke_tests)];
+    fn unless_filtered(&self, step: impl FnOnce() -> Result<Outcome>) -> Result<Outcome> {
+        if self.filter.is_empty() { step() } else { Ok(Outcome::Skipped("filtered out".to_owned())) }
+    }
+}
 
 /// Runs `cargo xtask test`.
 pub fn run(args: &Args) -> Result<()> {
     if args.update_digests {
-        return shell::run(cargo_test().env("FAULTLINE_UPDATE_DIGESTS", "1").args([
-            "--test",
-            "all",
-            "digests::",
-        ]));
+        return update("all", "protocols/digests::", "FAULTLINE_UPDATE_DIGESTS");
     }
     if let Some(slug) = &args.slug {
         return protocol::run(slug);
     }
     let start = Instant::now();
-    let (tools, groups): (&[Tool], &[&[Step]]) = match args.only {
-        Some(Part::Lint) => (&[], &[STATIC_CHECKS, CLIPPY]),
-        // Without the npm packages, the test that compares the lab's two JavaScript hosts is skipped.
-        Some(Part::Native) => (&[Tool::WebPackages], &[NATIVE_TESTS, CORPUS_TESTS]),
-        Some(Part::Browser) => (setup::TEST_TOOLS, &[RELEASE_BUILD, BROWSER_TESTS]),
-        None if args.quick => (&[Tool::WasmTarget], &[STATIC_CHECKS, CLIPPY, NATIVE_TESTS, CORPUS_TESTS]),
-        None => {
-            (&[], &[STATIC_CHECKS, CLIPPY_AND_SETUP, RELEASE_BUILD_AND_TESTS, CORPUS_TESTS, BROWSER_TESTS])
-        }
-    };
-    setup::ensure(tools, || web::precompile(true))?;
-    let steps = [FETCH, &groups.concat()].concat();
-    let mut results = Vec::new();
-    for (number, (name, step)) in (1..).zip(&steps) {
+    let tier = if args.full { Part::value_variants() } else { FIRST_TIER };
+    let parts = if args.only.is_empty() { tier } else { &args.only };
+    let mut run =
+        Run { parts: parts.to_vec(), filter: args.filter.clone().unwrap_or_default(), ..Run::default() };
+    // This also verifies that Cargo.lock is up to date.
+    shell::run(cargo().args(["fetch", "--quiet", "--locked"]))?;
+    if run.includes(&[Part::Native]) {
+        // Without these, the test that compares the lab's two JavaScript hosts is skipped.
+        setup::ensure(&[Tool::WebPackages])?;
+    }
+    let steps: Vec<&Step> = STEPS.iter().filter(|(_, parts, _)| run.includes(parts)).collect();
+    let result = (1..).zip(&steps).try_for_each(|(number, (name, _, step))| {
         println!("\n== {number} of {}: {name}", steps.len());
         let step_start = Instant::now();
-        let outcome = step().with_context(|| format!("step {number} failed: {name}"))?;
-        if let Outcome::Skipped(reason) = &outcome {
-            println!("  skipped: {reason}");
-        }
-        results.push((*name, outcome, step_start.elapsed()));
-    }
-    print!("\n{}", summary(&results, start.elapsed()));
+        let result = step(&mut run);
+        run.report.add_step(
+            name,
+            result.as_ref().map_or(Outcome::Failed, Clone::clone),
+            step_start.elapsed(),
+        );
+        result.map(drop).with_context(|| format!("step {number} failed: {name}"))
+    });
+    print!("\n{}", run.report.summary(start.elapsed()));
+    result?;
+    ensure!(run.filter.is_empty() || run.report.has_tests(), "no test's name contains `{}`", run.filter);
     Ok(())
 }
 
-fn summary(results: &[(&str, Outcome, Duration)], total: Duration) -> String {
-    let skipped = results.iter().filter(|(_, outcome, _)| matches!(outcome, Outcome::Skipped(_))).count();
-    let (passed, total) = (results.len() - skipped, format_duration(total));
-    let mut text = match skipped {
-        0 => format!("All {passed} steps passed in {total}\n"),
-        _ => format!("{passed} of {} steps passed in {total}; {skipped} skipped\n", results.len()),
-    };
-    for (name, outcome, elapsed) in results {
-        text += &match outcome {
-            Outcome::Passed => format!("  {:>11}  {name}\n", format_duration(*elapsed)),
-            Outcome::Skipped(reason) => format!("  {:>11}  {name}: {reason}\n", "SKIPPED"),
-        };
-    }
-    text
+/// Runs `cargo xtask generate`.
+pub fn update_generated_files() -> Result<()> {
+    update("generate", "generated_files_are_up_to_date", "FAULTLINE_UPDATE_GENERATED")
 }
 
-fn format_duration(duration: Duration) -> String {
-    let seconds = duration.as_secs();
-    if seconds < 60 {
-        format!("{:.1} s", duration.as_secs_f32())
-    } else {
-        format!("{} min {:02} s", seconds / 60, seconds % 60)
-    }
+/// Runs the tests that match `filter` with `variable` set, which makes them rewrite the files that they check.
+fn update(target: &str, filter: &str, variable: &str) -> Result<()> {
+    let variables = [(variable, "1"), ("RUST_TEST_NOCAPTURE", "1")];
+    Suite::build(&[target])?
+        .run(|test| test.name.contains(filter), &variables, &mut Report::default())
+        .map(drop)
+}
+
+/// Creates a Cargo command for all packages but the tools. Selecting the same ones everywhere gives their dependencies
+/// the same features, so that nothing is compiled twice.
+fn workspace_command(subcommand: &str) -> Command {
+    let mut command = cargo();
+    command
+        .args([subcommand, "--locked", "--workspace"])
+        .args(TOOL_PACKAGES.map(|name| format!("--exclude={name}")));
+    command
 }
 
 fn check(command: &mut Command) -> Result<Outcome> {
     shell::run(command).map(|()| Outcome::Passed)
 }
 
-/// Fetches all dependencies, which also verifies that `Cargo.lock` is up to date.
-fn fetch_dependencies() -> Result<Outcome> {
-    check(cargo().args(["fetch", "--locked"]))
+fn clippy(command: &mut Command) -> Result<Outcome> {
+    check(command.args(["--all-targets", "--", "-D", "warnings"]))
 }
 
-fn check_formatting() -> Result<Outcome> {
-    check(cargo().args(["fmt", "--all", "--check"])).context("run `cargo fmt --all` to fix this")
-}
-
-fn clippy() -> Result<Outcome> {
-    let deny_warnings = ["--", "-D", "warnings"];
-    check(cargo().args(["clippy", "--locked", "--all-targets"]).args(WORKSPACE_FLAGS).args(deny_warnings))
-}
-
-/// Runs Clippy while the tools install, which mostly waits for the network.
-fn clippy_and_setup() -> Result<Outcome> {
-    let tools = thread::spawn(|| setup::ensure(setup::TEST_TOOLS, || web::precompile(true)));
-    let outcome = clippy();
-    tools.join().expect("installing tools doesn't panic").and(outcome)
-}
-
-fn cargo_test() -> Command {
-    let mut command = cargo();
-    command
-        .args(["test", "--locked", "--no-fail-fast"])
-        .args(WORKSPACE_FLAGS)
-        .env_remove(protocol::PROTOCOL_VAR);
-    // A fixed seed keeps the run reproducible. Failures found with other seeds become regression tests.
-    if std::env::var_os(PROPTEST_SEED_VAR).is_none() {
-        command.env(PROPTEST_SEED_VAR, "20260401");
-    }
-    command
-}
-
-fn native_tests() -> Result<Outcome> {
-    check(&mut cargo_test())
-}
-
-/// Runs the tests that read third-party histories and logs, or skips them if no corpus is configured.
-fn corpus_tests() -> Result<Outcome> {
-    let Some(corpus) = std::env::var_os(CORPUS_VAR).filter(|path| !path.is_empty()) else {
-        return Ok(Outcome::Skipped(format!("{CORPUS_VAR} isn't set (see CONTRIBUTING.md)")));
-    };
-    // Tests run in their crate's directory, so a relative path wouldn't resolve.
-    let corpus = fs::canonicalize(corpus).with_context(|| format!("{CORPUS_VAR} must name a directory"))?;
-    check(cargo_test().env(CORPUS_VAR, corpus).args(["--tests", "--", "--ignored", "corpus_"]))
-}
-
-/// Makes the release build, whose output is only shown if it fails. It's largely single-threaded, so
-/// the native tests run alongside it if `with_tests` is set. Either way, this builds the CLI, which the
-/// end-to-end tests compare with the browser.
-fn release_build(with_tests: bool) -> Result<Outcome> {
-    let log_path = target_dir().join("page.log");
-    let log_file = File::create(&log_path)?;
-    println!("  building the site in the background; see {}", log_path.display());
-    let mut build = program(std::env::current_exe()?);
-    build.args(["build", "--release", "--site", SITE_URL]).stdout(log_file.try_clone()?).stderr(log_file);
-    let mut build = spawn(build.envs(with_tests.then_some((web::PARALLEL_BUILD_ENV, "1"))))?;
-    // Installing browsers mostly waits for the network, and nothing needs them before the smoke tests.
-    let engines = thread::spawn(setup::install_optional_engines);
-    let tests = if with_tests { native_tests() } else { build_cli() };
-    let engines = engines.join().expect("installing browsers doesn't panic");
-    println!("  waiting for the release build");
-    let status = build.wait()?;
-    tests?;
-    engines?;
-    let log = fs::read_to_string(log_path)?;
-    ensure!(status.success(), "the release build failed:\n{log}");
-    // Clippy doesn't see code that is only compiled for WebAssembly, so rustc's warnings count as errors.
-    ensure!(!log.contains("\nwarning: `faultline"), "the release build has warnings:\n{log}");
-    Ok(Outcome::Passed)
-}
-
-fn build_cli() -> Result<Outcome> {
-    shell::build("faultline", &WORKSPACE_FLAGS).map(|_| Outcome::Passed)
-}
-
-fn chromium_tests() -> Result<Outcome> {
-    let chrome = setup::chrome().context("Chromium not found; run `cargo xtask setup`")?;
-    shell::run(npx()?.args(["tsc", "--noEmit"]))?;
-    check(playwright()?.env("FAULTLINE_CHROME", chrome))
-}
-
-/// Runs the tests in `e2e/engines` in all installed engines at once, since they mostly wait. The step counts as
-/// skipped if any engine is missing.
-fn smoke_tests() -> Result<Outcome> {
-    let engines = [Engine::Firefox, Engine::WebKit];
-    let (mut command, mut missing) = (playwright()?, vec![]);
-    command.args(["--config", "engines"]);
-    for engine in engines {
-        if let Some(executable) = engine.find() {
-            command.args(["--project", &engine.name().to_lowercase()]).env(engine.path_var(), executable);
-        } else {
-            missing.push(engine.install_hint());
-        }
-    }
-    if missing.len() < engines.len() {
-        shell::run(&mut command)?;
-    }
-    Ok(if missing.is_empty() { Outcome::Passed } else { Outcome::Skipped(missing.join("; ")) })
-}
-
-fn playwright() -> Result<Command> {
-    let mut command = npx()?;
-    command.args(["playwright", "test"]);
-    command.env("FAULTLINE_SITE", SITE_URL).env("FAULTLINE_XTASK", std::env::current_exe()?);
-    Ok(command)
-}
-
-fn npx() -> Result<Command> {
-    let mut command = program(which("npx").context("npx not found; install Node.js 20 or later")?);
-    command.current_dir(root().join("e2e"));
-    Ok(command)
+fn check_tools() -> Result<Outcome> {
+    clippy(cargo().args(["clippy", "--quiet"]).args(TOOL_PACKAGES.map(|name| format!("--package={name}"))))?;
+    check(cargo().args(["test", "--quiet", "--profile=tools", "--package=faultline-split"]))
 }
 
 #[cfg(test)]
@@ -269,13 +238,14 @@ mod tests {
     use super::*;
 
     #[test]
-    fn summary_does_not_count_skipped_steps_as_passed() {
-        let second = Duration::from_secs(1);
-        let skipped = Outcome::Skipped("not installed".to_owned());
-        let results = [("Clippy", Outcome::Passed, second), ("WebKit", skipped, second)];
-        let text = summary(&results, second * 61);
-        assert!(text.starts_with("1 of 2 steps passed in 1 min 01 s; 1 skipped\n"), "{text}");
-        assert!(text.ends_with("SKIPPED  WebKit: not installed\n"), "{text}");
-        assert!(summary(&results[..1], second).starts_with("All 1 steps passed"));
+    fn the_workflows_run_every_part() -> Result<()> {
+        for (file, parts) in [("ci.yml", FIRST_TIER), ("full.yml", Part::value_variants())] {
+            let workflow = std::fs::read_to_string(shell::root().join(".github/workflows").join(file))?;
+            let list =
+                workflow.split("parts: ").nth(1).and_then(|rest| rest.lines().next()).context("no parts")?;
+            let names = list.split(|c: char| !c.is_alphabetic()).filter(|name| !name.is_empty());
+            assert_eq!(names.map(|name| Part::from_str(name, false).unwrap()).collect::<Vec<_>>(), parts);
+        }
+        Ok(())
     }
 }

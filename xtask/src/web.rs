@@ -1,13 +1,34 @@
 //! `cargo xtask build`: builds the web app with Trunk, and then generates the site around it.
 
+mod compile;
+
 use std::fs;
 use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::thread;
 
 use anyhow::{Context, Result, bail};
 
-use crate::setup;
-use crate::shell::{self, WORKSPACE_FLAGS, cargo, in_ci, program, remove_dir, root, target_dir, which};
+use crate::pages::{self, Generator};
+use crate::progress::{Progress, Stage};
+use crate::setup::{self, Tool};
+use crate::shell::{self, cargo, in_ci, program, remove_dir, root, target_dir, which};
+
+const TARGET: &str = "wasm32-unknown-unknown";
+
+const DEVELOPMENT_STAGES: &[Stage] = &[
+    Stage { name: "Downloading crates", typical_seconds: 10.0 },
+    Stage { name: "Compiling the app", typical_seconds: 330.0 },
+    Stage { name: "Generating bindings", typical_seconds: 20.0 },
+    Stage { name: "Generating pages and pictures", typical_seconds: 20.0 },
+];
+
+const RELEASE_STAGES: &[Stage] = &[
+    Stage { name: "Downloading crates", typical_seconds: 10.0 },
+    Stage { name: "Compiling the app", typical_seconds: 540.0 },
+    Stage { name: "Generating bindings and splitting the app", typical_seconds: 150.0 },
+    Stage { name: "Generating pages, pictures and solutions", typical_seconds: 240.0 },
+];
 
 /// The arguments of `cargo xtask build`.
 #[derive(clap::Args)]
@@ -23,97 +44,93 @@ pub struct Args {
 
 /// Installs any missing tools and builds the site into `dist/`.
 pub fn run(args: &Args) -> Result<()> {
-    ensure_tools(args.release)?;
     build(args)?;
     println!("\nThe site is in dist/. Copy that directory to any static host, under any path.");
     Ok(())
 }
 
-/// Builds the `site` binary and runs one of its tasks. `release` is set if the task reads a release build.
-pub fn run_site_task(task: &str, release: bool) -> Result<()> {
-    shell::run(program(build_site_binary(release)?).arg(task))
+/// Prints the download sizes of the last release build.
+pub fn print_sizes() -> Result<()> {
+    shell::run(program(build_splitter()?).arg("size"))
 }
 
-/// The environment variable that is set while the site is built in parallel with the native tests.
-pub const PARALLEL_BUILD_ENV: &str = "FAULTLINE_PARALLEL_BUILD";
+fn build_splitter() -> Result<PathBuf> {
+    shell::build_tool("faultline-split", "faultline-split")
+}
 
-/// Builds the `site` binary. During a test run it reuses the crates compiled for the tests; otherwise it
-/// builds the engine unoptimized, since it runs few simulations and caches their pictures. Parsing the lessons
-/// is optimized instead, because that happens on every save.
-fn build_site_binary(release: bool) -> Result<PathBuf> {
-    if std::env::var_os(PARALLEL_BUILD_ENV).is_some() {
-        return shell::build("site", &[&WORKSPACE_FLAGS[..], &["--tests"]].concat());
+/// Returns the name of the Cargo profile.
+fn profile(release: bool) -> &'static str {
+    if release { "release" } else { "web" }
+}
+
+/// Adds the flags that select a profile. `option` is the command's name for Cargo's `--profile`.
+fn with_profile<'a>(command: &'a mut Command, option: &str, release: bool) -> &'a mut Command {
+    if !release {
+        return command.args([option, profile(release)]);
     }
-    let level = |name: &str, level: u8| format!("--config=profile.dev.package.{name}.opt-level={level}");
-    let engine_crates = ["catalog", "check", "experiments", "lab", "model", "protocols", "scene", "sim"];
-    let mut flags = engine_crates.map(|name| level(&format!("faultline-{name}"), 0)).to_vec();
-    flags.extend(
-        ["faultline-lessons", "granit-parser", "pulldown-cmark", "serde-saphyr"].map(|name| level(name, 1)),
-    );
-    let features = if release { "--features=release" } else { "--features=site" };
-    let flags = ["--package=xtask", features].into_iter().chain(flags.iter().map(String::as_str));
-    shell::build("site", &flags.collect::<Vec<_>>())
-}
-
-/// Installs the tools that the build needs, compiling the app in the meantime.
-pub fn ensure_tools(release: bool) -> Result<()> {
-    let tools = if release { setup::RELEASE_TOOLS } else { setup::BUILD_TOOLS };
-    setup::ensure(tools, || precompile(release))
-}
-
-/// Warms Cargo's cache by compiling the app with the flags that Trunk will use, and the `site` binary.
-pub fn precompile(release: bool) -> Result<()> {
-    println!("\nCompiling the app while the tools install");
-    let mut command = cargo();
-    command.args(["build", "--target", "wasm32-unknown-unknown", "--bin", "faultline-app"]);
-    shell::run(with_profile(&mut command, release))?;
-    if release { Ok(()) } else { build_site_binary(false).map(drop) }
-}
-
-/// Adds the flags for a production build if `release` is set.
-fn with_profile(command: &mut Command, release: bool) -> &mut Command {
-    if release {
-        command.args(["--release", "--features", "split"]);
-        // Cargo appends these to the flags in .cargo/config.toml.
-        command.env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", path_remap_flags());
-    }
+    // v0 mangling includes generic arguments in symbol names, which `cargo xtask size` relies on.
+    let flags = format!("-Csymbol-mangling-version=v0 {}", path_remap_flags());
     command
+        .args(["--release", "--features", "split"])
+        .env("CARGO_TARGET_WASM32_UNKNOWN_UNKNOWN_RUSTFLAGS", flags)
 }
 
-/// Builds the app and the page generator, and generates the site in `dist/`.
+/// Installs any missing tools, builds the app and the page generator, and generates the site in `dist/`.
 pub fn build(args: &Args) -> Result<()> {
-    if let Some(site) = args.site.as_ref().filter(|site| !site.contains("://") || !site.ends_with('/')) {
+    let is_valid =
+        |site: &str| site.contains("://") && site.ends_with('/') && !site.contains(['"', '<', '>', '&']);
+    if let Some(site) = args.site.as_ref().filter(|site| !is_valid(site)) {
         bail!("--site {site}: expected an absolute URL ending in /, such as https://example.org/faultline/");
     }
-    println!("\nBuilding the site");
-    build_app(args.release)?;
-    fs::copy(build_site_binary(args.release)?, page_generator())?;
-    generate_site(args)
+    let (stages, tools) = if args.release {
+        (RELEASE_STAGES, setup::RELEASE_TOOLS)
+    } else {
+        (DEVELOPMENT_STAGES, setup::BUILD_TOOLS)
+    };
+    let progress = Progress::start(stages);
+    // These are the likeliest to fail on a new machine, which shouldn't take minutes to find out.
+    setup::ensure(&[Tool::WasmTarget, Tool::WebPackages])?;
+    shell::run(cargo().args(["fetch", "--quiet"]).args(in_ci().then_some("--locked")))
+        .context("failed to fetch crates")?;
+
+    progress.next_stage();
+    let splitter = thread::scope(|scope| {
+        let tools =
+            scope.spawn(|| setup::ensure(tools).and_then(|()| args.release.then(build_splitter).transpose()));
+        compile::run(args.release, &progress).and(tools.join().expect("installing tools doesn't panic"))
+    })?;
+
+    progress.next_stage();
+    run_trunk(args.release)?;
+    if let Some(splitter) = splitter {
+        shell::run(program(splitter).arg("split").arg(app_dir(args.release)))?;
+    }
+
+    progress.next_stage();
+    generate_site(args)?;
+    progress.finish();
+    Ok(())
+}
+
+/// Returns the directory of the compiled WebAssembly modules.
+fn output_dir(release: bool) -> PathBuf {
+    target_dir().join(TARGET).join(profile(release))
 }
 
 /// Returns the directory of Trunk's output.
-fn app_dir() -> PathBuf {
-    target_dir().join("app")
+fn app_dir(release: bool) -> PathBuf {
+    output_dir(release).join("app")
 }
 
-/// Returns the copy of the `site` binary that belongs to the last [`build`]. Running the tests replaces the original.
-fn page_generator() -> PathBuf {
-    target_dir().join(format!("page-generator{}", std::env::consts::EXE_SUFFIX))
-}
-
-/// Fetches crates, then runs Trunk offline so that it cannot download an unpinned tool.
-fn build_app(release: bool) -> Result<()> {
-    let mut fetch = cargo();
-    fetch.args(["fetch", "--quiet", "--target", "wasm32-unknown-unknown"]);
-    if in_ci() {
-        fetch.arg("--locked");
-    }
-    shell::run(&mut fetch).context("failed to fetch crates")?;
-
+/// Runs Trunk offline, so that it cannot download an unpinned tool.
+fn run_trunk(release: bool) -> Result<()> {
     let trunk = which("trunk").context("trunk is missing: run `cargo xtask setup`")?;
     let mut command = program(trunk);
-    command.args(["build", "--offline", "true", "--dist"]).arg(app_dir()).arg(root().join("index.html"));
-    with_profile(&mut command, release);
+    command
+        .args(["build", "--log", "warn", "--offline", "true", "--dist"])
+        .arg(app_dir(release))
+        .arg(root().join("index.html"));
+    with_profile(&mut command, "--cargo-profile", release);
     // A Trunk backtrace would only bury the compiler's error.
     command.env("RUST_BACKTRACE", "0");
     // Trunk parses NO_COLOR as a boolean and rejects the conventional value 1.
@@ -128,10 +145,9 @@ fn build_app(release: bool) -> Result<()> {
 pub fn generate_site(args: &Args) -> Result<()> {
     let (staging, dist) = (root().join("dist.new"), root().join("dist"));
     remove_dir(&staging)?;
-    copy_dir(&app_dir(), &staging)?;
-    let mut command = program(page_generator());
-    command.arg("pages").arg(&staging).args(args.release.then_some("--release"));
-    shell::run(command.args(args.site.iter().map(|site| format!("--site={site}"))))?;
+    copy_dir(&app_dir(args.release), &staging)?;
+    let generator = Generator { module: output_dir(args.release).join("page-generator.wasm") };
+    pages::run(&staging, &generator, args.release, args.site.as_deref())?;
     remove_dir(&dist)?;
     fs::rename(&staging, &dist)?;
     if args.release {
@@ -171,7 +187,7 @@ fn prerender_lessons() -> Result<()> {
 
 /// Captures the README's images from the site in `dist/`. Fails if the site has not been built.
 pub fn screenshots() -> Result<()> {
-    setup::ensure(setup::TEST_TOOLS, || Ok(()))?;
+    setup::ensure(setup::BROWSER_TOOLS)?;
     let chrome = setup::chrome().context("no browser found: run `cargo xtask setup`")?;
 
     shell::run(program("node").arg("e2e/pictures/readme.mjs").env("FAULTLINE_CHROME", chrome))

@@ -1,15 +1,13 @@
 //! The protocol catalog, which looks up protocols by slug and builds worlds for them.
 //!
-//! This is the only crate that instantiates `World` for each protocol (with the `worlds` feature), so changes to
-//! downstream crates don't repeat that work. In the web app, each protocol is a
-//! separate, lazily loaded chunk.
+//! This is the only crate that instantiates `World` for each protocol, so changes to downstream crates don't repeat
+//! that work. In the web app, each protocol is a separate, lazily loaded chunk.
 //!
 //! The crate does not depend on lessons, the browser or the file system.
 
 // Self-explanatory items are left undocumented.
 #![allow(missing_docs)]
 
-#[cfg(feature = "worlds")]
 pub mod digest;
 mod info;
 
@@ -17,7 +15,6 @@ use std::sync::OnceLock;
 
 use faultline_chunk::{ChunkFuture, chunk, now_or_never};
 use faultline_model::{Cast, KnobError, Metadata, ProtocolDisplay};
-#[cfg(feature = "worlds")]
 use faultline_sim::{AnyWorld, World};
 use faultline_sim::{Scenario, Setup};
 
@@ -73,7 +70,6 @@ pub struct Entry {
 struct ProtocolFns {
     metadata: &'static Metadata,
     cast: fn(&Scenario) -> Result<Cast, KnobError>,
-    #[cfg(feature = "worlds")]
     build: fn(&Scenario) -> Result<Box<dyn AnyWorld>, KnobError>,
     describe: fn(&[(String, String)]) -> ProtocolInfo,
 }
@@ -145,7 +141,6 @@ pub async fn fetch(slug: &str) -> Result<(), ScenarioError> {
 }
 
 /// Builds the initial world of a scenario. A server count of 0 selects the protocol's default.
-#[cfg(feature = "worlds")]
 pub fn build(scenario: &Scenario) -> Result<Box<dyn AnyWorld>, ScenarioError> {
     Ok((functions_for(scenario)?.build)(scenario)?)
 }
@@ -183,7 +178,6 @@ const fn functions<P: ProtocolDisplay>() -> ProtocolFns {
     ProtocolFns {
         metadata: &P::METADATA,
         cast: |scenario| Ok(setup::<P>(scenario)?.cast),
-        #[cfg(feature = "worlds")]
         build: |scenario| Ok(Box::new(World::new(setup::<P>(scenario)?))),
         describe: info::describe::<P>,
     }

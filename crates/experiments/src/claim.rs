@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Results, Unit};
 
 /// The origin of a published value. It must never be displayed as more reliable than it is.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Hash, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "lowercase")]
 pub enum Provenance {
     /// Read in the primary source.

@@ -26,21 +26,32 @@ fn assert_within_tolerance(slug: &str) {
 
 /// Generates one test per experiment, so that they run in parallel and fail individually.
 macro_rules! within_tolerance {
-    ($($(#[$attribute:meta])* $test:ident: $slug:literal,)+) => {
-        $(#[test]
-        $(#[$attribute])*
-        fn $test() {
-            assert_within_tolerance($slug);
-        })+
+    ($($test:ident: $slug:literal,)+) => {
+        mod full_experiments {
+            $(#[test]
+            #[ignore = "slow"]
+            fn $test() {
+                crate::assert_within_tolerance($slug);
+            })+
+        }
 
         #[test]
         fn every_experiment_is_tested() {
-            let tested = [$($slug),+];
+            let tested = [&[$($slug),+][..], &FULL_SIZE].concat();
             for experiment in experiments() {
                 assert!(tested.contains(&experiment.slug), "{} has no test", experiment.slug);
             }
         }
     };
+}
+
+/// The experiments that repeat another one at its source's size.
+const FULL_SIZE: [&str; 2] = ["mapreduce-sort-full", "file-distribution-full"];
+
+#[test]
+#[ignore = "optional: slow without optimization, and the smaller versions run the same code"]
+fn largest_experiments_are_within_tolerance() {
+    FULL_SIZE.into_iter().for_each(assert_within_tolerance);
 }
 
 // Add new experiments here.
@@ -92,13 +103,9 @@ within_tolerance! {
     two_phase_commit_message_count: "two-phase-commit-messages",
     gfs_recovery_time: "gfs-recovery",
     mapreduce_backup_tasks: "mapreduce-sort",
-    #[ignore = "slow without optimization; `mapreduce-sort` runs the same code at a tenth of the size"]
-    mapreduce_at_full_size: "mapreduce-sort-full",
     spark_recovery_time: "spark-recovery",
     truetime_and_commit_wait: "commit-wait",
     file_distribution_bounds: "file-distribution",
-    #[ignore = "slow without optimization; `file-distribution` runs the same code with smaller crowds"]
-    file_distribution_to_a_large_crowd: "file-distribution-full",
     farm_commit_message_count: "farm-messages",
     optimistic_and_locking_crossover: "optimistic-vs-locking",
 }

@@ -4,14 +4,12 @@
 mod completion;
 mod format;
 mod position;
-#[cfg(feature = "play")]
 mod vocabulary;
 
 use serde::{Deserialize, Serialize};
 
 pub use self::completion::{Suggestions, suggest};
 pub use self::format::Format;
-#[cfg(feature = "play")]
 use crate::compiler;
 use crate::{CompileError, Lesson};
 
@@ -68,13 +66,11 @@ pub struct Analysis {
 
 /// Analyzes successive versions of a lesson. It skips the steps whose runs haven't changed since they last
 /// succeeded, because some lessons take seconds to execute.
-#[cfg(feature = "play")]
 #[derive(Default)]
 pub struct Analyzer {
     succeeded: Vec<compiler::StepRuns>,
 }
 
-#[cfg(feature = "play")]
 impl Analyzer {
     /// Compiles a lesson and executes all of its scripts. This can take arbitrarily long.
     pub fn analyze(&mut self, text: &str) -> Analysis {

@@ -317,6 +317,13 @@ impl Checker {
         self
     }
 
+    /// Runs only the random plays.
+    #[must_use]
+    pub fn only_random_play(mut self) -> Checker {
+        self.tasks.retain(|task| matches!(task, Task::RandomPlay(_)));
+        self
+    }
+
     /// Checks only the step with this index, apart from its text.
     #[must_use]
     pub fn only_step(mut self, index: usize) -> Checker {

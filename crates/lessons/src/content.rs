@@ -2,14 +2,17 @@
 //!
 //! Only this repository's tools read these files. The web app fetches compiled lessons as JSON.
 
+mod repository;
+
 use std::io;
-use std::path::{Path, PathBuf};
-use std::sync::OnceLock;
+use std::path::PathBuf;
 use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 
 use faultline_i18n::Catalog;
 
+pub use self::repository::{Repository, mount};
+use self::repository::{repository, repository_root};
 use crate::compiler::{CompileError, Translation, TranslationProblem, compile, outline_entry};
 use crate::lesson::Lesson;
 use crate::sandbox;
@@ -68,25 +71,16 @@ fn file_error(path: &str, message: String) -> CompileError {
     CompileError { file: path.to_owned(), line: 1, column: 1, span: 0..0, message }
 }
 
-/// Returns the checkout that contains the working directory, or else the one that this crate was built in.
-fn repository_root() -> &'static Path {
-    static ROOT: OnceLock<PathBuf> = OnceLock::new();
-    ROOT.get_or_init(|| {
-        let working_dir = std::env::current_dir().unwrap_or_default();
-        let crate_dir = Path::new(env!("CARGO_MANIFEST_DIR"));
-        let checkout = working_dir.ancestors().find(|dir| dir.join(CONTENT_DIR).is_dir());
-        checkout.or(crate_dir.ancestors().nth(2)).unwrap_or(crate_dir).to_owned()
-    })
-}
-
 /// Returns the languages that have a catalog in `locales/`, sorted by code.
 pub fn interface_languages() -> Vec<String> {
-    let entries = repository_root().join("locales").read_dir().into_iter().flatten().flatten();
-    let language =
-        |entry: std::fs::DirEntry| Some(entry.file_name().to_str()?.strip_suffix(".po")?.to_owned());
-    let mut languages: Vec<String> = entries.filter_map(language).collect();
-    languages.sort();
-    languages
+    let names = sorted_names("locales").unwrap_or_default();
+    names.iter().filter_map(|name| name.strip_suffix(".po")).map(str::to_owned).collect()
+}
+
+fn sorted_names(dir: &str) -> io::Result<Vec<String>> {
+    let mut names = repository().list(dir)?;
+    names.sort();
+    Ok(names)
 }
 
 /// Loads the translations of the interface from `locales/<language>.po`.
@@ -173,26 +167,12 @@ fn load(filter: fn(&str) -> bool) -> Result<Vec<LessonFile>, CompileError> {
 
 /// Reads the lessons and translations in every directory whose name passes `filter`.
 fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
-    let sorted_entries = |dir: &Path| -> io::Result<Vec<PathBuf>> {
-        let mut paths: Vec<_> = dir.read_dir()?.map(|entry| Ok(entry?.path())).collect::<io::Result<_>>()?;
-        paths.sort();
-        Ok(paths)
-    };
     let mut files = vec![];
-    let is_included = |path: &PathBuf| path.file_name().is_some_and(|name| filter(&name.to_string_lossy()));
-    for chapter in sorted_entries(&repository_root().join(CONTENT_DIR))?
-        .iter()
-        .filter(|path| path.is_dir() && is_included(path))
-    {
-        let is_content = |path: &&PathBuf| path.extension().is_some_and(|ext| ext == "md" || ext == "po");
-        for path in sorted_entries(chapter)?.iter().filter(is_content) {
-            let components = path
-                .strip_prefix(repository_root())
-                .unwrap_or(path)
-                .iter()
-                .map(|name| name.to_string_lossy());
-            let text = std::fs::read_to_string(path)?;
-            files.push(LessonFile { path: components.collect::<Vec<_>>().join("/"), text });
+    for dir in sorted_names(CONTENT_DIR)?.iter().filter(|name| !name.contains('.') && filter(name)) {
+        let dir = format!("{CONTENT_DIR}/{dir}");
+        for name in sorted_names(&dir)?.iter().filter(|name| name.ends_with(".md") || name.ends_with(".po")) {
+            let path = format!("{dir}/{name}");
+            files.push(LessonFile { text: repository().read(&path)?, path });
         }
     }
     Ok(files)
@@ -200,6 +180,9 @@ fn read_files(filter: fn(&str) -> bool) -> io::Result<Vec<LessonFile>> {
 
 /// Applies `work` to every item, using all cores, and returns the results in the same order.
 pub fn in_parallel<I: Sync, T: Send>(items: &[I], work: impl Fn(&I) -> T + Sync) -> Vec<T> {
+    if cfg!(target_family = "wasm") {
+        return items.iter().map(work).collect();
+    }
     let next = AtomicUsize::new(0);
     let worker = || {
         let indexes = std::iter::repeat_with(|| next.fetch_add(1, Ordering::Relaxed));
@@ -252,18 +235,18 @@ pub fn translated_lesson(slug: &str, language: &str) -> Option<Result<Lesson, Co
 }
 
 /// Reads a file in `content/`. Returns an empty string on failure.
-pub(crate) fn read_content_file(file: &str) -> String {
+pub fn read_content_file(file: &str) -> String {
     read_repository_file(&format!("{CONTENT_DIR}/{file}"))
 }
 
 /// Reads a file relative to the repository root. Returns an empty string on failure.
-pub(crate) fn read_repository_file(path: &str) -> String {
-    std::fs::read_to_string(repository_root().join(path)).unwrap_or_default()
+pub fn read_repository_file(path: &str) -> String {
+    repository().read(path).unwrap_or_default()
 }
 
 /// Builds the course outline in the format of [`crate::init_outline`] from the lesson files, `content/course.txt`
 /// and `content/paths.txt`. Skips files that fail to parse; compiling them reports the error.
-pub(crate) fn outline() -> String {
+pub fn outline() -> String {
     let mut entries: Vec<_> = in_parallel(&files().unwrap_or_default(), |file| outline_entry(&file.text))
         .into_iter()
         .flatten()

@@ -70,7 +70,7 @@ impl LessonEntry {
 /// The outline as text, and its chapters.
 static OUTLINE: OnceLock<(&str, Vec<Chapter>)> = OnceLock::new();
 
-/// Returns the chapters in order. Without the `site` feature, this is empty until [`init_outline`] is called.
+/// Returns the chapters in order. In WebAssembly, this is empty until [`init_outline`] is called.
 pub fn chapters() -> &'static [Chapter] {
     outline().map_or(&[], |(_, chapters)| chapters)
 }
@@ -81,7 +81,7 @@ pub fn all_lessons() -> impl Iterator<Item = &'static LessonEntry> {
 }
 
 fn outline() -> Option<&'static (&'static str, Vec<Chapter>)> {
-    #[cfg(feature = "site")]
+    #[cfg(not(target_family = "wasm"))]
     init_outline(crate::content::outline);
     OUTLINE.get()
 }
@@ -109,7 +109,7 @@ pub fn init_outline(text: impl FnOnce() -> String) {
 
 /// Parses chapter lines (`6 Consensus`) and lesson lines (`raft-elections 4 5 Raft | Electing a leader`).
 /// The numbers are minutes and steps. Other lines are skipped.
-pub(crate) fn parse_outline(text: &'static str) -> Vec<Chapter> {
+pub fn parse_outline(text: &'static str) -> Vec<Chapter> {
     let mut chapters: Vec<(u8, &str, Vec<LessonEntry>)> = vec![];
     let mut lesson_count = 0;
     for line in text.lines() {

@@ -38,9 +38,9 @@ pub(crate) fn contains_term(text: &str, term: &str) -> bool {
     })
 }
 
-/// Returns all entries in course order. Without the `site` feature, this is empty until [`init`] is called.
+/// Returns all entries in course order. In WebAssembly, this is empty until [`init`] is called.
 pub fn entries() -> &'static [Entry] {
-    #[cfg(feature = "site")]
+    #[cfg(not(target_family = "wasm"))]
     init(|| crate::content::read_content_file("words.txt"));
     ENTRIES.get().map_or(&[], Vec::as_slice)
 }
@@ -57,7 +57,6 @@ pub(crate) fn find(name: &str) -> Option<&'static Entry> {
 }
 
 /// Returns the entry that a glossary link's tooltip was made from.
-#[cfg(any(feature = "play", feature = "site"))]
 pub(crate) fn find_by_tooltip(tooltip: &str) -> Option<&'static Entry> {
     entries().iter().find(|entry| {
         let prefix = tooltip.strip_suffix(&entry.definition);

@@ -222,5 +222,5 @@ fn lookup<'w>(labels: &'w [(String, String)], term: &str) -> Option<&'w str> {
     labels.iter().find(|(key, _)| key == term).map(|(_, label)| label.as_str())
 }
 
-#[cfg(all(test, feature = "play"))]
+#[cfg(test)]
 mod tests;

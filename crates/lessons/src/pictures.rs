@@ -73,7 +73,7 @@ fn crop(frame: &mut Frame) {
     }
 }
 
-#[cfg(all(test, feature = "site"))]
+#[cfg(test)]
 mod tests {
     use super::*;
     use crate::{Trial, content};

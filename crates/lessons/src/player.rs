@@ -6,7 +6,6 @@
 
 mod advice;
 mod attempt;
-#[cfg(feature = "author")]
 mod consequences;
 mod demonstration;
 mod hands;
@@ -14,7 +13,6 @@ mod moves;
 mod ordering;
 mod playback;
 mod presenter;
-#[cfg(feature = "author")]
 mod random_play;
 mod rehearsal;
 mod runs;
@@ -30,13 +28,11 @@ use faultline_model::{Cast, NodeId, Time};
 use faultline_scene::{Requirements, Scene, Target};
 use faultline_sim::{Action, Operation, Run, Timeline};
 
-#[cfg(feature = "author")]
 pub(crate) use self::consequences::{CONSEQUENCE_SECONDS, silent_faults};
 pub use self::moves::{Move, move_label, replay_move};
 pub use self::ordering::linearization_points;
 use self::playback::Playback;
 pub use self::presenter::{Beat, Presenter, Slide, SlideState, Turn};
-#[cfg(feature = "author")]
 pub use self::random_play::play_randomly;
 pub use self::rehearsal::{
     AttemptResult, Cue, Path, Rehearsal, RehearsedRun, Still, attempt, closing_still, rehearse, rehearse_quiz,

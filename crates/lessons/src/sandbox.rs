@@ -3,10 +3,8 @@
 //! The playground is the one that the protocol's first lesson ends with, or else a file in `content/playgrounds/`.
 //! Its dares, controls and text are about its own settings, so a run with other settings gets a plainer one.
 
-#[cfg(feature = "play")]
 mod adapt;
 
-#[cfg(feature = "play")]
 pub use self::adapt::{adapt, default_scenario};
 use crate::{Lesson, Recap, Setting, Stage, Step};
 

@@ -1,7 +1,6 @@
 //! The move generator of open tasks and playgrounds. The player and the search share it, so a hint, a dead end or a
 //! proof that a repair holds is always about the moves that the learner really has.
 
-#[cfg(feature = "author")]
 mod par;
 mod referee;
 mod repair;
@@ -16,9 +15,7 @@ use faultline_sim::{
     Status, Timeline,
 };
 
-#[cfg(feature = "author")]
 pub use self::par::generate_variants;
-#[cfg(feature = "author")]
 pub(crate) use self::par::prove_par;
 pub use self::referee::{Referee, Ruling};
 pub(crate) use self::repair::{Replay, prepare_attack, prepare_job, replay_attack};

@@ -5,8 +5,7 @@ use serde::{Deserialize, Serialize};
 use crate::{Cast, Figure, FigureKind, GlobalState, MessageLabel, NodeId, NodeSummary, Observable, Protocol};
 
 /// A judgment about the system, never about the learner.
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case")]
 pub enum Tone {
     /// No judgment yet.

@@ -243,8 +243,7 @@ macro_rules! verbs {
         pub const VERBS: &[&str] = &[$($verb),+];
 
         /// An intervention that a lesson can offer. Each implies its inverse, such as heal or resume.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
-        #[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, schemars::JsonSchema)]
         #[serde(rename_all = "kebab-case")]
         pub enum Verb {
             $($(#[doc = $text] $variant,)?)+
@@ -390,7 +389,7 @@ impl ActionError {
     }
 }
 
-#[cfg(all(test, feature = "schema"))]
+#[cfg(test)]
 #[test]
 fn schema_describes_every_verb() {
     let schema = serde_json::to_value(schemars::schema_for!(Verb)).unwrap();

@@ -1,10 +1,10 @@
 //! Assets shared by all pages. File names include a content hash, so they can be cached indefinitely.
 
 use std::fs;
-use std::hash::{DefaultHasher, Hasher};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
+use xtask::files::{hash, list_files};
 
 const SCRIPT_OPEN: &str = "<script type=\"module\">";
 const SCRIPT_CLOSE: &str = "</script>";
@@ -44,17 +44,6 @@ pub fn bundle_styles(dir: &Path, dist: &Path, stem: &str, include: impl Fn(&str)
     let name = hashed_name(stem, "css", &bundle);
     fs::write(dist.join(&name), bundle)?;
     Ok(name)
-}
-
-/// Returns the files in `dir` with the given extension, sorted by name.
-pub fn list_files(dir: &Path, suffix: &str) -> Result<Vec<PathBuf>> {
-    let mut files: Vec<_> = fs::read_dir(dir)
-        .with_context(|| format!("failed to read {}", dir.display()))?
-        .filter_map(|entry| entry.ok().map(|entry| entry.path()))
-        .filter(|path| path.extension().is_some_and(|extension| extension == suffix))
-        .collect();
-    files.sort();
-    Ok(files)
 }
 
 /// Makes Trunk's start script load the module `handler` (`scripts/failure.js`) if the app fails to start.
@@ -109,13 +98,6 @@ pub fn write_script(stem: &str, content: &str, dist: &Path) -> Result<String> {
 /// Returns the file name `<stem>-<hash>.<extension>` for `content`.
 pub fn hashed_name(stem: &str, extension: &str, content: &str) -> String {
     format!("{stem}-{}.{extension}", hash(content.as_bytes()))
-}
-
-/// Returns a 64-bit hash of `content` in hexadecimal.
-pub fn hash(content: &[u8]) -> String {
-    let mut hasher = DefaultHasher::new();
-    hasher.write(content);
-    format!("{:016x}", hasher.finish())
 }
 
 #[cfg(test)]

@@ -3,8 +3,6 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Context, Result, ensure};
-use faultline_lessons::{not_found_html, site_header};
-use faultline_model::text::escape;
 
 use super::Page;
 
@@ -35,11 +33,9 @@ pub fn render(
             "<link rel=\"preload\" href=\"{path}lesson.json\" crossorigin=\"anonymous\" as=\"fetch\">\n"
         ));
     }
-    let template = if page.is_static() { strip_scripts(template) } else { template.to_owned() };
+    let template = if page.is_static { strip_scripts(template) } else { template.to_owned() };
     let html = replace_section(&template, "<!--page-->", "<!--/page-->", &head)?;
-    let header = if page.is_static() { site_header(&page.path) } else { String::new() };
-    let prose = format!("{header}<main id=\"prose\">\n{}\n</main>\n", page.body_html.trim());
-    let html = replace_section(&html, "<!--prose-->", "<!--/prose-->", &prose)?;
+    let html = replace_section(&html, "<!--prose-->", "<!--/prose-->", &page.body)?;
     let html = replace_once(&html, "data-page=\"home\"", &format!("data-page=\"{}\"", page.id()))?;
     let html = replace_once(&html, "<base href=\"./\"", &format!("<base href=\"{}\"", page.relative_root()))?;
     let html = if page.fetches_cross_origin() { allow_cross_origin_fetch(&html)? } else { html };
@@ -85,31 +81,22 @@ fn allow_cross_origin_fetch(html: &str) -> Result<String> {
 
 /// Renders the 404 page. It does not load the app, because hosts serve it at arbitrary paths. Its links
 /// are relative to `site` if given, and to the host's root otherwise.
-pub fn not_found(template: &str, style: &str, site: Option<&str>) -> Result<String> {
-    let page = Page {
-        path: String::new(),
-        title: "Page not found · Faultline".to_owned(),
-        description: "This page doesn't exist.".to_owned(),
-        body_html: not_found_html(),
-        protocol: None,
-        files: Vec::new(),
-    };
-    let filled = render(template, &page, style, &BTreeSet::new(), site)?;
+pub fn not_found(template: &str, page: &Page, style: &str, site: Option<&str>) -> Result<String> {
+    let filled = render(template, page, style, &BTreeSet::new(), site)?;
     let html = replace_once(&filled, "data-page=\"home\"", "data-page=\"missing\"")?;
-    let html = replace_once(&strip_scripts(&html), "<main ", &format!("{}<main ", site_header("")))?;
     let base = site.map_or("/", base_path);
     replace_once(&html, "<base href=\"./\"", &format!("<base href=\"{base}\""))
 }
 
 fn head(page: &Page, style: &str, site: Option<&str>) -> String {
-    let (title, description) = (escape(&page.title), escape(&page.description));
+    let Page { title, description, .. } = page;
     // Link previews need an absolute URL, so the relative one is only a fallback.
     let image = site.map_or_else(
         || format!("{}{PREVIEW_IMAGE}", page.relative_root()),
         |site| format!("{site}{PREVIEW_IMAGE}"),
     );
     let url_tag = site.map_or_else(String::new, |site| {
-        format!("<meta property=\"og:url\" content=\"{}{}\">\n", escape(site), page.path)
+        format!("<meta property=\"og:url\" content=\"{site}{}\">\n", page.path)
     });
     format!(
         "<title>{title}</title>\n\
@@ -124,7 +111,6 @@ fn head(page: &Page, style: &str, site: Option<&str>) -> String {
         <meta property=\"og:image:height\" content=\"630\">\n\
         <meta name=\"twitter:card\" content=\"summary_large_image\">\n\
         <link rel=\"stylesheet\" href=\"{style}\">\n",
-        image = escape(&image),
     )
 }
 
@@ -175,11 +161,10 @@ mod tests {
     fn lesson() -> Page {
         Page {
             path: "lesson/raft/".to_owned(),
-            title: "Votes & \"terms\"".to_owned(),
-            description: "1 < 2".to_owned(),
-            body_html: "<h1>Votes</h1>".to_owned(),
-            protocol: None,
-            files: Vec::new(),
+            title: "Votes &amp; &quot;terms&quot;".to_owned(),
+            description: "1 &lt; 2".to_owned(),
+            body: "<main id=\"prose\">\n<h1>Votes</h1>\n</main>".to_owned(),
+            ..Page::default()
         }
     }
 
@@ -200,14 +185,13 @@ mod tests {
     }
 
     #[test]
-    fn static_pages_have_the_site_header_and_name_their_build() {
+    fn static_pages_do_not_load_the_app_and_name_their_build() {
         let template = TEMPLATE.replace("s.js", "start-1.js").replace("<body>", "</head><body>");
-        let page = Page { path: "sandbox/".to_owned(), ..lesson() };
+        let page = Page { path: "sandbox/".to_owned(), is_static: true, ..lesson() };
         let html = render(&template, &page, "s.css", &BTreeSet::new(), None).unwrap();
-        assert!(html.contains("<a href=\"sandbox/\" aria-current=\"page\">") && !html.contains("<script"));
+        assert!(!html.contains("<script"));
         let html = with_static_script(&html, "static-2.js", &template).unwrap();
         assert!(html.contains("<script src=\"static-2.js\" data-build=\"start-1.js\"></script></head>"));
-        assert!(!render(&template, &lesson(), "s.css", &BTreeSet::new(), None).unwrap().contains("<header"));
     }
 
     #[test]
@@ -240,12 +224,12 @@ mod tests {
     }
 
     #[test]
-    fn not_found_page_is_translated_and_does_not_load_the_app() {
-        let html = not_found(TEMPLATE, "s.css", Some("https://example.org/f/")).unwrap();
+    fn not_found_page_does_not_load_the_app() {
+        let page = Page { is_static: true, ..Page::default() };
+        let html = not_found(TEMPLATE, &page, "s.css", Some("https://example.org/f/")).unwrap();
         assert!(html.contains("<base href=\"/f/\">") && html.contains("data-page=\"missing\""));
         assert!(!html.contains("<script") && !html.contains("preload"));
-        assert!(html.contains("<template lang=\"es\" data-for=\"#prose\""));
-        assert!(not_found(TEMPLATE, "s.css", None).unwrap().contains("<base href=\"/\">"));
+        assert!(not_found(TEMPLATE, &page, "s.css", None).unwrap().contains("<base href=\"/\">"));
     }
 
     #[test]

@@ -5,8 +5,9 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use serde_json::json;
+use xtask::files::list_files;
 
-use super::assets::{hashed_name, list_files};
+use super::assets::hashed_name;
 
 /// Writes `handout-<hash>.js` and returns its file name. The app and its styles must already be in `dist`.
 /// `protocols` identifies the protocol chunks, so that a handout can omit those it doesn't use. No

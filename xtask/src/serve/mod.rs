@@ -45,7 +45,6 @@ pub fn run(args: &Args) -> Result<()> {
         (!args.no_build).then(|| Arc::new(AtomicU64::new(u64::from(std::process::id()) << 32)));
     if let Some(build_number) = build_number.clone() {
         let (build, sources) = (web::Args { release: args.release, site: None }, watch::snapshot());
-        web::ensure_tools(args.release)?;
         web::build(&build)?;
         std::thread::spawn(move || {
             watch::run(sources, &build, || {

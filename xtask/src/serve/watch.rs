@@ -12,8 +12,18 @@ use crate::web;
 const POLL_INTERVAL: Duration = Duration::from_millis(200);
 
 /// The files and directories that the site is built from.
-const SOURCES: &[&str] =
-    &["Cargo.toml", "assets", "crates", "docs", "index.html", "locales", "scripts", "src", "style", "xtask"];
+const SOURCES: &[&str] = &[
+    "Cargo.toml",
+    "assets",
+    "crates",
+    "docs",
+    "index.html",
+    "locales",
+    "scripts",
+    "src",
+    "style",
+    "xtask/templates",
+];
 
 /// The sources that only the page generator reads, so that changing them needs no compilation.
 const PAGE_SOURCES: &[&str] = &["crates/lessons/content", "docs", "locales", "scripts", "style"];

@@ -6,7 +6,7 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, bail, ensure};
 
-use super::{report_installed, report_installing};
+use super::report_installing;
 use crate::shell::{capture, program, root, run, which};
 
 /// The environment variable that overrides the path to Chrome.
@@ -48,7 +48,6 @@ fn playwright_chromium() -> Option<PathBuf> {
 pub fn ensure_chrome() -> Result<()> {
     check_path_var(CHROME_VAR)?;
     if chrome().is_some() {
-        report_installed("Chromium");
         return Ok(());
     }
     report_installing("Chromium", "for the end-to-end tests");
@@ -122,7 +121,6 @@ impl Engine {
     pub(super) fn try_install(self) -> Result<()> {
         check_path_var(self.path_var())?;
         if self.find().is_some() {
-            report_installed(self.name());
             return Ok(());
         }
         report_installing(self.name(), "for the cross-browser smoke tests");

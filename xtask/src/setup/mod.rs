@@ -2,19 +2,18 @@
 //! never prompts.
 
 mod browser;
+mod download;
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::process::Child;
 
-use anyhow::{Context, Result, bail, ensure};
+use anyhow::{Context, Result, bail};
 
 pub use browser::{Engine, chrome};
 
 use crate::pins;
 use crate::shell::{
-    WORKSPACE_FLAGS, binaryen_dir, build, capture, cargo, program, root, run, spawn, target_dir, tools_dir,
-    which,
+    binaryen_dir, build_tool, capture, cargo, program, root, run, target_dir, tools_dir, which,
 };
 
 /// A tool that a command depends on.
@@ -38,22 +37,14 @@ pub const BUILD_TOOLS: &[Tool] = &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBind
 pub const RELEASE_TOOLS: &[Tool] =
     &[Tool::WasmTarget, Tool::Trunk, Tool::WasmBindgen, Tool::WebPackages, Tool::TestPackages, Tool::WasmOpt];
 
-/// The tools that the full test suite can't run without. wasm-bindgen is last, because building it waits for Clippy.
-pub const TEST_TOOLS: &[Tool] = &[
-    Tool::WasmTarget,
-    Tool::Trunk,
-    Tool::WebPackages,
-    Tool::TestPackages,
-    Tool::WasmOpt,
-    Tool::Chromium,
-    Tool::WasmBindgen,
-];
+/// The tools that drive a built site.
+pub const BROWSER_TOOLS: &[Tool] = &[Tool::TestPackages, Tool::Chromium];
 
 /// Runs `cargo xtask setup`.
 pub fn install_all() -> Result<()> {
-    ensure(TEST_TOOLS, || Ok(()))?;
+    ensure(&[RELEASE_TOOLS, BROWSER_TOOLS].concat())?;
     install_optional_engines()?;
-    println!("\nReady. Run `cargo xtask serve` to view the site or `cargo xtask test` to run all checks.");
+    println!("\nReady. Run `cargo xtask serve` to view the site or `cargo xtask test` to test it.");
     Ok(())
 }
 
@@ -64,18 +55,11 @@ pub fn install_optional_engines() -> Result<()> {
 }
 
 /// Installs any of `tools` that are missing.
-///
-/// Compiling Trunk takes by far the longest and is mostly single-threaded, so it runs in the background. In
-/// that case only, `while_waiting` is called to make use of the time.
-pub fn ensure(tools: &[Tool], while_waiting: impl FnOnce() -> Result<()>) -> Result<()> {
-    println!("Setting up");
-    if tools.contains(&Tool::WasmTarget) {
-        install_wasm_target()?;
-    }
-    let trunk_build = if tools.contains(&Tool::Trunk) { install_trunk()? } else { None };
+pub fn ensure(tools: &[Tool]) -> Result<()> {
     for tool in tools {
         match tool {
-            Tool::WasmTarget | Tool::Trunk => {}
+            Tool::WasmTarget => install_wasm_target()?,
+            Tool::Trunk => install_trunk()?,
             Tool::WasmBindgen => install_wasm_bindgen()?,
             Tool::WebPackages => install_node_packages(".", "for the code editor and the lab")?,
             Tool::TestPackages => install_node_packages("e2e", "to test and optimize the site")?,
@@ -83,16 +67,7 @@ pub fn ensure(tools: &[Tool], while_waiting: impl FnOnce() -> Result<()>) -> Res
             Tool::Chromium => browser::ensure_chrome()?,
         }
     }
-    if let Some(mut trunk_build) = trunk_build {
-        while_waiting()?;
-        println!("  waiting for trunk");
-        ensure!(trunk_build.wait()?.success(), "failed to install trunk; see Cargo's output above");
-    }
     Ok(())
-}
-
-fn report_installed(name: &str) {
-    println!("  {name}: already installed");
 }
 
 fn report_installing(name: &str, purpose: &str) {
@@ -103,7 +78,6 @@ fn install_wasm_target() -> Result<()> {
     const TARGET: &str = "wasm32-unknown-unknown";
     let lib_dir = capture(program("rustc").args(["--print", "target-libdir", "--target", TARGET]));
     if lib_dir.is_some_and(|dir| Path::new(&dir).is_dir()) {
-        report_installed(TARGET);
         return Ok(());
     }
     report_installing(TARGET, "to compile the app to WebAssembly");
@@ -111,24 +85,29 @@ fn install_wasm_target() -> Result<()> {
         .with_context(|| format!("add the {TARGET} target to your Rust toolchain manually"))
 }
 
-/// Installs Trunk from conda-forge if possible, which takes seconds. Otherwise starts compiling it and
-/// returns the running process.
-fn install_trunk() -> Result<Option<Child>> {
+/// Installs Trunk from its own release or from conda-forge, which takes seconds, or else compiles it.
+fn install_trunk() -> Result<()> {
     let name = format!("trunk {}", pins::TRUNK);
     if has_version("trunk", &name) {
-        report_installed(&name);
-        return Ok(None);
+        return Ok(());
     }
-    if let Some(conda) = find_conda() {
-        report_installing(&name, "from conda-forge to build the site");
-        match install_trunk_from_conda(&conda) {
-            Ok(()) if has_version("trunk", &name) => return Ok(None),
-            Ok(()) => println!("  the conda-forge build doesn't run on this machine"),
-            Err(error) => println!("  couldn't install it from conda-forge: {error:#}"),
-        }
+    report_installing(&name, "to build the site");
+    let from_conda = |conda: PathBuf| is_usable("trunk", &name, install_trunk_from_conda(&conda));
+    if is_usable("trunk", &name, download::trunk()) || find_conda().is_some_and(from_conda) {
+        return Ok(());
     }
-    report_installing(&name, "from source to build the site (takes a few minutes)");
-    spawn_trunk_build().map(Some)
+    report_installing(&name, "from source, which adds a few minutes");
+    compile_trunk()
+}
+
+/// Returns `true` if an `attempt` to install a prebuilt `command` left it working at `version`. Otherwise, says why not.
+fn is_usable(command: &str, version: &str, attempt: Result<()>) -> bool {
+    match attempt {
+        Ok(()) if has_version(command, version) => return true,
+        Ok(()) => println!("  {version}: the prebuilt binary doesn't run on this machine"),
+        Err(error) => println!("  {version}: {error:#}"),
+    }
+    false
 }
 
 fn install_trunk_from_conda(conda: &Path) -> Result<()> {
@@ -147,18 +126,27 @@ fn conda_install(conda: &Path, package: &str, prefix: &Path) -> Result<()> {
     run(command.arg(package))
 }
 
-/// Starts `cargo install` for Trunk, with a persistent target directory so that an interrupted build resumes.
+/// Runs `cargo install` for Trunk, with a persistent target directory so that an interrupted build resumes.
 /// A debug build without default features takes a third of the time and does everything we need.
-fn spawn_trunk_build() -> Result<Child> {
+fn compile_trunk() -> Result<()> {
     let package = format!("trunk@{}", pins::TRUNK);
     let mut command = cargo();
     command
-        .args(["install", "--locked", "--debug", "--no-default-features", &package, "--root"])
+        .args([
+            "install",
+            "--quiet",
+            "--force",
+            "--locked",
+            "--debug",
+            "--no-default-features",
+            &package,
+            "--root",
+        ])
         .arg(tools_dir())
         .arg("--target-dir")
         .arg(target_dir().join("tools-install"))
         .env("CARGO_PROFILE_DEV_DEBUG", "false");
-    spawn(&mut command)
+    run(&mut command)
 }
 
 /// Copies an executable to `.tools/bin`, which is first on the `PATH` of every command we run.
@@ -170,16 +158,19 @@ fn copy_to_tools(executable: &Path) -> Result<()> {
     Ok(())
 }
 
-/// Builds wasm-bindgen from the workspace's `tools` package. Trunk tries to download a copy unless it finds
-/// this exact version on `PATH`.
+/// Installs wasm-bindgen from its own release, or else builds `tools/wasm-bindgen`. Trunk needs this exact version on
+/// `PATH`.
 fn install_wasm_bindgen() -> Result<()> {
     let name = format!("wasm-bindgen {}", pins::WASM_BINDGEN);
     if has_version("wasm-bindgen", &name) {
-        report_installed(&name);
         return Ok(());
     }
-    report_installing(&name, "to generate the JavaScript bindings (takes about a minute)");
-    copy_to_tools(&build("wasm-bindgen", &WORKSPACE_FLAGS)?)
+    report_installing(&name, "to generate the JavaScript bindings");
+    if is_usable("wasm-bindgen", &name, download::wasm_bindgen()) {
+        return Ok(());
+    }
+    report_installing(&name, "from source, which adds about a minute");
+    copy_to_tools(&build_tool("faultline-bindgen", "wasm-bindgen")?)
 }
 
 /// Runs `npm ci` in `directory` if its lock file has changed since the last installation.
@@ -190,7 +181,6 @@ fn install_node_packages(directory: &str, purpose: &str) -> Result<()> {
         .with_context(|| format!("{directory}/package-lock.json is missing"))?;
     let stamp = path.join("node_modules/.installed-lock.json");
     if fs::read(&stamp).is_ok_and(|installed| installed == lock) {
-        report_installed(name);
         return Ok(());
     }
     report_installing(name, purpose);
@@ -207,9 +197,9 @@ fn install_node_packages(directory: &str, purpose: &str) -> Result<()> {
 /// adds minutes to a release build.
 fn install_wasm_opt() {
     let name = format!("wasm-opt {}", pins::WASM_OPT);
-    if has_version("wasm-opt", &format!("wasm-opt version {}", pins::WASM_OPT)) {
-        report_installed(&name);
-    } else if let Some(conda) = find_conda() {
+    if !has_version("wasm-opt", &format!("wasm-opt version {}", pins::WASM_OPT))
+        && let Some(conda) = find_conda()
+    {
         report_installing(&name, "from conda-forge to shrink the WebAssembly");
         if let Err(error) = conda_install(&conda, &format!("binaryen={}", pins::WASM_OPT), &binaryen_dir()) {
             println!("  couldn't install it from conda-forge; using the slower npm build: {error:#}");

@@ -2,20 +2,24 @@
 
 use std::fs;
 use std::path::Path;
-use std::process::Stdio;
 use std::time::Instant;
 
 use anyhow::{Context, Result, ensure};
 
-use super::{cargo_test, format_duration};
+use super::native::{Suite, all_seeds};
+use super::report::Report;
 use crate::shell::root;
 
 /// The environment variable that limits the tests in [`COURSE_TESTS`] to one protocol.
 pub const PROTOCOL_VAR: &str = "FAULTLINE_PROTOCOL";
 
-/// The tests that loop over every lesson or every sandbox.
-const COURSE_TESTS: [&str; 2] =
-    ["lessons::all_lessons_pass_all_checks", "sandbox::standalone_playgrounds_pass_all_checks"];
+/// The tests that loop over every lesson, puzzle or sandbox.
+const COURSE_TESTS: [&str; 4] = [
+    "lessons::all_lessons_pass_all_checks",
+    "puzzles::all_puzzles_can_be_played_and_solved",
+    "puzzles::full_pars_and_repairs_are_proven",
+    "sandbox::standalone_playgrounds_pass_all_checks",
+];
 
 /// The directories of handwritten tests and searches, with one module per file or subdirectory.
 const TEST_DIRS: [&str; 2] = ["crates/protocols/tests/all", "crates/check/tests/all"];
@@ -31,34 +35,29 @@ pub fn run(slug: &str) -> Result<()> {
         "unknown protocol `{slug}`; expected one of: {}",
         slugs.join(", ")
     );
-    let command = || {
-        let mut command = cargo_test();
-        command.args(["--test", "all", "--test", "fault_injection"]).env(PROTOCOL_VAR, slug);
-        command
-    };
-    let list = command().args(["--", "--list", "--format=terse"]).stderr(Stdio::inherit()).output()?;
-    ensure!(list.status.success(), "the tests don't compile");
-    let (list, module) = (String::from_utf8(list.stdout)?, slug.replace('-', "_"));
-    let tests = select(&list, &module, &importers(&module)?);
-    println!("\nRunning {} tests of {slug}", tests.len());
-    let status = command().args(["--quiet", "--", "--exact"]).args(tests).status()?;
-    ensure!(status.success(), "some tests of {slug} failed");
-    println!("All passed in {}", format_duration(start.elapsed()));
-    Ok(())
+    let (module, mut report) = (slug.replace('-', "_"), Report::default());
+    let (importers, (seeds_var, seeds)) = (importers(&module)?, all_seeds());
+    let result = Suite::build(&["all", "fault_injection"])?.run(
+        |test| {
+            (!test.is_ignored || test.name.contains("full_")) && is_selected(&test.name, &module, &importers)
+        },
+        &[(PROTOCOL_VAR, slug), (seeds_var, &seeds)],
+        &mut report,
+    );
+    print!("\n{}", report.summary(start.elapsed()));
+    result.map(drop)
 }
 
-/// Picks the tests to run from `list`, the output of `--list`. `importers` are the test modules that use the protocol.
-fn select<'a>(list: &'a str, module: &str, importers: &[String]) -> Vec<&'a str> {
-    let is_selected = |test: &&str| match test.split_once("::") {
-        Some(("golden" | "digests", name)) => name == module,
+/// Returns `true` if the test `name` covers the protocol in `module`. `importers` are the test modules that use it.
+fn is_selected(name: &str, module: &str, importers: &[String]) -> bool {
+    let path = name.rsplit('/').next().unwrap_or(name);
+    match path.split_once("::") {
+        Some(("golden" | "digests", function)) => function == module,
         Some((parent, _)) => {
-            parent == module
-                || importers.iter().any(|importer| importer == parent)
-                || COURSE_TESTS.contains(test)
+            parent == module || importers.iter().any(|it| it == parent) || COURSE_TESTS.contains(&path)
         }
         None => false,
-    };
-    list.lines().filter_map(|line| line.strip_suffix(": test")).filter(is_selected).collect()
+    }
 }
 
 /// Returns the test modules that import the protocol in `module`.
@@ -97,7 +96,7 @@ mod tests {
     #[test]
     fn selects_one_protocol_and_not_those_with_similar_names() -> Result<()> {
         let wanted = [
-            "golden::paxos",
+            "protocols/golden::paxos",
             "digests::paxos",
             "paxos::keeps_its_claims",
             "agreement_chaos::x",
@@ -105,8 +104,9 @@ mod tests {
         ];
         let others =
             ["golden::multi_paxos", "multi_paxos::keeps_its_claims", "kafka::x", "detects_disabled_rule"];
-        let list: String = wanted.iter().chain(&others).map(|test| format!("{test}: test\n")).collect();
-        assert_eq!(select(&list, "paxos", &importers("paxos")?), wanted);
+        let importers = importers("paxos")?;
+        let all = wanted.into_iter().chain(others);
+        assert_eq!(Vec::from_iter(all.filter(|name| is_selected(name, "paxos", &importers))), wanted);
         Ok(())
     }
 

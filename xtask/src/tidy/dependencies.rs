@@ -71,8 +71,10 @@ const ALLOWED_DEPENDENCIES: &[(&str, &[&str])] = &[
     ("faultline-maelstrom", &["faultline-model", "faultline-sim", "faultline-check"]),
     ("faultline", LIBRARIES),
     ("faultline-cli", LIBRARIES),
-    ("xtask", LIBRARIES),
-    ("tools", &[]),
+    ("faultline-site", LIBRARIES),
+    ("xtask", &[]),
+    ("faultline-bindgen", &[]),
+    ("faultline-split", &["xtask"]),
 ];
 
 const LIBRARIES: &[&str] = &[

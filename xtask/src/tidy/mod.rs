@@ -3,6 +3,7 @@
 
 mod dependencies;
 mod features;
+mod targets;
 mod text;
 
 use std::fmt;
@@ -39,6 +40,7 @@ pub fn run() -> Result<()> {
         };
         file_count += 1;
         findings.extend(text::check(file, &content));
+        findings.extend(targets::check(file, &content));
     }
     findings.extend(dependencies::check()?);
     findings.extend(features::check()?);

@@ -11,9 +11,9 @@ const UNFINISHED: &[&str] = &[
     concat!("XX", "X:"),
 ];
 
-/// The lint that only the code-splitting macro may allow, because it exports named symbols.
+/// The lint that only the files that declare WebAssembly imports and exports may allow.
 const UNSAFE_LINT: &str = concat!("unsafe", "_code");
-const UNSAFE_EXEMPT_FILE: &str = "crates/chunk/src/lib.rs";
+const UNSAFE_EXEMPT_FILES: [&str; 2] = ["crates/chunk/src/lib.rs", "crates/site/src/generator/host.rs"];
 
 /// Machine-specific paths and registry hosts, which must not be committed.
 const EXTERNAL_LOCATIONS: &[&str] = &[
@@ -65,8 +65,13 @@ fn check_unfinished(file: &str, content: &str, findings: &mut Vec<Finding>) {
 /// The workspace denies unsafe code instead of forbidding it, so this stops other files from opting out.
 fn check_unsafe(file: &str, content: &str, findings: &mut Vec<Finding>) {
     for (line, text) in numbered(content) {
-        if file != UNSAFE_EXEMPT_FILE && text.contains(UNSAFE_LINT) {
-            report(findings, file, line, format!("only {UNSAFE_EXEMPT_FILE} may allow {UNSAFE_LINT}"));
+        if !UNSAFE_EXEMPT_FILES.contains(&file) && text.contains(UNSAFE_LINT) {
+            report(
+                findings,
+                file,
+                line,
+                format!("only {} may allow {UNSAFE_LINT}", UNSAFE_EXEMPT_FILES.join(" and ")),
+            );
         }
     }
 }
@@ -192,10 +197,10 @@ mod tests {
     }
 
     #[test]
-    fn only_the_chunk_crate_may_allow_unsafe() {
+    fn only_exempt_files_may_allow_unsafe() {
         let source = format!("//! Words.\n#![allow({UNSAFE_LINT})]\n");
         assert_eq!(check("crates/sim/src/lib.rs", &source).len(), 1);
-        assert_eq!(check(UNSAFE_EXEMPT_FILE, &source), []);
+        assert_eq!(check(UNSAFE_EXEMPT_FILES[0], &source), []);
     }
 
     #[test]

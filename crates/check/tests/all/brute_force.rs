@@ -308,7 +308,7 @@ fn matches_brute_force_with_reads_and_writes() {
 }
 
 #[test]
-#[ignore = "checks millions of histories; run with --release"]
+#[ignore = "optional: checks millions of histories; run with --release"]
 fn matches_brute_force_with_six_operations() {
     compare_all(6, WITH_UNKNOWN_OUTCOMES);
     compare_all(5, ALL_OPS);

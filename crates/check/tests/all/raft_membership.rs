@@ -52,7 +52,8 @@ fn competing_changes_create_disjoint_majorities() {
 }
 
 #[test]
-fn committing_before_reconfiguring_is_safe() {
+#[ignore = "slow"]
+fn full_searches_committing_before_reconfiguring_is_safe() {
     let world = after_unreplicated_change(&FIXED);
     assert!(expect_safe(&world, Some("leader-completeness"), one_more_change(&world)) > 100);
 }

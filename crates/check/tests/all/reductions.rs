@@ -59,7 +59,8 @@ fn compare_each_invariant(world: &dyn AnyWorld, bounds: &Bounds) {
 }
 
 #[test]
-fn sleep_sets_preserve_outcomes_under_faults() {
+#[ignore = "slow"]
+fn full_searches_sleep_sets_preserve_outcomes_under_faults() {
     let faults = Bounds {
         timeouts: 1,
         drops: 1,

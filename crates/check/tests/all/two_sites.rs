@@ -30,7 +30,8 @@ fn one_waiting_site_preserves_linearizability() {
 }
 
 #[test]
-fn a_waiting_site_orders_its_write_after_those_it_missed() {
+#[ignore = "slow"]
+fn full_searches_a_waiting_site_orders_its_write_after_those_it_missed() {
     let world = world("wait", "answer");
     let requests = requests(&world, &["C2: write x=red", "C1: write x=blue", "C2: read x"]);
     expect_safe(&world, Some("linearizable"), Bounds { timeouts: 2, requests, ..Bounds::default() });

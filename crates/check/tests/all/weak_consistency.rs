@@ -235,7 +235,7 @@ fn matches_definitions_up_to_four_operations() {
 }
 
 #[test]
-#[ignore = "checks hundreds of thousands of histories; run with --release"]
+#[ignore = "optional: checks hundreds of thousands of histories; run with --release"]
 fn matches_definitions_up_to_five_operations() {
     compare_all(5);
 }

@@ -45,5 +45,4 @@ impl Format {
     }
 }
 
-#[cfg(feature = "site")]
 mod build;

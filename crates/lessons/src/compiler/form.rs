@@ -8,8 +8,7 @@
 /// `#[serde(flatten)]` would be simpler, but it loses error locations and can't reject unknown keys.
 macro_rules! run_form {
     ($(#[$attribute:meta])* struct $name:ident { $($fields:tt)* }) => {
-        #[derive(Debug, Deserialize)]
-        #[cfg_attr(feature = "site", derive(JsonSchema))]
+        #[derive(Debug, Deserialize, JsonSchema)]
         #[serde(deny_unknown_fields)]
         $(#[$attribute])*
         pub(in crate::compiler) struct $name {
@@ -43,7 +42,6 @@ mod scene;
 mod values;
 
 use faultline_sim::Predicate;
-#[cfg(feature = "site")]
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -57,8 +55,7 @@ pub(super) use self::values::{KnobsForm, OrderedMap, SpannedMap, SpannedText, Sy
 use crate::lesson::{Arrangement, Panel, Provenance, QuestionKind, QuotedNumber, StepPane, Verb};
 
 /// The front matter, between two `---` lines.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct FrontMatter {
     /// The name used in URLs: lowercase letters, digits and hyphens.
@@ -138,8 +135,7 @@ pub(super) struct FrontMatter {
 }
 
 /// A puzzle's par and subject.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PuzzleForm {
     /// The fewest moves that win, which the checks prove.
@@ -150,13 +146,11 @@ pub(super) struct PuzzleForm {
 }
 
 /// A puzzle's other starting positions, as `faultline puzzles --generate` writes them.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 pub(super) struct VariantsForm(pub Vec<VariantForm>);
 
 /// A starting position.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct VariantForm {
     /// The fewest moves that win from this position.
@@ -176,8 +170,7 @@ pub(super) struct PresentationForm {
 }
 
 /// Learner-friendly replacements for the protocol's terms.
-#[derive(Debug, Default, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default, rename_all = "kebab-case")]
 pub(super) struct LabelsForm {
     /// Role labels, such as `{follower: follows}`.
@@ -230,8 +223,7 @@ run_form! {
 }
 
 /// The `predict` block: a question that the learner answers before the run starts.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PredictForm {
     /// The question.
@@ -244,8 +236,7 @@ pub(super) struct PredictForm {
 }
 
 /// The `match` block: an alternative to `predict` in which the learner pairs causes with effects.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct MatchForm {
     /// The question.
@@ -255,8 +246,7 @@ pub(super) struct MatchForm {
 }
 
 /// A cause and its effect.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PairForm {
     /// The cause.
@@ -273,8 +263,7 @@ pub(super) struct PairForm {
 }
 
 /// A multiple-choice answer.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ChoiceForm {
     /// The answer.
@@ -291,8 +280,7 @@ pub(super) struct ChoiceForm {
 }
 
 /// The `contrast` block: a failing run next to a fixed one.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct ContrastForm {
     /// A description of the difference.
@@ -304,8 +292,7 @@ pub(super) struct ContrastForm {
 }
 
 /// One side of a contrast.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SideForm {
     /// The label of this side.
@@ -315,8 +302,7 @@ pub(super) struct SideForm {
 }
 
 /// The `goal` block: a condition that the learner has to bring about.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct GoalForm {
     /// An identifier that is unique within the lesson.
@@ -339,8 +325,7 @@ pub(super) struct GoalForm {
 }
 
 /// A common mistake and its feedback.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct MistakeForm {
     /// The condition that detects the mistake.
@@ -352,8 +337,7 @@ pub(super) struct MistakeForm {
 }
 
 /// The `summary` block: the page that closes the lesson.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SummaryForm {
     /// The glossary terms that the lesson teaches.
@@ -373,8 +357,7 @@ pub(super) struct SummaryForm {
 }
 
 /// The `postmortem` block: the page that closes an outage, in place of a `summary`.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct PostmortemForm {
     /// The real events in order, as plain text under their times.
@@ -388,8 +371,7 @@ pub(super) struct PostmortemForm {
 }
 
 /// The `quiz` block: one quiz question.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct QuizForm {
     /// The skill that the question tests.
@@ -408,8 +390,7 @@ pub(super) struct QuizForm {
 }
 
 /// The keys of a `stage` block that apply to the run of a quiz question.
-#[derive(Debug, Default, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(default, deny_unknown_fields)]
 pub(super) struct QuizStageForm {
     /// A constant playback speed in virtual time per second, such as `100ms`. Messages are drawn as dots.
@@ -426,8 +407,7 @@ pub(super) struct QuizStageForm {
 }
 
 /// The `source` block: a claim and its citation.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(super) struct SourceForm {
     /// The authors, title, venue and year.
@@ -443,7 +423,6 @@ pub(super) struct SourceForm {
 }
 
 /// Returns the JSON Schemas of the front matter and of each fenced block, keyed by block name.
-#[cfg(feature = "site")]
 pub fn schema() -> serde_json::Value {
     macro_rules! blocks {
         ($($name:literal: $form:ty,)+) => {

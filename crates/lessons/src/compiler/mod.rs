@@ -9,7 +9,6 @@
 
 mod body;
 mod error;
-#[cfg(feature = "play")]
 mod execute;
 mod form;
 mod front_matter;
@@ -24,19 +23,15 @@ mod scenarios;
 mod staging;
 mod step;
 mod summary;
-#[cfg(feature = "site")]
 mod translation;
 mod yaml;
 
 use std::ops::Range;
 
 pub use error::CompileError;
-#[cfg(feature = "play")]
 pub(crate) use execute::StepRuns;
-#[cfg(feature = "site")]
 pub use form::schema;
 pub use presentation::init_presentations;
-#[cfg(feature = "site")]
 pub use translation::{Translation, TranslationProblem};
 
 use self::body::Body;
@@ -172,7 +167,6 @@ fn has_puzzle_shape(lesson: &Lesson) -> bool {
 }
 
 /// A lesson's entry in the course outline.
-#[cfg(feature = "site")]
 pub(crate) struct OutlineEntry {
     pub slug: String,
     pub chapter: u8,
@@ -181,7 +175,6 @@ pub(crate) struct OutlineEntry {
 }
 
 /// Returns the outline entry for a lesson file, or `None` if it fails to parse or has no steps.
-#[cfg(feature = "site")]
 pub(crate) fn outline_entry(text: &str) -> Option<OutlineEntry> {
     let (front, body) = front_matter::split(text).ok()?;
     let form::FrontMatter { slug, minutes, title, hook, chapter, .. } = yaml::parse(text, &front).ok()?;

@@ -14,8 +14,8 @@ use crate::{Casting, Labels};
 
 static SOURCE: OnceLock<String> = OnceLock::new();
 
-/// Initializes the presentations from the text of `content/presentations.yaml`. Later calls have no effect. With the
-/// `site` feature, that happens automatically.
+/// Initializes the presentations from the text of `content/presentations.yaml`. Later calls have no effect. In a native
+/// build, that happens automatically.
 pub fn init_presentations(text: impl FnOnce() -> String) {
     SOURCE.get_or_init(text);
 }
@@ -30,7 +30,7 @@ pub(super) struct Presentation {
 impl BlockContext<'_> {
     /// Returns the presentation of the protocol that this block names, which is empty if it has none.
     pub fn presentation(&self, protocol: &str) -> Presentation {
-        #[cfg(feature = "site")]
+        #[cfg(not(target_family = "wasm"))]
         init_presentations(|| crate::content::read_content_file("presentations.yaml"));
         compile(SOURCE.get().map_or("", String::as_str), protocol).unwrap_or_else(|error| {
             let message = format!("the presentation of `{protocol}` is invalid: {}", error.message);
@@ -78,7 +78,6 @@ mod tests {
     }
 
     #[test]
-    #[cfg(feature = "site")]
     fn every_protocol_has_a_presentation() {
         let source = crate::content::read_content_file("presentations.yaml");
         for entry in faultline_catalog::protocols() {

@@ -200,7 +200,7 @@ impl Resolver<'_> {
 
     fn check_observable(&self, span: &Range<usize>, name: &str) -> CompileResult<()> {
         // Only a running protocol can list its observables.
-        if cfg!(not(feature = "play")) || self.observables().any(|other| other == name) {
+        if self.observables().any(|other| other == name) {
             return Ok(());
         }
         let known: Vec<&str> = self.observables().collect();

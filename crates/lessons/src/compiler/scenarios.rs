@@ -25,7 +25,6 @@ pub(super) struct System {
 impl System {
     pub fn observables(&self) -> &[String] {
         self.observables.get_or_init(|| {
-            #[cfg(feature = "play")]
             if let Ok(world) = catalog::build(&without_invalid_knobs(self.scenario.clone()).0) {
                 return world.observables().into_iter().map(|observable| observable.name).collect();
             }

@@ -74,7 +74,7 @@ impl Progress {
     }
 }
 
-#[cfg(all(test, feature = "site"))]
+#[cfg(test)]
 mod tests {
     use super::*;
     use crate::LessonProgress;

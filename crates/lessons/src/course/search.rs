@@ -48,12 +48,12 @@ impl Query {
 /// Splits `text` into lowercase words without accents.
 fn words(text: &str) -> Vec<String> {
     const COMBINING_ACCENTS: std::ops::RangeInclusive<char> = '\u{300}'..='\u{36f}';
-    let folded: String = text.chars().filter(|c| !COMBINING_ACCENTS.contains(c)).map(fold).collect();
+    let folded: String = text.chars().filter(|c| !COMBINING_ACCENTS.contains(c)).map(fold_letter).collect();
     folded.split(|c: char| !c.is_alphanumeric()).filter(|word| !word.is_empty()).map(str::to_owned).collect()
 }
 
 /// Maps a Latin-1 letter to its lowercase base letter.
-pub(crate) fn fold(c: char) -> char {
+pub fn fold_letter(c: char) -> char {
     match c {
         'À'..='Å' | 'à'..='å' => 'a',
         'Ç' | 'ç' => 'c',

@@ -4,8 +4,7 @@ use faultline_model::{Cast, Metadata};
 use serde::{Deserialize, Serialize};
 
 /// A panel next to the stage.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 pub enum Panel {
     /// The local state of the named node.
@@ -21,8 +20,7 @@ pub enum Panel {
 }
 
 /// A line in the code panel.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct CodeLine {
     /// The source text.

@@ -30,8 +30,7 @@ impl Source {
 }
 
 /// A number quoted from a source.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-#[cfg_attr(feature = "site", derive(schemars::JsonSchema))]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub struct QuotedNumber {
     /// The name of its row in the reference table, such as "raft-election-median".

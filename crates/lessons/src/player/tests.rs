@@ -1,10 +1,6 @@
-#[cfg(feature = "site")]
 mod hands;
-#[cfg(feature = "site")]
 mod puzzles;
-#[cfg(feature = "site")]
 mod questions;
-#[cfg(feature = "site")]
 mod remote;
 
 use faultline_scene::Tone;
@@ -313,7 +309,6 @@ fn trying_a_value_is_a_mistake_only_in_a_choice_with_a_right_answer() {
     );
 }
 
-#[cfg(feature = "site")]
 #[test]
 fn replaying_an_incident_unchanged_is_not_a_wrong_answer() {
     for incident in crate::content::incidents().unwrap().into_iter().filter(|it| !it.is_outage()) {

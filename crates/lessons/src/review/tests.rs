@@ -92,7 +92,6 @@ fn reviews_round_trip_json_and_default_to_empty() {
     assert!(serde_json::from_str::<Progress>(r#"{"version":1}"#).unwrap().reviews.is_empty());
 }
 
-#[cfg(feature = "site")]
 #[test]
 fn review_question_keeps_the_order_of_the_lesson() {
     let lesson = |slug: &str| crate::content::lesson(slug).unwrap().unwrap();

@@ -324,16 +324,3 @@ fn schemas_reject_invalid_blocks() {
     assert!(validate(&schemas["goal"], &goal).is_err(), "an unknown predicate");
     assert!(validate(&schemas["goal"], &yaml("{ id: g }")).is_err(), "fields are missing");
 }
-
-#[test]
-fn site_publishes_schemas() {
-    let pages = faultline_lessons::pages(|_, _| None).expect("all lessons should compile");
-    let home = pages.iter().find(|page| page.path.is_empty()).expect("a home page");
-    for (name, schema) in schema().as_object().expect("blocks by name") {
-        let file = format!("schema/{name}.json");
-        let (_, bytes) =
-            home.data.iter().find(|(other, _)| *other == file).unwrap_or_else(|| panic!("{file}"));
-        let published: Value = serde_json::from_slice(bytes).expect("JSON");
-        assert_eq!(&published, schema, "{file}");
-    }
-}

@@ -166,22 +166,6 @@ fn one_mistake_causes_one_error() {
     assert_errors(&file(step).replace("protocol: raft", "protocol: [raft] #! expected a string"));
 }
 
-#[test]
-fn every_starting_point_opens_without_errors() {
-    let pages = faultline_lessons::pages(|_, _| None).unwrap();
-    let files = &pages.iter().find(|page| page.path == "author/").unwrap().data;
-    // The lesson checks already execute the course's runs, which is slow.
-    let starters = files.iter().filter(|(name, _)| name.ends_with(".md") && !name.starts_with("lessons/"));
-    assert!(files.iter().any(|(name, _)| name == "lessons/message-loss.md"));
-    let puzzle_count = faultline_lessons::content::puzzle_files().unwrap().len();
-    assert_eq!(starters.clone().count(), faultline_catalog::protocols().len() + puzzle_count + 2);
-    for (name, text) in starters {
-        let analysis = analyze(std::str::from_utf8(text).unwrap());
-        assert_eq!(analysis.result.err(), None, "{name}");
-        assert!(!analysis.vocabularies[0].nodes.is_empty(), "{name}");
-    }
-}
-
 static FORMAT: LazyLock<Format> =
     LazyLock::new(|| Format::new([("raft".to_owned(), vec![Entry::new("RequestVote", "", "")])].into()));
 

@@ -20,9 +20,7 @@ fn replays() -> Vec<Lesson> {
 fn outages_pass_the_lesson_checks() {
     let (outages, _) = outages_and_replays();
     assert_eq!(outages.len(), 4);
-    for report in content::in_parallel(&outages, crate::check_content) {
-        assert!(report.passed(), "{}\n{report}", report.slug);
-    }
+    crate::assert_all_pass(&outages, crate::sampling_checker);
 }
 
 /// The first quick fix is always a harmless one, so the others are measured against it.

@@ -3,10 +3,12 @@
 use faultline_catalog as catalog;
 use faultline_lessons::check::{Checker, LessonCheck, Report};
 use faultline_lessons::content::{self, LessonFile};
+use faultline_lessons::player::rehearse;
 use faultline_lessons::{
     Block, Inline, Lesson, LessonPart, Note, NoteAnchor, Provenance, RepairOutcome, Settings,
 };
-use faultline_sim::{Action, Predicate, Scenario, Script, Timeline, Tree};
+use faultline_scene::Tone;
+use faultline_sim::{Action, Predicate, Scenario, Script, Status, Timeline, Tree};
 
 /// Returns the checks that apply to `lesson` but have no findings, and so prove nothing.
 pub fn vacuous_checks(lesson: &Lesson, report: &Report) -> Vec<LessonCheck> {
@@ -28,7 +30,7 @@ fn failure(file: &LessonFile) -> Option<String> {
     if !lesson.protocols(LessonPart::All).into_iter().any(crate::is_selected) {
         return None;
     }
-    let report = crate::check_content(&lesson);
+    let report = crate::sampling_checker(&lesson).finish();
     let vacuous = vacuous_checks(&lesson, &report);
     let passed = report.passed() && vacuous.is_empty();
     (!passed).then(|| format!("{}: checks without findings: {vacuous:?}\n{report}", file.slug()))
@@ -92,6 +94,23 @@ fn figures_are_downloaded_only_for_steps_that_draw_one() {
         [LessonPart::FirstStep, LessonPart::Steps].map(|scope| load(slug).figures(scope).next().is_some())
     };
     assert_eq!(["caching", "paxos", "total-order"].map(draws), [[false, false], [false, true], [true, true]]);
+}
+
+#[test]
+fn a_solved_step_ends_with_the_banner_that_makes_its_point() {
+    for (slug, step, tone, text) in [
+        ("availability", 2, Tone::Bad, "One plug took the shop down"),
+        ("crdts", 0, Tone::Bad, "Eggs added: 2. Ana sees 1, and Bo 1"),
+        ("crdts", 1, Tone::Good, "Both eggs are on both phones"),
+        ("overload", 0, Tone::Bad, "Working flat out, for users who have left"),
+    ] {
+        let rehearsal = rehearse(&load(slug).into(), step).unwrap();
+        let run = rehearsal.runs.iter().rfind(|run| run.goal_met).unwrap();
+        let banner = run.banner.as_ref().unwrap();
+        assert_eq!((banner.tone, &*banner.text), (tone, text), "{slug}");
+        // The overload outlasts the pause that set it off.
+        assert!(run.cues.last().unwrap().nodes.iter().all(|node| node.status != Status::Paused), "{slug}");
+    }
 }
 
 fn load(slug: &str) -> Lesson {
@@ -319,7 +338,7 @@ fn a_hidden_server_keeps_its_row_in_a_table_while_it_is_crashed() {
 
 #[test]
 fn the_holder_of_a_lock_carries_a_padlock() {
-    let stills = faultline_lessons::player::rehearse(&load("zookeeper").into(), 1).unwrap().stills;
+    let stills = rehearse(&load("zookeeper").into(), 1).unwrap().stills;
     let holders = stills[0].scene.nodes.iter().filter(|node| node.holds_lock);
     assert_eq!(holders.map(|node| node.name.as_str()).collect::<Vec<_>>(), ["Ana"]);
 }

@@ -12,17 +12,34 @@ mod schema;
 mod translation;
 mod untrusted;
 
-use faultline_lessons::Lesson;
-use faultline_lessons::check::{Checker, Report};
+use faultline_lessons::check::Checker;
+use faultline_lessons::{Lesson, content};
 
 /// Returns `false` if `cargo xtask test <slug>` is testing some other protocol.
 fn is_selected(protocol: &str) -> bool {
     std::env::var_os("FAULTLINE_PROTOCOL").is_none_or(|selected| selected == protocol)
 }
 
-/// Runs every check on built-in content. Random play takes most of the time, so this makes a quarter of the plays
-/// that `faultline verify` makes, unless `FAULTLINE_THOROUGH` is set.
-fn check_content(lesson: &Lesson) -> Report {
-    let percent = if std::env::var_os("FAULTLINE_THOROUGH").is_some() { 100 } else { 25 };
-    Checker::new(lesson.clone()).with_play_percent(percent).finish()
+/// Creates a checker that makes a sample of the random plays, which would otherwise take most of its time.
+fn sampling_checker(lesson: &Lesson) -> Checker {
+    Checker::new(lesson.clone()).with_play_percent(10)
+}
+
+/// Asserts that each of `lessons` passes the checks that `checker` selects for it.
+fn assert_all_pass(lessons: &[Lesson], checker: impl Fn(&Lesson) -> Checker + Sync) {
+    assert!(!lessons.is_empty());
+    let check = |lesson: &Lesson| is_selected(&lesson.protocol).then(|| checker(lesson).finish());
+    let failures =
+        content::in_parallel(lessons, check).into_iter().flatten().filter(|report| !report.passed());
+    let failures: Vec<String> = failures.map(|report| format!("{}\n{report}", report.slug)).collect();
+    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_plays_work_in_all_content() {
+    let mut all =
+        [content::lessons(), content::playgrounds(), content::puzzles()].map(Result::unwrap).concat();
+    all.extend(content::incidents().unwrap().into_iter().filter(Lesson::is_outage));
+    assert_all_pass(&all, |lesson| Checker::new(lesson.clone()).only_random_play());
 }

@@ -22,13 +22,18 @@ fn objection(slug: &str, change: impl Fn(&mut Puzzle)) -> String {
 
 /// To check one puzzle, run `faultline verify <slug>`.
 #[test]
-fn all_puzzles_pass_all_checks() {
-    let mut puzzles = content::puzzles().unwrap();
-    puzzles.retain(|puzzle| crate::is_selected(&puzzle.protocol));
-    let failures =
-        content::in_parallel(&puzzles, crate::check_content).into_iter().filter(|report| !report.passed());
-    let failures: Vec<String> = failures.map(|report| format!("{}\n{report}", report.slug)).collect();
-    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+fn all_puzzles_can_be_played_and_solved() {
+    let puzzles = content::puzzles().unwrap();
+    crate::assert_all_pass(&puzzles, |puzzle| Checker::new(puzzle.clone()).without_searches());
+    crate::assert_all_pass(&puzzles, |puzzle| crate::sampling_checker(puzzle).only_random_play());
+}
+
+#[test]
+#[ignore = "slow"]
+fn full_pars_and_repairs_are_proven() {
+    crate::assert_all_pass(&content::puzzles().unwrap(), |puzzle| {
+        Checker::new(puzzle.clone()).only_searches()
+    });
 }
 
 #[test]

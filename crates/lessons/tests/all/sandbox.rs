@@ -20,15 +20,7 @@ fn every_protocol_has_one_playground_with_three_dares() {
 
 #[test]
 fn standalone_playgrounds_pass_all_checks() {
-    let failure = |file: &content::LessonFile| {
-        let lesson = Some(file.compile().unwrap()).filter(|lesson| crate::is_selected(&lesson.protocol))?;
-        Some(crate::check_content(&lesson))
-            .filter(|report| !report.passed())
-            .map(|report| format!("{}\n{report}", file.path))
-    };
-    let files = content::playground_files().unwrap();
-    let failures: Vec<String> = content::in_parallel(&files, failure).into_iter().flatten().collect();
-    assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+    crate::assert_all_pass(&content::playgrounds().unwrap(), crate::sampling_checker);
 }
 
 fn raft() -> (Lesson, Scenario) {

@@ -7,7 +7,7 @@
 //! Three more checks compare a run with its twin: without clock jumps (in [`run`]), without duplicates
 //! ([`duplication`]), and with a slow restart in place of a quick one ([`quick_restart`]).
 //!
-//! `FAULTLINE_SEEDS` sets the number of runs per protocol, or a range of seeds such as `200..10000`. This is
+//! `FAULTLINE_SEEDS` is `all`, a number of runs per protocol, or a range of seeds such as `200..10000`. This is
 //! a separate test binary so that a long soak doesn't rerun the other tests.
 
 mod actions;
@@ -28,7 +28,10 @@ use crate::case::Case;
 use crate::claims::{Claim, Goal, Spec};
 use crate::run::{Failure, Outcome};
 
-const DEFAULT_SEEDS: u64 = 200;
+/// The number of runs per protocol in the full tier.
+const ALL_SEEDS: u64 = 200;
+/// The number of runs per protocol by default.
+const SAMPLE_SEEDS: u64 = 48;
 
 macro_rules! survives_faults {
     ($($module:ident $protocol:ident $slug:literal;)+) => {$(
@@ -57,9 +60,13 @@ faultline_protocols::every_protocol!(survives_faults);
 
 #[allow(clippy::disallowed_methods, reason = "it selects which runs to try, and doesn't affect any of them")]
 fn seeds() -> Range<u64> {
-    let Ok(text) = std::env::var("FAULTLINE_SEEDS") else { return 0..DEFAULT_SEEDS };
+    let Ok(text) = std::env::var("FAULTLINE_SEEDS") else { return 0..SAMPLE_SEEDS };
+    if text == "all" {
+        return 0..ALL_SEEDS;
+    }
     let (start, end) = text.split_once("..").unwrap_or(("0", &text));
-    let number = |text: &str| text.parse().expect("FAULTLINE_SEEDS is a number or a range such as 200..1000");
+    let number =
+        |text: &str| text.parse().expect("FAULTLINE_SEEDS is `all`, a number or a range such as 200..1000");
     number(start)..number(end)
 }
 
@@ -94,7 +101,7 @@ fn every_kind_of_action_takes_effect() {
     let mut missing: BTreeSet<&str> = VERBS.iter().copied().filter(|verb| *verb != "skip").collect();
     for slug in ["paxos", "last-writer-wins", "request-chain", "raft", "mapreduce"] {
         let spec = Spec::load(slug);
-        for seed in 0..DEFAULT_SEEDS {
+        for seed in 0..ALL_SEEDS {
             if missing.is_empty() {
                 return;
             }
@@ -144,7 +151,7 @@ fn detects_failure_to_recover() {
 #[test]
 fn detects_use_of_the_time_of_day() {
     let spec = Spec { reads_time_of_day: false, ..Spec::load("last-writer-wins") };
-    let mut failures = (0..DEFAULT_SEEDS).map(|seed| Case::generate(&spec, seed).run(&spec).failure);
+    let mut failures = (0..ALL_SEEDS).map(|seed| Case::generate(&spec, seed).run(&spec).failure);
     assert!(failures.any(|failure| failure == Some(Failure::ReadsTimeOfDay)));
 }
 

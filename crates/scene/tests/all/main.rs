@@ -205,6 +205,29 @@ fn a_comparison_on_a_phone_keeps_the_arrangement() {
 }
 
 #[test]
+fn every_arrangement_keeps_all_nodes_on_the_stage_and_apart() {
+    let (_, mut scene) = fixtures::cluster(5);
+    scene.nodes.truncate(5);
+    scene.nodes.push(node(5, "client", "C1", Body::Phone, "", vec![]));
+    let mut needs = Requirements::for_workbench();
+    needs.include(&scene);
+    for (width, height) in [(390.0, 400.0), (664.0, 300.0), (760.0, 400.0)] {
+        for arrangement in Arrangement::all() {
+            let layout = plan(&needs, &arrangement, Screen::new(width, height, Density::Workbench));
+            let centers: Vec<_> =
+                scene.nodes.iter().map(|node| layout.card(node.id).unwrap().center()).collect();
+            for (index, center) in centers.iter().enumerate() {
+                let is_inside = (0.0..width).contains(&center.x) && (0.0..height).contains(&center.y);
+                let is_apart = centers[..index]
+                    .iter()
+                    .all(|other| libm::hypot(center.x - other.x, center.y - other.y) > 18.0);
+                assert!(is_inside && is_apart, "node {index} in {arrangement:?} at {width}×{height}");
+            }
+        }
+    }
+}
+
+#[test]
 fn freely_arranged_cards_are_no_larger_than_in_a_ring() {
     let mut needs = Requirements::default();
     needs.include(&fixtures::cluster(5).1);

@@ -13,8 +13,7 @@ use crate::VERBS;
 mod serialize;
 
 /// A goal. Exactly one key selects its kind.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 pub(super) struct RawPredicate {
     /// Counts the nodes with this role.
@@ -77,8 +76,7 @@ pub(super) struct RawPredicate {
 }
 
 /// A YAML scalar, compared as text.
-#[derive(Clone, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(untagged)]
 enum Scalar {
     Flag(bool),
@@ -97,8 +95,7 @@ impl Scalar {
 }
 
 /// A field of a node's state and the value to compare it with.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields)]
 struct RawField {
     /// For `observe`, the observable's name, such as `database.queries`.
@@ -125,8 +122,7 @@ struct RawField {
 }
 
 /// A client operation. Omitted fields match anything.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 struct RawOperation {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -138,8 +134,7 @@ struct RawOperation {
 }
 
 /// An in-flight message. Omitted fields match anything.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 struct RawInFlight {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -151,8 +146,7 @@ struct RawInFlight {
 }
 
 /// A budget of events and faults.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[cfg_attr(feature = "schema", derive(schemars::JsonSchema))]
+#[derive(Clone, Default, Serialize, Deserialize, schemars::JsonSchema)]
 #[serde(rename_all = "kebab-case", deny_unknown_fields, default)]
 struct RawBudget {
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -324,7 +318,6 @@ impl RawField {
     }
 }
 
-#[cfg(feature = "schema")]
 impl schemars::JsonSchema for Predicate {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         "Goal".into()

@@ -108,7 +108,6 @@ fn describes_predicates_as_sentences() {
     }
 }
 
-#[cfg(feature = "schema")]
 #[test]
 fn schema_lists_predicate_keys() {
     let schema = serde_json::to_value(schemars::schema_for!(Predicate)).unwrap();

@@ -2,7 +2,6 @@
 
 use std::fmt;
 
-#[cfg(feature = "site")]
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -11,8 +10,7 @@ use serde::de::value::StrDeserializer;
 use super::SpannedText;
 
 /// The appearance of a node, or of all nodes with a role. Omitted fields keep the protocol's default.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct PartForm {
     /// The node's drawing.
@@ -41,7 +39,6 @@ macro_rules! variant_name {
         #[serde(transparent)]
         pub(in crate::compiler) struct $name(pub SpannedText);
 
-        #[cfg(feature = "site")]
         impl JsonSchema for $name {
             fn schema_name() -> std::borrow::Cow<'static, str> {
                 stringify!($name).into()

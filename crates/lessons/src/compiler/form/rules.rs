@@ -2,7 +2,6 @@
 
 use std::collections::BTreeMap;
 
-#[cfg(feature = "site")]
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -10,8 +9,7 @@ use super::{KnobsForm, OrderedMap, SpannedText};
 use crate::lesson::{Fault, RepairOutcome};
 
 /// The `task` block: turns the step's goal into an open task, in which time stands still and any legal move is accepted.
-#[derive(Debug, Default, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(in crate::compiler) struct TaskForm {
     /// The kinds of message that wait for the learner to deliver them. All others arrive by themselves.
@@ -35,8 +33,7 @@ pub(in crate::compiler) struct TaskForm {
 }
 
 /// A request that a client makes when the learner taps its speech bubble or drags its knob.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct RequestForm {
     /// The name by which a solution refers to the request.
@@ -63,8 +60,7 @@ pub(in crate::compiler) struct RequestForm {
 }
 
 /// The `playground` block: a system that keeps running while the learner injects faults. The step's goals are its dares.
-#[derive(Debug, Default, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Default, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, default)]
 pub(in crate::compiler) struct PlaygroundForm {
     /// The faults that have handles.
@@ -84,8 +80,7 @@ pub(in crate::compiler) struct PlaygroundForm {
 }
 
 /// A setting that acts on the running system.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct ControlForm {
     /// The label of the control.
@@ -99,8 +94,7 @@ pub(in crate::compiler) struct ControlForm {
 }
 
 /// The `repair` block: a choice of repairs, on each of which the learner's attack from the previous step is replayed.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct RepairForm {
     /// The question.
@@ -115,8 +109,7 @@ pub(in crate::compiler) struct RepairForm {
 }
 
 /// A repair.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct RepairOptionForm {
     /// The proposal.
@@ -131,8 +124,7 @@ pub(in crate::compiler) struct RepairOptionForm {
 }
 
 /// A run that shows whether a system does its job.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct JobForm {
     /// A sentence that introduces the run.

@@ -2,7 +2,6 @@
 
 use faultline_scene::Tone;
 use faultline_sim::Predicate;
-#[cfg(feature = "site")]
 use schemars::JsonSchema;
 use serde::Deserialize;
 
@@ -10,20 +9,17 @@ use super::{OrderedMap, SpannedText};
 use crate::lesson::{Statistic, XAxis};
 
 /// The `until` block: the condition that marks the run's outcome. Defaults to the end of the script.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub(in crate::compiler) struct UntilForm(pub Predicate);
 
 /// The `notes` block: annotations that appear on the stage during the run.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub(in crate::compiler) struct NotesForm(pub Vec<NoteForm>);
 
 /// An annotation on the stage.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct NoteForm {
     /// The node or link to annotate: `B` or `A->B`.
@@ -97,8 +93,7 @@ run_form! {
 }
 
 /// The second of two dials.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct SecondDialForm {
     /// The label of the dial.
@@ -108,8 +103,7 @@ pub(in crate::compiler) struct SecondDialForm {
 }
 
 /// The `order` block: asks the learner to linearize the client history of the step's run.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct OrderForm {
     /// Whether the history is linearizable.
@@ -117,14 +111,12 @@ pub(in crate::compiler) struct OrderForm {
 }
 
 /// The `map` block: labels for the step's runs on the summary map at the end of the lesson.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub(in crate::compiler) struct MapForm(pub Vec<String>);
 
 /// The `chart` block: a live chart below the stage.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields)]
 pub(in crate::compiler) struct ChartForm {
     /// The title of the chart.
@@ -150,14 +142,12 @@ pub(in crate::compiler) struct ChartForm {
 }
 
 /// The `outcome` block: the rules for the banner. At each event, the first rule that applies is displayed.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(transparent)]
 pub(in crate::compiler) struct OutcomeForm(pub Vec<OutcomeRuleForm>);
 
 /// One state of the outcome banner.
-#[derive(Debug, Deserialize)]
-#[cfg_attr(feature = "site", derive(JsonSchema))]
+#[derive(Debug, Deserialize, JsonSchema)]
 #[serde(deny_unknown_fields, rename_all = "kebab-case")]
 pub(in crate::compiler) struct OutcomeRuleForm {
     /// The condition under which the rule applies. Defaults to always.

@@ -3,7 +3,6 @@
 use std::fmt;
 use std::marker::PhantomData;
 
-#[cfg(feature = "site")]
 use schemars::JsonSchema;
 use serde::Deserialize;
 use serde::de::{MapAccess, Visitor};
@@ -16,7 +15,6 @@ use crate::lesson::Setting;
 #[serde(transparent)]
 pub(in crate::compiler) struct SpannedText(pub Spanned<String>);
 
-#[cfg(feature = "site")]
 impl JsonSchema for SpannedText {
     fn inline_schema() -> bool {
         true
@@ -42,7 +40,6 @@ impl<'de> Deserialize<'de> for SystemForm {
     }
 }
 
-#[cfg(feature = "site")]
 impl JsonSchema for SystemForm {
     fn inline_schema() -> bool {
         true
@@ -94,7 +91,6 @@ impl<'de> Visitor<'de> for KnobsForm {
     }
 }
 
-#[cfg(feature = "site")]
 impl JsonSchema for KnobsForm {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         "Knobs".into()
@@ -119,7 +115,6 @@ impl<'de> Deserialize<'de> for OrderedMap {
     }
 }
 
-#[cfg(feature = "site")]
 impl JsonSchema for OrderedMap {
     fn schema_name() -> std::borrow::Cow<'static, str> {
         "Mapping".into()
@@ -149,7 +144,6 @@ impl<'de, V: Deserialize<'de>> Deserialize<'de> for SpannedMap<V> {
     }
 }
 
-#[cfg(feature = "site")]
 impl<V: JsonSchema> JsonSchema for SpannedMap<V> {
     fn inline_schema() -> bool {
         true

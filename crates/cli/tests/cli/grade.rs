@@ -1,0 +1,83 @@
+//! Output and exit status of `faultline grade`. The tests of `faultline-homework` cover the grading itself.
+
+use std::fs;
+use std::path::Path;
+
+use assert_cmd::Command;
+use assert_cmd::assert::Assert;
+use faultline_homework::{Answer, Assignment, Item, Options, Submission};
+use faultline_lessons::player::move_keys;
+use predicates::prelude::*;
+use predicates::str::contains;
+use serde_json::{Value, json};
+
+fn grade(args: &[&str], stdin: &str) -> Assert {
+    Command::new(env!("CARGO_BIN_EXE_faultline")).arg("grade").args(args).write_stdin(stdin).assert()
+}
+
+/// Returns an assignment of one own puzzle worth two points, and the file in which `ana` has solved it.
+fn solved() -> (Assignment, String) {
+    let source = include_str!("../../../lessons/content/puzzles/charge-her-twice.md");
+    // Without its variants, the puzzle has the same solution for every ID.
+    let source = source.split("## Variants").next().unwrap();
+    let (puzzle, student) = (faultline_lessons::compile("", source).unwrap(), "ana".parse().unwrap());
+    let moves = move_keys(&puzzle.steps[0].goals[0].solution).into_iter().map(str::to_owned).collect();
+    let item: Item = "own-puzzle/charge-her-twice".parse().unwrap();
+    let (weights, files) = ([(item.clone(), 2)].into(), [(item.clone(), source.to_owned())].into());
+    let options = Options { weights, files, ..Options::default() };
+    let assignment = Assignment::with_options("Week 1", vec![item.clone()], options).unwrap();
+    let answers = [(item, Answer::from_moves(&student, &puzzle, moves))].into();
+    (assignment.clone(), Submission { student, assignment, answers }.to_json())
+}
+
+#[test]
+fn prints_a_row_per_file_and_exits_with_1_if_any_needs_attention() {
+    let (_, file) = solved();
+    let csv = "student,file,status,score,out_of,Charge her twice,notes\r\nana,'-,graded,2,2,2,\r\n";
+    grade(&["-"], &file).code(0).stdout(csv);
+    grade(&["missing.json", "-"], &file)
+        .code(1)
+        .stdout(contains(",missing.json,unreadable,").and(contains("ana,'-,")));
+    grade(&["--json", "-"], &file).code(0).stdout(contains("\"credit\": 1.0"));
+
+    let items = ["puzzle/charge-her-twice", "lab/echo"].map(|item| item.parse().unwrap());
+    let link = format!("https://example.org/{}", Assignment::new("Week 1", items.into()).unwrap().to_link());
+    grade(&["--assignment", &link, "-"], &file)
+        .code(1)
+        .stdout(contains("Charge her twice,Echo,notes").and(contains("ana,'-,other-assignment,0,2,0,0,")));
+}
+
+#[test]
+fn fills_in_a_gradebook_and_lists_who_is_missing() {
+    let path = Path::new(env!("CARGO_TARGET_TMPDIR")).join("gradebook.csv");
+    fs::write(&path, "First name,Last name,Username\nAna,Pérez,ana\nBo,Li,bo\n").unwrap();
+    grade(&["--gradebook", path.to_str().unwrap(), "-"], &solved().1)
+        .code(1)
+        .stdout("First name,Last name,Username,Week 1\r\nAna,Pérez,ana,2\r\nBo,Li,bo,\r\n")
+        .stderr(contains("missing: Bo Li"));
+}
+
+#[test]
+fn gradescope_scores_a_file_only_for_its_owner() {
+    let ((assignment, file), root) = (solved(), Path::new(env!("CARGO_TARGET_TMPDIR")).join("autograder"));
+    fs::create_dir_all(root.join("submission/folder")).unwrap();
+    fs::write(root.join("submission/folder/week-1.json"), file).unwrap();
+    let results = |email: &str| -> Value {
+        let metadata = json!({ "id": 1, "users": [{ "email": email, "name": "A student", "sid": null }] });
+        fs::write(root.join("submission_metadata.json"), metadata.to_string()).unwrap();
+        grade(&["--assignment", &assignment.to_link(), "--gradescope", root.to_str().unwrap()], "").code(0);
+        serde_json::from_slice(&fs::read(root.join("results/results.json")).unwrap()).unwrap()
+    };
+    let test = json!({
+        "name": "Charge her twice", "score": 2.0, "max_score": 2, "status": "passed", "output": "Solved in 4 moves.",
+    });
+    assert_eq!(results("Ana@example.edu"), json!({ "score": 2.0, "tests": [test] }));
+    assert_eq!(results("eve@example.edu")["score"], 0);
+}
+
+#[test]
+fn exits_with_2_for_unusable_arguments() {
+    grade(&["--gradescope"], "").code(2).stderr(contains("--assignment"));
+    grade(&["missing.json"], "").code(2).stderr(contains("cannot open missing.json"));
+    grade(&["--assignment", "title=A&items=lab/echo", "-"], "").code(2).stderr(contains("cut off"));
+}

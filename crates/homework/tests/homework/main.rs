@@ -1,0 +1,4 @@
+//! This crate's integration tests. They share one binary, so that it's linked only once.
+
+mod assignments;
+mod grading;

@@ -1,0 +1,7 @@
+//! This crate's integration tests. They share one binary, so that it's linked only once.
+
+mod causes;
+mod exercises;
+mod judge;
+mod runtime;
+mod wrong_solutions;

@@ -1,0 +1,123 @@
+//! The description of the pages from which `xtask/src/pages` writes their HTML documents.
+
+use faultline_lessons::{Lesson, LessonPart, figure_chunk, glossary};
+use faultline_model::text::escape;
+use serde::Serialize;
+
+use crate::pages::{Page, not_found, site_header, teach_messages};
+
+/// The pages that are static text and don't load the app.
+const STATIC_PAGES: &[&str] =
+    &["embedding/", "glossary/", "guide/", "incidents/", "puzzles/", "sandbox/", "teach/"];
+
+/// The site's pages, without their data files.
+#[derive(Serialize)]
+pub struct Manifest {
+    pages: Vec<Entry>,
+    not_found: Entry,
+    /// The messages that the app never looks up, because their pages are already translated.
+    static_messages: Vec<&'static str>,
+}
+
+/// A page whose text is all escaped.
+#[derive(Serialize)]
+struct Entry {
+    path: String,
+    title: String,
+    description: String,
+    body: String,
+    is_static: bool,
+    /// The chunks that the page needs at startup. The build ignores names that aren't chunks.
+    chunks: Vec<String>,
+}
+
+impl Manifest {
+    /// Describes `pages` and the 404 page.
+    pub fn new(pages: &[Page]) -> Manifest {
+        let definitions = glossary::entries().iter().map(|entry| entry.definition.as_str());
+        // The app may share the short ones.
+        let sentences = teach_messages().filter(|text| text.ends_with('.'));
+        Manifest {
+            pages: pages.iter().map(|page| Entry::new(page, STATIC_PAGES.contains(&&*page.path))).collect(),
+            not_found: Entry::new(&not_found(), true),
+            static_messages: definitions.chain(sentences).collect(),
+        }
+    }
+}
+
+impl Entry {
+    fn new(page: &Page, is_static: bool) -> Entry {
+        let header = if is_static { site_header(&page.path) } else { String::new() };
+        Entry {
+            path: page.path.clone(),
+            title: escape(&page.title),
+            description: escape(&page.description),
+            body: format!("{header}<main id=\"prose\">\n{}\n</main>\n", page.html.trim()),
+            is_static,
+            chunks: if is_static { vec![] } else { startup_chunks(page) },
+        }
+    }
+}
+
+fn startup_chunks(page: &Page) -> Vec<String> {
+    let json = page.data.iter().find(|(name, _)| name == "lesson.json");
+    let lesson: Option<Lesson> = json.and_then(|(_, json)| serde_json::from_slice(json).ok());
+    let section = page.path.split_once('/').map_or("home", |(section, _)| section);
+    let mut names = vec![section];
+    names.extend(page.protocol.as_deref());
+    names.extend((section == "sandbox").then_some("extras"));
+    if let Some(lesson) = &lesson {
+        names.extend(lesson.protocols(LessonPart::FirstStep));
+        if let Some(kind) = lesson.figures(LessonPart::FirstStep).next() {
+            names.push(figure_chunk(kind));
+        }
+        names.extend(lesson.starts_with_figures().then_some("figures"));
+        let first = lesson.steps.first();
+        names.extend(first.is_some_and(|step| step.order.is_some()).then_some("order"));
+        names.extend(first.is_some_and(|step| step.playground.is_some()).then_some("playground"));
+    }
+    names.into_iter().map(|name| name.replace('-', "_")).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn entry(path: &str, protocol: Option<&str>) -> Entry {
+        let page = Page {
+            path: path.to_owned(),
+            title: "Votes & \"terms\"".to_owned(),
+            description: "1 < 2".to_owned(),
+            html: "<h1>Votes</h1>".to_owned(),
+            protocol: protocol.map(str::to_owned),
+            data: vec![],
+        };
+        Manifest::new(&[page]).pages.remove(0)
+    }
+
+    #[test]
+    fn escapes_the_title_and_the_description() {
+        let Entry { title, description, .. } = entry("", None);
+        assert_eq!([title, description], ["Votes &amp; &quot;terms&quot;", "1 &lt; 2"]);
+    }
+
+    #[test]
+    fn names_the_chunks_for_startup() {
+        let chunks = |path| entry(path, Some("two-phase-commit")).chunks;
+        assert_eq!(entry("", None).chunks, ["home"]);
+        assert_eq!(chunks("sandbox/"), [""; 0]);
+        assert_eq!(chunks("lesson/atomic-commit/"), ["lesson", "two_phase_commit"]);
+        assert_eq!(chunks("sandbox/two-phase-commit/"), ["sandbox", "two_phase_commit", "extras"]);
+    }
+
+    #[test]
+    fn only_static_pages_have_the_site_header() {
+        assert!(entry("sandbox/", None).body.contains("<a href=\"sandbox/\" aria-current=\"page\">"));
+        assert_eq!(entry("lesson/raft/", None).body, "<main id=\"prose\">\n<h1>Votes</h1>\n</main>\n");
+    }
+
+    #[test]
+    fn not_found_page_is_translated() {
+        assert!(Manifest::new(&[]).not_found.body.contains("<template lang=\"es\" data-for=\"#prose\""));
+    }
+}

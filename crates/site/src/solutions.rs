@@ -1,0 +1,20 @@
+//! Searches the lessons' open tasks in advance, so that a browser only has to look up hints and dead ends.
+
+use std::hash::{DefaultHasher, Hasher};
+
+use faultline_lessons::Lesson;
+use faultline_lessons::task::solve;
+
+use crate::pages::{DataFile, data_file};
+
+/// Returns a file of solutions for a lesson, and the lesson's own files, which now refer to it. `versions` has the
+/// lesson in each language. Returns no files if it has no open task.
+pub fn files(versions: Vec<Lesson>) -> Vec<DataFile> {
+    // Translations don't affect a run, so they share the file.
+    let Some(bytes) = versions.first().map(solve).filter(|bytes| !bytes.is_empty()) else { return vec![] };
+    let mut hasher = DefaultHasher::new();
+    hasher.write(&bytes);
+    let name = format!("solutions-{:016x}.bin", hasher.finish());
+    let refer = |lesson| data_file(&Lesson { solutions: name.clone(), ..lesson });
+    versions.into_iter().map(refer).chain([(name.clone(), bytes)]).collect()
+}

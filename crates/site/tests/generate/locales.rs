@@ -1,0 +1,326 @@
+//! Extracts translatable messages and maintains the gettext catalogs in `locales/`.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::io::BufWriter;
+
+use anyhow::{Context, Result, anyhow};
+use polib::catalog::Catalog;
+use polib::message::{Message, MessageView};
+use polib::metadata::CatalogMetadata;
+use polib::po_file;
+use proc_macro2::{TokenStream, TokenTree};
+use quote::ToTokens;
+use xtask::locales::{parse, po_files};
+use xtask::shell::{capture, program, root};
+
+use super::{protocols, read};
+
+/// The catalog that translations into a new language start from.
+pub const TEMPLATE: &str = "locales/messages.pot";
+
+const TEMPLATE_METADATA: &str = "Project-Id-Version: Faultline\nMIME-Version: 1.0\n\
+    Content-Type: text/plain; charset=UTF-8\nContent-Transfer-Encoding: 8bit\n\
+    Plural-Forms: nplurals=2; plural=n != 1;\n";
+
+/// Roles and values that protocols compute, and that [`stage_label`] therefore can't find. The stage translates
+/// them as it draws.
+const COMPUTED_WORDS: &[&str] = &[
+    "all up",
+    "awaiting ack",
+    "deleted",
+    "head",
+    "lieutenant",
+    "middle",
+    "sender",
+    "spare",
+    "stub",
+    "tail",
+    "up",
+    "yes",
+];
+
+/// The messages in the source code, keyed by their singular form.
+#[derive(Default)]
+struct Messages(BTreeMap<String, Usage>);
+
+#[derive(Default)]
+struct Usage {
+    plural: Option<String>,
+    /// The files that use the message. Line numbers are left out because they change too often.
+    files: BTreeSet<String>,
+}
+
+impl Messages {
+    /// Collects the arguments of `tr!`, `trn!` and `msg!`, and the text that protocols and the course declare.
+    fn extract() -> Result<Messages> {
+        let mut messages = Messages::default();
+        let mut git = program("git");
+        git.args(["ls-files", "--cached", "--others", "--exclude-standard", "src/*.rs", "crates/*/src/*.rs"]);
+        let listing = capture(&mut git).context("git ls-files failed")?;
+        for file in listing.lines().filter(|file| root().join(file).exists()) {
+            let tokens = read(file)?.parse().map_err(|error| anyhow!("cannot parse {file}: {error}"))?;
+            messages.scan(file, tokens);
+        }
+        for protocol in protocols()? {
+            let file = super::reference::source_file(protocol.slug);
+            let rules = protocol.rules.iter().map(|rule| rule.sentence);
+            let properties = protocol.properties.iter().map(|property| property.sentence);
+            let operations =
+                protocol.operations.iter().chain(&protocol.admin_operations).map(|operation| operation.name);
+            for text in
+                [protocol.name, protocol.claim].into_iter().chain(rules).chain(properties).chain(operations)
+            {
+                messages.add(&file, text);
+            }
+            // A path into a system is never translated, and its description is marked in the source.
+            for info in protocol.knobs.iter().filter(|info| !info.knob.name.contains('.')) {
+                let file = if info.environment { "crates/model/src/environment.rs" } else { &file };
+                // The sandbox labels a knob such as `election-min` as "Election min".
+                let mut label = info.knob.name.replace('-', " ");
+                if let Some(initial) = label.get_mut(..1) {
+                    initial.make_ascii_uppercase();
+                }
+                messages.add(file, &label);
+                messages.add(file, info.knob.description);
+                messages.add(file, info.knob.group);
+            }
+        }
+        for word in COMPUTED_WORDS {
+            messages.add("crates/scene/src/describe.rs", word);
+        }
+        for chapter in faultline_lessons::chapters() {
+            let lessons = chapter.lessons.iter().flat_map(|lesson| [lesson.title, lesson.hook]);
+            for text in lessons.chain([chapter.title]) {
+                messages.add("crates/lessons/content", text);
+            }
+        }
+        for path in faultline_lessons::learning_paths() {
+            messages.add("crates/lessons/content/paths.txt", path.title);
+            messages.add("crates/lessons/content/paths.txt", path.description);
+        }
+        for entry in faultline_lessons::glossary::entries() {
+            messages.add("crates/lessons/content/words.txt", &entry.term);
+            messages.add("crates/lessons/content/words.txt", &entry.definition);
+        }
+        for text in faultline_site::teach_messages() {
+            messages.add("crates/site/src/pages/teach.html", text);
+        }
+        for text in faultline_site::puzzle_messages() {
+            messages.add("crates/lessons/content/puzzles.txt", &text);
+        }
+        // gettext reserves the empty message for metadata.
+        messages.0.remove("");
+        Ok(messages)
+    }
+
+    fn add(&mut self, file: &str, text: &str) -> &mut Usage {
+        let usage = self.0.entry(text.to_owned()).or_default();
+        usage.files.insert(file.to_owned());
+        usage
+    }
+
+    /// Adds the messages in `tokens`. Scanning tokens instead of a syntax tree also reaches inside `view!`.
+    fn scan(&mut self, file: &str, tokens: TokenStream) {
+        let tokens: Vec<TokenTree> = tokens.into_iter().collect();
+        for (index, token) in tokens.iter().enumerate() {
+            let TokenTree::Group(group) = token else { continue };
+            if let [.., TokenTree::Ident(name), TokenTree::Punct(bang)] = &tokens[..index]
+                && bang.as_char() == '!'
+                && (name == "tr" || name == "trn" || name == "msg")
+            {
+                let mut arguments = group.stream().into_iter().step_by(2).map_while(string_literal);
+                if let Some(singular) = arguments.next() {
+                    let usage = self.add(file, &singular);
+                    usage.plural = arguments.next().or(usage.plural.take());
+                }
+            }
+            if file.starts_with("crates/protocols/")
+                && let Some(label) = stage_label(&tokens[..index], group.stream())
+            {
+                self.add(file, &label);
+            }
+            self.scan(file, group.stream());
+        }
+    }
+
+    /// Builds a catalog of these messages, grouped by file, keeping the translations in `previous`.
+    fn merge(&self, previous: &Catalog) -> Catalog {
+        let mut catalog = Catalog::new(previous.metadata.clone());
+        let mut messages: Vec<_> = self.0.iter().collect();
+        messages.sort_by_key(|(_, usage)| usage.files.first());
+        for (text, usage) in messages {
+            let mut builder =
+                if usage.plural.is_some() { Message::build_plural() } else { Message::build_singular() };
+            builder.with_msgid(text.clone()).with_source(Vec::from_iter(usage.files.clone()).join("\n"));
+            if let Some(plural) = &usage.plural {
+                builder.with_msgid_plural(plural.clone()).with_msgstr_plural(vec![String::new(); 2]);
+            }
+            if let Some(old) = previous.find_message(None, text, usage.plural.as_deref()) {
+                builder.with_translator_comments(old.translator_comments().to_owned());
+                builder.with_flags(old.flags().clone());
+                match translations(old) {
+                    forms if old.is_plural() => builder.with_msgstr_plural(forms),
+                    forms => builder.with_msgstr(forms.concat()),
+                };
+            }
+            catalog.append_or_update(builder.done());
+        }
+        catalog
+    }
+
+    /// Describes each missing, unused or malformed entry in `catalog`.
+    fn problems(&self, catalog: &Catalog) -> Vec<String> {
+        let mut problems = Vec::new();
+        for (text, usage) in &self.0 {
+            let entry = catalog.find_message(None, text, usage.plural.as_deref());
+            let Some(entry) = entry.filter(|entry| entry.is_translated() && !entry.is_fuzzy()) else {
+                problems.push(format!("missing: {text}"));
+                continue;
+            };
+            let expected = placeholders(usage.plural.as_ref().unwrap_or(text));
+            let forms = translations(entry);
+            // A singular form may spell out its count, so only the last form needs every placeholder.
+            let is_complete = forms.last().is_some_and(|form| placeholders(form) == expected);
+            if !is_complete || forms.iter().any(|form| !placeholders(form).is_subset(&expected)) {
+                problems.push(format!("mismatched placeholders: {text}"));
+            }
+        }
+        let unused = catalog.messages().filter(|entry| !self.0.contains_key(entry.msgid()));
+        problems.extend(unused.map(|entry| format!("unused: {}", entry.msgid())));
+        problems
+    }
+}
+
+/// Returns the role, cell label or message verb at the start of a group of `arguments`, given the tokens `before`
+/// it. The stage translates these as it draws. Capitalized ones are names from the protocol's paper.
+fn stage_label(before: &[TokenTree], arguments: TokenStream) -> Option<String> {
+    let arguments: Vec<TokenTree> = arguments.into_iter().take(3).collect();
+    let label = string_literal(arguments.first()?.clone())?;
+    let is_constructor = match before {
+        [.., TokenTree::Ident(name), TokenTree::Punct(_), TokenTree::Punct(_), TokenTree::Ident(_)] => {
+            name == "NodeSummary" || name == "MessageLabel" || name == "Cell"
+        }
+        [.., TokenTree::Ident(method)] => method == "cell",
+        _ => false,
+    };
+    // A role or verb that a `match` selects is paired with its appearance, as in `("waiting", Hue::Blue)`.
+    let is_styled = matches!(arguments.get(2), Some(TokenTree::Ident(name)) if name == "Hue" || name == "Mood" || name == "Body");
+    let is_word = label.starts_with(|c: char| c.is_ascii_lowercase());
+    (is_word && (is_constructor || is_styled)).then_some(label)
+}
+
+fn string_literal(token: TokenTree) -> Option<String> {
+    syn::parse2::<syn::LitStr>(token.into_token_stream()).ok().map(|literal| literal.value())
+}
+
+fn placeholders(text: &str) -> BTreeSet<&str> {
+    faultline_i18n::placeholders(text).into_iter().collect()
+}
+
+/// Returns an entry's translation, one string per plural form.
+fn translations(entry: &dyn MessageView) -> Vec<String> {
+    entry.msgstr_plural().cloned().unwrap_or_else(|_| entry.msgstr().map(str::to_owned).into_iter().collect())
+}
+
+/// Renders the content of [`TEMPLATE`].
+pub fn render_template() -> Result<String> {
+    let catalog = Messages::extract()?.merge(&Catalog::new(CatalogMetadata::parse(TEMPLATE_METADATA)?));
+    let mut writer = BufWriter::new(Vec::new());
+    po_file::write(&catalog, &mut writer)?;
+    Ok(String::from_utf8(writer.into_inner()?)?)
+}
+
+/// Adds an empty entry to each translation for every new message, and removes unused entries.
+pub fn update_translations() -> Result<()> {
+    let messages = Messages::extract()?;
+    for path in po_files()? {
+        let catalog = messages.merge(&parse(&path)?);
+        po_file::write_to_file(&catalog, &path)?;
+        let name = path.strip_prefix(root())?.display();
+        eprintln!(
+            "  wrote {name} ({} entries need translating or fixing)",
+            messages.problems(&catalog).len()
+        );
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    #[test]
+    fn translations_are_complete() -> Result<()> {
+        let messages = Messages::extract()?;
+        for path in po_files()? {
+            let problems = messages.problems(&parse(&path)?).join("\n");
+            assert!(
+                problems.is_empty(),
+                "run `cargo xtask generate`, then fix {}:\n{problems}",
+                path.display()
+            );
+        }
+        Ok(())
+    }
+
+    #[test]
+    fn compiled_catalogs_can_be_loaded() -> Result<()> {
+        let dist = std::env::temp_dir().join(format!("faultline-locales-{}", std::process::id()));
+        let compiled = xtask::locales::compile(&dist, &[])?;
+        assert!(!compiled.is_empty());
+        for path in compiled {
+            assert!(
+                faultline_i18n::Catalog::from_mo(fs::read(&path)?.leak()).is_some(),
+                "{}",
+                path.display()
+            );
+        }
+        Ok(fs::remove_dir_all(dist)?)
+    }
+
+    #[test]
+    fn extracts_the_stage_labels_of_protocols() {
+        let mut messages = Messages::default();
+        let source = quote::quote! {
+            let (role, hue) = ("waiting", Hue::Blue);
+            NodeSummary::new("bank", body, hue).cell("balance", 1).cells(Cell::row("queue", cards));
+            (MessageLabel::new("pay", "text", hue), MessageLabel::new("Prepare", "", Hue::Blue), parse("knob"));
+        };
+        messages.scan("crates/protocols/src/example.rs", source);
+        assert_eq!(Vec::from_iter(messages.0.keys()), ["balance", "bank", "pay", "queue", "waiting"]);
+    }
+
+    #[test]
+    fn reports_missing_unused_and_malformed_entries() -> Result<()> {
+        let mut messages = Messages::default();
+        let source = quote::quote! {
+            view! { <p title=tr!("Play")>{trn!("{n} vote", "{n} votes", count)}</p> };
+            tr!("{node} crashes", node = translate(msg!("Stage")));
+        };
+        messages.scan("src/example.rs", source);
+        let po = r#"msgid ""
+msgstr "Language: es\n"
+
+msgid "Play"
+msgstr "Reproducir"
+
+msgid "Pause"
+msgstr "Pausar"
+
+msgid "{node} crashes"
+msgstr "{nodo} falla"
+
+msgid "{n} vote"
+msgid_plural "{n} votes"
+msgstr[0] "un voto"
+msgstr[1] "{n} votos"
+"#;
+        let catalog = po_file::parse_from_reader(po.as_bytes())?;
+        let unresolved = ["missing: Stage", "mismatched placeholders: {node} crashes"];
+        assert_eq!(messages.problems(&catalog), [&unresolved[..], &["unused: Pause"]].concat());
+        assert_eq!(messages.problems(&messages.merge(&catalog)), unresolved);
+        Ok(())
+    }
+}

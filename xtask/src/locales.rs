@@ -1,0 +1,41 @@
+//! Reads and compiles the gettext catalogs in `locales/`.
+
+use std::fs;
+use std::path::{Path, PathBuf};
+
+use anyhow::{Context, Result};
+use polib::catalog::Catalog;
+use polib::{mo_file, po_file};
+
+use crate::files::list_files;
+use crate::shell::root;
+
+/// Returns the path of each translation.
+pub fn po_files() -> Result<Vec<PathBuf>> {
+    list_files(&root().join("locales"), "po")
+}
+
+/// Reads a translation. Fails if it's malformed.
+pub fn parse(path: &Path) -> Result<Catalog> {
+    let text = fs::read_to_string(path)?;
+    // Some editors start the file with an empty comment, which makes polib panic.
+    let text = text.trim_start_matches("#\n");
+    po_file::parse_from_reader(text.as_bytes()).with_context(|| format!("cannot parse {}", path.display()))
+}
+
+/// Compiles each translation to `locales/<language>.mo` in `dist`, without the messages in `omitted`, and returns the
+/// paths of those files.
+pub fn compile(dist: &Path, omitted: &[String]) -> Result<Vec<PathBuf>> {
+    let dir = dist.join("locales");
+    fs::create_dir_all(&dir)?;
+    let compile = |source: PathBuf| {
+        let output = dir.join(source.file_name().unwrap_or_default()).with_extension("mo");
+        let mut catalog = parse(&source)?;
+        for text in omitted {
+            catalog.delete_message(None, text, None);
+        }
+        mo_file::write(&catalog, &output).with_context(|| format!("cannot write {}", output.display()))?;
+        Ok(output)
+    };
+    po_files()?.into_iter().map(compile).collect()
+}
