@@ -11,7 +11,8 @@ use crate::pages::{DataFile, data_file};
 /// lesson in each language. Returns no files if it has no open task.
 pub fn files(versions: Vec<Lesson>) -> Vec<DataFile> {
     // Translations don't affect a run, so they share the file.
-    let Some(bytes) = versions.first().map(solve).filter(|bytes| !bytes.is_empty()) else { return vec![] };
+    let original = versions.iter().find(|lesson| lesson.lang.is_empty());
+    let Some(bytes) = original.map(solve).filter(|bytes| !bytes.is_empty()) else { return vec![] };
     let mut hasher = DefaultHasher::new();
     hasher.write(&bytes);
     let name = format!("solutions-{:016x}.bin", hasher.finish());
