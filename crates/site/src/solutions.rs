@@ -19,3 +19,22 @@ pub fn files(versions: Vec<Lesson>) -> Vec<DataFile> {
     let refer = |lesson| data_file(&Lesson { solutions: name.clone(), ..lesson });
     versions.into_iter().map(refer).chain([(name.clone(), bytes)]).collect()
 }
+
+#[cfg(test)]
+mod tests {
+    use faultline_lessons::content;
+
+    use super::*;
+
+    #[test]
+    fn every_language_refers_to_the_solutions_of_the_original() {
+        let original = content::lesson("charge-her-twice").unwrap().unwrap();
+        let translation = Lesson { lang: "es".to_owned(), steps: vec![], ..original.clone() };
+        let files = files(vec![translation, original.clone()]);
+        let [spanish, english, (name, bytes)] = &files[..] else { panic!("{} files", files.len()) };
+        assert_eq!((&*spanish.0, &*english.0, bytes), ("lesson.es.json", "lesson.json", &solve(&original)));
+        for (_, json) in [spanish, english] {
+            assert_eq!(&serde_json::from_slice::<Lesson>(json).unwrap().solutions, name);
+        }
+    }
+}

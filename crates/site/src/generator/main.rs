@@ -81,10 +81,13 @@ fn write_all(dir: &str, files: &[DataFile]) {
 
 /// Waits for a chunk. This module is never split, so the host reports each one as loaded at once.
 fn block_on<T>(future: impl Future<Output = T>) -> T {
+    // Each chunk takes one more poll.
+    const MAX_POLLS: usize = 1_000;
     let mut future = pin!(future);
-    loop {
+    for _ in 0..MAX_POLLS {
         if let Poll::Ready(value) = future.as_mut().poll(&mut Context::from_waker(Waker::noop())) {
             return value;
         }
     }
+    panic!("the host didn't report a chunk as loaded")
 }
